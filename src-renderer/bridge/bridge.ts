@@ -1,3 +1,5 @@
+// The UI's connection to the main process, which does all the work with Kafka. This file opens that connection, reopens it when it
+// is lost, and tells the hooks when to repeat their calls.
 import { create } from 'zustand'
 import type { Bridge } from '../../src-main/contract/contract.ts'
 import { FailureError, type Failure } from '../../src-main/contract/failure.ts'
@@ -8,13 +10,14 @@ const reconnectAfterMs = 1_000
 
 interface Link {
   readonly isUp: boolean
-  /** Increases with every reconnect, so that calls are repeated afterwards. */
+  /** How often the main process has been connected. Calls are repeated whenever it increases. */
   readonly generation: number
   readonly problem: string | null
+  /** Whether the browser lacks the access token that the main process requires. */
   readonly needsToken: boolean
 }
 
-/** The connection to the main process. */
+/** The state of the connection to the main process. */
 export const useLink = create<Link>(() => ({ isUp: false, generation: 0, problem: null, needsToken: false }))
 
 /** For each Kafka connection, how often it has been reloaded. */
@@ -24,13 +27,18 @@ const useReloads = create<Readonly<Record<string, number>>>(() => ({}))
 export const reloadConnection = (connection: string): void =>
   useReloads.setState(counts => ({ [connection]: (counts[connection] ?? 0) + 1 }))
 
-/** Changes whenever a call or stream with this input has to be repeated. 0 until the main process is connected. */
+/**
+ * Returns a number that changes whenever a call or stream has to be repeated: after reconnecting to the main process, or after a
+ * reload of the Kafka connection that its input names. It is 0 until the main process is first connected.
+ */
 export function useGeneration(input: unknown): number {
-  const connection = (input as { readonly connection?: string | null } | null | undefined)?.connection
+  const connection = readConnectionId(input)
   const generation = useLink(state => state.generation)
   const reloads = useReloads(counts => counts[connection ?? ''] ?? 0)
   return generation === 0 ? 0 : generation + reloads
 }
+
+const readConnectionId = (input: unknown) => (input as { readonly connection?: string | null } | null | undefined)?.connection
 
 let port: MainPort | undefined
 const client = bridgeClient(message => {

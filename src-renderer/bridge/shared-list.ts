@@ -1,3 +1,5 @@
+// Shares a list, such as a cluster's topics, among all components that show it. The first subscriber opens a stream of changes, a
+// builder assembles the list from its messages, and the stream closes after the last subscriber has left. A failed stream is reopened.
 import { useMemo, useSyncExternalStore } from 'react'
 import type { Failure } from '../../src-main/contract/failure.ts'
 import { failureOf, useLink } from './bridge.ts'
@@ -90,36 +92,42 @@ export class SharedList<Part, List extends ListState> {
         failingSinceMs ??= performance.now()
         // A transient failure is shown only if it persists.
         const isLasting = !isTransient(failure) || performance.now() - failingSinceMs >= retryForMs
-        if (isLasting) {
-          const lastKnownList = watch.latest ?? this.#source.createBuilder().current()
-          publish(watch, { ...lastKnownList, failure })
-        }
+        if (isLasting) this.#publishFailure(watch, failure)
+        // Retrying cannot help if the connection no longer exists.
         if (failure.code === 'NOT_FOUND') return
       }
       await new Promise(resolve => setTimeout(resolve, retryAfterMs))
     }
   }
 
+  /** Attaches the failure to the last known list, or to an empty one. */
+  #publishFailure(watch: Watch<List>, failure: Failure): void {
+    const list = watch.latest ?? this.#source.createBuilder().current()
+    publish(watch, { ...list, failure })
+  }
+
+  /** Reads one stream to its end. The very first message is published at once, and later ones after `renderIntervalMs`. */
   async #readAll(connection: string, watch: Watch<List>): Promise<void> {
     const builder = this.#source.createBuilder()
-    let timer: ReturnType<typeof setTimeout> | undefined
+    let flushTimer: ReturnType<typeof setTimeout> | undefined
     const flush = () => {
-      timer = undefined
+      flushTimer = undefined
       const assembledList = builder.current()
       // After a reconnection, the old list stays until the new one is complete.
-      if (assembledList.isWhole || watch.latest?.isWhole !== true) publish(watch, assembledList)
+      const wouldReplaceCompleteList = !assembledList.isWhole && watch.latest?.isWhole === true
+      if (!wouldReplaceCompleteList) publish(watch, assembledList)
     }
     try {
       for await (const part of this.#source.open(connection, watch.abortController.signal)) {
         const isFirst = watch.latest === undefined
         builder.add(part)
         if (isFirst) flush()
-        else timer ??= setTimeout(flush, renderIntervalMs)
+        else flushTimer ??= setTimeout(flush, renderIntervalMs)
       }
     } finally {
-      // A later flush would hide the failure that ended the stream.
-      clearTimeout(timer)
-      if (timer !== undefined) flush()
+      // Flush now. If the timer fired later, it would overwrite the failure that ended the stream.
+      clearTimeout(flushTimer)
+      if (flushTimer !== undefined) flush()
     }
   }
 }
@@ -139,7 +147,7 @@ export function useSharedList<Part, List extends ListState, T>(
   return useSyncExternalStore(subscribe, () => select(read(isPaused)))
 }
 
-/** Creates a function that returns the current list, or the last one that it returned while paused or without a list. */
+/** Creates a function that returns the current list. While paused, or while there is no list, it repeats its previous result. */
 function createReader<Part, List extends ListState>(list: SharedList<Part, List>, connection: string | null) {
   let lastList: List | undefined
   return (isPaused: boolean): List | undefined => {

@@ -45,7 +45,7 @@ export function topicListBuilder(): TopicListBuilder {
   }
 }
 
-/** Sorts only when a topic is added, since most changes are to figures. */
+/** Returns the topics with the changes applied. It sorts only when a topic is added, since most changes only update counts and sizes. */
 function applyChanges(sortedTopics: readonly TopicSummary[], changes: ReadonlyMap<string, TopicSummary | null>): TopicSummary[] {
   const topics: (TopicSummary | null)[] = [...sortedTopics]
   for (const [name, topic] of changes) {
@@ -63,8 +63,9 @@ function findTopicIndex(sortedTopics: readonly TopicSummary[], name: string): nu
   let low = 0
   let high = sortedTopics.length
   while (low < high) {
-    const middle = (low + high) >>> 1
-    if ((sortedTopics[middle]?.name ?? name) < name) low = middle + 1
+    const middle = Math.floor((low + high) / 2)
+    const middleTopic = sortedTopics[middle] as TopicSummary
+    if (middleTopic.name < name) low = middle + 1
     else high = middle
   }
   return sortedTopics[low]?.name === name ? low : undefined

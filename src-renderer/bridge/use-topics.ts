@@ -18,7 +18,7 @@ export const useTopicSummaries = (connection: string | null): WatchedTopics['top
 
 export type TopicOutline = Pick<WatchedTopics['topics'][number], 'name' | 'internal' | 'cleanupPolicy'>
 
-/** The topics without their figures, which in a large cluster change with every poll. */
+/** Like `useTopicSummaries`, but ignores changes to counts and sizes, which in a large cluster occur with every poll. */
 export function useTopicOutlines(connection: string): readonly TopicOutline[] | undefined {
   const select = useMemo(() => createOutlineSelector(), [])
   return useTopicList(connection, select)
@@ -28,13 +28,13 @@ type Outlines = readonly TopicOutline[] | undefined
 
 /** Creates a selector that keeps returning the same array until the outline of a topic changes. */
 function createOutlineSelector(): (list: WatchedTopics | undefined) => Outlines {
-  let previous: Outlines
-  let selected: Outlines
+  let previousTopics: Outlines
+  let stableOutlines: Outlines
   return list => {
     const topics = list?.topics
-    if (!areSameOutlines(topics, previous)) selected = topics
-    previous = topics
-    return selected
+    if (!areSameOutlines(topics, previousTopics)) stableOutlines = topics
+    previousTopics = topics
+    return stableOutlines
   }
 }
 

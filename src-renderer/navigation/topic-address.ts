@@ -4,9 +4,9 @@ import { omitUndefined } from './timeline-route.ts'
 import type { Moment } from '../../src-main/contract/views/keys.ts'
 
 /**
- * Converts the state of a topic's page to and from the segments ("parts") of its URL. The first two are the topic and the view,
- * and the rest depend on the view. For example, `orders/messages/record/3/1200/query/timeout` opens the Messages view at offset
- * 1200 of partition 3, with the query `timeout`. Unrelated to these, a `StoragePart` is a partition, segment, batch or record on disk.
+ * Converts the state of a topic's page to and from the segments of its URL. The first two are the topic and the view, and the rest
+ * depend on the view. For example, `orders/messages/record/3/1200/query/timeout` opens the Messages view at offset 1200 of
+ * partition 3, with the query `timeout`.
  */
 
 export const topicViews = ['messages', 'dead-letters', 'keys', 'partitions', 'consumers', 'storage', 'config'] as const
@@ -31,7 +31,7 @@ export interface MessagesShown {
   readonly query?: string
   /** The content of the search field, if it has not been submitted. */
   readonly draft?: string
-  /** `match` if both are case sensitive. */
+  /** `match` if the query and the draft are case sensitive. */
   readonly case?: string
   /** From earlier releases: plain text that narrows the loaded rows. */
   readonly filter?: string
@@ -49,15 +49,16 @@ export interface MessagesShown {
   readonly selected?: string
 }
 
+/** What the page of a topic shows. */
 export interface TopicChoice {
   readonly topic: string
   readonly view: TopicView
   readonly at?: TopicStart
   /** The record whose lookup on disk is explained; only for `storage`. */
   readonly seek?: { readonly partition: number; readonly offset: number }
-  /** In `storage`, the selected part of the topic's files (the whole topic if absent). In `partitions`, the highlighted row. */
+  /** In `storage`, the selected partition, segment, batch or record. In `partitions`, the highlighted row. */
   readonly part?: StoragePart
-  /** The settings that the user has changed; only for `messages`. */
+  /** The state of the record list, as far as it differs from the defaults; only for `messages`. */
   readonly shown?: MessagesShown
   /** The points in time to show and compare; only for `keys`. */
   readonly moments?: KeyMoments
@@ -65,48 +66,60 @@ export interface TopicChoice {
 
 /** For example `orders/messages/record/3/1200`. */
 export const topicAddress: Address<TopicChoice> = {
-  write: choice => [choice.topic, choice.view, ...viewStateParts(choice)],
-  read([topic = '', viewText, ...stateParts]) {
+  write: choice => [choice.topic, choice.view, ...writeViewState(choice)],
+  read([topic = '', viewText, ...stateSegments]) {
     const view = topicViews.find(candidate => candidate === viewText)
-    return view === undefined || topic === '' ? undefined : { topic, view, ...parseViewState(view, stateParts) }
+    return view === undefined || topic === '' ? undefined : { topic, view, ...parseViewState(view, stateSegments) }
   },
 }
 
 /**
- * Returns the segments after the topic and the view. The storage view writes `part` if there is one, and otherwise `seek`. It
- * does not write `at`, which therefore lasts only while the tab is open.
+ * Returns the segments after the topic and the view. The URL of the Storage view has no room for the start position (`at`),
+ * which therefore lasts only while the tab is open.
  */
-function viewStateParts({ view, at, seek, part, moments, shown }: TopicChoice): string[] {
-  if (view === 'messages') return [...startParts(at), ...messagesStateParts(shown)]
-  if (view === 'keys') return momentParts(moments)
+function writeViewState({ view, at, seek, part, moments, shown }: TopicChoice): string[] {
+  if (view === 'messages') return [...writeTopicStart(at), ...writeMessagesState(shown)]
+  if (view === 'keys') return writeMoments(moments)
   if (view === 'partitions' && part !== undefined) return storagePartToPath({ partition: part.partition })
-  if (view !== 'storage') return startParts(at)
+  if (view !== 'storage') return writeTopicStart(at)
   if (part !== undefined) return storagePartToPath(part)
-  return startParts(seek === undefined ? undefined : { kind: 'record', ...seek })
+  return writeTopicStart(seek === undefined ? undefined : { kind: 'record', ...seek })
 }
 
-const startParts = (at: TopicStart | undefined): string[] => {
+const writeTopicStart = (at: TopicStart | undefined): string[] => {
   if (at === undefined) return []
   return at.kind === 'time' ? ['time', String(at.timestampMs)] : ['record', String(at.partition), String(at.offset)]
 }
 
-function parseViewState(view: TopicView, parts: readonly string[]): Omit<TopicChoice, 'topic' | 'view'> {
+type ViewState = Omit<TopicChoice, 'topic' | 'view'>
+
+function parseViewState(view: TopicView, segments: readonly string[]): ViewState {
+  if (view === 'messages') return parseMessagesView(segments)
+  if (view === 'storage') return parseStorageView(segments)
   if (view === 'keys') {
-    const moments = momentsFromParts(parts)
+    const moments = parseMoments(segments)
     return moments === undefined ? {} : { moments }
   }
-  const at = parseTopicStart(parts)
-  if (view === 'messages') {
-    const shown = parseMessagesState(parts.slice(startParts(at).length))
-    return { ...(at === undefined ? {} : { at }), ...(shown === undefined ? {} : { shown }) }
-  }
-  const part = storagePartFromPath(parts)
-  if (view === 'storage') {
-    if (part !== undefined) return { part }
-    return at?.kind === 'record' ? { seek: { partition: at.partition, offset: at.offset } } : {}
-  }
-  if (view === 'partitions' && part !== undefined) return { part: { partition: part.partition } }
+  const highlightedPart = view === 'partitions' ? storagePartFromPath(segments) : undefined
+  if (highlightedPart !== undefined) return { part: { partition: highlightedPart.partition } }
+  const at = parseTopicStart(segments)
   return at === undefined ? {} : { at }
+}
+
+/** An optional start position comes first, and the list's state follows it. */
+function parseMessagesView(segments: readonly string[]): ViewState {
+  const at = parseTopicStart(segments)
+  const startSegmentCount = writeTopicStart(at).length
+  const shown = parseMessagesState(segments.slice(startSegmentCount))
+  return { ...(at === undefined ? {} : { at }), ...(shown === undefined ? {} : { shown }) }
+}
+
+/** The segments either select something on disk, or name a record whose lookup is explained. */
+function parseStorageView(segments: readonly string[]): ViewState {
+  const part = storagePartFromPath(segments)
+  if (part !== undefined) return { part }
+  const start = parseTopicStart(segments)
+  return start?.kind === 'record' ? { seek: { partition: start.partition, offset: start.offset } } : {}
 }
 
 /** These fields of `MessagesShown` go into the URL unchanged, under their own names. */
@@ -126,7 +139,7 @@ const messagesTextFields = [
 ] as const
 
 /** For example `['start', 'oldest', 'partitions', '0,3']`. */
-function messagesStateParts(shown: MessagesShown = {}): string[] {
+function writeMessagesState(shown: MessagesShown = {}): string[] {
   const values = {
     start: shown.start,
     offset: shown.offset,
@@ -141,10 +154,11 @@ function messagesStateParts(shown: MessagesShown = {}): string[] {
 const parseNumber = (text = ''): number | undefined => (/^\d{1,15}$/.test(text) ? Number(text) : undefined)
 
 /** Parses the state of the Messages view from URL segments, ignoring unknown ones. */
-function parseMessagesState(parts: readonly string[]): MessagesShown | undefined {
+function parseMessagesState(segments: readonly string[]): MessagesShown | undefined {
   const values = new Map<string, string>()
   // The segments alternate between names and values.
-  for (let index = 0; index + 1 < parts.length; index += 2) values.set(parts[index] as string, parts[index + 1] as string)
+  for (let index = 0; index + 1 < segments.length; index += 2)
+    values.set(segments[index] as string, segments[index + 1] as string)
   const partitionsText = values.get('partitions') ?? ''
   const shown = omitUndefined({
     start: values.get('start'),
@@ -173,12 +187,9 @@ export interface KeyMoments {
 }
 
 /** For example `['at', 'time', '1700000000000', 'since', 'offset', '0:12 3:40']`. */
-const momentParts = ({ at, since }: KeyMoments = {}): string[] => [
-  ...singleMomentParts('at', at),
-  ...singleMomentParts('since', since),
-]
+const writeMoments = ({ at, since }: KeyMoments = {}): string[] => [...writeMoment('at', at), ...writeMoment('since', since)]
 
-function singleMomentParts(name: string, moment: Moment | undefined): string[] {
+function writeMoment(name: string, moment: Moment | undefined): string[] {
   switch (moment?.kind) {
     case undefined:
     case 'now':
@@ -193,11 +204,11 @@ function singleMomentParts(name: string, moment: Moment | undefined): string[] {
 }
 
 /** Returns undefined if the URL segments specify no point in time. */
-function momentsFromParts(parts: readonly string[]): KeyMoments | undefined {
+function parseMoments(segments: readonly string[]): KeyMoments | undefined {
   const moments: { at?: Moment; since?: Moment } = {}
   // Each point in time takes three segments: its name, its kind and its value.
-  for (let index = 0; index + 2 < parts.length; index += 3) {
-    const [name, kind, text] = parts.slice(index, index + 3)
+  for (let index = 0; index + 2 < segments.length; index += 3) {
+    const [name, kind, text] = segments.slice(index, index + 3)
     const moment = parseMoment(kind, text ?? '')
     if (moment !== undefined && (name === 'at' || name === 'since')) moments[name] = moment
   }
@@ -215,6 +226,6 @@ function parseMoment(kind: string | undefined, text: string): Moment | undefined
 }
 
 function parsePartitionOffset(text: string): { partition: number; offset: number } | undefined {
-  const parts = /^(?<partition>\d{1,6}):(?<offset>\d{1,15})$/.exec(text)?.groups
-  return parts && { partition: Number(parts['partition']), offset: Number(parts['offset']) }
+  const match = /^(?<partition>\d{1,6}):(?<offset>\d{1,15})$/.exec(text)?.groups
+  return match && { partition: Number(match['partition']), offset: Number(match['offset']) }
 }

@@ -1,7 +1,7 @@
 import { createContext, useCallback, useContext, useMemo } from 'react'
 import { saveUiState, usePreferences } from './preferences.ts'
 
-/** Temporary values for some keys. They are read and changed instead of the stored ones, which stay as they are. */
+/** Temporary values for some keys. Within this context, `useRemembered` reads and changes them, and leaves the stored ones alone. */
 export interface Overrides {
   readonly values: Readonly<Record<string, string>>
   readonly set: (key: string, text: string) => void
@@ -20,8 +20,9 @@ export function useRemembered<T>(
 ): readonly [T, (value: T) => void] {
   const stored = usePreferences(state => state.preferences.window[key])
   const overrides = useContext(OverridesContext)
+  const isOverridden = overrides !== null && overrides.values[key] !== undefined
   const text = overrides?.values[key] ?? stored
-  const save = overrides?.values[key] === undefined ? saveUiState : overrides.set
+  const save = isOverridden ? overrides.set : saveUiState
   const value = useMemo(() => parseStored(text, isValid), [text, isValid]) ?? initial
   const remember = useCallback((next: T) => save(key, JSON.stringify(next)), [key, save])
   return [value, remember]

@@ -40,8 +40,10 @@ it.each([
     outOfSync.sentence,
   ],
   ['the group above the groups', diagnose(stuck, outOfSync), false, stuck.sentence],
-])('shows %s', async (_, diagnosis, onlyTrouble, headline) => {
-  await renderComponent(<TopicHeadline connection="local" diagnosis={diagnosis} onlyTrouble={onlyTrouble} />)
+])('shows %s', async (_, diagnosis, showsOnlyTopicProblems, headline) => {
+  await renderComponent(
+    <TopicHeadline connection="local" diagnosis={diagnosis} showsOnlyTopicProblems={showsOnlyTopicProblems} />,
+  )
   expect(screen.queryByRole('heading')?.textContent.trim()).toBe(headline)
 })
 

@@ -26,7 +26,7 @@ import { texts } from '../texts.ts'
 export interface Action extends ActionName {
   readonly run: () => void
   readonly isFavourite?: boolean
-  /** The label of the part of the opened page that gets the focus. */
+  /** The accessible name of the section that gets the focus once the action has opened its page. */
   readonly region?: string
 }
 
@@ -129,9 +129,10 @@ export function savedViewActions(
   topics: readonly string[],
   activeRoute: Route | undefined,
 ): Action[] {
-  // The set is only filled if it is needed, because a cluster may have tens of thousands of topics.
-  const existingTopics = new Set(saved?.views.length ? topics : [])
-  return (saved?.views ?? []).flatMap(view => {
+  const views = saved?.views ?? []
+  if (views.length === 0) return []
+  const existingTopics = new Set(topics)
+  return views.flatMap(view => {
     const name = { label: view.name, hint: texts.palette.view(summarizeView(view)) }
     if (view.topic === null) return activeRoute?.kind === 'topic' ? [navigateAction(name, toViewRoute(view, activeRoute))] : []
     return onlyIf(existingTopics.has(view.topic), navigateAction(name, toViewRoute(view, { connection, topic: view.topic })))
@@ -182,12 +183,15 @@ export function pageButtons(): Action[] {
   const buttons = document.querySelectorAll<HTMLButtonElement>('main button:enabled:not([role=combobox], [role=row] *)')
   const labelledButtons = [...buttons]
     .filter(button => button.checkVisibility())
-    .map(button => [readLabel(button), button] as const)
-  // A map keeps the last value of a key, so reversing makes the first button with each label win.
-  const byLabel = new Map(labelledButtons.toReversed())
-  return [...byLabel]
-    .toReversed()
-    .flatMap(([label, button]) => onlyIf(label !== '', { label, hint: '', run: () => press(button) }))
+    .map(button => ({ label: readLabel(button), button }))
+    .filter(({ label }) => label !== '')
+  // A repeated label is listed once, at its last position, and presses the first button that has it.
+  const labels = labelledButtons.map(({ label }) => label)
+  const distinctLabels = labels.filter((label, index) => index === labels.lastIndexOf(label))
+  return distinctLabels.flatMap(label => {
+    const first = labelledButtons.find(candidate => candidate.label === label)
+    return first === undefined ? [] : [{ label, hint: '', run: () => press(first.button) }]
+  })
 }
 
 function readLabel(button: HTMLButtonElement): string {

@@ -1,3 +1,5 @@
+// Lets the user produce a saved record from the command palette. The record is sent at once if that is harmless, and otherwise after
+// a confirmation.
 import { create } from 'zustand'
 import type { SavedRecord, SavedFileState } from '../../../src-main/contract/calls/saved.ts'
 import { hasPlaceholder } from '../../../src-main/shared/placeholders.ts'
@@ -18,7 +20,7 @@ interface SendRequest {
 }
 
 /** The request that is waiting for the user's confirmation. */
-const usePendingSend = create<{ readonly send: SendRequest | null }>(() => ({ send: null }))
+const usePendingSend = create<{ readonly request: SendRequest | null }>(() => ({ request: null }))
 
 /** The palette's actions that send saved records to a connection. A read-only connection has none. */
 export function savedRecordActions(saved: SavedFileState | undefined, target: ConnectionView): Action[] {
@@ -29,17 +31,24 @@ export function savedRecordActions(saved: SavedFileState | undefined, target: Co
     label: savedRecordTexts.send(record.name),
     hint: savedRecordTexts.destination(record.topic, target.name),
     run() {
-      const recordWarnings = saved.warnings.filter(({ list, name }) => list === 'records' && name === record.name)
-      sendOrConfirm({ record, target, warnings: recordWarnings.map(({ message }) => `${saved.path}: ${message}`) }).catch(
-        (error: unknown) =>
-          toast({
-            level: 'error',
-            title: savedRecordTexts.failed(record.name, record.topic, target.name),
-            detail: failureOf(error).message,
-          }),
-      )
+      const request = { record, target, warnings: listFileWarnings(saved, record) }
+      sendOrConfirm(request).catch((error: unknown) => showFailure(request, error))
     },
   }))
+}
+
+/** Returns the warnings about one record in the file of saved records. */
+const listFileWarnings = (saved: SavedFileState, record: SavedRecord): string[] =>
+  saved.warnings
+    .filter(({ list, name }) => list === 'records' && name === record.name)
+    .map(({ message }) => `${saved.path}: ${message}`)
+
+function showFailure({ record, target }: SendRequest, error: unknown): void {
+  toast({
+    level: 'error',
+    title: savedRecordTexts.failed(record.name, record.topic, target.name),
+    detail: failureOf(error).message,
+  })
 }
 
 function toProduceInput({ record: { name: _name, ...record }, target }: SendRequest) {
@@ -52,19 +61,19 @@ function toProduceInput({ record: { name: _name, ...record }, target }: SendRequ
  * Sends the record, or asks first. A hasty Enter in the palette must not write to a cluster other than the local one, delete a
  * key, or send a record that does not fit the topic.
  */
-async function sendOrConfirm(send: SendRequest): Promise<void> {
-  const verdict = await bridge.call('records.checkWrite', toProduceInput(send)).catch(() => undefined)
-  const warnings = [...send.warnings, ...(verdict?.warnings.map(it => it.text) ?? [])]
-  const isTombstone = send.record.value === null
-  const needsConfirmation = send.target.kind !== 'local' || isTombstone || warnings.length > 0
-  if (!needsConfirmation) return await sendRecord(send)
-  usePendingSend.setState({ send: { ...send, warnings } })
+async function sendOrConfirm(request: SendRequest): Promise<void> {
+  const verdict = await bridge.call('records.checkWrite', toProduceInput(request)).catch(() => undefined)
+  const warnings = [...request.warnings, ...(verdict?.warnings.map(it => it.text) ?? [])]
+  const isTombstone = request.record.value === null
+  const needsConfirmation = request.target.kind !== 'local' || isTombstone || warnings.length > 0
+  if (!needsConfirmation) return await sendRecord(request)
+  usePendingSend.setState({ request: { ...request, warnings } })
 }
 
-async function sendRecord(send: SendRequest): Promise<void> {
-  const { target } = send
-  const { name } = send.record
-  const { topic, partition, offset } = await bridge.call('records.produce', toProduceInput(send))
+async function sendRecord(request: SendRequest): Promise<void> {
+  const { target } = request
+  const { name } = request.record
+  const { topic, partition, offset } = await bridge.call('records.produce', toProduceInput(request))
   const show = () =>
     openPage({ kind: 'topic', connection: target.id, topic, view: 'messages', at: { kind: 'record', partition, offset } })
   const isOffsetUnknown = offset < 0
@@ -78,18 +87,18 @@ async function sendRecord(send: SendRequest): Promise<void> {
 }
 
 export function ConfirmSend() {
-  const send = usePendingSend(state => state.send)
-  if (send === null) return null
-  const { record, target } = send
+  const request = usePendingSend(state => state.request)
+  if (request === null) return null
+  const { record, target } = request
   return (
     <ConfirmDialog
       title={savedRecordTexts.send(record.name)}
       action={savedRecordTexts.sendTo(target.name)}
       isOpen
-      onClose={() => usePendingSend.setState({ send: null })}
-      run={() => sendRecord(send)}
+      onClose={() => usePendingSend.setState({ request: null })}
+      run={() => sendRecord(request)}
     >
-      {[savedRecordTexts.confirm(record.value === null, record.topic, target.name), ...send.warnings].join(' ')}
+      {[savedRecordTexts.confirm(record.value === null, record.topic, target.name), ...request.warnings].join(' ')}
     </ConfirmDialog>
   )
 }

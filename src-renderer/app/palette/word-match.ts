@@ -6,9 +6,9 @@ import type { ActionName } from './action-texts.ts'
 const exactRank = 0
 /** Any other match starts with this rank, and each word adds one of `wordRanks`. */
 const inexactBaseRank = 1
+const wordRanks = { startOfName: 0, startOfWord: 1, insideWord: 3, inDescription: 5 }
 const aliasPenalty = 0.5
 const skippedLettersRank = 50
-const wordRanks = { startOfName: 0, startOfWord: 1, insideWord: 3, inDescription: 5 }
 
 /**
  * Ranks how well a name matches the lower-case words of a search, or returns undefined if it does not match. Every word must
@@ -34,13 +34,9 @@ type Group<Item> = readonly [heading: string, items: readonly Item[]]
 /** Filters and sorts the items by rank. The group with the best match comes first, because Enter selects the first item. */
 export function bestFirst<Item extends ActionName>(groups: readonly Group<Item>[], text: string): Group<Item>[] {
   const words = splitWords(text)
-  const rankItem = ({ label, hint, aliases }: Item) => {
-    const rank = matchRank(label, words, hint) ?? Infinity
-    return aliases?.reduce((best, alias) => Math.min(best, rankAlias(alias, words) ?? Infinity), rank) ?? rank
-  }
   const rankItems = (items: readonly Item[]) =>
     items
-      .map(item => ({ item, rank: rankItem(item) }))
+      .map(item => ({ item, rank: rankItem(item, words) }))
       .filter(({ rank }) => rank < Infinity)
       .sort((a, b) => a.rank - b.rank)
   return groups
@@ -50,8 +46,16 @@ export function bestFirst<Item extends ActionName>(groups: readonly Group<Item>[
     .map(({ heading, matches }) => [heading, matches.map(({ item }) => item)])
 }
 
+/** Returns the best rank among an item's label and its aliases. */
+function rankItem({ label, hint, aliases }: ActionName, words: readonly string[]): number {
+  let bestRank = matchRank(label, words, hint) ?? Infinity
+  if (aliases === undefined) return bestRank
+  for (const alias of aliases) bestRank = Math.min(bestRank, rankAlias(alias, words) ?? Infinity)
+  return bestRank
+}
+
 /** The rank of a word that occurs only in an action's text, such as `delete`. It is worse than any match in the name. */
-const notInNameRank = 10
+const actionTextRank = 10
 /** The rank of a word that is the whole name. It is better than any of `wordRanks`. */
 const wholeNameRank = -1
 
@@ -68,27 +72,29 @@ export function narrowNames(
 ): readonly string[] {
   if (names.length <= count) return names
   const actionText = actions.map(({ label, hint }) => `${label} ${hint}`.toLowerCase()).join(' ')
-  const words = splitWords(text).map(word => ({ word, fallback: actionText.includes(word) ? notInNameRank : Infinity }))
+  const words = splitWords(text).map(word => ({ word, isInActionText: actionText.includes(word) }))
   const rankName = (lowerCaseName: string) =>
-    words.reduce((sum, { word, fallback }) => {
+    words.reduce((sum, { word, isInActionText }) => {
       if (lowerCaseName === word) return sum + wholeNameRank
-      return sum + (rankWord(lowerCaseName, word) ?? fallback)
+      const rankIfNotInName = isInActionText ? actionTextRank : Infinity
+      return sum + (rankWord(lowerCaseName, word) ?? rankIfNotInName)
     }, 0)
   const rankedNames = names
     .map((name, index) => ({ name, index, rank: rankName(name.toLowerCase()) }))
     .filter(({ rank }) => rank < Infinity)
-  // The first match is always selected, because it may be the open item; see `preferOpen`.
+  // Keep the first match whatever its rank, because callers put the name of the open page first.
   const firstMatch = rankedNames.slice(0, 1)
   const bestMatches = rankedNames.sort((a, b) => a.rank - b.rank).slice(0, count)
   const selectedNames = new Set([...firstMatch, ...bestMatches])
   return [...selectedNames].sort((a, b) => a.index - b.index).map(({ name }) => name)
 }
 
-/** Moves the name of the open page to the front, where it wins among equal matches, unless a typed word is one of the names. */
+/** Moves the name of the open page to the front, so that it wins among equal matches. A name that is typed in full takes precedence. */
 export function preferOpen(names: readonly string[], openName: string | undefined, text: string): readonly string[] {
+  if (openName === undefined || !names.includes(openName)) return names
   const words = splitWords(text)
-  if (openName === undefined || !names.includes(openName) || names.some(name => words.includes(name.toLowerCase()))) return names
-  return [openName, ...names.filter(name => name !== openName)]
+  const isAnyNameTyped = names.some(name => words.includes(name.toLowerCase()))
+  return isAnyNameTyped ? names : [openName, ...names.filter(name => name !== openName)]
 }
 
 /** An alias ranks just below an equally good label. It is not shown, so a match that skips letters would only be confusing. */
@@ -109,10 +115,11 @@ function rankWord(lowerCaseName: string, word: string, description = ''): number
 
 /** Whether the name has all letters of the word, in this order. */
 function hasLettersInOrder(name: string, word: string): boolean {
-  let at = 0
+  let searchFrom = 0
   for (const letter of word) {
-    at = name.indexOf(letter, at) + 1
-    if (at === 0) return false
+    const foundAt = name.indexOf(letter, searchFrom)
+    if (foundAt < 0) return false
+    searchFrom = foundAt + 1
   }
   return true
 }

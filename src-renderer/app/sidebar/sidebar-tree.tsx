@@ -1,3 +1,5 @@
+// The navigation tree in the sidebar. `Tree` loads the names and keeps the state, `treeItems` turns them into a flat list of rows,
+// and `TreeList` renders that list and handles the keyboard.
 import { memo, useCallback, useDeferredValue, useEffect, useMemo, useRef, useState, type KeyboardEvent } from 'react'
 import { formatCount } from '../../../src-main/shared/text/numbers.ts'
 import { useConnection } from '../../common/cluster/connections.ts'
@@ -59,8 +61,8 @@ function Tree({ connection }: { readonly connection: string }) {
         favourites,
         notes,
         showInternal,
-        closed: collapsedSections,
-        expanded: expandedApplications,
+        collapsedSections,
+        expandedApplications,
         connectionKind,
         currentKey,
       }),
@@ -84,7 +86,7 @@ function Tree({ connection }: { readonly connection: string }) {
         : [...collapsedSections, sectionKey],
     )
   const activateItem = (item: TreeItem) => {
-    if (item.kind === 'internal') setShowInternal(!showInternal)
+    if (item.kind === 'internal-switch') setShowInternal(!showInternal)
     else if (item.kind === 'application') setExpandedApplications(toggledMark(expandedApplications, item.key))
     else previewPage(item.route)
   }
@@ -115,31 +117,31 @@ interface TreeListProps {
 function TreeList({ connection, items, currentKey, onActivate, onFold, onFavourite }: TreeListProps) {
   const tree = useRef<HTMLDivElement>(null)
   useVisibleItems(connection, tree, items)
-  // Long names are shortened so that what tells them apart stays visible. Names are compared within three sets: the
-  // top-level topics together with the Kafka Streams applications, the topics nested under applications, and the groups.
-  const topLevelNames = useNameParts(items.filter(item => item.kind !== 'group' && item.application === undefined))
-  const nestedNames = useNameParts(items.filter(item => item.application !== undefined))
-  const groupNames = useNameParts(items.filter(item => item.kind === 'group'))
+  const findNameParts = useNamePartsLookup(items)
   const isCurrentListed = items.some(item => item.key === currentKey)
   useEffect(() => {
     if (isCurrentListed) tree.current?.querySelector(':scope > [aria-selected=true]')?.scrollIntoView({ block: 'nearest' })
   }, [currentKey, isCurrentListed])
   const [focusedKey, setFocusedKey] = useState<string | null>(null)
+  // Until the user moves the focus, it is on the current page's row. If that row is not listed, it is on the first one.
   const foundIndex = items.findIndex(item => item.key === (focusedKey ?? currentKey))
   const focusedIndex = Math.max(0, foundIndex)
+  const moveFocus = (treeElement: HTMLElement, step: number) => {
+    const nextIndex = Math.max(0, Math.min(items.length - 1, focusedIndex + step))
+    setFocusedKey(items[nextIndex]?.key ?? null)
+    treeElement.querySelectorAll('[role=treeitem]')[nextIndex]?.scrollIntoView({ block: 'nearest' })
+  }
   const onKeyDown = (event: KeyboardEvent<HTMLElement>) => {
     const item = items[focusedIndex]
-    if (event.key === 'ArrowDown' || event.key === 'ArrowUp') {
-      const step = event.key === 'ArrowDown' ? 1 : -1
-      const nextIndex = Math.max(0, Math.min(items.length - 1, focusedIndex + step))
-      setFocusedKey(items[nextIndex]?.key ?? null)
-      event.currentTarget.querySelectorAll('[role=treeitem]')[nextIndex]?.scrollIntoView({ block: 'nearest' })
-    } else if (item !== undefined && (event.key === 'Enter' || event.key === ' ')) onActivate(item)
+    if (event.key === 'ArrowDown') moveFocus(event.currentTarget, 1)
+    else if (event.key === 'ArrowUp') moveFocus(event.currentTarget, -1)
+    else if (item !== undefined && (event.key === 'Enter' || event.key === ' ')) onActivate(item)
     else if (item?.kind === 'heading' && isFoldKey(event, item)) onFold(item.key)
     else if (item?.kind === 'application' && isFoldKey(event, item)) onActivate(item)
     else return
     event.preventDefault()
   }
+  // The callbacks keep their identity, so that the memoized rows don't re-render.
   const rowCallbacks = {
     onActivate: useStableCallback((item: TreeItem) => {
       setFocusedKey(item.key)
@@ -147,11 +149,6 @@ function TreeList({ connection, items, currentKey, onActivate, onFold, onFavouri
     }),
     onFold: useStableCallback(onFold),
     onFavourite: useStableCallback(onFavourite),
-  }
-  const findNameParts = (item: TreeItem) => {
-    const name = formatName(item) ?? ''
-    if (item.kind === 'group') return groupNames.get(name)
-    return item.application === undefined ? topLevelNames.get(name) : nestedNames.get(name)
   }
   const toRow = (item: TreeItem) => (
     <TreeRow
@@ -164,7 +161,7 @@ function TreeList({ connection, items, currentKey, onActivate, onFold, onFavouri
       {...rowCallbacks}
     />
   )
-  // Start a worker as soon as the user is likely to open a topic.
+  // Start the worker that reads records as soon as the user is likely to open a topic.
   const warmUpWorker = items.some(item => item.kind === 'topic') ? prepareWorker : undefined
   return (
     <div
@@ -195,7 +192,22 @@ const isFoldKey = ({ key }: KeyboardEvent, { isOpen }: { readonly isOpen: boolea
 /** The text of a row that shows a name from the cluster. A nested topic does not repeat its application's ID. */
 function formatName({ kind, label, application }: TreeItem): string | undefined {
   if (kind !== 'topic' && kind !== 'group' && kind !== 'application') return undefined
-  return application === undefined ? label : label.slice(application.length + 1)
+  return application === undefined ? label : label.slice(`${application}-`.length)
+}
+
+/**
+ * Long names are shortened so that what tells them apart stays visible. Returns a function that finds how an item's name differs from
+ * its neighbours. Top-level topics, the topics nested under Kafka Streams applications, and groups are compared separately.
+ */
+function useNamePartsLookup(items: readonly TreeItem[]): (item: TreeItem) => NameParts | undefined {
+  const topLevelNames = useNameParts(items.filter(item => item.kind !== 'group' && item.application === undefined))
+  const nestedNames = useNameParts(items.filter(item => item.application !== undefined))
+  const groupNames = useNameParts(items.filter(item => item.kind === 'group'))
+  return item => {
+    const name = formatName(item) ?? ''
+    if (item.kind === 'group') return groupNames.get(name)
+    return item.application === undefined ? topLevelNames.get(name) : nestedNames.get(name)
+  }
 }
 
 /**
@@ -224,7 +236,7 @@ interface TreeRowProps {
   readonly onFavourite: (topic: string) => void
 }
 
-/** Compared by content, because all items are rebuilt whenever one of them changes. */
+/** One row. Its props are compared by content (`isSameData`), because all items are rebuilt whenever one of them changes. */
 const TreeRow = memo(function TreeRow({
   connection,
   item,
@@ -260,7 +272,7 @@ const TreeRow = memo(function TreeRow({
       {note !== undefined && <StickyNote size={11} aria-hidden className={styles.icon} />}
       {isHeading && <HeadingTools item={item} onFold={onFold} />}
       {item.kind === 'topic' && <FavouriteButton topic={item.label} isFavourite={item.isFavourite} onFavourite={onFavourite} />}
-      {item.kind === 'group' && <GroupMark connection={connection} group={item.label} />}
+      {item.kind === 'group' && <GroupLagBadge connection={connection} group={item.label} />}
     </div>
   )
 }, isSameData)
@@ -273,12 +285,12 @@ const HeadingTools = ({ item, onFold }: { readonly item: Heading; readonly onFol
       {texts.tree.showAll}
     </span>
     <FoldButton item={item} onFold={onFold} />
-    {item.route.kind === 'topics' && <SearchTopics connection={item.route.connection} />}
-    {item.route.kind === 'topics' && <CreateTopic route={item.route} />}
+    {item.route.kind === 'topics' && <SearchTopicsButton connection={item.route.connection} />}
+    {item.route.kind === 'topics' && <CreateTopicButton route={item.route} />}
   </>
 )
 
-const SearchTopics = ({ connection }: { readonly connection: string }) => (
+const SearchTopicsButton = ({ connection }: { readonly connection: string }) => (
   <button
     type="button"
     tabIndex={-1}
@@ -294,7 +306,7 @@ const SearchTopics = ({ connection }: { readonly connection: string }) => (
   </button>
 )
 
-function CreateTopic({ route }: { readonly route: RouteOf<'topics'> }) {
+function CreateTopicButton({ route }: { readonly route: RouteOf<'topics'> }) {
   const isWritable = useConnection(route.connection)?.readOnly === false
   if (!isWritable) return null
   return (
@@ -355,13 +367,13 @@ const FavouriteButton = ({ topic, isFavourite, onFavourite }: FavouriteProps) =>
 )
 
 /** Shows a badge with the group's lag if the group has a finding that calls for one. */
-function GroupMark({ connection, group }: { readonly connection: string; readonly group: string }) {
+function GroupLagBadge({ connection, group }: { readonly connection: string; readonly group: string }) {
   const watchedGroup = useGroup(connection, group)
+  if (watchedGroup?.finding?.hasBadge !== true) return null
+  const { finding, lag } = watchedGroup
   return (
-    watchedGroup?.finding?.hasBadge === true && (
-      <span className={styles.lag} data-tone={levelTones[watchedGroup.finding.level]} title={watchedGroup.finding.sentence}>
-        {formatBadge(watchedGroup.lag)}
-      </span>
-    )
+    <span className={styles.lag} data-tone={levelTones[finding.level]} title={finding.sentence}>
+      {formatBadge(lag)}
+    </span>
   )
 }

@@ -1,9 +1,5 @@
-// Builds the rows of the sidebar as a flat list. From top to bottom, with the kind of each item:
-// - Fixed links such as Overview (`entry`).
-// - The Topics `heading`, then the topics (`topic`). The changelog and repartition topics of a Streams application are nested
-// under one row (`application`). Then come a count of the topics beyond the limit (`more`), and a switch for internal topics (`internal`).
-// - The Groups `heading`, then the groups (`group`), and again `more`.
-// Each item has a unique key, such as `topic orders` or `group billing`.
+// Builds the rows of the sidebar as a flat list: first the fixed links such as Overview, then the Topics section, then the Groups
+// section. The changelog and repartition topics of a Kafka Streams application are nested under one row.
 import { type LucideIcon, ChevronDown, ChevronRight, Ellipsis, Eye, EyeOff, Sheet, Split } from 'lucide-react'
 import { findStreamsApplication } from '../../../src-main/shared/streams-topics.ts'
 import { isShareGroup } from '../../../src-main/shared/wording/member-name.ts'
@@ -19,27 +15,57 @@ const treeTexts = texts.tree
 /** How many topics, and how many groups, are listed. A final row says how many more there are. */
 export const namesMax = 200
 
+export type TreeItem = HeadingItem | LinkItem | TopicItem | GroupItem | ApplicationItem | InternalSwitchItem
+
 interface TreeItemBase {
+  /** Unique in the tree, such as `topic orders` or `group billing`. */
   readonly key: string
   readonly label: string
   /** The Streams application that the item is nested under. */
   readonly application?: string
 }
-export type TreeItem =
-  /** The heading of a part of the tree. Its route opens the full list of that part. */
-  | (TreeItemBase & { readonly kind: 'heading'; readonly route: Route; readonly isOpen: boolean })
-  | (TreeItemBase & { readonly kind: 'entry' | 'more'; readonly icon: LucideIcon; readonly route: Route })
-  | (TreeItemBase & {
-      readonly kind: 'topic'
-      readonly icon: LucideIcon
-      readonly route: Route
-      readonly isFavourite: boolean
-      readonly note: string | undefined
-    })
-  | (TreeItemBase & { readonly kind: 'group'; readonly icon: LucideIcon; readonly route: Route })
-  /** The internal topics of a Streams application. */
-  | (TreeItemBase & { readonly kind: 'application'; readonly icon: LucideIcon; readonly isOpen: boolean; readonly count: number })
-  | (TreeItemBase & { readonly kind: 'internal'; readonly icon: LucideIcon })
+
+/** The heading of the Topics or Groups section. Its route opens the full list. */
+interface HeadingItem extends TreeItemBase {
+  readonly kind: 'heading'
+  readonly route: Route
+  readonly isOpen: boolean
+}
+
+/** A fixed link at the top (`entry`), or the row that says how many more names there are (`more`). */
+interface LinkItem extends TreeItemBase {
+  readonly kind: 'entry' | 'more'
+  readonly icon: LucideIcon
+  readonly route: Route
+}
+
+interface TopicItem extends TreeItemBase {
+  readonly kind: 'topic'
+  readonly icon: LucideIcon
+  readonly route: Route
+  readonly isFavourite: boolean
+  readonly note: string | undefined
+}
+
+interface GroupItem extends TreeItemBase {
+  readonly kind: 'group'
+  readonly icon: LucideIcon
+  readonly route: Route
+}
+
+/** A Streams application, which expands to show its `count` topics. */
+interface ApplicationItem extends TreeItemBase {
+  readonly kind: 'application'
+  readonly icon: LucideIcon
+  readonly isOpen: boolean
+  readonly count: number
+}
+
+/** Shows or hides Kafka's internal topics. */
+interface InternalSwitchItem extends TreeItemBase {
+  readonly kind: 'internal-switch'
+  readonly icon: LucideIcon
+}
 
 export interface TreeInput {
   readonly connection: string
@@ -48,10 +74,10 @@ export interface TreeInput {
   readonly favourites: ReadonlySet<string>
   readonly notes: ReadonlyMap<string, string>
   readonly showInternal: boolean
-  /** The keys of the collapsed sections. */
-  readonly closed: readonly string[]
+  /** The keys of the collapsed headings. */
+  readonly collapsedSections: readonly string[]
   /** The keys of the expanded applications. */
-  readonly expanded: ReadonlySet<string>
+  readonly expandedApplications: ReadonlySet<string>
   readonly connectionKind: ConnectionKind
   /** The key of the current page's item, which is listed even if it would be collapsed, hidden or beyond the limit. */
   readonly currentKey: string | undefined
@@ -63,6 +89,7 @@ export function findItemKey(route: Route): string | undefined {
   if (route.kind === 'group') return `group ${route.group}`
   if (route.kind === 'topics' || route.kind === 'trace') return 'topics'
   if (route.kind === 'groups') return 'groups'
+  // The key of a fixed link is its title.
   if (route.kind === 'subject') return entryOf('schemas')?.title
   if (route.kind === 'connector') return entryOf('connect')?.title
   return entryOf(route.kind)?.title
@@ -76,7 +103,7 @@ const parseItemName = (kind: 'topic' | 'group', key: string | undefined): string
 export function treeItems(input: TreeInput): TreeItem[] {
   const { connection } = input
   const section = (key: 'topics' | 'groups', items: TreeItem[]): TreeItem[] => {
-    const isOpen = !input.closed.includes(key)
+    const isOpen = !input.collapsedSections.includes(key)
     return [
       { kind: 'heading', key, label: pageOf(key).title, isOpen, route: { kind: key, connection } },
       ...items.filter(item => isOpen || item.key === input.currentKey),
@@ -101,13 +128,13 @@ function topicItems(input: TreeInput): TreeItem[] {
   const favouriteTopics = userTopics.filter(topic => favourites.has(topic.name))
   const otherTopics = userTopics.filter(topic => !favourites.has(topic.name))
   const rows = [...favouriteTopics, ...foldApplications(otherTopics, input.groups ?? [])]
-  const listTopics = (row: TopicOutline | Application) => (isApplication(row) ? row.topics : [row])
   const currentTopic = parseItemName('topic', currentKey)
   const isCurrent = ({ name }: TopicOutline) => name === currentTopic
-  const listedRows = rows.filter((row, at) => at < namesMax || listTopics(row).some(isCurrent))
+  const listedRows = rows.filter((row, index) => index < namesMax || listTopics(row).some(isCurrent))
+  const unlistedCount = userTopics.length - listedRows.flatMap(listTopics).length
   return [
     ...listedRows.flatMap(row => (isApplication(row) ? applicationItems(row, input) : [topicItem(row, input)])),
-    ...createMoreItems(userTopics.length - listedRows.flatMap(listTopics).length, { kind: 'topics', connection }),
+    ...createMoreItems(unlistedCount, { kind: 'topics', connection }),
     ...(internalTopics.length === 0 ? [] : [internalSwitch(internalTopics.length, showInternal)]),
     ...internalTopics.filter(topic => showInternal || isCurrent(topic)).map(topic => topicItem(topic, input)),
   ]
@@ -130,8 +157,9 @@ interface Application {
 }
 
 const isApplication = (row: TopicOutline | Application): row is Application => 'topics' in row
+const listTopics = (row: TopicOutline | Application): readonly TopicOutline[] => (isApplication(row) ? row.topics : [row])
 
-/** Replaces each Streams application's internal topics with one row, at the position of the first. A single topic stays as it is. */
+/** Replaces each Streams application's topics with one row, at the position of the first. An application with one topic gets no row. */
 function foldApplications(topics: readonly TopicOutline[], groups: readonly GroupName[]): (TopicOutline | Application)[] {
   const applicationIds = findApplicationIds(groups)
   const topicsById = new Map<string, TopicOutline[]>()
@@ -146,7 +174,7 @@ function foldApplications(topics: readonly TopicOutline[], groups: readonly Grou
       rows.push({ id, topics: applicationTopics })
     }
   }
-  return rows.map(row => (isApplication(row) && row.topics.length === 1 ? (row.topics[0] ?? row) : row))
+  return rows.flatMap<TopicOutline | Application>(row => (isApplication(row) && row.topics.length === 1 ? row.topics : row))
 }
 
 const applicationIdsByGroupList = new WeakMap<readonly GroupName[], ReadonlySet<string>>()
@@ -162,14 +190,12 @@ function findApplicationIds(groups: readonly GroupName[]): ReadonlySet<string> {
 
 function applicationItems({ id, topics }: Application, input: TreeInput): TreeItem[] {
   const key = `application ${id}`
-  const isOpen = input.expanded.has(key)
-  const listedTopics = topics.filter(({ name }, at) => (isOpen && at < namesMax) || `topic ${name}` === input.currentKey)
-  const children = [
-    ...listedTopics.map(topic => topicItem(topic, input)),
-    ...(isOpen
-      ? createMoreItems(topics.length - listedTopics.length, { kind: 'topics', connection: input.connection }, key)
-      : []),
-  ]
+  const isOpen = input.expandedApplications.has(key)
+  const currentTopic = parseItemName('topic', input.currentKey)
+  const listedTopics = topics.filter(({ name }, index) => (isOpen && index < namesMax) || name === currentTopic)
+  const unlistedCount = topics.length - listedTopics.length
+  const moreItems = isOpen ? createMoreItems(unlistedCount, { kind: 'topics', connection: input.connection }, key) : []
+  const children = [...listedTopics.map(topic => topicItem(topic, input)), ...moreItems]
   return [
     { kind: 'application', key, label: id, icon: isOpen ? ChevronDown : ChevronRight, isOpen, count: topics.length },
     ...children.map(item => ({ ...item, application: id })),
@@ -178,7 +204,7 @@ function applicationItems({ id, topics }: Application, input: TreeInput): TreeIt
 
 function groupItems({ connection, groups = [], currentKey }: TreeInput): TreeItem[] {
   const currentGroup = parseItemName('group', currentKey)
-  const listedGroups = groups.filter(({ group }, at) => at < namesMax || group === currentGroup)
+  const listedGroups = groups.filter(({ group }, index) => index < namesMax || group === currentGroup)
   const items = listedGroups.map(
     (group): TreeItem => ({
       kind: 'group',
@@ -191,11 +217,11 @@ function groupItems({ connection, groups = [], currentKey }: TreeInput): TreeIte
   return [...items, ...createMoreItems(groups.length - listedGroups.length, { kind: 'groups', connection })]
 }
 
-/** The badge of a group that has a finding. */
+/** The badge of a group that has a finding: its lag, or `!` if it has no known lag. */
 export const formatBadge = (lag: Lag): string => ((knownRecords(lag) ?? 0) > 0 ? formatLag(lag, 'short') : '!')
 
 const internalSwitch = (count: number, isShown: boolean): TreeItem => ({
-  kind: 'internal',
+  kind: 'internal-switch',
   key: 'internal',
   icon: isShown ? EyeOff : Eye,
   label: isShown ? treeTexts.hideInternal(count) : treeTexts.showInternal(count),

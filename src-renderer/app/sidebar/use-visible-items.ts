@@ -5,8 +5,8 @@ import { useLatestValue } from '../../bridge/use-latest-value.ts'
 import type { TreeItem } from './tree-items.ts'
 
 /**
- * Reports the topics and groups that are scrolled into view in the sidebar. A cluster that is too large to be read in each poll
- * is sampled in turns, and the visible names then come first. `tree` has one `treeitem` element for each item.
+ * Reports the topics and groups that are scrolled into view in the sidebar. A large cluster is polled a part at a time,
+ * starting with the names on screen. `tree` has one `treeitem` element for each item.
  */
 export function useVisibleItems(connection: string, tree: RefObject<HTMLElement | null>, items: readonly TreeItem[]): void {
   const reportVisibleNames = useOnScreen(connection)
@@ -22,7 +22,7 @@ export function useVisibleItems(connection: string, tree: RefObject<HTMLElement 
       for (const { target, isIntersecting } of entries)
         if (isIntersecting) visibleRows.add(target)
         else visibleRows.delete(target)
-      const visibleItems = latestItems.current.filter((_, at) => visibleRows.has(rows[at] as Element))
+      const visibleItems = latestItems.current.filter((_, index) => visibleRows.has(rows[index] as Element))
       const listNames = (kind: TreeItem['kind']) => visibleItems.filter(item => item.kind === kind).map(item => item.label)
       reportVisibleNames({ groups: listNames('group'), topics: listNames('topic') })
     })

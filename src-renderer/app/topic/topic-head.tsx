@@ -64,14 +64,14 @@ export function TopicHead({ route, detail, groupsBadge }: TopicHeadProps) {
   )
 }
 
-/** Probes the topic for dead-letter records once, and keeps polling while it is empty or unreachable. */
+/** Checks whether the topic contains dead-letter records. It keeps polling only while the topic is empty or unreachable. */
 function useHasDeadLetters(connection: string, topic: string): boolean {
   const [isPolling, setPolling] = useState(false)
-  const { data, failure } = useCall('deadLetters.probe', { connection, topic }, isPolling ? { refreshMs: 5_000 } : {})
+  const { data: content, failure } = useCall('deadLetters.probe', { connection, topic }, isPolling ? { refreshMs: 5_000 } : {})
   const isTransientFailure = failure?.code === 'UNREACHABLE' || failure?.retriable === true
-  const isUndecided = data === undefined ? isTransientFailure : data === 'empty'
-  if (isPolling !== isUndecided) setPolling(isUndecided)
-  return data === 'letters'
+  const shouldPoll = content === undefined ? isTransientFailure : content === 'empty'
+  if (isPolling !== shouldPoll) setPolling(shouldPoll)
+  return content === 'letters'
 }
 
 interface TopicFactsProps {
@@ -107,8 +107,9 @@ function TopicSubjects({ connection, topic }: { readonly connection: string; rea
   const hasRegistry = (useConnection(connection)?.registry ?? null) !== null
   const subjects = useCall('registry.subjects', hasRegistry ? { connection } : null).data
   const topicSubjects = (subjects ?? []).filter(subject => topicOfSubject(subject, name => name === topic) !== undefined)
-  const looksInternal = topic.startsWith('_')
-  if (!subjects || (topicSubjects.length === 0 && looksInternal)) return null
+  if (!subjects) return null
+  // Don't suggest adding a schema to a topic that looks internal, such as `_schemas`.
+  if (topicSubjects.length === 0 && topic.startsWith('_')) return null
   if (topicSubjects.length === 0)
     return (
       <PageLink route={{ kind: 'subject', connection, subject: `${topic}-value` }} title={topicTexts.addSchemaHint}>

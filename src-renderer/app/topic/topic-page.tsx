@@ -1,12 +1,7 @@
-import { useEffect, useRef, useState, type ReactNode } from 'react'
+import { useEffect, useState, type ReactNode } from 'react'
 import { ActiveTab, useIsActiveTab } from '../../bridge/active.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { useStream } from '../../bridge/use-stream.ts'
-import { Inspector } from '../../features/inspector/inspector.tsx'
-import { RowStepper, type StepRow } from '../../features/messages/grid/list-frame.ts'
-import { findTabState } from '../../features/messages/reading/tab-state.ts'
-import { MessagesView } from '../../features/messages/messages-view.tsx'
-import type { SidePane } from '../../features/messages/use-messages.ts'
 import { StorageView } from '../../features/storage/storage-view.tsx'
 import { ConfigView } from '../../features/topics/config/config-view.tsx'
 import { ConsumersView } from '../../features/topics/consumers-view.tsx'
@@ -16,15 +11,15 @@ import { createGroupsBadge, TopicHeadline } from '../../features/topics/topic-he
 import { TopicClients } from '../../features/topics/topic-clients.tsx'
 import { useTopicMarks } from '../../common/topics/topic-marks.ts'
 import { routeId } from '../../navigation/route.ts'
-import type { Route, RouteOf } from '../../navigation/pages.ts'
-import { changeTopicPage, closeTab } from '../../navigation/tabs.ts'
+import type { RouteOf } from '../../navigation/pages.ts'
+import { closeTab } from '../../navigation/tabs.ts'
 import { RecentStrip } from '../../timeline/recent-strip.tsx'
 import { Button } from '../../widgets/controls/button.tsx'
 import { Page } from '../../widgets/layout/layout.tsx'
 import { Banner } from '../../widgets/display/states.tsx'
 import { TopicHead } from './topic-head.tsx'
+import { TopicMessages } from './topic-messages.tsx'
 import { TopicKeysPane, TopicDeadLetters } from './topic-views.tsx'
-import { InspectorSplit } from './inspector-split.tsx'
 import { texts } from '../texts.ts'
 import styles from '../app.module.css'
 import type { TopicDetail } from '../../../src-main/contract/views/topics.ts'
@@ -33,9 +28,12 @@ import { FileExport } from '../../features/messages/transfer/file-export.tsx'
 import { ImportDialog } from '../../features/messages/transfer/import-dialog.tsx'
 import { usePageAction } from '../../navigation/page-actions.ts'
 
-type TopicRoute = Extract<Route, { kind: 'topic' }>
+type TopicRoute = RouteOf<'topic'>
 
-/** The title bar of a topic and one of its views. */
+/**
+ * The page of a topic: its header and the selected view. The views that list records stay mounted while another one is shown, and
+ * start afresh if the topic is deleted and created again.
+ */
 export function TopicPage({ route }: { readonly route: TopicRoute }) {
   const { connection, topic, view } = route
   const detail = useCall('topics.detail', { connection, topic }, { refreshMs: 5_000 })
@@ -47,7 +45,7 @@ export function TopicPage({ route }: { readonly route: TopicRoute }) {
       {(view === 'partitions' || view === 'consumers') && <TopicClients connection={connection} topic={topic} />}
       {(view === 'messages' || view === 'keys') && <ScanCache connection={connection} topic={topic} />}
       <KeepMounted key={`messages ${timesRecreated}`} isShown={view === 'messages'}>
-        <Messages route={route} isRecreated={timesRecreated > 0} />
+        <TopicMessages route={route} isRecreated={timesRecreated > 0} />
       </KeepMounted>
       <KeepMounted key={`keys ${timesRecreated}`} isShown={view === 'keys'}>
         <TopicKeysPane route={route} />
@@ -89,7 +87,11 @@ function TopicHeader({ route, detail, isGone }: TopicHeaderProps) {
       {note !== undefined && <TopicNote route={route} note={note} />}
       {isGone && <TopicGone route={route} />}
       {diagnosis !== undefined && (
-        <TopicHeadline connection={connection} diagnosis={diagnosis} onlyTrouble={!['partitions', 'consumers'].includes(view)} />
+        <TopicHeadline
+          connection={connection}
+          diagnosis={diagnosis}
+          showsOnlyTopicProblems={view !== 'partitions' && view !== 'consumers'}
+        />
       )}
     </>
   )
@@ -111,11 +113,6 @@ const TopicGone = ({ route }: { readonly route: TopicRoute }) => (
   </Banner>
 )
 
-interface MessagesProps {
-  readonly route: TopicRoute
-  readonly isRecreated: boolean
-}
-
 /** Stays mounted while another view is shown, so that scroll position and selection are still there on return. */
 function KeepMounted({ isShown, children }: { readonly isShown: boolean; readonly children: ReactNode }) {
   const isActiveTab = useIsActiveTab()
@@ -126,78 +123,6 @@ function KeepMounted({ isShown, children }: { readonly isShown: boolean; readonl
     <div hidden={!isShown} className={styles.keptView}>
       <ActiveTab value={isActiveTab && isShown}>{children}</ActiveTab>
     </div>
-  )
-}
-
-/** What the message list shows, such as its query. It is stored in the URL, as the route's `shown`. */
-type ListState = NonNullable<TopicRoute['shown']>
-
-/** The states that the message list itself wrote to the URL, as opposed to those that came from links. */
-const statesWrittenByList = new WeakSet<ListState>()
-
-/** Keeps the message list and the URL in sync: remounts the list when a link specifies another state, and writes changes to the URL. */
-function useUrlState(route: TopicRoute): readonly [mountCount: number, writeToUrl: (shown: ListState | undefined) => void] {
-  const { shown, view } = route
-  // The state that was last seen in the URL. `mountCount` is part of the list's key, so increasing it remounts the list.
-  const [synced, setSynced] = useState({ shown, mountCount: 0 })
-  if (view === 'messages' && shown !== undefined && shown !== synced.shown) {
-    const isAlreadyShown = statesWrittenByList.has(shown) || JSON.stringify(shown) === JSON.stringify(synced.shown)
-    setSynced({ shown, mountCount: synced.mountCount + (isAlreadyShown ? 0 : 1) })
-  }
-  // Restore the state in the URL after returning from another view, whose URL does not include it.
-  useEffect(() => {
-    if (view === 'messages' && shown === undefined && synced.shown !== undefined) changeTopicPage(route, { shown: synced.shown })
-  }, [view, shown, synced.shown, route])
-  const writeToUrl = (nextState: ListState = {}) => {
-    statesWrittenByList.add(nextState)
-    changeTopicPage(route, { shown: nextState })
-  }
-  return [synced.mountCount, writeToUrl]
-}
-
-function Messages({ route, isRecreated }: MessagesProps) {
-  const { connection, topic, at } = route
-  const [mountCount, onShown] = useUrlState(route)
-  const [inspectedRecord, setInspectedRecord] = useState<{ partition: number; offset: number } | null>(() => {
-    const tabState = findTabState({ connection, topic, at, isRecreated })
-    return tabState?.isInspecting === true ? tabState.selected : null
-  })
-  const stepper = useRef<StepRow>(null)
-  const withInspector = (list: ReactNode, { highlight, panel, onStats }: SidePane) => (
-    <InspectorSplit
-      list={list}
-      inspector={
-        inspectedRecord === null ? (
-          panel
-        ) : (
-          <Inspector
-            connection={connection}
-            topic={topic}
-            record={inspectedRecord}
-            highlight={highlight}
-            onStep={step => stepper.current?.(step)}
-            onStats={onStats}
-            onClose={() => setInspectedRecord(null)}
-          />
-        )
-      }
-    />
-  )
-  return (
-    <RowStepper value={stepper}>
-      <MessagesView
-        key={`${JSON.stringify(at ?? null)} ${mountCount}`}
-        connection={connection}
-        topic={topic}
-        at={at}
-        isRecreated={isRecreated}
-        shown={route.shown}
-        onShown={onShown}
-        onInspect={setInspectedRecord}
-        isInspecting={inspectedRecord !== null}
-        withInspector={withInspector}
-      />
-    </RowStepper>
   )
 }
 
@@ -226,7 +151,7 @@ function wasRecreated(before: TopicDetail, now: TopicDetail): boolean {
 }
 
 /** The export and import dialogs for a whole topic, opened from the palette. Partial exports are in the Messages view's menu. */
-function TopicTransfer({ route }: { readonly route: RouteOf<'topic'> }) {
+function TopicTransfer({ route }: { readonly route: TopicRoute }) {
   const { connection, topic } = route
   const [dialog, setDialog] = useState<'export' | 'import' | null>(null)
   usePageAction(route, 'export-topic', () => setDialog('export'))

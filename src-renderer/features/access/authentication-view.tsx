@@ -6,7 +6,7 @@ import styles from './access.module.css'
 import { summarizeClient } from './client-summary.ts'
 import { localTexts } from './local-texts.ts'
 
-const words = localTexts.signIns
+const words = localTexts.authentication
 
 /** Shows how each client fared on the secured listener, which matters most during a security fault. */
 export function AuthenticationView({
@@ -47,7 +47,7 @@ function Clients({
     <table className={styles.table} aria-label={words.clients}>
       <thead>
         <tr>
-          {[words.application, words.user, words.connections, words.story].map(title => (
+          {[words.application, words.user, words.connections, words.status].map(title => (
             <th key={title} scope="col">
               {title}
             </th>

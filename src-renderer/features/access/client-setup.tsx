@@ -23,7 +23,7 @@ const localAccess = { kind: 'access', connection: 'local' } as const
 
 /** Shown for a cluster without an authorizer. For the local cluster, it offers to enable security. */
 export function UnsecuredCluster({ isLocal, onSecured }: { readonly isLocal: boolean; readonly onSecured: () => Promise<void> }) {
-  const words = texts.open
+  const words = texts.unsecured
   const { failure, isRunning, run } = useAction(async () => {
     await bridge.call('local.secure', {})
     await onSecured()
@@ -40,7 +40,7 @@ export function UnsecuredCluster({ isLocal, onSecured }: { readonly isLocal: boo
         )
       }
     >
-      {isLocal ? words.local : words.foreign}
+      {isLocal ? words.local : words.remote}
       {failure !== undefined && <FailureText failure={failure} />}
     </EmptyState>
   )
@@ -57,7 +57,7 @@ export function ClientSetup({ reload, security }: SecuredProps) {
     <section className={styles.secured} aria-label={isUnencrypted ? words.unencryptedTitle : words.title}>
       <header>
         <Lock className="good" aria-hidden />
-        <Headline tone="good" main={words.main} rest={words.rest(isPlainClosed, isUnencrypted)} />
+        <Headline tone="good" main={words.headline} rest={words.headlineDetail(isPlainClosed, isUnencrypted)} />
       </header>
       <dl>
         <dt>{words.address}</dt>

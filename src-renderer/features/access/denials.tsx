@@ -16,7 +16,7 @@ import { findCompanion, type AclProposal, proposeAcls, listOpenDenials } from '.
 import { localTexts } from './local-texts.ts'
 import type { AccessCluster } from './use-access.ts'
 
-const words = localTexts.refusals
+const words = localTexts.denials
 
 const keyOf = ({ host, operation, principal, resource, resourceType }: RefusalView): string =>
   JSON.stringify([principal, operation, resourceType, resource, host])
@@ -61,7 +61,7 @@ export function Denials({ acls, cluster, activity }: DenialsProps) {
         .map(client => (
           <div key={clientKey(client)} className={styles.shutOut}>
             <p className="grow">
-              <b>{words.shutOut(client)}</b> {summarizeClient(client, null, nowMs).text}
+              <b>{words.rejectedClient(client)}</b> {summarizeClient(client, null, nowMs).text}
             </p>
             <Button tone="quiet" onClick={() => ignore(clientKey(client))}>
               {words.ignore}
@@ -105,7 +105,7 @@ function Denial({ acls, cluster, denial, onIgnore, activity }: DenialProps) {
             formatTime(denial.firstMs, timeZone, 'time').slice(0, 8),
             words.client(denial.clientId, denial.host),
           )}{' '}
-          {offers.length > 1 && words.undecided}
+          {offers.length > 1 && words.describeHint}
         </p>
         <div className={styles.buttons}>
           {offers.map(offer => (
@@ -113,10 +113,10 @@ function Denial({ acls, cluster, denial, onIgnore, activity }: DenialProps) {
               key={offer.kind}
               tone={isMinor(offer) ? 'quiet' : 'primary'}
               disabled={allow.isRunning}
-              disabledReason={cluster.readOnly ?? (denial.isDenied ? words.denied : undefined)}
+              disabledReason={cluster.readOnly ?? (denial.isDenied ? words.blockedByDenyAcl : undefined)}
               onClick={() => void allow.run(offer)}
             >
-              {isMinor(offer) ? words.onlyDescribe : words.offers[offer.kind]}
+              {isMinor(offer) ? words.onlyDescribe : words.allowButtons[offer.kind]}
             </Button>
           ))}
           <Button tone="quiet" onClick={onIgnore}>
@@ -127,8 +127,8 @@ function Denial({ acls, cluster, denial, onIgnore, activity }: DenialProps) {
         {companion !== undefined && !denial.isDenied && (
           <div className={styles.companion}>
             <TextField
-              label={words.companions[companion.resourceType]}
-              {...(companion.resource === '*' ? { hint: words.unnamed(companion.resourceType) } : {})}
+              label={words.relatedResources[companion.resourceType]}
+              {...(companion.resource === '*' ? { hint: words.unknownResourceHint(companion.resourceType) } : {})}
               value={typed ?? companion.resource}
               onChange={setTyped}
               mono
@@ -138,7 +138,7 @@ function Denial({ acls, cluster, denial, onIgnore, activity }: DenialProps) {
       </div>
       <div className={styles.proposal}>
         {denial.isDenied ? (
-          <b>{words.denied}</b>
+          <b>{words.blockedByDenyAcl}</b>
         ) : (
           <Proposals offers={offers.filter(it => !isMinor(it))} server={cluster.server} />
         )}
@@ -150,7 +150,11 @@ function Denial({ acls, cluster, denial, onIgnore, activity }: DenialProps) {
 const Proposals = ({ offers, server }: { readonly offers: readonly AclProposal[]; readonly server: string }) => (
   <>
     {offers.map(({ acls, kind }) => (
-      <CommandPreview key={kind} title={words.proposal(words.offers[kind])} commands={[formatAclCommands(acls, server)]} />
+      <CommandPreview
+        key={kind}
+        title={words.previewTitle(words.allowButtons[kind])}
+        commands={[formatAclCommands(acls, server)]}
+      />
     ))}
     <p className="muted">{words.nothingElse}</p>
   </>

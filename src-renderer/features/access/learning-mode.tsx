@@ -197,7 +197,7 @@ export function LearningStatus({ cluster, permissions, reload, acls }: LearningP
         return (
           <section key={principal} className={styles.learning} aria-label={words.result(principal)}>
             <header>
-              <Headline tone="info" main={words.running(principal)} rest={words.noted(needed.length)} />
+              <Headline tone="info" main={words.running(principal)} rest={words.progress(needed.length)} />
               <Button tone="primary" disabled={finish.isRunning} onClick={() => void finish.run(principal)}>
                 {words.finish}
               </Button>

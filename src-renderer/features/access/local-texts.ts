@@ -11,16 +11,17 @@ function describeResource(type: string, name: string): string {
 
 /** UI text for the features that only the local cluster has. */
 export const localTexts = {
-  /** The connection details of a cluster with TLS or SASL. `main` is the headline, and `rest` the sentence after it. */
+  /** The connection details of a cluster with TLS or SASL. */
   secured: {
     title: 'Connect with TLS and SASL',
     unencryptedTitle: 'Connect with SASL',
-    main: 'This cluster is secured.',
-    rest: (isPlainClosed: boolean, isUnencrypted: boolean) =>
-      isPlainClosed
+    headline: 'This cluster is secured.',
+    headlineDetail: (isPlaintextListenerClosed: boolean, isUnencrypted: boolean) =>
+      isPlaintextListenerClosed
         ? 'All applications must authenticate.'
         : `Applications can authenticate ${isUnencrypted ? 'without' : 'over'} TLS.`,
     users: 'Users',
+    // These two texts follow a user name.
     application: 'is for your applications. The settings below use it.',
     administrator: 'is a super user. Its settings are in the folder below.',
     address: 'Address',
@@ -69,22 +70,24 @@ export const localTexts = {
   },
 
   /** The list of requests that ACLs have denied, with buttons that add the missing ACLs. */
-  refusals: {
+  denials: {
     label: 'Denied requests',
     title: (principal: string, operation: string, resourceType: string, resourceName: string) =>
       `${principalName(principal)} may not ${formatOperation(operation)} ${describeResource(resourceType, resourceName)}`.trim(),
     detail: (count: number, since: string, client: string) => `Denied ${plural(count, 'time')} since ${since}: ${client}.`,
     client: (id: string, host: string) => (id === '' ? `a client at ${host}` : `client ${id} at ${host}`),
-    proposal: (offer: string) => `“${offer}” adds`,
+    /** The title above the ACLs that a button would add. */
+    previewTitle: (buttonLabel: string) => `“${buttonLabel}” adds`,
     nothingElse: 'No other permissions are granted. You can undo this.',
-    shutOut: ({ clientId, host, user }: ClientView) =>
+    rejectedClient: ({ clientId, host, user }: ClientView) =>
       `${clientId === '' ? 'A client' : `Client ${clientId}`} at ${host} cannot ${user === '' ? 'connect' : `authenticate as ${user}`}.`,
-    denied: 'A deny ACL blocks this. Delete that ACL to allow it.',
-    offers: { read: 'Allow Read', write: 'Allow Write', exact: 'Allow this' },
+    blockedByDenyAcl: 'A deny ACL blocks this. Delete that ACL to allow it.',
+    allowButtons: { read: 'Allow Read', write: 'Allow Write', exact: 'Allow this' },
     onlyDescribe: 'Allow Describe only',
-    undecided: 'Clients need this before they can produce or consume.',
-    companions: { GROUP: 'Consumer group', TOPIC: 'Topic to read' },
-    unnamed: (type: string) => `The client has not used a ${resourceNoun(type)} yet. Enter * for all, or leave empty for none.`,
+    describeHint: 'Clients need this before they can produce or consume.',
+    relatedResources: { GROUP: 'Consumer group', TOPIC: 'Topic to read' },
+    unknownResourceHint: (type: string) =>
+      `The client has not used a ${resourceNoun(type)} yet. Enter * for all, or leave empty for none.`,
     ignore: 'Ignore',
     allowed: 'Allowed',
     undo: 'Undo',
@@ -92,7 +95,7 @@ export const localTexts = {
   },
 
   /** The table of applications that have tried to authenticate. */
-  signIns: {
+  authentication: {
     hint: 'Test how they handle an expired certificate, a changed password or a revoked permission.',
     addFault: 'Add a fault…',
     clients: 'Client activity',
@@ -100,7 +103,7 @@ export const localTexts = {
     application: 'Application',
     user: 'User',
     connections: 'Connections',
-    story: 'Status',
+    status: 'Status',
     unnamed: 'Unidentified attempts',
   },
 
@@ -113,7 +116,7 @@ export const localTexts = {
     user: 'Application’s user',
     begin: 'Allow everything and learn',
     running: (principal: string) => `${principalName(principal)} temporarily has full access.`,
-    noted: (count: number) => `Run the application. It has used ${plural(count, 'permission')} so far.`,
+    progress: (count: number) => `Run the application. It has used ${plural(count, 'permission')} so far.`,
     finish: 'Finish',
     needed: 'Required permissions',
     deleted: 'ACLs to be deleted',

@@ -52,21 +52,13 @@ export function MatrixView({ administrator, acls, activity, topics, users }: Mat
   const principals = useMemo(() => filterOrKeepAll(allPrincipals, search), [allPrincipals, search])
   const columns = useMemo(() => buildTopicColumns(filterOrKeepAll(topics, search)), [topics, search])
   const shownPrincipals = useMemo(() => principals.slice(0, rowsMax), [principals, rowsMax])
-  const resources = useMemo(() => topics.map(name => ({ type: 'TOPIC', name })), [topics])
-  const { byUser, failure } = useVerdicts(acls, shownPrincipals, resources)
-  const rows = useMemo(
-    () =>
-      shownPrincipals.flatMap(principal => {
-        const verdicts = byUser?.get(principal)
-        return verdicts === undefined ? [] : [buildMatrixRow(principal, verdicts, columns, acls, activity)]
-      }),
-    [shownPrincipals, byUser, columns, acls, activity],
-  )
+  const { rows, failure } = useMatrixRows(shownPrincipals, columns, { acls, topics, activity })
   if (allPrincipals.length === 0) return <EmptyState title={matrixTexts.noAcls}>{matrixTexts.noAclsHint}</EmptyState>
   const superUser = `User:${administrator}`
+  const hasSearchField = allPrincipals.length > usersWithoutSearchMax || topics.length > topicsWithoutSearchMax
   return (
     <div className={styles.part}>
-      {(allPrincipals.length > usersWithoutSearchMax || topics.length > topicsWithoutSearchMax) && (
+      {hasSearchField && (
         <div className={styles.search}>
           <TextField
             label={matrixTexts.search}
@@ -112,6 +104,25 @@ export function MatrixView({ administrator, acls, activity, topics, users }: Mat
       )}
     </div>
   )
+}
+
+/** Evaluates the ACLs for the users on every topic. A user gets a row once the result has arrived. */
+function useMatrixRows(
+  shownPrincipals: readonly string[],
+  columns: readonly TopicColumn[],
+  { acls, topics, activity }: Pick<MatrixProps, 'acls' | 'topics' | 'activity'>,
+) {
+  const resources = useMemo(() => topics.map(name => ({ type: 'TOPIC', name })), [topics])
+  const { byUser: verdictsByUser, failure } = useVerdicts(acls, shownPrincipals, resources)
+  const rows = useMemo(
+    () =>
+      shownPrincipals.flatMap(principal => {
+        const verdicts = verdictsByUser?.get(principal)
+        return verdicts === undefined ? [] : [buildMatrixRow(principal, verdicts, columns, acls, activity)]
+      }),
+    [shownPrincipals, verdictsByUser, columns, acls, activity],
+  )
+  return { rows, failure }
 }
 
 function MatrixHead({ columns }: { readonly columns: readonly TopicColumn[] }) {
@@ -213,9 +224,9 @@ function GrantMark({ grant, topicCount }: { readonly grant: Grant; readonly topi
 /** A topic column names its topics in its header. A column of other resources does not, so the grant names them. */
 function formatGrant(operationLabel: string, resources: readonly string[], topicCount: number | undefined): string {
   if (topicCount !== undefined)
-    return topicCount > 1 ? matrixTexts.share(operationLabel, resources.length, topicCount) : operationLabel
+    return topicCount > 1 ? matrixTexts.operationOnSome(operationLabel, resources.length, topicCount) : operationLabel
   return resources.length > namesInCellMax
-    ? matrixTexts.count(operationLabel, resources.length)
+    ? matrixTexts.operationWithCount(operationLabel, resources.length)
     : `${operationLabel} ${resources.join(', ')}`
 }
 

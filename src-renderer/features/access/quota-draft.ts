@@ -1,3 +1,4 @@
+// The state of the quota form. It is filled from a saved quota, and `diffQuota` turns it back into the limits to change.
 import { parseSizeBytes } from '../../../src-main/shared/text/amounts.ts'
 import type { QuotaView } from '../../../src-main/contract/views/access.ts'
 import { parseDecimal, type ParsedNumber, parseWholeNumber } from '../../../src-main/shared/text/typed-number.ts'
@@ -28,26 +29,35 @@ export const listEntityTypes = (scope: QuotaScope): readonly EntityType[] => (sc
 export const listLimits = (scope: QuotaScope): readonly LimitName[] =>
   scope === 'ip' ? ['connection_creation_rate'] : limitNames.filter(name => name !== 'connection_creation_rate')
 
+function findScope({ entity }: QuotaView): QuotaScope {
+  const hasUserAndClientId = entity.length === 2
+  return hasUserAndClientId ? 'both' : (entity[0]?.type ?? 'user')
+}
+
 export const createQuotaDraft = (quota: QuotaView | undefined): QuotaDraft => ({
-  scope: quota?.entity.length === 2 ? 'both' : (quota?.entity[0]?.type ?? 'user'),
+  scope: quota === undefined ? 'user' : findScope(quota),
   names: Object.fromEntries(quota?.entity.map(({ name, type }) => [type, name ?? '']) ?? []),
   limits: Object.fromEntries(Object.entries(quota?.limits ?? {}).map(([name, value]) => [name, String(value)])),
 })
 
 export const isInBytes = (name: LimitName): boolean => name.endsWith('byte_rate')
 
+const invalidLimit: ParsedNumber = {}
+
 /** Parses a limit such as `10 MB/s`. The value is null for an empty field, which means no limit, and undefined for invalid input. */
 export function parseLimit(name: LimitName, text = ''): ParsedNumber<number | null> {
   if (text.trim() === '') return { value: null }
   const limit = parseAmount(name, text.trim().replace(/\/s$/, ''))
-  return limit.value !== undefined && limit.value <= 0 ? {} : limit
+  const isTooSmall = limit.value !== undefined && limit.value <= 0
+  return isTooSmall ? invalidLimit : limit
 }
 
 function parseAmount(name: LimitName, text: string): ParsedNumber {
-  const hasNoUnit = /\d$/.test(text)
-  if (isInBytes(name)) return hasNoUnit ? parseWholeNumber(text) : parseSizeBytes(text)
-  // The form is filled with Kafka's values, which have a decimal point.
-  return name === 'connection_creation_rate' ? parseWholeNumber(text) : parseDecimal(text, 'decimal')
+  if (name === 'connection_creation_rate') return parseWholeNumber(text)
+  // The form is filled with Kafka's values, in which a point always starts a fraction and never groups thousands.
+  if (!isInBytes(name)) return parseDecimal(text, 'decimal')
+  const hasUnit = !/\d$/.test(text)
+  return hasUnit ? parseSizeBytes(text) : parseWholeNumber(text)
 }
 
 interface QuotaDiff {

@@ -35,7 +35,7 @@ import { type AccessCluster, refreshMs, reloadTwice } from './use-access.ts'
 const quotaTexts = texts.quotas
 
 const columns: readonly Column<QuotaView>[] = [
-  { id: 'entity', title: quotaTexts.entity, widthPx: 140, grows: true, value: it => quotaTexts.whom(it.entity) },
+  { id: 'entity', title: quotaTexts.entity, widthPx: 140, grows: true, value: it => quotaTexts.describeEntity(it.entity) },
   ...limitNames.map(
     (name): Column<QuotaView> => ({
       id: name,
@@ -54,14 +54,14 @@ const columns: readonly Column<QuotaView>[] = [
 
 type QuotaChange = Pick<ReturnType<typeof diffQuota>, 'entity' | 'limits'>
 type OpenDialog =
-  | { readonly kind: 'change'; readonly quota: QuotaView | undefined }
-  | { readonly kind: 'remove'; readonly quota: QuotaView }
+  /** Without a quota, the dialog adds one. */
+  { readonly kind: 'edit'; readonly quota: QuotaView | undefined } | { readonly kind: 'remove'; readonly quota: QuotaView }
 
 /** Lists the quotas for users, client ids and IP addresses. */
 export function QuotasView({ cluster: { connection, readOnly: readOnlyReason, server } }: { readonly cluster: AccessCluster }) {
   const state = useCall('access.quotas', { connection }, { refreshMs })
   const [dialog, setDialog] = useState<OpenDialog | null>(null)
-  usePageAction({ kind: 'access', connection }, 'add-quota', () => setDialog({ kind: 'change', quota: undefined }))
+  usePageAction({ kind: 'access', connection }, 'add-quota', () => setDialog({ kind: 'edit', quota: undefined }))
   const close = () => setDialog(null)
   const save = async ({ entity, limits }: QuotaChange, title: string) => {
     await bridge.call('access.setQuota', { connection, entity, limits })
@@ -77,13 +77,13 @@ export function QuotasView({ cluster: { connection, readOnly: readOnlyReason, se
       storageKey="access.quotas"
       rowKey={it => JSON.stringify(it.entity)}
       initialSorting={{ column: 'entity', descending: false }}
-      onOpen={quota => readOnlyReason === undefined && setDialog({ kind: 'change', quota })}
+      onOpen={quota => readOnlyReason === undefined && setDialog({ kind: 'edit', quota })}
       rowMenu={quota => [
-        { label: texts.change, disabledReason: readOnlyReason, run: () => setDialog({ kind: 'change', quota }) },
+        { label: texts.change, disabledReason: readOnlyReason, run: () => setDialog({ kind: 'edit', quota }) },
         { label: texts.remove, tone: 'danger', disabledReason: readOnlyReason, run: () => setDialog({ kind: 'remove', quota }) },
       ]}
       tools={
-        <Button disabledReason={readOnlyReason} onClick={() => setDialog({ kind: 'change', quota: undefined })}>
+        <Button disabledReason={readOnlyReason} onClick={() => setDialog({ kind: 'edit', quota: undefined })}>
           {quotaTexts.add}
         </Button>
       }
@@ -97,7 +97,7 @@ export function QuotasView({ cluster: { connection, readOnly: readOnlyReason, se
           quotas === null ? <EmptyState title={quotaTexts.unknown}>{quotaTexts.unknownHint}</EmptyState> : renderTable(quotas)
         }
       </Loaded>
-      {dialog?.kind === 'change' && (
+      {dialog?.kind === 'edit' && (
         <QuotaDialog quota={dialog.quota} server={server} onSave={it => save(it, quotaTexts.saved)} onClose={close} />
       )}
       {dialog?.kind === 'remove' && (
@@ -108,7 +108,7 @@ export function QuotasView({ cluster: { connection, readOnly: readOnlyReason, se
           action={quotaTexts.removeAction}
           run={() => save(buildRemoval(dialog.quota), quotaTexts.removed)}
         >
-          <p>{quotaTexts.removeHint(quotaTexts.whom(dialog.quota.entity))}</p>
+          <p>{quotaTexts.removeHint(quotaTexts.describeEntity(dialog.quota.entity))}</p>
           <CommandPreview commands={[quotaCommand(dialog.quota.entity, buildRemoval(dialog.quota).limits, server)]} />
         </ConfirmDialog>
       )}
@@ -116,6 +116,7 @@ export function QuotasView({ cluster: { connection, readOnly: readOnlyReason, se
   )
 }
 
+/** Kafka deletes a quota when all of its limits are set to null. */
 const buildRemoval = ({ entity, limits }: QuotaView): QuotaChange => ({
   entity: [...entity],
   limits: Object.fromEntries(Object.keys(limits).map(name => [name, null])),
@@ -135,7 +136,7 @@ function QuotaDialog({ onClose, onSave, quota, server }: QuotaProps) {
   const save = useAction(() => onSave(change).then(onClose))
   return (
     <Dialog
-      title={quota === undefined ? quotaTexts.add : quotaTexts.changeTitle(quotaTexts.whom(quota.entity))}
+      title={quota === undefined ? quotaTexts.add : quotaTexts.changeTitle(quotaTexts.describeEntity(quota.entity))}
       isOpen
       onClose={onClose}
       widthPx={620}

@@ -10,9 +10,9 @@ export const tokenTexts = {
   requester: 'Requested by',
   renewers: 'Renewers',
   expires: 'Expires',
-  ends: 'Renewable until',
+  renewableUntil: 'Renewable until',
   missing: 'Delegation tokens are not available here',
-  why: {
+  missingReasons: {
     disabled: 'They require the broker property delegation.token.secret.key, which is set when you secure the local cluster.',
     'not-signed-in': 'Only users who authenticate with a password or certificate can list tokens, and this connection does not.',
   },
@@ -22,7 +22,7 @@ export const tokenTexts = {
   addAction: 'Create token',
   ownerHint: 'The user whose permissions the token has. Defaults to this connection’s user.',
   renewersHint: 'Other principals that may renew or delete the token, separated by commas.',
-  life: 'Maximum lifetime',
+  lifetime: 'Maximum lifetime',
   period: 'Renewal period',
   periodHint: 'For example, 12 h or 7 d. Defaults to the brokers’ maximum.',
   periodWrong: 'Enter a duration such as 12 h or 7 d.',
@@ -113,11 +113,11 @@ export const texts = {
 
   iam: 'This connection uses AWS IAM. Amazon MSK ignores ACLs for IAM identities and applies their IAM policies instead.',
 
-  open: {
+  unsecured: {
     title: 'Access control is off',
     local:
       'Secure this cluster to get TLS, users and permissions, as in production. Your applications keep working on the plaintext listener.',
-    foreign: 'This cluster has no authorizer, so it has no ACLs. To enable them, set authorizer.class.name on the brokers.',
+    remote: 'This cluster has no authorizer, so it has no ACLs. To enable them, set authorizer.class.name on the brokers.',
     secure: 'Secure this cluster',
     securing: 'Securing…',
   },
@@ -144,14 +144,16 @@ export const texts = {
     connections: (count: number) => plural(count, 'connection'),
     more: (count: number) => plural(count, 'more user'),
     refused: (count: number) => `denied ${formatCount(count)}×`,
-    share: (name: string, count: number, total: number) => `${name} ${formatCount(count)}\u00a0of\u00a0${formatCount(total)}`,
-    tooltip: (name: string, list: string, used: number | undefined) =>
-      `${name}: ${list}${used === undefined ? '' : ` (${formatCount(used)} used)`}`,
+    /** For example `read 2 of 5`, in a column of five topics. */
+    operationOnSome: (operationLabel: string, count: number, total: number) =>
+      `${operationLabel} ${formatCount(count)}\u00a0of\u00a0${formatCount(total)}`,
+    tooltip: (operationLabel: string, resourceList: string, usedCount: number | undefined) =>
+      `${operationLabel}: ${resourceList}${usedCount === undefined ? '' : ` (${formatCount(usedCount)} used)`}`,
     used: 'used',
     unused: 'not used',
     unusedSince: 'allowed, but not used since the brokers started',
-    deny: (name: string) => `no ${name}`,
-    count: (name: string, count: number) => `${name} ${formatCount(count)}`,
+    deny: (operationLabel: string) => `no ${operationLabel}`,
+    operationWithCount: (operationLabel: string, count: number) => `${operationLabel} ${formatCount(count)}`,
     superUsersUnknown:
       'Super users have full access without ACLs. This cluster does not report who they are, so their rows may be empty.',
     noAcls: 'No ACLs yet',
@@ -170,11 +172,11 @@ export const texts = {
     because: 'Granted by',
     none: 'nothing',
     noAcl: 'no ACL',
-    acl: (acl: AccessRuleView, name: string) => {
+    acl: (acl: AccessRuleView, resourceName: string) => {
       const permission = acl.permission === 'DENY' ? 'Deny' : 'Allow'
       const forAllUsers = acl.principal === 'User:*' ? ' for all users' : ''
       const fromHost = acl.host === '*' ? '' : `, only from ${acl.host}`
-      return `${permission} ${operation(acl.operation)} on ${name}${forAllUsers}${fromHost}`
+      return `${permission} ${operation(acl.operation)} on ${resourceName}${forAllUsers}${fromHost}`
     },
     more: (count: number) => `${plural(count, 'more resource')}: type part of the name.`,
   },
@@ -203,7 +205,7 @@ export const texts = {
   quotas: {
     noun: 'quota',
     entity: 'Applies to',
-    whom: (entity: QuotaView['entity']) =>
+    describeEntity: (entity: QuotaView['entity']) =>
       entity
         .map(({ name, type }) => (name === null ? `default ${entityNames[type]}` : `${entityNames[type]} ${name}`))
         .join(' with '),
@@ -229,11 +231,12 @@ export const texts = {
     none: 'No quotas',
     noneHint: 'A quota throttles clients that produce, consume or send requests too fast.',
     add: 'Add quota',
-    changeTitle: (whom: string) => `Quota for ${whom}`,
+    changeTitle: (entityText: string) => `Quota for ${entityText}`,
     saved: 'Quota saved',
     removeTitle: 'Delete this quota?',
     removeAction: 'Delete quota',
-    removeHint: (whom: string) => `The limits for ${whom} are removed immediately. A more general quota may then apply.`,
+    removeHint: (entityText: string) =>
+      `The limits for ${entityText} are removed immediately. A more general quota may then apply.`,
     removed: 'Quota deleted',
   },
 }

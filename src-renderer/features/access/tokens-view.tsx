@@ -35,7 +35,7 @@ function buildColumns(timeZone: string): readonly Column<TokenView>[] {
     { id: 'requester', title: words.requester, widthPx: 140, mono: true, hiddenAtFirst: true, value: it => it.requester },
     { id: 'renewers', title: words.renewers, widthPx: 100, grows: true, mono: true, value: it => it.renewers.join(', ') },
     time('expiresMs', words.expires),
-    time('endsMs', words.ends),
+    time('endsMs', words.renewableUntil),
   ]
 }
 
@@ -80,7 +80,7 @@ export function TokensPanel({ cluster }: { readonly cluster: AccessCluster }) {
           view.kind === 'listed' ? (
             table(view.tokens)
           ) : (
-            <EmptyState title={words.missing}>{view.unsupported ?? words.why[view.kind]}</EmptyState>
+            <EmptyState title={words.missing}>{view.unsupported ?? words.missingReasons[view.kind]}</EmptyState>
           )
         }
       </Loaded>
@@ -168,7 +168,7 @@ function AddDialog({ cluster, onClose, onDone }: AddProps) {
     <PeriodDialog
       title={words.add}
       action={words.addAction}
-      label={words.life}
+      label={words.lifetime}
       onClose={onClose}
       command={lifeMs => createTokenCommand(buildRequest(lifeMs), cluster.signedInServer)}
       run={lifeMs =>

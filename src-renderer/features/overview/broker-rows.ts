@@ -24,7 +24,7 @@ export interface BrokerRow {
   readonly replicaCount: number | null
   readonly inSyncCount: number | null
   readonly logBytes: number | null
-  /** Only set in a large cluster, whose brokers are measured in turns. */
+  /** How old `logBytes` is. Only set in a large cluster, where each poll measures only some of the brokers. */
   readonly logBytesAgeMs?: number
   readonly volumeFreeBytes: number | null
   readonly failedDirectories: readonly string[]
@@ -35,8 +35,10 @@ export interface BrokerRow {
 }
 
 interface BrokerState {
+  /** The label, such as `running`. */
   readonly word: string
   readonly tone: Tone
+  /** The explanation in the tooltip. */
   readonly reason: string | null
 }
 
@@ -56,7 +58,9 @@ export function buildBrokerRows({ overview, local, rates, addresses }: RowSource
   return ids.map(brokerId => {
     const broker = reportedBrokers.get(brokerId)
     const localBroker = localBrokers.get(brokerId)
-    const isDown = localBroker === undefined ? broker?.up !== true : localBroker.state !== 'running'
+    const isDown = isBrokerDown(broker, localBroker)
+    // The partition counts and rates of a broker that is down are stale.
+    const liveBroker = isDown ? undefined : broker
     const rate = isDown ? undefined : rates.find(brokerRate => brokerRate.brokerId === brokerId)
     return {
       brokerId,
@@ -66,13 +70,12 @@ export function buildBrokerRows({ overview, local, rates, addresses }: RowSource
       state: describeState(broker, localBroker),
       startedAtMs: localBroker?.startedAtMs ?? null,
       eventLoopDelayMs: localBroker?.eventLoopDelayMs ?? null,
-      // The metadata of a broker that is down is stale.
-      leaderCount: isDown ? null : (broker?.leaderCount ?? null),
-      soleLeaderCount: isDown ? null : (broker?.soleLeaderCount ?? null),
+      leaderCount: liveBroker?.leaderCount ?? null,
+      soleLeaderCount: liveBroker?.soleLeaderCount ?? null,
       replicaCount: broker?.replicaCount ?? null,
-      inSyncCount: isDown ? null : (broker?.inSyncCount ?? null),
+      inSyncCount: liveBroker?.inSyncCount ?? null,
       logBytes: broker?.logBytes ?? null,
-      ...(overview && broker?.logBytesAsOfMs !== undefined && { logBytesAgeMs: overview.asOfMs - broker.logBytesAsOfMs }),
+      ...findLogBytesAge(overview, broker),
       volumeFreeBytes: broker?.volumeFreeBytes ?? null,
       failedDirectories: broker?.failedDirectories ?? [],
       recordsInPerSecond: rate?.recordsInPerSecond ?? null,
@@ -80,6 +83,20 @@ export function buildBrokerRows({ overview, local, rates, addresses }: RowSource
       local: localBroker ?? null,
     }
   })
+}
+
+/** For a local broker, the state of its process counts. For a remote one, the cluster's metadata does. */
+function isBrokerDown(broker: BrokerView | undefined, localBroker: LocalBrokerView | undefined): boolean {
+  if (localBroker !== undefined) return localBroker.state !== 'running'
+  return broker?.up !== true
+}
+
+function findLogBytesAge(
+  overview: ClusterOverview | undefined,
+  broker: BrokerView | undefined,
+): Pick<BrokerRow, 'logBytesAgeMs'> {
+  if (overview === undefined || broker?.logBytesAsOfMs === undefined) return {}
+  return { logBytesAgeMs: overview.asOfMs - broker.logBytesAsOfMs }
 }
 
 /** The tooltip of a broker's disk usage. */
@@ -151,6 +168,6 @@ export function rememberAddresses(
 /** The smallest value that would be rounded to 100.0. */
 const roundsTo100Ms = 99.95
 
-/** Shows one decimal below 100 ms. Larger values would not fit the column with one. */
+/** Shows a decimal place only below 100 ms, because larger values would then not fit the column. */
 export const formatDelay = (ms: number | null): string =>
   ms === null || ms >= roundsTo100Ms ? formatDuration(ms) : `${ms.toFixed(1)} ms`

@@ -29,6 +29,7 @@ export interface BrokersProps {
   readonly rows: readonly BrokerRow[]
   /** The data for each broker's sparkline. */
   readonly samples: readonly RateSample[]
+  /** Shown next to the heading. */
   readonly aside?: React.ReactNode
   /** Additional entries for a row's menu. */
   readonly moreActions?: (row: BrokerRow) => readonly MenuEntry[]
@@ -54,7 +55,7 @@ export function Brokers({ rows, samples, aside, moreActions, highlighted: highli
     if (action.verb === 'Stop' || action.verb === 'Kill') setRequestedAction({ action, row })
     else void runAction(action, row.brokerId)
   }, [])
-  /** Runs an action that was requested from outside this page by a name such as `Stop 2`. */
+  /** The command palette requests an action by a name such as `Stop 2`. */
   const runNamedAction = (name: string) => {
     for (const row of rows)
       for (const action of brokerActions) if (name === `${action.verb} ${row.brokerId}`) requestAction(action, row)
@@ -145,7 +146,7 @@ function StopBrokerDialog({
   )
 }
 
-function listLocalMenuEntries(row: BrokerRow, act: BrokerColumnOptions['act']): MenuEntry[] {
+function listLocalMenuEntries(row: BrokerRow, requestAction: BrokerColumnOptions['act']): MenuEntry[] {
   const { local, brokerId } = row
   if (local === null) return []
   return brokerActions.map(action => ({
@@ -153,7 +154,7 @@ function listLocalMenuEntries(row: BrokerRow, act: BrokerColumnOptions['act']): 
     hint: action.hint,
     disabledReason: unavailableReason(action.verb, brokerId, local.state),
     ...(action.verb === 'Kill' ? { tone: 'danger' as const } : {}),
-    run: () => act(action, row),
+    run: () => requestAction(action, row),
   }))
 }
 

@@ -1,4 +1,5 @@
 import type { ReactNode } from 'react'
+import type { Finding } from '../../../src-main/contract/views/findings.ts'
 import { useIsSampledInTurns } from '../../common/cluster/cluster-state.ts'
 import { SamplingNote } from '../../common/monitoring/sampling-note.tsx'
 import { useDiagnosis } from '../../common/monitoring/diagnosis.ts'
@@ -23,55 +24,35 @@ interface ClusterHeadProps {
 }
 
 /**
- * The header of the cluster overview. The verdict, which is usually the most severe finding, is the headline. The other alarms
- * (findings that prevent a healthy verdict) are listed below it. Advice (findings about the settings of clients) is only counted.
+ * The header of the cluster overview. Its headline is the diagnosis's verdict, which usually states the most severe finding. The other
+ * findings that need attention (alarms) are listed below it. Findings about the settings of clients (advice) are only counted.
  */
 export function ClusterHead({ connection, children }: ClusterHeadProps) {
   const [isExpanded, setExpanded] = useRemembered('overview.findings', false, isBoolean)
   const { verdict = null, findings = [], alarmCount = 0, adviceCount = 0, omitted } = useDiagnosis(connection) ?? {}
-  const verdictSubject = verdict?.finding?.about
-  // The alarms come first in `findings`.
-  const otherAlarms = findings.slice(0, alarmCount).filter(it => it.key !== verdict?.finding?.key)
-  const listedAlarms = otherAlarms.slice(0, isExpanded ? listedMax.expanded : listedMax.collapsed)
-  const unlistedCount = Math.max(0, otherAlarms.length - listedMax.expanded) + (omitted?.alarms ?? 0)
   const isSampledInTurns = useIsSampledInTurns(connection)
-  // A headline without a finding may end with what has not been checked, which must not be cut off.
-  const mayHaveCaveat = verdict?.finding === null
+  const headlineFinding = verdict?.finding
+  // The alarms come first in `findings`.
+  const otherAlarms = findings.slice(0, alarmCount).filter(finding => finding.key !== headlineFinding?.key)
+  // A headline without a finding may end with a note on what could not be checked. It wraps, so that the note is not cut off.
+  const shouldWrap = headlineFinding === null
   return (
     <header>
       <div className={pageStyles.head}>
-        {verdict === null ? <span className="grow" /> : <VerdictHeadline verdict={verdict} isTitle wraps={mayHaveCaveat} />}
-        <PoisonRecordButton connection={connection} finding={verdict?.finding} kind="skip" />
-        {verdictSubject !== undefined && verdictSubject.kind !== 'cluster' && (
-          <FindingLink connection={connection} about={verdictSubject} isButton />
+        {verdict === null ? <span className="grow" /> : <VerdictHeadline verdict={verdict} isTitle wraps={shouldWrap} />}
+        <PoisonRecordButton connection={connection} finding={headlineFinding} kind="skip" />
+        {headlineFinding && headlineFinding.about.kind !== 'cluster' && (
+          <FindingLink connection={connection} about={headlineFinding.about} isButton />
         )}
         {children}
       </div>
-      {listedAlarms.length > 0 && (
-        <ul className={styles.findings} aria-label="Other findings">
-          {listedAlarms.map(finding => (
-            <li key={finding.key}>
-              <Status tone={finding.level === 'problem' ? 'bad' : 'warn'}>{finding.sentence}</Status>
-              <span className="muted">{finding.evidence}</span>
-              {finding.about.kind !== 'cluster' && <FindingLink connection={connection} about={finding.about} />}
-              <FindingHelp id={finding.id} />
-            </li>
-          ))}
-        </ul>
-      )}
-      {otherAlarms.length > listedMax.collapsed && (
-        <button type="button" className={styles.quiet} onClick={() => setExpanded(!isExpanded)}>
-          {isExpanded
-            ? 'Show fewer'
-            : `Show ${plural(Math.min(otherAlarms.length, listedMax.expanded) - listedAlarms.length, 'more finding')}`}
-        </button>
-      )}
-      {unlistedCount > 0 && (
-        <p className={styles.quiet}>
-          {plural(unlistedCount, 'further finding')} {unlistedCount === 1 ? 'is' : 'are'} not listed here.{' '}
-          <PageLink route={{ kind: 'groups', connection }}>Open Groups</PageLink>
-        </p>
-      )}
+      <AlarmList
+        connection={connection}
+        alarms={otherAlarms}
+        omittedCount={omitted?.alarms ?? 0}
+        isExpanded={isExpanded}
+        onToggle={() => setExpanded(!isExpanded)}
+      />
       {isSampledInTurns && (
         <p className={styles.quiet}>
           <SamplingNote connection={connection} />
@@ -84,5 +65,48 @@ export function ClusterHead({ connection, children }: ClusterHeadProps) {
         </p>
       )}
     </header>
+  )
+}
+
+interface AlarmListProps {
+  readonly connection: string
+  readonly alarms: readonly Finding[]
+  /** How many further alarms about groups the diagnosis has left out. */
+  readonly omittedCount: number
+  readonly isExpanded: boolean
+  readonly onToggle: () => void
+}
+
+function AlarmList({ connection, alarms, omittedCount, isExpanded, onToggle }: AlarmListProps) {
+  const listableAlarms = alarms.slice(0, listedMax.expanded)
+  const listedAlarms = isExpanded ? listableAlarms : listableAlarms.slice(0, listedMax.collapsed)
+  const collapsedCount = listableAlarms.length - listedAlarms.length
+  const unlistedCount = alarms.length - listableAlarms.length + omittedCount
+  return (
+    <>
+      {listedAlarms.length > 0 && (
+        <ul className={styles.findings} aria-label="Other findings">
+          {listedAlarms.map(finding => (
+            <li key={finding.key}>
+              <Status tone={finding.level === 'problem' ? 'bad' : 'warn'}>{finding.sentence}</Status>
+              <span className="muted">{finding.evidence}</span>
+              {finding.about.kind !== 'cluster' && <FindingLink connection={connection} about={finding.about} />}
+              <FindingHelp id={finding.id} />
+            </li>
+          ))}
+        </ul>
+      )}
+      {alarms.length > listedMax.collapsed && (
+        <button type="button" className={styles.quiet} onClick={onToggle}>
+          {isExpanded ? 'Show fewer' : `Show ${plural(collapsedCount, 'more finding')}`}
+        </button>
+      )}
+      {unlistedCount > 0 && (
+        <p className={styles.quiet}>
+          {plural(unlistedCount, 'further finding')} {unlistedCount === 1 ? 'is' : 'are'} not listed here.{' '}
+          <PageLink route={{ kind: 'groups', connection }}>Open Groups</PageLink>
+        </p>
+      )}
+    </>
   )
 }

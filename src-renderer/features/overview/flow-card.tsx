@@ -25,17 +25,11 @@ import { PeakLabel } from './peak-label.tsx'
 import { texts } from './texts.ts'
 
 /**
- * The throughput and lag charts on the cluster overview. A `Flow` has three series: `written` (the produce rate), `read` (the
- * consume rate) and `behind` (the total consumer lag). The live samples only cover a short time. For a longer range, the card
- * shows only the lag, from the stored history.
+ * The charts on the cluster overview: the produce and consume rates, and below them the total consumer lag. The live samples only
+ * cover a short time. For a longer range, the card shows only the lag, from the stored history.
  */
 
 const words = texts.flow
-
-/** A click opens the lag history with at least this much time on either side of the clicked time. */
-const minMarginMs = 45_000
-/** In a long range, the margin is the range divided by this number. */
-const marginsPerRange = 40
 
 interface FlowCardProps {
   readonly connection: string
@@ -44,7 +38,7 @@ interface FlowCardProps {
   readonly isCurrent: boolean
 }
 
-/** Shows the current produce rate, consume rate and consumer lag, and their history. Memoized, since the page renders more often than samples arrive. */
+/** Memoized, since the page renders more often than samples arrive. */
 export const FlowCard = memo(function FlowCard({ connection, samples, isCurrent }: FlowCardProps) {
   const rangeControls = useShownRange()
   const { spanMs, zoom, setZoom } = rangeControls
@@ -53,12 +47,7 @@ export const FlowCard = memo(function FlowCard({ connection, samples, isCurrent 
   const range = zoom ?? fullRange
   const rebalanceMarks = useRebalanceMarks(connection, null, range)
   const chartsRef = useRef<HTMLDivElement>(null)
-  const openLagHistory = (atMs: number) => {
-    const route = { kind: 'lag', connection } as const
-    const marginMs = Math.max(minMarginMs, (range.toMs - range.fromMs) / marginsPerRange)
-    presetZoom(routeId(route), { fromMs: atMs - marginMs, toMs: Math.min(fullRange.toMs, atMs + marginMs) })
-    openPage(route)
-  }
+  const openLagHistory = (atMs: number) => openLagPageAround(connection, atMs, range, fullRange.toMs)
   const sharedChartProps = {
     range,
     formatValue: formatChartCount,
@@ -115,6 +104,22 @@ export const FlowCard = memo(function FlowCard({ connection, samples, isCurrent 
   )
 })
 
+/** On either side of the clicked time, the lag page shows a fortieth of the chart's range, but at least 45 seconds. */
+const marginsPerRange = 40
+const minMarginMs = 45_000
+
+function openLagPageAround(
+  connection: string,
+  atMs: number,
+  chartRange: { readonly fromMs: number; readonly toMs: number },
+  newestMs: number,
+): void {
+  const route = { kind: 'lag', connection } as const
+  const marginMs = Math.max(minMarginMs, (chartRange.toMs - chartRange.fromMs) / marginsPerRange)
+  presetZoom(routeId(route), { fromMs: atMs - marginMs, toMs: Math.min(newestMs, atMs + marginMs) })
+  openPage(route)
+}
+
 /** Builds the series for the last `spanMs`. If the live samples don't reach that far back, the stored lag history is added. */
 function useFlowSeries(connection: string, samples: readonly RateSample[], spanMs: number) {
   const newestMs = samples.at(-1)?.atMs
@@ -130,18 +135,18 @@ function useFlowSeries(connection: string, samples: readonly RateSample[], spanM
   return { flow, rateSeries, lagSeries, fullRange, needsStoredHistory }
 }
 
-const laggingTexts = new WeakMap<WatchedGroups['groups'], string>()
+const laggingTextCache = new WeakMap<WatchedGroups['groups'], string>()
 
-/** Cached, because a selector also runs at every render. */
+/** Returns a suffix such as ` in 3 groups`. It is cached, because it is used as a selector, which runs at every render. */
 function describeLaggingGroups(list: WatchedGroups | undefined): string {
   if (list === undefined) return ''
   const { groups } = list
-  const cached = laggingTexts.get(groups)
+  const cached = laggingTextCache.get(groups)
   if (cached !== undefined) return cached
   const laggingCount = groups.filter(group => (knownRecords(group.lag) ?? 0) > 0).length
-  const hasUnreadGroups = groups.some(group => group.asOfMs === null)
-  const text = words.inGroups(laggingCount, hasUnreadGroups)
-  laggingTexts.set(groups, text)
+  const hasUnpolledGroups = groups.some(group => group.asOfMs === null)
+  const text = words.inGroups(laggingCount, hasUnpolledGroups)
+  laggingTextCache.set(groups, text)
   return text
 }
 
@@ -152,22 +157,38 @@ const zeroWidthSpace = '\u200b'
 function FlowFigures({ connection, flow, isCurrent }: { readonly flow: Flow } & Pick<FlowCardProps, 'connection' | 'isCurrent'>) {
   const hasNoGroups = useGroupsSelector(connection, list => list?.groups.length === 0)
   const laggingGroupsText = useGroupsSelector(connection, describeLaggingGroups)
-  const buildFigure = (name: keyof Flow, suffix: string) => {
-    const point = flow[name].at(-1)
-    const value = isCurrent ? (point?.value ?? null) : null
-    const legend = { label: words[name], swatch: { colour: name, isArea: name !== 'read' } }
-    if (value === null) {
-      const note = name !== 'written' && hasNoGroups ? words.noGroups : words.notKnown
-      return { ...legend, value: zeroWidthSpace, note }
-    }
-    const text = name === 'behind' ? formatLag(fromLagPoint({ ...point, value })) : formatCount(value)
-    return { ...legend, value: text, note: `${nounAfter(formatCount(value), 'record')}${suffix}` }
-  }
+  const { written: producePoints, read: consumePoints, behind: lagPoints } = flow
+  const findCurrentValue = (points: Flow['written']) => (isCurrent ? (points.at(-1)?.value ?? null) : null)
+  const lag = findCurrentValue(lagPoints)
+  // Without consumer groups, there is neither a consume rate nor a lag.
+  const unknownConsumerNote = hasNoGroups ? words.noGroups : words.notKnown
+  const lagFigure =
+    lag === null
+      ? describeUnknown(unknownConsumerNote)
+      : { value: formatLag(fromLagPoint({ ...lagPoints.at(-1), value: lag })), note: `${recordNoun(lag)}${laggingGroupsText}` }
   return (
     <Figures>
-      <Figure {...buildFigure('written', '/s')} />
-      <Figure {...buildFigure('read', '/s')} hint={words.readHint} />
-      <Figure {...buildFigure('behind', laggingGroupsText)} />
+      <Figure
+        label={words.written}
+        swatch={{ colour: 'written', isArea: true }}
+        {...describeRate(findCurrentValue(producePoints), words.notKnown)}
+      />
+      <Figure
+        label={words.read}
+        swatch={{ colour: 'read', isArea: false }}
+        {...describeRate(findCurrentValue(consumePoints), unknownConsumerNote)}
+        hint={words.readHint}
+      />
+      <Figure label={words.behind} swatch={{ colour: 'behind', isArea: true }} {...lagFigure} />
     </Figures>
   )
 }
+
+const describeRate = (recordsPerSecond: number | null, unknownNote: string) =>
+  recordsPerSecond === null
+    ? describeUnknown(unknownNote)
+    : { value: formatCount(recordsPerSecond), note: `${recordNoun(recordsPerSecond)}/s` }
+
+const describeUnknown = (note: string) => ({ value: zeroWidthSpace, note })
+
+const recordNoun = (count: number): string => nounAfter(formatCount(count), 'record')

@@ -79,7 +79,7 @@ interface DifferenceProps {
 
 function Difference({ change: { difference }, problem, isFine }: DifferenceProps) {
   if (problem === undefined)
-    return <span className="muted">{isFine && difference !== '' ? words.fine(difference) : difference}</span>
+    return <span className="muted">{isFine && difference !== '' ? words.compatible(difference) : difference}</span>
   const lacksDefault = problem.rule === 'READER_FIELD_MISSING_DEFAULT_VALUE' && difference !== ''
   return (
     <b className="bad" title={`${problem.message} (${problem.rule})`}>

@@ -36,7 +36,7 @@ export function CompareView({ connection, schema, versions }: CompareViewProps) 
         <span className="muted">{words.to(version)}</span>
         <Grow />
         <Button tone="quiet" onClick={() => setText(!isText)}>
-          {isText ? texts.change.asTable : words.asText}
+          {isText ? texts.draft.asTable : words.asText}
         </Button>
       </Bar>
       <Loaded state={state}>{([left]) => left && <Comparison left={left} right={schema} isText={isText} />}</Loaded>

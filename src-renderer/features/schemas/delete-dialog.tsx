@@ -37,7 +37,7 @@ export function DeleteDialog({ connection, subject, versions, version, onClose, 
   const what = version === null ? subject : texts.subject.versionOf(subject, version)
   const run = async () => {
     await bridge.call('registry.delete', { connection, subject, version, isPermanent })
-    toast({ level: 'info', title: isPermanent ? words.doneForGood : words.done, detail: what })
+    toast({ level: 'info', title: isPermanent ? words.permanentDone : words.done, detail: what })
     onDeleted(isPermanent && toDelete.length === versions.length)
   }
   return (
@@ -45,17 +45,17 @@ export function DeleteDialog({ connection, subject, versions, version, onClose, 
       title={version === null ? words.subjectTitle : words.versionTitle}
       isOpen
       onClose={onClose}
-      action={isPermanent ? words.actionForGood : words.action}
+      action={isPermanent ? words.permanentAction : words.action}
       {...(isPermanent ? { typeToConfirm: subject } : {})}
       run={run}
     >
       <div className={styles.form}>
         <p>
-          <b className="mono">{what}</b> {isPermanent ? words.whatForGood : words.what}
+          <b className="mono">{what}</b> {isPermanent ? words.permanentEffect : words.effect}
         </p>
         <Uses connection={connection} subject={subject} version={version} />
         <Referrers connection={connection} subject={subject} versions={toDelete} />
-        {!isDeleted && <Checkbox label={words.forGood} checked={isPermanent} onChange={setPermanent} />}
+        {!isDeleted && <Checkbox label={words.permanentOption} checked={isPermanent} onChange={setPermanent} />}
       </div>
     </ConfirmDialog>
   )
@@ -75,7 +75,7 @@ function Uses({ connection, subject, version }: UsesProps) {
   const topics = named === undefined ? names?.slice(0, topicsMax) : [named.topic]
   const { data, failure } = useCall('registry.uses', topics === undefined ? null : { connection, subject, version, topics })
   if (failure !== undefined) return <FailureText failure={failure} />
-  if (data === undefined) return <p className="muted">{words.looking}</p>
+  if (data === undefined) return <p className="muted">{words.checkingRecords}</p>
   return (
     <div className={styles.names}>
       {data.uses.length === 0 && <span className="muted">{words.unused(named?.topic, data.topics)}</span>}
@@ -84,7 +84,7 @@ function Uses({ connection, subject, version }: UsesProps) {
           {words.used(use.topic, use.records, texts.list.parts[use.part], use.version, formatAgo(use.timestampMs, nowMs))}
         </span>
       ))}
-      {data.missing.length > 0 && <span className="warn">{texts.fit.missing(data.missing.join(' · '))}</span>}
+      {data.missing.length > 0 && <span className="warn">{texts.recordCheck.missing(data.missing.join(' · '))}</span>}
     </div>
   )
 }

@@ -13,7 +13,7 @@ import { schemaLanguage } from './schema-view.tsx'
 import { texts } from './texts.ts'
 import styles from './subject.module.css'
 
-const words = texts.change
+const words = texts.draft
 const noProblems: readonly LocatedProblem[] = []
 
 export type SchemaDraft = Pick<SchemaVersion, 'type' | 'schema' | 'references'>

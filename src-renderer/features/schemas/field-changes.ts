@@ -58,7 +58,7 @@ function describeDifference(before: SchemaField | undefined, after: SchemaField 
     before.type !== after.type && words.type,
     gone.length > 0 && words.valuesGone(gone),
     added.length > 0 && words.valuesAdded(added),
-    before.fallback !== after.fallback && words.fallback(before.fallback, after.fallback),
+    before.fallback !== after.fallback && words.defaultValue(before.fallback, after.fallback),
     before.doc !== after.doc && words.doc,
   ]
   return differences.filter(Boolean).join(', ')

@@ -30,7 +30,7 @@ export function FirstSchema({ connection, subject, onRegistered }: FirstSchemaPr
   )
   const isWaiting = use !== undefined && data === undefined && failure === undefined
   const inferred = inferredText(type, data ?? null)
-  const first = { connection, type, schema: inferred ?? texts.change.first[type], isFormatted: true }
+  const first = { connection, type, schema: inferred ?? texts.draft.examples[type], isFormatted: true }
   const outline = useCall('registry.outline', isWaiting ? null : first)
   return (
     <>

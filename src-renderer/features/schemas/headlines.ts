@@ -14,8 +14,8 @@ export interface VersionContext extends VersionName {
 
 /** Builds the headline for a registered version. */
 export function describeVersion({ version, isDeleted, latest, uses = [], nowMs }: VersionContext): Sentence {
-  const words = texts.sentences
-  if (isDeleted) return headline(words.deleted(version), words.deletedRest, 'warn')
+  const words = texts.headlines
+  if (isDeleted) return headline(words.deleted(version), words.deletedDetail, 'warn')
   const own = uses.find(use => use.version === version)
   const newest = uses.toSorted((a, b) => b.timestampMs - a.timestampMs)[0]
   const recency = version === latest || latest === undefined ? words.isLatest(version) : words.isEarlier(version, latest)
@@ -35,21 +35,21 @@ export interface DraftContext {
 
 /** Builds the headline for a draft: whether it can be registered, and how it would affect existing records. */
 export function describeDraft({ version, copyOf, verdict, fit }: DraftContext): Sentence {
-  const words = texts.sentences
-  if (copyOf !== undefined) return headline(words.copy(version, copyOf), words.copyRest)
+  const words = texts.headlines
+  if (copyOf !== undefined) return headline(words.copy(version, copyOf), words.copyDetail)
   if (verdict === undefined) return headline(words.checking(version))
-  if (verdict === 'failed') return headline(words.notJudged(version))
+  if (verdict === 'failed') return headline(words.checkFailed(version))
   if (verdict.state === 'invalid') return headline(words.invalid)
-  const unread = fit === undefined || fit.misfits === 0 ? undefined : words.someOf(fit.misfits, fit.checked)
+  const unread = fit === undefined || fit.misfits === 0 ? undefined : words.affectedRecords(fit.misfits, fit.checked)
   if (verdict.state === 'compatible') {
-    if (unread !== undefined) return headline(words.compatible(version), words.butUnread(unread), 'warn')
+    if (unread !== undefined) return headline(words.compatible(version), words.butCannotRead(unread), 'warn')
     return headline(words.compatible(version), fit === undefined || fit.checked === 0 ? '' : words.allRead(fit.checked))
   }
   const { reason, places } = verdict
   if (reason === null) return headline(words.refused(version))
   const fields = [...new Set(places.map(({ field }) => field))]
-  const blame = fields.length === 0 || fields.includes('') ? '' : words.blame(fields)
-  if (reason.reader === 'earlier') return headline(words.unreadByEarlier(version, reason.version), blame)
+  const blame = fields.length === 0 || fields.includes('') ? '' : words.incompatibleFields(fields)
+  if (reason.reader === 'earlier') return headline(words.earlierCannotRead(version, reason.version), blame)
   return headline(
     unread === undefined ? words.cannotReadVersion(version, reason.version) : words.cannotRead(version, unread),
     blame,

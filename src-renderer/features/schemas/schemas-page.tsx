@@ -176,7 +176,7 @@ interface RowOptions {
 /** Returns the subject list's rows, with the summaries loaded so far. */
 function useSubjectRows(
   connection: string,
-  { subjects, level }: SubjectList,
+  { subjects, level: defaultCompatibility }: SubjectList,
   { type, needsAllSummaries }: RowOptions,
 ): { readonly rows: readonly SubjectRow[]; readonly loader: LoadedSummaries['loader']; readonly summaryCount: number } {
   const { loader, known: summaries } = useSubjectSummaries(connection)
@@ -188,11 +188,14 @@ function useSubjectRows(
     if (needsAllSummaries) loader.requestAll(subjects.map(({ subject }) => subject))
   }, [needsAllSummaries, loader, subjects])
   // Topics are polled every few seconds, but their names rarely change. Joining them into one string keeps the memoized rows valid.
-  const topicNames = useTopics(connection)
+  const joinedTopicNames = useTopics(connection)
     ?.topics.map(topic => topic.name)
     .join('\n')
-  const baseRows = useMemo(() => buildSubjectRows(subjects, new Set(topicNames?.split('\n'))), [subjects, topicNames])
-  const rows = useMemo(() => addSummaries({ rows: baseRows, level, summaries, type }), [baseRows, level, summaries, type])
+  const baseRows = useMemo(() => buildSubjectRows(subjects, new Set(joinedTopicNames?.split('\n'))), [subjects, joinedTopicNames])
+  const rows = useMemo(
+    () => addSummaries({ rows: baseRows, level: defaultCompatibility, summaries, type }),
+    [baseRows, defaultCompatibility, summaries, type],
+  )
   return { rows, loader, summaryCount: summaries.size }
 }
 
@@ -215,7 +218,7 @@ function NoRegistry({ connection }: { readonly connection: string }) {
       title={noRegistry.title}
       actions={<Button onClick={() => openPage({ kind: 'connections' })}>{noRegistry.connections}</Button>}
     >
-      {kind === 'local' ? noRegistry.served : noRegistry.detail}
+      {kind === 'local' ? noRegistry.offInBrowser : noRegistry.detail}
     </EmptyState>
   )
 }

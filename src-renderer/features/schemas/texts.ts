@@ -12,7 +12,7 @@ const formatValues = (values: readonly string[], max: number): string =>
 /** Returns the start of a sentence, such as `A, B are`. */
 const formatValuesWithVerb = (values: readonly string[]): string =>
   `${formatValues(values, 3)} ${values.length === 1 ? 'is' : 'are'}`
-const newest = (records: number): string => `the latest ${plural(records, 'record')}`
+const latestRecords = (records: number): string => `the latest ${plural(records, 'record')}`
 
 /** UI text for the schema registry pages. */
 export const texts = {
@@ -61,7 +61,7 @@ export const texts = {
   noRegistry: {
     title: 'This connection has no schema registry',
     detail: 'Add a registry (Confluent, Karapace, Redpanda or Apicurio) in the connection settings.',
-    served: 'Add a registry in the connection settings, or start the cluster with “--registry-port 8081”.',
+    offInBrowser: 'Add a registry in the connection settings, or start the cluster with “--registry-port 8081”.',
     off: 'This cluster’s registry is turned off, or its ports are in use. Choose a port in Settings and restart the app.',
     settings: 'Open settings',
     directory: 'This is a log directory without running brokers. Schemas come from the schema folder in the settings.',
@@ -73,7 +73,7 @@ export const texts = {
     notThere: 'No schema yet',
     example: 'This is an example. Change it, or paste your own schema.',
     inferred: (values: number, topic: string) =>
-      `This draft was inferred from ${values === 1 ? 'the only record' : newest(values)} of ${topic}.`,
+      `This draft was inferred from ${values === 1 ? 'the only record' : latestRecords(values)} of ${topic}.`,
     type: 'Schema type',
     version: (version: number) => `Version ${version}`,
     versionOf: (subject: string, version: number) => `${subject} v${version}`,
@@ -92,35 +92,46 @@ export const texts = {
     deleteSubject: 'Delete subject…',
   },
 
-  strip: { label: 'Versions', all: 'All versions', version: 'Version', inUse: 'in use', deleted: 'deleted', draft: 'your draft' },
+  versionStrip: {
+    label: 'Versions',
+    all: 'All versions',
+    version: 'Version',
+    inUse: 'in use',
+    deleted: 'deleted',
+    draft: 'your draft',
+  },
 
-  sentences: {
+  /** The headline of a version or a draft, and the sentence after it. */
+  headlines: {
     isLatest: (version: number) => `Version ${version} is the latest.`,
     isEarlier: (version: number, latest: number) => `This is version ${version}. The latest is ${latest}.`,
     deleted: (version: number) => `Version ${version} is deleted.`,
-    deletedRest: 'Records that use it can still be read.',
+    deletedDetail: 'Records that use it can still be read.',
     used: (topic: string, ago: string) => `It was last used in ${topic} ${ago === 'now' ? 'just now' : ago}.`,
     otherUsed: (topic: string, version: number) => `The latest record in ${topic} uses version ${version}.`,
     copy: (version: number, base: number) => `Version ${version} starts as a copy of ${base}.`,
-    copyRest: 'Change it to see what would break.',
+    copyDetail: 'Change it to see what would break.',
     checking: (version: number) => `Checking version ${version}…`,
-    notJudged: (version: number) => `Version ${version} could not be checked.`,
+    checkFailed: (version: number) => `Version ${version} could not be checked.`,
     invalid: 'This is not a valid schema.',
     compatible: (version: number) => `Version ${version} can be registered.`,
-    allRead: (checked: number) => `It reads ${checked === 1 ? 'the only record' : newest(checked)}.`,
-    someOf: (incompatible: number, checked: number) =>
-      checked === 1 ? 'the only record' : `${incompatible === checked ? 'any' : formatCount(incompatible)} of ${newest(checked)}`,
-    butUnread: (records: string) => `But it cannot read ${records}.`,
+    allRead: (checked: number) => `It reads ${checked === 1 ? 'the only record' : latestRecords(checked)}.`,
+    affectedRecords: (incompatible: number, checked: number) =>
+      checked === 1
+        ? 'the only record'
+        : `${incompatible === checked ? 'any' : formatCount(incompatible)} of ${latestRecords(checked)}`,
+    butCannotRead: (affectedRecords: string) => `But it cannot read ${affectedRecords}.`,
     refused: (version: number) => `The registry would reject version ${version}.`,
-    cannotRead: (version: number, records: string) => `Version ${version} cannot read ${records}.`,
+    cannotRead: (version: number, affectedRecords: string) => `Version ${version} cannot read ${affectedRecords}.`,
     cannotReadVersion: (version: number, earlier: number) =>
       `Version ${version} cannot read all data written with version ${earlier}.`,
-    unreadByEarlier: (version: number, earlier: number) =>
+    earlierCannotRead: (version: number, earlier: number) =>
       `Version ${earlier} cannot read all data written with version ${version}.`,
-    blame: (fields: readonly string[]) =>
+    incompatibleFields: (fields: readonly string[]) =>
       fields.length === 1 ? '1 field is incompatible.' : `${fields.length} fields are incompatible.`,
   },
 
+  /** The table of differences between two versions. */
   changes: {
     label: 'Fields of both versions',
     field: 'Field',
@@ -133,12 +144,12 @@ export const texts = {
     type: 'type changed',
     valuesGone: (values: readonly string[]) => `${formatValuesWithVerb(values)} removed`,
     valuesAdded: (values: readonly string[]) => `${formatValuesWithVerb(values)} new`,
-    fallback(before: string | null, after: string | null) {
+    defaultValue(before: string | null, after: string | null) {
       if (before === null) return 'default added'
       return after === null ? 'default removed' : 'default changed'
     },
     doc: 'description changed',
-    fine: (difference: string) => `${difference} (compatible)`,
+    compatible: (difference: string) => `${difference} (compatible)`,
     withoutDefault: (difference: string) => `${difference}, without a default`,
     one: (field: string, how: 'added' | 'removed' | 'changed') => `${field} ${how}`,
     several: (count: number) => `${plural(count, 'field')} changed`,
@@ -191,7 +202,8 @@ export const texts = {
     },
   },
 
-  change: {
+  /** The editor for a new version. */
+  draft: {
     label: 'Draft',
     editor: 'New schema',
     asText: 'Edit as text',
@@ -203,16 +215,18 @@ export const texts = {
     registered: (version: number | null) => (version === null ? 'Schema registered' : `Registered as version ${version}`),
     registeredDetail: (subject: string, id: number) => `${subject}, ID ${id}`,
     unchanged: 'No changes yet.',
-    notJudged: 'The registry has not checked this schema yet.',
+    notChecked: 'The registry has not checked this schema yet.',
     refused: { incompatible: 'The schema is not compatible.', invalid: 'This is not a valid schema.' },
-    first: {
+    /** The example that a new subject starts with. */
+    examples: {
       AVRO: '{"type":"record","name":"Order","namespace":"shop","fields":[{"name":"id","type":"string"},{"name":"note","type":["null","string"],"default":null}]}',
       JSON: '{"$schema":"http://json-schema.org/draft-07/schema#","title":"Order","type":"object","required":["id"],"properties":{"id":{"type":"string"}}}',
       PROTOBUF: 'syntax = "proto3";\n\npackage shop;\n\nmessage Order {\n  string id = 1;\n}\n',
     },
   },
 
-  fit: {
+  /** The check of a draft against a topic's newest records. */
+  recordCheck: {
     title: 'Real records',
     count: 'Number of records',
     newest: (count: string) => `Latest ${count}`,
@@ -226,12 +240,12 @@ export const texts = {
     noneChosen: 'The topic cannot be derived from the subject name. Choose one.',
     reading: 'Reading records…',
     noRecords: 'The topic has no records',
-    noneOfSubject: (records: number) => `None of ${newest(records)} uses a schema from this subject`,
+    noneOfSubject: (records: number) => `None of ${latestRecords(records)} uses a schema from this subject`,
     result(incompatible: number, checked: number) {
       if (checked === 1) return incompatible === 0 ? 'The only record is compatible' : 'The only record is incompatible'
-      if (incompatible === 0) return `All of ${newest(checked)} are compatible`
-      if (incompatible === checked) return `None of ${newest(checked)} is compatible`
-      return `${formatCount(incompatible)} of ${newest(checked)} ${incompatible === 1 ? 'is' : 'are'} incompatible`
+      if (incompatible === 0) return `All of ${latestRecords(checked)} are compatible`
+      if (incompatible === checked) return `None of ${latestRecords(checked)} is compatible`
+      return `${formatCount(incompatible)} of ${latestRecords(checked)} ${incompatible === 1 ? 'is' : 'are'} incompatible`
     },
     unchecked: (records: number, reason: string) => `${plural(records, 'record')} not checked: ${reason}`,
     record: (partition: Parameters<typeof partitionName>[0], offset: number) =>
@@ -260,19 +274,20 @@ export const texts = {
     subjectTitle: 'Delete subject',
     versionTitle: 'Delete version',
     action: 'Delete',
-    actionForGood: 'Delete permanently',
+    permanentAction: 'Delete permanently',
     done: 'Deleted',
-    doneForGood: 'Permanently deleted',
-    what: 'will be hidden from producers. Its schemas can still be fetched by ID, so old records remain readable.',
-    whatForGood: 'will be removed. Records that were written with it can no longer be read. This cannot be undone.',
-    forGood: 'Delete permanently: records with this schema become unreadable',
-    looking: 'Looking for recent records with this schema…',
+    permanentDone: 'Permanently deleted',
+    // These two texts follow the name of the subject or version.
+    effect: 'will be hidden from producers. Its schemas can still be fetched by ID, so old records remain readable.',
+    permanentEffect: 'will be removed. Records that were written with it can no longer be read. This cannot be undone.',
+    permanentOption: 'Delete permanently: records with this schema become unreadable',
+    checkingRecords: 'Looking for recent records with this schema…',
     unused: (topic: string | undefined, topics: number) =>
       topic === undefined
         ? `None of the latest records in ${plural(topics, 'topic')} uses this schema.`
         : `None of the latest records in ${topic} uses this schema.`,
-    used: (topic: string, records: number, parts: string, version: number, ago: string) =>
-      `${topic}: ${formatCount(records)} of its latest ${parts} use version ${version}, most recently ${ago}`,
+    used: (topic: string, records: number, keysOrValues: string, version: number, ago: string) =>
+      `${topic}: ${formatCount(records)} of its latest ${keysOrValues} use version ${version}, most recently ${ago}`,
     referred: (names: string) => `The registry will reject this, because other schemas refer to it: ${names}`,
   },
 

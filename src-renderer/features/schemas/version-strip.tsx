@@ -27,7 +27,7 @@ export function VersionSelect({ label, versions, value, onChange }: VersionSelec
   return <Select label={label} value={String(value)} options={options} onChange={next => onChange(Number(next))} />
 }
 
-const words = texts.strip
+const words = texts.versionStrip
 /** Any further versions go into a menu. */
 const stepsMax = 5
 

@@ -100,7 +100,9 @@ function FolderField({ folder }: { readonly folder: string | null }) {
   const { run: save, failure } = useAction(async (schemaFolder: string | null) => {
     usePreferences.setState({ preferences: await bridge.call('settings.write', { schemaFolder }) })
   })
-  const { data: info } = useCall('app.info', undefined)
+  const { data: appInfo } = useCall('app.info', undefined)
+  // Only the desktop app can open a folder picker.
+  const canChooseFolder = appInfo?.door === 'desktop'
   const { run: choose } = useAction(async () => {
     const chosen = await bridge.call('app.chooseFolder', undefined)
     if (chosen !== null) await save(chosen)
@@ -122,7 +124,7 @@ function FolderField({ folder }: { readonly folder: string | null }) {
         placeholder={words.placeholder}
         error={failure?.message}
       />
-      {info?.door === 'desktop' && <Button onClick={() => void choose()}>{words.choose}</Button>}
+      {canChooseFolder && <Button onClick={() => void choose()}>{words.choose}</Button>}
       <Button submits disabledReason={enteredFolder === folder ? words.inUse : undefined}>
         {words.use}
       </Button>

@@ -13,15 +13,21 @@ import { startSlice, useBusyReason } from './slice-run.ts'
 import { texts } from './texts.ts'
 
 /**
- * A bundle is a file with topics and committed offsets, which can be imported into a local cluster. Opening and saving one both
- * run as a slice, and `page` is the connection whose page shows the progress.
+ * The dialogs for importing and saving a bundle, which is a file with topics and committed offsets. Both only start the work.
+ * `startSlice` runs it in the background, and a page shows its progress.
  */
 
 const words = texts.open
 const debounceMs = 300
 
+interface OpenBundleDialogProps {
+  /** The connection whose page shows the progress. */
+  readonly pageConnection: string
+  readonly onClose: () => void
+}
+
 /** Previews a bundle and imports it into the local cluster. */
-export function OpenBundleDialog({ page, onClose }: { readonly page: string; readonly onClose: () => void }) {
+export function OpenBundleDialog({ pageConnection, onClose }: OpenBundleDialogProps) {
   const [typedPath, setTypedPath] = useState('')
   const [typedNames, setTypedNames] = useState<ReadonlyMap<string, string>>(new Map())
   const path = typedPath.trim()
@@ -30,11 +36,12 @@ export function OpenBundleDialog({ page, onClose }: { readonly page: string; rea
   const fileName = path.split(/[\\/]/).at(-1) ?? path
   // A topic whose name is already taken in the local cluster needs another name.
   const localTopicNames = localNames(bundle?.takenNames ?? [], typedNames, fileName.replace(/\.bundle$/, ''))
-  const disabledReason = useBusyReason() ?? (bundle === undefined ? words.missing : namesProblem(localTopicNames))
+  const formProblem = bundle === undefined ? words.missing : namesProblem(localTopicNames)
+  const disabledReason = useBusyReason() ?? formProblem
   const importBundle = () => {
     if (disabledReason !== undefined) return
     const source = { name: fileName, note: texts.run.readOnly }
-    startSlice({ page, source, file: null, names: localTopicNames }, signal =>
+    startSlice({ pageConnection, source, bundlePath: null, localNames: localTopicNames }, signal =>
       bridge.stream('slices.open', { path, names: localTopicNames }, signal),
     )
     onClose()
@@ -79,8 +86,14 @@ export function SaveBundleDialog({ connection, name, onClose }: SaveBundleDialog
   const disabledReason = useBusyReason() ?? (path === '' ? texts.file.missing : undefined)
   const save = () => {
     if (disabledReason !== undefined) return
+    // Null selects all topics except the internal ones, and all of their groups.
     const request = { connection, snapshot: name, topics: null, groups: null, target: { kind: 'bundle', ...file, path } } as const
-    const description = { page: connection, source: { name, note: texts.run.readOnly }, file: path, names: {} }
+    const description = {
+      pageConnection: connection,
+      source: { name, note: texts.run.readOnly },
+      bundlePath: path,
+      localNames: {},
+    }
     startSlice(description, signal => bridge.stream('slices.take', request, signal))
     onClose()
   }

@@ -20,10 +20,11 @@ const previewedFieldsMax = 40
 interface MaskingSectionProps {
   readonly form: SliceForm
   readonly onChange: (changed: Partial<SliceForm>) => void
-  /** Null while the record selection is invalid. */
+  /** Which records the slice takes. Null while that selection is invalid. */
   readonly span: SliceSpan | null
-  /** Describes the cluster that the record comes from. `targetOf` does the same for its destination. */
+  /** The heading of the previewed record before masking: the cluster that it comes from. */
   readonly source: SliceSide
+  /** The heading of the record after masking: the local topic or the bundle that it goes to. */
   readonly targetOf: (topic: string) => SliceSide
 }
 
@@ -59,6 +60,7 @@ export function MaskingSection({ form, onChange, span, source, targetOf }: Maski
               listsSafeValues
               keepSafe={form.keepSafe}
               onKeepSafe={keepSafe => onChange({ keepSafe })}
+              // The review of JSON property names, which can be private data too.
               names={{
                 masking,
                 confirmed: confirmedNames.get(topic),
@@ -79,6 +81,7 @@ export function MaskingSection({ form, onChange, span, source, targetOf }: Maski
   )
 }
 
+/** Shows one record of the topic before and after masking, with warnings about private data and dropped records. */
 function Preview({
   form,
   topic,
@@ -92,12 +95,13 @@ function Preview({
   const otherTopics = form.topics.filter(it => it !== topic)
   const input = { connection: form.connection, topic, otherTopics, masking: buildMasking(form), records: 1 }
   const { data, failure } = useCall('masking.preview', input)
+  // The previous preview stays on screen while the next one is loading.
   const preview = useLast(data)
   if (failure !== undefined) return <FailureText failure={failure} />
   if (preview === undefined) return null
   const [record] = preview.records
-  const risks = preview.looksPrivate.map(it => words.looksPrivate(it.field, it.reason))
-  const warnings = [...risks, ...preview.leftOut.map(leftOutText), ...preview.warnings]
+  const privateFieldWarnings = preview.looksPrivate.map(it => words.looksPrivate(it.field, it.reason))
+  const warnings = [...privateFieldWarnings, ...preview.leftOut.map(leftOutText), ...preview.warnings]
   return (
     <>
       {warnings.map(warning => (

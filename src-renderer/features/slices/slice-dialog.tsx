@@ -1,4 +1,5 @@
 import { useMemo, useState } from 'react'
+import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
 import type { SlicePreview } from '../../../src-main/contract/views/slices.ts'
 import { bridge } from '../../bridge/bridge.ts'
 import { useCall } from '../../bridge/use-call.ts'
@@ -23,9 +24,9 @@ import { texts } from './texts.ts'
 import { QueryBox } from '../../common/query-box/query-box.tsx'
 
 /**
- * The dialog for taking a slice, which copies part of a cluster into the local cluster or into a bundle file. The "span" selects
- * each topic's records, for example by time or by key. The "plan" is a preview of the slice, with its estimated size and the
- * groups it can include.
+ * The dialog for taking a slice, which copies part of a cluster into the local cluster or into a bundle file. The user chooses the
+ * topics, the span of records (for example by time or by key), the groups, the target and the masking. Meanwhile, a preview
+ * estimates the size.
  */
 
 const sliceTexts = texts.slice
@@ -34,36 +35,30 @@ const byteRateLimits = [100_000, 1_000_000, 10_000_000, 100_000_000]
 
 interface SliceDialogProps {
   /** The connection whose page shows the progress. */
-  readonly page: string
-  readonly start: SliceForm
+  readonly pageConnection: string
+  readonly initialForm: SliceForm
   readonly onClose: () => void
 }
 
 /** Configures a slice, and previews its content before anything is copied. */
-export function SliceDialog({ page, start: initialForm, onClose }: SliceDialogProps) {
+export function SliceDialog({ pageConnection, initialForm, onClose }: SliceDialogProps) {
   const [form, setForm] = useState(initialForm)
   const change = (changed: Partial<SliceForm>) => setForm(previous => ({ ...previous, ...changed }))
   const sourceConnection = useConnection(form.connection)
   const localConnection = useLocalConnection()
-  const source = {
-    name: sourceConnection?.name ?? '',
-    note: texts.run.readOnly,
-    colour: sourceConnection && connectionColour(sourceConnection),
-  }
-  const { span, debouncedSpan, plan, lastPlan, timeOptions } = usePlan(form)
+  const source = describeSource(sourceConnection)
+  const { span, debouncedSpan, preview, lastPreview, timeOptions } = usePreview(form)
   // A topic whose name is already taken in the local cluster needs another name.
-  const takenNames = lastPlan?.takenNames.filter(topic => form.topics.includes(topic)) ?? []
+  const takenNames = lastPreview?.takenNames.filter(topic => form.topics.includes(topic)) ?? []
   const localTopicNames = localNames(takenNames, form.names, source.name)
   const request = buildSliceRequest(form, span, localTopicNames, timeOptions)
-  const planProblem = plan.data === undefined ? texts.problems.unplanned : undefined
-  const problem = 'problem' in request ? request.problem : planProblem
+  const previewProblem = preview.data === undefined ? texts.problems.unplanned : undefined
+  const problem = 'problem' in request ? request.problem : previewProblem
   const disabledReason = useBusyReason() ?? problem
-  const bundlePath = form.target === 'bundle' ? form.file.path : null
+  const target = { bundlePath: form.target === 'bundle' ? form.file.path : null, localNames: localTopicNames }
   const submit = () => {
     if ('problem' in request) return
-    startSlice({ page, source, file: bundlePath, names: localTopicNames, form }, signal =>
-      bridge.stream('slices.take', request, signal),
-    )
+    startSlice({ pageConnection, source, ...target, form }, signal => bridge.stream('slices.take', request, signal))
     onClose()
   }
   return (
@@ -73,8 +68,8 @@ export function SliceDialog({ page, start: initialForm, onClose }: SliceDialogPr
       widthPx={860}
       onClose={onClose}
       onSubmit={submit}
-      failure={plan.failure}
-      note={<span className="muted">{disabledReason ?? sizeText(plan.data, form)}</span>}
+      failure={preview.failure}
+      note={<span className="muted">{disabledReason ?? describeSize(preview.data, form)}</span>}
       action={sliceTexts.action}
       disabledReason={disabledReason}
     >
@@ -88,16 +83,16 @@ export function SliceDialog({ page, start: initialForm, onClose }: SliceDialogPr
       />
       <SpanLine form={form} onChange={change} />
       <QueryLine form={form} onChange={change} />
-      {lastPlan !== undefined && <Groups form={form} onChange={change} plan={lastPlan} />}
+      {lastPreview !== undefined && <Groups form={form} onChange={change} preview={lastPreview} />}
       <Target form={form} onChange={change} names={localTopicNames} hasLocal={localConnection !== undefined} />
       <MaskingSection
         form={form}
         onChange={change}
         span={debouncedSpan}
         source={source}
-        targetOf={topic => targetSide({ file: bundlePath, names: localTopicNames }, localConnection, topic)}
+        targetOf={topic => targetSide(target, localConnection, topic)}
       />
-      <PlanNotes plan={plan.data} />
+      <PreviewNotes preview={preview.data} />
       {sourceConnection !== undefined && !('problem' in request) && (
         <Line name={sliceTexts.command}>
           <CopyableCode label={sliceTexts.command} text={sliceCommand(request, sourceConnection)} />
@@ -107,36 +102,42 @@ export function SliceDialog({ page, start: initialForm, onClose }: SliceDialogPr
   )
 }
 
-/** Previews the slice. `lastPlan` is the latest preview, which is retained while a new one is loading. */
-function usePlan(form: SliceForm) {
+const describeSource = (connection: ConnectionView | undefined) => ({
+  name: connection?.name ?? '',
+  note: texts.run.readOnly,
+  colour: connection && connectionColour(connection),
+})
+
+/** Previews the slice. `lastPreview` is the latest preview, which is retained while a new one is loading. */
+function usePreview(form: SliceForm) {
   const timeZone = useTimeZone()
   // A time such as `-15m` keeps its meaning while the dialog is open.
   const [nowMs] = useState(Date.now)
   const timeOptions = { timeZone, nowMs }
   const span = parseSpan(form, timeOptions)
-  const input =
-    'problem' in span || form.topics.length === 0 ? null : { connection: form.connection, topics: [...form.topics], span }
+  const hasTopics = form.topics.length > 0
+  const input = hasTopics && !('problem' in span) ? { connection: form.connection, topics: [...form.topics], span } : null
   const debouncedInput = useDebounced(input, debounceMs)
-  const plan = useCall('slices.preview', debouncedInput)
-  const lastPlan = useLast(plan.data)
+  const preview = useCall('slices.preview', debouncedInput)
+  const lastPreview = useLast(preview.data)
   return {
     span,
     timeOptions,
     debouncedSpan: debouncedInput?.span ?? null,
-    plan,
-    lastPlan: form.topics.length === 0 ? undefined : lastPlan,
+    preview,
+    lastPreview: hasTopics ? lastPreview : undefined,
   }
 }
 
-const PlanNotes = ({ plan }: { readonly plan: SlicePreview | undefined }) =>
-  plan?.notes.map(note => (
+const PreviewNotes = ({ preview }: { readonly preview: SlicePreview | undefined }) =>
+  preview?.notes.map(note => (
     <p key={note} className="warn">
       {note}
     </p>
   ))
 
-function sizeText(plan: SlicePreview | undefined, form: SliceForm): string {
-  const topics = plan?.topics ?? []
+function describeSize(preview: SlicePreview | undefined, form: SliceForm): string {
+  const topics = preview?.topics ?? []
   const isSizeKnown = topics.every(topic => topic.bytesAbout !== null)
   const bytes = isSizeKnown ? topics.reduce((sum, topic) => sum + (topic.bytesAbout ?? 0), 0) : null
   const records = topics.reduce((sum, it) => sum + it.recordsAbout, 0)
@@ -144,18 +145,20 @@ function sizeText(plan: SlicePreview | undefined, form: SliceForm): string {
   return sliceTexts.about(records, bytes, isFiltered)
 }
 
-interface PartProps {
+interface FormSectionProps {
   readonly form: SliceForm
   readonly onChange: (changed: Partial<SliceForm>) => void
 }
 
-function Source({ form, onChange, onAddConnection }: PartProps & { readonly onAddConnection: () => void }) {
+function Source({ form, onChange, onAddConnection }: FormSectionProps & { readonly onAddConnection: () => void }) {
   const connections = useConnections(state => state.connections)
   const topicList = useTopics(form.connection)
   const topicOptions = useMemo(
     () => topicList?.topics.filter(it => !it.internal).map(({ name }) => ({ value: name, label: name })) ?? [],
     [topicList],
   )
+  const topicsFailure = topicList?.failure
+  const noTopicsText = topicList === undefined ? sliceTexts.loadingTopics : sliceTexts.noTopics
   const rateOptions = [
     { value: 'none', label: sliceTexts.noLimit },
     ...byteRateLimits.map(it => ({ value: String(it), label: sliceTexts.perSecond(it) })),
@@ -182,19 +185,14 @@ function Source({ form, onChange, onAddConnection }: PartProps & { readonly onAd
       </Line>
       <Line name={sliceTexts.topics}>
         <Tags chosen={form.topics} options={topicOptions} add={sliceTexts.addTopic} onChange={topics => onChange({ topics })} />
-        {topicList?.failure ? (
-          <FailureText failure={topicList.failure} />
-        ) : (
-          topicOptions.length === 0 && (
-            <span className="muted">{topicList === undefined ? sliceTexts.loadingTopics : sliceTexts.noTopics}</span>
-          )
-        )}
+        {topicsFailure !== undefined && <FailureText failure={topicsFailure} />}
+        {topicsFailure === undefined && topicOptions.length === 0 && <span className="muted">{noTopicsText}</span>}
       </Line>
     </>
   )
 }
 
-const SpanLine = ({ form, onChange }: PartProps) => (
+const SpanLine = ({ form, onChange }: FormSectionProps) => (
   <Line name={sliceTexts.span}>
     <Segmented
       label={sliceTexts.span}
@@ -216,7 +214,7 @@ const SpanLine = ({ form, onChange }: PartProps) => (
   </Line>
 )
 
-const QueryLine = ({ form: { connection, topics, query }, onChange }: PartProps) => (
+const QueryLine = ({ form: { connection, topics, query }, onChange }: FormSectionProps) => (
   <Line name={sliceTexts.query}>
     <QueryBox
       label={sliceTexts.query}
@@ -228,15 +226,15 @@ const QueryLine = ({ form: { connection, topics, query }, onChange }: PartProps)
   </Line>
 )
 
-const Groups = ({ form, onChange, plan }: PartProps & { readonly plan: SlicePreview }) => (
+const Groups = ({ form, onChange, preview }: FormSectionProps & { readonly preview: SlicePreview }) => (
   <Line name={sliceTexts.groups}>
     <Tags
       chosen={form.groups}
-      options={plan.groups.map(({ name }) => ({ value: name, label: name }))}
+      options={preview.groups.map(({ name }) => ({ value: name, label: name }))}
       add={sliceTexts.addGroup}
       onChange={groups => onChange({ groups })}
     />
-    {plan.groups.length === 0 && <span className="muted">{sliceTexts.noGroups}</span>}
+    {preview.groups.length === 0 && <span className="muted">{sliceTexts.noGroups}</span>}
   </Line>
 )
 
@@ -245,7 +243,7 @@ function Target({
   onChange,
   names,
   hasLocal,
-}: PartProps & { readonly names: Record<string, string>; readonly hasLocal: boolean }) {
+}: FormSectionProps & { readonly names: Record<string, string>; readonly hasLocal: boolean }) {
   const options = (['local', 'bundle'] as const)
     .filter(it => hasLocal || it !== 'local')
     .map(value => ({ value, label: sliceTexts.targets[value] }))

@@ -36,11 +36,13 @@ export interface SliceForm {
   readonly query: QueryDraft
   readonly groups: readonly string[]
   readonly isMasked: boolean
+  /** Whether values that look safe, such as booleans and enums, stay unmasked. */
   readonly keepSafe: boolean
+  /** What masking does with timestamps, and with records that it cannot mask. */
   readonly treatment: Treatment
   /** By topic, the fields that stay unmasked. */
   readonly keptFields: ReadonlyMap<string, readonly string[]>
-  /** By topic, the names in JSON that the user has confirmed. */
+  /** By topic, the JSON property names that the user has reviewed and wants to keep. Such names can be private data too. */
   readonly confirmedNames: ReadonlyMap<string, readonly string[]>
   readonly bytesPerSecond: number | null
   readonly target: 'local' | 'bundle'
@@ -75,26 +77,25 @@ export const spanFields: Readonly<Record<SliceSpan['kind'], readonly SpanField[]
   all: [],
 }
 
-function parseOffsetField(text: string): number | null | Problem {
+/** The start or end of a span. Null if its field is empty, which leaves that end open. */
+type ParsedBound = number | null | Problem
+
+function parseOffsetField(text: string): ParsedBound {
   if (text.trim() === '') return null
   const { value, ambiguity } = parseWholeNumber(text)
   return value ?? { problem: ambiguity ?? words.offset }
 }
 
-function parseTimeField(text: string, parse: (text: string) => ParsedTime): number | null | Problem {
+function parseTimeField(text: string, parse: (text: string) => ParsedTime): ParsedBound {
   if (text.trim() === '') return null
   const time = parse(text)
   return 'problem' in time ? { problem: time.problem } : time.timestampMs
 }
 
-const isProblem = (value: number | null | Problem): value is Problem => typeof value === 'object' && value !== null
+const isProblem = (value: ParsedBound): value is Problem => typeof value === 'object' && value !== null
 
 /** Builds a span from its parsed start and end, or returns the first problem. */
-function buildSpan(
-  start: number | null | Problem,
-  end: typeof start,
-  createSpan: (start: number | null, end: number | null) => SliceSpan,
-) {
+function buildSpan(start: ParsedBound, end: ParsedBound, createSpan: (start: number | null, end: number | null) => SliceSpan) {
   if (isProblem(start)) return start
   if (isProblem(end)) return end
   return start !== null && end !== null && end < start ? { problem: words.order } : createSpan(start, end)
@@ -156,17 +157,14 @@ export function buildSliceRequest(
   names: Record<string, string>,
   timeOptions: QueryOptions = {},
 ): SliceRequest | Problem {
-  const { connection, topics, bytesPerSecond, file } = form
+  const { connection, topics, bytesPerSecond } = form
   if (topics.length === 0) return { problem: words.noTopic }
   if ('problem' in span) return span
   const { error } = parseQuery(form.query.text)
   if (error !== null) return { problem: words.query(error.message) }
   const filter = draftToFilter(form.query, timeOptions)
-  const path = file.path.trim()
-  const pathProblem = path === '' ? texts.file.missing : undefined
-  const problem = form.target === 'local' ? namesProblem(names) : pathProblem
-  if (problem !== undefined) return { problem }
-  const target = form.target === 'local' ? { kind: form.target, names } : { kind: form.target, path, overwrite: file.overwrite }
+  const target = buildTarget(form, names)
+  if ('problem' in target) return target
   return {
     connection,
     topics: [...topics],
@@ -177,6 +175,18 @@ export function buildSliceRequest(
     bytesPerSecond,
     target,
   }
+}
+
+function buildTarget(
+  { target: kind, file }: SliceForm,
+  names: Record<string, string>,
+): NonNullable<SliceRequest['target']> | Problem {
+  if (kind === 'local') {
+    const problem = namesProblem(names)
+    return problem === undefined ? { kind, names } : { problem }
+  }
+  const path = file.path.trim()
+  return path === '' ? { problem: texts.file.missing } : { kind, path, overwrite: file.overwrite }
 }
 
 /** Converts a name into a form that is safe in file names and topic names. */

@@ -20,19 +20,19 @@ const runTexts = texts.run
 /** What the UI shows about a running slice, snapshot export or bundle import. */
 export interface SliceDescription {
   /** The connection whose page shows the progress. */
-  readonly page: string
+  readonly pageConnection: string
   readonly source: SliceSide
-  /** The target bundle, or null if the target is the local cluster. */
-  readonly file: string | null
+  /** Null if the target is the local cluster. */
+  readonly bundlePath: string | null
   /** The local name of each renamed topic, by its name in the source. */
-  readonly names: Readonly<Record<string, string>>
-  /** The submitted form, so that the user can change it and retry. */
+  readonly localNames: Readonly<Record<string, string>>
+  /** The submitted form, so that the user can change it and retry. A snapshot export and a bundle import have none. */
   readonly form?: SliceForm
 }
 
 export interface SliceRun extends SliceDescription, TaskState<SliceProgress> {
-  /** When `progress.phase` began, on the same clock as `progress.tookMs`. */
-  readonly phaseFromMs: number
+  /** The elapsed time (`progress.tookMs`) at which the current step, such as reading or importing, began. */
+  readonly stepStartMs: number
 }
 
 /** Only one slice runs at a time. Its result stays until the user closes it. */
@@ -49,21 +49,30 @@ onLocalReplaced(() => {
 
 export function startSlice(description: SliceDescription, open: (signal: AbortSignal) => AsyncIterable<SliceProgress>): void {
   if (useSliceRun.getState().run?.phase === 'running') return
-  let run: SliceRun | undefined
+  let previousRun: SliceRun | undefined
   void runTask({
     title: runTexts.task(description.source.name),
     run: open,
     status: ({ fraction, records }) => ({ fraction, detail: plural(records, 'record') }),
     onChange(task) {
-      // `run` still has the previous state here. An update without `recent` records keeps the previous ones.
-      const progress = task.progress && { ...task.progress, recent: task.progress.recent ?? run?.progress?.recent ?? null }
-      const isSamePhase = progress?.phase === run?.progress?.phase
-      const phaseFromMs = isSamePhase ? run?.phaseFromMs : progress?.tookMs
-      run = { ...description, ...checkOutcome(task), progress, phaseFromMs: phaseFromMs ?? 0 }
+      const run = { ...description, ...checkOutcome(task), ...mergeProgress(task.progress, previousRun) }
+      previousRun = run
       useSliceRun.setState({ run })
       if (run.phase === 'done' || run.phase === 'failed') notifyIfHidden(run)
     },
   })
+}
+
+/** Adds what a progress update doesn't repeat: the most recently copied record, and when the current step began. */
+function mergeProgress(
+  update: SliceProgress | null,
+  previousRun: SliceRun | undefined,
+): Pick<SliceRun, 'progress' | 'stepStartMs'> {
+  const previousProgress = previousRun?.progress
+  const isSameStep = update?.phase === previousProgress?.phase
+  const stepStartMs = (isSameStep ? previousRun?.stepStartMs : update?.tookMs) ?? 0
+  if (update === null) return { progress: null, stepStartMs }
+  return { progress: { ...update, recent: update.recent ?? previousProgress?.recent ?? null }, stepStartMs }
 }
 
 /** A slice has succeeded if and only if its report arrived, however its stream ended. */
@@ -73,9 +82,11 @@ function checkOutcome(task: TaskState<SliceProgress>): TaskState<SliceProgress> 
   return task.phase === 'done' ? { ...task, phase: 'failed', failure: failureOf(new Error(runTexts.endedEarly)) } : task
 }
 
-/** The export of a snapshot, which has a file but no form, is shown on the Snapshots page, where it was started. */
-export const routeOfRun = ({ page, form, file }: SliceDescription) =>
-  ({ kind: form === undefined && file !== null ? 'snapshots' : 'slices', connection: page }) as const
+/** Returns the page that shows a run. A snapshot export is shown on the Snapshots page, where it was started. */
+export function routeOfRun({ pageConnection, form, bundlePath }: SliceDescription) {
+  const isSnapshotExport = form === undefined && bundlePath !== null
+  return { kind: isSnapshotExport ? 'snapshots' : 'slices', connection: pageConnection } as const
+}
 
 /** Shows the result in a toast, unless its page is the active one. */
 function notifyIfHidden(run: SliceRun): void {
@@ -88,25 +99,35 @@ function notifyIfHidden(run: SliceRun): void {
 
 const sumRecords = (all: readonly { readonly records: number }[]): number => all.reduce((total, it) => total + it.records, 0)
 
-/** Returns a headline (`main`) and the sentence that follows it (`rest`). */
-export function summarizeRun({ phase, progress, source: { name: source }, file, form }: SliceRun): {
-  main: string
-  rest: string
-  tone: 'bad' | 'good'
-} {
-  if (phase === 'cancelled') return { main: runTexts.stopped(source), rest: '', tone: 'good' }
-  if (phase === 'running') {
-    const records = form?.span === 'newest' ? runTexts.newestOf : runTexts.records
-    const subject = form?.topics.length === 1 ? `${records} of ${form.topics[0]}` : records
-    const main = file === null ? runTexts.arriving(subject, source) : runTexts.leaving(subject, source)
-    if (form === undefined) return { main, rest: '', tone: 'good' }
-    return { main, rest: form.isMasked ? runTexts.anonymizing : runTexts.notMasked, tone: 'good' }
-  }
-  const report = progress?.report
-  if (!report) return { main: runTexts.failed(source), rest: '', tone: 'bad' }
+interface RunSummary {
+  /** The headline. */
+  readonly main: string
+  /** The sentence after the headline. */
+  readonly rest: string
+  readonly tone: 'bad' | 'good'
+}
+
+export function summarizeRun(run: SliceRun): RunSummary {
+  const sourceName = run.source.name
+  if (run.phase === 'cancelled') return { main: runTexts.stopped(sourceName), rest: '', tone: 'good' }
+  if (run.phase === 'running') return { main: describeActivity(run), rest: describeMasking(run.form), tone: 'good' }
+  const report = run.progress?.report
+  if (!report) return { main: runTexts.failed(sourceName), rest: '', tone: 'bad' }
   const recordCount = sumRecords(report.topics)
-  const main = report.bundle === null ? runTexts.arrived(recordCount, source) : runTexts.written(recordCount, source)
+  const main = report.bundle === null ? runTexts.imported(recordCount, sourceName) : runTexts.saved(recordCount, sourceName)
   return { main, rest: describeCaveat(report), tone: 'good' }
+}
+
+/** For example `Importing the newest records of orders from production.` */
+function describeActivity({ form, bundlePath, source }: SliceDescription): string {
+  const records = form?.span === 'newest' ? runTexts.newestOf : runTexts.records
+  const subject = form?.topics.length === 1 ? `${records} of ${form.topics[0]}` : records
+  return bundlePath === null ? runTexts.importing(subject, source.name) : runTexts.saving(subject, source.name)
+}
+
+function describeMasking(form: SliceForm | undefined): string {
+  if (form === undefined) return ''
+  return form.isMasked ? runTexts.anonymizing : runTexts.notMasked
 }
 
 /** Returns the most important note about a finished slice: records that were left out, or else how it was masked. */
@@ -118,10 +139,13 @@ function describeCaveat({ leftOut, masking, masked }: NonNullable<SliceProgress[
   return masked.length === 0 ? runTexts.notMasked : runTexts.masked(masked.length)
 }
 
-/** Estimates the time left in the current phase, rounded up to seconds. Null during its first second. */
-export function estimateRemainingMs({ progress, phaseFromMs }: SliceRun): number | null {
-  if (progress === null || !progress.fraction || progress.tookMs - phaseFromMs < 1_000) return null
-  return Math.ceil(((progress.tookMs - phaseFromMs) * (1 / progress.fraction - 1)) / 1_000) * 1_000
+/** Estimates the time left in the current step, rounded up to seconds. Null during its first second. */
+export function estimateRemainingMs({ progress, stepStartMs }: SliceRun): number | null {
+  if (progress === null || !progress.fraction) return null
+  const elapsedMs = progress.tookMs - stepStartMs
+  if (elapsedMs < 1_000) return null
+  const remainingMs = elapsedMs * (1 / progress.fraction - 1)
+  return Math.ceil(remainingMs / 1_000) * 1_000
 }
 
 /** Undefined if the app is running without a local cluster. */
@@ -130,10 +154,12 @@ export const useLocalConnection = (): ConnectionView | undefined =>
 
 /** Describes the target of a topic's records: a bundle file or a local topic. */
 export function targetSide(
-  { file, names }: Pick<SliceDescription, 'file' | 'names'>,
+  { bundlePath, localNames }: Pick<SliceDescription, 'bundlePath' | 'localNames'>,
   local: ConnectionView | undefined,
   topic: string,
 ): SliceSide {
-  if (file !== null || local === undefined) return { name: texts.file.label, note: file ?? '' }
-  return { name: local.name, note: new Map(Object.entries(names)).get(topic) ?? topic, colour: connectionColour(local) }
+  if (bundlePath !== null || local === undefined) return { name: texts.file.label, note: bundlePath ?? '' }
+  // A map is used because a topic may be named like an inherited property, such as `constructor`.
+  const localName = new Map(Object.entries(localNames)).get(topic) ?? topic
+  return { name: local.name, note: localName, colour: connectionColour(local) }
 }

@@ -37,15 +37,15 @@ export function SlicesPage({ connection }: { readonly connection: string }) {
   return (
     <Page label="Slices and bundles">
       <Stack>
-        {run !== null && routeOfRun(run).kind === 'slices' && (isLocal || run.page === connection) && (
+        {run !== null && routeOfRun(run).kind === 'slices' && (isLocal || run.pageConnection === connection) && (
           <SliceHead run={run} onChange={setForm} />
         )}
         <EmptyState title={words.title(isLocal || own === undefined ? 'a cluster' : own.name)} actions={actions}>
           {words.text}
         </EmptyState>
       </Stack>
-      {form !== null && <SliceDialog page={connection} start={form} onClose={() => setForm(null)} />}
-      {isOpeningBundle && <OpenBundleDialog page={connection} onClose={() => setOpeningBundle(false)} />}
+      {form !== null && <SliceDialog pageConnection={connection} initialForm={form} onClose={() => setForm(null)} />}
+      {isOpeningBundle && <OpenBundleDialog pageConnection={connection} onClose={() => setOpeningBundle(false)} />}
     </Page>
   )
 }

@@ -42,30 +42,32 @@ export function ConfirmTopicsDialog({ connection, rows, onClose, onDone, words: 
   const hasFailures = useRef(false)
   const names = rows.map(row => row.topic.name)
   // The topic's name, or a count such as `3 topics`.
-  const subjectText = names.length === 1 ? (names[0] ?? '') : plural(names.length, 'topic')
+  const topicsText = names.length === 1 ? (names[0] ?? '') : plural(names.length, 'topic')
   const runAll = async () => {
-    const results = await run(actionWords.task(subjectText), names)
+    const results = await run(actionWords.task(topicsText), names)
     if (results.some(outcome => outcome.error !== null)) {
       hasFailures.current = true
       setOutcomes(results)
     } else {
-      toast({ level: 'info', title: actionWords.done(subjectText), detail: '' })
+      toast({ level: 'info', title: actionWords.done(topicsText), detail: '' })
       onDone?.()
     }
   }
   if (outcomes !== null)
-    return <OutcomesDialog title={actionWords.titleMany} done={actionWords.outcome} outcomes={outcomes} onClose={onClose} />
+    return (
+      <OutcomesDialog title={actionWords.titleMany} successLabel={actionWords.outcome} outcomes={outcomes} onClose={onClose} />
+    )
   return (
     <ConfirmDialog
       title={names.length === 1 ? actionWords.title : actionWords.titleMany}
       isOpen
       onClose={() => !hasFailures.current && onClose()}
-      action={subjectText.length > actionNameMax ? actionWords.actionShort : actionWords.action(subjectText)}
-      typeToConfirm={names.length === 1 ? subjectText : actionWords.typed(subjectText)}
+      action={topicsText.length > actionNameMax ? actionWords.actionShort : actionWords.action(topicsText)}
+      typeToConfirm={names.length === 1 ? topicsText : actionWords.typed(topicsText)}
       run={runAll}
     >
       <div className={styles.paragraphs}>
-        <p>{actionWords.what(subjectText, lossText(rows))}</p>
+        <p>{actionWords.effect(topicsText, describeLostRecords(rows))}</p>
         {warning}
         <DataLoss connection={connection} rows={rows} />
       </div>
@@ -85,13 +87,15 @@ function DataLoss({ connection, rows }: { readonly connection: string; readonly 
   const listedRows = rows.slice(0, listedMax)
   const { data, failure } = useCall('topics.checkConsumers', { connection, topics: listedRows.map(row => row.topic.name) })
   const groupsByTopic = new Map(data?.topics.map(it => [it.topic, it.groups]))
-  const noGroupsText = useMayBeLimited(connection) ? lossWords.noVisibleReaders : lossWords.noReaders
+  const mayHaveHiddenGroups = useMayBeLimited(connection)
+  const noGroupsText = mayHaveHiddenGroups ? lossWords.noVisibleGroups : lossWords.noGroups
   const describeConsumers = (groups: readonly string[] | undefined): string => {
-    if (groups === undefined) return failure === undefined ? lossWords.checking : lossWords.readersUnknown
-    if (groups.length > 0) return lossWords.readBy(formatList(groups, namedGroupsMax))
+    if (groups === undefined) return failure === undefined ? lossWords.checking : lossWords.consumersUnknown
+    if (groups.length > 0) return lossWords.consumedBy(formatList(groups, namedGroupsMax))
     return data?.incomplete === undefined ? noGroupsText : lossWords.noneFound
   }
   const nowMs = useNow(ageRefreshMs)
+  // In a large cluster, a record count may date from an earlier poll.
   const oldestCountAgeMs = rows.reduce((max, { topic }) => Math.max(max, nowMs - (topic.asOfMs ?? nowMs)), 0)
   return (
     <>
@@ -112,39 +116,39 @@ function DataLoss({ connection, rows }: { readonly connection: string; readonly 
 }
 
 /** Formats the total of the known record counts, prefixed with `at least` if some are unknown. */
-function lossText(rows: readonly TopicRow[]): string {
+function describeLostRecords(rows: readonly TopicRow[]): string {
   const countedTopics = rows.map(row => row.topic).filter(topic => topic.records !== null)
   const sum = sumRecordCounts(countedTopics)
   if (countedTopics.length === rows.length) return recordsText(sum)
-  // With gaps, the sum is only an upper bound for the counted topics, so it cannot be shown as "at least".
+  // Compaction and transactions leave gaps in the offsets. The sum may then be too high, so it cannot be shown as "at least".
   return sum.hasGaps ? lossWords.unknownCount : lossWords.atLeast(recordsText(sum))
 }
 
-/** Shows the result for each topic. */
-function OutcomesDialog(props: {
+interface OutcomesDialogProps {
   readonly title: string
-  readonly done: string
+  /** `deleted` or `emptied`. */
+  readonly successLabel: string
   readonly outcomes: readonly NamedOutcome[]
   readonly onClose: () => void
-}) {
-  const failedOutcomes = props.outcomes.filter(outcome => outcome.error !== null)
+}
+
+/** Shows the result for each topic, failures first. */
+function OutcomesDialog({ title, successLabel, outcomes, onClose }: OutcomesDialogProps) {
+  const failures = outcomes.filter(outcome => outcome.error !== null)
+  const successes = outcomes.filter(outcome => outcome.error === null)
   return (
     <Dialog
-      title={props.title}
+      title={title}
       isOpen
-      onClose={props.onClose}
-      note={
-        <span className="muted">
-          {lossWords.result(props.outcomes.length - failedOutcomes.length, props.done, failedOutcomes.length)}
-        </span>
-      }
-      actions={<Button onClick={props.onClose}>{lossWords.close}</Button>}
+      onClose={onClose}
+      note={<span className="muted">{lossWords.result(successes.length, successLabel, failures.length)}</span>}
+      actions={<Button onClick={onClose}>{lossWords.close}</Button>}
     >
       <div className={styles.list} tabIndex={-1}>
-        {[...failedOutcomes, ...props.outcomes.filter(outcome => outcome.error === null)].slice(0, listedMax).map(outcome => (
+        {[...failures, ...successes].slice(0, listedMax).map(outcome => (
           <div key={outcome.name} className={styles.listRow}>
             <span className={styles.name}>{outcome.name}</span>
-            <Status tone={outcome.error === null ? 'good' : 'bad'}>{outcome.error ?? props.done}</Status>
+            <Status tone={outcome.error === null ? 'good' : 'bad'}>{outcome.error ?? successLabel}</Status>
             {outcome.message !== null && <span className="muted">{outcome.message}</span>}
           </div>
         ))}

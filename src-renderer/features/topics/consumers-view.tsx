@@ -28,7 +28,7 @@ export function ConsumersView({ connection, topic }: { readonly connection: stri
         placeholder
       ) : (
         <>
-          {failure !== undefined && <StaleBanner asOfMs={data.last.asOfMs} failure={failure} />}
+          {failure !== undefined && <StaleBanner asOfMs={data.latestPoll.asOfMs} failure={failure} />}
           <ConsumersTable connection={connection} list={data} />
         </>
       )}
@@ -42,8 +42,9 @@ interface ConsumersTableProps {
 }
 
 function ConsumersTable({ connection, list }: ConsumersTableProps) {
-  const { asOfMs, incomplete: incompleteReason } = list.last
-  const mayBeLimited = useMayBeLimited(connection)
+  const { asOfMs, incomplete: incompleteReason } = list.latestPoll
+  // This user's ACLs may hide some groups.
+  const mayHaveHiddenGroups = useMayBeLimited(connection)
   const rows = useMemo(() => [...list.rows.values()].sort((a, b) => (a.group < b.group ? -1 : 1)), [list])
   // A large cluster is polled a part at a time, so its table also shows the age of each row.
   const sampledAtMs = useIsSampledInTurns(connection) ? asOfMs : undefined
@@ -62,8 +63,8 @@ function ConsumersTable({ connection, list }: ConsumersTableProps) {
   )
   const openGroup = (row: ConsumerRow) => openPage({ kind: 'group', connection, group: row.group })
   const noGroupsState = (
-    <EmptyState title={mayBeLimited ? words.noneVisible : words.none}>
-      {mayBeLimited ? words.noneVisibleDetail : words.noneDetail}
+    <EmptyState title={mayHaveHiddenGroups ? words.noneVisible : words.none}>
+      {mayHaveHiddenGroups ? words.noneVisibleDetail : words.noneDetail}
     </EmptyState>
   )
   return (
@@ -91,6 +92,7 @@ const byLag = { column: 'lag', descending: true } as const
 
 const formatGroupName = ({ group }: ConsumerRow): string => (group === '' ? words.noId : group)
 
+/** A narrow table drops the columns that have a `spare` number, lowest first. */
 const buildColumns = (connection: string): readonly Column<ConsumerRow>[] => [
   {
     id: 'group',
@@ -140,7 +142,7 @@ const buildColumns = (connection: string): readonly Column<ConsumerRow>[] => [
     align: 'end',
     mono: true,
     value: row => row.worstLag,
-    render: worstText,
+    render: describeWorstPartition,
   },
   {
     id: 'age',
@@ -154,5 +156,5 @@ const buildColumns = (connection: string): readonly Column<ConsumerRow>[] => [
   },
 ]
 
-const worstText = ({ worstLag, worstPartition }: ConsumerRow): string =>
+const describeWorstPartition = ({ worstLag, worstPartition }: ConsumerRow): string =>
   worstPartition === null || worstLag === 0 ? formatCount(worstLag) : words.worst(formatCount(worstLag), worstPartition)

@@ -3,15 +3,15 @@ import { formatLag, type Lag } from '../../../src-main/contract/lag.ts'
 
 /** UI text for a topic's producers and consumers. */
 export const clientTexts = {
-  writes: 'Produced by',
-  reads: 'Consumed by',
+  producedBy: 'Produced by',
+  consumedBy: 'Consumed by',
   noGroup: 'no group',
   since: (time: string) => `Clients that the brokers have seen since ${time}`,
-  noWriter: 'none seen',
-  noWriterSince: (time: string) => `No producers seen since ${time}.`,
-  unreadGroups: (count: number) => `Not checked yet: ${plural(count, 'group')}.`,
-  unknownWriters: 'This cluster does not report producers.',
-  readersHint: 'Groups with committed offsets for this topic, and consumers without a group',
+  noProducers: 'none seen',
+  noProducersSince: (time: string) => `No producers seen since ${time}.`,
+  uncheckedGroups: (count: number) => `Not checked yet: ${plural(count, 'group')}.`,
+  unknownProducers: 'This cluster does not report producers.',
+  consumersHint: 'Groups with committed offsets for this topic, and consumers without a group',
 } as const
 
 /** UI text for the topic list, the topic dialogs and a topic's tabs. */
@@ -44,6 +44,7 @@ export const texts = {
   edit: 'Edit…',
   more: 'More actions',
 
+  /** The user's favourite topics and notes. */
   marks: {
     favourite: 'Add to favourites',
     unfavourite: 'Remove from favourites',
@@ -83,8 +84,8 @@ export const texts = {
     consumers: 'Groups',
     config: 'Settings',
     produce: 'Produce',
-    emptyThese: (what: string) => `Empty ${what}…`,
-    deleteThese: (what: string) => `Delete ${what}…`,
+    emptyThese: (topics: string) => `Empty ${topics}…`,
+    deleteThese: (topics: string) => `Delete ${topics}…`,
     isInternal: 'The brokers need their internal topics for groups and transactions.',
     columns: {
       name: 'Name',
@@ -96,7 +97,7 @@ export const texts = {
       rate: 'Produced',
       cleanup: 'Cleanup policy',
       retention: 'Retention',
-      readers: 'Consumed by',
+      consumers: 'Consumed by',
       health: 'Health',
       groups: 'Groups',
       lag: 'Worst lag',
@@ -107,11 +108,11 @@ export const texts = {
     rateHint: 'Recent records produced per second',
     groupsHint: 'Groups with committed offsets in this topic',
     visibleGroupsHint: 'Groups with committed offsets for this topic that this user is authorized to describe',
-    noReader: 'no group',
+    noGroup: 'no group',
     notChecked: 'not checked yet',
-    noVisibleReader: 'no visible group',
-    behind: (lag: Lag) => `lag ${formatLag(lag, 'short')}`,
-    moreReaders: (count: number) => `${formatCount(count)} more`,
+    noVisibleGroup: 'no visible group',
+    lag: (lag: Lag) => `lag ${formatLag(lag, 'short')}`,
+    moreClients: (count: number) => `${formatCount(count)} more`,
     lagHint: 'Lag of the slowest group',
     healths: { ok: 'healthy', 'under-replicated': 'under-replicated', offline: 'offline' },
     copies: (count: number) => `${plural(count, 'copy')} of each partition`,
@@ -121,7 +122,7 @@ export const texts = {
 
   create: {
     title: 'Create topic',
-    like: (topic: string) => `Starts with the partitions and settings of “${topic}”. Records are not copied.`,
+    cloneHint: (topic: string) => `Starts with the partitions and settings of “${topic}”. Records are not copied.`,
     name: 'Topic name',
     partitions: 'Partitions',
     partitionsHint: 'You can add more later, but never remove any.',
@@ -136,12 +137,12 @@ export const texts = {
       table: { title: 'Table', what: 'Keeps the latest record for each key.' },
       brief: { title: 'Short-lived', what: 'Deleted after about an hour.' },
     },
-    first: {
+    mainSettings: {
       'retention.ms': 'Retention time',
       'retention.bytes': 'Maximum size',
       'min.insync.replicas': 'Minimum in-sync replicas',
     },
-    firstHints: {
+    mainSettingHints: {
       'retention.ms': 'For example, 7 days or forever',
       'retention.bytes': 'Per partition, such as 10 GB',
       'min.insync.replicas': 'Replicas that must store a record with acks=all',
@@ -151,18 +152,19 @@ export const texts = {
     policies: { delete: 'By age and size', compact: 'Latest per key', 'compact,delete': 'Both' },
     all: 'All settings',
     layout: 'Replica placement',
-    layoutLater: 'Shown once the name and settings are valid',
+    layoutPending: 'Shown once the name and settings are valid',
     replicaOf: (partition: number, isLeader: boolean) => `${isLeader ? 'Leader' : 'Follower'} of partition ${partition}`,
-    layoutSum: (brokerId: number, leads: number, holds: number) =>
-      `Broker ${brokerId} leads ${formatCount(leads)} of ${formatCount(holds)}`,
+    brokerSummary: (brokerId: number, leaderCount: number, replicaCount: number) =>
+      `Broker ${brokerId} leads ${formatCount(leaderCount)} of ${formatCount(replicaCount)}`,
   },
 
+  /** The validation of a new topic's name. */
   name: {
     missing: 'Enter a name for the topic.',
     dots: 'A topic cannot be named “.” or “..”.',
     tooLong: (max: number, length: number) => `Use at most ${max} characters; this name has ${length}.`,
     aSpace: 'A space',
-    notAllowed: (what: string) => `${what} is not allowed. Use letters, digits, dots, underscores and hyphens.`,
+    notAllowed: (character: string) => `${character} is not allowed. Use letters, digits, dots, underscores and hyphens.`,
     taken: 'A topic with this name already exists.',
     clash: (other: string) =>
       `Too similar to “${other}”: Kafka’s metrics treat “.” and “_” as the same, so brokers reject the name.`,
@@ -178,42 +180,45 @@ export const texts = {
   deletion: {
     title: 'Delete topic',
     titleMany: 'Delete topics',
-    action: (what: string) => `Delete ${what}`,
+    action: (topics: string) => `Delete ${topics}`,
     actionShort: 'Delete this topic',
-    typed: (what: string) => `delete ${what}`,
-    task: (what: string) => `Deleting ${what}`,
-    what: (what: string, loss: string) =>
-      `${what} with ${loss} will be deleted on every broker, together with the offsets groups have committed. This cannot be undone.`,
-    done: (what: string) => `Deleted ${what}`,
+    /** What the user has to type to confirm. */
+    typed: (topics: string) => `delete ${topics}`,
+    task: (topics: string) => `Deleting ${topics}`,
+    effect: (topics: string, lostRecords: string) =>
+      `${topics} with ${lostRecords} will be deleted on every broker, together with the offsets groups have committed. This cannot be undone.`,
+    done: (topics: string) => `Deleted ${topics}`,
     outcome: 'deleted',
   },
 
   emptying: {
     title: 'Empty topic',
     titleMany: 'Empty topics',
-    action: (what: string) => `Empty ${what}`,
+    action: (topics: string) => `Empty ${topics}`,
     actionShort: 'Empty this topic',
-    typed: (what: string) => `empty ${what}`,
-    task: (what: string) => `Emptying ${what}`,
-    what: (what: string, loss: string) =>
-      `This deletes ${loss} from ${what}. The topic itself, its settings and committed offsets are kept. This cannot be undone.`,
+    typed: (topics: string) => `empty ${topics}`,
+    task: (topics: string) => `Emptying ${topics}`,
+    effect: (topics: string, lostRecords: string) =>
+      `This deletes ${lostRecords} from ${topics}. The topic itself, its settings and committed offsets are kept. This cannot be undone.`,
     compacted: (names: string) => `Compacted topics cannot be emptied: ${names}.`,
-    done: (what: string) => `Emptied ${what}`,
+    done: (topics: string) => `Emptied ${topics}`,
     outcome: 'emptied',
   },
 
+  /** What deleting or emptying topics will destroy, and the outcome. */
   loss: {
     atLeast: (count: string) => `at least ${count}`,
     unknownCount: 'an unknown number of records',
     checking: 'checking consumers…',
     noneFound: 'no consumer groups found',
     oldCounts: (age: string) => `The record counts are up to ${age} old.`,
-    readersUnknown: 'consumers unknown',
-    readBy: (groups: string) => `consumed by ${groups}`,
-    noReaders: 'no consumer groups',
-    noVisibleReaders: 'no consumer groups visible to this user',
+    consumersUnknown: 'consumers unknown',
+    consumedBy: (groups: string) => `consumed by ${groups}`,
+    noGroups: 'no consumer groups',
+    noVisibleGroups: 'no consumer groups visible to this user',
     more: (count: number) => `and ${formatCount(count)} more`,
-    result: (done: number, word: string, failed: number) => `${done} ${word}, ${failed} failed`,
+    result: (successCount: number, successLabel: string, failureCount: number) =>
+      `${successCount} ${successLabel}, ${failureCount} failed`,
     close: 'Close',
     notStarted: 'Not started.',
   },
@@ -274,11 +279,12 @@ export const texts = {
       'Keys will map to other partitions. Existing records stay where they are, so the records of one key end up in two partitions, and their order across the change is lost. Partitions cannot be removed again.',
   },
 
+  /** The dialog that plans a reassignment. */
   reassign: {
     title: 'Reassign partitions',
     start: 'Start with',
     even: 'An even spread over the brokers',
-    present: 'The current replicas, edited manually',
+    current: 'The current replicas, edited manually',
     move: (count: number) => (count === 0 ? 'Nothing to move' : `Move ${plural(count, 'partition')}`),
     planning: 'Planning…',
     replication: 'Replication factor',
@@ -307,6 +313,7 @@ export const texts = {
     twice: (brokerId: number) => `Broker ${brokerId} is listed twice.`,
   },
 
+  /** The panel that shows a reassignment in progress. */
   reassignment: {
     title: 'Reassignment',
     moving: (moving: number, all: number) => `Moving ${moving} of ${plural(all, 'partition')}`,
@@ -314,7 +321,7 @@ export const texts = {
     done: (count: number) => `${plural(count, 'partition')} reassigned as planned`,
     cancel: 'Cancel reassignment',
     cancelTitle: 'Cancel the reassignment?',
-    keepMoving: (count: number) =>
+    cancelEffect: (count: number) =>
       `${plural(count, 'partition')} will go back to the brokers they came from. What has been copied so far is discarded; no records are lost.`,
     cancelled: 'Reassignment cancelled',
     cancelledDetail: (topic: string) => `${topic} is moving back to its previous brokers`,

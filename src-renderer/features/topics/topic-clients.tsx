@@ -19,13 +19,12 @@ import type { TopicRow } from './list/topic-rows.ts'
 import styles from './topics.module.css'
 
 /**
- * Shows which applications produce to and consume from a topic. The data comes from the application map, in which a "use" is one
- * application's relation to one topic: `by` is the application, and `does` is `writes` or `reads`. For example, the group
- * `billing` consuming `orders` is one use.
+ * Shows which applications produce to and consume from a topic, on the topic's page and in the topic list. The data comes from the
+ * application map, which has a "use" for each application and each topic that it produces to or consumes from.
  */
 
 const refreshMs = 3_000
-/** The limit for the line about one topic. Thousands of groups may consume it, and only a few are named. */
+/** The most applications to load for one topic. Thousands of groups may consume it, and only a few are named. */
 const topicUsesMax = 50
 
 /** The clients per topic that only the local brokers know about: producers, and consumers without a group. */
@@ -36,9 +35,13 @@ export interface ObservedClients {
   readonly consumersWithoutGroup: ReadonlyMap<string, readonly NamedUse[]>
 }
 
+const isProducer = (use: NamedUse): boolean => use.does === 'writes'
+const isConsumerGroup = (use: NamedUse): boolean => use.does === 'reads' && use.by.isGroup
+const listNames = (uses: readonly NamedUse[]): string => uses.map(({ by: application }) => application.name).join(', ')
+
 export function useObservedClients(connection: string, everyMs: number): ObservedClients | undefined {
   const isLocal = useConnection(connection)?.kind === 'local'
-  // `usesMax` limits only the groups known from their offsets. The clients that the brokers have observed are always included.
+  // `usesMax: 0` leaves out the groups that are known only from their offsets. The clients that the brokers have observed remain.
   const applicationMap = useCall('applications.map', isLocal ? { connection, usesMax: 0 } : null, { refreshMs: everyMs }).data
   const timeZone = useTimeZone()
   return useMemo(() => {
@@ -46,8 +49,8 @@ export function useObservedClients(connection: string, everyMs: number): Observe
     const producers = new Map<string, NamedUse[]>()
     const consumersWithoutGroup = new Map<string, NamedUse[]>()
     for (const use of namedUses(applicationMap)) {
-      if (use.does === 'reads' && use.by.isGroup) continue
-      const byTopic = use.does === 'writes' ? producers : consumersWithoutGroup
+      if (isConsumerGroup(use)) continue
+      const byTopic = isProducer(use) ? producers : consumersWithoutGroup
       byTopic.set(use.topic, [...(byTopic.get(use.topic) ?? []), use])
     }
     return {
@@ -74,21 +77,21 @@ export function ClientLinks({ connection, uses, namedMax, omitted = 0, nowMs }: 
   const usesActiveFirst = uses.toSorted((a, b) => Number(isIdle(a)) - Number(isIdle(b)))
   return (
     <>
-      {usesActiveFirst.slice(0, namedMax).map(({ by, does, idleSinceMs }, index) => (
-        <Fragment key={by.id}>
+      {usesActiveFirst.slice(0, namedMax).map(({ by: application, does, idleSinceMs }, index) => (
+        <Fragment key={application.id}>
           {index > 0 && ', '}
-          <PageLink route={applicationRoute(connection, by)} title={by.name}>
-            {applicationName(by)}
+          <PageLink route={applicationRoute(connection, application)} title={application.name}>
+            {applicationName(application)}
           </PageLink>
           {idleSinceMs !== null && nowMs !== undefined && ` (${formatAgo(idleSinceMs, nowMs)})`}
-          {does === 'reads' && !by.isGroup && ` (${words.noGroup})`}
+          {does === 'reads' && !application.isGroup && ` (${words.noGroup})`}
         </Fragment>
       ))}
       {uses.length > namedMax && (
         <>
           {', '}
           <PageLink route={{ kind: 'applications', connection }}>
-            {texts.list.moreReaders(uses.length + omitted - namedMax)}
+            {texts.list.moreClients(uses.length + omitted - namedMax)}
           </PageLink>
         </>
       )}
@@ -98,22 +101,21 @@ export function ClientLinks({ connection, uses, namedMax, omitted = 0, nowMs }: 
 
 export const producersColumn = (connection: string, { producers, since }: ObservedClients): Column<TopicRow> => ({
   id: 'writers',
-  title: words.writes,
+  title: words.producedBy,
   hint: words.since(since),
   widthPx: 120,
   grows: true,
   // The rank by which columns are hidden when the table is too narrow.
   spare: 9,
-  value: ({ topic }) =>
-    producers
-      .get(topic.name)
-      ?.map(({ by }) => by.name)
-      .join(', ') ?? null,
+  value({ topic }) {
+    const uses = producers.get(topic.name)
+    return uses === undefined ? null : listNames(uses)
+  },
   render({ topic }) {
     const uses = producers.get(topic.name)
-    if (uses === undefined) return <span className="muted">{topic.internal ? unknownText : words.noWriter}</span>
+    if (uses === undefined) return <span className="muted">{topic.internal ? unknownText : words.noProducers}</span>
     return (
-      <span className={classes('cut', listStyles.users)} title={uses.map(({ by }) => by.name).join(', ')}>
+      <span className={classes('cut', listStyles.users)} title={listNames(uses)}>
         <ClientLinks connection={connection} uses={uses} namedMax={2} />
       </span>
     )
@@ -125,24 +127,24 @@ export function TopicClients({ connection, topic }: { readonly connection: strin
   const applicationMap = useCall('applications.map', { connection, topic, usesMax: topicUsesMax }, { refreshMs }).data
   const timeZone = useTimeZone()
   if (applicationMap === undefined || applicationMap.topicCount === 0) return <p className={styles.users} />
-  const allUses = namedUses(applicationMap)
-  const describeUses = (does: NamedUse['does'], fallbackText: string) => {
-    const uses = allUses.filter(use => use.does === does)
-    if (uses.length === 0) return fallbackText
-    const omittedCount = does === 'reads' ? (applicationMap.whole?.omittedUses ?? 0) : 0
-    return (
-      <>
-        {words[does]}{' '}
-        <ClientLinks connection={connection} uses={uses} namedMax={4} omitted={omittedCount} nowMs={applicationMap.asOfMs} />.
-      </>
-    )
-  }
-  const since =
-    applicationMap.watchedSinceMs === null ? null : watchedSince(applicationMap.watchedSinceMs, applicationMap.asOfMs, timeZone)
+  const { asOfMs, watchedSinceMs, unreadGroups: uncheckedGroupCount } = applicationMap
+  const uses = namedUses(applicationMap)
+  const producers = uses.filter(isProducer)
+  const consumers = uses.filter(use => !isProducer(use))
+  const omittedConsumerCount = applicationMap.whole?.omittedUses ?? 0
+  // Null for a remote cluster, whose brokers don't report producers.
+  const observedSince = watchedSinceMs === null ? null : watchedSince(watchedSinceMs, asOfMs, timeZone)
+  const noProducersText = observedSince === null ? words.unknownProducers : words.noProducersSince(observedSince)
+  const renderSentence = (label: string, clients: readonly NamedUse[], omittedCount: number) => (
+    <>
+      {label} <ClientLinks connection={connection} uses={clients} namedMax={4} omitted={omittedCount} nowMs={asOfMs} />.
+    </>
+  )
   return (
-    <p className={styles.users} title={since === null ? undefined : words.since(since)}>
-      {describeUses('writes', since === null ? words.unknownWriters : words.noWriterSince(since))} {describeUses('reads', '')}
-      {applicationMap.unreadGroups !== undefined && ` ${words.unreadGroups(applicationMap.unreadGroups)}`}
+    <p className={styles.users} title={observedSince === null ? undefined : words.since(observedSince)}>
+      {producers.length === 0 ? noProducersText : renderSentence(words.producedBy, producers, 0)}{' '}
+      {consumers.length > 0 && renderSentence(words.consumedBy, consumers, omittedConsumerCount)}
+      {uncheckedGroupCount !== undefined && ` ${words.uncheckedGroups(uncheckedGroupCount)}`}
     </p>
   )
 }

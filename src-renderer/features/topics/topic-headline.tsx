@@ -16,16 +16,17 @@ const listedMax = 4
 interface TopicHeadlineProps {
   readonly connection: string
   readonly diagnosis: Diagnosis
-  /** Shows only a problem of the topic or its producers. Set on all tabs except Partitions and Groups. */
-  readonly onlyTrouble: boolean
+  /** Leaves out the healthy verdict and the problems of consumer groups. Set on all tabs except Partitions and Groups. */
+  readonly showsOnlyTopicProblems: boolean
 }
 
 /** Shows the diagnosis of a topic and of the groups that consume it. */
-export function TopicHeadline({ connection, diagnosis, onlyTrouble }: TopicHeadlineProps) {
-  const verdict = onlyTrouble ? findTopicTrouble(diagnosis) : diagnosis.verdict
+export function TopicHeadline({ connection, diagnosis, showsOnlyTopicProblems }: TopicHeadlineProps) {
+  const verdict = showsOnlyTopicProblems ? findTopicProblem(diagnosis) : diagnosis.verdict
   // Outages already have a banner above the page.
-  if (verdict === null || ['no-controller', 'unreachable'].includes(verdict.finding?.id ?? '')) return null
+  if (verdict === null || isOutage(verdict)) return null
   const verdictSubject = verdict.finding?.about
+  // The first alarm is already in the headline.
   const furtherAlarms = listAlarms(diagnosis).slice(1, listedMax)
   return (
     <div className={styles.sentence}>
@@ -33,7 +34,7 @@ export function TopicHeadline({ connection, diagnosis, onlyTrouble }: TopicHeadl
       {verdictSubject !== undefined && verdictSubject.kind !== 'topic' && (
         <FindingLink connection={connection} about={verdictSubject} />
       )}
-      {!onlyTrouble && furtherAlarms.length > 0 && (
+      {!showsOnlyTopicProblems && furtherAlarms.length > 0 && (
         <p className="muted">Also: {furtherAlarms.map(it => it.sentence).join(' ')}</p>
       )}
     </div>
@@ -52,6 +53,8 @@ export function createGroupsBadge(diagnosis: Diagnosis): TabBadge | undefined {
   }
 }
 
+const isOutage = ({ finding }: Verdict): boolean => finding?.id === 'no-controller' || finding?.id === 'unreachable'
+
 const listAlarms = ({ findings, alarmCount }: Diagnosis): Finding[] => findings.slice(0, alarmCount)
 
 /** Returns the groups that are the subject of a finding. Groups that are only affected by it are not included. */
@@ -61,9 +64,10 @@ function listGroups({ about, groups }: Finding): readonly string[] {
 }
 
 /** Returns a verdict for the worst alarm that is not about a group. */
-function findTopicTrouble(diagnosis: Diagnosis): Verdict | null {
+function findTopicProblem(diagnosis: Diagnosis): Verdict | null {
   const finding = listAlarms(diagnosis).find(alarm => listGroups(alarm).length === 0)
   if (finding === undefined) return null
+  // The diagnosis already has a verdict for its worst finding.
   if (finding === diagnosis.findings[0]) return diagnosis.verdict
   return { tone: levelTones[finding.level], main: finding.sentence, rest: finding.evidence, finding }
 }

@@ -25,7 +25,7 @@ export function TopicMenu({ connection, topic, isFavourite }: TopicMenuProps) {
   const [comparison, setComparison] = useState<'unused' | 'open' | 'closed'>('unused')
   const known = useMemo(() => topics?.map(({ name }) => name) ?? [], [topics])
   const summary = topics?.find(({ name }) => name === topic)
-  const row = summary === undefined ? undefined : { topic: summary, groupCount: null, readers: [] }
+  const row = summary === undefined ? undefined : { topic: summary, groupCount: null, slowestGroups: [] }
   const route = { kind: 'topic', connection, topic, view: 'messages' } as const
   usePageAction(route, 'edit-note', () => setAction({ kind: 'note', topic }))
   usePageAction(route, 'compare-topic', () => setComparison('open'))

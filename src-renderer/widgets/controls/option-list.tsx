@@ -1,3 +1,5 @@
+// The list of options in a picker. The focus stays in the picker's input: `useListbox` tracks the active option and handles the
+// input's keys, and `OptionList` renders the options.
 import { type KeyboardEvent, useEffect, useId, useRef, useState } from 'react'
 import { defaultRangeExtractor, useVirtualizer } from '@tanstack/react-virtual'
 import { Check } from 'lucide-react'
@@ -13,8 +15,8 @@ interface ListboxOptions {
   readonly options: readonly SearchOption[]
   readonly onChoose: (value: string) => void
   readonly initialValue?: string
-  /** Starts without an active option, so that Enter keeps the typed text. */
-  readonly isOptional?: boolean
+  /** If set, no option is active at first, so that Enter keeps the typed text. Home and End then move the text cursor. */
+  readonly allowsFreeText?: boolean
 }
 
 interface Listbox extends Pick<ListboxOptions, 'options' | 'onChoose'> {
@@ -22,7 +24,7 @@ interface Listbox extends Pick<ListboxOptions, 'options' | 'onChoose'> {
   /** The option that Enter chooses, or `noIndex`. */
   readonly activeIndex: number
   readonly activate: (value: string | undefined) => void
-  /** For the input that controls the list. It keeps the focus. */
+  /** The props for the input that controls the list. */
   readonly inputProps: {
     readonly role: 'combobox'
     readonly 'aria-autocomplete': 'list'
@@ -34,21 +36,21 @@ interface Listbox extends Pick<ListboxOptions, 'options' | 'onChoose'> {
 }
 
 /** Connects an input to an `OptionList`, following ARIA's combobox pattern. */
-export function useListbox({ options, onChoose, initialValue, isOptional = false }: ListboxOptions): Listbox {
+export function useListbox({ options, onChoose, initialValue, allowsFreeText = false }: ListboxOptions): Listbox {
   const id = useId()
-  // A value instead of an index, so that Enter never chooses another option because the list has changed.
+  // The value is stored instead of the index, so that the same option stays active when the list changes.
   const [activeValue, activate] = useState(initialValue)
   const foundIndex = options.findIndex(({ value }) => value === activeValue)
   const isExpanded = options.length > 0
-  const defaultIndex = isExpanded && !isOptional ? 0 : noIndex
+  const defaultIndex = isExpanded && !allowsFreeText ? 0 : noIndex
   const activeIndex = foundIndex < 0 ? defaultIndex : foundIndex
   const onKeyDown = (event: KeyboardEvent) => {
     if (!isExpanded || event.nativeEvent.isComposing) return
     const step = stepsByKey[event.key]
     const activeOption = options[activeIndex]
     if (step !== undefined) activate(options[Math.max(0, Math.min(options.length - 1, activeIndex + step))]?.value)
-    else if (event.key === 'Home' && !isOptional) activate(options[0]?.value)
-    else if (event.key === 'End' && !isOptional) activate(options.at(-1)?.value)
+    else if (event.key === 'Home' && !allowsFreeText) activate(options[0]?.value)
+    else if (event.key === 'End' && !allowsFreeText) activate(options.at(-1)?.value)
     else if (event.key === 'Enter' && activeOption !== undefined) onChoose(activeOption.value)
     else return
     event.preventDefault()
@@ -58,7 +60,7 @@ export function useListbox({ options, onChoose, initialValue, isOptional = false
     'aria-autocomplete': 'list',
     'aria-expanded': isExpanded,
     'aria-controls': isExpanded ? id : undefined,
-    'aria-activedescendant': activeIndex < 0 ? undefined : `${id}-${activeIndex}`,
+    'aria-activedescendant': activeIndex === noIndex ? undefined : `${id}-${activeIndex}`,
     onKeyDown,
   } as const
   return { id, options, onChoose, activeIndex, activate, inputProps }
@@ -86,7 +88,7 @@ export function OptionList({ label, listbox, isChosen, isMultiple = false, cutsS
     rangeExtractor: range => [...new Set([...defaultRangeExtractor(range), Math.max(0, activeIndex)])].sort((a, b) => a - b),
   })
   useEffect(() => {
-    if (activeIndex >= 0) virtualizer.scrollToIndex(activeIndex)
+    if (activeIndex !== noIndex) virtualizer.scrollToIndex(activeIndex)
   }, [activeIndex, virtualizer])
   const renderRow = (index: number, { value, label: text, hint }: SearchOption) => (
     <div
@@ -122,7 +124,7 @@ export function OptionList({ label, listbox, isChosen, isMultiple = false, cutsS
       className={styles.searchList}
       // The focus stays in the input.
       onMouseDown={event => event.preventDefault()}
-      // A dialog blocks scrolling outside its own element, which includes its popups.
+      // A dialog blocks scrolling outside its own element, and this popup is rendered outside it. So hide these events from the dialog.
       onWheel={event => event.stopPropagation()}
       onTouchMove={event => event.stopPropagation()}
     >

@@ -57,12 +57,14 @@ export function SearchSelect(props: SearchSelectProps) {
 function Popup(props: SearchSelectProps & { readonly onClose: () => void }) {
   const { label, value, typedOption, onChange, placeholder, nothing, cutsStart = false, isWide = false, onClose } = props
   const options = useSteadyOptions(props.options)
+  // `Select` passes `trigger` to stand in for a plain select, whose popup is left-aligned.
+  const isLeftAligned = isWide || props.trigger !== undefined
   return (
     <Popover.Portal>
       <Popover.Content
         aria-label={label}
         className={classes(styles.popup, styles.searchPopup, isWide && styles.widePopup)}
-        align={isWide || props.trigger !== undefined ? 'start' : 'end'}
+        align={isLeftAligned ? 'start' : 'end'}
         style={{ minWidth: estimatePopupWidth(options) }}
         sideOffset={4}
         collisionPadding={8}

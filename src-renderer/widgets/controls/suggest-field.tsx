@@ -27,7 +27,7 @@ export function SuggestField({ suggestions, ...fieldProps }: SuggestFieldProps) 
     setOpen(staysOpen)
     listbox.activate(undefined)
   }
-  const listbox = useListbox({ options, onChoose: name => change(name, { staysOpen: false }), isOptional: true })
+  const listbox = useListbox({ options, onChoose: name => change(name, { staysOpen: false }), allowsFreeText: true })
   return (
     <Popover.Root open={options.length > 0} onOpenChange={setOpen}>
       <Popover.Anchor asChild>

@@ -29,10 +29,11 @@ export function SubTabs<T extends string>(props: {
     if (event.key !== forward && event.key !== back) return
     const step = event.key === forward ? 1 : -1
     event.preventDefault()
-    const at = props.tabs.findIndex(tab => tab.value === props.value)
-    const next = (at + step + props.tabs.length) % props.tabs.length
-    props.onChange((props.tabs[next] as TabItem<T>).value)
-    const button = list.current?.children[next] as HTMLElement | undefined
+    const currentIndex = props.tabs.findIndex(tab => tab.value === props.value)
+    // The selection wraps around at both ends.
+    const nextIndex = (currentIndex + step + props.tabs.length) % props.tabs.length
+    props.onChange((props.tabs[nextIndex] as TabItem<T>).value)
+    const button = list.current?.children[nextIndex] as HTMLElement | undefined
     button?.focus()
   }
   return (

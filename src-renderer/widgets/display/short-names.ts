@@ -16,8 +16,11 @@ export interface NameParts {
   readonly keyParts: readonly { readonly index: number; readonly abbreviation: string }[]
 }
 
-/** Names are split after separators, between the words of camelCase, and after the leading zeros of a number. */
-const boundary = /(?<=[._:/ -])(?![._:/ -])|(?<=\p{Ll})(?=\p{Lu})|(?<=000)(?=[1-9]|0\b)/u
+const afterSeparators = /(?<=[._:/ -])(?![._:/ -])/u
+const betweenCamelCaseWords = /(?<=\p{Ll})(?=\p{Lu})/u
+/** Splits the `0000000003` of a Kafka Streams topic into its zeros and the `3`. */
+const afterLeadingZeros = /(?<=000)(?=[1-9]|0\b)/u
+const wordBoundary = new RegExp(`${afterSeparators.source}|${betweenCamelCaseWords.source}|${afterLeadingZeros.source}`, 'u')
 
 const trailingSeparators = /[._:/ -]+$/
 /** Up to 12 characters, with the separators after them. */
@@ -27,7 +30,7 @@ const ellipsisRun = /[._:/ -]*…+/g
 const abbreviationLengthMin = 3
 
 /** Splits a name into parts. A long word, such as a hash, is split further into pieces. */
-const splitName = (name: string): string[] => name.split(boundary).flatMap(word => word.match(piece) ?? [])
+const splitName = (name: string): string[] => name.split(wordBoundary).flatMap(word => word.match(piece) ?? [])
 
 /** One part of a name, compared with the names that begin alike. */
 interface ComparedPart {
@@ -61,10 +64,15 @@ export function compareNames(names: readonly string[]): ReadonlyMap<string, Name
   return new Map(comparedNames.map(({ name, parts }) => [name, selectKeyParts(parts)]))
 }
 
+/** Whether this part tells the name apart from another name with the same prefix. */
+const isDistinguishing = ({ siblings, extendsOtherName }: ComparedPart): boolean => siblings.size > 1 || extendsOtherName
+
+/** Orders the key parts by importance: the distinguishing ones from right to left, then the last part, then the first. */
 function selectKeyParts(parts: readonly ComparedPart[]): NameParts {
-  const differingParts = parts.filter(({ siblings, extendsOtherName }) => siblings.size > 1 || extendsOtherName).reverse()
+  const distinguishingParts = parts.filter(isDistinguishing).reverse()
   const lastAndFirstPart = [...parts.slice(-1), ...parts.slice(0, 1)]
-  const keyParts = [...new Set([...differingParts, ...lastAndFirstPart])].map(({ part, index, siblings }) => {
+  const keyParts = [...new Set([...distinguishingParts, ...lastAndFirstPart])].map(({ part, index, siblings }) => {
+    // Without a sibling to compare it with, the last part stays whole: it may differ from an unlisted name anywhere.
     const isLastPartWithoutSiblings = index === parts.length - 1 && siblings.size === 1
     return { index, abbreviation: isLastPartWithoutSiblings ? part : abbreviate(part, [...siblings]) }
   })
@@ -77,7 +85,7 @@ function abbreviate(part: string, siblings: readonly string[]): string {
   // `billing`, `billing.` and `billing-` count as one word, since only the whole part would tell them apart.
   const normalize = (text: string) => text.replace(trailingSeparators, '')
   const similarSiblings = siblings.filter(other => other[0] === part[0] && normalize(other) !== normalize(part))
-  // Leaving out less than two characters saves nothing.
+  // The ellipsis takes up one character, so an abbreviation must leave out at least two.
   for (let length = abbreviationLengthMin; length < characters.length - 1; length += 1) {
     const abbreviation = characters.slice(0, length).join('')
     if (!similarSiblings.some(other => other.startsWith(abbreviation))) return abbreviation
@@ -114,5 +122,7 @@ export function shortenToFit({ parts, keyParts }: NameParts, fits: (text: string
     if (isEndShown) end -= 1
     if (isStartShown) start += 1
   }
-  return format() === '…' ? name : format()
+  // If nothing fits, the full name is better than a lone ellipsis.
+  const shortenedName = format()
+  return shortenedName === '…' ? name : shortenedName
 }

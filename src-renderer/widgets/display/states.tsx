@@ -1,3 +1,4 @@
+// What a view shows instead of its data, or above it: loading, empty, failed, stale and incomplete. `Loaded` chooses among them.
 import { useLayoutEffect, useRef, useState, type CSSProperties, type ReactNode } from 'react'
 import type { Failure } from '../../../src-main/contract/failure.ts'
 import { Copy } from 'lucide-react'
@@ -27,8 +28,16 @@ export function Skeleton({ lines = defaultSkeletonLines }: { readonly lines?: nu
   )
 }
 
+interface EmptyStateProps {
+  readonly title: string
+  readonly children?: ReactNode
+  readonly actions?: ReactNode
+  /** A shell command for the next step, shown with a copy button. */
+  readonly command?: string
+}
+
 /** Explains why there is nothing here, and offers the next step. */
-export function EmptyState({ title, children, actions, command }: StateProps) {
+export function EmptyState({ title, children, actions, command }: EmptyStateProps) {
   return (
     <div className={styles.state}>
       <svg className={styles.drawing} viewBox="0 0 120 28" aria-hidden>
@@ -41,13 +50,6 @@ export function EmptyState({ title, children, actions, command }: StateProps) {
     </div>
   )
 }
-interface StateProps {
-  readonly title: string
-  readonly children?: ReactNode
-  readonly actions?: ReactNode
-  /** A shell command for the next step, shown with a copy button. */
-  readonly command?: string
-}
 
 const Command = ({ text }: { readonly text: string }) => (
   <div className={styles.command}>
@@ -58,7 +60,7 @@ const Command = ({ text }: { readonly text: string }) => (
   </div>
 )
 
-const Retry = ({ onRetry }: { readonly onRetry: (() => void) | undefined }) =>
+const PlainRetryButton = ({ onRetry }: { readonly onRetry: (() => void) | undefined }) =>
   onRetry === undefined ? null : <Button onClick={onRetry}>{texts.retry}</Button>
 
 /** An error with its explanation, Kafka's name for it and a button to try again. */
@@ -73,7 +75,7 @@ export function FailureState({ failure, onRetry }: { readonly failure: Failure; 
       <FailureHelp failure={failure} />
       {onRetry !== undefined && (
         <div className={styles.actions}>
-          <Retry onRetry={onRetry} />
+          <PlainRetryButton onRetry={onRetry} />
         </div>
       )}
     </div>
@@ -112,10 +114,15 @@ export function StaleBanner(props: {
 }) {
   const nowMs = useNow(1_000)
   return (
-    <Banner tone="warn" actions={<Retry onRetry={props.onRetry} />}>
+    <Banner tone="warn" actions={<PlainRetryButton onRetry={props.onRetry} />}>
       {texts.asOf(formatDuration(Math.max(0, nowMs - props.asOfMs)), props.failure.message)}
     </Banner>
   )
+}
+
+interface MissingProps {
+  readonly missing: readonly string[]
+  readonly onRetry?: (() => void) | undefined
 }
 
 /** Names the parts that could not be loaded. */
@@ -128,16 +135,11 @@ export const MissingBanner = ({ missing, onRetry }: MissingProps) =>
 
 /** A retry button for data that may be missing because access was denied. */
 export const RetryButton = ({ onRetry }: Pick<MissingProps, 'onRetry'>) => (
-  <Retry onRetry={onRetry && (() => clearDenialsAndRetry(onRetry))} />
+  <PlainRetryButton onRetry={onRetry && (() => clearDenialsAndRetry(onRetry))} />
 )
 
 /** Clears the cached authorization failures first, which would otherwise delay the retry. */
 const clearDenialsAndRetry = (retry: () => void): void => void bridge.call('access.forgetRefusals', undefined).then(retry, retry)
-
-interface MissingProps {
-  readonly missing: readonly string[]
-  readonly onRetry?: (() => void) | undefined
-}
 
 /** The current time, updated every `everyMs` while the tab is active. */
 export function useNow(everyMs: number): number {
@@ -146,6 +148,7 @@ export function useNow(everyMs: number): number {
   const wasHidden = useRef(false)
   useLayoutEffect(() => {
     const tick = () => setNowMs(Date.now())
+    // Catch up at once when the user returns to the tab.
     if (isActive && wasHidden.current) tick()
     wasHidden.current = !isActive
     if (!isActive) return undefined
@@ -153,6 +156,20 @@ export function useNow(everyMs: number): number {
     return () => clearInterval(timer)
   }, [everyMs, isActive])
   return nowMs
+}
+
+interface LoadedProps<T> {
+  readonly state: {
+    readonly data: T | undefined
+    readonly failure: Failure | undefined
+    readonly asOfMs: number
+    readonly reload: () => void
+  }
+  readonly children: (data: T) => ReactNode
+  /** Keeps the banner about stale data from moving a chart under the pointer. */
+  readonly hasChart?: boolean
+  /** The number of grey lines while loading. */
+  readonly lines?: number
 }
 
 /** Shows one of the four states of a call: loading, failed, outdated data under a banner, or data. Calls `children` only with data. */
@@ -172,16 +189,4 @@ export function Loaded<T>({ state, children, lines, hasChart = false }: LoadedPr
       {children(state.data)}
     </>
   )
-}
-interface LoadedProps<T> {
-  readonly state: {
-    readonly data: T | undefined
-    readonly failure: Failure | undefined
-    readonly asOfMs: number
-    readonly reload: () => void
-  }
-  readonly children: (data: T) => ReactNode
-  /** Keeps the banner about stale data from moving a chart under the pointer. */
-  readonly hasChart?: boolean
-  readonly lines?: number
 }

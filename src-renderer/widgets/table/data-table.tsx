@@ -6,7 +6,7 @@ import { useWidth } from '../layout/use-width.ts'
 import type { Column } from './column.ts'
 import { filterRows, sortRows, type Sorting } from './sort-and-filter.ts'
 import { TableMenus } from './table-menus.tsx'
-import { markTrackPx, type RowOptions, TableRows } from './table-rows.tsx'
+import { checkboxColumnPx, type RowOptions, TableRows } from './table-rows.tsx'
 import { useColumnLayout, type ColumnChoice } from './use-column-layout.ts'
 import styles from './table.module.css'
 import { texts } from '../texts.ts'
@@ -23,7 +23,7 @@ export interface DataTableProps<Row> extends RowOptions<Row> {
   readonly onSort?: (column: string) => void
   /** Shown if there are no rows at all, as opposed to none that match the filter. */
   readonly empty: ReactNode
-  /** The text of the filter, for a page that also uses it elsewhere. */
+  /** Lets the page control the filter text. Without it, the table keeps the text itself. */
   readonly filter?: readonly [text: string, onChange: (text: string) => void]
   /** Replaces the filter and the count, on a page that has a query box. */
   readonly lead?: ReactNode
@@ -38,18 +38,20 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
   const [filterText, setFilterText] = props.filter ?? localFilter
   const [sorting, setSorting] = useState<Sorting | null>(props.initialSorting ?? null)
   const [frameRef, widthPx] = useWidth()
-  const checkboxColumnPx = props.marks === undefined ? 0 : markTrackPx
-  const columnChoice = useColumnLayout(props.storageKey, columns, widthPx - checkboxColumnPx - scrollBarPx)
+  const hasCheckboxes = props.marks !== undefined
+  const reservedPx = scrollBarPx + (hasCheckboxes ? checkboxColumnPx : 0)
+  const columnChoice = useColumnLayout(props.storageKey, columns, widthPx - reservedPx)
   const matchingRows = useMemo(() => filterRows(rows, columns, filterText), [rows, columns, filterText])
   const sortedRows = useMemo(() => sortRows(matchingRows, columns, sorting), [matchingRows, columns, sorting])
+  const hasToolbar = props.isFitted !== true
   const sort = (column: string) => {
     setSorting(previous => ({ column, descending: previous?.column === column ? !previous.descending : false }))
     props.onSort?.(column)
   }
   return (
     <div ref={frameRef} className={styles.frame} style={props.isFitted === true ? { flex: 'none' } : undefined}>
-      {props.isFitted !== true && (
-        <Tools {...props} text={filterText} onText={setFilterText} choice={columnChoice} visibleRows={sortedRows} />
+      {hasToolbar && (
+        <Tools {...props} filterText={filterText} onFilter={setFilterText} choice={columnChoice} matchingRows={sortedRows} />
       )}
       {rows.length === 0 ? (
         props.empty
@@ -68,25 +70,26 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
 }
 
 interface ToolsProps<Row> extends DataTableProps<Row> {
-  readonly text: string
-  readonly onText: (text: string) => void
+  readonly filterText: string
+  readonly onFilter: (text: string) => void
   readonly choice: ColumnChoice<Row>
-  readonly visibleRows: readonly Row[]
+  /** The rows that match the filter, in their sorted order. */
+  readonly matchingRows: readonly Row[]
 }
 
 function Tools<Row>(props: ToolsProps<Row>) {
-  const { columns, lead, tools, choice, visibleRows } = props
+  const { columns, lead, tools, choice, matchingRows } = props
   return (
     <div className={styles.tools}>
       {lead ?? <Filter {...props} />}
       <span className="grow" />
       {tools}
-      <TableMenus columns={columns} choice={choice} rows={visibleRows} />
+      <TableMenus columns={columns} choice={choice} rows={matchingRows} />
     </div>
   )
 }
 
-function Filter<Row>({ name, rowNoun, rows, text, onText, visibleRows }: ToolsProps<Row>) {
+function Filter<Row>({ name, rowNoun, rows, filterText, onFilter, matchingRows }: ToolsProps<Row>) {
   useScreenKeys([{ key: '/', label: words.filter(name), run: focusFilter }])
   return (
     <>
@@ -95,17 +98,17 @@ function Filter<Row>({ name, rowNoun, rows, text, onText, visibleRows }: ToolsPr
           label={words.filter(name)}
           hideLabel
           placeholder={words.filterPlaceholder(name)}
-          value={text}
-          onChange={onText}
+          value={filterText}
+          onChange={onFilter}
           type="search"
           data-filter=""
-          onKeyDown={event => event.key === 'Escape' && onText('')}
+          onKeyDown={event => event.key === 'Escape' && onFilter('')}
         />
       </div>
       <span className="muted" role="status">
-        {visibleRows.length === rows.length
+        {matchingRows.length === rows.length
           ? plural(rows.length, rowNoun)
-          : words.of(formatCount(visibleRows.length), plural(rows.length, rowNoun))}
+          : words.of(formatCount(matchingRows.length), plural(rows.length, rowNoun))}
       </span>
     </>
   )

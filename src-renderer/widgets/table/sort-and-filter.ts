@@ -11,20 +11,21 @@ export interface Sorting {
  * order.
  */
 export function sortRows<Row>(rows: readonly Row[], columns: readonly Column<Row>[], sorting: Sorting | null): readonly Row[] {
-  const column = columns.find(one => one.id === sorting?.column)
+  const column = columns.find(candidate => candidate.id === sorting?.column)
   if (column === undefined || sorting === null) return rows
   const sign = sorting.descending ? -1 : 1
-  const keyed = rows.map(row => ({ row, value: toSortKey(column.value(row)) }))
-  const isAllAscii = keyed.every(({ value }) => typeof value !== 'string' || printableAscii.test(value))
+  const rowsWithKeys = rows.map(row => ({ row, value: toSortKey(column.value(row)) }))
+  // The collator is slow, so it is used only if some text is not ASCII.
+  const isAllAscii = rowsWithKeys.every(({ value }) => typeof value !== 'string' || printableAscii.test(value))
   const compareText = isAllAscii ? compareCodeUnits : collator.compare
-  keyed.sort((a, b) => compare(a.value, b.value, sign, compareText))
-  return keyed.map(({ row }) => row)
+  rowsWithKeys.sort((a, b) => compare(a.value, b.value, sign, compareText))
+  return rowsWithKeys.map(({ row }) => row)
 }
 
 type Key = string | number | null
 const printableAscii = /^[ -~]*$/
 
-/** Converts text to a key whose character order is the natural order. Comparing such keys is many times faster than a collator. */
+/** Converts text to a key that sorts in natural order, with `topic-2` before `topic-10`, when compared character by character. */
 function toSortKey(value: Key): Key {
   if (typeof value !== 'string') return value
   const cached = cachedKeys.get(value)
@@ -69,8 +70,9 @@ const cachedRowTexts = new WeakMap<object, { readonly columns: unknown; readonly
 function getRowText<Row>(row: Row, columns: readonly Column<Row>[]): string {
   const cached = typeof row === 'object' && row !== null ? cachedRowTexts.get(row) : undefined
   if (cached?.columns === columns) return cached.text
-  const searched = columns.filter(column => column.isUnfiltered !== true)
-  const text = searched.map(column => String(column.value(row) ?? '').toLowerCase()).join('\u0000')
+  const searchedColumns = columns.filter(column => column.isUnfiltered !== true)
+  // The separator keeps a word from matching across two columns.
+  const text = searchedColumns.map(column => String(column.value(row) ?? '').toLowerCase()).join('\u0000')
   if (typeof row === 'object' && row !== null) cachedRowTexts.set(row, { columns, text })
   return text
 }

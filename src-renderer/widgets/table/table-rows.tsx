@@ -59,9 +59,8 @@ export interface TableRowsProps<Row> extends RowOptions<Row> {
   readonly nothing: string
 }
 
-/** The width of the column with the checkboxes. */
-export const markTrackPx = 30
-/** Page Up and Page Down move by this many rows less than fit into the table's height. */
+export const checkboxColumnPx = 30
+/** Page Up and Page Down move by the table's height minus this many rows. */
 const pageOverlapRows = 2
 
 /** Renders only the rows on screen. The arrow keys, Home, End and the page keys move the active row, Enter opens it. */
@@ -80,12 +79,13 @@ export function TableRows<Row>(props: TableRowsProps<Row>) {
     () => (props.marks === undefined ? undefined : <SelectAllCheckbox {...props} marks={props.marks} />),
     [props],
   )
-  const gridTemplate = marks === undefined ? choice.template : `${markTrackPx}px ${choice.template}`
+  const gridTemplate = marks === undefined ? choice.template : `${checkboxColumnPx}px ${choice.template}`
   return (
     <div
       ref={viewport}
       role={isGrid ? 'grid' : 'table'}
       aria-label={props.name}
+      // The count includes the header row.
       aria-rowcount={rows.length + 1}
       {...(marks === undefined ? {} : { 'aria-multiselectable': true })}
       tabIndex={0}
@@ -143,6 +143,7 @@ function useVirtualRows<Row>(
     overscan: 12,
   })
   useEffect(() => virtualizer.measure(), [rowHeightPx, virtualizer])
+  // `endIndex` is inclusive, so the defaults make an empty range.
   const { startIndex = 0, endIndex = -1 } = virtualizer.calculateRange() ?? {}
   useEffect(() => onVisibleRows?.(rows.slice(startIndex, endIndex + 1)), [rows, startIndex, endIndex, onVisibleRows])
   return virtualizer
@@ -157,7 +158,7 @@ interface Scroller {
 function useActiveRow<Row>(props: TableRowsProps<Row>, scroller: Scroller) {
   // The table keeps the active row itself, unless the parent controls it with `props.selectedKey`.
   const [uncontrolledKey, setUncontrolledKey] = useState<string | null>(null)
-  const { rows, rowKey, highlightedKey } = props
+  const { highlightedKey } = props
   const selectedKey = props.selectedKey === undefined ? uncontrolledKey : props.selectedKey
   const latest = useLatestValue({ props, scroller, selectedKey })
   useEffect(() => {
@@ -167,56 +168,74 @@ function useActiveRow<Row>(props: TableRowsProps<Row>, scroller: Scroller) {
     const index = latestProps.rows.findIndex(row => latestProps.rowKey(row) === highlightedKey)
     if (index >= 0) latest.current.scroller.scrollTo(index)
   }, [highlightedKey, latest])
-  // The actions read the latest props when they run, so that they keep their identity and don't re-render the rows.
-  const actions = useMemo((): LineActions<Row> => {
-    const getProps = () => latest.current.props
-    const listRowKeys = () => getProps().rows.map(getProps().rowKey)
-    return {
-      activate(requestedIndex) {
-        const index = Math.max(0, Math.min(getProps().rows.length - 1, requestedIndex))
-        const row = getProps().rows[index]
-        if (row === undefined) return
-        setUncontrolledKey(getProps().rowKey(row))
-        getProps().onSelect?.(row)
-        latest.current.scroller.scrollTo(index)
-      },
-      click(index, event: ReactMouseEvent) {
-        const { marks } = getProps()
-        if (marks !== undefined && (event.shiftKey || event.ctrlKey || event.metaKey)) {
-          const rowKeys = listRowKeys()
-          const activeIndex = rowKeys.indexOf(latest.current.selectedKey ?? '')
-          marks.onChange(marksAfterClick(marks.keys, rowKeys, { from: activeIndex, to: index, isRange: event.shiftKey }))
-        }
-        actions.activate(index)
-      },
-      open: row => getProps().onOpen?.(row),
-      mark(row) {
-        const { marks } = getProps()
-        marks?.onChange(toggledMark(marks.keys, getProps().rowKey(row)))
-      },
-    }
-  }, [latest])
-  const onKeyDown = (event: KeyboardEvent) => {
-    // React also bubbles key events from the row's menu, which is rendered in a portal.
-    if (!event.currentTarget.contains(event.target as Node)) return
-    // Leave Enter to a button or link in the row that has the focus.
-    if (event.key === 'Enter' && (event.target as Element).closest('button, a') !== null) return
-    const activeRowIndex = rows.findIndex(row => rowKey(row) === selectedKey)
-    const row = rows[activeRowIndex]
-    const targetIndex = keyTarget(event.key, activeRowIndex, scroller.pageRows(), rows.length)
-    // Space and Ctrl+A mark rows only while the table itself has the focus, not a control in a row.
-    const marks = event.target === event.currentTarget ? props.marks : undefined
-    const isMenuKey = event.key === 'ContextMenu' || (event.key === 'F10' && event.shiftKey)
-    const isSelectAllKey = event.key === 'a' && (event.ctrlKey || event.metaKey)
-    if (targetIndex !== undefined) actions.activate(targetIndex)
-    else if (event.key === 'Enter' && row !== undefined) props.onOpen?.(row)
-    else if (isMenuKey && row !== undefined) openMenu(event.currentTarget)
-    else if (event.key === ' ' && row !== undefined && marks !== undefined) actions.mark(row)
-    else if (isSelectAllKey && marks !== undefined) marks.onChange(marksOfAll(marks.keys, rows.map(rowKey)))
-    else return
-    event.preventDefault()
-  }
+  const actions = useMemo(() => createRowActions(latest, setUncontrolledKey), [latest])
+  const onKeyDown = (event: KeyboardEvent) => handleKey(event, { props, scroller, selectedKey }, actions)
   return { selectedKey, actions, onKeyDown }
+}
+
+interface TableState<Row> {
+  readonly props: TableRowsProps<Row>
+  readonly scroller: Scroller
+  readonly selectedKey: string | null
+}
+
+/** The actions read the latest state when they run, so that they can keep their identity and don't re-render the rows. */
+function createRowActions<Row>(
+  latest: { readonly current: TableState<Row> },
+  setActiveKey: (key: string) => void,
+): LineActions<Row> {
+  const activate = (requestedIndex: number) => {
+    const { rows, rowKey, onSelect } = latest.current.props
+    const index = Math.max(0, Math.min(rows.length - 1, requestedIndex))
+    const row = rows[index]
+    if (row === undefined) return
+    setActiveKey(rowKey(row))
+    onSelect?.(row)
+    latest.current.scroller.scrollTo(index)
+  }
+  return {
+    activate,
+    click(index, event: ReactMouseEvent) {
+      const { rows, rowKey, marks } = latest.current.props
+      if (marks !== undefined && (event.shiftKey || event.ctrlKey || event.metaKey)) {
+        const rowKeys = rows.map(rowKey)
+        const activeIndex = rowKeys.indexOf(latest.current.selectedKey ?? '')
+        marks.onChange(marksAfterClick(marks.keys, rowKeys, { from: activeIndex, to: index, isRange: event.shiftKey }))
+      }
+      activate(index)
+    },
+    open: row => latest.current.props.onOpen?.(row),
+    mark(row) {
+      const { rowKey, marks } = latest.current.props
+      marks?.onChange(toggledMark(marks.keys, rowKey(row)))
+    },
+  }
+}
+
+function handleKey<Row>(
+  event: KeyboardEvent,
+  { props, scroller, selectedKey }: TableState<Row>,
+  actions: LineActions<Row>,
+): void {
+  // React also bubbles key events from the row's menu, which is rendered in a portal.
+  if (!event.currentTarget.contains(event.target as Node)) return
+  // Leave Enter to a button or link in the row that has the focus.
+  if (event.key === 'Enter' && (event.target as Element).closest('button, a') !== null) return
+  const { rows, rowKey } = props
+  const activeRowIndex = rows.findIndex(row => rowKey(row) === selectedKey)
+  const row = rows[activeRowIndex]
+  const targetIndex = keyTarget(event.key, activeRowIndex, scroller.pageRows(), rows.length)
+  // Space and Ctrl+A mark rows only while the table itself has the focus, not a control in a row.
+  const marks = event.target === event.currentTarget ? props.marks : undefined
+  const isMenuKey = event.key === 'ContextMenu' || (event.key === 'F10' && event.shiftKey)
+  const isSelectAllKey = event.key === 'a' && (event.ctrlKey || event.metaKey)
+  if (targetIndex !== undefined) actions.activate(targetIndex)
+  else if (event.key === 'Enter' && row !== undefined) props.onOpen?.(row)
+  else if (isMenuKey && row !== undefined) openMenu(event.currentTarget)
+  else if (event.key === ' ' && row !== undefined && marks !== undefined) actions.mark(row)
+  else if (isSelectAllKey && marks !== undefined) marks.onChange(marksOfAll(marks.keys, rows.map(rowKey)))
+  else return
+  event.preventDefault()
 }
 
 interface RowMenuProps<Row> extends TableRowsProps<Row> {

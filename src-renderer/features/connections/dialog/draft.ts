@@ -1,6 +1,5 @@
 // Converts between a saved connection and its draft, which is what the fields of the connection dialog contain, and validates it.
-// Stored secrets never reach the UI. So the draft of a secret has only newly typed `text`, and `isForgotten`, which is true if
-// the user has asked to delete the stored one. `storedSecrets` says which secrets exist.
+// Stored secrets never reach the UI: it only knows which ones exist, and sends only those that the user has entered or deleted.
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
 import { type ConnectionSecurity, type ConnectionView, listTokenFiles } from '../../../../src-main/contract/views/app.ts'
 import { tunnelSecretNames } from '../../../../src-main/contract/views/tunnels.ts'
@@ -30,7 +29,7 @@ import { createOauthDraft, usesOauthSecret } from '../security/oauth-draft.ts'
 import {
   acceptsPassword,
   blankSaslDraft,
-  hasOptionalClient,
+  acceptsOptionalClientId,
   type Mechanism,
   needsPassword,
   createSaslDraft,
@@ -107,7 +106,7 @@ export const blankDraft: ConnectionDraft = {
 
 export function createConnectionDraft(view: ConnectionView): ConnectionDraft {
   const { security } = view
-  const savedTokenFrom = security?.oauth ? createOauthDraft(security.oauth).tokenFrom : null
+  const savedTokenSource = security?.oauth ? createOauthDraft(security.oauth).tokenFrom : null
   return {
     ...blankDraft,
     name: view.name,
@@ -128,8 +127,9 @@ export function createConnectionDraft(view: ConnectionView): ConnectionDraft {
     // A connection that was saved without AWS settings uses a profile. Saved settings override this in `createSaslDraft`.
     ...(security?.mechanism === 'AWS_MSK_IAM' ? { awsCredentials: 'profile' } : {}),
     ...createSaslDraft(security ?? {}),
-    savedTokenFrom,
-    allowedCommand: savedTokenFrom,
+    savedTokenFrom: savedTokenSource,
+    // The user has already agreed to the token command and the files of a saved connection.
+    allowedCommand: savedTokenSource,
     allowedFiles: listTokenFiles(security?.oauth),
     ...createRegistryOauthDraft(view.registry?.oauth),
     ...createServiceDraft(view),
@@ -158,17 +158,22 @@ export function validateDraft(draft: ConnectionDraft, storedSecrets: ConnectionV
   const problems: { [Field in DraftField]?: string } = {}
   const bootstrapProblem = validateBootstrap(draft.bootstrap)
   if (bootstrapProblem !== undefined) problems.bootstrap = bootstrapProblem
-  if (draftUsesSasl(draft) && needsPassword(draft)) {
-    const { user: userLabel, password: passwordLabel } = credentialLabels(draft.mechanism)
-    if (draft.username === '') problems.username = saslTexts.required(userLabel)
-    const isStored = storedSecrets?.password === true && !draft.password.isForgotten
-    if (draft.password.text === '' && !isStored) problems.password = saslTexts.required(passwordLabel)
-  }
+  // A secret that the user has asked to delete (`isForgotten`) no longer counts as stored.
+  const isPasswordStored = storedSecrets?.password === true && !draft.password.isForgotten
   const isOauthSecretStored = storedSecrets?.oauthSecret === true
   const isKeyStored = storedSecrets?.key === true && !draft.keyPem.isForgotten
+  if (draftUsesSasl(draft) && needsPassword(draft)) Object.assign(problems, validateCredentials(draft, isPasswordStored))
   if (draftUsesSasl(draft)) Object.assign(problems, validateSasl(draft, isOauthSecretStored))
   if (draftUsesTls(draft)) Object.assign(problems, validatePem(draft, isKeyStored))
   return { ...problems, ...validateTunnel(draft), ...validateServices(draft, storedSecrets) }
+}
+
+function validateCredentials(draft: ConnectionDraft, isPasswordStored: boolean): DraftProblems {
+  const problems: { [Field in DraftField]?: string } = {}
+  const labels = credentialLabels(draft.mechanism)
+  if (draft.username === '') problems.username = saslTexts.required(labels.user)
+  if (draft.password.text === '' && !isPasswordStored) problems.password = saslTexts.required(labels.password)
+  return problems
 }
 
 /** Returns the labels of the two credential fields, which depend on the SASL mechanism. */
@@ -210,7 +215,7 @@ function buildSecurity(draft: ConnectionDraft): SecurityInput | null {
   if (draft.protocol === 'plaintext') return null
   const isTls = draftUsesTls(draft)
   const isSasl = draftUsesSasl(draft)
-  const usesUsername = isSasl && (needsPassword(draft) || hasOptionalClient(draft))
+  const usesUsername = isSasl && (needsPassword(draft) || acceptsOptionalClientId(draft))
   return {
     protocol: draft.protocol,
     mechanism: isSasl ? draft.mechanism : null,
@@ -238,27 +243,30 @@ function findUsedSecrets(draft: ConnectionDraft): Partial<Record<DraftField, boo
   }
 }
 
+const secretNames = [
+  'password',
+  'keyPem',
+  'sessionToken',
+  'oauthSecret',
+  'registryClientSecret',
+  ...services.flatMap(serviceSecrets),
+  ...tunnelSecretNames,
+] as const
+
+/** The stored OAuth secret belongs to the saved token source, so it is of no use once the user has chosen another source. */
+const isOauthSecretObsolete = ({ savedTokenFrom: savedSource, tokenFrom: chosenSource }: ConnectionDraft): boolean =>
+  savedSource !== null && usesOauthSecret(savedSource) && savedSource !== chosenSource
+
 /** Returns only the secrets that changed; null deletes one. Secrets that the selected protocol does not use are omitted. */
 export function buildSecrets(draft: ConnectionDraft): SecretsInput | null {
   const secrets: { [Name in keyof SecretsInput]: SecretsInput[Name] } = {}
   const usedSecrets = findUsedSecrets(draft)
-  for (const name of [
-    'password',
-    'keyPem',
-    'sessionToken',
-    'oauthSecret',
-    'registryClientSecret',
-    ...services.flatMap(serviceSecrets),
-    ...tunnelSecretNames,
-  ] as const) {
-    const { text, isForgotten } = draft[name]
+  for (const name of secretNames) {
+    const { text, isForgotten: shouldDelete } = draft[name]
     if (text !== '' && usedSecrets[name]) secrets[name] = text
-    else if (isForgotten) secrets[name] = null
+    else if (shouldDelete) secrets[name] = null
   }
-  // The stored OAuth secret belongs to the saved token source. If the source changes, the secret is deleted unless it is replaced.
-  const isOauthSecretObsolete =
-    draft.savedTokenFrom !== null && usesOauthSecret(draft.savedTokenFrom) && draft.savedTokenFrom !== draft.tokenFrom
-  if (isOauthSecretObsolete) secrets.oauthSecret ??= null
+  if (isOauthSecretObsolete(draft)) secrets.oauthSecret ??= null
   if (typeof secrets.keyPem === 'string' && needsKeyPassword(draft)) secrets.keyPassword = draft.keyPassword
   return Object.keys(secrets).length === 0 ? null : secrets
 }

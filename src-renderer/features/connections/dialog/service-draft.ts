@@ -1,82 +1,14 @@
 // The part of the connection dialog's draft (its raw input) for services that are reached over HTTP: the schema registry, Kafka
 // Connect and the AWS Glue Schema Registry.
-// The first two have the same fields, whose names start with the service: `registryUrl` and `connectUrl`, `registryCaPem` and
-// `connectCaPem`. The draft of a secret has only newly typed `text`, and `isForgotten`, which asks to delete the stored secret.
+// Each has functions that create the draft from saved settings, validate it, and build the settings to save. Stored secrets never
+// reach the UI, so the draft of a secret has only newly typed `text`, and `isForgotten` if the user wants to delete it.
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
 import type { ConnectionView, RegistrySettings, GlueSettings } from '../../../../src-main/contract/views/app.ts'
 import { dialogTexts } from './dialog-texts.ts'
 import type { SecretDraft } from './secret-draft.ts'
 import { usesAwsProfile } from '../security/sasl-draft.ts'
 
-/** The raw input for the AWS Glue Schema Registry. An empty region disables it. */
-interface GlueDraft {
-  readonly glueRegion: string
-  readonly glueCredentials: GlueSettings['credentials']
-  readonly glueProfile: string
-  readonly glueEndpoint: string
-}
-
-export const createGlueDraft = (glue: GlueSettings | null | undefined): GlueDraft => ({
-  glueRegion: glue?.region ?? '',
-  glueCredentials: glue?.credentials ?? 'default',
-  glueProfile: glue?.profile ?? '',
-  glueEndpoint: glue?.endpoint ?? '',
-})
-
-export function buildGlueSettings({
-  glueRegion,
-  glueCredentials: credentials,
-  glueProfile,
-  glueEndpoint,
-}: GlueDraft): GlueSettings | null {
-  const region = glueRegion.trim()
-  const profile = usesAwsProfile(credentials) ? glueProfile.trim() || null : null
-  return region === '' ? null : { region, credentials, profile, endpoint: glueEndpoint.trim() || null }
-}
-
-function validateGlue(draft: GlueDraft): Partial<Record<keyof GlueDraft, string>> {
-  const glue = buildGlueSettings(draft)
-  if (glue === null) return {}
-  const isEndpointValid = glue.endpoint === null || /^https?:\/\/[^\s/?#@,]+\/?$/.test(glue.endpoint)
-  const isRegionValid = /^[a-z0-9-]{1,50}$/.test(glue.region)
-  return {
-    ...(isRegionValid ? {} : { glueRegion: dialogTexts.glue.regionError }),
-    ...(isEndpointValid ? {} : { glueEndpoint: dialogTexts.glue.endpointError }),
-  }
-}
-
-/** The raw input for the registry's OAuth login, except its secret. An empty endpoint disables it. */
-export interface RegistryOauthDraft {
-  readonly registryTokenUrl: string
-  readonly registryClientId: string
-  readonly registryScope: string
-}
-
-export const createRegistryOauthDraft = (oauth: RegistrySettings['oauth']): RegistryOauthDraft => ({
-  registryTokenUrl: oauth?.tokenUrl ?? '',
-  registryClientId: oauth?.clientId ?? '',
-  registryScope: oauth?.scope ?? '',
-})
-
-function buildRegistryOauth(draft: RegistryOauthDraft): RegistrySettings['oauth'] {
-  const tokenUrl = orNull(draft.registryTokenUrl)
-  return tokenUrl === null ? undefined : { tokenUrl, clientId: draft.registryClientId.trim(), scope: orNull(draft.registryScope) }
-}
-
-function validateRegistryOauth(draft: AllServicesDraft, storedSecrets: StoredSecrets): ServiceProblems {
-  const oauth = buildRegistryOauth(draft)
-  if (oauth === undefined || draft.registryUrl.trim() === '') return {}
-  const { required, clientId, clientSecret, endpointError } = dialogTexts.signIn
-  const { text, isForgotten } = draft.registryClientSecret
-  const hasSecret = text !== '' || (storedSecrets?.registryClientSecret === true && !isForgotten)
-  return {
-    ...(/^https?:\/\/[^\s#]+$/.test(oauth.tokenUrl) ? {} : { registryTokenUrl: endpointError }),
-    ...(oauth.clientId === '' ? { registryClientId: required(clientId) } : {}),
-    ...(hasSecret ? {} : { registryClientSecret: required(clientSecret) }),
-  }
-}
-
-/** The REST services that accompany a cluster. They have the same fields, prefixed with the service name. */
+/** The schema registry and Kafka Connect have the same fields, prefixed with these names: `registryUrl` and `connectUrl`, and so on. */
 export const services = ['registry', 'connect'] as const
 export type Service = (typeof services)[number]
 
@@ -153,7 +85,7 @@ export const validateServices = (draft: AllServicesDraft, storedSecrets: StoredS
   ...validateGlue(draft),
 })
 
-/** An HTTP(S) URL without credentials, query or fragment. Only that of a service may have a path. */
+/** HTTP(S) URLs without credentials, query or fragment. A service's URL may have a path, but a proxy's may not. */
 const serviceUrlPattern = /^https?:\/\/[^\s/?#@]+(\/[^\s?#]*)?$/
 const proxyUrlPattern = /^https?:\/\/[^\s/?#@]+\/?$/
 const pemStart = /-----BEGIN [A-Z0-9 ]+-----/
@@ -165,14 +97,88 @@ function validateService(service: Service, draft: AllServicesDraft, storedSecret
   if (!urls.every(url => serviceUrlPattern.test(url))) problems[`${service}Url`] = dialogTexts.service.addressError
   for (const field of [`${service}CaPem`, `${service}CertificatePem`] as const)
     if (draft[field] !== '' && !pemStart.test(draft[field])) problems[field] = dialogTexts.tls.notPem
-  const privateKey = draft[`${service}KeyPem`]
-  const isKeyStored = isStored(storedSecrets, service, 'KeyPem') && !privateKey.isForgotten
-  if (privateKey.text !== '' && !pemStart.test(privateKey.text)) problems[`${service}KeyPem`] = dialogTexts.tls.notPem
-  else if (draft[`${service}CertificatePem`] !== '' && privateKey.text === '' && !isKeyStored)
-    problems[`${service}KeyPem`] = dialogTexts.tls.keyMissing
+  const keyProblem = validatePrivateKey(service, draft, storedSecrets)
+  if (keyProblem !== undefined) problems[`${service}KeyPem`] = keyProblem
   const proxyUrl = draft[`${service}ProxyUrl`].trim()
   if (proxyUrl !== '' && !proxyUrlPattern.test(proxyUrl)) problems[`${service}ProxyUrl`] = dialogTexts.service.proxyError
   return problems
+}
+
+/** A newly entered key must be PEM. A client certificate needs a key, either a new one or a stored one. */
+function validatePrivateKey(service: Service, draft: AllServicesDraft, storedSecrets: StoredSecrets): string | undefined {
+  const privateKey = draft[`${service}KeyPem`]
+  if (privateKey.text !== '') return pemStart.test(privateKey.text) ? undefined : dialogTexts.tls.notPem
+  const hasCertificate = draft[`${service}CertificatePem`] !== ''
+  const isKeyStored = isStored(storedSecrets, service, 'KeyPem') && !privateKey.isForgotten
+  return hasCertificate && !isKeyStored ? dialogTexts.tls.keyMissing : undefined
+}
+
+/** The raw input for the registry's OAuth login, except its secret. An empty endpoint disables it. */
+export interface RegistryOauthDraft {
+  readonly registryTokenUrl: string
+  readonly registryClientId: string
+  readonly registryScope: string
+}
+
+export const createRegistryOauthDraft = (oauth: RegistrySettings['oauth']): RegistryOauthDraft => ({
+  registryTokenUrl: oauth?.tokenUrl ?? '',
+  registryClientId: oauth?.clientId ?? '',
+  registryScope: oauth?.scope ?? '',
+})
+
+function buildRegistryOauth(draft: RegistryOauthDraft): RegistrySettings['oauth'] {
+  const tokenUrl = orNull(draft.registryTokenUrl)
+  return tokenUrl === null ? undefined : { tokenUrl, clientId: draft.registryClientId.trim(), scope: orNull(draft.registryScope) }
+}
+
+function validateRegistryOauth(draft: AllServicesDraft, storedSecrets: StoredSecrets): ServiceProblems {
+  const oauth = buildRegistryOauth(draft)
+  if (oauth === undefined || draft.registryUrl.trim() === '') return {}
+  const { required, clientId, clientSecret, endpointError } = dialogTexts.signIn
+  const { text, isForgotten } = draft.registryClientSecret
+  const hasSecret = text !== '' || (storedSecrets?.registryClientSecret === true && !isForgotten)
+  return {
+    ...(/^https?:\/\/[^\s#]+$/.test(oauth.tokenUrl) ? {} : { registryTokenUrl: endpointError }),
+    ...(oauth.clientId === '' ? { registryClientId: required(clientId) } : {}),
+    ...(hasSecret ? {} : { registryClientSecret: required(clientSecret) }),
+  }
+}
+
+/** The raw input for the AWS Glue Schema Registry. An empty region disables it. */
+interface GlueDraft {
+  readonly glueRegion: string
+  readonly glueCredentials: GlueSettings['credentials']
+  readonly glueProfile: string
+  readonly glueEndpoint: string
+}
+
+export const createGlueDraft = (glue: GlueSettings | null | undefined): GlueDraft => ({
+  glueRegion: glue?.region ?? '',
+  glueCredentials: glue?.credentials ?? 'default',
+  glueProfile: glue?.profile ?? '',
+  glueEndpoint: glue?.endpoint ?? '',
+})
+
+export function buildGlueSettings({
+  glueRegion,
+  glueCredentials: credentials,
+  glueProfile,
+  glueEndpoint,
+}: GlueDraft): GlueSettings | null {
+  const region = glueRegion.trim()
+  const profile = usesAwsProfile(credentials) ? glueProfile.trim() || null : null
+  return region === '' ? null : { region, credentials, profile, endpoint: glueEndpoint.trim() || null }
+}
+
+function validateGlue(draft: GlueDraft): Partial<Record<keyof GlueDraft, string>> {
+  const glue = buildGlueSettings(draft)
+  if (glue === null) return {}
+  const isEndpointValid = glue.endpoint === null || /^https?:\/\/[^\s/?#@,]+\/?$/.test(glue.endpoint)
+  const isRegionValid = /^[a-z0-9-]{1,50}$/.test(glue.region)
+  return {
+    ...(isRegionValid ? {} : { glueRegion: dialogTexts.glue.regionError }),
+    ...(isEndpointValid ? {} : { glueEndpoint: dialogTexts.glue.endpointError }),
+  }
 }
 
 const orNull = (text: string): string | null => (text.trim() === '' ? null : text.trim())

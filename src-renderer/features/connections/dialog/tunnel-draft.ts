@@ -15,6 +15,7 @@ import { tunnelTexts } from './tunnel-texts.ts'
 export interface SshHostDraft {
   readonly address: string
   readonly username: string
+  /** How to authenticate: with the SSH agent, a key file or a password. */
   readonly signIn: SshHost['signIn']
   readonly keyFile: string
   readonly fingerprint: string | null
@@ -22,6 +23,7 @@ export interface SshHostDraft {
 
 /** The raw input for the tunnel and address mappings. An empty address disables the jump host. */
 export interface TunnelDraft extends Readonly<Record<TunnelSecretName, SecretDraft>>, Readonly<Record<SshHop, SshHostDraft>> {
+  /** `ssh` uses the built-in SSH client with `server` and `jump`. `openssh` runs the system's `ssh` command with `sshDestination`. */
   readonly tunnel: 'none' | NonNullable<TunnelOptions['tunnel']>['kind']
   readonly mappings: string
   readonly sshDestination: string
@@ -134,18 +136,18 @@ export function buildTunnelOptions(draft: TunnelDraft): TunnelOptions | null {
 
 export function listUsedTunnelSecrets(draft: TunnelDraft): readonly TunnelSecretName[] {
   if (draft.tunnel === 'socks') return ['socksPassword']
-  return listUsedHops(draft).flatMap(hop => {
-    const { signIn } = draft[hop]
-    return signIn === 'agent' ? [] : [secretNamesByHop[hop][signIn === 'key' ? 'passphrase' : 'password']]
+  return listUsedHops(draft).flatMap((hop): TunnelSecretName[] => {
+    const authentication = draft[hop].signIn
+    if (authentication === 'agent') return []
+    const { passphrase, password } = secretNamesByHop[hop]
+    return authentication === 'key' ? [passphrase] : [password]
   })
 }
 
 export function validateTunnel(draft: TunnelDraft): TunnelProblems {
   const problems: TunnelProblems = {}
-  const mappings = parseMappings(draft.mappings)
-  const invalidMapping = mappings.find(it => !isAddressMapping(it))
-  if (invalidMapping !== undefined) problems.mappings = tunnelTexts.mappingError(invalidMapping)
-  else if (mappings.length > mappingsMax) problems.mappings = tunnelTexts.tooManyMappings(mappingsMax)
+  const mappingsProblem = validateMappings(parseMappings(draft.mappings))
+  if (mappingsProblem !== undefined) problems.mappings = mappingsProblem
   if (draft.tunnel === 'openssh' && !sshDestination.test(parseDestination(draft.sshDestination)))
     problems.sshDestination = tunnelTexts.destinationError
   if (draft.tunnel === 'socks' && parseAddress(draft.socksAddress, socksPort) === undefined)
@@ -159,6 +161,12 @@ export function validateTunnel(draft: TunnelDraft): TunnelProblems {
     if (signIn === 'key' && keyFile.trim() === '') problems[`${hop}.keyFile`] = tunnelTexts.keyFileMissing
   }
   return problems
+}
+
+function validateMappings(mappings: readonly string[]): string | undefined {
+  const invalidMapping = mappings.find(mapping => !isAddressMapping(mapping))
+  if (invalidMapping !== undefined) return tunnelTexts.mappingError(invalidMapping)
+  return mappings.length > mappingsMax ? tunnelTexts.tooManyMappings(mappingsMax) : undefined
 }
 
 /** Applies a fix suggested by the connection test. New mappings replace existing ones for the same advertised address. */

@@ -1,3 +1,5 @@
+// The SASL part of the connection dialog's draft (its raw input). It decides which credentials each mechanism needs, and converts
+// between the draft and the saved settings. With OAUTHBEARER, the user and password fields hold the client ID and the client secret.
 import type { AwsSettings, ConnectionSecurity } from '../../../../src-main/contract/views/app.ts'
 import { dialogTexts } from '../dialog/dialog-texts.ts'
 import { noSecret } from '../dialog/secret-draft.ts'
@@ -27,6 +29,7 @@ export const blankSaslDraft: SaslDraft = {
   ...createKerberosDraft(),
 }
 
+/** AWS's default credentials chain also reads a profile. */
 export const usesAwsProfile = (source: string): boolean => source === 'profile' || source === 'default'
 
 type MechanismSettings = Pick<ConnectionSecurity, 'oauth' | 'aws' | 'kerberos'>
@@ -53,22 +56,29 @@ export function buildSaslSettings(draft: SaslDraft): MechanismSettings {
   return draft.mechanism === 'OAUTHBEARER' ? { oauth: buildOauthSettings(draft) } : {}
 }
 
-/**
- * Whether user and password are required. They aren't with Kerberos, if AWS keys come from a profile or the environment, or if a command
- * or file provides the token.
- */
-export function needsPassword({ mechanism, tokenFrom, tokenUrl, awsCredentials }: SaslDraft): boolean {
-  if (mechanism === 'GSSAPI') return false
-  if (mechanism === 'AWS_MSK_IAM') return awsCredentials === 'keys'
-  return mechanism !== 'OAUTHBEARER' || (tokenFrom === 'endpoint' && !tokenUrl.startsWith('file:'))
+/** Whether the user and password fields are required. */
+export function needsPassword({ mechanism, tokenFrom: tokenSource, tokenUrl, awsCredentials }: SaslDraft): boolean {
+  switch (mechanism) {
+    case 'GSSAPI':
+      return false
+    case 'AWS_MSK_IAM':
+      // Other AWS credentials come from a profile or the environment.
+      return awsCredentials === 'keys'
+    case 'OAUTHBEARER':
+      // Only the client credentials grant needs them. A `file:` URL points to a token that already exists.
+      return tokenSource === 'endpoint' && !tokenUrl.startsWith('file:')
+    default:
+      return true
+  }
 }
 
-/** Whether the token source may have a client id and secret although it does not require them. Public clients have no secret. */
-export const hasOptionalClient = ({ mechanism, tokenFrom }: SaslDraft): boolean =>
-  mechanism === 'OAUTHBEARER' && ['refresh-token', 'password', 'client-assertion'].includes(tokenFrom)
+/** Whether the user may enter an OAuth client ID, although the token source does not require one. */
+export const acceptsOptionalClientId = ({ mechanism, tokenFrom: tokenSource }: SaslDraft): boolean =>
+  mechanism === 'OAUTHBEARER' && ['refresh-token', 'password', 'client-assertion'].includes(tokenSource)
 
+/** An optional client ID may come with a secret, unless a client assertion takes the secret's place. */
 export const acceptsPassword = (draft: SaslDraft): boolean =>
-  needsPassword(draft) || (hasOptionalClient(draft) && draft.tokenFrom !== 'client-assertion')
+  needsPassword(draft) || (acceptsOptionalClientId(draft) && draft.tokenFrom !== 'client-assertion')
 
 export function validateSasl(draft: SaslDraft, isOauthSecretStored: boolean): Partial<Record<keyof SaslDraft, string>> {
   if (draft.mechanism === 'GSSAPI') return validateKerberos(draft)

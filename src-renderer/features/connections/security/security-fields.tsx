@@ -8,7 +8,7 @@ import { OauthFields } from './oauth-fields.tsx'
 import { SecretField } from '../dialog/secret-field.tsx'
 import {
   acceptsPassword,
-  hasOptionalClient,
+  acceptsOptionalClientId,
   type Mechanism,
   needsPassword,
   type SaslDraft,
@@ -80,7 +80,7 @@ function SaslFields(props: FieldsProps) {
       {draft.mechanism === 'OAUTHBEARER' && <OauthFields {...props} />}
       {draft.mechanism === 'AWS_MSK_IAM' && <AwsFields {...props} />}
       {draft.mechanism === 'GSSAPI' && <KerberosFields {...props} />}
-      {(needsPassword(draft) || hasOptionalClient(draft)) && <UserFields {...props} />}
+      {(needsPassword(draft) || acceptsOptionalClientId(draft)) && <UserFields {...props} />}
     </>
   )
 }

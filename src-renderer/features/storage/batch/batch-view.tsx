@@ -1,11 +1,10 @@
-import { useEffect, useMemo, useRef, useState, type CSSProperties } from 'react'
+import { useEffect, useRef, useState } from 'react'
 import type { BatchDetail, BytesField, StoredRecord } from '../../../../src-main/contract/views/storage.ts'
 import { useCall } from '../../../bridge/use-call.ts'
 import { crcText } from '../../../common/records/bytes-text.ts'
 import { openPage } from '../../../navigation/tabs.ts'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
-import { classes } from '../../../widgets/classes.ts'
 import { formatBytes, formatCount, plural } from '../../../../src-main/shared/text/numbers.ts'
 import { Section } from '../../../widgets/layout/layout.tsx'
 import { Status } from '../../../widgets/display/marks.tsx'
@@ -16,72 +15,25 @@ import { formatTime, recordTime } from '../../../widgets/display/time.ts'
 import { useLast } from '../../../widgets/use-debounced.ts'
 import { formatHeaderField, formatCompressionRatio } from './batch-format.ts'
 import { batchTexts } from './batch-texts.ts'
-import { headerMeanings, recordMeanings, type FieldMeanings } from './field-meanings.ts'
+import { BytesView, countBytes } from './bytes-view.tsx'
+import { headerMeanings, recordMeanings } from './field-meanings.ts'
 import type { Replica } from '../use-batches.ts'
 import styles from '../storage.module.css'
-import byteStyles from './bytes.module.css'
 
 /**
- * Shows one record batch of a log segment: its header as a hex dump with the fields marked, the list of its records, and the
- * bytes of the selected record. `position` is the batch's byte position in the segment, and `record` is an index within the batch.
+ * Shows one record batch of a log segment: its header as a hex dump, the list of its records, and the bytes of the selected record.
  */
-
-const bytesPerRow = 16
-/** The field index of a byte that belongs to no field. */
-const noField = -1
-const addressDigits = 8
-
-/** Bytes arrive as hex strings, with two digits per byte. */
-const countBytes = (hex: string): number => hex.length / 2
-const isPrintableAscii = (code: number): boolean => code >= 32 && code < 127
-
-/** Adjacent bytes in a row that belong to the same field. */
-interface ByteRun {
-  /** The index of the field, or `noField`. */
-  readonly field: number
-  /** Two hex digits per byte. */
-  readonly text: string
-}
-
-interface ByteRow {
-  /** The index of the row's first byte. */
-  readonly at: number
-  readonly runs: readonly ByteRun[]
-  /** The bytes as ASCII, with dots for other characters. */
-  readonly characters: string
-}
-
-/** Splits a hex string into rows, and each row at field boundaries. */
-export function splitIntoByteRows(hex: string, fields: readonly BytesField[]): ByteRow[] {
-  const fieldByByte = new Int32Array(countBytes(hex)).fill(noField)
-  fields.forEach(({ at, length }, index) => fieldByByte.fill(index, at, at + length))
-  const rows: ByteRow[] = []
-  for (let at = 0; at < countBytes(hex); at += bytesPerRow) rows.push(buildByteRow(hex, fieldByByte, at))
-  return rows
-}
-
-function buildByteRow(hex: string, fieldByByte: Int32Array, at: number): ByteRow {
-  const runs: { field: number; text: string }[] = []
-  let characters = ''
-  for (let byte = at; byte < Math.min(at + bytesPerRow, fieldByByte.length); byte += 1) {
-    const digits = hex.slice(byte * 2, byte * 2 + 2)
-    const field = fieldByByte[byte] ?? noField
-    const lastRun = runs.at(-1)
-    if (lastRun?.field === field) lastRun.text += ` ${digits}`
-    else runs.push({ field, text: digits })
-    const code = Number.parseInt(digits, 16)
-    characters += isPrintableAscii(code) ? String.fromCharCode(code) : '·'
-  }
-  return { at, runs, characters }
-}
 
 const words = batchTexts.batch
 const recordsPerPage = 200
 
 interface BatchPanelProps {
   readonly replica: Replica
+  /** The segment's base offset. */
   readonly segment: number
+  /** The batch's byte position in the segment. */
   readonly position: number
+  /** The index of the selected record within the batch. */
   readonly record: number | null
   readonly onRecord: (record: number) => void
 }
@@ -144,7 +96,7 @@ function Header({ batch }: { readonly batch: BatchDetail }) {
       name={batchTexts.bytes.header}
       hex={batch.header}
       fields={batch.fields}
-      startAt={batch.position}
+      firstAddress={batch.position}
       meanings={headerMeanings}
       formatValue={field => formatHeaderField(batch, field, ms => formatTime(ms, timeZone))}
     />
@@ -160,6 +112,7 @@ interface RecordsProps extends Omit<BatchPanelProps, 'segment' | 'position'> {
 function Records({ batch, page, record, onRecord, onPage }: RecordsProps) {
   const timeZone = useTimeZone()
   const { records, problem, recordCount } = batch
+  const recordsBeforePage = page * recordsPerPage
   const listRef = useRef<HTMLDivElement>(null)
   useEffect(() => scrollToSelected(listRef.current), [record, records])
   return (
@@ -187,8 +140,8 @@ function Records({ batch, page, record, onRecord, onPage }: RecordsProps) {
           <Button disabled={page === 0} onClick={() => onPage(page - 1)}>
             {words.previous}
           </Button>
-          {words.more(page * recordsPerPage + 1, page * recordsPerPage + records.length, recordCount)}
-          <Button disabled={(page + 1) * recordsPerPage >= recordCount} onClick={() => onPage(page + 1)}>
+          {words.more(recordsBeforePage + 1, recordsBeforePage + records.length, recordCount)}
+          <Button disabled={recordsBeforePage + recordsPerPage >= recordCount} onClick={() => onPage(page + 1)}>
             {words.next}
           </Button>
         </div>
@@ -203,8 +156,10 @@ function scrollToSelected(listElement: HTMLElement | null): void {
   if (!listElement || !row) return
   const listRect = listElement.getBoundingClientRect()
   const rowRect = row.getBoundingClientRect()
+  // The table's header covers about one row at the top.
   const isVisible = rowRect.top >= listRect.top + rowRect.height && rowRect.bottom <= listRect.bottom
-  if (!isVisible) listElement.scrollTop += rowRect.top - listRect.top - listRect.height / 2
+  const distanceFromMiddlePx = rowRect.top - listRect.top - listRect.height / 2
+  if (!isVisible) listElement.scrollTop += distanceFromMiddlePx
 }
 
 const countColumn = (
@@ -269,7 +224,7 @@ function RecordBytes({ replica, segment, position, record }: RecordBytesProps) {
             name={batchTexts.bytes.record}
             hex={bytes}
             fields={fields}
-            startAt={0}
+            firstAddress={0}
             formatValue={formatRecordField}
             meanings={recordMeanings}
             hasText
@@ -282,78 +237,3 @@ function RecordBytes({ replica, segment, position, record }: RecordBytesProps) {
 
 const formatRecordField = ({ value, length }: BytesField): string =>
   value === null ? batchTexts.bytes.text(length) : formatCount(value)
-
-const colourCount = 6
-
-interface BytesViewProps {
-  readonly name: string
-  readonly hex: string
-  readonly fields: readonly BytesField[]
-  /** The address of the first byte. */
-  readonly startAt: number
-  readonly meanings: FieldMeanings
-  readonly formatValue: (field: BytesField) => string
-  /** Whether to also show the bytes as characters. */
-  readonly hasText?: boolean
-}
-
-const toColourStyle = (field: number): CSSProperties => ({
-  color: field === noField ? undefined : `var(--p${field % colourCount})`,
-})
-
-/** Describes a field, for example `crc, 4 bytes from byte 17 on: the checksum of everything after it`. */
-function describeField({ name, at, length }: BytesField, meanings: FieldMeanings): string {
-  const meaning = meanings[name]
-  return `${name}, ${batchTexts.bytes.position(at, length)}${meaning === undefined ? '' : `: ${meaning}`}`
-}
-
-/** A hex dump next to the list of its fields. Hovering over either, or focusing a field, highlights both. */
-function BytesView({ name, hex, fields, startAt, meanings, formatValue, hasText = false }: BytesViewProps) {
-  const [highlightedIndex, setHighlightedIndex] = useState(noField)
-  const rows = useMemo(() => splitIntoByteRows(hex, fields), [hex, fields])
-  const highlightedField = fields[highlightedIndex]
-  return (
-    <div className={byteStyles.bytesView} role="group" aria-label={name} onPointerLeave={() => setHighlightedIndex(noField)}>
-      <div className={byteStyles.hex} aria-hidden>
-        {rows.map(({ at, runs, characters }) => (
-          <div key={at} className={byteStyles.hexRow}>
-            <span className="faint">{(startAt + at).toString(16).padStart(addressDigits, '0')}</span>
-            <span className={byteStyles.hexBytes}>
-              {runs.map(({ field, text }, index) => (
-                <span
-                  key={`${index}`}
-                  className={classes(field === highlightedIndex && field !== noField && byteStyles.marked)}
-                  style={toColourStyle(field)}
-                  onPointerEnter={() => setHighlightedIndex(field)}
-                >
-                  {text}
-                </span>
-              ))}
-            </span>
-            {hasText && <span className="faint">{characters}</span>}
-          </div>
-        ))}
-        <p className={byteStyles.fieldHint}>
-          {highlightedField === undefined ? batchTexts.bytes.pointAtOne : describeField(highlightedField, meanings)}
-        </p>
-      </div>
-      <ul className={byteStyles.fields} aria-label={batchTexts.bytes.fields}>
-        {fields.map((field, index) => (
-          <li key={field.name}>
-            <button
-              type="button"
-              className={classes(byteStyles.fieldButton, index === highlightedIndex && byteStyles.marked)}
-              title={describeField(field, meanings)}
-              onPointerEnter={() => setHighlightedIndex(index)}
-              onFocus={() => setHighlightedIndex(index)}
-              onBlur={() => setHighlightedIndex(noField)}
-            >
-              <span style={toColourStyle(index)}>{field.name}</span>
-              <span className="mono">{formatValue(field)}</span>
-            </button>
-          </li>
-        ))}
-      </ul>
-    </div>
-  )
-}

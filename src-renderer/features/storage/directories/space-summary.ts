@@ -7,7 +7,10 @@ import { texts } from './texts.ts'
 /** The summary above the log directories: the largest topic, removable files, the fullest disk and the most uneven topic. */
 export interface SpaceSummary {
   readonly largest: { readonly topic: string; readonly sizeBytes: number; readonly share: number } | undefined
-  /** Brokers remove replaced files and deleted replicas automatically. Stray replicas remain until they are deleted manually. */
+  /**
+   * Space that can be freed. Brokers automatically remove leftover files, which have been replaced, and deleted replicas. Stray
+   * replicas remain until they are deleted manually.
+   */
   readonly removable: { readonly leftoverBytes: number; readonly deletedBytes: number; readonly strayBytes: number }
   /** The disk with the smallest share of free space. `directory` is the index of the first directory on it. */
   readonly fullest: { readonly directory: number; readonly usedShare: number; readonly freeBytes: number } | undefined
@@ -43,11 +46,7 @@ export function summarizeSpace(
     },
     removable: sumRemovable(entries),
     fullest: findFullestDisk(directories),
-    uneven: topics
-      .filter(({ sizeBytes }) => sizeBytes >= totalBytes * skewSizeShareMin)
-      .flatMap(topic => computeSkew(topic) ?? [])
-      .toSorted((a, b) => b.factor - a.factor)
-      .find(({ factor }) => factor >= unevenFactor),
+    uneven: findMostUneven(topics, totalBytes),
   }
 }
 
@@ -85,6 +84,12 @@ function findFullestDisk(directories: readonly LogDirectoryView[]): SpaceSummary
     disk === null ? [] : [{ directory, usedShare: 1 - disk.freeBytes / Math.max(1, disk.totalBytes), freeBytes: disk.freeBytes }],
   )
   return disks.toSorted((a, b) => b.usedShare - a.usedShare)[0]
+}
+
+function findMostUneven(topics: readonly TopicDiskUsage[], totalBytes: number): Skew | undefined {
+  const largeTopics = topics.filter(({ sizeBytes }) => sizeBytes >= totalBytes * skewSizeShareMin)
+  const skews = largeTopics.flatMap(topic => computeSkew(topic) ?? [])
+  return skews.toSorted((a, b) => b.factor - a.factor).find(({ factor }) => factor >= unevenFactor)
 }
 
 /**

@@ -1,3 +1,5 @@
+// Builds the table that shows what a cleanup would remove from a replica. It has a column for the topic's current settings, and
+// optionally one for what-if settings. The compaction figures need the whole log to be read, so estimates are shown until then.
 import type {
   CompactionEstimate,
   CompactionForecast,
@@ -37,6 +39,7 @@ interface Figure {
   readonly format: (value: number) => string
   /** Set if a smaller value is worse. By default, a larger one is. */
   readonly isSmallerWorse?: boolean
+  /** Absent if the figure cannot be estimated. */
   readonly getRange?: (estimate: CompactionEstimate) => EstimatedRange
 }
 
@@ -46,11 +49,12 @@ const deletionFigures: readonly Figure[] = [
   { key: 'unread', getValue: ({ forecast }) => countUnread(forecast), format: formatCount },
 ]
 
+/** Creates a `getValue` that reads a figure from the compaction forecast. The figure is 0 if there is nothing to compact. */
 const fromCompactionPass =
   (getFigure: (pass: CompactionForecast) => number) =>
   ({ pass }: ComparedForecast): number | undefined => {
-    if (typeof pass === 'object') return getFigure(pass)
-    return pass === 'none' ? 0 : undefined
+    if (pass === undefined) return undefined
+    return pass === 'none' ? 0 : getFigure(pass)
   }
 
 const compactionFigures: readonly Figure[] = [
@@ -70,7 +74,7 @@ const compactionFigures: readonly Figure[] = [
     key: 'kept',
     isSmallerWorse: true,
     format: formatCount,
-    getValue: ({ pass }) => (typeof pass === 'object' ? pass.keys.kept : undefined),
+    getValue: ({ pass }) => (pass === undefined || pass === 'none' ? undefined : pass.keys.kept),
     getRange: it => it.keptRecords,
   },
   { key: 'gone', getValue: fromCompactionPass(it => it.keys.gone), format: formatCount },
@@ -80,26 +84,34 @@ const countUnread = ({ deletion: { groups } }: ReplicaForecast): number => group
 
 /** Builds the rows of what would be removed under one or two sets of settings, omitting rows that apply to neither. */
 export function buildComparedRows(columns: readonly ComparedForecast[]): ComparedRow[] {
-  const deletes = columns.some(({ forecast }) => forecast.deletion.segments > 0 || forecast.compaction === null)
-  const compacts = columns.some(({ forecast }) => forecast.compaction !== null)
-  const figures = [...(deletes ? deletionFigures : []), ...(compacts ? compactionFigures : [])]
-  return figures.map(figure => {
-    const { key, getValue, format, isSmallerWorse = false } = figure
-    const values = columns.map(getValue)
-    const [current, whatIf] = values
-    return {
-      key,
-      values: values.map((value, index) => (value === undefined ? formatEstimate(figure, columns[index]) : format(value))),
-      isWorse: whatIf !== undefined && current !== undefined && (isSmallerWorse ? whatIf < current : whatIf > current),
-    }
-  })
+  const showsDeletion = columns.some(({ forecast }) => forecast.deletion.segments > 0 || forecast.compaction === null)
+  const showsCompaction = columns.some(({ forecast }) => forecast.compaction !== null)
+  const figures = [...(showsDeletion ? deletionFigures : []), ...(showsCompaction ? compactionFigures : [])]
+  return figures.map(figure => ({
+    key: figure.key,
+    values: columns.map(column => formatCell(figure, column)),
+    isWorse: isWhatIfWorse(figure, columns),
+  }))
 }
 
-function formatEstimate({ getRange, format }: Figure, compared: ComparedForecast | undefined): string {
-  if (compared?.pass === 'none' || compared?.forecast.compaction === null) return unknownText
-  if (compared?.estimate === undefined) return words.reading
-  if (getRange === undefined) return unknownText
-  const { least, most } = getRange(compared.estimate)
+function isWhatIfWorse({ getValue, isSmallerWorse = false }: Figure, columns: readonly ComparedForecast[]): boolean {
+  const [current, whatIf] = columns.map(getValue)
+  if (current === undefined || whatIf === undefined) return false
+  return isSmallerWorse ? whatIf < current : whatIf > current
+}
+
+/** Shows the exact value if it is known, and otherwise the estimated range. */
+function formatCell({ getValue, getRange, format }: Figure, column: ComparedForecast): string {
+  const value = getValue(column)
+  if (value !== undefined) return format(value)
+  const hasNothingToCompact = column.pass === 'none' || column.forecast.compaction === null
+  if (hasNothingToCompact) return unknownText
+  if (column.estimate === undefined) return words.reading
+  return getRange === undefined ? unknownText : formatRange(getRange(column.estimate), format)
+}
+
+function formatRange({ least, most }: EstimatedRange, format: Figure['format']): string {
+  // Estimated counts are abbreviated, so that they don't look exact.
   const formatShort = format === formatCount ? formatCountShort : format
   return least === 0 && most > 0 ? words.atMost(formatShort(most)) : words.between(formatShort(least), formatShort(most))
 }

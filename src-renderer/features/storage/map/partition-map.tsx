@@ -17,15 +17,8 @@ import { useTheme, useTimeZone } from '../../../preferences/use-appearance.ts'
 import { IconButton } from '../../../widgets/controls/button.tsx'
 import { formatTime } from '../../../widgets/display/time.ts'
 import { batchTexts } from '../batch/batch-texts.ts'
-import {
-  findItemOfPart,
-  firstChildPart,
-  adjacentPart,
-  parentPart,
-  pathToPart,
-  computeSeekPath,
-  toPartitionPart,
-} from './map-selection.ts'
+import { findItemOfPart, firstChildPart, adjacentPart, parentPart, pathToPart, toPartitionPart } from './map-selection.ts'
+import { computeSeekPath } from './seek-path.ts'
 import { drawMap, type MapPicture } from './map-drawing.ts'
 import { hitTest, type RenderedMap, type MapHit } from './map-hit.ts'
 import { layoutItems, type Layer, isInRow, mapHeightPx, mapRows, type MapRow } from './map-layers.ts'

@@ -20,12 +20,31 @@ import { ComparisonView } from './comparison-view.tsx'
 import { texts } from '../texts.ts'
 
 const compareTexts = texts.compare
-/**
- * The form describes the second topic. A link is the field by which records are paired: `link` in the first topic, and `toLink` in the
- * second. An empty `link` means the key, and an empty `toLink` the same field as `link`.
- */
+
+/** The dialog's input. `connection` and `topic` name the second topic. */
+interface Form {
+  readonly connection: string
+  readonly topic: string
+  /** The field of the first topic by which records are paired. Empty for the key. */
+  readonly link: string
+  /** The corresponding field of the second topic. Empty if it is the same as `link`. */
+  readonly toLink: string
+  /** Selects the records of the first topic. */
+  readonly query: typeof emptyDraft
+  /** Pairs records by their key, value and headers instead, as for a mirrored topic. */
+  readonly comparesContent: boolean
+  /** Whether no records are in flight, so that every absent record counts as missing. */
+  readonly isSettled: boolean
+}
+
 const emptyForm = { topic: '', link: '', toLink: '', query: emptyDraft, comparesContent: false, isSettled: false }
-type Form = typeof emptyForm & { readonly connection: string }
+
+/** A comparison that has been started. */
+interface Run {
+  readonly request: InputOf<'records.compare'>
+  /** The stream's latest item: the progress, or finally the result. */
+  readonly latestItem?: ComparisonItem
+}
 
 interface CompareDialogProps {
   readonly connection: string
@@ -34,18 +53,22 @@ interface CompareDialogProps {
   readonly onClose: () => void
 }
 
-/** Keeps its result while it is closed, so that the user can open one listed record after another. */
+/**
+ * Compares a topic with a second one, to find records that are missing from either. The dialog keeps its result while it is closed,
+ * so that the user can open one listed record after another.
+ */
 export function CompareDialog({ connection, topic, isOpen, onClose }: CompareDialogProps) {
   const [form, setForm] = useState<Form>({ ...emptyForm, connection })
-  const [run, setRun] = useState<{ request: InputOf<'records.compare'>; item?: ComparisonItem } | null>(null)
-  const [decoders] = useDecoderChoices(connection, topic)
-  const [toDecoders] = useDecoderChoices(form.connection, form.topic)
+  const [run, setRun] = useState<Run | null>(null)
+  const [firstDecoders] = useDecoderChoices(connection, topic)
+  const [secondDecoders] = useDecoderChoices(form.connection, form.topic)
   const filter = draftToFilter(form.query, { timeZone: useTimeZone() })
-  const item = run?.item
-  const result = item?.state === 'running' ? undefined : item
+  const latestItem = run?.latestItem
+  const progress = latestItem?.state === 'running' ? latestItem.progress : null
+  const result = latestItem?.state === 'running' ? undefined : latestItem
   // A finished stream stays closed. Otherwise it would read both topics again after each reconnection.
   const activeRequest = run !== null && result === undefined ? run.request : null
-  const onItem = (next: ComparisonItem) => setRun(before => before && { ...before, item: next })
+  const onItem = (next: ComparisonItem) => setRun(before => before && { ...before, latestItem: next })
   const { failure } = useStream('records.compare', activeRequest, onItem, undefined, { whileHidden: true })
   const isRunning = activeRequest !== null && failure === undefined
   const isQueryInvalid = filter === null && form.query.text.trim() !== ''
@@ -54,14 +77,16 @@ export function CompareDialog({ connection, topic, isOpen, onClose }: CompareDia
   function start(submitted: Form): void {
     if (formProblem !== undefined) return
     const { comparesContent, isSettled } = submitted
-    const link = submitted.link.trim() || undefined
-    const second = { connection: submitted.connection, topic: submitted.topic, link: submitted.toLink.trim() || undefined }
-    const to = { ...second, keyDecoder: toDecoders.key, valueDecoder: toDecoders.value }
-    const first = { connection, topic, link, keyDecoder: decoders.key, valueDecoder: decoders.value }
-    // The contract ignores `startedMs`, but a new one reopens the stream.
-    const request = { ...first, to, filter, comparesContent, isSettled, listMax: 100, startedMs: Date.now() }
+    const first = describeSide({ connection, topic, link: submitted.link }, firstDecoders)
+    const second = describeSide(
+      { connection: submitted.connection, topic: submitted.topic, link: submitted.toLink },
+      secondDecoders,
+    )
+    // The main process ignores `startedMs`. It makes each request distinct, so that the same comparison can be run again.
+    const request = { ...first, to: second, filter, comparesContent, isSettled, listMax: 100, startedMs: Date.now() }
     setRun({ request })
   }
+  /** Compares again, by the fields that the result has suggested. */
   function restartWithLink(link: string, toLink: string): void {
     const next = { ...form, link, toLink: toLink === link ? '' : toLink, comparesContent: false }
     setForm(next)
@@ -90,7 +115,7 @@ export function CompareDialog({ connection, topic, isOpen, onClose }: CompareDia
     >
       <CompareFields topic={topic} form={form} onChange={change} />
       {activeRequest !== null && failure !== undefined && <FailureText failure={failure} />}
-      {isRunning && <ProgressBar name={compareTexts.progress} share={item?.state === 'running' ? item.progress : null} />}
+      {isRunning && <ProgressBar name={compareTexts.progress} share={progress} />}
       {result !== undefined && (
         <ComparisonView
           result={result}
@@ -102,6 +127,18 @@ export function CompareDialog({ connection, topic, isOpen, onClose }: CompareDia
     </Dialog>
   )
 }
+
+/** Builds the part of the request that describes one of the two topics. */
+const describeSide = (
+  { connection, topic, link }: Pick<Form, 'connection' | 'topic' | 'link'>,
+  decoders: ReturnType<typeof useDecoderChoices>[0],
+) => ({
+  connection,
+  topic,
+  link: link.trim() || undefined,
+  keyDecoder: decoders.key,
+  valueDecoder: decoders.value,
+})
 
 interface CompareFieldsProps {
   readonly topic: string

@@ -18,7 +18,8 @@ interface ComparisonViewProps {
   readonly connections: readonly [first: string, second: string]
   /** Called when the user opens a record. */
   readonly onLeave: () => void
-  readonly onUseLink: (link: string, toLink: string) => void
+  /** Called when the user accepts a hint to pair the records by other fields. */
+  readonly onUseLink: (firstTopicField: string, secondTopicField: string) => void
 }
 
 /**

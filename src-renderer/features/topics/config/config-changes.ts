@@ -1,3 +1,5 @@
+// Turns the user's edits of a topic's configuration into a list of changes, builds the request from it, and afterwards checks which
+// changes the brokers have applied.
 import type { ConfigEntryView } from '../../../../src-main/contract/views/topics.ts'
 import { listItems } from '../../../common/configs/config-rules.ts'
 
@@ -48,14 +50,16 @@ function isApplied(line: ChangeLine, entry: ConfigEntryView | undefined): boolea
   return entry !== undefined && (entry.sensitive || hasValue(entry, line.after))
 }
 
-/** Brokers report the parsed form of a value, such as `1.0E-4` for `0.0001`. */
+/** Compares parsed values, because brokers report a value in their own format, such as `1.0E-4` for `0.0001`. */
 function hasValue({ type, value }: ConfigEntryView, typed: string | null): boolean {
   if (value === null || typed === null) return value === typed
-  const normalize = (text: string): string | number | bigint => {
-    if (type === 'double') return Number(text)
-    if (type === 'list') return [...new Set(listItems(text))].join()
-    if (type === 'boolean') return text.toLowerCase()
-    return type !== 'string' && /^[+-]?\d+$/.test(text) ? BigInt(text) : text
-  }
-  return normalize(value.trim()) === normalize(typed.trim())
+  return parseValue(type, value.trim()) === parseValue(type, typed.trim())
+}
+
+function parseValue(type: ConfigEntryView['type'], text: string): string | number | bigint {
+  if (type === 'double') return Number(text)
+  if (type === 'list') return [...new Set(listItems(text))].join()
+  if (type === 'boolean') return text.toLowerCase()
+  const isInteger = type !== 'string' && /^[+-]?\d+$/.test(text)
+  return isInteger ? BigInt(text) : text
 }

@@ -154,7 +154,7 @@ function CreateTopicForm(props: CreateTopicProps & { readonly initial: CreateFor
       action={words.title}
       disabled={isRunning}
     >
-      {like !== null && <p className="muted">{words.like(like)}</p>}
+      {like !== null && <p className="muted">{words.cloneHint(like)}</p>}
       <ShapeFields form={form} errors={errors} known={known} onChange={setForm}>
         <CommonSettings form={form} errors={errors} definitions={definitions.data ?? []} onChange={setForm} />
       </ShapeFields>
@@ -260,14 +260,14 @@ function CommonSettings({ form, errors, definitions, onChange }: CommonSettingsP
   const fields = commonSettings.map(name => (
     <TextField
       key={name}
-      label={words.first[name]}
+      label={words.mainSettings[name]}
       value={form.configs[name] ?? ''}
       placeholder={readableValue(name, defaultOf(name))}
       error={errors.configs[name]}
       hint={
         name === 'retention.ms' && segmentTime !== undefined
           ? words.segmentHint(readableValue('segment.ms', segmentTime))
-          : words.firstHints[name]
+          : words.mainSettingHints[name]
       }
       onChange={text => set(name, text)}
     />

@@ -15,17 +15,59 @@ import type { Column } from '../../../widgets/table/column.ts'
 import styles from './topic-list.module.css'
 import { texts, clientTexts } from '../texts.ts'
 import { FavouriteStar } from '../topic-note.tsx'
-import { findOldestMs, namedMax, type TopicRow } from './topic-rows.ts'
+import { findOldestMs, namedGroupsMax, type TopicRow } from './topic-rows.ts'
 import { updatedColumn } from './updated-column.tsx'
 import { type ObservedClients, ClientLinks, producersColumn } from '../topic-clients.tsx'
 
 /**
- * The columns of the topic list. A row's `readers` are the consumer groups with the highest lag, highest first, and only the
- * first `namedMax` of them are shown by name. A column's `spare` number makes it optional: a narrow table drops the lowest numbers first.
+ * The columns of the topic list. When the table is too narrow, it drops the columns that have a `spare` number, lowest first.
  */
 
 const listTexts = texts.list
 const titles = listTexts.columns
+
+export interface TopicColumnOptions {
+  readonly connection: string
+  /** The size of the largest topic, which gets the longest bar. */
+  readonly largestBytes: number
+  /** The user's favourite topics and notes. */
+  readonly marks: Marks
+  readonly rates: TopicRates | undefined
+  /** Whether groups may be hidden from this user. */
+  readonly mayBeRestricted: boolean
+  /** The producers, and the consumers without a group. Only the local cluster reports them. */
+  readonly clients: ObservedClients | undefined
+  /** The time of the last poll. Only set in a large cluster, whose rows show the age of their figures. */
+  readonly sampledAtMs: number | undefined
+}
+
+export function topicColumns(options: TopicColumnOptions): readonly Column<TopicRow>[] {
+  const { connection, largestBytes, marks, rates, clients, sampledAtMs } = options
+  return [
+    nameColumn(connection, marks.favourites),
+    ...(marks.notes.size === 0 ? [] : [noteColumn(marks.notes)]),
+    recentColumn(rates),
+    {
+      ...numberColumn('rate', titles.rate, 76, row => row.topic.recordsInPerSecond, formatRate),
+      hint: listTexts.rateHint,
+      spare: 8,
+    },
+    sizeColumn(largestBytes),
+    {
+      id: 'retention',
+      title: titles.retention,
+      widthPx: 112,
+      spare: 7,
+      value: row => row.topic.retentionMs,
+      render: row => retentionText(row.topic),
+    },
+    { ...numberColumn('partitions', titles.partitions, 84, row => row.topic.partitionCount, formatCount), spare: 6 },
+    ...(clients === undefined ? [] : [producersColumn(connection, clients)]),
+    consumersColumn(options),
+    ...(sampledAtMs === undefined ? [] : [updatedColumn(sampledAtMs, findOldestMs)]),
+    ...optionalColumns(connection).map(column => ({ ...column, hiddenAtFirst: true, spare: 1 })),
+  ]
+}
 
 const healthDisplay: Readonly<Record<TopicSummary['health'], { readonly word: string; readonly tone: Tone }>> = {
   ok: { word: listTexts.healths.ok, tone: 'good' },
@@ -80,12 +122,13 @@ function recentColumn(rates: TopicRates | undefined): Column<TopicRow> {
   }
 }
 
-const findWorstLag = ({ readers }: TopicRow): number | null => (readers[0] === undefined ? null : knownRecords(readers[0].total))
+const findWorstLag = ({ slowestGroups: [slowestGroup] }: TopicRow): number | null =>
+  slowestGroup === undefined ? null : knownRecords(slowestGroup.total)
 
 const lagColumn = (connection: string): Column<TopicRow> => ({
   ...numberColumn('lag', titles.lag, 78, findWorstLag, formatCount),
   hint: listTexts.lagHint,
-  render: ({ readers: [slowestGroup] }) =>
+  render: ({ slowestGroups: [slowestGroup] }) =>
     slowestGroup === undefined ? (
       unknownText
     ) : (
@@ -104,45 +147,49 @@ const ConsumerLink = ({ connection, group, total }: GroupLagOnTopic & { readonly
     </span>
     {(knownRecords(total) ?? 0) > 0 && (
       <GroupTone connection={connection} group={group} className={classes('muted', styles.usualLag)}>
-        {listTexts.behind(total)}
+        {listTexts.lag(total)}
       </GroupTone>
     )}
   </span>
 )
 
 /** Sorts by name, so that the links don't swap places whenever one group's lag overtakes the other's. */
-const listNamedGroups = (readers: readonly GroupLagOnTopic[]) =>
-  readers.slice(0, namedMax).sort((a, b) => (a.group < b.group ? -1 : 1))
+const listNamedGroups = (slowestGroups: readonly GroupLagOnTopic[]) =>
+  slowestGroups.slice(0, namedGroupsMax).sort((a, b) => (a.group < b.group ? -1 : 1))
 
-function chooseConsumersHint(mayBeLimited: boolean, clients: ObservedClients | undefined): string {
-  if (mayBeLimited) return listTexts.visibleGroupsHint
-  return clients === undefined ? listTexts.groupsHint : clientTexts.readersHint
+function chooseConsumersHint(mayBeRestricted: boolean, clients: ObservedClients | undefined): string {
+  if (mayBeRestricted) return listTexts.visibleGroupsHint
+  return clients === undefined ? listTexts.groupsHint : clientTexts.consumersHint
 }
 
-const consumersColumn = ({ connection, mayBeLimited, clients, sampledAtMs }: TopicColumnOptions): Column<TopicRow> => ({
+const consumersColumn = ({ connection, mayBeRestricted, clients, sampledAtMs }: TopicColumnOptions): Column<TopicRow> => ({
   id: 'readers',
-  title: titles.readers,
-  hint: chooseConsumersHint(mayBeLimited, clients),
+  title: titles.consumers,
+  hint: chooseConsumersHint(mayBeRestricted, clients),
   widthPx: 170,
   grows: true,
-  value({ topic, readers }) {
+  value({ topic, slowestGroups }) {
     const consumersWithoutGroup = clients?.consumersWithoutGroup.get(topic.name) ?? []
-    const names = [...readers.map(({ group }) => group), ...consumersWithoutGroup.map(({ by }) => by.name)]
+    const names = [
+      ...slowestGroups.map(({ group }) => group),
+      ...consumersWithoutGroup.map(({ by: application }) => application.name),
+    ]
     return names.join(', ') || null
   },
-  render({ topic, groupCount, readers }) {
-    if (groupCount === null)
-      return sampledAtMs === undefined ? unknownText : <span className="faint">{listTexts.notChecked}</span>
+  render({ topic, groupCount, slowestGroups }) {
+    // In a large cluster, an unknown count means that the polls have not reached the topic's groups yet.
+    const isLargeCluster = sampledAtMs !== undefined
+    if (groupCount === null) return isLargeCluster ? <span className="faint">{listTexts.notChecked}</span> : unknownText
     const consumersWithoutGroup = clients?.consumersWithoutGroup.get(topic.name) ?? []
     if (groupCount === 0 && consumersWithoutGroup.length === 0)
-      return <span className="muted">{mayBeLimited ? listTexts.noVisibleReader : listTexts.noReader}</span>
+      return <span className="muted">{mayBeRestricted ? listTexts.noVisibleGroup : listTexts.noGroup}</span>
     const consumerCount = groupCount + consumersWithoutGroup.length
     // Groups are named first. Consumers without a group get the remaining names.
-    const remainingNames = Math.max(0, namedMax - groupCount)
+    const remainingNames = Math.max(0, namedGroupsMax - groupCount)
     return (
       <span className={styles.readers}>
-        {listNamedGroups(readers).map(reader => (
-          <ConsumerLink key={reader.group} connection={connection} {...reader} />
+        {listNamedGroups(slowestGroups).map(groupLag => (
+          <ConsumerLink key={groupLag.group} connection={connection} {...groupLag} />
         ))}
         {consumersWithoutGroup.slice(0, remainingNames).map(use => (
           <span key={use.application} className={styles.reader} title={use.by.name}>
@@ -151,9 +198,9 @@ const consumersColumn = ({ connection, mayBeLimited, clients, sampledAtMs }: Top
             </span>
           </span>
         ))}
-        {consumerCount > namedMax && (
+        {consumerCount > namedGroupsMax && (
           <PageLink route={{ kind: 'topic', connection, topic: topic.name, view: 'consumers' }}>
-            {listTexts.moreReaders(consumerCount - namedMax)}
+            {listTexts.moreClients(consumerCount - namedGroupsMax)}
           </PageLink>
         )}
       </span>
@@ -218,48 +265,6 @@ const noteColumn = (notes: Marks['notes']): Column<TopicRow> => ({
   value: row => notes.get(row.topic.name) ?? null,
   render: row => <span className="muted">{notes.get(row.topic.name)}</span>,
 })
-
-export interface TopicColumnOptions {
-  readonly connection: string
-  /** The size of the largest topic, which gets the longest bar. */
-  readonly largestBytes: number
-  readonly marks: Marks
-  readonly rates: TopicRates | undefined
-  /** Whether groups may be hidden from this user. */
-  readonly mayBeLimited: boolean
-  /** Undefined for remote clusters. */
-  readonly clients: ObservedClients | undefined
-  /** The time of the last poll. Only set in a large cluster, whose rows show the age of their figures. */
-  readonly sampledAtMs: number | undefined
-}
-
-export function topicColumns(options: TopicColumnOptions): readonly Column<TopicRow>[] {
-  const { connection, largestBytes, marks, rates, clients, sampledAtMs } = options
-  return [
-    nameColumn(connection, marks.favourites),
-    ...(marks.notes.size === 0 ? [] : [noteColumn(marks.notes)]),
-    recentColumn(rates),
-    {
-      ...numberColumn('rate', titles.rate, 76, row => row.topic.recordsInPerSecond, formatRate),
-      hint: listTexts.rateHint,
-      spare: 8,
-    },
-    sizeColumn(largestBytes),
-    {
-      id: 'retention',
-      title: titles.retention,
-      widthPx: 112,
-      spare: 7,
-      value: row => row.topic.retentionMs,
-      render: row => retentionText(row.topic),
-    },
-    { ...numberColumn('partitions', titles.partitions, 84, row => row.topic.partitionCount, formatCount), spare: 6 },
-    ...(clients === undefined ? [] : [producersColumn(connection, clients)]),
-    consumersColumn(options),
-    ...(sampledAtMs === undefined ? [] : [updatedColumn(sampledAtMs, findOldestMs)]),
-    ...optionalColumns(connection).map(column => ({ ...column, hiddenAtFirst: true, spare: 1 })),
-  ]
-}
 
 /** Columns that are hidden until the user enables them. */
 const optionalColumns = (connection: string): readonly Column<TopicRow>[] => [

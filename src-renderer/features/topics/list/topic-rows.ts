@@ -7,7 +7,7 @@ export interface TopicRow {
   /** Null while unknown. */
   readonly groupCount: number | null
   /** The groups with the highest lag, highest first. */
-  readonly readers: readonly GroupLagOnTopic[]
+  readonly slowestGroups: readonly GroupLagOnTopic[]
 }
 
 export interface KnownLags {
@@ -24,15 +24,20 @@ export function buildTopicRows(topics: readonly TopicSummary[], lags: KnownLags 
     .filter(topic => showInternal || !topic.internal)
     .map(topic => {
       const lag = lags?.byTopic.get(topic.name)
-      const countWithoutEntry = lags?.isComplete === true ? 0 : null
-      const groupCount = lag === undefined ? countWithoutEntry : lag.groupCount
-      const readers = lag?.readers ?? []
+      const groupCount = countGroups(lag, lags)
+      const slowestGroups = lag?.readers ?? []
       const cachedRow = cachedRows.get(topic)
-      if (cachedRow?.groupCount === groupCount && areSameLags(cachedRow.readers, readers)) return cachedRow
-      const row = { topic, groupCount, readers }
+      if (cachedRow?.groupCount === groupCount && areSameLags(cachedRow.slowestGroups, slowestGroups)) return cachedRow
+      const row = { topic, groupCount, slowestGroups }
       cachedRows.set(topic, row)
       return row
     })
+}
+
+/** A topic without a lag has no groups, but that is certain only once all groups have been checked. */
+function countGroups(lag: TopicLag | undefined, lags: KnownLags | undefined): number | null {
+  if (lag !== undefined) return lag.groupCount
+  return lags?.isComplete === true ? 0 : null
 }
 
 const isSameLag = (a: GroupLagOnTopic, b: GroupLagOnTopic | undefined): boolean =>
@@ -44,10 +49,10 @@ function areSameLags(a: readonly GroupLagOnTopic[], b: readonly GroupLagOnTopic[
 }
 
 /** The most groups to name in a row. */
-export const namedMax = 2
+export const namedGroupsMax = 2
 
-/** When the oldest figure of a row was read; null if it has none. */
-export function findOldestMs({ topic, readers }: TopicRow): number | null {
-  const times = [topic, ...readers.slice(0, namedMax)].flatMap(it => it.asOfMs ?? [])
+/** Returns when the oldest value that a row shows was polled, or null if none has been polled yet. */
+export function findOldestMs({ topic, slowestGroups }: TopicRow): number | null {
+  const times = [topic, ...slowestGroups.slice(0, namedGroupsMax)].flatMap(it => it.asOfMs ?? [])
   return times.length === 0 ? null : Math.min(...times)
 }

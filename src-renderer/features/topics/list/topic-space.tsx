@@ -1,3 +1,4 @@
+// The summary above the topic list: a headline about disk usage, and a bar with a section for each of the largest topics.
 import type { CSSProperties } from 'react'
 import type { TopicSummary } from '../../../../src-main/contract/views/topics.ts'
 import { useIsSampledInTurns } from '../../../common/cluster/cluster-state.ts'
@@ -29,23 +30,24 @@ interface SpaceSummary {
 }
 
 /** Summarizes disk usage: a headline, and the largest topics with their share. */
-export function summarizeTopicSpace(topics: readonly SizedTopic[], isSampledInTurns = false): SpaceSummary {
+export function summarizeTopicSpace(topics: readonly SizedTopic[], isLargeCluster = false): SpaceSummary {
   const measuredTopics = topics.filter(it => it.sizeBytes !== null).sort((a, b) => (b.sizeBytes ?? 0) - (a.sizeBytes ?? 0))
-  if (isSampledInTurns && measuredTopics.length < knownShareMin * topics.length) {
+  if (isLargeCluster && measuredTopics.length < knownShareMin * topics.length) {
     const rest = `Known for ${formatCount(measuredTopics.length)} of ${plural(topics.length, 'topic')}.`
     return { main: 'Not all sizes are known yet.', rest, parts: [] }
   }
+  const areAllMeasured = measuredTopics.length === topics.length
   const totalBytes = sumBytes(measuredTopics)
   const largestTopics = measuredTopics.slice(0, partsMax).map(it => ({ ...it, share: (it.sizeBytes ?? 0) / totalBytes }))
   const [largest] = largestTopics
   if (largest === undefined || totalBytes === 0) {
-    const main = measuredTopics.length === topics.length ? 'Nothing is stored yet.' : 'The sizes are not known.'
+    const main = areAllMeasured ? 'Nothing is stored yet.' : 'The sizes are not known.'
     return { main, rest: '', parts: [] }
   }
   const parts = largestTopics.filter(it => it.share >= shareMin)
   if (measuredTopics.length === 1)
     return { main: `${largest.name} uses ${formatBytes(totalBytes)}.`, rest: 'Replicas are not counted.', parts }
-  const totalLabel = measuredTopics.length === topics.length ? 'Total' : `${formatCount(measuredTopics.length)} known sizes`
+  const totalLabel = areAllMeasured ? 'Total' : `${formatCount(measuredTopics.length)} known sizes`
   const percent = largest.share < shareMin ? 'less than 1' : Math.floor(largest.share * 100)
   return {
     main: `${largest.name} uses ${percent}% of the space.`,
@@ -55,7 +57,8 @@ export function summarizeTopicSpace(topics: readonly SizedTopic[], isSampledInTu
 }
 
 /**
- * Has a fixed height, so that rows don't move under the pointer. Screen readers skip the bar, because the list has the same sizes and links.
+ * The summary has a fixed height, so that the rows below it don't move under the pointer. Screen readers skip the bar, because the
+ * list has the same sizes and links.
  */
 export function TopicSpace({ connection, topics }: { readonly connection: string; readonly topics: readonly SizedTopic[] }) {
   const { main, rest, parts } = summarizeTopicSpace(topics, useIsSampledInTurns(connection))

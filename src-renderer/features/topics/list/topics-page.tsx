@@ -23,7 +23,7 @@ import { type TopicColumnOptions, topicColumns } from './topic-columns.tsx'
 import { ActionDialogs, markActions, topicActions, multipleTopicActions, deleteBlockedReason } from '../topic-actions.tsx'
 import type { TopicAction } from '../topic-actions.tsx'
 import { TopicSpace } from './topic-space.tsx'
-import { buildTopicRows, namedMax, type TopicRow } from './topic-rows.ts'
+import { buildTopicRows, type KnownLags, namedGroupsMax, type TopicRow } from './topic-rows.ts'
 import { useListChanges, type WatchedList } from './use-list-changes.ts'
 import { useObservedClients } from '../topic-clients.tsx'
 import styles from './topic-list.module.css'
@@ -31,6 +31,7 @@ import styles from './topic-list.module.css'
 const words = texts.list
 const clientsRefreshMs = 6_000
 
+/** Lists a cluster's topics with their sizes, rates and consumers, and offers to create, empty and delete them. */
 export function TopicsPage({ connection }: { readonly connection: string }) {
   const topicList = useTopics(connection)
   // Lags are only requested once the whole topic list has arrived.
@@ -65,9 +66,9 @@ interface TopicsStateProps {
 function TopicsState({ connection, topicList, children }: TopicsStateProps) {
   const retry = () => retryTopics(connection)
   const isReady = useIsListReady(topicList?.topics.length ?? 0)
-  if (!isReady) return <Skeleton lines={14} />
-  if (topicList === undefined || !hasListToShow(topicList))
-    return topicList?.failure === undefined ? (
+  if (!isReady || topicList === undefined) return <Skeleton lines={14} />
+  if (!hasListToShow(topicList))
+    return topicList.failure === undefined ? (
       <Skeleton lines={14} />
     ) : (
       <FailureState failure={topicList.failure} onRetry={retry} />
@@ -81,7 +82,7 @@ function TopicsState({ connection, topicList, children }: TopicsStateProps) {
   )
 }
 
-/** The names of a long list arrive before the first poll has ended. They are shown at once, unless that poll has failed. */
+/** In a large cluster, the topics' names arrive before the first poll has ended. They are shown at once, unless that poll has failed. */
 function hasListToShow({ asOfMs, topics, failure }: WatchedTopics): boolean {
   const hasBeenPolled = asOfMs !== 0
   return hasBeenPolled || (topics.length > 0 && failure === undefined)
@@ -89,7 +90,7 @@ function hasListToShow({ asOfMs, topics, failure }: WatchedTopics): boolean {
 
 interface TopicsTableProps {
   readonly connection: string
-  readonly topics: Parameters<typeof buildTopicRows>[0]
+  readonly topics: WatchedTopics['topics']
   readonly lags: WatchedList<'topics.watchLags'> | undefined
   readonly onAction: (action: TopicAction) => void
 }
@@ -101,15 +102,13 @@ function TopicsTable({ connection, topics, lags, onAction }: TopicsTableProps) {
   // The user's favourites and notes.
   const topicMarks = useTopicMarks(connection)
   const [onlyFavourites, setOnlyFavourites] = useState(false)
-  const allRows = useMemo(
-    () => buildTopicRows(topics, lags && { byTopic: lags.rows, isComplete: lags.last.incomplete === undefined }, showInternal),
-    [topics, lags, showInternal],
-  )
+  const allRows = useMemo(() => buildTopicRows(topics, lags && toKnownLags(lags), showInternal), [topics, lags, showInternal])
   const favouriteRows = useMemo(() => allRows.filter(row => topicMarks.favourites.has(row.topic.name)), [allRows, topicMarks])
   const rows = onlyFavourites && favouriteRows.length > 0 ? favouriteRows : allRows
   const selectedRows = useMemo(() => rows.filter(row => selectedNames.has(row.topic.name)), [rows, selectedNames])
-  const mayBeLimited = useMayBeLimited(connection)
-  const columns = useColumns({ connection, marks: topicMarks, mayBeLimited }, rows, lags)
+  // This user's ACLs may hide some topics and groups.
+  const mayBeRestricted = useMayBeLimited(connection)
+  const columns = useColumns({ connection, marks: topicMarks, mayBeRestricted }, rows, lags)
   const reportVisible = useVisibleTopics(connection)
   const internalCount = useMemo(() => topics.filter(topic => topic.internal).length, [topics])
   const createButton = <CreateButton readOnlyReason={readOnlyReason} onAction={onAction} />
@@ -124,7 +123,9 @@ function TopicsTable({ connection, topics, lags, onAction }: TopicsTableProps) {
   return (
     <>
       {rows.length > 0 && <TopicSpace connection={connection} topics={rows.map(row => row.topic)} />}
-      {lags?.last.incomplete !== undefined && <Banner tone="info">{texts.groupsMissing(lags.last.incomplete)}</Banner>}
+      {lags?.latestPoll.incomplete !== undefined && (
+        <Banner tone="info">{texts.groupsMissing(lags.latestPoll.incomplete)}</Banner>
+      )}
       <DataTable
         {...words.table}
         rows={rows}
@@ -137,8 +138,8 @@ function TopicsTable({ connection, topics, lags, onAction }: TopicsTableProps) {
         rowMenu={buildRowMenu}
         marks={{ keys: selectedNames, onChange: setSelectedNames }}
         empty={
-          <EmptyState title={mayBeLimited ? words.noneVisible : words.none} actions={createButton}>
-            {mayBeLimited ? words.noneVisibleDetail : words.noneDetail}
+          <EmptyState title={mayBeRestricted ? words.noneVisible : words.none} actions={createButton}>
+            {mayBeRestricted ? words.noneVisibleDetail : words.noneDetail}
           </EmptyState>
         }
         tools={
@@ -163,6 +164,11 @@ function TopicsTable({ connection, topics, lags, onAction }: TopicsTableProps) {
   )
 }
 
+const toKnownLags = ({ rows, latestPoll }: WatchedList<'topics.watchLags'>): KnownLags => ({
+  byTopic: rows,
+  isComplete: latestPoll.incomplete === undefined,
+})
+
 const CreateButton = ({ readOnlyReason, onAction }: Pick<SelectionToolsProps, 'readOnlyReason' | 'onAction'>) => (
   <Button tone="primary" disabledReason={readOnlyReason} onClick={() => onAction({ kind: 'create', like: null })}>
     <Plus aria-hidden />
@@ -171,18 +177,18 @@ const CreateButton = ({ readOnlyReason, onAction }: Pick<SelectionToolsProps, 'r
 )
 
 function useColumns(
-  { connection, marks, mayBeLimited }: Pick<TopicColumnOptions, 'connection' | 'marks' | 'mayBeLimited'>,
+  { connection, marks, mayBeRestricted }: Pick<TopicColumnOptions, 'connection' | 'marks' | 'mayBeRestricted'>,
   rows: readonly TopicRow[],
   lags: TopicsTableProps['lags'],
 ) {
   // Round to two significant digits, so that new records don't re-render every row.
   const largestBytes = Number(rows.reduce((max, row) => Math.max(max, row.topic.sizeBytes ?? 0), 0).toPrecision(2))
   const clients = useObservedClients(connection, clientsRefreshMs)
-  // A large cluster's topics are polled in turns, so the time of the sample matters there.
-  const sampledAtMs = useIsSampledInTurns(connection) ? lags?.last.asOfMs : undefined
+  // A large cluster is polled a part at a time, so its table also shows the age of each row.
+  const sampledAtMs = useIsSampledInTurns(connection) ? lags?.latestPoll.asOfMs : undefined
   return useMemo(
-    () => topicColumns({ connection, largestBytes, marks, rates: lags?.last.rates, mayBeLimited, clients, sampledAtMs }),
-    [connection, largestBytes, marks, lags, mayBeLimited, clients, sampledAtMs],
+    () => topicColumns({ connection, largestBytes, marks, rates: lags?.latestPoll.rates, mayBeRestricted, clients, sampledAtMs }),
+    [connection, largestBytes, marks, lags, mayBeRestricted, clients, sampledAtMs],
   )
 }
 
@@ -191,7 +197,7 @@ function useVisibleTopics(connection: string): (rows: readonly TopicRow[]) => vo
   const report = useOnScreen(connection)
   return useCallback(
     rows => {
-      const groups = new Set(rows.flatMap(row => row.readers.slice(0, namedMax).map(it => it.group)))
+      const groups = new Set(rows.flatMap(row => row.slowestGroups.slice(0, namedGroupsMax).map(it => it.group)))
       report({ topics: rows.map(getTopicName), groups: [...groups] })
     },
     [report],

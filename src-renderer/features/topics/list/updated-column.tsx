@@ -4,10 +4,13 @@ import { texts } from '../texts.ts'
 
 const words = texts.updated
 
-/** From this age on, a figure no longer counts as current. The rows on screen are polled again within this time. */
+/** Values that are older than this count as stale. The rows on screen are polled again within this time. */
 export const staleAfterMs = 30_000
 
-/** Shows the age of a row's oldest figure. It is used for large clusters, which are polled a part at a time. */
+/**
+ * A table column that shows how old a row's data is. It is used for large clusters, which are polled a part at a time. `findAsOfMs`
+ * returns when a row was polled, or null if it has not been yet.
+ */
 export const updatedColumn = <Row,>(nowMs: number, findAsOfMs: (row: Row) => number | null): Column<Row> => ({
   id: 'updated',
   title: words.title,

@@ -5,8 +5,8 @@ import type { ConsumerRow, ListChanges, TopicLag } from '../../../../src-main/co
 import { useStream } from '../../../bridge/use-stream.ts'
 
 /**
- * Keeps a list up to date from a stream of changes. Each poll of the cluster is a "round", whose changed and removed rows may
- * arrive in several stream items. The last item of a round has `isWhole` set, and only then is the list rendered.
+ * Keeps a list up to date from a stream of changes. The changed and removed rows of one poll of the cluster may arrive in several
+ * stream items. The poll's last item has `isWhole` set, and only then is the list rendered.
  */
 
 interface RowsByStream {
@@ -19,11 +19,11 @@ type RowOf<N extends ListStream> = RowsByStream[N]
 export interface WatchedList<N extends ListStream> {
   /** Unchanged rows keep their identity. */
   readonly rows: ReadonlyMap<string, RowOf<N>>
-  /** The stream item that completed the last round. It also has the data that applies to the whole list. */
-  readonly last: ItemOf<N>
+  /** The last item of the latest poll. It has the data that applies to the whole list, such as the time of the poll. */
+  readonly latestPoll: ItemOf<N>
 }
 
-/** Assembles a list from a stream of changes, and renders once for each round. The list is retained if the stream fails. */
+/** Assembles a list from a stream of changes, and renders once for each poll. The list is retained if the stream fails. */
 export function useListChanges<N extends ListStream>(
   name: N,
   input: InputOf<N> | null,
@@ -36,8 +36,11 @@ export function useListChanges<N extends ListStream>(
     const { changed, removed, isWhole } = item as ListChanges<RowOf<N>>
     for (const row of changed) rows.current.set(getKey(row), row)
     for (const removedKey of removed) rows.current.delete(removedKey)
-    if (isWhole) setCached({ key: inputKey, list: { rows: new Map(rows.current), last: item } })
+    if (isWhole) setCached({ key: inputKey, list: { rows: new Map(rows.current), latestPoll: item } })
   }
-  const { failure } = useStream(name, input, applyItem, () => rows.current.clear())
+  // A reopened stream sends all rows again.
+  const clearRows = () => rows.current.clear()
+  const { failure } = useStream(name, input, applyItem, clearRows)
+  // After the input has changed, the cached list belongs to the previous input.
   return { data: cached?.key === inputKey ? cached.list : undefined, failure }
 }

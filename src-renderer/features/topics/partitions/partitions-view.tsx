@@ -33,10 +33,11 @@ interface PartitionsViewProps {
   readonly partition: number | undefined
 }
 
+/** Lists a topic's partitions, and offers to elect preferred leaders, reassign replicas and add partitions. */
 export function PartitionsView({ connection, topic, partition }: PartitionsViewProps) {
   const state = useCall('topics.detail', { connection, topic }, { refreshMs })
   const readOnlyReason = useReadOnlyReason(connection)
-  const [openDialog, setOpenDialog] = useState<'add' | 'reassign' | 'edit' | null>(null)
+  const [openDialog, setOpenDialog] = useState<'add' | 'reassign' | 'edit-replicas' | null>(null)
   const [startedReassignment, setStartedReassignment] = useState<StartedReassignment | null>(null)
   const { reload } = state
   const refresh = useCallback(() => void reload(), [reload])
@@ -66,7 +67,7 @@ export function PartitionsView({ connection, topic, partition }: PartitionsViewP
               partitions={data.partitions}
               highlighted={partition}
               readOnlyReason={readOnlyReason}
-              onEdit={() => setOpenDialog('edit')}
+              onEdit={() => setOpenDialog('edit-replicas')}
               tools={<Tools {...toolsProps} detail={data} onOpen={setOpenDialog} />}
             />
             {openDialog === 'add' && (
@@ -78,11 +79,11 @@ export function PartitionsView({ connection, topic, partition }: PartitionsViewP
                 onDone={refresh}
               />
             )}
-            {(openDialog === 'reassign' || openDialog === 'edit') && (
+            {(openDialog === 'reassign' || openDialog === 'edit-replicas') && (
               <ReassignDialog
                 connection={connection}
                 detail={data}
-                byHand={openDialog === 'edit'}
+                initialPlan={openDialog === 'edit-replicas' ? 'current' : 'even'}
                 onClose={closeDialog}
                 onStarted={(moves, throttle) => {
                   setStartedReassignment({ atMs: Date.now(), moves, throttle })

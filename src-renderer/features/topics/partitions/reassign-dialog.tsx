@@ -22,22 +22,21 @@ const words = texts.reassign
 export interface ReassignDialogProps {
   readonly connection: string
   readonly detail: TopicDetail
-  /** Starts from the current replicas instead of a generated plan. */
-  readonly byHand: boolean
+  readonly initialPlan: StartFrom
   readonly onClose: () => void
   readonly onStarted: (moves: readonly Move[], throttle: number | null) => void
 }
 
 /** What the plan starts from: an even spread that is generated for the chosen brokers, or the current replicas. */
-type StartFrom = 'even' | 'present'
+type StartFrom = 'even' | 'current'
 const startOptions: readonly { readonly value: StartFrom; readonly label: string }[] = [
   { value: 'even', label: words.even },
-  { value: 'present', label: words.present },
+  { value: 'current', label: words.current },
 ]
 
 /** Reassigns replicas, from a generated plan or by hand. Shows how much data will be copied, and offers a throttle. */
-export function ReassignDialog({ connection, detail, byHand, onClose, onStarted }: ReassignDialogProps) {
-  const form = useReassignForm(connection, detail, byHand)
+export function ReassignDialog({ connection, detail, initialPlan, onClose, onStarted }: ReassignDialogProps) {
+  const form = useReassignForm(connection, detail, initialPlan)
   const { lines, moves, throttleBytesPerSecond } = form
   const {
     run: start,
@@ -74,9 +73,9 @@ export function ReassignDialog({ connection, detail, byHand, onClose, onStarted 
             label={words.replication}
             inputMode="numeric"
             placeholder={words.unchanged(detail.replicationFactor)}
-            value={form.factor}
+            value={form.factorText}
             error={form.factorError}
-            onChange={form.setFactor}
+            onChange={form.setFactorText}
           />
         </div>
       )}
@@ -85,33 +84,32 @@ export function ReassignDialog({ connection, detail, byHand, onClose, onStarted 
         label={words.throttle}
         inputMode="decimal"
         placeholder={words.noLimit}
-        value={form.throttle}
-        error={throttleBytesPerSecond === undefined ? (parseThrottle(form.throttle).ambiguity ?? words.throttleError) : undefined}
+        value={form.throttleText}
+        error={form.throttleError}
         hint={words.throttleHint}
-        onChange={form.setThrottle}
+        onChange={form.setThrottleText}
       />
     </FormDialog>
   )
 }
 
 /** Manages the form state, and derives the moves from it. */
-function useReassignForm(connection: string, detail: TopicDetail, byHand: boolean) {
+function useReassignForm(connection: string, detail: TopicDetail, initialPlan: StartFrom) {
   const brokers = useCall('cluster.overview', { connection }).data?.brokers ?? noBrokers
   const runningBrokerIds = useMemo(() => brokers.filter(broker => broker.up).map(broker => broker.brokerId), [brokers])
-  const [startFrom, setStartFrom] = useState<StartFrom>(byHand ? 'present' : 'even')
+  const [startFrom, setStartFrom] = useState<StartFrom>(initialPlan)
   const [excluded, setExcluded] = useState<ReadonlySet<number>>(new Set())
-  // The replication factor and the throttle, as typed.
-  const [factor, setFactor] = useState('')
-  const [throttle, setThrottle] = useState('')
+  const [factorText, setFactorText] = useState('')
+  const [throttleText, setThrottleText] = useState('')
   const [typedReplicas, setTypedReplicas] = useState<ReadonlyMap<number, string>>(new Map())
   const chosenBrokerIds = runningBrokerIds.filter(id => !excluded.has(id))
-  const factorError = startFrom === 'even' ? factorProblem(factor, chosenBrokerIds.length) : undefined
+  const factorError = startFrom === 'even' ? factorProblem(factorText, chosenBrokerIds.length) : undefined
   const canPlan = startFrom === 'even' && chosenBrokerIds.length > 0 && factorError === undefined
   const planInput = {
     connection,
     topics: [detail.name],
     brokers: chosenBrokerIds,
-    replicationFactor: parseWholeNumber(factor).value ?? null,
+    replicationFactor: parseWholeNumber(factorText).value ?? null,
   }
   const plan = useCall('topics.planReassignment', canPlan ? planInput : null)
   // One line per partition, with its current and new replicas. Typed replicas take precedence over the plan.
@@ -120,7 +118,8 @@ function useReassignForm(connection: string, detail: TopicDetail, byHand: boolea
     [detail.partitions, startFrom, plan.data, typedReplicas, runningBrokerIds],
   )
   // Null for no throttle, and undefined if the text is invalid.
-  const throttleBytesPerSecond = parseThrottle(throttle).value
+  const { value: throttleBytesPerSecond, ambiguity } = parseThrottle(throttleText)
+  const throttleError = throttleBytesPerSecond === undefined ? (ambiguity ?? words.throttleError) : undefined
   const changeStart = (next: StartFrom) => {
     setStartFrom(next)
     setTypedReplicas(new Map())
@@ -132,18 +131,19 @@ function useReassignForm(connection: string, detail: TopicDetail, byHand: boolea
     changeStart,
     excluded,
     setExcluded,
-    factor,
-    setFactor,
+    factorText,
+    setFactorText,
     factorError,
-    throttle,
-    setThrottle,
+    throttleText,
+    setThrottleText,
+    throttleError,
     setReplicas,
     lines,
     throttleBytesPerSecond,
     moves: toReassignments(detail.name, lines),
     isPlanning: canPlan && plan.data === undefined && plan.failure === undefined,
     planFailure: canPlan ? plan.failure : undefined,
-    isInvalid: lines.some(line => line.error !== undefined) || throttleBytesPerSecond === undefined || factorError !== undefined,
+    isInvalid: lines.some(line => line.error !== undefined) || throttleError !== undefined || factorError !== undefined,
   }
 }
 

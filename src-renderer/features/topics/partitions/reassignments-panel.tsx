@@ -101,7 +101,7 @@ function Actions(props: ReassignmentsPanelProps & { readonly moving: number; rea
         action={words.cancel}
         run={cancel}
       >
-        {words.keepMoving(ongoing.length)}
+        {words.cancelEffect(ongoing.length)}
       </ConfirmDialog>
     </>
   )

@@ -19,7 +19,7 @@ export function ReplicaLayout({ replicas }: { readonly replicas: readonly (reado
     <section aria-label={words.layout} className={styles.layout}>
       <h3 className="muted">{words.layout}</h3>
       <div className={styles.brokers} tabIndex={-1}>
-        {replicas === null && <p className="muted">{words.layoutLater}</p>}
+        {replicas === null && <p className="muted">{words.layoutPending}</p>}
         {byBroker(replicas ?? []).map(([brokerId, held]) => (
           <Broker key={brokerId} brokerId={brokerId} held={held} />
         ))}
@@ -30,7 +30,7 @@ export function ReplicaLayout({ replicas }: { readonly replicas: readonly (reado
 
 const Broker = ({ brokerId, held }: { readonly brokerId: number; readonly held: readonly Replica[] }) => (
   <div className={styles.broker}>
-    <span className="muted">{words.layoutSum(brokerId, held.filter(it => it.isLeader).length, held.length)}</span>
+    <span className="muted">{words.brokerSummary(brokerId, held.filter(it => it.isLeader).length, held.length)}</span>
     <div>
       {held.slice(0, shownMax).map(({ partition, isLeader }) => (
         <i

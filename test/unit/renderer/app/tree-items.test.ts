@@ -42,8 +42,8 @@ const input = (change: Partial<TreeInput>): TreeInput => ({
   favourites: new Set(),
   notes: new Map(),
   showInternal: false,
-  closed: [],
-  expanded: new Set(),
+  collapsedSections: [],
+  expandedApplications: new Set(),
   connectionKind: 'local',
   currentKey: undefined,
   ...change,
@@ -59,13 +59,13 @@ describe('the tree', () => {
 
   it('puts favourites first and collapses sections', () => {
     expect(labels({ favourites: new Set(['payments']) }).slice(8, 10)).toEqual(['payments', 'orders'])
-    expect(labels({ closed: ['topics'] }).slice(7)).toEqual(['Topics', 'Groups'])
+    expect(labels({ collapsedSections: ['topics'] }).slice(7)).toEqual(['Topics', 'Groups'])
   })
 
   it('lists the current topic even if it is collapsed, internal or beyond the limit', () => {
     const at = (name: string) => findItemKey({ kind: 'produce', connection: 'local', topic: name })
     const topics = Array.from({ length: namesMax + 5 }, (_, index) => topic(`t${index}`))
-    expect(labels({ closed: ['topics'], currentKey: at('orders') }).slice(7)).toEqual(['Topics', 'orders', 'Groups'])
+    expect(labels({ collapsedSections: ['topics'], currentKey: at('orders') }).slice(7)).toEqual(['Topics', 'orders', 'Groups'])
     expect(labels({ currentKey: at('__consumer_offsets') })).toContain('__consumer_offsets')
     expect(labels({ topics, currentKey: at('t204') })).toContain('t204')
   })
@@ -92,7 +92,12 @@ describe('the internal topics of a Streams application', () => {
 
   it('are one entry, which expands', () => {
     expect(listTopics({})).toEqual(['orders', 'shop', 'shop-output'])
-    expect(listTopics({ expanded: new Set(['application shop']) })).toEqual(['orders', 'shop', ...internal, 'shop-output'])
+    expect(listTopics({ expandedApplications: new Set(['application shop']) })).toEqual([
+      'orders',
+      'shop',
+      ...internal,
+      'shop-output',
+    ])
   })
 
   it('stay apart unless a group that Streams could use has the application ID', () => {
@@ -123,7 +128,7 @@ describe('the internal topics of a Streams application', () => {
   it('take one row of the limit, and have a limit of their own', () => {
     const many = [...Array.from({ length: 10_000 }, (_, index) => topic(`shop-${index}-changelog`)), topic('users')]
     expect(listTopics({ topics: many })).toEqual(['shop', 'users'])
-    expect(listTopics({ topics: many, expanded: new Set(['application shop']) }).slice(namesMax + 1)).toEqual([
+    expect(listTopics({ topics: many, expandedApplications: new Set(['application shop']) }).slice(namesMax + 1)).toEqual([
       '9,800 more…',
       'users',
     ])

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { splitIntoByteRows } from '../../../../src-renderer/features/storage/batch/batch-view.tsx'
+import { splitIntoByteRows } from '../../../../src-renderer/features/storage/batch/bytes-view.tsx'
 
 it('splits bytes into rows of 16, and at field boundaries', () => {
   const hex = Buffer.from('0123456789abcdefgh\n').toString('hex')

@@ -8,9 +8,8 @@ import {
   adjacentPart,
   parentPart,
   pathToPart,
-  computeSeekPath,
-  viewOfSeek,
 } from '../../../../src-renderer/features/storage/map/map-selection.ts'
+import { computeSeekPath, viewOfSeek } from '../../../../src-renderer/features/storage/map/seek-path.ts'
 import {
   buildBatchLayer,
   layoutItems,

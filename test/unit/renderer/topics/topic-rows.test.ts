@@ -32,7 +32,7 @@ describe('topic list rows', () => {
       worstGroup: 'g',
       readers: [{ group: 'g', total: toLag(7), lag: 7, lagMs: 0 }],
     })
-    expect(buildTopicRows(topics, lags, true).map(row => [row.topic.name, row.groupCount, row.readers])).toEqual([
+    expect(buildTopicRows(topics, lags, true).map(row => [row.topic.name, row.groupCount, row.slowestGroups])).toEqual([
       ['a', 2, [{ group: 'g', total: toLag(7), lag: 7, lagMs: 0 }]],
       ['__consumer_offsets', 0, []],
     ])
@@ -57,6 +57,6 @@ describe('topic list rows', () => {
     }
     const first = rowWith(1)
     expect(rowWith(1)).toBe(first)
-    expect(rowWith(2)?.readers[1]?.lag).toBe(2)
+    expect(rowWith(2)?.slowestGroups[1]?.lag).toBe(2)
   })
 })
