@@ -6,7 +6,11 @@ import { hasControlBytes } from './text.ts'
 import { shortestFloat32 } from './value-text.ts'
 
 const bytesPerLine = 16
-/** The layout of a line: offset, two spaces, the bytes separated by spaces, two spaces, the characters and a line break. */
+/**
+ * The columns of a line of the hex dump. `lineChars` includes the line break.
+ *
+ *     00000000  48 65 6c 6c 6f 2c 20 4b 61 66 6b 61 21 00 01 02  Hello, Kafka!...
+ */
 const offsetChars = 8
 const hexColumn = 10
 const asciiColumn = 59
@@ -106,14 +110,12 @@ function looksLikeFloat64(view: DataView): boolean {
   if (isSmallAsInteger) return false
   if (Number.isNaN(value)) return view.getBigUint64(0) === javaNaNBits
   if (!Number.isFinite(value)) return true
-  // This is -0, whose bits are those of Java's `Long.MIN_VALUE`. The bits of +0 are a small integer.
-  if (value === 0) return false
+  // -0 has the same bits as Java's `Long.MIN_VALUE`, which is more likely.
+  if (Object.is(value, -0)) return false
   // The more unusual the magnitude is, the fewer digits the number may have.
-  return (
-    hasMagnitude(value, 1e-3, 1e9) ||
-    (hasMagnitude(value, 1e-12, 1e18) && countSignificantDigits(value) <= 15) ||
-    countSignificantDigits(value) <= 6
-  )
+  if (hasMagnitude(value, 1e-3, 1e9)) return true
+  const digitsMax = hasMagnitude(value, 1e-12, 1e18) ? 15 : 6
+  return countSignificantDigits(value) <= digitsMax
 }
 
 const hasMagnitude = (value: number, from: number, to: number): boolean => Math.abs(value) >= from && Math.abs(value) < to
@@ -140,21 +142,31 @@ function hexDump(bytes: Uint8Array): string {
   const out = Buffer.alloc(chars, space)
   for (let line = 0; line <= lastLine; line += 1) {
     const lineStart = line * lineChars
-    // The offset is written from its last digit to its first.
-    for (let at = 0, offset = line * bytesPerLine; at < offsetChars; at += 1, offset = Math.floor(offset / 16))
-      out[lineStart + offsetChars - 1 - at] = hexDigits[offset % 16] as number
-    if (line > 0) out[lineStart - 1] = lineBreak
     const firstByte = line * bytesPerLine
-    const count = Math.min(bytesPerLine, bytes.length - firstByte)
-    for (let at = 0; at < count; at += 1) {
-      const byte = bytes[firstByte + at] as number
-      out[lineStart + hexColumn + at * charsPerByte] = hexDigits[byte >> 4] as number
-      out[lineStart + hexColumn + at * charsPerByte + 1] = hexDigits[byte & 0x0f] as number
-      const isPrintable = byte >= space && byte < deleteCharacter
-      out[lineStart + asciiColumn + at] = isPrintable ? byte : dot
-    }
+    if (line > 0) out[lineStart - 1] = lineBreak
+    writeOffset(out, lineStart, firstByte)
+    const byteCount = Math.min(bytesPerLine, bytes.length - firstByte)
+    for (let column = 0; column < byteCount; column += 1) writeByte(out, lineStart, column, bytes[firstByte + column] as number)
   }
   return out.toString('latin1')
+}
+
+/** Writes the offset in hex, from its last digit to its first. */
+function writeOffset(out: Buffer, lineStart: number, offset: number): void {
+  let remaining = offset
+  for (let position = offsetChars - 1; position >= 0; position -= 1) {
+    out[lineStart + position] = hexDigits[remaining % 16] as number
+    remaining = Math.floor(remaining / 16)
+  }
+}
+
+/** Writes one byte twice: as two hex digits, and as a character at the end of the line. */
+function writeByte(out: Buffer, lineStart: number, column: number, byte: number): void {
+  const digitsAt = lineStart + hexColumn + column * charsPerByte
+  out[digitsAt] = hexDigits[byte >> 4] as number
+  out[digitsAt + 1] = hexDigits[byte & 0x0f] as number
+  const isPrintable = byte >= space && byte < deleteCharacter
+  out[lineStart + asciiColumn + column] = isPrintable ? byte : dot
 }
 
 const spacedHex = (bytes: Uint8Array): string => hexOf(bytes).replace(/..(?!$)/g, '$& ')

@@ -34,22 +34,22 @@ function formatNumberOrTime(tag: number | bigint, contentJson: string): string |
   return tag === tags.decimal || tag === tags.bigfloat ? formatScaledNumber(tag, contentJson) : undefined
 }
 
-/** The content is the seconds since 1970, such as `1723542120.5`. */
+/** The content is the seconds since 1970, such as `1723542120.5`. Digits beyond nanoseconds are dropped. */
 function formatEpochTime(contentJson: string): string | undefined {
-  const match = /^(-?)(\d{1,15})(?:\.(\d{1,9})\d*)?$/.exec(contentJson)
-  if (match === null) return undefined
-  const [, sign, whole = '', fraction = ''] = match
+  const groups = /^(?<sign>-?)(?<whole>\d{1,15})(?:\.(?<fraction>\d{1,9})\d*)?$/.exec(contentJson)?.groups
+  if (groups === undefined) return undefined
+  const { sign, whole, fraction = '' } = groups
+  const seconds = sign === '-' ? -Number(whole) : Number(whole)
   const nanos = Number(fraction.padEnd(9, '0'))
-  // Nanoseconds are never negative, so -1.25 s becomes -2 s plus 0.75 s.
-  const borrowsSecond = sign === '-' && nanos > 0
-  const seconds = (sign === '-' ? -1 : 1) * Number(whole) - (borrowsSecond ? 1 : 0)
-  const text = formatInstant(seconds, borrowsSecond ? 1_000_000_000 - nanos : nanos)
+  // `formatInstant` takes no negative nanoseconds, so -1.25 s becomes -2 s plus 0.75 s.
+  const hasNegativeFraction = sign === '-' && nanos > 0
+  const text = hasNegativeFraction ? formatInstant(seconds - 1, 1_000_000_000 - nanos) : formatInstant(seconds, nanos)
   return text === undefined ? undefined : JSON.stringify(text)
 }
 
 /** The content is the bytes of an unsigned integer n, such as `"0x0100"`. A negative bignum means -1 - n. */
 function formatBignum(tag: typeof tags.bignum | typeof tags.negativeBignum, contentJson: string): string | undefined {
-  const digits = /^"0x([0-9a-f]*)"$/.exec(contentJson)?.[1]
+  const digits = /^"0x(?<digits>[0-9a-f]*)"$/.exec(contentJson)?.groups?.digits
   if (digits === undefined || digits.length > bignumBytesMax * 2) return undefined
   const magnitude = BigInt(`0x${digits === '' ? '0' : digits}`)
   return String(tag === tags.bignum ? magnitude : -1n - magnitude)
@@ -57,12 +57,13 @@ function formatBignum(tag: typeof tags.bignum | typeof tags.negativeBignum, cont
 
 /** The content is `[exponent, mantissa]`. The base is ten for a decimal, and two for a bigfloat: `[-2,1999]` is the decimal 19.99. */
 function formatScaledNumber(tag: typeof tags.decimal | typeof tags.bigfloat, contentJson: string): string | undefined {
-  const match = /^\[(-?\d{1,15}),(-?\d+)\]$/.exec(contentJson)
-  if (match === null) return undefined
-  const exponent = Number(match[1])
-  const mantissa = BigInt(match[2] ?? 0)
+  const groups = /^\[(?<exponent>-?\d{1,15}),(?<mantissa>-?\d+)\]$/.exec(contentJson)?.groups
+  if (groups === undefined) return undefined
+  const exponent = Number(groups.exponent)
+  const mantissa = BigInt(groups.mantissa ?? 0)
   if (tag === tags.decimal) return decimalText(mantissa, exponent)
   if (Math.abs(exponent) > exponentMax) return undefined
-  // 2^-n is 5^n / 10^n.
-  return exponent >= 0 ? String(mantissa << BigInt(exponent)) : decimalText(mantissa * 5n ** BigInt(-exponent), exponent)
+  if (exponent >= 0) return String(mantissa * 2n ** BigInt(exponent))
+  // Dividing by 2^n is the same as multiplying by 5^n and dividing by 10^n, which gives an exact decimal: 3 / 2 is 15 / 10.
+  return decimalText(mantissa * 5n ** BigInt(-exponent), exponent)
 }

@@ -21,7 +21,30 @@ const depthMax = 500
 /** Ends a string, array or map of indefinite length. */
 const breakByte = 0xff
 
-interface ReadCbor {
+export const cbor = structuredDecoder({
+  name: 'cbor',
+  recognise(bytes) {
+    const isSelfDescribed = startsWithSelfDescribedTag(bytes)
+    // Many short values happen to be valid CBOR, so without that tag only maps are detected.
+    if (!isSelfDescribed && !mayBeNonEmptyMap(bytes)) return undefined
+    const { text, rootKeyCount } = readCbor(bytes)
+    if (isSelfDescribed) return { reason: 'CBOR (has the tag 55799)', text }
+    return rootKeyCount === undefined ? undefined : { reason: `CBOR map with ${rootKeyCount} fields`, text }
+  },
+  read: bytes => readCbor(bytes).text,
+  spans: bytes => recordSpans(bytes, readCbor),
+})
+
+/** The tag 55799 only says that CBOR follows. */
+const startsWithSelfDescribedTag = (bytes: Uint8Array): boolean => bytes[0] === 0xd9 && bytes[1] === 0xd9 && bytes[2] === 0xf7
+
+/** The smallest such map has three bytes: its own first byte, a key and a value. */
+function mayBeNonEmptyMap(bytes: Uint8Array): boolean {
+  const firstByte = bytes[0] as number
+  return bytes.length >= 3 && readMajorType(firstByte) === majorTypes.map && readInfo(firstByte) !== 0
+}
+
+interface DecodedCbor {
   /** Compact JSON. */
   readonly text: string
   /** The number of keys of the outermost map, if all of them are strings or integers. */
@@ -29,7 +52,7 @@ interface ReadCbor {
 }
 
 /** Converts CBOR directly to JSON, without allocating memory on the basis of untrusted lengths. Throws DecodeError. */
-function readCbor(bytes: Uint8Array, spans?: SpanRecorder): ReadCbor {
+function readCbor(bytes: Uint8Array, spans?: SpanRecorder): DecodedCbor {
   const reader = new CborReader(bytes, spans)
   const text = reader.readItem(0)
   if (!reader.isAtEnd()) throw new DecodeError(`${bytes.length - reader.at} bytes follow the value`)
@@ -117,10 +140,10 @@ class CborReader extends ByteReader {
     const chunks: Uint8Array[] = []
     while (!this.#consumeBreak()) {
       const firstByte = this.uint(1)
-      // A float is rejected without reading its bytes, which are not a length.
-      const chunkLength = isFloat(firstByte) ? undefined : this.#readLength(firstByte)
-      if (readMajorType(firstByte) !== majorType || chunkLength === 'indefinite')
-        throw new DecodeError('part of a string has the wrong type')
+      // A float is rejected before `#readLength` can take its bytes for a length.
+      if (isFloat(firstByte)) throw createChunkError()
+      const chunkLength = this.#readLength(firstByte)
+      if (readMajorType(firstByte) !== majorType || chunkLength === 'indefinite') throw createChunkError()
       chunks.push(this.part(Number(chunkLength)))
     }
     return Buffer.concat(chunks)
@@ -154,11 +177,12 @@ class CborReader extends ByteReader {
     let entryCount = 0
     let text = '{'
     for (; this.#hasNext(length, entryCount); entryCount += 1) {
-      const keyFrom = this.at
+      const keyStart = this.at
       const keyJson = this.readItem(depth + 1)
       isRootWithPlainKeys &&= isStringOrNumber(keyJson)
-      text += `${entryCount === 0 ? '' : ','}${memberNameJson(keyJson)}:${this.readItem(depth + 1)}`
-      this.#spans?.member(JSON.parse(memberNameJson(keyJson)) as string, keyFrom)
+      const nameJson = memberNameJson(keyJson)
+      text += `${entryCount === 0 ? '' : ','}${nameJson}:${this.readItem(depth + 1)}`
+      this.#spans?.member(JSON.parse(nameJson) as string, keyStart)
     }
     if (isRootWithPlainKeys) this.rootKeyCount = entryCount
     return `${text}}`
@@ -166,12 +190,28 @@ class CborReader extends ByteReader {
 
   #readTagged(tag: number | bigint, depth: number): string {
     const contentJson = this.readItem(depth + 1)
-    // The spans must match the JSON. Times and bignums replace their content, and unknown tags become `{"$tag": …, "value": …}`.
-    // A decimal or bigfloat needs neither step, because its two parts become one number.
-    const replacesContent = tag <= tags.negativeBignum || tag === tags.selfDescribed
-    if (replacesContent) this.#spans?.unwrap()
-    else if (tag > tags.bigfloat) this.#spans?.member('value')
+    this.#adjustSpansToTag(tag)
     return formatTagged(tag, contentJson)
+  }
+
+  /** The spans must have the same structure as the JSON that `formatTagged` returns. */
+  #adjustSpansToTag(tag: number | bigint): void {
+    switch (tag) {
+      case tags.dateText:
+      case tags.epochTime:
+      case tags.bignum:
+      case tags.negativeBignum:
+      case tags.selfDescribed:
+        // The JSON shows only the content, without the tag.
+        return this.#spans?.unwrap()
+      case tags.decimal:
+      case tags.bigfloat:
+        // The exponent and the mantissa become one number, which has the span of the whole item.
+        return
+      default:
+        // The JSON is `{"$tag": …, "value": …}`.
+        return this.#spans?.member('value')
+    }
   }
 
   #readSimpleOrFloat(firstByte: number): string {
@@ -195,6 +235,8 @@ class CborReader extends ByteReader {
   }
 }
 
+const createChunkError = (): DecodeError => new DecodeError('part of a string has the wrong type')
+
 function isFloat(firstByte: number): boolean {
   const info = readInfo(firstByte)
   return readMajorType(firstByte) === majorTypes.simpleOrFloat && info >= simpleInfo.float16 && info <= simpleInfo.float64
@@ -204,48 +246,29 @@ const isStringOrNumber = (json: string): boolean => /^["\d-]/.test(json)
 
 const utf8 = new TextDecoder('utf-8', { ignoreBOM: true })
 
-/** Returns the shortest decimal number that identifies a 16-bit float, which has a sign bit, 5 bits of exponent and 10 of mantissa. */
+/** A 16-bit float of IEEE 754 has a sign bit, 5 bits of exponent and 10 bits of mantissa. */
+const float16 = { signBit: 0x8000, exponentMax: 0x1f, exponentBias: 15, mantissaBits: 10, mantissaMask: 0x3ff } as const
+
+/** Returns the shortest decimal number that identifies a 16-bit float, such as 0.1 instead of 0.0999755859375. */
 function decodeFloat16(bits: number): number {
-  const exponent = (bits >> 10) & 0x1f
-  const mantissa = bits & 0x3ff
-  const sign = bits >= 0x8000 ? -1 : 1
-  if (exponent === 0x1f) return mantissa === 0 ? sign * Number.POSITIVE_INFINITY : Number.NaN
-  // The distance between neighbouring floats. The exponent has a bias of 15, and the mantissa's 10 bits follow the point.
-  const step = 2 ** (Math.max(exponent, 1) - 25)
-  // Except in subnormal numbers, whose exponent is 0, the mantissa has an implicit leading bit.
-  const magnitude = (exponent === 0 ? mantissa : mantissa + 1024) * step
+  const sign = (bits & float16.signBit) === 0 ? 1 : -1
+  const exponent = (bits >> float16.mantissaBits) & float16.exponentMax
+  const mantissa = bits & float16.mantissaMask
+  if (exponent === float16.exponentMax) return mantissa === 0 ? sign * Number.POSITIVE_INFINITY : Number.NaN
+  // Subnormal numbers, whose exponent is 0, are scaled like those with exponent 1, but lack the implicit leading bit.
+  const leadingBit = exponent === 0 ? 0 : 2 ** float16.mantissaBits
+  const gapToNextFloat = 2 ** (Math.max(exponent, 1) - float16.exponentBias - float16.mantissaBits)
+  const magnitude = (leadingBit + mantissa) * gapToNextFloat
   if (Number.isInteger(magnitude)) return sign * magnitude
-  // Below a power of two the neighbour is only half a step away.
-  return sign * shortestWithin(magnitude, mantissa === 0 ? step / 4 : step / 2)
+  // The result must be closer to this float than to its neighbours. Below a power of two, floats are twice as dense.
+  const gapToNearestFloat = mantissa === 0 ? gapToNextFloat / 2 : gapToNextFloat
+  return sign * roundToFewestDigits(magnitude, gapToNearestFloat / 2)
 }
 
-function shortestWithin(magnitude: number, distance: number): number {
+function roundToFewestDigits(magnitude: number, tolerance: number): number {
   for (let digits = 1; digits <= 5; digits += 1) {
     const short = Number(magnitude.toPrecision(digits))
-    if (Math.abs(short - magnitude) < distance) return short
+    if (Math.abs(short - magnitude) < tolerance) return short
   }
   return magnitude
 }
-
-/** The tag 55799 only says that CBOR follows. */
-const startsWithSelfDescribedTag = (bytes: Uint8Array): boolean => bytes[0] === 0xd9 && bytes[1] === 0xd9 && bytes[2] === 0xf7
-
-/** The smallest such map has three bytes: its own first byte, a key and a value. */
-function mayBeNonEmptyMap(bytes: Uint8Array): boolean {
-  const firstByte = bytes[0] as number
-  return bytes.length >= 3 && readMajorType(firstByte) === majorTypes.map && readInfo(firstByte) !== 0
-}
-
-export const cbor = structuredDecoder({
-  name: 'cbor',
-  recognise(bytes) {
-    const isSelfDescribed = startsWithSelfDescribedTag(bytes)
-    // Many short values happen to be valid CBOR, so without that tag only maps are detected.
-    if (!isSelfDescribed && !mayBeNonEmptyMap(bytes)) return undefined
-    const { text, rootKeyCount } = readCbor(bytes)
-    if (isSelfDescribed) return { reason: 'CBOR (has the tag 55799)', text }
-    return rootKeyCount === undefined ? undefined : { reason: `CBOR map with ${rootKeyCount} fields`, text }
-  },
-  read: bytes => readCbor(bytes).text,
-  spans: bytes => recordSpans(bytes, readCbor),
-})

@@ -1,3 +1,6 @@
+// Decodes what Kafka Connect's JsonConverter writes, which Debezium uses too: `{"schema":…,"payload":…}`. It walks the payload together
+// with its schema, and shows decimals as numbers, and dates and times as text. For example, a field of Connect's type Decimal with scale 2
+// and the payload "BNI=" (1234 in Base64) is shown as 12.34.
 import { formatAvroDecimal, isShownScale } from './avro/avro-decimal.ts'
 import { type NumberLogical, numberLogical, timeOfDay } from './avro/avro-logical.ts'
 import { LongNumber, parseExactJson, type ExactJson } from '../json/exact-json.ts'
@@ -5,18 +8,15 @@ import { DecodeError } from './decoder.ts'
 import { structuredDecoder } from './structured.ts'
 import { readText } from './text.ts'
 
-/**
- * Decodes the envelope of Kafka Connect's JsonConverter, which Debezium uses too: `{"schema":…,"payload":…}`. Shows the payload, with
- * decimals as numbers, and dates and times as text. It is never detected automatically, because that would change the field paths of
- * these values. For example, a field of Connect's type Decimal with scale 2 and the payload "BNI=" (1234 in Base64) is shown as 12.34.
- */
 export const connectDecoder = structuredDecoder({
   name: 'connect',
+  // Never detected automatically, because dropping the wrapper changes the paths of fields: `payload.id` becomes `id`.
   recognise: () => undefined,
   read(bytes) {
     const isWhole = true
     const envelope = parseExactJson(readText(bytes, isWhole) ?? '')
-    const [schema, payload] = ['schema', 'payload'].map(name => getMember(envelope, name))
+    const schema = getMember(envelope, 'schema')
+    const payload = getMember(envelope, 'payload')
     if (schema === undefined || payload === undefined)
       throw new DecodeError('not from Kafka Connect, whose JSON has a "schema" and a "payload"')
     return formatValue(payload, schema, 0)
@@ -37,15 +37,27 @@ function formatValue(value: ExactJson, schema: ExactJson | undefined, depth: num
   if (logicalJson !== undefined) return logicalJson
   if (value instanceof LongNumber) return value.text
   if (value instanceof Map) return formatObject(value as Members, schema, depth)
-  if (!Array.isArray(value)) return JSON.stringify(value)
-  // The value is an array, or a map whose keys are not strings, which Connect writes as [[key, value], …]. Only a map's schema has `keys`.
-  const keySchema = getMember(schema, 'keys')
-  const valueSchema = getMember(schema, 'values')
-  const formatItem = (item: ExactJson): string =>
-    keySchema !== undefined && Array.isArray(item)
-      ? `[${item.map((part: ExactJson, index) => formatValue(part, index === 0 ? keySchema : valueSchema, depth + 2)).join(',')}]`
-      : formatValue(item, getMember(schema, 'items'), depth + 1)
-  return `[${(value as readonly ExactJson[]).map(formatItem).join(',')}]`
+  if (Array.isArray(value)) return formatArray(value as readonly ExactJson[], schema, depth)
+  return JSON.stringify(value)
+}
+
+/** A JSON array is an array, or a map whose keys are not strings, which Connect writes as `[[key, value], …]`. */
+function formatArray(items: readonly ExactJson[], schema: ExactJson | undefined, depth: number): string {
+  const isMap = getMember(schema, 'keys') !== undefined
+  const texts = items.map(item =>
+    isMap && Array.isArray(item)
+      ? formatMapEntry(item as readonly ExactJson[], schema, depth + 1)
+      : formatValue(item, getMember(schema, 'items'), depth + 1),
+  )
+  return `[${texts.join(',')}]`
+}
+
+function formatMapEntry(keyAndValue: readonly ExactJson[], mapSchema: ExactJson | undefined, depth: number): string {
+  const texts = keyAndValue.map((part, index) => {
+    const isKey = index === 0
+    return formatValue(part, getMember(mapSchema, isKey ? 'keys' : 'values'), depth + 1)
+  })
+  return `[${texts.join(',')}]`
 }
 
 /** An object is a struct, whose schema lists its `fields`, or a map with string keys, whose schema has one type for all `values`. */
@@ -62,17 +74,17 @@ function formatObject(members: Members, schema: ExactJson | undefined, depth: nu
 }
 
 /** Maps the names of Connect's and Debezium's time types to the equivalent Avro logical types. */
-const avroTimeTypes: ReadonlyMap<unknown, readonly [kind: 'int' | 'long', logicalType: string]> = new Map([
-  ['org.apache.kafka.connect.data.Date', ['int', 'date']],
-  ['org.apache.kafka.connect.data.Time', ['int', 'time-millis']],
-  ['org.apache.kafka.connect.data.Timestamp', ['long', 'timestamp-millis']],
-  ['io.debezium.time.Date', ['int', 'date']],
-  ['io.debezium.time.Time', ['int', 'time-millis']],
-  ['io.debezium.time.MicroTime', ['long', 'time-micros']],
+const avroTimeTypes: ReadonlyMap<unknown, { readonly kind: 'int' | 'long'; readonly logicalType: string }> = new Map([
+  ['org.apache.kafka.connect.data.Date', { kind: 'int', logicalType: 'date' }],
+  ['org.apache.kafka.connect.data.Time', { kind: 'int', logicalType: 'time-millis' }],
+  ['org.apache.kafka.connect.data.Timestamp', { kind: 'long', logicalType: 'timestamp-millis' }],
+  ['io.debezium.time.Date', { kind: 'int', logicalType: 'date' }],
+  ['io.debezium.time.Time', { kind: 'int', logicalType: 'time-millis' }],
+  ['io.debezium.time.MicroTime', { kind: 'long', logicalType: 'time-micros' }],
   // These come from columns without a time zone.
-  ['io.debezium.time.Timestamp', ['long', 'local-timestamp-millis']],
-  ['io.debezium.time.MicroTimestamp', ['long', 'local-timestamp-micros']],
-  ['io.debezium.time.NanoTimestamp', ['long', 'local-timestamp-nanos']],
+  ['io.debezium.time.Timestamp', { kind: 'long', logicalType: 'local-timestamp-millis' }],
+  ['io.debezium.time.MicroTimestamp', { kind: 'long', logicalType: 'local-timestamp-micros' }],
+  ['io.debezium.time.NanoTimestamp', { kind: 'long', logicalType: 'local-timestamp-nanos' }],
 ])
 
 export const decimalName = 'org.apache.kafka.connect.data.Decimal'
@@ -85,24 +97,31 @@ const nanoTime = timeOfDay(1_000_000_000)
 /** Returns how to show numbers whose schema has this name. Undefined if the name is not that of a date or time type. */
 export function findTimeType(name: unknown): NumberLogical | undefined {
   if (name === 'io.debezium.time.NanoTime') return nanoTime
-  const [kind, logicalType] = avroTimeTypes.get(name) ?? []
-  return kind === undefined ? undefined : numberLogical(kind, { logicalType })
+  const avroType = avroTimeTypes.get(name)
+  return avroType && numberLogical(avroType.kind, { logicalType: avroType.logicalType })
 }
 
 /** Returns the JSON of a value with a logical type; undefined for other values. */
 function formatLogicalValue(value: ExactJson, schema: ExactJson | undefined): string | undefined {
   const name = getMember(schema, 'name')
-  if (name === decimalName) return formatBase64Decimal(value, Number(getMember(getMember(schema, 'parameters'), 'scale')))
-  if (name === variableDecimalName)
-    return formatBase64Decimal(getMember(value, 'value') ?? null, Number(getMember(value, 'scale')))
-  const time = findTimeType(name)
-  if (time === undefined || !(value instanceof LongNumber || typeof value === 'number')) return undefined
-  const digits = value instanceof LongNumber ? value.text : String(value)
-  const isInteger = /^-?\d{1,19}$/.test(digits)
-  return isInteger ? time.show(BigInt(digits)) : undefined
+  if (name === decimalName) {
+    const parameters = getMember(schema, 'parameters')
+    return formatBase64Decimal(value, Number(getMember(parameters, 'scale')))
+  }
+  if (name === variableDecimalName) return formatBase64Decimal(getMember(value, 'value'), Number(getMember(value, 'scale')))
+  const timeType = findTimeType(name)
+  return timeType && formatTime(value, timeType)
 }
 
-const formatBase64Decimal = (value: ExactJson, scale: number): string | undefined =>
+/** Undefined unless the value is an integer in the range of the type. */
+function formatTime(value: ExactJson, timeType: NumberLogical): string | undefined {
+  if (!(value instanceof LongNumber || typeof value === 'number')) return undefined
+  const digits = value instanceof LongNumber ? value.text : String(value)
+  const isInteger = /^-?\d{1,19}$/.test(digits)
+  return isInteger ? timeType.show(BigInt(digits)) : undefined
+}
+
+const formatBase64Decimal = (value: ExactJson | undefined, scale: number): string | undefined =>
   typeof value === 'string' ? formatDecimal(Buffer.from(value, 'base64'), scale) : undefined
 
 /** Formats an unscaled integer whose last `scale` digits follow the decimal point. Oracle has negative scales too. */

@@ -61,8 +61,8 @@ const wholeValue = true
 /** Decodes the value, or only its start, into one line for a row. */
 export function decodePreview(bytes: Uint8Array, choice: DecoderChoice, topicDecoders: readonly Decoder[] = []): Preview {
   if (bytes.length === 0) return { text: '', truncated: false, decoder: 'empty', reason: 'no bytes', sizeBytes: 0 }
-  const { head, isWhole, decoder, reason } = chooseForRow(bytes, choice, topicDecoders)
-  const { text, usedDecoder, problem } = previewOrHex(decoder, head, isWhole)
+  const { bytesToDecode, isWhole, decoder, reason } = chooseForPreview(bytes, choice, topicDecoders)
+  const { text, usedDecoder, problem } = previewOrHex(decoder, bytesToDecode, isWhole)
   const truncated = !isWhole || text.length > previewCharsMax
   return {
     text: truncate(text, previewCharsMax),
@@ -74,16 +74,16 @@ export function decodePreview(bytes: Uint8Array, choice: DecoderChoice, topicDec
 }
 
 /**
- * Returns a row's decoder, and the bytes to pass to it (`head`). The first bytes are enough to recognise text formats. All other
+ * Returns the decoder for a preview, and the bytes to pass to it. The first bytes are enough to recognise text formats. All other
  * formats need the whole value, so the choice is repeated with all bytes unless there are too many.
  */
-function chooseForRow(bytes: Uint8Array, choice: DecoderChoice, topicDecoders: readonly Decoder[]) {
+function chooseForPreview(bytes: Uint8Array, choice: DecoderChoice, topicDecoders: readonly Decoder[]) {
   const isSmall = bytes.length <= previewBytes
   const start = isSmall ? bytes : bytes.subarray(0, previewBytes)
-  const choiceFromStart = { head: start, isWhole: isSmall, ...choose(start, isSmall, choice, topicDecoders) }
+  const choiceFromStart = { bytesToDecode: start, isWhole: isSmall, ...chooseDecoder(start, isSmall, choice, topicDecoders) }
   const isText = ['json', 'xml', 'text'].includes(choiceFromStart.decoder.name)
   if (isSmall || isText || bytes.length > wholePreviewBytes) return choiceFromStart
-  return { head: bytes, isWhole: true, ...choose(bytes, wholeValue, choice, topicDecoders) }
+  return { bytesToDecode: bytes, isWhole: true, ...chooseDecoder(bytes, wholeValue, choice, topicDecoders) }
 }
 
 /** Decodes the whole value, formatted for reading. `text` is cut to `detailCharsMax`; `decodeFormatted` returns all of it. */
@@ -101,8 +101,8 @@ export function decodePart(bytes: Uint8Array, choice: DecoderChoice, topicDecode
       failure: null,
       alternatives,
     }
-  const { decoder, reason } = choose(bytes, wholeValue, choice, topicDecoders)
-  const summary = {
+  const { decoder, reason } = chooseDecoder(bytes, wholeValue, choice, topicDecoders)
+  return {
     decoder: decoder.name,
     reason,
     sizeBytes,
@@ -110,26 +110,31 @@ export function decodePart(bytes: Uint8Array, choice: DecoderChoice, topicDecode
     alternatives,
     ...(decoder.schema === undefined ? {} : { schema: decoder.schema }),
     ...describeSchemaUse(decoder, bytes),
+    ...decodeAndValidate(decoder, bytes),
   }
+}
+
+/** Returns the text for the detail view, any violation of the schema, and the Protobuf message type. Malformed bytes give a `failure`. */
+function decodeAndValidate(decoder: Decoder, bytes: Uint8Array) {
   try {
+    // One character more than is shown reveals whether the text is truncated.
     const text = guardDecoder(decoder, () => decoder.decodeStart?.(bytes, detailCharsMax + 1) ?? decoder.decode(bytes))
-    const check = guardDecoder(decoder, () => decoder.check?.(bytes))
+    const schemaViolation = guardDecoder(decoder, () => decoder.check?.(bytes))
     const message = guardDecoder(decoder, () => decoder.message?.(bytes))
     return {
-      ...summary,
       text: truncate(text, detailCharsMax),
       truncated: text.length > detailCharsMax,
       failure: null,
-      ...check,
+      ...schemaViolation,
       ...(message === undefined ? {} : { message }),
     }
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error
-    return { ...summary, text: null, truncated: false, failure: error.message }
+    return { text: null, truncated: false, failure: error.message }
   }
 }
 
-/** Describes the value's framing, and any doubt about its schema. Returns nothing for a malformed value; decoding reports that error. */
+/** Describes how the value names its schema, and any doubt about that schema. Errors are ignored, because decoding reports them. */
 function describeSchemaUse(decoder: Decoder, bytes: Uint8Array): Pick<DecodedPart, 'envelope' | 'schemaGuess'> {
   try {
     const envelope = decoder.envelope?.(bytes)
@@ -143,14 +148,14 @@ function describeSchemaUse(decoder: Decoder, bytes: Uint8Array): Pick<DecodedPar
 /** The whole text, formatted for reading. Throws DecodeError. */
 export function decodeFormatted(bytes: Uint8Array, choice: DecoderChoice, topicDecoders: readonly Decoder[] = []): string {
   if (bytes.length === 0) return ''
-  const { decoder } = choose(bytes, wholeValue, choice, topicDecoders)
+  const { decoder } = chooseDecoder(bytes, wholeValue, choice, topicDecoders)
   return guardDecoder(decoder, () => decoder.decode(bytes))
 }
 
 /** The whole text in compact form. Throws DecodeError. */
 export function decodeCompact(bytes: Uint8Array, choice: DecoderChoice, topicDecoders: readonly Decoder[] = []): string {
   if (bytes.length === 0) return ''
-  const { decoder } = choose(bytes, wholeValue, choice, topicDecoders)
+  const { decoder } = chooseDecoder(bytes, wholeValue, choice, topicDecoders)
   return guardDecoder(decoder, () => (decoder.compact ?? decoder.decode)(bytes))
 }
 
@@ -158,22 +163,23 @@ export function decodeCompact(bytes: Uint8Array, choice: DecoderChoice, topicDec
 export function partSpans(bytes: Uint8Array, choice: DecoderChoice, topicDecoders: readonly Decoder[] = []): PartSpans | string {
   if (bytes.length === 0) return 'it is empty'
   if (bytes.length > locatedBytesMax) return `fields are only located in values of up to ${locatedBytesMax / 1_048_576} MiB`
-  const { decoder } = choose(bytes, wholeValue, choice, topicDecoders)
+  const { decoder } = chooseDecoder(bytes, wholeValue, choice, topicDecoders)
   const byteSpans = guardDecoder(decoder, () => decoder.spans?.(bytes))
   if (byteSpans !== undefined) {
     const text = guardDecoder(decoder, () => decoder.decode(bytes))
     return { characters: locateJsonFields(text), bytes: byteSpans, skipped: 0 }
   }
   if (detectLanguage(decoder, bytes) !== 'json') return 'it has no fields'
+  // The text is JSON, but the decoder cannot map it to the bytes, as with a compressed Avro container file.
   return `its fields cannot be located because it is ${decoder.name === 'avro' ? 'compressed' : 'in another encoding'}`
 }
 
 /** The decoder that is chosen automatically. */
 export const detectDecoder = (bytes: Uint8Array, topicDecoders: readonly Decoder[] = []): DecoderName =>
-  bytes.length === 0 ? 'empty' : chooseForRow(bytes, 'auto', topicDecoders).decoder.name
+  bytes.length === 0 ? 'empty' : chooseForPreview(bytes, 'auto', topicDecoders).decoder.name
 
 /** Resolves the choice to a decoder, or detects one. `isWhole` is false if the bytes are only the start of the value. */
-function choose(
+function chooseDecoder(
   bytes: Uint8Array,
   isWhole: boolean,
   choice: DecoderChoice,
@@ -217,18 +223,22 @@ interface PreviewText {
 }
 
 /** If the decoder fails, the bytes are shown in hex, so that a row always shows something. */
-function previewOrHex(decoder: Decoder, head: Uint8Array, isWhole: boolean): PreviewText {
+function previewOrHex(decoder: Decoder, bytes: Uint8Array, isWhole: boolean): PreviewText {
   try {
-    return { text: decoder.preview(head, isWhole), usedDecoder: decoder, problem: undefined }
+    return { text: decoder.preview(bytes, isWhole), usedDecoder: decoder, problem: undefined }
   } catch (error) {
     const problem = error instanceof DecodeError ? 'does not match the chosen format' : describeFailure(decoder, error)
-    return { text: hex.preview(head, isWhole), usedDecoder: hex, problem }
+    return { text: hex.preview(bytes, isWhole), usedDecoder: hex, problem }
   }
 }
 
 /** Lists the decoders that the user may switch to, the topic's own first. Those for another fixed size, such as int32, are left out. */
 function listAlternatives(bytes: Uint8Array, topicDecoders: readonly Decoder[]): DecoderName[] {
-  const decodersForSize = detectionOrder.filter(({ name }) => (findDecoderInfo(name)?.sizeBytes ?? bytes.length) === bytes.length)
+  const acceptsSize = ({ name }: Decoder) => {
+    const fixedSize = findDecoderInfo(name)?.sizeBytes
+    return fixedSize === undefined || fixedSize === bytes.length
+  }
+  const decodersForSize = detectionOrder.filter(acceptsSize)
   return [...new Set([...topicDecoders, ...decodersForSize].map(({ name }) => name))]
 }
 

@@ -1,6 +1,5 @@
-// The interface of all decoders, and their errors and limits.
-// The "envelope" or "framing" of a value is what a serializer adds around the data. For example, a value in Confluent's wire format
-// starts with 00 00 00 00 07 for schema id 7. Its "layout" is then the Avro type of schema 7, and the position 5 at which the data starts.
+// The interface of all decoders, and their errors and limits. A decoder recognises one format, such as JSON or Avro, and turns its bytes
+// into text. Only `recognise`, `decode` and `preview` are required. The other methods are faster variants, or need a schema.
 import type { ResolvedJsonSchema } from './schemas/resolve-json-schema.ts'
 import type { DecoderName } from '../../contract/decoders.ts'
 import type { Envelope, ProtobufMessage } from '../../contract/envelope.ts'
@@ -8,29 +7,6 @@ import type { SubjectVersion } from '../../contract/views/registry.ts'
 import type { AvroType } from './avro/avro-type.ts'
 import type { MessageType } from './protobuf/proto-types.ts'
 import type { SpanTree } from './spans/span-tree.ts'
-
-/** The extra allowance for formats in which an element can take no bytes, such as Avro with its nulls and empty records. */
-const emptyElementsMax = 65_536
-
-/**
- * Limits the elements of one value. An element normally takes at least one byte, so a value of N bytes has at most N elements, however its
- * arrays and maps are nested. Decoders check this before they allocate memory, because a few bytes can claim millions of elements.
- */
-export interface DecodeBudget {
-  /** Takes the declared size of an array, map or block. Throws DecodeError if the value is too short to hold that many elements. */
-  claim(count: number | bigint): void
-}
-
-export function decodeBudget(sizeBytes: number, options: { readonly hasEmptyElements?: boolean } = {}): DecodeBudget {
-  let elementsLeft = sizeBytes + (options.hasEmptyElements === true ? emptyElementsMax : 0)
-  return {
-    claim(count) {
-      if (!(count >= 0 && count <= elementsLeft))
-        throw new DecodeError(`claims ${count} elements, more than its ${sizeBytes} bytes can hold`)
-      elementsLeft -= Number(count)
-    },
-  }
-}
 
 /** Turns the bytes of a key, value or header into text. Has no side effects. On malformed bytes, it throws nothing but DecodeError. */
 export interface Decoder {
@@ -44,37 +20,37 @@ export interface Decoder {
   recognise(bytes: Uint8Array, isWhole: boolean): string | undefined
   /** Formatted for reading. Throws DecodeError when the bytes are not of this format. */
   decode(bytes: Uint8Array): string
+  /** Returns one line for a table row. `bytes` may be only the start of the value. */
+  preview(bytes: Uint8Array, isWhole: boolean): string
   /** Returns at least the first `charsMax` characters of what `decode` returns. Present only if this is faster. Throws DecodeError. */
   decodeStart?(bytes: Uint8Array, charsMax: number): string
   /** Like `decode`, but compact. Present only if the result differs. Throws DecodeError. */
   compact?(bytes: Uint8Array): string
-  /** Finds the bytes of each value in the decoded text. Undefined when they are not known. Throws DecodeError. */
+  /** Finds the byte range of each field, so that the UI can highlight it. Undefined when the ranges are not known. Throws DecodeError. */
   spans?(bytes: Uint8Array): SpanTree | undefined
-  /** Returns the format and start of the value, for rewriting it in place. Undefined if it is not of this schema. Throws DecodeError. */
+  /** Returns the value's type and where its data starts, for rewriting it in place. Undefined for another schema. Throws DecodeError. */
   layout?(bytes: Uint8Array): ValueLayout | undefined
   /**
-   * Returns a layout and a decoder that can be reused for all values with the same envelope as this one. Undefined if the envelope is
-   * not enough to know how to read them, as with compressed values. Throws DecodeError.
+   * Returns a faster decoder for all values that have the same prefix and schema headers as this one. Undefined if those are not enough to
+   * know how to read them, as with compressed values. Throws DecodeError.
    */
-  share?(bytes: Uint8Array): SharedDecoding | undefined
+  createSharedDecoding?(bytes: Uint8Array): SharedDecoding | undefined
   /** The registered schema that the decoder uses, if known. */
   readonly schema?: SubjectVersion | undefined
   /** Returns the value's Protobuf message type. */
   message?(bytes: Uint8Array): ProtobufMessage
   /**
-   * Describes the value's envelope. Record headers that accompany the schema id are not included; the caller adds them. This is too slow
-   * to call for each row of a table. Throws DecodeError.
+   * Describes what the serializer added around the data to name its schema, such as Confluent's zero byte and schema id. The caller adds
+   * any record headers that accompany the id. This is too slow to call for each row of a table. Throws DecodeError.
    */
   envelope?(bytes: Uint8Array): Envelope | undefined
   /** Returns a warning if the schema or Protobuf message was guessed, and another could fit too. Undefined if there is no doubt. */
   describeGuess?(bytes: Uint8Array): string | undefined
   /** Validates a decodable value against its schema. */
   check?(bytes: Uint8Array): SchemaCheck
-  /** Returns one line for a table row. `bytes` may be only the start of the value. */
-  preview(bytes: Uint8Array, isWhole: boolean): string
 }
 
-/** The type of a value, and where it begins after its framing. */
+/** The type of a value, and where its data starts. With Confluent's prefix `00 00 00 00 07`, that is schema 7 and position 5. */
 export type ValueLayout = { readonly start: number } & (
   | { readonly format: 'bytes' }
   | { readonly format: 'json'; readonly schema: () => ResolvedJsonSchema | undefined }
@@ -82,15 +58,16 @@ export type ValueLayout = { readonly start: number } & (
   | { readonly format: 'protobuf'; readonly type: MessageType }
 )
 
+/** The formats for which a `SharedDecoding` exists. */
 export type SharedLayout = Extract<ValueLayout, { format: 'avro' | 'protobuf' }>
 
-/** How to read all values with the same envelope. */
+/** How to read all values that have the same prefix and schema headers. */
 export interface SharedDecoding {
   readonly layout: SharedLayout
-  /** Use it only for the text of a value, not for its envelope or validation. */
+  /** Only produces text. It has no `envelope` or `check` method. */
   readonly decoder: Decoder
-  /** True if the id may also mean another schema (`RegisteredSchema.rival`), so that each value must be tried with both. */
-  readonly hasRival?: boolean
+  /** In Apicurio, one number can be the content id of one schema and the global id of another. Each value must then be tried with both. */
+  readonly isIdAmbiguous?: boolean
 }
 
 /** How a value violates its schema (`misfit`), or why it could not be validated (`unchecked`). Undefined if it is valid. */
@@ -108,10 +85,11 @@ export class DecodeError extends Error {
   expected: string | undefined
 }
 
+/** The bytes, or the text to encode, do not match a schema. */
 export class SchemaMismatch extends DecodeError {
   /** The message without its introduction, for callers that name the schema themselves. */
   readonly detail: string
-  /** How many bytes were left when reading failed. Unlike a position, this doesn't depend on the framing. */
+  /** How many bytes were left when reading failed. Unlike a position, this doesn't depend on the length of the prefix. */
   readonly unreadBytes: number | undefined
 
   constructor(format: 'Avro' | 'Protobuf' | 'JSON', detail: string, unreadBytes?: number) {
@@ -141,6 +119,29 @@ export function describeDecodeError(error: Error): string {
 /** Formats a path for an error message, like `lines[2].price`. Unlike `formatPath`, it never quotes names. */
 export const formatErrorPath = (path: readonly (string | number)[]): string =>
   path.map((step, index) => (typeof step === 'number' ? `[${step}]` : `${index === 0 ? '' : '.'}${step}`)).join('')
+
+/** The extra allowance for formats in which an element can take no bytes, such as Avro with its nulls and empty records. */
+const emptyElementsMax = 65_536
+
+/**
+ * Limits the elements of one value. An element normally takes at least one byte, so a value of N bytes has at most N elements, however its
+ * arrays and maps are nested. Decoders check this before they allocate memory, because a few bytes can claim millions of elements.
+ */
+export interface DecodeBudget {
+  /** Takes the declared size of an array, map or block. Throws DecodeError if the value is too short to hold that many elements. */
+  claim(count: number | bigint): void
+}
+
+export function decodeBudget(sizeBytes: number, options: { readonly hasEmptyElements?: boolean } = {}): DecodeBudget {
+  let elementsLeft = sizeBytes + (options.hasEmptyElements === true ? emptyElementsMax : 0)
+  return {
+    claim(count) {
+      if (!(count >= 0 && count <= elementsLeft))
+        throw new DecodeError(`claims ${count} elements, more than its ${sizeBytes} bytes can hold`)
+      elementsLeft -= Number(count)
+    },
+  }
+}
 
 /** Longer text is not shown. It is half of V8's limit for strings. */
 export const shownCharsMax = 268_435_456

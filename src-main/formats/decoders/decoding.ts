@@ -12,12 +12,11 @@ import type { LogRecord, RecordContext } from '../log-record.ts'
 import type { LocalSchemas } from './schemas/local-schemas.ts'
 import type { PartSpans } from './spans/field-spans.ts'
 import type { FindCustomDecoder } from './custom/custom-decoder.ts'
-import { readGlueVersion } from './aws-glue.ts'
-import { findSchemaDecoders, detectFraming, hasPlausibleId } from './schemas/find-decoders.ts'
+import { findSchemaDecoders } from './schemas/find-decoders.ts'
 import { KnownEnvelopes } from './schemas/known-envelopes.ts'
 import { createShortcuts, noShortcuts, type PartShortcuts, withEnvelopes } from './shortcuts.ts'
-import { glueKey } from './schemas/schema-keys.ts'
-import { isSchema, type SchemaLookup, type Schemas } from './schemas/schemas.ts'
+import { findSchemaProblem } from './schemas/schema-problem.ts'
+import type { Schemas } from './schemas/schemas.ts'
 import { RegistryHints } from './registry-hints.ts'
 import { createStreamsDecoding } from './streams/streams-decoding.ts'
 import { addPoisonCheck, type PoisonCheck } from './topic-format/poison-check.ts'
@@ -56,7 +55,7 @@ export interface Decoding extends PoisonCheck {
   isUnreadable(part: Part, bytes: Uint8Array, context?: RecordContext): boolean
   /** Notes to the user about doubtful formats in the prepared records. */
   hints(): readonly FormatHint[]
-  /** A bit mask in which bit N is set if N bytes that look like text may be shown as a number, because the sample had such numbers. */
+  /** Returns the sizes at which bytes that look like text may still be shown as a number. In this bit mask, bit N stands for N bytes. */
   numberSizes(part: 'key' | 'value'): number
   /**
    * Returns the two texts by which users may search for a key of Kafka Streams: the key without its additions, such as a window, and
@@ -80,7 +79,7 @@ export interface DecodingChoice extends SchemaSources {
   readonly value: ChosenDecoder
   /** Excludes keys and values from the sample, because sampling runs decoders on them too. By default, all are sampled. */
   readonly canSample?: ((part: 'key' | 'value', bytes: Uint8Array) => boolean) | undefined
-  /** Turns off all shortcuts, so that every record passes through the methods that decode it in full. */
+  /** If true, the fast paths in `shortcuts` are turned off, so that every record is decoded in full. */
   readonly isPlain?: boolean
 }
 
@@ -97,8 +96,24 @@ export interface SchemaSources {
   readonly topicFormat?: ((topic: string) => TopicFormat) | undefined
 }
 
-export const newDecoding = (choice: DecodingChoice): Decoding =>
-  addPoisonCheck(choice, choice.topicFormat?.(choice.topic) ?? createTopicFormat(), createPartDecoding)
+/** The methods of `Decoding` for one part of a record. */
+export interface PartReader {
+  /** Runs the steps of a chain or a custom decoder, and returns the bytes in which to look for a schema id. Undefined if there are none. */
+  preprocess(bytes: Uint8Array, context: RecordContext): Uint8Array | undefined
+  preview(bytes: Uint8Array, context: RecordContext | undefined): Preview
+  whole(bytes: Uint8Array, context: RecordContext | undefined): DecodedPart
+  text(bytes: Uint8Array, context: RecordContext | undefined): string
+  spans(bytes: Uint8Array, context: RecordContext | undefined): PartSpans | string
+  compact(bytes: Uint8Array, context: RecordContext | undefined): string
+  isBinary(bytes: Uint8Array, context: RecordContext | undefined): boolean
+  isUnreadable(bytes: Uint8Array, context: RecordContext | undefined): boolean
+}
+
+/** Stacks the three layers. Each gets a function that creates the layer below it, because it may need a second instance for sampling. */
+export function newDecoding(choice: DecodingChoice): Decoding {
+  const format = choice.topicFormat?.(choice.topic) ?? createTopicFormat()
+  return addPoisonCheck(choice, format, createPartDecoding)
+}
 
 const createPartDecoding = (choice: DecodingChoice, format: TopicFormat): PartDecoding =>
   createStreamsDecoding(choice, format, createInnerDecoding)
@@ -110,6 +125,7 @@ export interface PartState {
   /** Caches a decoder for each prefix or header that names a schema, such as 00 00 00 00 07 for schema id 7. */
   readonly envelopes: KnownEnvelopes
   readonly shortcuts: PartShortcuts
+  /** Collects notes to the user that need the registry, such as a warning that a schema is a guess. */
   readonly registryHints: RegistryHints
   /** Undefined if the format is not guessed from a sample. */
   readonly sampledFormat: SampledFormat | undefined
@@ -119,15 +135,17 @@ export interface PartState {
 function createInnerDecoding(choice: DecodingChoice, format: TopicFormat): InnerDecoding {
   const states = { key: createPartState(choice, 'key', format), value: createPartState(choice, 'value', format) }
   const { key, value } = states
+  const headerReader = createPartReader(choice, 'header', undefined)
   return {
-    ...combineReaders(choice, { key: key.reader, value: value.reader, header: createPartReader(choice, 'header', undefined) }),
+    ...combineReaders(choice, { key: key.reader, value: value.reader, header: headerReader }),
     shortcuts: { key: key.shortcuts, value: value.shortcuts },
     async prepare(recordsToPrepare) {
       const records = [...recordsToPrepare]
       const areSchemasLoaded = await loadSchemas(choice, [key, value], records)
       for (const state of [key, value]) await learnFormat(choice, state, records, format)
+      // The decoder `subject` reads Avro without a schema id, so its schemas were not loaded above.
       for (const { part, reader, registryHints } of [key, value])
-        if (usesSubject(choice[part])) await registryHints.subject.load(preprocessAll(reader, part, records))
+        if (usesSubjectDecoder(choice[part])) await registryHints.subject.load(preprocessAll(reader, part, records))
       return areSchemasLoaded
     },
     guessesKeys: key.sampledFormat !== undefined,
@@ -160,23 +178,21 @@ async function learnFormat(
   choice: DecodingChoice,
   { part, sampledFormat, registryHints }: PartState,
   records: readonly RecordToDecode[],
-  { readMore: readOldestRecords }: TopicFormat,
+  { readOldestRecords }: TopicFormat,
 ): Promise<void> {
   if (sampledFormat === undefined) return
   const findSchema = (bytes: Uint8Array, record: RecordToDecode) => findSchemaDecoder(choice, part, bytes, record)
-  const learnFrom = (from: readonly RecordToDecode[], { areOldest }: { readonly areOldest: boolean }) =>
-    sampledFormat.learn(from, findSchema, areOldest)
   const sample = selectSample(choice, part, records)
-  const isUncertain = learnFrom(sample, { areOldest: false })
-  if (isUncertain) learnFrom(selectSample(choice, part, await readOldestRecords()), { areOldest: true })
+  const { needsOldestRecords } = sampledFormat.learn(sample, findSchema)
+  if (needsOldestRecords) sampledFormat.recheck(selectSample(choice, part, await readOldestRecords()), findSchema)
   await registryHints.learn(sample, (bytes, record) => findSchema(bytes, record) !== undefined)
 }
 
 const selectSample = ({ canSample }: DecodingChoice, part: 'key' | 'value', records: readonly RecordToDecode[]) =>
   canSample === undefined ? records : records.filter(({ [part]: bytes }) => bytes === null || canSample(part, bytes))
 
-/** The decoder `subject` reads Avro without a schema id, using the topic's subject in the registry. It may end a chain. */
-const usesSubject = (chosen: ChosenDecoder): boolean => /(?:^|>)subject$/.test(chosen)
+/** Matches `subject`, and a chain such as `base64>subject`. */
+const usesSubjectDecoder = (chosen: ChosenDecoder): boolean => /(?:^|>)subject$/.test(chosen)
 
 const preprocessAll = (reader: PartReader, part: 'key' | 'value', records: readonly RecordToDecode[]): readonly Uint8Array[] =>
   records.flatMap(record => (record[part] && reader.preprocess(record[part], record)) ?? [])
@@ -204,70 +220,3 @@ const fallbackDecoderNames: ReadonlySet<string> = new Set(['hex', 'int64', 'uuid
 /** Returns the first decoder that really uses a schema, rather than being a fallback. */
 const findSchemaDecoder = (choice: DecodingChoice, part: Part, bytes: Uint8Array, record: RecordToDecode): Decoder | undefined =>
   findSchemaDecoders(choice, part, bytes, record).find(({ name }) => !fallbackDecoderNames.has(name))
-
-/** Explains why the schema that a key or value names is not available. Undefined if it is, or if the bytes probably name none. */
-function findSchemaProblem(
-  choice: DecodingChoice,
-  part: 'key' | 'value',
-  reader: PartReader,
-  record: RecordToDecode,
-): string | undefined {
-  const storedBytes = record[part]
-  if (storedBytes === null || !usesRegistry(choice[part])) return undefined
-  const bytes = reader.preprocess(storedBytes, record)
-  if (bytes === undefined) return undefined
-  // Numbers and other binary data may start like an id, above all in keys. So an unknown id counts only if nothing else explains the bytes.
-  const mayHaveId = part === 'value' && hasPlausibleId(bytes)
-  const reference = findSchemaReference(choice, part, bytes, record)
-  if (reference === undefined) {
-    const needsRegistry = choice.schemas === undefined && mayHaveId && reader.isUnreadable(storedBytes, record)
-    return needsRegistry ? 'no schema registry is configured' : undefined
-  }
-  const { name, lookup, isCertain } = reference
-  if (isSchema(lookup)) return undefined
-  if (typeof lookup === 'object') return lookup.problem
-  const needsSchema = (isCertain || mayHaveId) && reader.isUnreadable(storedBytes, record)
-  if (!needsSchema) return undefined
-  // The record was prepared, so a schema that is not `missing` has been skipped on purpose.
-  return lookup === 'missing' ? `the registry has no ${name}` : 'too many earlier lookups have failed'
-}
-
-interface SchemaReference {
-  /** Completes the message "the registry has no …". */
-  readonly name: string
-  /** The schema, an object with the `problem` of fetching it, `missing`, or undefined if it was not requested. */
-  readonly lookup: SchemaLookup
-  /** Unlike a leading schema id, a record header or Glue's header is unlikely to be a coincidence. */
-  readonly isCertain: boolean
-}
-
-/** Returns the schema that the bytes or the record's headers name in a configured registry. AWS Glue takes precedence. */
-function findSchemaReference(
-  choice: DecodingChoice,
-  part: 'key' | 'value',
-  bytes: Uint8Array,
-  record: RecordToDecode,
-): SchemaReference | undefined {
-  const { topic, schemas, glue } = choice
-  const framing = detectFraming(choice, part, bytes, record)
-  const glueVersion = glue === undefined ? undefined : readGlueVersion(bytes)
-  if (glueVersion !== undefined)
-    return { name: framing?.name ?? 'such schema', lookup: glue?.get(glueKey(glueVersion, topic)), isCertain: true }
-  return framing && { name: framing.name, lookup: schemas?.get(framing.schema), isCertain: framing.isInHeaders }
-}
-
-/** Whether the decoder, or the last one of a chain, may need a registry. Others, such as `int64`, never do. */
-const usesRegistry = (chosen: ChosenDecoder): boolean => /(?:^|>)(?:auto|avro|connect|protobuf|json|custom:[^>]+)$/.test(chosen)
-
-/** The methods of `Decoding` for one part of a record. */
-export interface PartReader {
-  /** Runs the steps of a chain or a custom decoder, and returns the bytes in which to look for a schema id. Undefined if there are none. */
-  preprocess(bytes: Uint8Array, context: RecordContext): Uint8Array | undefined
-  preview(bytes: Uint8Array, context: RecordContext | undefined): Preview
-  whole(bytes: Uint8Array, context: RecordContext | undefined): DecodedPart
-  text(bytes: Uint8Array, context: RecordContext | undefined): string
-  spans(bytes: Uint8Array, context: RecordContext | undefined): PartSpans | string
-  compact(bytes: Uint8Array, context: RecordContext | undefined): string
-  isBinary(bytes: Uint8Array, context: RecordContext | undefined): boolean
-  isUnreadable(bytes: Uint8Array, context: RecordContext | undefined): boolean
-}

@@ -1,5 +1,6 @@
-// Decompresses whole values. Unlike the records of a batch, a value may be several streams in a row, as when files are concatenated. The
-// codecs silently stop after the first one, or at bytes that they don't recognize.
+// Decompresses whole values, for the steps of a decoder chain such as `gunzip>json`. Unlike the records of a batch, a value may be several
+// streams in a row, as when files are concatenated. The codecs silently stop after the first stream, so this file finds where each one
+// ends, and continues from there.
 import { gunzipSync, inflateRawSync, inflateSync } from 'node:zlib'
 import { DecompressionLimitError } from '../../../broker-core/kafka/env/codec.ts'
 import {
@@ -14,10 +15,25 @@ import {
 import { nodeCompression } from '../../../broker-core/kafka/env/node/codecs/compression.ts'
 import { DecodeError } from './decoder.ts'
 
-/** Decompresses the start of the bytes, and returns the position at which it stopped. */
+/** Each function returns all of the content or throws. */
+export const decompressions = {
+  gunzip: (bytes, bytesMax) => readAllStreams((rest, max) => readZlib(gunzipSync, rest, max), bytes, bytesMax),
+  inflate(bytes, bytesMax) {
+    const unpack = hasZlibHeader(bytes) ? inflateSync : inflateRawSync
+    return readAllStreams((rest, max) => readZlib(unpack, rest, max), bytes, bytesMax)
+  },
+  lz4: (bytes, bytesMax) => readAllStreams(readLz4, bytes, bytesMax),
+  zstd: (bytes, bytesMax) => readAllStreams(readZstd, bytes, bytesMax),
+  snappy: (bytes, bytesMax) => readAllStreams(readSnappy, bytes, bytesMax),
+} satisfies Record<string, (bytes: Uint8Array, bytesMax: number) => Uint8Array>
+
+/** RFC 1950: the method is 8 (deflate), and the first two bytes are a multiple of 31. */
+const hasZlibHeader = ([first = 0, second = 0]: Uint8Array): boolean => first % 16 === 8 && (first * 256 + second) % 31 === 0
+
+/** Decompresses the first stream in the bytes. `end` is the position after it. */
 type ReadStream = (bytes: Uint8Array, bytesMax: number) => { readonly content: Uint8Array; readonly end: number }
 
-/** Each stream sets up a codec, which takes time even if the stream is empty. */
+/** Limits the streams in one value, because setting up a codec takes time even for an empty stream. */
 const streamsMax = 10_000
 
 const lineFeed = 0x0a
@@ -28,24 +44,26 @@ const isPadding = (byte: number): boolean => byte === 0 || byte === lineFeed || 
 
 /** Decompresses one stream after another, and joins their content. `bytesMax` limits the total output. */
 function readAllStreams(read: ReadStream, bytes: Uint8Array, bytesMax: number): Uint8Array {
-  const dataEnd = bytes.findLastIndex(byte => !isPadding(byte)) + 1
+  const paddingStart = bytes.findLastIndex(byte => !isPadding(byte)) + 1
   const parts: Uint8Array[] = []
-  let allowedBytes = bytesMax
+  let outputBytesLeft = bytesMax
   let at = 0
   do {
     if (parts.length === streamsMax) throw new DecodeError(`has more than ${streamsMax} frames`)
     try {
-      const { content, end } = read(bytes.subarray(at), allowedBytes)
-      if (end === 0 && at < dataEnd) throw new DecodeError('no compressed data')
+      const { content, end } = read(bytes.subarray(at), outputBytesLeft)
+      const isStuck = end === 0 && at < paddingStart
+      if (isStuck) throw new DecodeError('no compressed data')
       parts.push(content)
-      allowedBytes -= content.length
+      outputBytesLeft -= content.length
       at += end
     } catch (error) {
       if (isLimitError(error)) throw createLimitError(bytesMax)
-      throw at === 0 ? error : new DecodeError(`the data from byte ${at} on cannot be read: ${(error as Error).message}`)
+      const isFirstStream = at === 0
+      throw isFirstStream ? error : new DecodeError(`the data from byte ${at} on cannot be read: ${(error as Error).message}`)
     }
-    if (allowedBytes < 0) throw createLimitError(bytesMax)
-  } while (at < dataEnd)
+    if (outputBytesLeft < 0) throw createLimitError(bytesMax)
+  } while (at < paddingStart)
   return parts.length === 1 ? (parts[0] as Uint8Array) : Buffer.concat(parts)
 }
 
@@ -86,30 +104,19 @@ const readZstd: ReadStream = (bytes, bytesMax) => {
 
 const xerialLengthBytes = 4
 
-/**
- * Snappy doesn't report where it stopped. Raw Snappy always uses all the bytes. The framing of Xerial (snappy-java) consists of headers
- * and length-prefixed blocks. A header's size is a multiple of the magic's size, so what remains after subtracting the blocks and
- * dividing by that size is trailing data, which the codec has not read.
- */
+/** The Snappy codec reads all concatenated streams, but doesn't report where it stopped. Raw Snappy always uses all the bytes. */
 const readSnappy: ReadStream = (bytes, bytesMax) => {
   const content = nodeCompression.decompress('snappy', bytes, bytesMax)
-  if (!isXerial(bytes)) return { content, end: bytes.length }
-  const blockBytes = xerialBlocks(bytes).reduce((sum, block) => sum + xerialLengthBytes + block.length, 0)
-  const trailingBytes = (bytes.length - blockBytes) % xerialMagic.length
-  return { content, end: bytes.length - trailingBytes }
+  const unreadBytes = isXerial(bytes) ? countXerialTrailingBytes(bytes) : 0
+  return { content, end: bytes.length - unreadBytes }
 }
 
-/** RFC 1950: the method is 8 (deflate), and the first two bytes are a multiple of 31. */
-const hasZlibHeader = ([first = 0, second = 0]: Uint8Array): boolean => first % 16 === 8 && (first * 256 + second) % 31 === 0
-
-/** Each function returns all of the content or throws. */
-export const decompressions = {
-  gunzip: (bytes, bytesMax) => readAllStreams((rest, max) => readZlib(gunzipSync, rest, max), bytes, bytesMax),
-  inflate(bytes, bytesMax) {
-    const unpack = hasZlibHeader(bytes) ? inflateSync : inflateRawSync
-    return readAllStreams((rest, max) => readZlib(unpack, rest, max), bytes, bytesMax)
-  },
-  lz4: (bytes, bytesMax) => readAllStreams(readLz4, bytes, bytesMax),
-  zstd: (bytes, bytesMax) => readAllStreams(readZstd, bytes, bytesMax),
-  snappy: (bytes, bytesMax) => readAllStreams(readSnappy, bytes, bytesMax),
-} satisfies Record<string, (bytes: Uint8Array, bytesMax: number) => Uint8Array>
+/**
+ * Xerial's format (snappy-java) consists of 16-byte headers and length-prefixed blocks. The codec ignores up to three bytes at the end,
+ * which are too few for a length. Their number is what remains after subtracting all blocks and whole headers.
+ */
+function countXerialTrailingBytes(bytes: Uint8Array): number {
+  const headerBytes = xerialMagic.length
+  const blockBytes = xerialBlocks(bytes).reduce((sum, block) => sum + xerialLengthBytes + block.length, 0)
+  return (bytes.length - blockBytes) % headerBytes
+}

@@ -1,3 +1,4 @@
+// Helps to search for a key whose serializer is unknown. The user types the key as text, and this file lists the bytes it may stand for.
 import { otherEncodings } from '../../shared/text/decode-text.ts'
 import { extractHex } from './binary.ts'
 import { writeEncodedText } from './encoded-text.ts'
@@ -11,7 +12,8 @@ export function listKeyEncodings(text: string): Buffer[] {
   const numberEncodings = [...encodeInteger(text), ...encodeFloat(text)]
   // Encodings that consist of ASCII digits are dropped. As a short, 12849 has the bytes of the text "21", which is clearly another key.
   const plausibleNumbers = numberEncodings.filter(bytes => !/^\d+$/.test(bytes.toString('latin1')))
-  return [...plausibleNumbers, ...encodeHex(text), ...(numberEncodings.length > 0 ? [] : encodeText(text))]
+  const isNumber = numberEncodings.length > 0
+  return [...plausibleNumbers, ...encodeHex(text), ...(isNumber ? [] : encodeText(text))]
 }
 
 /** Returns the integer as a big-endian short, int and long, leaving out the sizes that it fits neither signed nor unsigned. */
@@ -19,9 +21,8 @@ function encodeInteger(text: string): Buffer[] {
   if (!/^(?:0|-?[1-9]\d{0,19})$/.test(text)) return []
   const value = BigInt(text)
   const toHex = (bits: number) => BigInt.asUintN(bits, value).toString(16)
-  return [16, 32, 64]
-    .filter(bits => BigInt.asIntN(bits, value) === value || BigInt.asUintN(bits, value) === value)
-    .map(bits => Buffer.from(toHex(bits).padStart(bits / 4, '0'), 'hex'))
+  const fitsInto = (bits: number) => BigInt.asIntN(bits, value) === value || BigInt.asUintN(bits, value) === value
+  return [16, 32, 64].filter(fitsInto).map(bits => Buffer.from(toHex(bits).padStart(bits / 4, '0'), 'hex'))
 }
 
 /** A JSON number, `Infinity`, `-Infinity` or `NaN`. */
@@ -49,22 +50,24 @@ const spacedHex = /^[\da-f]{2}(?: [\da-f]{2})+$/i
 const uuid = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i
 const hexDumpStart = '00000000  '
 
-/** A UUID, or hex as the app and the CLI show it. */
+/** Returns the bytes of a UUID, or of hex as the app and the CLI show it: `0xcafe`, `ca fe` or a hex dump. */
 function encodeHex(text: string): Buffer[] {
-  const digits = extractDigits(text)
-  return /^(?:[\da-f]{2})+$/i.test(digits) ? [Buffer.from(digits, 'hex')] : []
+  const digits = extractHexDigits(text)
+  const areWholeBytes = digits !== undefined && /^(?:[\da-f]{2})+$/i.test(digits)
+  return areWholeBytes ? [Buffer.from(digits, 'hex')] : []
 }
 
-function extractDigits(text: string): string {
+function extractHexDigits(text: string): string | undefined {
   if (prefixedHex.test(text) || spacedHex.test(text) || uuid.test(text)) return text.replace(/^0x|[ -]/gi, '')
-  return text.startsWith(hexDumpStart) ? extractHex(text) : ''
+  return text.startsWith(hexDumpStart) ? extractHex(text) : undefined
 }
 
 /** Returns the text in encodings other than UTF-8. For ASCII text, only UTF-16 gives different bytes. */
 function encodeText(text: string): Buffer[] {
+  if (text === '') return []
   const isAscii = /^\p{ASCII}*$/u.test(text)
   return otherEncodings
-    .filter(name => text !== '' && (!isAscii || name.startsWith('utf-16')))
+    .filter(name => !isAscii || name.startsWith('utf-16'))
     .flatMap(name => {
       try {
         return [Buffer.from(writeEncodedText(name, text))]

@@ -2,19 +2,14 @@
 // It also caches a decoder for each envelope, which is the prefix or header that names a schema. For example, after one value that starts
 // with 00 00 00 00 07 (schema id 7), later values with that prefix are decoded without detecting their format.
 import { readGlueVersion } from './aws-glue.ts'
-import type { SharedDecoding } from './decoder.ts'
+import { DecodeError, type Decoder, type SharedDecoding } from './decoder.ts'
 import type { DecodingChoice, PartState } from './decoding.ts'
 import { hasInternalDecoder } from './internal-topics.ts'
 import { findSchemaDecoders, detectFraming, hasPlausibleId } from './schemas/find-decoders.ts'
 import type { KnownEnvelope } from './schemas/known-envelopes.ts'
 import { glueKey, type SchemaKey } from './schemas/schema-keys.ts'
 import { isSchema, type Schemas } from './schemas/schemas.ts'
-import { tryToShare } from './shortcuts.ts'
 import type { RecordToDecode } from './topic-format/guess.ts'
-
-/** Whether the keys or values may be decoded by their known envelope, without detecting the format of each. */
-export const hasShortcuts = (choice: DecodingChoice, part: 'key' | 'value'): boolean =>
-  choice.isPlain !== true && !hasInternalDecoder(choice.topic) && ['auto', 'avro', 'protobuf'].includes(choice[part])
 
 /** Loads the schemas of records, and remembers their envelopes. Returns false if a schema could not be loaded. */
 export async function loadSchemas(
@@ -31,7 +26,7 @@ export async function loadSchemas(
   return areLoaded(registry, registryKeys) && areLoaded(glue, glueKeys)
 }
 
-/** The schema keys may repeat, because the most frequent ones are loaded first. */
+/** The lists of schema keys keep duplicates, because `load` fetches the most frequent schemas first. */
 interface ReferencedSchemas {
   readonly registryKeys: SchemaKey[]
   readonly glueKeys: SchemaKey[]
@@ -43,7 +38,7 @@ interface NewEnvelope {
   readonly partState: PartState
   readonly record: RecordToDecode
   readonly bytes: Uint8Array
-  /** `registry` names the field of `DecodingChoice` that has the schema. */
+  /** Where the schema comes from, and whether the record's headers name it. */
   readonly source: Pick<KnownEnvelope, 'registry' | 'schema' | 'isInHeaders'>
 }
 
@@ -62,7 +57,7 @@ function findReferencedSchemas(
       if (envelope === undefined) addUncachedPart(referenced, choice, partState, record, storedBytes)
       else cachedEnvelopes.add(envelope)
     }
-  // The schemas of cached envelopes may have been evicted, and the detail view and validation still need them.
+  // A cached decoder doesn't need the registry, but the detail view and validation do. So its schema is reloaded if it has been evicted.
   for (const { registry, schema } of cachedEnvelopes) {
     const keys = registry === 'glue' ? referenced.glueKeys : referenced.registryKeys
     keys.push(schema)
@@ -89,7 +84,7 @@ function addUncachedPart(
   // A record may name a schema in both registries. The decoders then use that of AWS Glue.
   const schema = glueSchema ?? framing?.schema
   if (schema === undefined || !hasShortcuts(choice, part)) return
-  const registry = glueSchema === undefined ? 'schemas' : 'glue'
+  const registry = glueSchema === undefined ? 'schema-registry' : 'glue'
   referenced.newEnvelopes.push({
     partState,
     record,
@@ -97,6 +92,10 @@ function addUncachedPart(
     source: { registry, schema, isInHeaders: framing?.isInHeaders === true },
   })
 }
+
+/** Whether the keys or values may be decoded by their known envelope, without detecting the format of each. */
+export const hasShortcuts = (choice: DecodingChoice, part: 'key' | 'value'): boolean =>
+  choice.isPlain !== true && !hasInternalDecoder(choice.topic) && ['auto', 'avro', 'protobuf'].includes(choice[part])
 
 function findGlueSchema({ glue, topic }: DecodingChoice, bytes: Uint8Array): SchemaKey | undefined {
   const version = glue === undefined ? undefined : readGlueVersion(bytes)
@@ -113,7 +112,7 @@ function cacheEnvelopes(choice: DecodingChoice, newEnvelopes: readonly NewEnvelo
     const failureCount = failureCounts.get(source.schema) ?? 0
     // An earlier record of the batch may have had the same envelope.
     if (failureCount >= failedAttemptsMax || isCached(envelope)) continue
-    const decoding = findReusableDecoding(choice, envelope)
+    const decoding = findSharedDecoding(choice, envelope)
     if (decoding !== undefined)
       partState.envelopes.add(bytes, record.headers, { ...source, layout: decoding.layout, decoder: decoding.decoder })
     // `add` can fail too, for example if the cache is full.
@@ -125,20 +124,31 @@ const isCached = ({ partState, record, bytes }: NewEnvelope): boolean =>
   partState.envelopes.find(bytes, record.headers) !== undefined
 
 /** Returns a decoder and payload type that are right for every record with this envelope, if there are any. */
-function findReusableDecoding(
+function findSharedDecoding(
   choice: DecodingChoice,
   { partState, record, bytes, source }: NewEnvelope,
 ): SharedDecoding | undefined {
   const { part, registryHints } = partState
-  const isLoaded = isSchema(choice[source.registry]?.get(source.schema))
+  const loadedSchemas = source.registry === 'glue' ? choice.glue : choice.schemas
+  const isLoaded = isSchema(loadedSchemas?.get(source.schema))
   if (!isLoaded) return undefined
   const [schemaDecoder] = findSchemaDecoders(choice, part, bytes, record)
-  const decoding = tryToShare(schemaDecoder, bytes)
+  const decoding = tryCreateSharedDecoding(schemaDecoder, bytes)
   if (decoding === undefined) return undefined
   const matchesChosenFormat = choice[part] === 'auto' || choice[part] === decoding.layout.format
-  // In Apicurio, an id may also mean a second, rival schema. Until the user has been warned of that, each value is tried with both.
-  const needsRivalCheck = decoding.hasRival === true && !registryHints.hasAmbiguity
-  return matchesChosenFormat && !needsRivalCheck ? decoding : undefined
+  // In Apicurio, an id may mean either of two schemas. Only the uncached decoder tries both, so it is used until the user has been warned.
+  const mustTryBothSchemas = decoding.isIdAmbiguous === true && !registryHints.hasAmbiguity
+  return matchesChosenFormat && !mustTryBothSchemas ? decoding : undefined
+}
+
+/** Returns undefined for a malformed value too. */
+function tryCreateSharedDecoding(decoder: Decoder | undefined, bytes: Uint8Array): SharedDecoding | undefined {
+  try {
+    return decoder?.createSharedDecoding?.(bytes)
+  } catch (error) {
+    if (error instanceof DecodeError) return undefined
+    throw error
+  }
 }
 
 const areLoaded = (schemas: Schemas | undefined, keys: readonly SchemaKey[]): boolean =>

@@ -5,7 +5,8 @@
 import { TextDecoder } from 'node:util'
 import { otherEncodings } from '../../shared/text/decode-text.ts'
 import type { DecodedPart, Preview } from '../../contract/views/records.ts'
-import { isChain, parseChain, formatSteps, runChain } from './chain.ts'
+import { isChain, parseChain } from './chain.ts'
+import { createChainReader } from './chain-reader.ts'
 import { decodeCompact, decodePart, decodeFormatted, detectDecoder, partSpans, decodePreview } from './decode.ts'
 import type { DecoderChoice } from './decode.ts'
 import { hex } from './binary.ts'
@@ -22,10 +23,6 @@ import type { RegistryHints } from './registry-hints.ts'
 import { declaredAvro, declaresAvro } from './topic-format/declared-avro.ts'
 import type { SampledFormat } from './topic-format/topic-format.ts'
 import type { ChosenDecoder, DecodingChoice, Part, PartReader } from './decoding.ts'
-
-/** For a row of the records table, the steps of a decoder chain run only on values up to this size, and only up to this output. */
-const rowInputBytesMax = 262_144
-const rowOutputBytesMax = 1_048_576
 
 /** `sampledFormat` is what a sample of the topic has shown. It is passed only if the user left the choice at `auto`. */
 export function createPartReader(
@@ -88,7 +85,7 @@ function createSingleReader(options: ReaderOptions): PartReader {
   }
 }
 
-/** Called for each value, because the schema folder may change. */
+/** Looks up a choice such as `schema:Order` in the schema folder. This runs for each value, because the folder may change. */
 const resolveDecoder = ({ choice, chosen }: ReaderOptions): DecoderChoice =>
   isLocalSchema(chosen) ? findLocalSchemaDecoder(choice.local, chosen.slice('schema:'.length)) : chosen
 
@@ -98,15 +95,26 @@ function listTopicDecoders(options: ReaderOptions, bytes: Uint8Array, context: R
   // `subject` reads Avro without a schema id, using the topic's subject in the registry.
   if (chosen === 'subject' && registryHints !== undefined) return [registryHints.subject.findDecoder(bytes)]
   const schemaDecoders = findSchemaDecoders(choice, part, bytes, context)
-  const isSchemaUsed = chosen === 'auto' || chosen === schemaDecoders[0]?.name
-  if (isSchemaUsed) registryHints?.observe(schemaDecoders[0], bytes)
+  warnIfSchemaIsAmbiguous(options, schemaDecoders[0], bytes)
   if (chosen === 'connect') return schemaDecoders.map(decoder => withConnectTypes(decoder, bytes))
   // A content-type header that says Avro overrides the guesses.
-  const hasAvroContentType = part === 'value' && chosen === 'auto' && context !== undefined && declaresAvro(context.headers)
-  if (hasAvroContentType) return [...schemaDecoders, declaredAvro]
+  if (hasAvroContentType(options, context)) return [...schemaDecoders, declaredAvro]
   const hasGuesses = sampledFormat !== undefined && sampledFormat.decoders.length > 0
   return hasGuesses ? [...schemaDecoders, ...sampledFormat.decoders] : schemaDecoders
 }
+
+/** Records a hint for the user if the value is decoded with a schema, and another schema or Protobuf message would fit too. */
+function warnIfSchemaIsAmbiguous(
+  { chosen, registryHints }: ReaderOptions,
+  schemaDecoder: Decoder | undefined,
+  bytes: Uint8Array,
+): void {
+  const isSchemaUsed = chosen === 'auto' || chosen === schemaDecoder?.name
+  if (isSchemaUsed) registryHints?.checkAmbiguity(schemaDecoder, bytes)
+}
+
+const hasAvroContentType = ({ part, chosen }: ReaderOptions, context: RecordContext | undefined): boolean =>
+  part === 'value' && chosen === 'auto' && context !== undefined && declaresAvro(context.headers)
 
 /** Whether a schema or a guessed format applies. The bytes are then decoded even if they look like text. */
 function hasSchemaOrGuess(options: ReaderOptions, bytes: Uint8Array, context: RecordContext | undefined): boolean {
@@ -122,7 +130,10 @@ function withHint({ registryHints, sampledFormat }: ReaderOptions, preview: Prev
   return hint === undefined ? preview : { ...preview, hint }
 }
 
-/** The envelope says how the bytes name their schema, if at all. This adds what a decoder cannot tell from the bytes alone. */
+/**
+ * The envelope describes how a value names its schema, so that an edited value can be written in the same way. This adds what a decoder
+ * cannot see in the bytes: the subject of Avro without a schema id, and the record's headers that accompany an id.
+ */
 function completeEnvelope(
   { part, chosen }: ReaderOptions,
   decoded: DecodedPart,
@@ -152,69 +163,6 @@ function isLossyGuess(options: ReaderOptions, bytes: Uint8Array, context: Record
     decoder => decoder.recognise(bytes, isWholeValue) !== undefined,
   )
   return lossyGuesses.has(usedDecoder?.name)
-}
-
-/** Runs the steps of a chain and decodes the result. If a step fails, a row shows hex and names the step. */
-function createChainReader(inner: PartReader, steps: readonly string[]): PartReader {
-  const stepsText = formatSteps(steps)
-  const annotate = <T extends { readonly reason: string }>(decoded: T, sizeBytes: number): T => ({
-    ...decoded,
-    reason: `${stepsText} → ${decoded.reason}`,
-    sizeBytes,
-  })
-  return {
-    preprocess: (bytes, context) => tryChain(bytes, steps, rowOutputBytesMax, payload => inner.preprocess(payload, context)),
-    preview(bytes, context) {
-      try {
-        if (bytes.length > rowInputBytesMax) throw new DecodeError('too large to expand in the list')
-        return annotate(inner.preview(runChain(bytes, steps, rowOutputBytesMax), context), bytes.length)
-      } catch (error) {
-        if (!(error instanceof DecodeError)) throw error
-        return { ...decodePreview(bytes, 'hex'), reason: error.message }
-      }
-    },
-    whole(bytes, context) {
-      try {
-        return annotate(inner.whole(runChain(bytes, steps), context), bytes.length)
-      } catch (error) {
-        if (!(error instanceof DecodeError)) throw error
-        return {
-          ...decodePart(bytes, 'hex'),
-          reason: `${stepsText}: incomplete`,
-          text: null,
-          truncated: false,
-          failure: error.message,
-        }
-      }
-    },
-    text: (bytes, context) => inner.text(runChain(bytes, steps), context),
-    spans(bytes, context) {
-      // Positions can be mapped back to the stored bytes only if all steps just skip a prefix.
-      const convertingStep = steps.find(step => !step.startsWith('skip-'))
-      if (convertingStep !== undefined) return `its fields cannot be located because of the steps ${convertingStep}`
-      const payload = runChain(bytes, steps)
-      const spans = inner.spans(payload, context)
-      return typeof spans === 'string' ? spans : { ...spans, skipped: bytes.length - payload.length }
-    },
-    compact: (bytes, context) => inner.compact(runChain(bytes, steps), context),
-    isBinary: () => true,
-    isUnreadable: (bytes, context) => tryChain(bytes, steps, undefined, payload => inner.isUnreadable(payload, context)) ?? true,
-  }
-}
-
-/** Runs the steps and passes their output to `then`. Undefined if either throws DecodeError. Without `bytesMax`, the default applies. */
-function tryChain<T>(
-  bytes: Uint8Array,
-  steps: readonly string[],
-  bytesMax: number | undefined,
-  then: (payload: Uint8Array) => T,
-): T | undefined {
-  try {
-    return then(runChain(bytes, steps, bytesMax))
-  } catch (error) {
-    if (error instanceof DecodeError) return undefined
-    throw error
-  }
 }
 
 const isLocalSchema = (chosen: string): chosen is `schema:${string}` => chosen.startsWith('schema:')
@@ -251,18 +199,23 @@ const carriageReturn = 0x0d
 const space = 0x20
 const deleteCharacter = 0x7f
 
-/** Most values are JSON objects, which can be told from binary formats by their first bytes. Other values are scanned in full. */
+/** Whether the bytes are shown as UTF-8 text. Format detection is slow, so the common cases are decided without it. */
 function isTextFormat(bytes: Uint8Array, decoder: DecoderChoice): boolean {
   if (decoder !== 'auto') return textDecoders.has(decoder)
-  // No text starts like a schema id or the header of AWS Glue, and trying all formats on such a value is slow.
+  // No text starts like a schema id or the header of AWS Glue.
   if (bytes[0] === confluentMagicByte || bytes[0] === glueMagicByte) return false
-  const isBracketed = bytes[0] === openBrace || bytes[0] === openBracket
-  const length = isBracketed ? Math.min(bytes.length, jsonProbeBytes) : bytes.length
-  for (let at = 0; at < length; at += 1) {
+  // Most values are JSON, which can be told from binary formats by its first bytes. Other values are scanned in full.
+  const startsLikeJson = bytes[0] === openBrace || bytes[0] === openBracket
+  const bytesToCheck = startsLikeJson ? Math.min(bytes.length, jsonProbeBytes) : bytes.length
+  return startsWithAsciiText(bytes, bytesToCheck) || textDecoders.has(detectDecoder(bytes))
+}
+
+/** Whether the first `count` bytes are printable ASCII, tabs or line breaks. */
+function startsWithAsciiText(bytes: Uint8Array, count: number): boolean {
+  for (let at = 0; at < count; at += 1) {
     const byte = bytes[at] as number
     const isControl = byte < space && byte !== tab && byte !== lineFeed && byte !== carriageReturn
-    // Anything but printable ASCII needs the full detection.
-    if (byte >= deleteCharacter || isControl) return textDecoders.has(detectDecoder(bytes))
+    if (byte >= deleteCharacter || isControl) return false
   }
   return true
 }

@@ -15,10 +15,11 @@ const checkedRecordsMax = 200
 
 /** The hints for either the keys or the values of a topic. The registry's schemas may change, so each decoding has its own instance. */
 export class RegistryHints {
+  /** Decodes bare Avro with the topic's subject, and creates the hint about it. */
   readonly subject: TopicSubject
   readonly #part: 'key' | 'value'
   #checkedRecords = 0
-  #ambiguity: FormatHint | undefined
+  #ambiguityHint: FormatHint | undefined
 
   constructor(schemas: Schemas | undefined, topic: string, part: 'key' | 'value') {
     this.subject = new TopicSubject(schemas, topic, part)
@@ -26,12 +27,12 @@ export class RegistryHints {
   }
 
   get hint(): FormatHint | undefined {
-    return this.#ambiguity ?? this.subject.hint
+    return this.#ambiguityHint ?? this.subject.hint
   }
 
-  /** True once a value's schema has turned out to be a guess. Further values then need not be observed. */
+  /** True once a value's schema has turned out to be a guess. Further values then need not be checked. */
   get hasAmbiguity(): boolean {
-    return this.#ambiguity !== undefined
+    return this.#ambiguityHint !== undefined
   }
 
   /** Checks whether binary values without a schema are bare Avro, by decoding them with the topic's subject. */
@@ -50,12 +51,14 @@ export class RegistryHints {
     await this.subject.sample(candidates)
   }
 
-  /** Checks the value for ambiguity. Call it for every value that is decoded with a schema, so that no guess goes without a warning. */
-  observe(decoder: Decoder | undefined, bytes: Uint8Array): void {
-    if (decoder?.describeGuess === undefined || this.#ambiguity !== undefined) return
+  /** Sets the hint if another schema or Protobuf message fits this value too. Call it for every value that is decoded with a schema. */
+  checkAmbiguity(decoder: Decoder | undefined, bytes: Uint8Array): void {
+    if (decoder?.describeGuess === undefined || this.#ambiguityHint !== undefined) return
     try {
       const text = decoder.describeGuess(bytes)
-      if (text !== undefined) this.#ambiguity = { part: this.#part, text, current: decoder.name as DecoderInMenu, choices: [] }
+      // The hint is only a warning, so it offers no other decoders to choose.
+      if (text !== undefined)
+        this.#ambiguityHint = { part: this.#part, text, current: decoder.name as DecoderInMenu, choices: [] }
     } catch (error) {
       // Decoding reports the same error.
       if (!(error instanceof DecodeError)) throw error
@@ -66,7 +69,9 @@ export class RegistryHints {
     const format = detectDecoder(bytes)
     // Keys are often plain numbers, which should not cause a request to the registry. `hex` means that no format was detected.
     if (this.#part === 'key') return format === 'hex'
-    // Avro that consists of strings can look like plain text, so text counts too if a content-type header declares Avro.
-    return !isSelfDescribing(format) || (format === 'text' && declaresAvro(headers))
+    // Avro that consists of strings can look like plain text, so text counts if a content-type header declares Avro.
+    if (format === 'text') return declaresAvro(headers)
+    // Formats such as JSON and CBOR can be recognised from one value, whereas a detected number may be a coincidence.
+    return !isSelfDescribing(format)
   }
 }

@@ -6,7 +6,6 @@ import type { FormatHint } from '../../contract/views/records.ts'
 import { openBrace } from '../json/json-bytes.ts'
 import type { LogHeader, RecordContext } from '../log-record.ts'
 import { decodeCompact, decodeFormatted, decodePreview } from './decode.ts'
-import { DecodeError, type Decoder, type SharedDecoding } from './decoder.ts'
 import type { PartReader } from './decoding.ts'
 import type { KnownEnvelope, KnownEnvelopes } from './schemas/known-envelopes.ts'
 import { isUtf8Range } from './text.ts'
@@ -29,21 +28,35 @@ export const noShortcuts: PartShortcuts = {
 
 /** `usesDetection` returns false if the user has chosen a decoder, or if the schema folder has one for the topic. */
 export function createShortcuts(envelopes: KnownEnvelopes, format: SampledFormat, usesDetection: () => boolean): PartShortcuts {
-  // What is computed once per batch, and reused for each of its records.
-  let batch: { readonly bytes: Uint8Array; readonly view: DataView; readonly usesDetection: boolean } | undefined
+  let batch: BatchState | undefined
   return {
     findEnvelope: (bytes, headers) => envelopes.find(bytes, headers),
     findEnvelopeInBatch: (cursor, from, to) => envelopes.findInBatch(cursor, from, to),
     isTextInBatch(cursor, from, to) {
       const { bytes } = cursor
-      if (batch?.bytes !== bytes)
-        batch = { bytes, view: new DataView(bytes.buffer, bytes.byteOffset, bytes.length), usesDetection: usesDetection() }
-      if (!batch.usesDetection || !format.ignoresText(to - from) || envelopes.hasHeaders(cursor)) return false
+      if (batch?.bytes !== bytes) batch = createBatchState(bytes, usesDetection())
+      if (!batch.usesDetection) return false
+      // Bytes that look like text may still be a number, or Avro whose schema is named in a header.
+      if (format.mayBeNumber(to - from) || envelopes.hasSchemaHeader(cursor)) return false
+      // Text with other characters than ASCII can be a binary format by chance, unless it starts like a JSON object.
       const looksLikeJsonObject = bytes[from] === openBrace
       return looksLikeJsonObject ? isUtf8Range(batch.view, bytes, from, to) : isPrintableAscii(bytes, from, to)
     },
   }
 }
+
+/** What is computed once per record batch, and reused for each of its records. */
+interface BatchState {
+  readonly bytes: Uint8Array
+  readonly view: DataView
+  readonly usesDetection: boolean
+}
+
+const createBatchState = (bytes: Uint8Array, usesDetection: boolean): BatchState => ({
+  bytes,
+  view: new DataView(bytes.buffer, bytes.byteOffset, bytes.length),
+  usesDetection,
+})
 
 const printableAsciiMin = 0x20
 const printableAsciiMax = 0x7e
@@ -63,26 +76,13 @@ export const unlessWrapped = (shortcuts: PartShortcuts, isWrapped: () => boolean
   isTextInBatch: (cursor, from, to) => !isWrapped() && shortcuts.isTextInBatch(cursor, from, to),
 })
 
-/**
- * Returns a decoder that all values with the same envelope as `bytes` can share. Undefined if the envelope alone does not determine how
- * to decode them, or if the value is malformed.
- */
-export function tryToShare(decoder: Decoder | undefined, bytes: Uint8Array): SharedDecoding | undefined {
-  try {
-    return decoder?.share?.(bytes)
-  } catch (error) {
-    if (error instanceof DecodeError) return undefined
-    throw error
-  }
-}
-
-/** The preview of a larger value does not use the shared decoder, because a table row detects its format from its first bytes. */
-const sharedPreviewBytesMax = 2_048
+/** The preview of a larger value detects the format from the first bytes only. It takes the slow path, so that both paths agree. */
+const fastPreviewBytesMax = 2_048
 const int64Bytes = 8
 const uuidBytes = 16
 const noHeaders: readonly LogHeader[] = []
 
-/** Decodes the text of values in known envelopes without resolving their framing, schema and message again. */
+/** Speeds up a reader: a value with a cached envelope goes straight to the cached decoder. All other values are left to `reader`. */
 export function withEnvelopes(
   reader: PartReader,
   envelopes: KnownEnvelopes,
@@ -92,26 +92,27 @@ export function withEnvelopes(
   const findEnvelope = (bytes: Uint8Array, context: RecordContext | undefined) =>
     envelopes.find(bytes, context?.headers ?? noHeaders)
   // An int64 or a UUID may start like a known envelope by chance. Values of these sizes take the slow path, which can tell them apart.
-  const findDecoder = (bytes: Uint8Array, context: RecordContext | undefined) =>
+  const findCachedDecoder = (bytes: Uint8Array, context: RecordContext | undefined) =>
     bytes.length === int64Bytes || bytes.length === uuidBytes ? undefined : findEnvelope(bytes, context)?.decoder
   return {
     ...reader,
     isBinary: (bytes, context) => findEnvelope(bytes, context) !== undefined || reader.isBinary(bytes, context),
     isUnreadable(bytes, context) {
-      const hasKnownDecoder = bytes.length <= sharedPreviewBytesMax && findDecoder(bytes, context) !== undefined
-      return !hasKnownDecoder && reader.isUnreadable(bytes, context)
+      const hasCachedDecoder = bytes.length <= fastPreviewBytesMax && findCachedDecoder(bytes, context) !== undefined
+      return !hasCachedDecoder && reader.isUnreadable(bytes, context)
     },
     compact(bytes, context) {
-      const decoder = findDecoder(bytes, context)
+      const decoder = findCachedDecoder(bytes, context)
       return decoder === undefined ? reader.compact(bytes, context) : decodeCompact(bytes, decoder)
     },
     text(bytes, context) {
-      const decoder = findDecoder(bytes, context)
+      const decoder = findCachedDecoder(bytes, context)
       return decoder === undefined ? reader.text(bytes, context) : decodeFormatted(bytes, decoder)
     },
     preview(bytes, context) {
-      const decoder = bytes.length > sharedPreviewBytesMax ? undefined : findDecoder(bytes, context)
+      const decoder = bytes.length > fastPreviewBytesMax ? undefined : findCachedDecoder(bytes, context)
       if (decoder === undefined) return reader.preview(bytes, context)
+      // With `auto`, the cached decoder is passed as a candidate, so that the preview gives its reason instead of "chosen for this topic".
       const preview = decodePreview(bytes, usesDetection ? 'auto' : decoder, [decoder])
       const hint = findHint()
       return hint === undefined ? preview : { ...preview, hint }

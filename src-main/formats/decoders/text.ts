@@ -1,85 +1,7 @@
-// The decoders for UTF-8 text and XML, and fast checks for whether bytes are text.
+// The decoders for UTF-8 text and XML. At the end of the file are the fast checks with which scans test whether bytes are text.
 // Wherever `isWhole` is false, the bytes are only the start of a longer value, so they may end in the middle of a character.
 import { isUtf8 } from 'node:buffer'
 import { DecodeError, type Decoder } from './decoder.ts'
-
-const backslash = 0x5c
-const del = 0x7f
-const tab = 0x09
-const lineFeed = 0x0a
-const carriageReturn = 0x0d
-const space = 0x20
-const firstNonAscii = 0x80
-/** The highest bit of each of four bytes. */
-const highBits = 0x8080_8080 | 0
-
-/**
- * Creates a test for whether a range of these bytes is plain text, which every automatic decoder shows unchanged: UTF-8 without control
- * characters or backslashes (JSON's escapes). It runs for every record of a search, so it checks four bytes at a time.
- */
-export function createPlainTextTest(bytes: Uint8Array): (from: number, to: number) => boolean {
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
-  return (from, to) => {
-    let specialBytes = 0
-    for (let at = from; at + 4 <= to; at += 4) specialBytes |= markSpecialBytes(view.getInt32(at, true))
-    // The last four bytes may overlap with the ones before.
-    const needsExactCheck = to - from < 4 || ((specialBytes | markSpecialBytes(view.getInt32(to - 4, true))) & highBits) !== 0
-    return !needsExactCheck || isPlain(bytes, from, to)
-  }
-}
-
-/**
- * Sets the highest bit of each of four bytes that is below 0x20, above 0x7e, or a backslash (0x5c). Each subtraction or addition
- * overflows into that bit. If there is such a byte, its neighbours may be marked too.
- */
-function markSpecialBytes(fourBytes: number): number {
-  const backslashesAsZero = fourBytes ^ 0x5c5c_5c5c
-  const controls = (fourBytes - 0x2020_2020) | 0
-  const aboveTilde = fourBytes | ((fourBytes + 0x0101_0101) | 0)
-  const backslashes = ((backslashesAsZero - 0x0101_0101) | 0) & ~backslashesAsZero
-  return controls | aboveTilde | backslashes
-}
-
-function isPlain(bytes: Uint8Array, from: number, to: number): boolean {
-  let isAscii = true
-  for (let at = from; at < to; at += 1) {
-    const byte = bytes[at] as number
-    if (byte === backslash || isControl(byte)) return false
-    if (byte >= firstNonAscii) isAscii = false
-  }
-  return isAscii || isUtf8(bytes.subarray(from, to))
-}
-
-/** Whether a range is UTF-8. It runs for every record of a scan, and most of them are ASCII or nearly so. */
-export function isUtf8Range(view: DataView, bytes: Uint8Array, from: number, to: number): boolean {
-  let at = from
-  while (at < to) {
-    // Skips ASCII, first 16 and then 4 bytes at a time.
-    while (at + 16 <= to && (readHighBits(view, at) | readHighBits(view, at + 8)) === 0) at += 16
-    while (at + 4 <= to && (view.getInt32(at, true) & highBits) === 0) at += 4
-    if (at === to) break
-    const byte = bytes[at] as number
-    // Characters of one or two bytes are checked here. At any other character, the native check takes over.
-    const startsTwoByteChar = byte >= 0xc2 && byte < 0xe0 && at + 1 < to
-    if (byte < firstNonAscii) at += 1
-    else if (startsTwoByteChar && isContinuationByte(bytes[at + 1] as number)) at += 2
-    else return isUtf8(bytes.subarray(at, to))
-  }
-  return true
-}
-
-/** In UTF-8, every byte of a character but the first starts with the bits 10. */
-const isContinuationByte = (byte: number): boolean => (byte & 0xc0) === 0x80
-
-/** Returns 0 if the next eight bytes are ASCII. */
-const readHighBits = (view: DataView, at: number): number => (view.getInt32(at, true) | view.getInt32(at + 4, true)) & highBits
-
-/** Whether a byte is a control character other than a tab or a line break. */
-const isControl = (byte: number): boolean =>
-  byte < space ? byte !== tab && byte !== lineFeed && byte !== carriageReturn : byte === del
-
-/** Such bytes rule out text in every encoding except UTF-16. */
-export const hasControlBytes = (bytes: Uint8Array): boolean => bytes.some(isControl)
 
 const strictUtf8 = new TextDecoder('utf-8', { fatal: true })
 const lenientUtf8 = new TextDecoder('utf-8')
@@ -104,16 +26,16 @@ export const textDecoder: Decoder = {
   preview: (bytes, isWhole) => oneLine(withControlSymbols(readText(bytes, isWhole) ?? lenientUtf8.decode(bytes))),
 }
 
-/** ANSI escape sequences, and the separators of FIX, Hive, HL7, JSON text sequences and ASCII itself. */
+/** Matches ANSI escape sequences, even if they are cut off, and the separators of FIX, Hive, HL7, JSON text sequences and ASCII itself. */
 // oxlint-disable-next-line no-control-regex -- the pattern is meant to match control characters
-const textControls = /\u001B(?:\[[0-?]*[ -/]*(?:[@-~]|$)|\(B|$)|[\u0001\u000B\u000C\u001C-\u001F]/g
+const escapesAndSeparators = /\u001B(?:\[[0-?]*[ -/]*(?:[@-~]|$)|\(B|$)|[\u0001\u000B\u000C\u001C-\u001F]/g
 
 /** Text with colour codes or separators. Binary formats use the same bytes, so this is tried after them. */
 export const separatedText: Decoder = {
   ...textDecoder,
   recognise(bytes, isWhole) {
     const characters = readText(bytes, isWhole) ?? ''
-    const visible = characters.replace(textControls, '')
+    const visible = characters.replace(escapesAndSeparators, '')
     const controlChars = characters.length - visible.length
     const hasColourCodes = characters.includes('\u001B[')
     const isText = visible.length >= 4 && (hasColourCodes || visible.length > controlChars)
@@ -175,3 +97,99 @@ export const oneLine = (characters: string): string => characters.replace(/\s+/g
 const allControls = /[\u0000-\u0008\u000B\u000C\u000E-\u001F\u007F]/g
 
 const hasControls = (characters: string): boolean => characters.search(allControls) >= 0
+
+const backslash = 0x5c
+const del = 0x7f
+const tab = 0x09
+const lineFeed = 0x0a
+const carriageReturn = 0x0d
+const space = 0x20
+const firstNonAscii = 0x80
+const littleEndian = true
+/** The highest bit of each of four bytes. It is set in every byte that is not ASCII. */
+const highBits = 0x8080_8080 | 0
+
+/**
+ * Creates a test for whether a range of these bytes is plain text, which every automatic decoder shows unchanged: UTF-8 without control
+ * characters or backslashes (JSON's escapes). It runs for every record of a search, so it checks four bytes at a time.
+ */
+export function createPlainTextTest(bytes: Uint8Array): (from: number, to: number) => boolean {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
+  return (from, to) => {
+    const isPrintableAscii = to - from >= 4 && !mayHaveSpecialBytes(view, from, to)
+    return isPrintableAscii || isPlain(bytes, from, to)
+  }
+}
+
+/** Whether a range of at least four bytes may have anything but printable ASCII, or a backslash. */
+function mayHaveSpecialBytes(view: DataView, from: number, to: number): boolean {
+  let marks = 0
+  for (let at = from; at + 4 <= to; at += 4) marks |= markSpecialBytes(view.getInt32(at, littleEndian))
+  // The remaining bytes are covered by reading the last four, which may overlap with the ones before.
+  marks |= markSpecialBytes(view.getInt32(to - 4, littleEndian))
+  return (marks & highBits) !== 0
+}
+
+/**
+ * Tests the four bytes of an integer at once ("SIMD within a register"), and sets the highest bit of each byte that is a control character,
+ * above `~`, or a backslash. A carry may mark its neighbour too. `| 0` keeps each result a 32-bit integer.
+ */
+function markSpecialBytes(fourBytes: number): number {
+  // Subtracting a space (0x20) from a smaller byte wraps around, which sets its highest bit.
+  const controls = (fourBytes - 0x2020_2020) | 0
+  // Bytes from 0x80 already have that bit, and adding 1 sets it for DEL (0x7f).
+  const aboveTilde = fourBytes | ((fourBytes + 0x0101_0101) | 0)
+  // XOR turns each backslash (0x5c) into zero, and subtracting 1 from zero wraps around.
+  const backslashesAsZero = fourBytes ^ 0x5c5c_5c5c
+  const backslashes = ((backslashesAsZero - 0x0101_0101) | 0) & ~backslashesAsZero
+  return controls | aboveTilde | backslashes
+}
+
+/** The exact check, one byte at a time. */
+function isPlain(bytes: Uint8Array, from: number, to: number): boolean {
+  let isAscii = true
+  for (let at = from; at < to; at += 1) {
+    const byte = bytes[at] as number
+    if (byte === backslash || isControl(byte)) return false
+    if (byte >= firstNonAscii) isAscii = false
+  }
+  return isAscii || isUtf8(bytes.subarray(from, to))
+}
+
+/** Whether a range is UTF-8. It runs for every record of a scan, and most of them are ASCII or nearly so. */
+export function isUtf8Range(view: DataView, bytes: Uint8Array, from: number, to: number): boolean {
+  let at = from
+  while (at < to) {
+    at = skipAsciiBlocks(view, at, to)
+    if (at === to) break
+    const byte = bytes[at] as number
+    // Characters of one or two bytes are checked here. At any other character, the native check takes over.
+    const startsTwoByteChar = byte >= 0xc2 && byte < 0xe0 && at + 1 < to
+    if (byte < firstNonAscii) at += 1
+    else if (startsTwoByteChar && isContinuationByte(bytes[at + 1] as number)) at += 2
+    else return isUtf8(bytes.subarray(at, to))
+  }
+  return true
+}
+
+/** In UTF-8, every byte of a character but the first starts with the bits 10. */
+const isContinuationByte = (byte: number): boolean => (byte & 0xc0) === 0x80
+
+/** Skips ASCII, first 16 and then 4 bytes at a time, and returns the new position. Up to three ASCII bytes may remain. */
+function skipAsciiBlocks(view: DataView, from: number, to: number): number {
+  let at = from
+  while (at + 16 <= to && (readHighBits(view, at) | readHighBits(view, at + 8)) === 0) at += 16
+  while (at + 4 <= to && (view.getInt32(at, littleEndian) & highBits) === 0) at += 4
+  return at
+}
+
+/** Returns 0 if the next eight bytes are ASCII. */
+const readHighBits = (view: DataView, at: number): number =>
+  (view.getInt32(at, littleEndian) | view.getInt32(at + 4, littleEndian)) & highBits
+
+/** Whether a byte is a control character other than a tab or a line break. */
+const isControl = (byte: number): boolean =>
+  byte < space ? byte !== tab && byte !== lineFeed && byte !== carriageReturn : byte === del
+
+/** Such bytes rule out text in every encoding except UTF-16. */
+export const hasControlBytes = (bytes: Uint8Array): boolean => bytes.some(isControl)

@@ -16,19 +16,28 @@ export function formatInstant(seconds: number, nanos: number, fractionDigitsMin:
 }
 
 const twoDigits = Array.from({ length: 60 }, (_, number) => String(number).padStart(2, '0'))
-/** Caches the text of dates, by day number modulo 64. `toISOString` is slow, and neighbouring records mostly share their date. */
-const recentDays = Array.from({ length: 64 }, () => ({ day: Number.NaN, text: '' }))
 
 /** Formats seconds since 1970 like `2024-08-13T09:42:00`. */
 export function formatSecond(seconds: number): string {
   const day = Math.floor(seconds / 86_400)
+  const secondOfDay = Math.floor(seconds - day * 86_400)
+  const hour = Math.floor(secondOfDay / 3_600)
+  const minute = Math.floor(secondOfDay / 60) % 60
+  return `${formatDay(day)}${twoDigits[hour]}:${twoDigits[minute]}:${twoDigits[secondOfDay % 60]}`
+}
+
+/** Caches the text of dates, by day number modulo 64. `toISOString` is slow, and neighbouring records mostly share their date. */
+const recentDays = Array.from({ length: 64 }, () => ({ day: Number.NaN, text: '' }))
+
+/** Formats days since 1970 like `2024-08-13T`. */
+function formatDay(day: number): string {
+  // Unlike `%`, the mask gives a valid index for negative days too.
   const cachedDay = recentDays[day & (recentDays.length - 1)]!
   if (cachedDay.day !== day) {
     cachedDay.text = new Date(day * 86_400_000).toISOString().slice(0, -'00:00:00.000Z'.length)
     cachedDay.day = day
   }
-  const secondOfDay = Math.floor(seconds - day * 86_400)
-  return `${cachedDay.text}${twoDigits[Math.floor(secondOfDay / 3_600)]}:${twoDigits[Math.floor(secondOfDay / 60) % 60]}:${twoDigits[secondOfDay % 60]}`
+  return cachedDay.text
 }
 
 /** The same bytes as a Buffer, which decodes short strings three times as fast as TextDecoder. */
@@ -49,13 +58,18 @@ export class StringQuoter {
 
   quote(from: number, to: number): string {
     const bytes = this.#bytes
-    if (bytes.length > slicedBytesMax) return JSON.stringify(bytes.toString('utf8', from, to))
-    let at = from
-    while (at < to && isVerbatim[bytes[at] as number] === 1) at += 1
-    if (at !== to) return JSON.stringify(bytes.toString('utf8', from, to))
+    const canSlice = bytes.length <= slicedBytesMax && isVerbatimRange(bytes, from, to)
+    if (!canSlice) return JSON.stringify(bytes.toString('utf8', from, to))
+    // Latin-1 has one character per byte, so the byte positions apply to the string too.
     this.#latin1 ??= bytes.toString('latin1')
     return `"${this.#latin1.slice(from, to)}"`
   }
+}
+
+function isVerbatimRange(bytes: Uint8Array, from: number, to: number): boolean {
+  let at = from
+  while (at < to && isVerbatim[bytes[at] as number] === 1) at += 1
+  return at === to
 }
 
 /** A table by byte, with 1 for those that JSON writes unchanged: ASCII without control characters, quotes and backslashes. */
@@ -63,7 +77,7 @@ const isVerbatim = Uint8Array.from({ length: 256 }, (_, byte) =>
   Number(byte >= 0x20 && byte < 0x80 && byte !== quote && byte !== backslash),
 )
 
-/** Half a second is `.500`. */
+/** Formats a fraction of a second with three, six or nine digits: half a second is `.500`. Zero is empty, unless `digitsMin` is 3. */
 export function formatFraction(nanos: number, digitsMin: 0 | 3 = 0): string {
   if (nanos === 0 && digitsMin === 0) return ''
   let digits = 9
@@ -76,27 +90,27 @@ export function formatFraction(nanos: number, digitsMin: 0 | 3 = 0): string {
  * The shortest decimal number that identifies a 32-bit float. Converted to a JavaScript number, a 32-bit 19.99 becomes 19.989999771118164,
  * which is not what the producer wrote.
  */
-export function shortestFloat32(widened: number): number {
-  const magnitude = Math.abs(widened)
+export function shortestFloat32(value: number): number {
+  const magnitude = Math.abs(value)
   const isCommonMagnitude = magnitude >= 0.001 && magnitude < 2 ** 24
-  return isCommonMagnitude ? shortenByRounding(widened, magnitude) : shortenByFormatting(widened)
+  return isCommonMagnitude ? shortenByRounding(value, magnitude) : shortenByFormatting(value)
 }
 
 /** Tries more and more decimal places. This is ten times faster than formatting, which matters for vectors of thousands of floats. */
-function shortenByRounding(widened: number, magnitude: number): number {
+function shortenByRounding(value: number, magnitude: number): number {
   for (let power = 1; power <= 1e12; power *= 10) {
     const candidate = Math.round(magnitude * power) / power
-    if (Math.fround(candidate) === magnitude) return widened < 0 ? -candidate : candidate
+    if (Math.fround(candidate) === magnitude) return value < 0 ? -candidate : candidate
   }
-  return widened
+  return value
 }
 
-function shortenByFormatting(widened: number): number {
+function shortenByFormatting(value: number): number {
   for (let digits = 1; digits <= 9; digits += 1) {
-    const candidate = Number(widened.toPrecision(digits))
-    if (Object.is(Math.fround(candidate), widened)) return candidate
+    const candidate = Number(value.toPrecision(digits))
+    if (Object.is(Math.fround(candidate), value)) return candidate
   }
-  return widened
+  return value
 }
 
 /**
@@ -123,19 +137,23 @@ export function formatValueAsJson(value: unknown, depth = 0): string {
 
 const depthMax = 500
 
-/** NaN and infinities become text. */
+/** Formats a number as JSON. NaN and infinities become strings, and -0 keeps its sign. */
 export function numberText(value: number): string {
   if (!Number.isFinite(value)) return `"${value}"`
   return Object.is(value, -0) ? '-0.0' : String(value)
 }
 
-/** Formats mantissa × 10^exponent with all digits, including trailing zeros. Uses an exponent if there would be many additional zeros. */
+/** Formats mantissa × 10^exponent with all digits, including trailing zeros: 1990 × 10^-2 is `19.90`, and 12 × 10^3 is `12e3`. */
 export function decimalText(mantissa: bigint, exponent: number): string {
   if (exponent === 0) return String(mantissa)
   const digits = String(mantissa < 0n ? -mantissa : mantissa)
-  if (exponent > 0 || -exponent > digits.length + 6) return `${mantissa}e${exponent}`
-  const padded = digits.padStart(1 - exponent, '0')
-  return `${mantissa < 0n ? '-' : ''}${padded.slice(0, exponent)}.${padded.slice(exponent)}`
+  const decimalPlaces = -exponent
+  const zerosAfterPoint = decimalPlaces - digits.length
+  if (exponent > 0 || zerosAfterPoint > 6) return `${mantissa}e${exponent}`
+  // At least one digit must precede the point.
+  const paddedDigits = digits.padStart(decimalPlaces + 1, '0')
+  const pointIndex = paddedDigits.length - decimalPlaces
+  return `${mantissa < 0n ? '-' : ''}${paddedDigits.slice(0, pointIndex)}.${paddedDigits.slice(pointIndex)}`
 }
 
 /** Like `numberText`, but keeps an ordinary number as it is. */

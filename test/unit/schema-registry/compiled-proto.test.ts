@@ -56,9 +56,13 @@ it('writes a compiled file as its source, with everything that code generators n
 
 it('reads values with groups by their compiled schema', () => {
   const messages = registeredMessages(decompileProto(compiled), [])
-  expect(messages.at([0, 0]).fullName).toBe('shop.Order.Result')
+  expect(messages.findByIndexes([0, 0]).fullName).toBe('shop.Order.Result')
   const value = Buffer.from('12016e 2b08012c 2b08002c'.replaceAll(' ', ''), 'hex')
-  expect(JSON.parse(readProtobuf(messages.at([0]), value))).toEqual({ nums: [], note: 'n', result: [{ a: true }, { a: false }] })
+  expect(JSON.parse(readProtobuf(messages.findByIndexes([0]), value))).toEqual({
+    nums: [],
+    note: 'n',
+    result: [{ a: true }, { a: false }],
+  })
 })
 
 it('leaves sources as they are', () => {

@@ -45,7 +45,7 @@ export class TextBudget {
   }
 
   /** Like `claim`, for text that can be left out. Instead of throwing, returns false if the total would exceed half of the limit. */
-  spare(chars: number): boolean {
+  claimOptional(chars: number): boolean {
     if (this.#claimedChars + chars > this.#charsLimit / 2) return false
     this.#claimedChars += chars
     return true
@@ -58,14 +58,14 @@ export type AvroReader = (cursor: AvroCursor) => string
 /** How a value is reached from its parent: a record's field, an array's index or a map's key. Undefined for a union branch or the root. */
 export type AvroStep = AvroField | number | string | undefined
 
-/** Follows the decoder through a value, to locate or replace its parts. */
+/** An optional hook into decoding, for callers that need the byte position of each nested value, or that replace some of them. */
 export interface AvroVisitor {
   /**
    * Called for each value in place of `read`. It must move the cursor past the value and return its JSON, usually by calling `read`, which
    * visits the children. `from` is the byte position of the value, or of its key if the value is in a map.
    */
   value(type: AvroType, read: AvroReader, step: AvroStep, from: number): string
-  /** Called after a branch that is shown with its name, as in `{"long": 5}`. */
+  /** Called after a union value that is wrapped in the name of its branch, as in `{"long": 5}`. */
   namedBranch?(name: string): void
   /** Called after the header of each block of an array or map. */
   block?(from: number, count: number): void
@@ -104,7 +104,10 @@ export class AvroCursor {
     return from
   }
 
-  /** Reads an `int` or `long`. Returns a bigint only if the varint has more than 53 bits. */
+  /**
+   * Reads an `int` or `long`. Bigints are slow, so this has three tiers: up to 28 bits are decoded with bit operators, up to 53 bits with
+   * arithmetic on two halves, and only longer varints are returned as a bigint.
+   */
   long(): number | bigint {
     const { bytes } = this
     const from = this.at
@@ -112,6 +115,7 @@ export class AvroCursor {
     let low = 0
     let high = 0
     let byte = 0
+    // The first four bytes form the low half.
     for (let shift = 0; shift < halfBits; shift += payloadBits) {
       byte = bytes[at++] ?? this.#throwTruncated()
       low |= (byte & payloadMask) << shift
@@ -121,12 +125,14 @@ export class AvroCursor {
         return (low >>> 1) ^ -(low & 1)
       }
     }
+    // The next four bytes form the high half.
     for (let shift = 0; shift < halfBits; shift += payloadBits) {
       byte = bytes[at++] ?? this.#throwTruncated()
       high |= (byte & payloadMask) << shift
       if (byte < continuationBit) break
     }
-    if (byte >= continuationBit || high >= highHalfLimit) return this.#readBigLong(from)
+    const needsBigInt = byte >= continuationBit || high >= highHalfLimit
+    if (needsBigInt) return this.#readBigLong(from)
     this.at = at
     // Undoes the zigzag encoding with arithmetic, because the number may have more than 32 bits.
     const isNegative = (low & 1) === 1

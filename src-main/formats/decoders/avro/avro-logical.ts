@@ -40,50 +40,45 @@ const textLogical = (
   parse: json => (typeof json === 'string' ? parse(json) : undefined),
 })
 
-/** The units of the time types, in ticks per second. */
-const millis = 1_000
-const micros = 1_000_000
-const nanos = 1_000_000_000
-
-/** Values for the `isLocal` argument of `parseTimestamp`. */
-const notLocalTimestamp = false
-const localTimestamp = true
+const millisPerSecond = 1_000
+const microsPerSecond = 1_000_000
+const nanosPerSecond = 1_000_000_000
 
 const uuidBytes = 16
 /** A duration is three unsigned 32-bit little-endian integers: months, days and milliseconds. */
 const durationBytes = 12
 
-export const timeOfDay = (perSecond: times.PerSecond): NumberLogical =>
+export const timeOfDay = (ticksPerSecond: times.TicksPerSecond): NumberLogical =>
   textLogical(
-    value => times.timeText(value, perSecond),
-    text => times.parseTimeOfDay(text, perSecond),
+    value => times.timeText(value, ticksPerSecond),
+    text => times.parseTimeOfDay(text, ticksPerSecond),
   )
-const instant = (perSecond: times.PerSecond): NumberLogical =>
+const instant = (ticksPerSecond: times.TicksPerSecond): NumberLogical =>
   textLogical(
     value => {
-      const text = times.timestampText(value, perSecond)
+      const text = times.timestampText(value, ticksPerSecond)
       return text === undefined ? undefined : `${text}Z`
     },
-    text => times.parseTimestamp(text, perSecond, notLocalTimestamp),
+    text => times.parseTimestamp(text, ticksPerSecond, { isLocal: false }),
   )
-const localTime = (perSecond: times.PerSecond): NumberLogical =>
+const localTime = (ticksPerSecond: times.TicksPerSecond): NumberLogical =>
   textLogical(
-    value => times.timestampText(value, perSecond),
-    text => times.parseTimestamp(text, perSecond, localTimestamp),
+    value => times.timestampText(value, ticksPerSecond),
+    text => times.parseTimestamp(text, ticksPerSecond, { isLocal: true }),
   )
 
 const intTypes: ReadonlyMap<unknown, NumberLogical> = new Map([
   ['date', textLogical(days => times.dateText(Number(days)), times.parseDate)],
-  ['time-millis', timeOfDay(millis)],
+  ['time-millis', timeOfDay(millisPerSecond)],
 ])
 const longTypes: ReadonlyMap<unknown, NumberLogical> = new Map([
-  ['time-micros', timeOfDay(micros)],
-  ['timestamp-millis', instant(millis)],
-  ['timestamp-micros', instant(micros)],
-  ['timestamp-nanos', instant(nanos)],
-  ['local-timestamp-millis', localTime(millis)],
-  ['local-timestamp-micros', localTime(micros)],
-  ['local-timestamp-nanos', localTime(nanos)],
+  ['time-micros', timeOfDay(microsPerSecond)],
+  ['timestamp-millis', instant(millisPerSecond)],
+  ['timestamp-micros', instant(microsPerSecond)],
+  ['timestamp-nanos', instant(nanosPerSecond)],
+  ['local-timestamp-millis', localTime(millisPerSecond)],
+  ['local-timestamp-micros', localTime(microsPerSecond)],
+  ['local-timestamp-nanos', localTime(nanosPerSecond)],
 ])
 
 /** Undefined when the schema has no logical type, an unknown one, or one that does not fit the type. */
@@ -131,8 +126,9 @@ const bigDecimal: BytesLogical = {
   show(bytes) {
     try {
       const cursor = new AvroCursor(bytes)
-      const from = cursor.sized()
-      const unscaled = bytes.subarray(from, cursor.at)
+      const unscaledLength = Number(cursor.long())
+      const unscaledStart = cursor.skip(unscaledLength)
+      const unscaled = bytes.subarray(unscaledStart, unscaledStart + unscaledLength)
       const scale = Number(cursor.long())
       const hasTrailingBytes = cursor.at < bytes.length
       if (hasTrailingBytes || !isShownScale(scale)) return undefined
@@ -164,11 +160,19 @@ const uuid: BytesLogical = {
 }
 
 const duration: BytesLogical = {
-  show: bytes => `"${times.avroDurationText([bytes.readUInt32LE(0), bytes.readUInt32LE(4), bytes.readUInt32LE(8)])}"`,
+  show(bytes) {
+    const months = bytes.readUInt32LE(0)
+    const days = bytes.readUInt32LE(4)
+    const milliseconds = bytes.readUInt32LE(8)
+    return `"${times.avroDurationText({ months, days, milliseconds })}"`
+  },
   parse(json) {
     if (typeof json !== 'string') return undefined
+    const { months, days, milliseconds } = times.parseDuration(json)
     const bytes = Buffer.alloc(durationBytes)
-    for (const [index, part] of times.parseDuration(json).entries()) bytes.writeUInt32LE(part, index * 4)
+    bytes.writeUInt32LE(months, 0)
+    bytes.writeUInt32LE(days, 4)
+    bytes.writeUInt32LE(milliseconds, 8)
     return bytes
   },
 }

@@ -32,7 +32,7 @@ export const writeAvro = (type: AvroType, text: string): Uint8Array => encodeJso
  * Returns a message about the first `uuid` field whose string is not a valid UUID. `writeAvro` accepts such a string, because it can be
  * encoded like any other. Throws the same errors as `writeAvro`.
  */
-export const findInvalidUuid = (type: AvroType, text: string): string | undefined => encodeJsonText(type, text).invalidUuid
+export const findInvalidUuid = (type: AvroType, text: string): string | undefined => encodeJsonText(type, text).invalidUuidMessage
 
 function encodeJsonText(type: AvroType, text: string): Writer {
   try {
@@ -50,8 +50,7 @@ interface Writer {
   /** The path to the current value, as names and indexes. */
   readonly path: (string | number)[]
   writesLeft: number
-  /** The message that `findInvalidUuid` returns. */
-  invalidUuid?: string | undefined
+  invalidUuidMessage?: string | undefined
 }
 
 /** Thrown when a value does not fit its type. Within a union, the next branch is then tried. */
@@ -86,7 +85,7 @@ function parseScalar(type: AvroType, json: ExactJson, writer: Writer): AvroScala
   const isUuidType = type.kind === 'string' && type.attributes['logicalType'] === 'uuid'
   if (isUuidType && typeof plainValue === 'string' && !uuidPattern.test(plainValue)) {
     const text = `${abbreviateJson(json)} is not a UUID such as 3f2504e0-4f89-41d3-9a0c-0305e82c3301`
-    writer.invalidUuid ??= mismatchAtPath(text, writer).message
+    writer.invalidUuidMessage ??= mismatchAtPath(text, writer).message
   }
   if (plainValue !== undefined) return plainValue
   try {
@@ -163,18 +162,24 @@ function writeItems(items: Iterable<readonly [string | number, ExactJson]>, coun
 
 function writeUnion({ branches }: AvroUnion, json: ExactJson, writer: Writer): void {
   const isScalar = !Array.isArray(json) && !(json instanceof Map)
-  if (isScalar) {
-    // If no branch fits, a union such as ["null", "long"] still tries its one non-null branch, whose error message is more specific.
-    const index = findScalarBranch(branches, json) ?? findOnlyNonNullBranch(branches)
-    if (index === undefined) throw unionMismatch(branches, json, writer)
-    return writeBranch(branches, index, json, writer)
-  }
-  if (tryWriteNamedBranch(branches, json, writer)) return
-  const kinds = Array.isArray(json) ? ['array'] : ['record', 'map']
-  const candidates = branches.flatMap((branch, index) => (kinds.includes(branch.kind) ? [index] : []))
+  if (isScalar) return writeScalarBranch(branches, json, writer)
+  if (!tryWriteNamedBranch(branches, json, writer)) writeFirstFittingBranch(branches, json, writer)
+}
+
+function writeScalarBranch(branches: readonly AvroType[], json: ExactJson, writer: Writer): void {
+  // If no branch fits, a union such as ["null", "long"] still tries its one non-null branch, whose error message is more specific.
+  const index = findScalarBranch(branches, json) ?? findOnlyNonNullBranch(branches)
+  if (index === undefined) throw unionMismatch(branches, json, writer)
+  writeBranch(branches, index, json, writer)
+}
+
+/** Writes a JSON array or object that does not name its branch. */
+function writeFirstFittingBranch(branches: readonly AvroType[], json: ExactJson, writer: Writer): void {
+  const possibleKinds = Array.isArray(json) ? ['array'] : ['record', 'map']
+  const candidateIndexes = branches.flatMap((branch, index) => (possibleKinds.includes(branch.kind) ? [index] : []))
   // If only one branch is possible, its own error message is the most specific.
-  if (candidates.length === 1) return writeBranch(branches, candidates[0] as number, json, writer)
-  for (const index of candidates) if (tryWriteBranch(branches, index, json, writer)) return
+  if (candidateIndexes.length === 1) return writeBranch(branches, candidateIndexes[0] as number, json, writer)
+  for (const index of candidateIndexes) if (tryWriteBranch(branches, index, json, writer)) return
   throw unionMismatch(branches, json, writer)
 }
 
@@ -201,7 +206,7 @@ function writeBranch(branches: readonly AvroType[], index: number, json: ExactJs
 function tryWriteBranch(branches: readonly AvroType[], index: number, json: ExactJson, writer: Writer): boolean {
   const length = writer.out.length
   const depth = writer.path.length
-  const { invalidUuid } = writer
+  const { invalidUuidMessage } = writer
   try {
     writeBranch(branches, index, json, writer)
     return true
@@ -210,7 +215,7 @@ function tryWriteBranch(branches: readonly AvroType[], index: number, json: Exac
     writer.writesLeft -= failedBranchWrites
     writer.out.length = length
     writer.path.length = depth
-    writer.invalidUuid = invalidUuid
+    writer.invalidUuidMessage = invalidUuidMessage
     return false
   }
 }

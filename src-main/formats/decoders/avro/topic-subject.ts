@@ -14,7 +14,7 @@ const versionsMax = 20
 /** At most this many values are sampled to decide whether to show the hint. */
 const sampleMax = 16
 
-/** The subject `TOPIC-key` or `TOPIC-value`. In this class, a "value" is the bytes of a key or of a value, depending on `part`. */
+/** Decodes a topic's values with the subject `TOPIC-value`. A second instance does the same for its keys, with `TOPIC-key`. */
 export class TopicSubject {
   /** The cache of the registry's schemas. Undefined if no registry is configured. */
   readonly #schemas: Schemas | undefined
@@ -57,10 +57,10 @@ export class TopicSubject {
     await this.#schemas?.load([versionKey(this.#subjectName, 'latest')])
     const latest = this.#schemas?.get(versionKey(this.#subjectName, 'latest'))
     if (!isSchema(latest) || latest.type !== 'AVRO') return
-    const earlierKeys = this.#listEarlierKeys(latest)
-    if (earlierKeys.length === 0) return
+    const earlierVersions = this.#listEarlierVersions(latest)
+    if (earlierVersions.length === 0) return
     const latestDecodesAll = values.every(bytes => canDecode(getDecoder(latest), bytes))
-    if (!latestDecodesAll) await this.#schemas?.load(earlierKeys)
+    if (!latestDecodesAll) await this.#schemas?.load(earlierVersions)
   }
 
   /**
@@ -77,13 +77,18 @@ export class TopicSubject {
     const latestDecoder = getDecoder(latest)
     const isOnlyVersion = latest.registeredAs?.version === 1
     if (isOnlyVersion || canDecode(latestDecoder, bytes)) return latestDecoder
-    const earlierSchemas = this.#listEarlierKeys(latest).map(key => this.#schemas?.get(key))
+    // If no version fits, the user sees the error of the latest one.
+    return this.#findEarlierDecoder(latest, bytes) ?? latestDecoder
+  }
+
+  #findEarlierDecoder(latest: RegisteredSchema, bytes: Uint8Array): Decoder | undefined {
+    const earlierSchemas = this.#listEarlierVersions(latest).map(key => this.#schemas?.get(key))
     const earlierDecoders = earlierSchemas.filter(isSchema).map(getDecoder)
-    return earlierDecoders.find(decoder => canDecode(decoder, bytes)) ?? latestDecoder
+    return earlierDecoders.find(decoder => canDecode(decoder, bytes))
   }
 
   /** Returns the cache keys of the versions before the given one, newest first: for version 4, those of versions 3, 2 and 1. */
-  #listEarlierKeys({ registeredAs }: RegisteredSchema): readonly string[] {
+  #listEarlierVersions({ registeredAs }: RegisteredSchema): readonly string[] {
     const latestVersion = registeredAs?.version ?? 1
     const earlierCount = Math.min(latestVersion, versionsMax) - 1
     return Array.from({ length: earlierCount }, (_, index) => versionKey(this.#subjectName, latestVersion - 1 - index))

@@ -34,9 +34,9 @@ export interface CustomDecoder {
   readonly fileName: string
   load(): { readonly canEncode: boolean }
   decode(bytes: Uint8Array, context: DecoderCallContext): CustomResult
-  /** Only for an Avro schema, whose `encode` returns the bytes without their envelope. */
+  /** Describes the prefix before the data, such as a schema id. Only Avro schemas have this method; their `encode` omits the prefix. */
   envelope?(bytes: Uint8Array): Envelope | undefined
-  /** `schema` chooses among the types of an Avro file. */
+  /** If an Avro file defines several types, `schema` names the one to use. */
   encode(json: string, context: DecoderCallContext, schema?: string): Uint8Array
   close(): void
 }
@@ -57,6 +57,7 @@ const msPerMebibyte = 500
 const statIntervalMs = 250
 const bytesPerMebibyte = 1_048_576
 
+/** Returns a decoder that delegates to the file's current version, and opens the file again after it has been saved. */
 export function customDecoder(path: string, options: CustomOptions = {}): CustomDecoder {
   const { nowMs = () => performance.now() } = options
   let current: { readonly stamp: string; readonly decoder: CustomDecoder } | undefined
@@ -66,8 +67,7 @@ export function customDecoder(path: string, options: CustomOptions = {}): Custom
     const stamp = readFileStamp(path)
     if (current?.stamp !== stamp) {
       current?.decoder.close()
-      const settings = { onWait: () => undefined, callWithinMs: defaultCallTimeoutMs, ...options, nowMs }
-      current = { stamp, decoder: /\.avsc$/i.test(path) ? openAvroFile(path) : openScriptFile(path, settings) }
+      current = { stamp, decoder: openFile(path, { ...options, nowMs }) }
     }
     checkedAtMs = nowMs()
     return current.decoder
@@ -94,6 +94,12 @@ function readFileStamp(path: string): string {
   throw new DecodeError(`${path} is not a file: name the JavaScript file that exports decode`)
 }
 
+function openFile(path: string, options: CustomOptions & Pick<Required<CustomOptions>, 'nowMs'>): CustomDecoder {
+  const isAvroSchema = /\.avsc$/i.test(path)
+  if (isAvroSchema) return openAvroFile(path)
+  return openScriptFile(path, { onWait: () => undefined, callWithinMs: defaultCallTimeoutMs, ...options })
+}
+
 /** Runs the current version of a JavaScript file. */
 function openScriptFile(path: string, options: Required<CustomOptions>): CustomDecoder {
   const fileName = basename(path)
@@ -107,7 +113,8 @@ function openScriptFile(path: string, options: Required<CustomOptions>): CustomD
     const sizeAllowanceMs = (inputBytes / bytesPerMebibyte) * msPerMebibyte
     const response = send(request, options.callWithinMs + sizeAllowanceMs)
     // The time allowed for the value's size is not counted, so that large values don't make a decoder seem slow.
-    breaker.recordCall(response.kind === 'stopped' ? options.callWithinMs : options.nowMs() - startMs - sizeAllowanceMs)
+    const countedMs = response.kind === 'stopped' ? options.callWithinMs : options.nowMs() - startMs - sizeAllowanceMs
+    breaker.recordCall(countedMs)
     return response
   }
   const call = (request: ThreadRequest, input: Uint8Array): CustomResult => {
@@ -115,6 +122,7 @@ function openScriptFile(path: string, options: Required<CustomOptions>): CustomD
     breaker.throwIfPaused()
     const response = sendTimed(request, input.length)
     if (response.kind !== 'stopped') return toResult(response, fileName)
+    // The call timed out or the worker died. The next call starts a new worker.
     thread.end()
     const problem = `${fileName}: ${request.kind} ${response.why}, and was stopped`
     stoppedCalls.add(request, input, problem)
@@ -183,10 +191,7 @@ function createLazyThread(path: string, { onWait, nowMs }: Required<CustomOption
         return running
       }
       thread.end()
-      const { problem, retryAfterMs } =
-        response.kind === 'stopped'
-          ? { problem: `${basename(path)}: loading it ${response.why}`, retryAfterMs: retryAfterStoppedLoadMs }
-          : { problem: formatFailure(response as FailedResponse, basename(path)), retryAfterMs: retryAfterLoadErrorMs }
+      const { problem, retryAfterMs } = describeLoadFailure(response, basename(path))
       failure = { problem, retryAtMs: nowMs() + retryAfterMs }
       throw new DecodeError(problem)
     },
@@ -195,6 +200,15 @@ function createLazyThread(path: string, { onWait, nowMs }: Required<CustomOption
       running = undefined
     },
   }
+}
+
+function describeLoadFailure(
+  response: ReturnType<DecoderThread['send']>,
+  fileName: string,
+): { readonly problem: string; readonly retryAfterMs: number } {
+  if (response.kind === 'stopped')
+    return { problem: `${fileName}: loading it ${response.why}`, retryAfterMs: retryAfterStoppedLoadMs }
+  return { problem: formatFailure(response as FailedResponse, fileName), retryAfterMs: retryAfterLoadErrorMs }
 }
 
 const slowCallWindowMs = 30_000
@@ -228,12 +242,21 @@ function createCircuitBreaker(fileName: string, { nowMs, callWithinMs }: Require
 type FailedResponse = Extract<ThreadResponse, { kind: 'failed' }>
 
 const messageCharsMax = 500
+
+const notEvalFrame = /(?!.*\(eval at )/
+/** Matches `    at `, optionally followed by `async ` and by a function's name with its opening parenthesis. */
+const framePrefix = /\s+at (?:async )?(?:.*? \()?/
+/** Matches a file URL, or a path that starts with a slash, a drive letter or two backslashes. */
+const absoluteFile = /(?<file>(?:file:\/\/|\/|[A-Za-z]:\\|\\\\).*?)/
+const lineAndColumn = /:(?<line>\d+)(?::\d+\)?)?/
 /**
  * Matches a path or file URL with a line number, in a stack frame (`    at decode (file:///app/orders.js:3:9)`) or in the first line of
  * a syntax error's stack (`/app/orders.js:3`). Frames of `eval` are left out.
  */
-const stackLocation =
-  /^(?!.*\(eval at )(?:\s+at (?:async )?(?:.*? \()?)?(?<file>(?:file:\/\/|\/|[A-Za-z]:\\|\\\\).*?):(?<line>\d+)(?::\d+\)?)?$/gm
+const stackLocation = new RegExp(
+  `^${notEvalFrame.source}(?:${framePrefix.source})?${absoluteFile.source}${lineAndColumn.source}$`,
+  'gm',
+)
 
 /** Formats an error like `orders.js, line 3: the message`. Prefers the innermost frame in the user's own files to one in a package. */
 function formatFailure({ message, stack }: FailedResponse, fileName: string): string {
@@ -258,7 +281,8 @@ export function customDecoders(options: CustomOptions = {}): (path: string) => C
     // Inserting the entry again moves it to the end of the map, which is thus ordered by last use.
     decodersByPath.delete(path)
     decodersByPath.set(path, decoder)
-    for (const [oldPath, oldDecoder] of [...decodersByPath].slice(0, -threadsMax)) {
+    const leastRecentlyUsed = [...decodersByPath].slice(0, -threadsMax)
+    for (const [oldPath, oldDecoder] of leastRecentlyUsed) {
       oldDecoder.close()
       decodersByPath.delete(oldPath)
     }

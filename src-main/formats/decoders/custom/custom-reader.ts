@@ -10,17 +10,20 @@ import { type CustomDecoder, type CustomResult, createDecoderLookup, customDecod
 
 const emptyDecoderLookup = createDecoderLookup([], customDecoders())
 
-/** Decodes keys or values with a custom decoder. If the decoder fails, the row shows hex and the reason. */
+/**
+ * Decodes keys or values with the custom decoder that `chosen` names. If that decoder returns bytes, `autoReader` decodes them further.
+ * If it fails, the table of records shows hex and the reason.
+ */
 export function customReader(
-  { topic, custom = emptyDecoderLookup }: DecodingChoice,
+  { topic, custom: findCustomDecoder = emptyDecoderLookup }: DecodingChoice,
   part: Part,
   chosen: string,
   autoReader: PartReader,
 ): PartReader {
   const name = customNameOf(chosen) ?? ''
   let loadedDecoder: CustomDecoder | undefined
-  const getDecoder = () => (loadedDecoder ??= custom(name))
-  const { getOutcome, decodeAhead } = cacheOutcomes((bytes, context) =>
+  const getDecoder = () => (loadedDecoder ??= findCustomDecoder(name))
+  const { getOutcome, decodeAndKeep } = cacheOutcomes((bytes, context) =>
     getDecoder().decode(bytes, { topic, part, headers: context?.headers ?? [] }),
   )
   const decodeOrThrow = (bytes: Uint8Array, context: RecordContext | undefined): CustomResult => {
@@ -32,9 +35,10 @@ export function customReader(
   return {
     // Returns the bytes in which the caller looks for a schema id.
     preprocess(bytes, context) {
-      const decoded = decodeAhead(bytes, context)
+      const decoded = decodeAndKeep(bytes, context)
       return decoded instanceof DecodeError || decoded.kind !== 'bytes' ? undefined : decoded.bytes
     },
+    // Returns the reason why there are no field positions.
     spans: () => 'its fields cannot be located because a custom decoder reads it',
     isBinary: () => true,
     preview(bytes, context) {
@@ -44,6 +48,7 @@ export function customReader(
         decoded.kind === 'bytes' ? autoReader.preview(decoded.bytes, context) : decodePreview(decoded.bytes, decoded.kind)
       return { ...preview, ...describeSource(bytes) }
     },
+    // Returns the text and metadata for the detail view.
     whole(bytes, context): DecodedPart {
       const decoded = getOutcome(bytes, context)
       if (decoded instanceof DecodeError)
@@ -53,7 +58,7 @@ export function customReader(
         decoded.kind === 'bytes' ? autoReader.whole(decoded.bytes, context) : decodePart(decoded.bytes, decoded.kind)
       const decodedPart = { ...content, ...describeSource(bytes), alternatives: [] }
       const envelope = bytes.length === 0 ? undefined : getDecoder().envelope?.(bytes)
-      // `encode` expects what `decode` returned. Users edit JSON or text, so they cannot provide that if `decode` returned bytes.
+      // To save an edit, the user's `encode` needs what `decode` returned. If that was bytes, the edited text cannot be passed to it.
       const isEditable = decoded.kind !== 'bytes' && canEncode(getDecoder())
       return isEditable ? { ...decodedPart, encoder: name, ...(envelope && { envelope }) } : decodedPart
     },
@@ -83,16 +88,15 @@ function canEncode(decoder: CustomDecoder): boolean {
 
 type Outcome = CustomResult | DecodeError
 
-/**
- * Avoids running the decoder twice for a value. Empty values are not decoded, as in every format. There are two caches:
- * - `decodedAhead`: all values of a batch are first decoded to find their schema ids. Each outcome is kept until its next use.
- * - `last`: a row, its columns and a search then request the same value one after another.
- */
+/** Avoids running the user's decoder twice for the same value. Values are compared by identity, since callers pass the same array again. */
 function cacheOutcomes(decode: (bytes: Uint8Array, context: RecordContext | undefined) => CustomResult) {
-  const decodedAhead = new WeakMap<Uint8Array, Outcome>()
+  // All values of a batch are first decoded to find their schema ids. Each outcome is kept here until it is requested again.
+  const keptOutcomes = new WeakMap<Uint8Array, Outcome>()
+  // The preview, the columns and a search then request the same value one after another.
   let last: { readonly bytes: Uint8Array; readonly outcome: Outcome } | undefined
   const run = (bytes: Uint8Array, context: RecordContext | undefined): Outcome => {
     try {
+      // An empty value is shown as empty in every format, so the decoder is not called for it.
       return bytes.length === 0 ? { kind: 'bytes', bytes } : decode(bytes, context)
     } catch (error) {
       if (error instanceof DecodeError) return error
@@ -100,14 +104,14 @@ function cacheOutcomes(decode: (bytes: Uint8Array, context: RecordContext | unde
     }
   }
   const getOutcome = (bytes: Uint8Array, context: RecordContext | undefined): Outcome => {
-    if (last?.bytes !== bytes) last = { bytes, outcome: decodedAhead.get(bytes) ?? run(bytes, context) }
-    decodedAhead.delete(bytes)
+    if (last?.bytes !== bytes) last = { bytes, outcome: keptOutcomes.get(bytes) ?? run(bytes, context) }
+    keptOutcomes.delete(bytes)
     return last.outcome
   }
-  const decodeAhead = (bytes: Uint8Array, context: RecordContext | undefined): Outcome => {
+  const decodeAndKeep = (bytes: Uint8Array, context: RecordContext | undefined): Outcome => {
     const outcome = getOutcome(bytes, context)
-    decodedAhead.set(bytes, outcome)
+    keptOutcomes.set(bytes, outcome)
     return outcome
   }
-  return { getOutcome, decodeAhead }
+  return { getOutcome, decodeAndKeep }
 }

@@ -7,7 +7,7 @@ import { readProtobuf } from './protobuf-typed.ts'
 const builtInTypes = new ProtoTypes([])
 const findBuiltInMessage = (name: string) => builtInTypes.message(`google.protobuf.${name}`) as MessageType
 
-/** A .proto file has spaces and punctuation, which Base64 does not. */
+/** Whether a schema is Base64. The source text of a .proto file never is, because it has spaces and punctuation. */
 export const isCompiledProto = (schema: string): boolean => /^[A-Za-z0-9+/]{8,}={0,2}$/.test(schema)
 
 /**
@@ -22,7 +22,7 @@ export function decompileProto(schema: string): string {
     ) as FileDescriptor
     return `${fileLines(file).join('\n')}\n`
   } catch {
-    // A single word is not a .proto file either. The parser will report the error.
+    // The text only looked like Base64. It is returned unchanged, and the .proto parser will report the error.
     return schema
   }
 }
@@ -61,42 +61,58 @@ function formatVisibility({ visibility }: Pick<MessageDescriptor, 'visibility'>)
 
 const isMapEntry = (message: MessageDescriptor | undefined): boolean => message?.options?.['map_entry'] === true
 
-/**
- * Returns the lines between the braces of a message.
- *
- * In a descriptor, a map is a repeated field plus a nested "entry" message. A record identifies a nested message by its index, and entry
- * messages count towards that index. So `map<…>` is written only if all nested messages are entries. Otherwise the entries stay explicit
- * messages, as in Confluent's registry, so that all clients compute the same indexes.
- */
+/** Returns the lines between the braces of a message. */
 function bodyLines(message: MessageDescriptor, file: FileDescriptor): readonly string[] {
-  const { name, field: fields = [], nested_type: nestedMessages = [], oneof_decl: oneofs = [] } = message
-  const findNestedType = (field: FieldDescriptor) => nestedMessages.find(it => field.type_name?.endsWith(`${name}.${it.name}`))
-  const isMapOrGroup = (field: FieldDescriptor) => isMapEntry(findNestedType(field)) || isGroup(field, file)
-  const plainFields = fields.filter(field => !isMapOrGroup(field))
-  const keepsEntryMessages = !nestedMessages.every(isMapEntry)
-  // The compiler wraps each `optional` field of proto3 in a oneof of its own, which the source doesn't have.
-  const isOutsideOneof = (field: FieldDescriptor) => field.oneof_index === undefined || field.proto3_optional === true
+  const plainFields = (message.field ?? []).filter(field => !isMapOrGroup(field, message, file))
   return [
     ...optionLines('MessageOptions', message.options),
     ...reservedLines(message, 'exclusive'),
     ...(message.extension_range ?? []).map(range => `extensions ${rangeText(range, 'exclusive')};`),
-    // A map or group field is written at the position of its nested message.
-    ...nestedMessages.flatMap(nestedMessage => {
-      const field = fields.find(other => isMapOrGroup(other) && findNestedType(other) === nestedMessage)
-      if (field === undefined) return messageLines(nestedMessage, file)
-      if (isGroup(field, file)) return groupLines(field, nestedMessage, file)
-      return keepsEntryMessages ? [fieldLine(field, file), ...messageLines(nestedMessage, file)] : [mapLine(field, nestedMessage)]
-    }),
+    ...(message.nested_type ?? []).flatMap(nestedMessage => nestedMessageLines(nestedMessage, message, file)),
     ...(message.enum_type ?? []).flatMap(enumLines),
-    ...plainFields.filter(isOutsideOneof).map(field => fieldLine(field, file)),
-    ...oneofs.flatMap((oneof, index) => {
-      const oneofFields = plainFields.filter(field => !isOutsideOneof(field) && field.oneof_index === index)
-      return oneofFields.length === 0 ? [] : block(`oneof ${oneof.name}`, oneofFields.map(unlabelledLine))
-    }),
+    ...plainFields.filter(field => !isInOneof(field)).map(field => fieldLine(field, file)),
+    ...oneofLines(message, plainFields),
     ...extensionLines(message.extension, file),
   ]
 }
 
+/** In a descriptor, a map or a group is a field plus a nested message. Such a field is written here, at the position of its message. */
+function nestedMessageLines(
+  nestedMessage: MessageDescriptor,
+  parent: MessageDescriptor,
+  file: FileDescriptor,
+): readonly string[] {
+  const field = parent.field?.find(it => isMapOrGroup(it, parent, file) && findNestedType(it, parent) === nestedMessage)
+  if (field === undefined) return messageLines(nestedMessage, file)
+  if (isGroup(field, file)) return groupLines(field, nestedMessage, file)
+  return canUseMapSyntax(parent)
+    ? [mapLine(field, nestedMessage)]
+    : [fieldLine(field, file), ...messageLines(nestedMessage, file)]
+}
+
+/**
+ * A record identifies a nested message by its index, and the entry messages of maps count towards that index. Writing `map<…>` hides the
+ * entry, which could shift the indexes of other nested messages. If there are any, the entries stay explicit, as in Confluent's registry.
+ */
+const canUseMapSyntax = ({ nested_type: nestedMessages = [] }: MessageDescriptor): boolean => nestedMessages.every(isMapEntry)
+
+const findNestedType = (field: FieldDescriptor, parent: MessageDescriptor): MessageDescriptor | undefined =>
+  parent.nested_type?.find(it => field.type_name?.endsWith(`${parent.name}.${it.name}`))
+
+const isMapOrGroup = (field: FieldDescriptor, parent: MessageDescriptor, file: FileDescriptor): boolean =>
+  isMapEntry(findNestedType(field, parent)) || isGroup(field, file)
+
+/** The compiler wraps each `optional` field of proto3 in a oneof of its own, which the source doesn't have and which doesn't count here. */
+const isInOneof = (field: FieldDescriptor): boolean => field.oneof_index !== undefined && field.proto3_optional !== true
+
+function oneofLines({ oneof_decl: oneofs = [] }: MessageDescriptor, fields: readonly FieldDescriptor[]): readonly string[] {
+  return oneofs.flatMap((oneof, index) => {
+    const oneofFields = fields.filter(field => isInOneof(field) && field.oneof_index === index)
+    return oneofFields.length === 0 ? [] : block(`oneof ${oneof.name}`, oneofFields.map(unlabelledLine))
+  })
+}
+
+/** Editions have no `group` syntax. There, `TYPE_GROUP` is an ordinary message field with another encoding. */
 const isGroup = ({ type }: FieldDescriptor, { edition }: FileDescriptor): boolean =>
   type === 'TYPE_GROUP' && edition === undefined
 
@@ -108,11 +124,19 @@ const typeText = ({ type = '', type_name: name }: FieldDescriptor): string => na
 const unlabelledLine = (field: FieldDescriptor): string =>
   `${typeText(field)} ${field.name} = ${field.number}${fieldOptions(field)};`
 
-function fieldLine(field: FieldDescriptor, { syntax, edition }: FileDescriptor): string {
+function fieldLine(field: FieldDescriptor, file: FileDescriptor): string {
   const label = formatLabel(field)
-  const isLabelImplied =
-    label === 'optional' && (edition !== undefined || (syntax === 'proto3' && field.proto3_optional !== true))
-  return `${isLabelImplied ? '' : `${label} `}${unlabelledLine(field)}`
+  const omitsLabel = label === 'optional' && !needsOptionalKeyword(field, file)
+  return omitsLabel ? unlabelledLine(field) : `${label} ${unlabelledLine(field)}`
+}
+
+/**
+ * A descriptor labels every singular field as optional. The source has that keyword always in proto2, sometimes in proto3,
+ * and never in editions.
+ */
+function needsOptionalKeyword(field: FieldDescriptor, { syntax, edition }: FileDescriptor): boolean {
+  if (edition !== undefined) return false
+  return syntax !== 'proto3' || field.proto3_optional === true
 }
 
 const mapKeyFieldNumber = 1

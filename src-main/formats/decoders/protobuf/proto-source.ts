@@ -34,11 +34,19 @@ export type ScalarType =
 /** Protobuf's wire types: 0 is a varint, 1 is eight bytes, 2 is length-delimited, 3 starts a group, and 5 is four bytes. */
 export type WireType = 0 | 1 | 2 | 3 | 5
 
+const varintWire = 0
+const fixed64Wire = 1
+const lengthDelimitedWire = 2
+const fixed32Wire = 5
+
+const withWireType = (wireType: WireType, types: readonly ScalarType[]) => types.map(type => [type, wireType] as const)
+
+/** The wire type of each scalar type. */
 export const scalars: ReadonlyMap<string, WireType> = new Map<ScalarType, WireType>([
-  ...(['int32', 'int64', 'uint32', 'uint64', 'sint32', 'sint64', 'bool'] as const).map(type => [type, 0] as const),
-  ...(['double', 'fixed64', 'sfixed64'] as const).map(type => [type, 1] as const),
-  ...(['float', 'fixed32', 'sfixed32'] as const).map(type => [type, 5] as const),
-  ...(['string', 'bytes'] as const).map(type => [type, 2] as const),
+  ...withWireType(varintWire, ['int32', 'int64', 'uint32', 'uint64', 'sint32', 'sint64', 'bool']),
+  ...withWireType(fixed64Wire, ['double', 'fixed64', 'sfixed64']),
+  ...withWireType(fixed32Wire, ['float', 'fixed32', 'sfixed32']),
+  ...withWireType(lengthDelimitedWire, ['string', 'bytes']),
 ])
 export const scalarWireType = (type: ScalarType): WireType => scalars.get(type) as WireType
 
@@ -86,7 +94,10 @@ interface MessagePosition {
   readonly index: number
   /** Counts as Google's compiler does, which also generates a message for every `map<…>` field. */
   readonly compiledIndex: number
-  /** The range of indexes that producers may write. Registries reorder maps and groups, so their original positions are unknown. */
+  /**
+   * The range of indexes that producers may write for this message. Registries reorder maps and groups, so their original positions are
+   * unknown: each group may have come after this message, and each map's entry message before it.
+   */
   readonly indexMin: number
   readonly indexMax: number
 }
@@ -111,12 +122,15 @@ export function toProtoFile(document: ProtoDocument): ProtoFile {
   const scope = { fullName: document.package ?? '', outer: undefined, options: flattenOptions(document.options) }
   const classicSyntax = version === 'proto3' ? 'proto3' : 'proto2'
   const collected: CollectedDefinitions = { enums: [], extensions: [] }
+  collectEnumsAndExtensions(scope, document, collected)
+  const messages = listPositions(document, []).map(it => toProtoMessage(it, scope, collected))
   return {
     ...scope,
     syntax: keyword === 'edition' ? 'editions' : classicSyntax,
     edition: keyword === 'edition' ? version : undefined,
+    // An `import option` provides only custom options, and no types for fields.
     imports: document.imports.flatMap(({ kind, path }) => (kind === 'option' ? [] : [path])),
-    messages: collectMessages(scope, document, [], document.messages, collected),
+    messages,
     ...collected,
   }
 }
@@ -135,50 +149,52 @@ function collectEnumsAndExtensions(scope: ProtoScope, definitions: Definitions, 
     for (const field of extensionFields) collected.extensions.push({ of, field: toProtoField(field, scope, undefined) })
 }
 
-/**
- * Converts the messages and groups of one file or message, and adds the enums and extensions in and below it to `collected`.
- * `messagesToReturn` leaves out explicit entry messages of maps. Those are not returned, but they still count for the indexes.
- */
-function collectMessages(
-  scope: ProtoScope,
-  definitions: Definitions,
-  fields: readonly DocumentField[],
-  messagesToReturn: readonly DocumentMessage[],
-  collected: CollectedDefinitions,
-): readonly ProtoMessage[] {
-  collectEnumsAndExtensions(scope, definitions, collected)
-  const allFields = [...fields, ...definitions.extends.flatMap(extend => extend.fields)]
-  const mapFields = allFields.filter(field => field.keyType !== undefined)
-  const groups = allFields.flatMap(field => field.body ?? [])
-  const returnedMessages = new Set([...messagesToReturn, ...groups])
-  // Google's compiler generates one message for each of these parts. Of those, only messages and groups have `oneofs`.
-  const compiledOrder = inFileOrder([...definitions.messages, ...groups, ...mapFields])
-  const declaredMessages = compiledOrder.flatMap((part, compiledIndex) =>
-    'oneofs' in part ? [{ message: part, compiledIndex }] : [],
-  )
-  return declaredMessages.flatMap(({ message, compiledIndex }, index) => {
-    const position = { index, compiledIndex, indexMin: Math.max(0, index - groups.length), indexMax: index + mapFields.length }
-    return returnedMessages.has(message) ? [toProtoMessage(message, scope, position, collected)] : []
-  })
+/** A message or group, and its position among its siblings. */
+interface PositionedMessage {
+  readonly message: DocumentMessage
+  readonly position: MessagePosition
 }
 
+/** Lists the messages and groups of one file or message in the order of the text. `ownFields` includes the fields of oneofs. */
+function listPositions(definitions: Definitions, ownFields: readonly DocumentField[]): readonly PositionedMessage[] {
+  const fields = [...ownFields, ...definitions.extends.flatMap(extend => extend.fields)]
+  const mapFields = fields.filter(field => field.keyType !== undefined)
+  const groups = fields.flatMap(field => field.body ?? [])
+  // Google's compiler generates one message for each of these.
+  const compiledOrder = inFileOrder([...definitions.messages, ...groups, ...mapFields])
+  const declaredMessages = compiledOrder.flatMap((part, compiledIndex) =>
+    isMapField(part) ? [] : [{ message: part, compiledIndex }],
+  )
+  return declaredMessages.map(({ message, compiledIndex }, index) => ({
+    message,
+    position: { index, compiledIndex, indexMin: Math.max(0, index - groups.length), indexMax: index + mapFields.length },
+  }))
+}
+
+const isMapField = (part: DocumentMessage | DocumentField): part is DocumentField => 'keyType' in part
+
+/** Converts a message with all its nested messages, and adds their enums and extensions to `collected`. */
 function toProtoMessage(
-  message: DocumentMessage,
+  { message, position }: PositionedMessage,
   outer: ProtoScope,
-  position: MessagePosition,
   collected: CollectedDefinitions,
 ): ProtoMessage {
   const scope = { fullName: qualify(outer, message.name), outer, options: flattenOptions(message.options) }
-  const oneofNames = new Map(message.oneofs.flatMap(({ name, fields }) => fields.map(field => [field, name] as const)))
-  // Turns explicit entry messages back into `map<…>` fields.
+  collectEnumsAndExtensions(scope, message, collected)
+  const oneofNameByField = new Map(message.oneofs.flatMap(({ name, fields }) => fields.map(field => [field, name] as const)))
+  const oneofFields = [...oneofNameByField.keys()]
+  // A registry may have replaced each map with a repeated field and an explicit entry message. Folding restores the `map<…>` fields.
   const folded = foldMapEntries(message)
-  const fields = inFileOrder([...folded.fields, ...oneofNames.keys()])
+  // The entry messages are left out of the result, but still count for the positions of the other messages.
+  const remainingMessages = new Set(folded.messages)
+  const entryMessages = new Set(message.messages.filter(it => !remainingMessages.has(it)))
+  const nestedMessages = listPositions(message, [...message.fields, ...oneofFields]).filter(it => !entryMessages.has(it.message))
   return {
     ...scope,
     ...position,
     visibility: message.visibility,
-    fields: fields.map(field => toProtoField(field, scope, oneofNames.get(field))),
-    messages: collectMessages(scope, message, [...message.fields, ...oneofNames.keys()], folded.messages, collected),
+    fields: inFileOrder([...folded.fields, ...oneofFields]).map(field => toProtoField(field, scope, oneofNameByField.get(field))),
+    messages: nestedMessages.map(it => toProtoMessage(it, scope, collected)),
   }
 }
 

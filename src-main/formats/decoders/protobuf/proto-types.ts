@@ -1,8 +1,10 @@
-// Resolves parsed .proto files into the types with which values are read and written.
+// Resolves parsed .proto files into the types with which values are read and written. `ProtoTypes` indexes all messages and enums by their
+// full names. A message's fields are resolved on first use: each type name is looked up, and the rules of the file's syntax (proto2,
+// proto3 or editions) decide how the field is encoded. Those rules are in `field-rules.ts`.
+import { findWireType, formatAbsentValue, isPackedField, isRequiredField } from './field-rules.ts'
 import { builtinProtos } from './proto-builtin.ts'
 import {
   scalars,
-  scalarWireType,
   type ScalarType,
   type WireType,
   parseProto,
@@ -12,35 +14,6 @@ import {
   type ProtoMessage,
   type ProtoScope,
 } from './proto-source.ts'
-import { defaultText } from './protobuf-scalars.ts'
-
-const varintWire = 0
-const lengthDelimitedWire = 2
-const groupWire = 3
-
-/** Returns an option of Protobuf Editions, such as `features.field_presence`, from the field or else the nearest enclosing scope. */
-function findFeature({ options, scope }: ProtoField, name: string): string | undefined {
-  const key = `features.${name}`
-  let found = options.get(key)
-  for (let at: ProtoScope | undefined = scope; found === undefined && at !== undefined; at = at.outer) found = at.options.get(key)
-  return found
-}
-
-/** Repeated numbers are packed, except in proto2 and where an option says otherwise. */
-function usesPackedEncoding({ syntax }: ProtoFile, field: ProtoField): boolean {
-  const packedOption = field.options.get('packed')
-  if (packedOption !== undefined) return packedOption === 'true'
-  return syntax !== 'proto2' && findFeature(field, 'repeated_field_encoding') !== 'EXPANDED'
-}
-
-/** Whether a reader can tell an unset scalar from one set to its default. Without presence, defaults are not written. */
-function scalarHasPresence({ syntax }: ProtoFile, field: ProtoField): boolean {
-  if (field.label !== undefined || field.oneof !== undefined) return true
-  return syntax === 'editions' ? findFeature(field, 'field_presence') !== 'IMPLICIT' : syntax === 'proto2'
-}
-
-/** Protobuf's JSON mapping names fields in this way by default. */
-const toLowerCamelCase = (name: string): string => name.replace(/_+(.?)/g, (_all, letter: string) => letter.toUpperCase())
 
 export interface EnumType {
   readonly kind: 'enum'
@@ -59,7 +32,7 @@ interface MissingType {
 export interface FieldType {
   /** For an extension, its full name in brackets. */
   readonly name: string
-  /** The name as a JSON string. */
+  /** The name in quotes, ready to be written as the key of a JSON member. */
   readonly key: string
   readonly number: number
   readonly type: ScalarType | EnumType | MessageType | MissingType
@@ -74,8 +47,8 @@ export interface FieldType {
   readonly oneof: string | undefined
   readonly jsonName: string
   /**
-   * The JSON to show when the field is absent from the bytes. Undefined for a field with presence, where absence means unset. Other
-   * fields may have been set to this default.
+   * The default value as JSON, which is shown when the field is absent from the bytes, since serializers omit defaults. Undefined for a
+   * field with explicit presence, such as an `optional` one, where absence means that it is unset.
    */
   readonly implied: string | undefined
 }
@@ -169,16 +142,16 @@ export class ProtoTypes {
       const name = fileNameOf(file.path)
       this.#byFileName.set(name, [...(this.#byFileName.get(name) ?? []), file])
     }
-    for (const source of [...files, ...builtinFiles()]) {
-      const add = (declaration: ProtoMessage | ProtoEnum) => {
-        const namesakes = this.#definitionsByFullName.get(declaration.fullName)
-        if (namesakes === undefined) this.#definitionsByFullName.set(declaration.fullName, [{ source, declaration }])
-        else namesakes.push({ source, declaration })
-        if (isMessage(declaration)) declaration.messages.forEach(add)
-      }
-      source.file.messages.forEach(add)
-      source.file.enums.forEach(add)
-    }
+    for (const source of [...files, ...builtinFiles()])
+      for (const declaration of [...source.file.messages, ...source.file.enums]) this.#addDefinition(source, declaration)
+  }
+
+  /** Indexes an enum, or a message with its nested messages. Several files may define the same name. */
+  #addDefinition(source: KnownProto, declaration: ProtoMessage | ProtoEnum): void {
+    const definitions = this.#definitionsByFullName.get(declaration.fullName) ?? []
+    definitions.push({ source, declaration })
+    this.#definitionsByFullName.set(declaration.fullName, definitions)
+    if (isMessage(declaration)) for (const nestedMessage of declaration.messages) this.#addDefinition(source, nestedMessage)
   }
 
   /** Finds a message by its full name. */
@@ -189,11 +162,15 @@ export class ProtoTypes {
       : this.messageOf(found.source, found.declaration as ProtoMessage)
   }
 
+  /** Returns the type for a message that `source` declares. */
   messageOf(source: KnownProto, declaration: ProtoMessage): MessageType {
     return this.#resolveType({ source, declaration }) as MessageType
   }
 
-  /** Describes the fields of a file whose types are missing, and names the imports to look for. `wording` goes between field and type. */
+  /**
+   * Returns a warning for each field of a file whose type is not defined anywhere. It has the form
+   * `shop.Order.address <wording> shop.Address; missing: import "address.proto"`.
+   */
   missingIn(source: KnownProto, wording = 'is shown as bytes, because no file defines its type'): string[] {
     const missingImports = source.file.imports.filter(
       path => this.#findImport(path, source.path) === undefined && !isBuiltin(path),
@@ -239,18 +216,16 @@ export class ProtoTypes {
   #createField(source: KnownProto, field: ProtoField): FieldType {
     const { name, number, keyType, label, oneof } = field
     const type = this.#resolveFieldType(source, field)
-    const wireType = isGroupEncoded(field, type) ? groupWire : findWireType(type)
-    const isRepeated = label === 'repeated'
     return {
       name,
       key: JSON.stringify(name),
       number,
       type,
       keyType: keyType as ScalarType | undefined,
-      isRepeated,
-      isRequired: label === 'required' || findFeature(field, 'field_presence') === 'LEGACY_REQUIRED',
-      isPacked: isRepeated && isPackable(type, wireType) && usesPackedEncoding(source.file, field),
-      wireType,
+      isRepeated: label === 'repeated',
+      isRequired: isRequiredField(field),
+      isPacked: isPackedField(source.file, field, type),
+      wireType: findWireType(field, type),
       oneof,
       jsonName: field.options.get('json_name') ?? toLowerCamelCase(name),
       implied: formatAbsentValue(source.file, field, type),
@@ -271,22 +246,16 @@ export class ProtoTypes {
     return found === undefined ? { kind: 'missing', name: type.replace(/^\./, '') } : this.#resolveType(found)
   }
 
-  /** Resolves a name from the innermost scope outwards. */
+  /** Resolves a name from the innermost scope outwards: first in the file and its imports, and then in any file. */
   #findDefinition(source: KnownProto, scope: ProtoScope, name: string): Definition | undefined {
-    const candidates = name.startsWith('.')
-      ? [name.slice(1)]
-      : [...listScopePrefixes(scope.fullName)].map(candidate => candidate + name)
-    const visible = this.#listImportedFiles(source)
-    for (const candidate of candidates) {
-      const found = this.#definitionsByFullName.get(candidate)
-      const visibleDefinition = found?.find(it => it.source === source) ?? found?.find(it => visible.has(it.source))
+    const definitionsByScope = listPossibleFullNames(scope, name).map(it => this.#definitionsByFullName.get(it) ?? [])
+    const importedFiles = this.#listImportedFiles(source)
+    for (const definitions of definitionsByScope) {
+      const inOwnFile = definitions.find(it => it.source === source)
+      const visibleDefinition = inOwnFile ?? definitions.find(it => importedFiles.has(it.source))
       if (visibleDefinition !== undefined) return visibleDefinition
     }
-    for (const candidate of candidates) {
-      const found = this.#definitionsByFullName.get(candidate)?.[0]
-      if (found !== undefined) return found
-    }
-    return undefined
+    return definitionsByScope.flat()[0]
   }
 
   /** All files that a file imports, directly or indirectly. */
@@ -310,48 +279,30 @@ export class ProtoTypes {
   }
 }
 
-/** An enum is a varint, and a missing type is assumed to be one. */
-function findWireType(type: FieldType['type']): WireType {
-  if (typeof type === 'string') return scalarWireType(type)
-  return type.kind === 'message' ? lengthDelimitedWire : varintWire
-}
-
-const hasKind = (type: FieldType['type'], kind: 'message' | 'missing'): boolean => typeof type === 'object' && type.kind === kind
-
-/** Whether the value is between a start tag and an end tag: a `group` of proto2, or a delimited message of Editions. */
-function isGroupEncoded(field: ProtoField, type: FieldType['type']): boolean {
-  if (field.isGroup) return true
-  const isMap = field.keyType !== undefined
-  return hasKind(type, 'message') && !isMap && findFeature(field, 'message_encoding') === 'DELIMITED'
-}
-
-/** Only numbers, booleans and enums can be packed. A missing type may be a message. */
-const isPackable = (type: FieldType['type'], wireType: WireType): boolean =>
-  !hasKind(type, 'missing') && wireType !== lengthDelimitedWire && wireType !== groupWire
-
-/** Returns the JSON of a field that is absent from the bytes, or undefined if that means that it is unset. */
-function formatAbsentValue(file: ProtoFile, field: ProtoField, type: FieldType['type']): string | undefined {
-  if (field.label === 'repeated') return '[]'
-  if (field.keyType !== undefined) return '{}'
-  const hasPresence = hasKind(type, 'message') || hasKind(type, 'missing') || scalarHasPresence(file, field)
-  return hasPresence ? undefined : defaultText(type)
-}
+/** Protobuf's JSON mapping names fields in this way by default. */
+const toLowerCamelCase = (name: string): string => name.replace(/_+(.?)/g, (_all, letter: string) => letter.toUpperCase())
 
 const fileNameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
 
 const isBuiltin = (path: string): boolean => /^(google\/(protobuf|type|rpc)|confluent)\//.test(path)
 
-/** Import paths may start in a folder above or below the chosen one. */
+/**
+ * Whether a file can be the target of an import. The schema folder may be above or below the root of the import paths, so one path need
+ * only end with the other. A file never imports itself.
+ */
 const isSamePath = (path: string, imported: string, importer: string): boolean =>
   path !== importer && (path.endsWith(`/${imported}`) || imported.endsWith(`/${path}`))
 
 let builtin: readonly KnownProto[] | undefined
 const builtinFiles = (): readonly KnownProto[] => (builtin ??= builtinProtos.map(text => ({ path: '', file: parseProto(text) })))
 
-/** For `a.b`: `a.b.`, `a.` and an empty prefix. */
-function* listScopePrefixes(scope: string): Generator<string> {
-  for (let at = scope.length; at > 0; at = scope.lastIndexOf('.', at - 1)) yield `${scope.slice(0, at)}.`
-  yield ''
+/** In the scope `a.b`, the name `C` may mean `a.b.C`, `a.C` or `C`. A leading dot makes a name absolute. */
+function listPossibleFullNames({ fullName: scopeName }: ProtoScope, name: string): string[] {
+  if (name.startsWith('.')) return [name.slice(1)]
+  const fullNames: string[] = []
+  for (let end = scopeName.length; end > 0; end = scopeName.lastIndexOf('.', end - 1))
+    fullNames.push(`${scopeName.slice(0, end)}.${name}`)
+  return [...fullNames, name]
 }
 
 function createEnumType({ fullName, values }: ProtoEnum): EnumType {

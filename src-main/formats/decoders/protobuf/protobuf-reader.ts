@@ -1,12 +1,14 @@
 // Decodes a Protobuf message with its schema into compact JSON. With `int32 id = 1`, the bytes 08 07 become `{"id":7}`.
-// Most messages have their fields in order, and are written out in a single pass. For all others, the values are first collected by field.
+// There are two paths. Most messages have their fields in the order of their numbers, and `#readInOrder` formats those in a single pass.
+// For all others, the values are first collected by field, then completed (lists closed, split messages merged), and then formatted.
 import { TextBudget } from '../avro/avro-cursor.ts'
 import { DecodeError, prependStep } from '../decoder.ts'
+import { hasFieldsInOrder, readShortTagNumber } from './field-order.ts'
 import { ProtobufBytes, classifyEncoding, type ProtobufTag } from './protobuf-bytes.ts'
 import { formatWellKnown, isWellKnown } from './well-known-types.ts'
 import { defaultText, enumText, readScalarJson } from './protobuf-scalars.ts'
 import type { ScalarType } from './proto-source.ts'
-import { fieldTypeName, type FieldType, type MessageType } from './proto-types.ts'
+import { type EnumType, fieldTypeName, type FieldType, type MessageType } from './proto-types.ts'
 import { bytesJson, memberNameJson } from '../value-text.ts'
 
 /** The same limit as in Google's readers. */
@@ -16,15 +18,6 @@ const varintWire = 0
 const fixed64Wire = 1
 const groupWire = 3
 const fixed32Wire = 5
-
-/** A tag is a varint: the field number, followed by three bits for the wire type. */
-const wireTypeBits = 3
-const wireTypeMask = 0b111
-/** Set in each byte of a varint except the last. The other seven bits hold the value. */
-const continuationBit = 0x80
-const varintBytesMax = 10
-/** Four bytes hold lengths below 256 MiB, which cannot overflow 32-bit arithmetic. */
-const shortLengthBytesMax = 4
 
 const mapKeyFieldNumber = 1
 const mapValueFieldNumber = 2
@@ -41,7 +34,7 @@ interface FieldState {
   /** The entries of a map, by the JSON of their keys. */
   entries?: Map<string, string>
   /** The byte ranges of a non-repeated message field. Protobuf merges its occurrences, so they are decoded together at the end. */
-  parts?: { readonly from: number; readonly to: number }[]
+  messageRanges?: { readonly from: number; readonly to: number }[]
 }
 
 /** The fields of one message that have been read so far. */
@@ -78,24 +71,9 @@ const appendMember = (text: string, key: string, value: string): string => `${te
 
 const closeObject = (text: string): string => (text === '' ? '{}' : `${text}}`)
 
-/** Returns the position after the value that starts at `from`. Infinity for a group, and for a varint or length that is unusually long. */
-function skipShortValue(bytes: Uint8Array, from: number, wireType: number): number {
-  if (wireType === fixed64Wire || wireType === fixed32Wire) return from + (wireType === fixed64Wire ? 8 : 4)
-  if (wireType === groupWire) return Number.POSITIVE_INFINITY
-  // What remains is a varint, or a length-delimited value, which starts with its length as a varint.
-  const bytesMax = wireType === varintWire ? varintBytesMax : shortLengthBytesMax
-  let length = 0
-  for (let at = from; at < bytes.length && at < from + bytesMax; at += 1) {
-    const byte = bytes[at] as number
-    length |= (byte & 0x7f) << (7 * (at - from))
-    if (byte < continuationBit) return at + 1 + (wireType === varintWire ? 0 : length)
-  }
-  return Number.POSITIVE_INFINITY
-}
-
 /** Reads messages with a schema, as compact JSON. Throws DecodeError. */
 export class ProtobufReader extends ProtobufBytes {
-  /** Limits the text that comes from the schema, since one byte may stand for a long name. */
+  /** Limits the text that comes from the schema, since one byte may stand for a long name. `claim` throws once the limit is exceeded. */
   readonly #textBudget: TextBudget
 
   /** All readers of the same value share one budget. */
@@ -108,7 +86,7 @@ export class ProtobufReader extends ProtobufBytes {
   /** Reads a message from the read position, `this.at`, up to the position `to`, and returns its JSON. */
   message(type: MessageType, to: number, depth: number): string {
     if (depth > depthMax) throw new DecodeError('nested too deeply')
-    if (!isWellKnown(type) && this.#isInOrder(type, to)) return this.#readInOrder(type, to, depth)
+    if (!isWellKnown(type) && hasFieldsInOrder(type, this.bytes, this.at, to)) return this.#readInOrder(type, to, depth)
     const fields = this.#collectFields(type, to, depth)
     for (const [number, state] of fields.known) this.#finishField(state, type.numbered(number) as FieldType, depth)
     return this.#formatWellKnown(type, fields, depth) ?? this.#formatFields(type, fields)
@@ -118,7 +96,7 @@ export class ProtobufReader extends ProtobufBytes {
   #readInOrder(type: MessageType, to: number, depth: number): string {
     let text = ''
     for (const field of type.byNumber) {
-      const value = this.#readOccurrences(field, to, depth) ?? this.#claimDefault(field)
+      const value = this.#readOccurrences(field, to, depth) ?? this.#formatDefault(field)
       if (value !== undefined) text = appendMember(text, field.key, value)
     }
     return closeObject(text)
@@ -127,53 +105,28 @@ export class ProtobufReader extends ProtobufBytes {
   /** Reads the consecutive occurrences of a field in a message that is in order. Undefined if the field is absent. */
   #readOccurrences(field: FieldType, to: number, depth: number): string | undefined {
     let values: string | undefined
-    // `#isInOrder` has checked that each tag is a single byte.
-    while (this.at < to && (this.bytes[this.at] as number) >> wireTypeBits === field.number) {
+    // `hasFieldsInOrder` has checked that each tag is a single byte.
+    while (this.at < to && readShortTagNumber(this.bytes[this.at] as number) === field.number) {
       const tag = this.tag()
       if (values === undefined) this.#textBudget.claim(field.key.length)
-      const element = this.#readElement(field, tag, depth)
+      const element = this.#readValueWithPath(field, tag, depth)
       values = values === undefined ? element : `${values},${element}`
     }
     return values !== undefined && field.isRepeated ? `[${values}]` : values
   }
 
   /** Returns the JSON to show for an absent field. Undefined if it has no default, or if the text budget has no room for it. */
-  #claimDefault({ key, implied: defaultJson }: FieldType): string | undefined {
-    return defaultJson !== undefined && this.#textBudget.spare(key.length + defaultJson.length) ? defaultJson : undefined
+  #formatDefault({ key, implied: defaultJson }: FieldType): string | undefined {
+    return defaultJson !== undefined && this.#textBudget.claimOptional(key.length + defaultJson.length) ? defaultJson : undefined
   }
 
-  #readElement(field: FieldType, tag: ProtobufTag, depth: number): string {
+  /** Like `#readValue`, but adds the field's name to the path of any error. */
+  #readValueWithPath(field: FieldType, tag: ProtobufTag, depth: number): string {
     try {
       return this.#readValue(field, tag, depth)
     } catch (error) {
       throw prependStep(error, field.name, fieldTypeName(field))
     }
-  }
-
-  /** Whether the message is complete, and has only known, unpacked fields in order. Oneofs and maps never count as in order. */
-  #isInOrder(type: MessageType, to: number): boolean {
-    const { bytes } = this
-    const fields = type.byNumber
-    let index = 0
-    let previousNumber = 0
-    let at = this.at
-    while (at < to) {
-      const tag = bytes[at] as number
-      const number = tag >> wireTypeBits
-      while (index < fields.length && (fields[index] as FieldType).number < number) index += 1
-      const field = fields[index]
-      // Only one-byte tags are handled here, which cover the field numbers 1 to 15.
-      if (tag >= continuationBit || number === 0) return false
-      // `index` only moves forward, so a field that is out of order is not found, just like an unknown one.
-      if (field?.number !== number || field.wireType !== (tag & wireTypeMask)) return false
-      const isDuplicate = number === previousNumber && !field.isRepeated
-      const isOneofOrMap = field.oneof !== undefined || field.keyType !== undefined
-      const isNumberDeclaredTwice = fields[index + 1]?.number === number
-      if (isDuplicate || isOneofOrMap || isNumberDeclaredTwice) return false
-      previousNumber = number
-      at = skipShortValue(bytes, at + 1, field.wireType)
-    }
-    return at === to
   }
 
   #collectFields(type: MessageType, to: number, depth: number): CollectedFields {
@@ -205,7 +158,7 @@ export class ProtobufReader extends ProtobufBytes {
   #formatFields(type: MessageType, { known, unknown }: CollectedFields): string {
     let text = ''
     for (const field of type.byNumber) {
-      const value = known.get(field.number)?.text ?? this.#claimDefault(field)
+      const value = known.get(field.number)?.text ?? this.#formatDefault(field)
       if (value !== undefined) text = appendMember(text, field.key, value)
     }
     if (unknown !== undefined)
@@ -221,8 +174,9 @@ export class ProtobufReader extends ProtobufBytes {
     if (field.keyType !== undefined) this.#readMapEntry(state, field, field.keyType, depth)
     else if (field.isRepeated) this.#readListElements(state, field, tag, depth)
     else if (hasMessageType(field)) {
-      state.parts ??= []
-      state.parts.push(this.pass(tag))
+      state.messageRanges ??= []
+      // `pass` skips the value and returns its byte range. It is not decoded yet, because a later occurrence may add to it.
+      state.messageRanges.push(this.pass(tag))
     } else state.text = this.#readValue(field, tag, depth)
   }
 
@@ -230,6 +184,7 @@ export class ProtobufReader extends ProtobufBytes {
   #readListElements(state: FieldState, field: FieldType, tag: ProtobufTag, depth: number): void {
     const isPacked = classifyEncoding(field, tag.wireType) === 'packed' && !hasMissingType(field)
     if (!isPacked) return this.#appendValue(state, this.#readValue(field, tag, depth))
+    // `end` reads the length prefix, and returns the position at which the value ends.
     const listEnd = this.end()
     while (this.at < listEnd) this.#appendValue(state, this.#readValue(field, tag, depth))
   }
@@ -264,20 +219,21 @@ export class ProtobufReader extends ProtobufBytes {
     if (field.isRepeated) state.text = `[${state.text}]`
     else if (state.entries !== undefined)
       state.text = `{${Array.from(state.entries, ([key, value]) => `${key}:${value}`).join(',')}}`
-    else if (state.parts !== undefined) state.text = this.#readParts(state.parts, field.type as MessageType, depth)
+    else if (state.messageRanges !== undefined)
+      state.text = this.#readNestedMessage(state.messageRanges, field.type as MessageType, depth)
   }
 
-  /** Joins the parts of a message that occurs several times, as Protobuf requires. */
-  #readParts(parts: NonNullable<FieldState['parts']>, type: MessageType, depth: number): string {
-    const [first] = parts
-    if (first !== undefined && parts.length === 1) {
+  /** Decodes a nested message from its byte ranges. If it occurs several times, they are concatenated, which merges the occurrences. */
+  #readNestedMessage(ranges: NonNullable<FieldState['messageRanges']>, type: MessageType, depth: number): string {
+    const [first] = ranges
+    if (first !== undefined && ranges.length === 1) {
       const resumeAt = this.at
       this.at = first.from
       const text = this.message(type, first.to, depth + 1)
       this.at = resumeAt
       return text
     }
-    const joinedBytes = Buffer.concat(parts.map(({ from, to }) => this.bytes.subarray(from, to)))
+    const joinedBytes = Buffer.concat(ranges.map(({ from, to }) => this.bytes.subarray(from, to)))
     return new ProtobufReader(joinedBytes, this.#textBudget).message(type, joinedBytes.length, depth + 1)
   }
 
@@ -285,8 +241,12 @@ export class ProtobufReader extends ProtobufBytes {
     const { type } = field
     if (typeof type === 'string') return readScalarJson(type, this)
     if (type.kind === 'missing') return `{"$missing":${JSON.stringify(type.name)},"value":${this.#readUntyped(tag)}}`
-    if (type.kind === 'message') return this.#readParts([this.pass(tag)], type, depth)
-    // The field is an enum, whose number is the low 32 bits of a varint, signed.
+    if (type.kind === 'message') return this.#readNestedMessage([this.pass(tag)], type, depth)
+    return this.#readEnum(type)
+  }
+
+  #readEnum(type: EnumType): string {
+    // The number is the low 32 bits of a varint, read as a signed integer.
     const varint = this.unsigned()
     const number = typeof varint === 'number' ? varint | 0 : Number(BigInt.asIntN(32, varint))
     const text = enumText(type, number)
@@ -297,7 +257,8 @@ export class ProtobufReader extends ProtobufBytes {
   #readMapEntry(state: FieldState, field: FieldType, keyType: ScalarType, depth: number): void {
     let key = defaultText(keyType)
     let value = defaultText(field.type)
-    this.forEachField(this.end(), tag => {
+    const entryEnd = this.end()
+    this.forEachField(entryEnd, tag => {
       if (tag.number === mapKeyFieldNumber) key = readScalarJson(keyType, this)
       else if (tag.number === mapValueFieldNumber) value = this.#readValue(field, tag, depth)
     })

@@ -42,9 +42,11 @@ export function parseProtobufBytes(text: string): Buffer | undefined {
   return isBase64 ? Buffer.from(digits, 'base64') : undefined
 }
 
+const littleEndian = true
+
 /**
  * Reads the next value as JSON. Throws DecodeError. `reader.end()` reads a length prefix, and returns where the value ends.
- * `reader.take(n)` skips n bytes, and returns where they start. Fixed-size numbers are little-endian.
+ * `reader.take(n)` skips n bytes, and returns where they start.
  */
 export function readScalarJson(type: ScalarType, reader: ProtobufBytes): string {
   switch (type) {
@@ -57,33 +59,38 @@ export function readScalarJson(type: ScalarType, reader: ProtobufBytes): string 
       return formatProtobufBytes(reader.part(valueEnd - reader.at))
     }
     case 'double':
-      return numberText(reader.view.getFloat64(reader.take(8), true))
+      return numberText(reader.view.getFloat64(reader.take(8), littleEndian))
     case 'float':
-      return numberText(shortestFloat32(reader.view.getFloat32(reader.take(4), true)))
+      return numberText(shortestFloat32(reader.view.getFloat32(reader.take(4), littleEndian)))
     case 'bool':
       return Number(reader.unsigned()) === 0 ? 'false' : 'true'
     case 'fixed32':
-      return String(reader.view.getUint32(reader.take(4), true))
+      return String(reader.view.getUint32(reader.take(4), littleEndian))
     case 'sfixed32':
-      return String(reader.view.getInt32(reader.take(4), true))
+      return String(reader.view.getInt32(reader.take(4), littleEndian))
     case 'fixed64':
-      return String(reader.view.getBigUint64(reader.take(8), true))
+      return String(reader.view.getBigUint64(reader.take(8), littleEndian))
     case 'sfixed64':
-      return String(reader.view.getBigInt64(reader.take(8), true))
+      return String(reader.view.getBigInt64(reader.take(8), littleEndian))
     default:
       return String(interpretVarint(type, reader.unsigned()))
   }
 }
 
-/** Converts an unsigned varint to a value of its type. If it is too long for the type, its upper bits are dropped, as in Google's readers. */
+/** Converts an unsigned varint to a value of its type. Bits that don't fit the type are dropped, as in Google's readers. */
 function interpretVarint(type: ScalarType, value: number | bigint): number | bigint {
-  if (type === 'sint32' || type === 'sint64') {
-    // These types are ZigZag-encoded: the lowest bit is the sign.
-    if (typeof value === 'number' && value < 2 ** 31) return (value >>> 1) ^ -(value & 1)
-    const wide = type === 'sint32' ? BigInt.asUintN(32, BigInt(value)) : BigInt(value)
-    return (wide >> 1n) ^ -(wide & 1n)
-  }
-  if (typeof value === 'number' && (value < 2 ** 31 || type.endsWith('64'))) return value
+  if (type === 'sint32' || type === 'sint64') return decodeZigzag(type, value)
   const bits = type.endsWith('32') ? 32 : 64
-  return type.startsWith('u') ? BigInt.asUintN(bits, BigInt(value)) : BigInt.asIntN(bits, BigInt(value))
+  // Most values fit their type as they are, and need no slow bigint arithmetic.
+  const fitsType = typeof value === 'number' && (bits === 64 || value < 2 ** 31)
+  if (fitsType) return value
+  const isUnsigned = type.startsWith('uint')
+  return isUnsigned ? BigInt.asUintN(bits, BigInt(value)) : BigInt.asIntN(bits, BigInt(value))
+}
+
+/** In zigzag encoding, the lowest bit is the sign: 0, 1, 2, 3 stand for 0, -1, 1, -2. Small values avoid bigints here too. */
+function decodeZigzag(type: 'sint32' | 'sint64', value: number | bigint): number | bigint {
+  if (typeof value === 'number' && value < 2 ** 31) return (value >>> 1) ^ -(value & 1)
+  const zigzag = type === 'sint32' ? BigInt.asUintN(32, BigInt(value)) : BigInt(value)
+  return (zigzag >> 1n) ^ -(zigzag & 1n)
 }

@@ -1,3 +1,5 @@
+// The decoder for Protobuf without a schema. It shows field numbers instead of names, and guesses the type of each value.
+// Many short byte sequences happen to be valid messages, so detection also requires small field numbers and a field with text.
 import { DecodeError } from '../decoder.ts'
 import { locateProtobufFields } from '../spans/protobuf-spans.ts'
 import { guessMessage } from './protobuf-guess.ts'
@@ -11,32 +13,33 @@ const firstFieldNumberMax = 15
 const wireTypeBits = 3
 const recognisedBytesMin = 4
 
-/** Matches a string value of at least three characters in the JSON of a guessed message. Bytes are strings that start with `0x`. */
+export const protobufTree = structuredDecoder({
+  name: 'protobuf',
+  recognise(bytes) {
+    if (bytes.length < recognisedBytesMin) return undefined
+    const firstFieldNumber = (bytes[0] as number) >> wireTypeBits
+    if (firstFieldNumber > firstFieldNumberMax) return undefined
+    const { text, numbers: fieldNumbers, hasText: hasTopLevelText } = guessMessage(bytes)
+    if (!hasTopLevelText || fieldNumbers.some(number => number > likelyFieldNumberMax)) return undefined
+    return { reason: `looks like Protobuf with the fields ${fieldNumbers.slice(0, 5).join(', ')} (no schema)`, text }
+  },
+  read: bytes => guessMessage(bytes).text,
+  spans: bytes => locateProtobufFields(bytes),
+})
+
+/** Matches a JSON string of three or more characters that is a value, as in `:"abc",`. Strings that start with `0x` are bytes. */
 const textValue = /[:[,]"(?!0x)[^"]{3,}"[,\]}]/
 
-/** Whether the bytes are a message with text at any depth, as in OpenTelemetry's OTLP. That is enough to suggest the decoder. */
+/**
+ * A weaker test than `recognise`, which is enough to suggest the decoder to the user. The text may be in a nested message, as in
+ * OpenTelemetry's OTLP.
+ */
 export function resemblesProtobuf(bytes: Uint8Array): boolean {
   try {
-    const { text, numbers } = guessMessage(bytes)
-    return numbers.every(number => number <= likelyFieldNumberMax) && textValue.test(text)
+    const { text: json, numbers: fieldNumbers } = guessMessage(bytes)
+    return fieldNumbers.every(number => number <= likelyFieldNumberMax) && textValue.test(json)
   } catch (error) {
     if (error instanceof DecodeError) return false
     throw error
   }
 }
-
-/** Protobuf without a schema: field numbers, and values of the most likely types. */
-export const protobufTree = structuredDecoder({
-  name: 'protobuf',
-  recognise(bytes) {
-    // Many short byte sequences are valid messages, so only those with a top-level text field and small field numbers are recognised.
-    if (bytes.length < recognisedBytesMin) return undefined
-    const firstFieldNumber = (bytes[0] as number) >> wireTypeBits
-    if (firstFieldNumber > firstFieldNumberMax) return undefined
-    const { text, numbers, hasText } = guessMessage(bytes)
-    if (!hasText || numbers.some(number => number > likelyFieldNumberMax)) return undefined
-    return { reason: `looks like Protobuf with the fields ${numbers.slice(0, 5).join(', ')} (no schema)`, text }
-  },
-  read: bytes => guessMessage(bytes).text,
-  spans: bytes => locateProtobufFields(bytes),
-})

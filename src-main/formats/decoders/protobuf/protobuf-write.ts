@@ -11,7 +11,7 @@ import { scalarWireType, type ScalarType } from './proto-source.ts'
 import type { EnumType, FieldType, MessageType } from './proto-types.ts'
 
 const depthMax = 100
-const wireTypes = { varint: 0, fixed64: 1, lengthDelimited: 2, startGroup: 3, endGroup: 4, fixed32: 5 } as const
+const wireTypes = { lengthDelimited: 2, startGroup: 3, endGroup: 4 } as const
 /** A map is encoded as repeated entry messages with these two field numbers. */
 const entryFieldNumbers = { key: 1, value: 2 } as const
 
@@ -38,14 +38,13 @@ function withFieldPath<T>(path: string, work: () => T): T {
     return work()
   } catch (error) {
     if (error instanceof DecodeError) throw error
-    throw new SchemaMismatch('Protobuf', `${path === '' ? '' : `field ${path}: `}${(error as Error).message}`)
+    return fail(path, (error as Error).message)
   }
 }
 
-const fail = (path: string, problem: string): never =>
-  withFieldPath(path, () => {
-    throw new Error(problem)
-  })
+function fail(path: string, problem: string): never {
+  throw new SchemaMismatch('Protobuf', path === '' ? problem : `field ${path}: ${problem}`)
+}
 
 function writeMessage(out: ProtobufOutput, type: MessageType, json: ExactJson, { path, depth }: FieldContext): void {
   if (depth > depthMax) fail(path, 'nested too deeply')
@@ -58,7 +57,7 @@ function writeMessage(out: ProtobufOutput, type: MessageType, json: ExactJson, {
     const field = type.named(name)
     const context = { path: joinPath(path, name), depth }
     if (field === undefined) writeUnknown(out, type, name, value, context.path)
-    else if (value !== null || takesNull(field)) {
+    else if (value !== null || acceptsNull(field)) {
       checkOneof(writtenFields, field, context.path)
       writtenFields.add(field)
       writeField(out, field, value, context)
@@ -86,12 +85,11 @@ function messageBytes(type: MessageType, json: ExactJson, context: FieldContext)
 }
 
 /** Whether JSON's null is a value of the field, as for `NullValue` and `Value`. For all other fields, null means that they are unset. */
-const takesNull = ({ type, isRepeated, keyType }: FieldType): boolean =>
-  typeof type === 'object' &&
-  'fullName' in type &&
-  !isRepeated &&
-  keyType === undefined &&
-  (type.fullName === nullValueName || type.fullName === 'google.protobuf.Value')
+function acceptsNull({ type, isRepeated, keyType }: FieldType): boolean {
+  const isListOrMap = isRepeated || keyType !== undefined
+  if (isListOrMap || typeof type === 'string' || type.kind === 'missing') return false
+  return type.fullName === nullValueName || type.fullName === 'google.protobuf.Value'
+}
 
 /** Rejects two fields of the same oneof, because a reader would keep only the last. */
 function checkOneof(writtenFields: ReadonlySet<FieldType>, field: FieldType, path: string): void {
@@ -103,15 +101,16 @@ function checkOneof(writtenFields: ReadonlySet<FieldType>, field: FieldType, pat
 
 /** Writes a field that the schema lacks. Its name in the JSON must be a field number. */
 function writeUnknown(out: ProtobufOutput, type: MessageType, name: string, json: ExactJson, path: string): void {
-  if (!/^[1-9]\d{0,8}$/.test(name)) return fail(path, `${type.fullName.split('.').at(-1)} has no such field`)
+  const isFieldNumber = /^[1-9]\d{0,8}$/.test(name)
+  if (!isFieldNumber) return fail(path, `${type.fullName.split('.').at(-1)} has no such field`)
   return withFieldPath(path, () => writeRaw(out, Number(name), json))
 }
 
 function writeField(out: ProtobufOutput, field: FieldType, json: ExactJson, context: FieldContext): void {
   if (field.keyType !== undefined) return writeMapEntries(out, field, field.keyType, json, context)
   if (!field.isRepeated) {
-    const hasPresence = field.implied === undefined
-    return hasPresence ? writeValue(out, field, json, context) : writeUnlessDefault(out, field, json, context)
+    const hasImplicitDefault = field.implied !== undefined
+    return hasImplicitDefault ? writeUnlessDefault(out, field, json, context) : writeValue(out, field, json, context)
   }
   if (!Array.isArray(json)) return fail(context.path, `${abbreviateJson(json)} is not a list`)
   const items = json as readonly ExactJson[]
@@ -119,7 +118,7 @@ function writeField(out: ProtobufOutput, field: FieldType, json: ExactJson, cont
   for (const [index, item] of items.entries()) writeValue(out, field, item, elementContext(context, index))
 }
 
-/** A field without presence is omitted if it has its default value, which readers fill in. */
+/** A plain field of proto3 is omitted if it has its default value, which readers fill in. */
 function writeUnlessDefault(out: ProtobufOutput, field: FieldType, json: ExactJson, context: FieldContext): void {
   const value = new ProtobufOutput()
   writeUntagged(value, field, json, context)
@@ -183,6 +182,7 @@ function writeUntagged(out: ProtobufOutput, { type, wireType }: FieldType, json:
   if (type.kind === 'enum') return withFieldPath(path, () => out.varint(BigInt.asUintN(64, BigInt(enumNumber(type, json)))))
   if (type.kind === 'missing') return fail(path, `no file defines its type ${type.name}`)
   const bytes = messageBytes(type, json, { path, depth: depth + 1 })
+  // A group is delimited by its tags, whereas any other message gets a length prefix.
   return wireType === wireTypes.startGroup ? out.raw(bytes) : out.sized(bytes)
 }
 
@@ -278,20 +278,23 @@ function unwrapRaw(json: ExactJson): { readonly marker?: string; readonly conten
   return { marker, content }
 }
 
-/** Writes a raw value with its tag. A list stands for a field that occurs several times. */
+/** Writes a field without a known type. A list stands for a field that occurs several times. */
 function writeRaw(out: ProtobufOutput, number: number, json: ExactJson): void {
-  for (const value of Array.isArray(json) ? (json as readonly ExactJson[]) : [json]) {
-    const { marker, content } = unwrapRaw(value)
-    if (marker === '$fixed64' || marker === '$fixed32') {
-      out.tag(number, marker === '$fixed64' ? wireTypes.fixed64 : wireTypes.fixed32)
-      writeScalar(out, marker === '$fixed64' ? 'fixed64' : 'fixed32', content)
-    } else if (marker === '$group') {
-      out.tag(number, wireTypes.startGroup)
-      out.raw(parseBytes(content))
-      out.tag(number, wireTypes.endGroup)
-    } else {
-      out.tag(number, typeof value === 'string' ? wireTypes.lengthDelimited : wireTypes.varint)
-      writeScalar(out, typeof value === 'string' ? 'bytes' : 'uint64', value)
-    }
+  const values = Array.isArray(json) ? (json as readonly ExactJson[]) : [json]
+  for (const value of values) writeRawValue(out, number, value)
+}
+
+/** Writes one value with its tag. The form of the JSON tells the wire type. */
+function writeRawValue(out: ProtobufOutput, number: number, json: ExactJson): void {
+  const writeAs = (type: ScalarType, value: ExactJson) => {
+    out.tag(number, scalarWireType(type))
+    writeScalar(out, type, value)
   }
+  const { marker, content } = unwrapRaw(json)
+  if (marker === '$fixed64') return writeAs('fixed64', content)
+  if (marker === '$fixed32') return writeAs('fixed32', content)
+  if (marker !== '$group') return writeAs(typeof json === 'string' ? 'bytes' : 'uint64', json)
+  out.tag(number, wireTypes.startGroup)
+  out.raw(parseBytes(content))
+  out.tag(number, wireTypes.endGroup)
 }

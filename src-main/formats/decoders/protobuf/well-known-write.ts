@@ -33,7 +33,7 @@ const parsers: ReadonlyMap<string, Parse> = new Map<string, Parse>([
 ])
 
 function timestamp(text: string): Fields {
-  const nanos = parseTimestamp(text, 1_000_000_000, false)
+  const nanos = parseTimestamp(text, 1_000_000_000, { isLocal: false })
   const fraction = ((nanos % 1_000_000_000n) + 1_000_000_000n) % 1_000_000_000n
   return fields(['seconds', Number((nanos - fraction) / 1_000_000_000n)], ['nanos', Number(fraction)])
 }

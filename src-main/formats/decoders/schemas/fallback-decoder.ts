@@ -8,27 +8,27 @@ import type { SchemaProblem } from './schemas.ts'
 /** Why the schema could not be fetched, `missing` if the registry does not have it, or undefined if it has not been requested yet. */
 type FailedLookup = SchemaProblem | 'missing' | undefined
 
-/** Unless the schema is known to exist, bytes that may be a number or UUID are shown as one. */
+/** If the registry has the schema, the bytes are shown as hex. Otherwise the id may be a coincidence, so other formats are tried first. */
 export function findFallbackDecoder(framing: Framing, lookup: FailedLookup, bytes: Uint8Array): Decoder {
-  const isKnownToExist = typeof lookup === 'object' && lookup.isRegistered
-  const numberDecoder = isKnownToExist ? undefined : findNumberOrUuidDecoder(bytes)
-  return numberDecoder ?? createHexDecoder(framing, lookup)
+  const schemaExists = typeof lookup === 'object' && lookup.isRegistered
+  if (schemaExists) return { ...hex, recognise: () => explainHex(framing, lookup) }
+  const numberDecoder = findNumberOrUuidDecoder(bytes)
+  if (numberDecoder !== undefined) return numberDecoder
+  // `recognise` returns the reason that users see, or undefined to leave the value to the other decoders.
+  return { ...hex, recognise: value => (hasNoDetectedFormat(value) ? explainHex(framing, lookup) : undefined) }
 }
 
-/** Shows hex, and explains why the schema is not available. Unless the schema is known to exist, any detected format takes precedence. */
-function createHexDecoder({ name, isInHeaders }: Framing, lookup: FailedLookup): Decoder {
-  if (typeof lookup === 'object') {
-    const schemaName = isInHeaders ? `${name} (named in the headers)` : name
-    const reason = `uses ${schemaName}, which could not be fetched: ${lookup.problem}`
-    return { ...hex, recognise: bytes => (lookup.isRegistered || hasNoDetectedFormat(bytes) ? reason : undefined) }
-  }
-  const problem = lookup === 'missing' ? `the registry has no ${name}` : `${name} has not been fetched yet`
-  return { ...hex, recognise: bytes => (hasNoDetectedFormat(bytes) ? `binary data; ${problem}` : undefined) }
+function explainHex({ name, isInHeaders }: Framing, lookup: FailedLookup): string {
+  if (lookup === 'missing') return `binary data; the registry has no ${name}`
+  if (lookup === undefined) return `binary data; ${name} has not been fetched yet`
+  const schemaName = isInHeaders ? `${name} (named in the headers)` : name
+  return `uses ${schemaName}, which could not be fetched: ${lookup.problem}`
 }
 
+/** Detection falls back to hex if it recognises no format. */
 const hasNoDetectedFormat = (bytes: Uint8Array): boolean => detectDecoder(bytes) === 'hex'
 
-/** An int64 or a UUID that begins with a zero byte looks like a framed value. Returns its decoder if the bytes may be one of these. */
+/** An int64 or a UUID that begins with a zero byte seems to have a schema id. Returns its decoder if the bytes may be one. */
 export function findNumberOrUuidDecoder(bytes: Uint8Array): Decoder | undefined {
   if (bytes[0] !== 0) return undefined
   const isWhole = true

@@ -24,7 +24,10 @@ export interface TopicSchemas {
 const noDecoders: readonly Decoder[] = []
 const noHeaders: RecordContext['headers'] = []
 
-/** The decoders of the schemas that may describe a part, the likeliest first. */
+/**
+ * Returns the decoders of the schemas that may describe a key or value, the likeliest first. The schema may come from the registry, from
+ * AWS Glue, or from the schema folder.
+ */
 export function findSchemaDecoders(
   sources: TopicSchemas,
   part: 'key' | 'value' | 'header',
@@ -36,9 +39,11 @@ export function findSchemaDecoders(
   if (hasInternalDecoder(topic)) return findInternalDecoders(topic, part, context?.key ?? null)
   const framing = detectFraming(sources, part, bytes, context)
   const lookup = framing === undefined ? undefined : schemas?.get(framing.schema)
-  const registryDecoder = framing === undefined ? undefined : framedDecoderOrReason(framing, lookup, bytes, local?.message)
+  const registryDecoder = framing === undefined ? undefined : createRegistryDecoder(framing, lookup, bytes, local?.message)
+  // A local file is found by the fingerprint of Avro's single-object encoding, or else because it is named after the topic.
   const localDecoder = local?.ofFingerprint(bytes) ?? local?.ofTopic(topic, part)
   const awsGlueDecoder = glueDecoder(bytes, topic, sources.glue, localDecoder)
+  // Glue's decoder falls back to the local one by itself, after removing Glue's header.
   if (awsGlueDecoder !== undefined) return [awsGlueDecoder]
   if (registryDecoder === undefined && localDecoder === undefined) return noDecoders
   // Without its schema, the registry's decoder is only a fallback, so a local schema comes first.
@@ -49,12 +54,12 @@ export function findSchemaDecoders(
 /** In internal topics such as `__consumer_offsets`, the key determines the format of the value. */
 function findInternalDecoders(topic: string, part: 'key' | 'value', key: Uint8Array | null): readonly Decoder[] {
   if (part === 'value' && key === null) return noDecoders
-  const keyOfValue = part === 'value' ? key : null
-  const decoder = internalDecoder(topic, keyOfValue)
+  // Without a key, `internalDecoder` returns the decoder for the keys themselves.
+  const decoder = internalDecoder(topic, part === 'key' ? null : key)
   return decoder === undefined ? noDecoders : [decoder]
 }
 
-/** Assumes that subjects are named after the topic, which is the default of producers. */
+/** Returns how a key or value seems to refer to a schema in the registry. Undefined if it doesn't, or if no registry is configured. */
 export function detectFraming(
   sources: TopicSchemas,
   part: 'key' | 'value' | 'header',
@@ -80,7 +85,7 @@ export function isNamedInHeaders(
 }
 
 /** If the schema is invalid, returns a decoder that shows hex and gives the error as the reason. */
-function framedDecoderOrReason(
+function createRegistryDecoder(
   framing: Framing,
   lookup: SchemaLookup,
   bytes: Uint8Array,
@@ -97,6 +102,6 @@ function framedDecoderOrReason(
 const plausibleIdMax = 10_000_000
 
 export function hasPlausibleId(bytes: Uint8Array): boolean {
-  const id = framedSchemaId(bytes) ?? 0
-  return id > 0 && id < plausibleIdMax
+  const id = framedSchemaId(bytes)
+  return id !== undefined && id > 0 && id < plausibleIdMax
 }

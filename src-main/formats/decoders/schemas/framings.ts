@@ -34,22 +34,6 @@ const idMax = 2_147_483_647
 /** In Confluent's header, this first byte means that the 16 bytes of a GUID follow. */
 export const guidMagicByte = 1
 const guidPrefixBytes = 17
-/** A Protobuf message starts with a tag, and the smallest tag is that of field 1 with wire type 0. */
-export const protobufTagMin = 8
-/** The tag of field 1 with the length-delimited wire type. It is the second byte of Apicurio's message name (see `readMessageName`). */
-export const messageNameTag = 0x0a
-/** In Apicurio's message name, the tag and the length of the name take one byte each. */
-export const tagAndLengthBytes = 2
-const oneByteVarintMax = 127
-
-const readUint32 = (bytes: Uint8Array, at: number): number =>
-  (bytes[at] as number) * 0x1_00_00_00 +
-  (((bytes[at + 1] as number) << 16) | ((bytes[at + 2] as number) << 8) | (bytes[at + 3] as number))
-
-/** Exact up to 2^53, which no registry reaches. */
-const readUint64 = (bytes: Uint8Array, at: number): number => readUint32(bytes, at) * 2 ** 32 + readUint32(bytes, at + 4)
-
-const isValidId = (id: number): boolean => id > 0 && id <= idMax
 
 /** The schema id at the start of a value in the Confluent wire format (a zero byte and four bytes of id); undefined for other bytes. */
 export const framedSchemaId = (bytes: Uint8Array): number | undefined =>
@@ -65,6 +49,7 @@ export function readFraming(
 ): Framing | undefined {
   const mayHavePrefix = bytes[0] === 0
   if (!mayHavePrefix && !hasEnvelopeHeader(part, headers)) return undefined
+  // The subject is assumed to be named after the topic, which is the default of producers.
   const subject = `${topic}-${part}`
   return readHeaderFraming(part, headers, subject, hasGlobalIds) ?? readPrefixFraming(bytes, subject, hasGlobalIds)
 }
@@ -81,6 +66,7 @@ export function readPrefixFraming(bytes: Uint8Array, subject: string, hasGlobalI
     return {
       kind: 'confluent',
       id: { kind: 'id', value: String(id) },
+      // In Apicurio, the number may be a content id or a global id, so the key is marked to try both.
       schema: hasGlobalIds ? eitherIdKey(idKey(id, subject)) : idKey(id, subject),
       name: `schema ${id}`,
       isInHeaders: false,
@@ -104,17 +90,20 @@ const mayHaveLongId = (bytes: Uint8Array, shortId: number, hasGlobalIds: boolean
   hasGlobalIds && shortId === 0 && bytes.length > longPrefixBytes
 
 /**
- * Returns the size of what looks like the prefix of a registry, or 0. No schema confirms the prefix here, so the id must be below 2^24:
- * of its last four bytes, the first must be zero.
+ * Returns the size of the prefix that seems to name a schema, or 0 if there is none. The id is not looked up here, so the test is stricter
+ * than in `readPrefixFraming`: only ids below 2^24 count.
  */
 export function measurePrefix(bytes: Uint8Array, hasGlobalIds: boolean): number {
   if (hasGlueHeader(bytes)) return glueHeaderBytes
   const id = framedSchemaId(bytes)
-  if (id === undefined || bytes[1] !== 0) return 0
-  const hasLongId = mayHaveLongId(bytes, id, hasGlobalIds) && bytes[prefixBytes] === 0
+  if (id === undefined || id >= unconfirmedIdLimit) return 0
+  const hasLongId = mayHaveLongId(bytes, id, hasGlobalIds) && readUint64(bytes, 1) < unconfirmedIdLimit
   return hasLongId ? longPrefixBytes : prefixBytes
 }
 
+const unconfirmedIdLimit = 2 ** 24
+
+/** Whether the record has one of Confluent's or Apicurio's headers that describe the schema of this part. */
 export function hasEnvelopeHeader(part: 'key' | 'value', headers: readonly LogHeader[]): boolean {
   for (const { name } of headers) if (findEnvelopePart(name) === part) return true
   return false
@@ -212,7 +201,7 @@ function readApicurioId(
   }
 }
 
-/** Adds Apicurio's further headers to an envelope, which describes all that is needed to write a value in the same way again. */
+/** Copies Apicurio's headers other than the id, such as the Java class, into the envelope, so that an edited value keeps them. */
 export function withTextHeaders(envelope: Envelope, part: 'key' | 'value', headers: readonly LogHeader[]): Envelope {
   if (envelope.framing !== 'apicurio-headers') return envelope
   const { avroEncoding, javaClass, message } = envelopeHeaders[part]
@@ -222,6 +211,14 @@ export function withTextHeaders(envelope: Envelope, part: 'key' | 'value', heade
   })
   return { ...envelope, headers: textHeaders }
 }
+
+/** A Protobuf message starts with a tag, and the smallest tag is that of field 1 with wire type 0. */
+export const protobufTagMin = 8
+/** The tag of field 1 with the length-delimited wire type. It is the second byte of Apicurio's message name. */
+export const messageNameTag = 0x0a
+/** In Apicurio's message name, the tag and the length of the name take one byte each. */
+export const tagAndLengthBytes = 2
+const oneByteVarintMax = 127
 
 /**
  * Reads the message name that Apicurio puts before a Protobuf value. It is a small message of its own, preceded by its length. For `Order`,
@@ -236,3 +233,13 @@ export function readMessageName(bytes: Uint8Array): { readonly name: string; rea
   const nameEnd = 1 + length
   return { name: utf8.decode(bytes.subarray(nameEnd - nameLength, nameEnd)), messageBytes: bytes.subarray(nameEnd) }
 }
+
+/** Reads a big-endian number. The first byte is multiplied, because shifting it could make the result negative. */
+const readUint32 = (bytes: Uint8Array, at: number): number =>
+  (bytes[at] as number) * 0x1_00_00_00 +
+  (((bytes[at + 1] as number) << 16) | ((bytes[at + 2] as number) << 8) | (bytes[at + 3] as number))
+
+/** Exact up to 2^53, which no registry reaches. */
+const readUint64 = (bytes: Uint8Array, at: number): number => readUint32(bytes, at) * 2 ** 32 + readUint32(bytes, at + 4)
+
+const isValidId = (id: number): boolean => id > 0 && id <= idMax

@@ -6,7 +6,8 @@
 import type { Envelope } from '../../../contract/envelope.ts'
 import { DecodeError } from '../decoder.ts'
 import type { MessageType } from '../protobuf/proto-types.ts'
-import { readMessageIndexes, type RegisteredMessages } from '../protobuf/protobuf-typed.ts'
+import { readMessageIndexes } from '../protobuf/message-indexes.ts'
+import type { RegisteredMessages } from '../protobuf/protobuf-typed.ts'
 import { type Framing, protobufTagMin, readMessageName } from './framings.ts'
 
 export interface IdentifiedMessage {
@@ -36,10 +37,10 @@ export function identifyMessage(messages: RegisteredMessages, framing: Framing, 
     return { type, messageBytes: payload, naming: 'header' }
   }
   if (!hasMessageIndexes(framing, payload))
-    return { type: messages.at(firstMessagePath), messageBytes: payload, path: firstMessagePath, naming: 'none' }
+    return { type: messages.findByIndexes(firstMessagePath), messageBytes: payload, path: firstMessagePath, naming: 'none' }
   const { path, size } = readMessageIndexes(indexesInHeader ?? payload)
   const messageBytes = indexesInHeader === undefined ? payload.subarray(size) : payload
-  return { type: messages.at(path, messageBytes), messageBytes, path, naming: 'indexes' }
+  return { type: messages.findByIndexes(path, messageBytes), messageBytes, path, naming: 'indexes' }
 }
 
 function hasMessageIndexes({ kind, messageIndexes: indexesInHeader }: Framing, payload: Uint8Array): boolean {
@@ -54,7 +55,7 @@ function hasMessageIndexes({ kind, messageIndexes: indexesInHeader }: Framing, p
 
 /** Looks for the name in the package of the schema's first message, and then as a full name. */
 function findMessageByName(messages: RegisteredMessages, name: string): MessageType | undefined {
-  const { types, fullName } = messages.at(firstMessagePath)
+  const { types, fullName } = messages.findByIndexes(firstMessagePath)
   const nameInPackage = fullName.replace(/[^.]*$/, name)
   return types.message(nameInPackage) ?? types.message(name)
 }

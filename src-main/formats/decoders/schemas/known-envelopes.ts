@@ -2,7 +2,7 @@
 // around the payload to name its schema: a prefix, such as Confluent's zero byte and id, or headers, such as `apicurio.value.globalId`.
 //
 // The cache is a trie of bytes, so that a lookup allocates nothing. The path to an envelope has three parts:
-// 1. for each envelope header: the index of its name plus 1, the length of its value, and the value;
+// 1. for each envelope header: a code for its name, starting at 1, the length of its value, and the value;
 // 2. a zero (`endOfHeaders`);
 // 3. the prefix.
 // For example, Avro with Confluent's schema id 5 and no envelope headers has the path `00` + `00 00 00 00 05`.
@@ -12,6 +12,7 @@ import { envelopeHeaders } from '../../../contract/envelope.ts'
 import { hasBytes } from '../../json/json-bytes.ts'
 import type { LogHeader } from '../../log-record.ts'
 import type { Decoder, SharedLayout } from '../decoder.ts'
+import { ByteTrie, noNode, rootNode } from './byte-trie.ts'
 import { messageNameTag, protobufTagMin, tagAndLengthBytes } from './framings.ts'
 import type { SchemaKey } from './schema-keys.ts'
 import { springHeaderName } from './spring-header.ts'
@@ -21,37 +22,33 @@ import { glueUncompressed, glueVersionByte, glueZlib } from './write-envelope.ts
 export interface KnownEnvelope {
   /** The type of the payload, and the position at which it starts. */
   readonly layout: SharedLayout
-  /** Use it only for the text of a value, not for its envelope or validation. */
+  /** Only produces text. It has no `envelope` or `check` method. */
   readonly decoder: Decoder
-  readonly registry: 'schemas' | 'glue'
+  /** Which registry has the schema. */
+  readonly registry: 'schema-registry' | 'glue'
   readonly schema: SchemaKey
   readonly isInHeaders: boolean
   readonly headers: readonly LogHeader[]
 }
 
-/** A node takes 512 bytes. Envelopes beyond the limit are resolved for each record. */
-const nodesMax = 16_384
+/** A header's length must fit into one byte of the path. */
 const headerBytesMax = 255
-/** A node has one edge for each value of a byte. */
-const edgesPerNode = 256
-/** The result of a failed step. All its edges lead back to itself, so a lookup need not check after each step. */
-const noNode = 0
-const root = 1
 const endOfHeaders = 0
 
 /** The envelopes seen so far in either the keys or the values of a topic. */
 export class KnownEnvelopes {
-  readonly #headerNames: readonly string[]
-  readonly #encodedHeaderNames: readonly Uint8Array[]
-  /** The child of a node for a byte is at `node * edgesPerNode + byte`. */
-  #edges = new Uint16Array(2 * edgesPerNode)
-  /** The envelope that ends at each node, if any. The first two are for `noNode` and `root`. */
-  readonly #envelopes: (KnownEnvelope | undefined)[] = [undefined, undefined]
+  readonly #trie = new ByteTrie<KnownEnvelope>()
+  /** The code that stands for each envelope header's name in a path. */
+  readonly #codesByName: ReadonlyMap<string, number>
+  /** The same codes with the names as bytes, for records that are still in their batch. */
+  readonly #encodedNames: readonly { readonly name: Uint8Array; readonly code: number }[]
+  /** Reused for all records of a batch. */
   #varints = new VarintReader(new Uint8Array(0), 0, 0)
 
   constructor(part: 'key' | 'value') {
-    this.#headerNames = [...Object.values(envelopeHeaders[part]), ...(part === 'value' ? [springHeaderName] : [])]
-    this.#encodedHeaderNames = this.#headerNames.map(name => Buffer.from(name))
+    const names = [...Object.values(envelopeHeaders[part]), ...(part === 'value' ? [springHeaderName] : [])]
+    this.#codesByName = new Map(names.map((name, index) => [name, index + 1]))
+    this.#encodedNames = Array.from(this.#codesByName, ([name, code]) => ({ name: Buffer.from(name), code }))
   }
 
   /** Remembers the envelope of a key or value. Does nothing if an envelope header is null or too long, or if the trie is full. */
@@ -59,77 +56,79 @@ export class KnownEnvelopes {
     const path: number[] = []
     const headers: LogHeader[] = []
     for (const { name, value } of allHeaders) {
-      if (!this.#headerNames.includes(name)) continue
+      const nameCode = this.#codesByName.get(name)
+      if (nameCode === undefined) continue
       if (value === null || value.length > headerBytesMax) return
-      path.push(this.#headerNames.indexOf(name) + 1, value.length, ...value)
+      path.push(nameCode, value.length, ...value)
       headers.push({ name, value: Buffer.from(value) })
     }
-    path.push(endOfHeaders, ...bytes.subarray(0, envelope.layout.start))
-    if (this.#envelopes.length + path.length > nodesMax) return
-    let node = root
-    for (const byte of path) node = this.#followOrAdd(node, byte)
-    this.#envelopes[node] ??= { ...envelope, headers }
+    const prefix = bytes.subarray(0, envelope.layout.start)
+    this.#trie.add([...path, endOfHeaders, ...prefix], { ...envelope, headers })
   }
 
   find(bytes: Uint8Array, headers: readonly LogHeader[]): KnownEnvelope | undefined {
-    if (this.#isEmpty) return undefined
-    let node = root
+    if (this.#trie.isEmpty) return undefined
+    let node = rootNode
     for (const { name, value } of headers) {
-      const index = this.#headerNames.indexOf(name)
-      if (index < 0) continue
+      const nameCode = this.#codesByName.get(name)
+      if (nameCode === undefined) continue
       if (value === null) return undefined
-      node = this.#followHeader(node, index, value, 0, value.length)
+      node = this.#followHeader(node, nameCode, value, 0, value.length)
     }
-    return this.#findPrefix(node, bytes, 0, bytes.length)
+    return this.#findByPrefix(node, bytes, 0, bytes.length)
   }
 
   /** Like `find`, for a record that is still in its batch. `from` and `to` delimit its key or value. Throws CorruptRecords. */
   findInBatch(cursor: RecordCursor, from: number, to: number): KnownEnvelope | undefined {
-    if (this.#isEmpty) return undefined
-    return this.#findPrefix(cursor.headerCount === 0 ? root : this.#followBatchHeaders(cursor), cursor.bytes, from, to)
+    if (this.#trie.isEmpty) return undefined
+    const nodeAfterHeaders = cursor.headerCount === 0 ? rootNode : this.#followBatchHeaders(cursor)
+    return this.#findByPrefix(nodeAfterHeaders, cursor.bytes, from, to)
   }
 
   /** Whether the record at the cursor has a header that may name a schema. Throws CorruptRecords. */
-  hasHeaders(cursor: RecordCursor): boolean {
-    return cursor.headerCount > 0 && this.#followBatchHeaders(cursor) !== root
+  hasSchemaHeader(cursor: RecordCursor): boolean {
+    // Any envelope header leads away from the root, even if it is not in the trie.
+    return cursor.headerCount > 0 && this.#followBatchHeaders(cursor) !== rootNode
   }
 
-  get #isEmpty(): boolean {
-    return this.#envelopes.length === root + 1
-  }
-
-  /** Parses the record's headers in the batch, and returns the node that its envelope headers lead to: `root` if it has none. */
-  #followBatchHeaders({ bytes, headersAt, headerCount, end }: RecordCursor): number {
+  /**
+   * Follows the envelope headers of a record in its batch, and returns the node that they lead to. In Kafka's record format, a header is
+   * its name and its value, each preceded by its length as a varint. A negative length means null.
+   */
+  #followBatchHeaders({ bytes, headersAt, headerCount, end: recordEnd }: RecordCursor): number {
     if (this.#varints.bytes !== bytes) this.#varints = new VarintReader(bytes, 0, bytes.length)
     const varints = this.#varints
     varints.at = headersAt
-    let node = root
+    let node = rootNode
     for (let headersLeft = headerCount; headersLeft > 0; headersLeft -= 1) {
       const nameLength = varints.next()
       if (nameLength < 0) return noNode
-      const nameIndex = this.#findHeaderName(bytes, varints.at, nameLength)
+      const nameCode = this.#findNameCode(bytes, varints.at, varints.at + nameLength)
       varints.at += nameLength
       const valueLength = varints.next()
       const valueFrom = varints.at
       varints.at += Math.max(0, valueLength)
-      if (varints.at > end) return noNode
-      const isEnvelopeHeader = nameIndex >= 0
+      if (varints.at > recordEnd) return noNode
+      if (nameCode === undefined) continue
       const isNullValue = valueLength < 0
-      if (isEnvelopeHeader) node = isNullValue ? noNode : this.#followHeader(node, nameIndex, bytes, valueFrom, varints.at)
+      node = isNullValue ? noNode : this.#followHeader(node, nameCode, bytes, valueFrom, varints.at)
     }
     return node
   }
 
-  #findHeaderName(bytes: Uint8Array, from: number, length: number): number {
-    for (let index = 0; index < this.#encodedHeaderNames.length; index += 1)
-      if (hasBytes(bytes, from, from + length, this.#encodedHeaderNames[index] as Uint8Array)) return index
-    return -1
+  /** Returns undefined unless the range of bytes is the name of an envelope header. */
+  #findNameCode(bytes: Uint8Array, from: number, to: number): number | undefined {
+    for (const { name, code } of this.#encodedNames) if (hasBytes(bytes, from, to, name)) return code
+    return undefined
   }
 
-  #followHeader(start: number, nameIndex: number, bytes: Uint8Array, from: number, to: number): number {
-    if (to - from > headerBytesMax) return noNode
-    let node = this.#follow(this.#follow(start, nameIndex + 1), to - from)
-    for (let at = from; at < to; at += 1) node = this.#follow(node, bytes[at] as number)
+  /** Follows one header, whose value is the range of bytes between `from` and `to`. */
+  #followHeader(startNode: number, nameCode: number, bytes: Uint8Array, from: number, to: number): number {
+    const valueLength = to - from
+    if (valueLength > headerBytesMax) return noNode
+    let node = this.#trie.follow(startNode, nameCode)
+    node = this.#trie.follow(node, valueLength)
+    for (let at = from; at < to; at += 1) node = this.#trie.follow(node, bytes[at] as number)
     return node
   }
 
@@ -137,47 +136,30 @@ export class KnownEnvelopes {
    * Follows the first bytes of the key or value until an envelope ends. At least one byte of payload must remain, because bytes without
    * a payload may be a number that only looks like a schema id.
    */
-  #findPrefix(afterHeaders: number, bytes: Uint8Array, from: number, to: number): KnownEnvelope | undefined {
-    let node = this.#follow(afterHeaders, endOfHeaders)
+  #findByPrefix(nodeAfterHeaders: number, bytes: Uint8Array, from: number, to: number): KnownEnvelope | undefined {
+    let node = this.#trie.follow(nodeAfterHeaders, endOfHeaders)
     for (let at = from; at < to && node !== noNode; at += 1) {
-      const envelope = this.#envelopes[node]
-      const hasMatchedPrefix = at > from
-      if (envelope !== undefined && (hasMatchedPrefix || !mayHavePrefix(envelope, bytes, from))) return envelope
-      node = this.#follow(node, bytes[at] as number)
+      const envelope = this.#trie.get(node)
+      if (envelope !== undefined) {
+        // An envelope that consists only of headers does not apply to a value that has a prefix as well.
+        const isOnlyHeaders = at === from
+        if (!isOnlyHeaders || !mayHavePrefix(envelope, bytes, from)) return envelope
+      }
+      node = this.#trie.follow(node, bytes[at] as number)
     }
     return undefined
   }
-
-  #follow(node: number, byte: number): number {
-    return this.#edges[node * edgesPerNode + byte] as number
-  }
-
-  #followOrAdd(node: number, byte: number): number {
-    const existingChild = this.#follow(node, byte)
-    if (existingChild !== noNode) return existingChild
-    const newChild = this.#envelopes.push(undefined) - 1
-    const isFull = newChild * edgesPerNode === this.#edges.length
-    if (isFull) {
-      const largerEdges = new Uint16Array(this.#edges.length * 2)
-      largerEdges.set(this.#edges)
-      this.#edges = largerEdges
-    }
-    this.#edges[node * edgesPerNode + byte] = newChild
-    return newChild
-  }
 }
 
-/**
- * Even if headers name the schema, a value may start with the header of AWS Glue, or with the indexes or the name of its Protobuf message.
- * An envelope that was cached without a prefix does not apply to such a value.
- */
+/** Even if headers name the schema, a value may start with the header of AWS Glue, or with the indexes or name of its Protobuf message. */
 function mayHavePrefix({ layout }: KnownEnvelope, bytes: Uint8Array, from: number): boolean {
   const firstByte = bytes[from] as number
   const secondByte = bytes[from + 1]
   const mayBeGlueHeader = firstByte === glueVersionByte && (secondByte === glueUncompressed || secondByte === glueZlib)
   if (layout.format === 'avro') return mayBeGlueHeader
-  const startsWithTag = firstByte >= protobufTagMin
+  // Message indexes start with a small count, which is below the tag of any field.
+  const mayBeMessageIndexes = firstByte < protobufTagMin
   // Apicurio's message name starts with its total length, a tag, and the length of the name.
   const mayBeMessageName = secondByte === messageNameTag && bytes[from + 2] === firstByte - tagAndLengthBytes
-  return !startsWithTag || mayBeMessageName
+  return mayBeMessageIndexes || mayBeMessageName
 }

@@ -4,7 +4,7 @@
 import type { Envelope } from '../../../contract/envelope.ts'
 import { singleObjectFingerprint } from '../avro/avro-fingerprint.ts'
 import { type Decoder, DecodeError, SchemaMismatch, type ValueLayout } from '../decoder.ts'
-import { readMessageIndexes } from '../protobuf/protobuf-typed.ts'
+import { readMessageIndexes } from '../protobuf/message-indexes.ts'
 import type { SpanTree } from '../spans/span-tree.ts'
 import { structuredDecoder } from '../structured.ts'
 import { framedSchemaId, prefixBytes } from './framings.ts'
@@ -13,37 +13,49 @@ import { framedSchemaId, prefixBytes } from './framings.ts'
 export const fingerprintBytes = 10
 
 /** How to read the payloads of one schema. */
-interface BareFormat {
+interface PayloadFormat {
   readonly name: 'avro' | 'protobuf'
-  readonly read: (bytes: Uint8Array) => string
+  /** Returns the JSON of a payload. Throws if it does not match the schema. */
+  readonly read: (payload: Uint8Array) => string
+  /** Returns the byte range of each field. `bytes` is the whole value, and the payload starts at `from`. */
   readonly spans: (bytes: Uint8Array, from: number) => SpanTree
+  /** Returns the payload's type together with its start, for rewriting the value in place. */
   readonly layout: (bytes: Uint8Array, start: number) => ValueLayout
   /** Returns the name of the payload's schema, under which its encoder is found. */
-  readonly nameSchema: (bytes: Uint8Array) => string
+  readonly findSchemaName: (bytes: Uint8Array) => string
+  /** Only an Avro schema has one. */
   readonly fingerprint?: bigint
   /** Measures Protobuf's message indexes, which are between Confluent's schema id and the payload. */
-  readonly indexBytes?: (bytes: Uint8Array) => number
+  readonly measureIndexes?: (bytes: Uint8Array) => number
   /** Whether decodable bytes are likely to be of this schema. Used only for automatic detection. */
-  readonly isLikely?: (bytes: Uint8Array) => boolean
+  readonly isLikelyMatch?: (bytes: Uint8Array) => boolean
 }
+
+type Form = 'single-object' | 'bare' | 'confluent'
 
 interface DecodedValue {
   readonly text: string
-  /** Is appended to the reason that users see. Empty for a bare payload. */
-  readonly prefixNote: string
+  readonly form: Form
   readonly payloadStart: number
 }
 
+/** Appended to the reason that users see. */
+const formNotes: Readonly<Record<Form, string>> = {
+  'single-object': ', after its fingerprint',
+  bare: '',
+  confluent: ', after a 5-byte header',
+}
+
 /** `path` is the schema's file, as shown to users. */
-export function localDecoder(path: string, format: BareFormat): Decoder {
-  const { name, spans, layout, isLikely } = format
+export function localDecoder(path: string, format: PayloadFormat): Decoder {
+  const { name, spans, layout, isLikelyMatch } = format
   const decode = (bytes: Uint8Array) => decodeAnyForm(path, format, bytes)
   const decoder = structuredDecoder({
     name,
     recognise(bytes) {
-      const { text, prefixNote, payloadStart } = decode(bytes)
-      if (isLikely?.(bytes.subarray(payloadStart)) === false) return undefined
-      return { reason: `${name === 'avro' ? 'Avro' : 'Protobuf'}, schema ${path}${prefixNote}`, text }
+      const { text, form, payloadStart } = decode(bytes)
+      if (isLikelyMatch?.(bytes.subarray(payloadStart)) === false) return undefined
+      return { reason: `${name === 'avro' ? 'Avro' : 'Protobuf'}, schema ${path}${formNotes[form]}`, text }
     },
     read: bytes => decode(bytes).text,
     spans: bytes => spans(bytes, decode(bytes).payloadStart),
@@ -55,23 +67,22 @@ export function localDecoder(path: string, format: BareFormat): Decoder {
       const isRecognised = decoder.recognise(bytes, isWhole) !== undefined
       return isRecognised ? layout(bytes, decode(bytes).payloadStart) : undefined
     },
-    envelope: bytes => readEnvelope(format, bytes, decode(bytes).payloadStart),
+    envelope: bytes => readEnvelope(format, bytes, decode(bytes)),
   }
 }
 
 /** Throws if the bytes match the schema in none of the three forms. */
-function decodeAnyForm(path: string, { read, indexBytes }: BareFormat, bytes: Uint8Array): DecodedValue {
+function decodeAnyForm(path: string, { read, measureIndexes }: PayloadFormat, bytes: Uint8Array): DecodedValue {
   if (singleObjectFingerprint(bytes) !== undefined) {
-    const textOrError = attempt(() => read(bytes.subarray(fingerprintBytes)))
-    if (typeof textOrError === 'string')
-      return { text: textOrError, prefixNote: ', after its fingerprint', payloadStart: fingerprintBytes }
+    const textOrError = readOrCatch(() => read(bytes.subarray(fingerprintBytes)))
+    if (typeof textOrError === 'string') return { text: textOrError, form: 'single-object', payloadStart: fingerprintBytes }
   }
-  const bareTextOrError = attempt(() => read(bytes))
-  if (typeof bareTextOrError === 'string') return { text: bareTextOrError, prefixNote: '', payloadStart: 0 }
+  const bareTextOrError = readOrCatch(() => read(bytes))
+  if (typeof bareTextOrError === 'string') return { text: bareTextOrError, form: 'bare', payloadStart: 0 }
   if (framedSchemaId(bytes) === undefined)
     throw new DecodeError(`does not match the schema in ${path}: ${describeError(bareTextOrError)}`)
-  const payloadStart = prefixBytes + (indexBytes?.(bytes.subarray(prefixBytes)) ?? 0)
-  return { text: read(bytes.subarray(payloadStart)), prefixNote: ', after a 5-byte header', payloadStart }
+  const payloadStart = prefixBytes + (measureIndexes?.(bytes.subarray(prefixBytes)) ?? 0)
+  return { text: read(bytes.subarray(payloadStart)), form: 'confluent', payloadStart }
 }
 
 /**
@@ -79,25 +90,25 @@ function decodeAnyForm(path: string, { read, indexBytes }: BareFormat, bytes: Ui
  * another schema, because a payload of this schema must not be written with that fingerprint.
  */
 function readEnvelope(
-  { name, nameSchema, fingerprint }: BareFormat,
+  { name, findSchemaName, fingerprint }: PayloadFormat,
   bytes: Uint8Array,
-  payloadStart: number,
+  { form, payloadStart }: DecodedValue,
 ): Envelope | undefined {
-  const localSchema = nameSchema(bytes.subarray(payloadStart))
+  const localSchema = findSchemaName(bytes.subarray(payloadStart))
   const schemaFields = { format: name === 'avro' ? 'AVRO' : 'PROTOBUF', localSchema } as const
-  if (payloadStart === 0) return { framing: 'bare', ...schemaFields }
-  const id = framedSchemaId(bytes)
-  if (id === undefined) {
+  if (form === 'bare') return { framing: 'bare', ...schemaFields }
+  if (form === 'single-object') {
     if (singleObjectFingerprint(bytes) !== fingerprint) return undefined
     return { framing: 'single-object', id: { kind: 'fingerprint', value: String(fingerprint) }, ...schemaFields }
   }
+  const id = framedSchemaId(bytes)
   const confluentEnvelope: Envelope = { framing: 'confluent', id: { kind: 'id', value: String(id) }, ...schemaFields }
   if (name === 'avro') return confluentEnvelope
   const indexes = readMessageIndexes(bytes.subarray(prefixBytes)).path
   return { ...confluentEnvelope, message: { name: localSchema, indexes }, messageNaming: 'indexes' }
 }
 
-function attempt(read: () => string): string | Error {
+function readOrCatch(read: () => string): string | Error {
   try {
     return read()
   } catch (error) {

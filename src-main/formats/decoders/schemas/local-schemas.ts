@@ -10,7 +10,9 @@ import type { Decoder } from '../decoder.ts'
 import { json } from '../json.ts'
 import { parseProto, type ProtoMessage } from '../protobuf/proto-source.ts'
 import { ProtoTypes, type KnownProto, type MessageType } from '../protobuf/proto-types.ts'
-import { hasKnownField, readMessageIndexes, readProtobuf } from '../protobuf/protobuf-typed.ts'
+import { hasKnownField } from '../protobuf/field-checks.ts'
+import { readMessageIndexes } from '../protobuf/message-indexes.ts'
+import { readProtobuf } from '../protobuf/protobuf-typed.ts'
 import { writeProtobuf } from '../protobuf/protobuf-write.ts'
 import { locateProtobufFields } from '../spans/protobuf-spans.ts'
 import { avroName } from '../avro/avro-type.ts'
@@ -61,10 +63,11 @@ export function readSchemas(files: readonly SchemaFile[]): ReadSchemas {
   const problems: { file: string; message: string }[] = []
   const reportProblem = (file: string, error: unknown) => problems.push({ file, message: (error as Error).message })
   const filesByFormat = classifyFiles(files, reportProblem)
-  const avroSchemas = readAvroFiles(filesByFormat.avro, reportProblem).map(avroSchema)
-  const protobuf = localMessages(filesByFormat.protobuf, (file, message) => problems.push({ file, message }))
-  const allSchemas = [...avroSchemas, ...protobuf.schemas, ...filesByFormat.json.map(jsonSchema)]
+  const avroSchemas = readAvroFiles(filesByFormat.avro, reportProblem).map(createAvroSchema)
+  const protobuf = readProtoFiles(filesByFormat.protobuf, (file, message) => problems.push({ file, message }))
+  const allSchemas = [...avroSchemas, ...protobuf.schemas, ...filesByFormat.json.map(createJsonSchema)]
   if (allSchemas.length > schemasMax)
+    // This problem concerns the whole folder, so it names no file.
     problems.push({ file: '', message: `only the first ${schemasMax} of ${allSchemas.length} schemas are used` })
   return { ...buildLookups(allSchemas.slice(0, schemasMax), problems), message: name => protobuf.types.message(name) }
 }
@@ -89,20 +92,21 @@ function buildLookups(schemas: readonly FolderSchema[], problems: SchemaFolderVi
   }
 }
 
-function avroSchema(schema: AvroFileSchema): FolderSchema {
+function createAvroSchema(schema: AvroFileSchema): FolderSchema {
   const { file, type, isMain } = schema
-  const { base, topic, part } = inferTopic(file)
+  const { base: fileStem, topic, part } = inferTopic(file)
   const fingerprint = avroFingerprint(canonicalForm(type))
+  // If the file defines several types, `detectType` picks the one to use for each value.
   const decoder = localDecoder(file.path, {
     name: 'avro',
     fingerprint,
-    nameSchema: bytes => avroName(detectType(schema, bytes)) ?? base,
+    findSchemaName: bytes => avroName(detectType(schema, bytes)) ?? fileStem,
     read: bytes => readAvro(detectType(schema, bytes), bytes),
     spans: (bytes, from) => locateAvroFields(detectType(schema, bytes.subarray(from)), bytes, from),
     layout: (bytes, start) => ({ format: 'avro', type: detectType(schema, bytes.subarray(start)), start }),
   })
   return {
-    name: schema.name ?? base,
+    name: schema.name ?? fileStem,
     type: 'AVRO',
     file: file.path,
     topic: isMain ? topic : null,
@@ -113,9 +117,10 @@ function avroSchema(schema: AvroFileSchema): FolderSchema {
   }
 }
 
-function jsonSchema(file: SchemaFile): FolderSchema {
+/** JSON needs no schema to be decoded, so the decoder only mentions the file in its reason. */
+function createJsonSchema(file: SchemaFile): FolderSchema {
   const { path } = file
-  const { base, topic, part } = inferTopic(file)
+  const { base: fileStem, topic, part } = inferTopic(file)
   const decoder: Decoder = {
     ...json,
     recognise(bytes, isWhole) {
@@ -123,7 +128,7 @@ function jsonSchema(file: SchemaFile): FolderSchema {
       return reason === undefined ? undefined : `${reason}; ${path} describes it`
     },
   }
-  return { name: base, type: 'JSON', file: path, topic, part, decoder, encode: text => new TextEncoder().encode(text) }
+  return { name: fileStem, type: 'JSON', file: path, topic, part, decoder, encode: text => new TextEncoder().encode(text) }
 }
 
 /** A message defined in the schema folder. */
@@ -133,10 +138,10 @@ interface LocalMessage extends LocalSchema {
 }
 
 /**
- * Reads the messages of all files, which may import each other in any order. An invalid file does not affect the others. If a type is missing,
- * only the fields of that type are shown as bytes.
+ * Reads the messages of all files, which may import each other in any order. An invalid file does not affect the others. If a type is
+ * missing, only the fields of that type are shown as bytes.
  */
-function localMessages(
+function readProtoFiles(
   files: readonly SchemaFile[],
   reportProblem: (file: string, problem: string) => void,
 ): { readonly schemas: readonly LocalMessage[]; readonly types: ProtoTypes } {
@@ -150,7 +155,10 @@ function localMessages(
     }
   })
   const types = new ProtoTypes(protos)
-  for (const proto of protos) for (const problem of types.missingIn(proto)) reportProblem(proto.path, problem)
+  for (const proto of protos) {
+    const missingTypeWarnings = types.missingIn(proto)
+    for (const warning of missingTypeWarnings) reportProblem(proto.path, warning)
+  }
   // Copies of Google's standard imports, such as `timestamp.proto`, are not schemas of topics.
   const userProtos = protos.filter(({ file }) => !/^google(\.|$)/.test(file.fullName))
   return { schemas: userProtos.flatMap(proto => listFileMessages(proto, types, inferTopic(proto.source))), types }
@@ -170,12 +178,12 @@ function listFileMessages(proto: KnownProto, types: ProtoTypes, { topic, part }:
 function createCodec(path: string, type: MessageType): Pick<LocalMessage, 'decoder' | 'encode'> {
   const decoder = localDecoder(path, {
     name: 'protobuf',
-    nameSchema: () => type.fullName,
+    findSchemaName: () => type.fullName,
     read: bytes => readProtobuf(type, bytes),
     spans: (bytes, from) => locateProtobufFields(bytes, type, from),
     layout: (_bytes, start) => ({ format: 'protobuf', type, start }),
-    indexBytes: bytes => readMessageIndexes(bytes).size,
-    isLikely: bytes => hasKnownField(type, bytes),
+    measureIndexes: bytes => readMessageIndexes(bytes).size,
+    isLikelyMatch: bytes => hasKnownField(type, bytes),
   })
   return { decoder, encode: text => writeProtobuf(type, text) }
 }

@@ -2,6 +2,7 @@
 // and indexes the schema and its references by URI, so that `{"$ref": "address.json"}` finds the reference named `address.json`.
 // The library's `dereference` builds the index. It also adds `__absolute_uri__` to each subschema, and `__absolute_ref__` to each `$ref`.
 import { dereference, type Schema, type SchemaDraft } from '@cfworker/json-schema'
+import { type Dialect, findDialect, restrictToDialect } from './json-schema-dialects.ts'
 import type { ReferencedSchema } from './schema-references.ts'
 
 export type JsonSchemaNode = Schema | boolean
@@ -14,7 +15,7 @@ export interface ResolvedJsonSchema {
   readonly parts: Record<string, JsonSchemaNode>
 }
 
-/** Bounds the documents that references add, since many URIs may resolve to the same one. */
+/** A reference is added once for each URI under which it is used. Relative URIs can grow without end, so their number is limited. */
 const urisMax = 1_000
 
 /** Throws an Error if the text is not a schema. */
@@ -24,7 +25,7 @@ export function resolveJsonSchema(
   { keepsAllFormats = false } = {},
 ): ResolvedJsonSchema {
   const restrict = (document: JsonSchemaNode, dialect: Dialect) =>
-    restrictToDialect(document, keepsAllFormats ? { ...dialect, formats: undefined } : dialect) as JsonSchemaNode
+    restrictToDialect(document, keepsAllFormats ? { ...dialect, formats: 'all' } : dialect) as JsonSchemaNode
   const parsedRoot = JSON.parse(schema) as JsonSchemaNode
   const dialect = findDialect(parsedRoot)
   const root = restrict(parsedRoot, dialect)
@@ -58,18 +59,30 @@ function addReferencesByName(
   for (let addedCount = 0; addedCount < urisMax; ) {
     const countBeforePass = addedCount
     for (const node of Object.values(parts)) {
-      const targetUri = typeof node === 'object' ? stripFragment(node.__absolute_ref__) : undefined
-      if (targetUri === undefined || parts[targetUri] !== undefined) continue
-      const refAsWritten = stripFragment((node as Schema).$ref)
-      const reference = referencedDocuments.find(
-        ({ name }) => name === refAsWritten || name === targetUri || resolveUri(name, baseUri) === targetUri,
-      )
-      if (reference === undefined || typeof reference.document !== 'object') continue
-      addDocument(parts, { ...structuredClone(reference.document), $id: targetUri })
+      const missingTarget = findMissingTarget(node, parts, referencedDocuments, baseUri)
+      if (missingTarget === undefined) continue
+      addDocument(parts, missingTarget)
       addedCount += 1
     }
     if (addedCount === countBeforePass) return
   }
+}
+
+/** If the node is a `$ref` whose target is not in `parts`, returns a copy of the matching reference with the target's URI as its id. */
+function findMissingTarget(
+  node: JsonSchemaNode,
+  parts: ResolvedJsonSchema['parts'],
+  referencedDocuments: readonly ReferencedDocument[],
+  baseUri: string,
+): Schema | undefined {
+  if (typeof node !== 'object') return undefined
+  const targetUri = stripFragment(node.__absolute_ref__)
+  if (targetUri === undefined || parts[targetUri] !== undefined) return undefined
+  const refAsWritten = stripFragment(node.$ref)
+  const document = referencedDocuments.find(
+    ({ name }) => name === refAsWritten || name === targetUri || resolveUri(name, baseUri) === targetUri,
+  )?.document
+  return typeof document === 'object' ? { ...structuredClone(document), $id: targetUri } : undefined
 }
 
 /** Adds the document and its subschemas to `parts`. Ignores a document whose URI is already taken. */
@@ -87,83 +100,4 @@ const readBaseUri = (root: JsonSchemaNode): string => (typeof root === 'object' 
 
 function resolveUri(name: string, baseUri: string): string | undefined {
   return URL.canParse(name, baseUri) ? new URL(name, baseUri).href : undefined
-}
-
-const draft4Formats = ['date-time', 'email', 'hostname', 'ipv4', 'ipv6', 'uri']
-const draft6Formats = [...draft4Formats, 'uri-reference', 'uri-template', 'json-pointer']
-const draft7Formats = [...draft6Formats, 'date', 'time', 'regex', 'relative-json-pointer']
-const draft2019Formats = [...draft7Formats, 'duration', 'uuid']
-
-/** The keywords that were introduced in each draft or later. */
-const keywordsSince2020 = ['prefixItems']
-const keywordsSince2019 = [
-  ...keywordsSince2020,
-  'dependentRequired',
-  'dependentSchemas',
-  'unevaluatedItems',
-  'unevaluatedProperties',
-  'minContains',
-  'maxContains',
-]
-const keywordsSinceDraft7 = [...keywordsSince2019, 'if']
-const keywordsSinceDraft6 = [...keywordsSinceDraft7, 'const', 'contains', 'propertyNames']
-
-/** A draft: the formats that it defines, and the keywords that only later ones have. */
-interface Dialect {
-  readonly draft: SchemaDraft
-  /** Undefined keeps every format. */
-  readonly formats: readonly string[] | undefined
-  readonly unknownKeywords: readonly string[]
-}
-
-const draft7: Dialect = { draft: '7', formats: draft7Formats, unknownKeywords: keywordsSince2019 }
-
-/** If a schema names no known draft, keywords of newer drafts still apply, as they do in the validators for Python and JavaScript. */
-const defaultDialect: Dialect = { ...draft7, unknownKeywords: [] }
-
-/** Keyed by a substring of the draft's URI. */
-const drafts: Readonly<Record<string, Dialect>> = {
-  'draft-04': { draft: '4', formats: draft4Formats, unknownKeywords: keywordsSinceDraft6 },
-  // The library has no mode for draft 6.
-  'draft-06': { draft: '7', formats: draft6Formats, unknownKeywords: keywordsSinceDraft7 },
-  'draft-07': draft7,
-  '2019-09': { draft: '2019-09', formats: draft2019Formats, unknownKeywords: keywordsSince2020 },
-  '2020-12': { draft: '2020-12', formats: draft2019Formats, unknownKeywords: [] },
-}
-
-/** Without `$schema`, falls back to the referring schema's draft or to Confluent's default, draft 7. Throws for drafts before 4. */
-function findDialect(root: JsonSchemaNode, referringSchema?: JsonSchemaNode): Dialect {
-  const uri: unknown = typeof root === 'object' && root !== null ? root.$schema : undefined
-  if (typeof uri !== 'string') return referringSchema === undefined ? defaultDialect : findDialect(referringSchema)
-  if (/draft-0[0-3]/.test(uri)) throw new Error('its draft is older than draft 4')
-  return Object.entries(drafts).find(([name]) => uri.includes(name))?.[1] ?? defaultDialect
-}
-
-/** Keywords that map names to schemas. These names are not keywords, so a property that is named `const` must be kept. */
-const schemaMapKeywords = new Set(['$defs', 'definitions', 'properties', 'patternProperties', 'dependentSchemas', 'dependencies'])
-/** Keywords that contain data instead of schemas, and are therefore copied unchanged. */
-const valueKeywords = new Set(['const', 'enum', 'default', 'examples'])
-
-/**
- * Java and Python allow escaping any punctuation, as in `\_`. The validator compiles patterns with JavaScript's `u` flag, which rejects
- * most of these escapes, so they are rewritten as hex escapes: `\x5f`.
- */
-const adaptToUnicodeFlag = (pattern: string): string =>
-  pattern.replace(/\\[^]/g, escape => (/[ !"#%&',:;<=>@_`~-]/.test(escape) ? `\\x${escape.charCodeAt(1).toString(16)}` : escape))
-
-/** A copy without the formats and keywords that the draft does not define. Validators must ignore these. */
-function restrictToDialect(node: unknown, dialect: Dialect): unknown {
-  if (Array.isArray(node)) return node.map(part => restrictToDialect(part, dialect))
-  if (typeof node !== 'object' || node === null) return node
-  const members = Object.entries(node).flatMap(([key, value]: [string, unknown]): [string, unknown][] => {
-    const isUnknownFormat = key === 'format' && typeof value === 'string' && dialect.formats?.includes(value) === false
-    if (isUnknownFormat || dialect.unknownKeywords.includes(key)) return []
-    if (key === 'pattern' && typeof value === 'string') return [[key, adaptToUnicodeFlag(value)]]
-    if (valueKeywords.has(key)) return [[key, value]]
-    const isSchemaMap = schemaMapKeywords.has(key) && typeof value === 'object' && value !== null
-    if (!isSchemaMap) return [[key, restrictToDialect(value, dialect)]]
-    const schemas = Object.entries(value).map(([name, schema]) => [name, restrictToDialect(schema, dialect)])
-    return [[key, Object.fromEntries(schemas)]]
-  })
-  return Object.fromEntries(members)
 }

@@ -13,15 +13,6 @@ import { rejectForRules } from './schema-rules.ts'
 import { type MessageInEnvelope, parseRegisteredAvro, type RegisteredSchema } from './schemas.ts'
 import { createEnvelopeWriter, type EnvelopeWriter } from './write-envelope.ts'
 
-/** The chosen message, or the first of the file, which is what producers usually send. Throws DecodeError. */
-export function registeredMessage(
-  { schema, references }: RegisteredSchema,
-  chosenMessage?: ProtobufMessage,
-): ReturnType<RegisteredMessages['named']> {
-  const messages = registeredMessages(schema, references)
-  return chosenMessage === undefined ? { type: messages.at([0]), path: [0] } : messages.named(chosenMessage)
-}
-
 /** Encodes JSON text as a key or value. */
 export interface PartEncoder {
   /** Throws DecodeError. */
@@ -67,6 +58,7 @@ function createJsonWriter({ schema, references }: RegisteredSchema): PartEncoder
   const check = createJsonCheck(schema, references)
   return text => {
     const checkResult = check(text)
+    // Only a violation of the schema is rejected. Text that could not be validated is written anyway.
     if (checkResult !== undefined && 'misfit' in checkResult) throw new SchemaMismatch('JSON', checkResult.misfit)
     // Serializers write JSON without whitespace.
     return new TextEncoder().encode(minifyJson(text))
@@ -82,11 +74,15 @@ function createAvroWriter({ framing }: Envelope, registered: RegisteredSchema): 
 
 function withoutLength(bytes: Uint8Array): Uint8Array {
   const cursor = new AvroCursor(bytes)
-  const contentStart = cursor.sized()
+  const length = Number(cursor.long())
+  const contentStart = cursor.skip(length)
   return bytes.subarray(contentStart)
 }
 
-/** How the serializers of each framing say which Protobuf message a value is. */
+/**
+ * How the serializers of each framing say which Protobuf message a value is: by its indexes in the file, by its name before the payload,
+ * by its name in a header, by its position among all sorted names, or not at all.
+ */
 const defaultNamings: Readonly<Record<Envelope['framing'], Envelope['messageNaming']>> = {
   confluent: 'indexes',
   'confluent-header': 'indexes',
@@ -101,11 +97,20 @@ const defaultNamings: Readonly<Record<Envelope['framing'], Envelope['messageNami
 function createProtobufWriter({ framing, message, messageNaming }: Envelope, registered: RegisteredSchema): PayloadWriter {
   const { type, path } = registeredMessage(registered, message)
   const name = type.fullName
-  const isFirstMessage = path.join() === '0'
+  const isFirstMessage = path.length === 1 && path[0] === 0
   // A value that does not name its message is read as the first one, so `none` cannot be used for any other message.
   const canUseRequestedNaming = messageNaming !== undefined && (messageNaming !== 'none' || isFirstMessage)
   const naming = canUseRequestedNaming ? messageNaming : defaultNamings[framing]
   // AWS Glue identifies a message by its position among the sorted names of all messages.
   const indexes = naming === 'position' ? [listGlueMessages(registered.schema).indexOf(name)] : path
   return { write: (text: string) => writeProtobuf(type, text), message: { name, indexes }, messageNaming: naming }
+}
+
+/** Returns the type and indexes of the chosen message, or of the file's first, which is what producers usually send. Throws DecodeError. */
+export function registeredMessage(
+  { schema, references }: RegisteredSchema,
+  chosenMessage?: ProtobufMessage,
+): ReturnType<RegisteredMessages['findByName']> {
+  const messages = registeredMessages(schema, references)
+  return chosenMessage === undefined ? { type: messages.findByIndexes([0]), path: [0] } : messages.findByName(chosenMessage)
 }

@@ -5,80 +5,10 @@
 // its schema can decode the remaining bytes, and the evidence from the topic's records and subjects says that this is no coincidence.
 import type { LogRecord } from '../../log-record.ts'
 import { type Framing, readFraming } from './framings.ts'
-import { type RegisteredSchema, framedDecoder } from './schemas.ts'
+import { type FramedBytes, type Leniency, matchesSchema, measureLeniency } from './schema-match.ts'
+import type { RegisteredSchema } from './schemas.ts'
 import { envelopeHeaders } from '../../../contract/envelope.ts'
 import { writeSchemaId } from './write-envelope.ts'
-import type { Decoder } from '../decoder.ts'
-import { ProtobufBytes } from '../protobuf/protobuf-bytes.ts'
-
-/** A key or value, and the schema whose id it seems to begin with. */
-interface FramedBytes {
-  readonly bytes: Uint8Array
-  readonly framing: Framing
-  /** Undefined if its references cannot be resolved. */
-  readonly schema: RegisteredSchema | undefined
-}
-
-/** Whether the schema can decode the bytes after the id. A schema that we cannot parse may work in other clients, so it always matches. */
-function matchesSchema(framed: FramedBytes): boolean {
-  const { bytes, framing, schema } = framed
-  if (schema?.type === 'JSON') return succeeds(() => JSON.parse(Buffer.from(bytes.subarray(framing.start)).toString()))
-  const decoder = tryCreateDecoder(framed)
-  return decoder === undefined || decodes(decoder, bytes)
-}
-
-/** Which arbitrary bytes a schema would have decoded too. The more it accepts, the less a match proves. */
-type AcceptedNoise =
-  /** As for Avro's `bytes`, or for Protobuf fields that the schema lacks and that are only skipped. */
-  | 'any-size'
-  /** As for Avro schemas that consist of `fixed`, `float` and `double`. */
-  | 'same-size'
-  | 'none'
-
-function findAcceptedNoise(framed: FramedBytes): AcceptedNoise {
-  const { bytes, framing, schema } = framed
-  if (schema?.type === 'JSON') return 'none'
-  const decoder = tryCreateDecoder(framed)
-  if (decoder === undefined) return 'any-size'
-  if (schema?.type === 'PROTOBUF') return hasUnknownFields(decoder, bytes) ? 'any-size' : 'none'
-  // Tests the Avro schema with a payload of only 0xff bytes, which is not a valid integer, length or union branch.
-  const acceptsNoise = (size: number) => decodes(decoder, Buffer.concat([bytes], size).fill(0xff, framing.start))
-  if (!acceptsNoise(bytes.length)) return 'none'
-  return acceptsNoise(bytes.length + 1) ? 'any-size' : 'same-size'
-}
-
-/** Whether a Protobuf value has a top-level field that the schema lacks, or any field with the wrong wire type. */
-function hasUnknownFields(decoder: Decoder, bytes: Uint8Array): boolean {
-  const layout = decoder.layout?.(bytes)
-  if (layout?.format !== 'protobuf' || decoder.check?.(bytes) !== undefined) return true
-  const reader = new ProtobufBytes(bytes.subarray(layout.start))
-  while (!reader.isAtEnd()) {
-    const tag = reader.tag()
-    if (layout.type.numbered(tag.number) === undefined) return true
-    reader.pass(tag)
-  }
-  return false
-}
-
-function tryCreateDecoder({ bytes, framing, schema }: FramedBytes): Decoder | undefined {
-  try {
-    return schema && framedDecoder(framing, schema, bytes)
-  } catch {
-    return undefined
-  }
-}
-
-const decodes = (decoder: Decoder, bytes: Uint8Array): boolean =>
-  succeeds(() => decoder.compact?.(bytes) ?? decoder.decode(bytes))
-
-function succeeds(attempt: () => unknown): boolean {
-  try {
-    attempt()
-    return true
-  } catch {
-    return false
-  }
-}
 
 export type RecordPart = 'key' | 'value'
 export const recordParts = ['key', 'value'] as const
@@ -119,6 +49,18 @@ export function findFraming(topic: string, part: RecordPart, record: RecordBytes
 export const hasTopicSubject = ({ subjects }: SourceSchema, topic: string, part: RecordPart): boolean =>
   subjects.some(subject => subject === `${topic}-${part}` || subject.endsWith(`:${topic}-${part}`))
 
+/** What the keys, or the values, of a topic have shown so far. */
+const newEvidence = () => ({
+  /** The ids of the schemas that at least one key or value has matched. */
+  matchedIds: new Set<number>(),
+  /** The ids of the schemas that were matched by a key or value too long to match by chance. */
+  confirmedIds: new Set<number>(),
+  /** Whether a key or value has had no schema id, an unknown one, or one whose schema it does not match. */
+  hasPartWithoutId: false,
+  /** The sizes of those keys or values, if they may be of a fixed-size type, such as a number. */
+  sizesWithoutId: new Set<number>(),
+})
+
 /**
  * Tells real schema ids in one topic from bytes that only begin like one. `observe` collects evidence and `find` decides, so call
  * `observe` with as many records as possible before `find`.
@@ -150,27 +92,41 @@ export class SchemaIdFinder<Schema extends SourceSchema = SourceSchema> {
   find(record: RecordBytes): SchemaId<Schema>[] {
     const schemaIds: SchemaId<Schema>[] = []
     for (const part of recordParts) {
-      const bytes = record[part]
-      const framing = findFraming(this.#topic, part, record)
-      if (bytes === null || framing === undefined) continue
-      const source = this.#lookUp(framing, part)
-      const candidate = source && { part, bytes, framing, source }
-      const isMatch = candidate !== undefined && (framing.isInHeaders || matchesSchema(toFramedBytes(candidate)))
-      if (isMatch && this.#isRealId(candidate)) schemaIds.push(candidate)
-      else if (isMatch || !mayBeNumberInsteadOfId(bytes, framing)) this.hasRejected = true
+      const schemaId = this.#findInPart(record, part)
+      if (schemaId !== undefined) schemaIds.push(schemaId)
     }
     return schemaIds
+  }
+
+  #findInPart(record: RecordBytes, part: RecordPart): SchemaId<Schema> | undefined {
+    const bytes = record[part]
+    const framing = findFraming(this.#topic, part, record)
+    if (bytes === null || framing === undefined) return undefined
+    const source = this.#lookUp(framing, part)
+    const candidate = source && { part, bytes, framing, source }
+    // An id in a header cannot be a coincidence, so the bytes are not checked.
+    if (candidate !== undefined && framing.isInHeaders) return candidate
+    if (candidate === undefined || !matchesSchema(toFramedBytes(candidate))) {
+      const isProbablyNumber = !framing.isInHeaders && isNumberSize(bytes.length)
+      if (!isProbablyNumber) this.hasRejected = true
+      return undefined
+    }
+    if (this.#isRealId(candidate)) return candidate
+    this.hasRejected = true
+    return undefined
   }
 
   #observeCandidate(candidate: SchemaId): void {
     const { part, bytes, source } = candidate
     const evidence = this.#evidence[part]
     const isLong = bytes.length > shortBytesMax
-    // Decoding is expensive, and another long value adds nothing.
-    if (isLong && evidence.matchedIds.has(source.id) && this.#isConfirmedForTopic(candidate)) return
+    // Decoding is expensive, so long values are skipped once their id is known to be real.
+    const isAlreadyProven = isLong && evidence.matchedIds.has(source.id) && this.#isConfirmedForTopic(candidate)
+    if (isAlreadyProven) return
     if (!matchesSchema(toFramedBytes(candidate))) return this.#observeWithoutId(part, bytes)
     evidence.matchedIds.add(source.id)
-    if (isLong && findAcceptedNoise(toFramedBytes(candidate)) !== 'any-size') evidence.confirmedIds.add(source.id)
+    const provesId = isLong && measureLeniency(toFramedBytes(candidate)) !== 'accepts-anything'
+    if (provesId) evidence.confirmedIds.add(source.id)
   }
 
   #observeWithoutId(part: RecordPart, bytes: Uint8Array): void {
@@ -180,13 +136,14 @@ export class SchemaIdFinder<Schema extends SourceSchema = SourceSchema> {
     if (mayBeFixedSize) evidence.sizesWithoutId.add(bytes.length)
   }
 
-  /** Decides about a candidate that matches its schema, or whose id is in a header and so cannot be a coincidence. */
+  /** Decides whether a prefix is a real id, given that the rest of the bytes match its schema. */
   #isRealId(candidate: SchemaId): boolean {
-    if (candidate.framing.isInHeaders || this.#isConfirmedForTopic(candidate)) return true
+    if (this.#isConfirmedForTopic(candidate)) return true
     // The schema is not registered for this topic. That is normal with record-name strategies, and in dead-letter or mirrored topics.
-    const acceptedNoise = findAcceptedNoise(toFramedBytes(candidate))
-    if (this.#hasSimilarPartWithoutId(candidate, acceptedNoise)) return false
-    if (isUsedForSamePart(candidate)) return !isNumberSize(candidate.bytes.length) || acceptedNoise === 'none'
+    const leniency = measureLeniency(toFramedBytes(candidate))
+    if (this.#hasSimilarPartWithoutId(candidate, leniency)) return false
+    // The schema of another topic is believable, unless the bytes may be a number that it accepts only because it is lenient.
+    if (isUsedForSamePart(candidate)) return !isNumberSize(candidate.bytes.length) || leniency === 'strict'
     return mayUseRecordNameStrategy(candidate.source) && !this.#isNumberKeyWithValueSchema(candidate)
   }
 
@@ -195,9 +152,10 @@ export class SchemaIdFinder<Schema extends SourceSchema = SourceSchema> {
   }
 
   /** A serializer writes an id into every record, so similar records without one show that the candidate matches only by chance. */
-  #hasSimilarPartWithoutId({ part, bytes }: SchemaId, acceptedNoise: AcceptedNoise): boolean {
+  #hasSimilarPartWithoutId({ part, bytes }: SchemaId, leniency: Leniency): boolean {
     const { hasPartWithoutId, sizesWithoutId } = this.#evidence[part]
-    return acceptedNoise === 'any-size' ? hasPartWithoutId : sizesWithoutId.has(bytes.length)
+    // If the schema accepts anything, any record without an id counts as similar. Otherwise, it must have the same size.
+    return leniency === 'accepts-anything' ? hasPartWithoutId : sizesWithoutId.has(bytes.length)
   }
 
   /** A schema is hardly ever used for both keys and values, so such a key is more likely a number. */
@@ -206,9 +164,6 @@ export class SchemaIdFinder<Schema extends SourceSchema = SourceSchema> {
   }
 }
 
-const mayBeNumberInsteadOfId = (bytes: Uint8Array, framing: Framing): boolean =>
-  !framing.isInHeaders && isNumberSize(bytes.length)
-
 /** For a value, a subject such as `orders-value` shows that the schema is used for the values of some topic. Likewise for keys. */
 const isUsedForSamePart = ({ part, source }: SchemaId): boolean => source.subjects.some(subject => subject.endsWith(`-${part}`))
 
@@ -216,19 +171,7 @@ const isUsedForSamePart = ({ part, source }: SchemaId): boolean => source.subjec
 const mayUseRecordNameStrategy = ({ subjects }: SourceSchema): boolean =>
   subjects.length === 0 || subjects.some(subject => !/-(key|value)$/.test(subject))
 
-/** What the keys, or the values, of a topic have shown so far. */
-const newEvidence = () => ({
-  /** The ids of the schemas that at least one key or value has matched. */
-  matchedIds: new Set<number>(),
-  /** The ids of the schemas that were matched by a key or value too long to match by chance. */
-  confirmedIds: new Set<number>(),
-  /** Whether a key or value has had no schema id, an unknown one, or one whose schema it does not match. */
-  hasPartWithoutId: false,
-  /** The sizes of those keys or values, if they may be of a fixed-size type, such as a number. */
-  sizesWithoutId: new Set<number>(),
-})
-
-const toFramedBytes = ({ bytes, framing, source }: SchemaId) => ({ bytes, framing, schema: source.built })
+const toFramedBytes = ({ bytes, framing, source }: SchemaId): FramedBytes => ({ bytes, framing, schema: source.built })
 
 /** Returns a copy of the record in which a schema id that `SchemaIdFinder` has found is replaced with another. */
 export function withSchemaId<Rewritten extends RecordBytes>(

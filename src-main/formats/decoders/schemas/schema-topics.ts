@@ -50,7 +50,7 @@ export function createTopicLookup(
   for (const schema of schemas) {
     if (schema.topic === null) continue
     byExactName.set(`${schema.part ?? 'value'} ${schema.topic}`, schema.decoder)
-    for (const [topic, part] of looseNames(schema.topic, schema.part ?? 'value', schema.name)) {
+    for (const { topic, part } of listLooseNames(schema.topic, schema.part ?? 'value', schema.name)) {
       const key = `${part} ${normalizeName(topic)}`
       if (!byLooseName.has(key)) byLooseName.set(key, schema.decoder)
     }
@@ -69,14 +69,15 @@ const camelCasePart = /^(?<topic>.*[a-z0-9])(?<part>Key|Value)$/
  * Lists the topics and parts that a file name may mean: the name itself, the name without a suffix such as `_Value` or `Key`, and the
  * name without the record's name at its end.
  */
-function* looseNames(topic: string, part: Part, recordName: string): Generator<readonly [string, Part]> {
-  yield [topic, part]
+function* listLooseNames(topic: string, part: Part, recordName: string): Generator<Pick<SchemaTopic, 'topic' | 'part'>> {
+  yield { topic, part }
   const match = separatedPart.exec(topic) ?? camelCasePart.exec(topic)
   if (match !== null) {
     const groups = match.groups as Record<'topic' | 'part', string>
-    yield [groups.topic, groups.part.toLowerCase() as Part]
+    yield { topic: groups.topic, part: groups.part.toLowerCase() as Part }
   }
-  if (topic.endsWith(`-${recordName}`)) yield [topic.slice(0, -recordName.length - 1), part]
+  const recordSuffix = `-${recordName}`
+  if (topic.endsWith(recordSuffix)) yield { topic: topic.slice(0, -recordSuffix.length), part }
 }
 
 /** Ignores case and the separators between words. */
@@ -85,8 +86,9 @@ const normalizeName = (name: string): string => name.toLowerCase().replace(/[._-
 /** Whether a message is named after the topic: `Order` matches `orders` and `shop.orders.v1`, and `OrderEvent` matches `order-events`. */
 export function matchesTopic({ fullName }: ProtoMessage, topic: string): boolean {
   const messageName = normalizeName(fullName.slice(fullName.lastIndexOf('.') + 1))
-  const withoutSuffixes = topic.replace(/[._-]?(key|value)$/i, '').replace(/[._-]v?\d+$/i, '')
-  const lastSegment = withoutSuffixes.split('.').at(-1) ?? withoutSuffixes
-  const topicNames = [topic, withoutSuffixes, lastSegment].map(normalizeName)
+  const withoutKeyOrValue = topic.replace(/[._-]?(key|value)$/i, '')
+  const withoutVersion = withoutKeyOrValue.replace(/[._-]v?\d+$/i, '')
+  const lastSegment = withoutVersion.split('.').at(-1) ?? withoutVersion
+  const topicNames = [topic, withoutVersion, lastSegment].map(normalizeName)
   return topicNames.some(topicName => topicName === messageName || topicName === `${messageName}s`)
 }

@@ -1,4 +1,5 @@
-// Creates the decoders for keys and values whose schema is in a registry.
+// Creates the decoders for keys and values whose schema is in a registry. `framedDecoder` is the entry point. It picks the decoder for the
+// schema's format (JSON, Avro or Protobuf), which skips the prefix with the schema id and reads the payload after it.
 //
 // A `Framing` is how a value refers to its schema: a prefix or a header with an id. For example, `00 00 00 00 05 …` is framed with
 // schema 5, and its payload starts at position 5.
@@ -17,7 +18,8 @@ import type { AvroType } from '../avro/avro-type.ts'
 import { json } from '../json.ts'
 import { createJsonCheck } from './json-validator.ts'
 import { resolveJsonSchema, type ResolvedJsonSchema } from './resolve-json-schema.ts'
-import { findWireTypeMismatch, readProtobuf, registeredMessages, type FindMessage } from '../protobuf/protobuf-typed.ts'
+import { findWireTypeMismatch } from '../protobuf/field-checks.ts'
+import { readProtobuf, registeredMessages, type FindMessage } from '../protobuf/protobuf-typed.ts'
 import type { ReferencedSchema } from './schema-references.ts'
 import { leaf, shiftSpans, type SpanTree } from '../spans/span-tree.ts'
 import { locateProtobufFields } from '../spans/protobuf-spans.ts'
@@ -36,8 +38,8 @@ export interface RegisteredSchema {
   /** Apicurio's prefix may hold either kind of id. This is the kind under which the schema was found. */
   readonly idKind?: 'content-id' | 'global-id'
   /**
-   * Apicurio's content id 5 and global id 5 may be different schemas. If a record is just as likely to mean the one that was not chosen,
-   * that one is the "rival".
+   * A second schema that the same id may mean. In Apicurio, content id 5 and global id 5 can be different schemas, and a record does not
+   * say which kind of id it has. Set only if both are equally likely.
    */
   readonly rival?: RegisteredSchema
 }
@@ -80,26 +82,28 @@ export function framedDecoder(
   const cache = decodersBySchema.get(lookup) ?? new Map<string, Decoder>()
   decodersBySchema.set(lookup, cache)
   const cacheKey = `${framing.kind} ${framing.id.sizeBytes} ${framing.messageName ?? framing.messageIndexes?.join(' ')}`
-  const decoder = cache.get(cacheKey) ?? withRivalWarning(newFramedDecoder(framing, lookup, findExternalMessage), framing, lookup)
+  const decoder =
+    cache.get(cacheKey) ?? withAmbiguityWarning(newFramedDecoder(framing, lookup, findExternalMessage), framing, lookup)
   if (cache.size < decodersPerSchemaMax) cache.set(cacheKey, decoder)
   return decoder
 }
 
-/** Makes the decoder warn that its schema is a guess if the rival schema decodes a value too, but to different text. */
-function withRivalWarning(decoder: Decoder, framing: Framing, { rival, idKind }: RegisteredSchema): Decoder {
-  if (rival === undefined) return decoder
-  const [chosenKind, rivalKind] = idKind === 'global-id' ? ['global', 'content'] : ['content', 'global']
+/** If the id may mean a second schema, makes the decoder warn about each value that both schemas decode, but to different text. */
+function withAmbiguityWarning(decoder: Decoder, framing: Framing, { rival: otherSchema, idKind }: RegisteredSchema): Decoder {
+  if (otherSchema === undefined) return decoder
+  const chosenKind = idKind === 'global-id' ? 'global' : 'content'
+  const otherKind = idKind === 'global-id' ? 'content' : 'global'
   const describeGuess = (bytes: Uint8Array) => {
-    const rivalText = tryDecode(() => framedDecoder(framing, rival, bytes).decode(bytes))
-    if (rivalText === undefined || rivalText === tryDecode(() => decoder.decode(bytes))) return undefined
-    return `The schema is a guess: ${framing.id.value} was read as Apicurio’s ${chosenKind} id, but the schema with this ${rivalKind} id also fits.`
+    const otherText = tryDecode(() => framedDecoder(framing, otherSchema, bytes).decode(bytes))
+    if (otherText === undefined || otherText === tryDecode(() => decoder.decode(bytes))) return undefined
+    return `The schema is a guess: ${framing.id.value} was read as Apicurio’s ${chosenKind} id, but the schema with this ${otherKind} id also fits.`
   }
   return {
     ...decoder,
     describeGuess: bytes => describeGuess(bytes) ?? decoder.describeGuess?.(bytes),
-    share(bytes) {
-      const sharedDecoding = decoder.share?.(bytes)
-      return sharedDecoding && { ...sharedDecoding, hasRival: true }
+    createSharedDecoding(bytes) {
+      const sharedDecoding = decoder.createSharedDecoding?.(bytes)
+      return sharedDecoding && { ...sharedDecoding, isIdAmbiguous: true }
     },
   }
 }
@@ -170,41 +174,45 @@ function createJsonDecoder(framing: Framing, registered: RegisteredSchema): Deco
   }
 }
 
-/** For Avro and Protobuf. */
+/** Creates the decoder for an Avro or Protobuf schema. */
 function createBinaryDecoder(framing: Framing, registered: RegisteredSchema, findExternalMessage?: FindMessage): Decoder {
-  const { type, registeredAs: schema } = registered
-  const { isInHeaders, start } = framing
-  const { read, spans, findSharedLayout, ...readerMethods } =
-    type === 'AVRO' ? createAvroReader(registered, start) : createProtobufReader(registered, framing, findExternalMessage)
-  const reason = `${type === 'AVRO' ? 'Avro' : 'Protobuf'} ${describeFraming(framing, registered)}`
+  const isAvro = registered.type === 'AVRO'
+  const { read, spans, findSharedLayout, ...otherDecoderMethods } = isAvro
+    ? createAvroReader(registered, framing.start)
+    : createProtobufReader(registered, framing, findExternalMessage)
+  const reason = `${isAvro ? 'Avro' : 'Protobuf'} ${describeFraming(framing, registered)}`
   const createDecoder = (readValue: FramedReader['read']) =>
     structuredDecoder({
-      name: type === 'AVRO' ? 'avro' : 'protobuf',
-      recognise(bytes) {
-        // A number may start like a schema id by chance. The remaining bytes then don't match that schema.
-        const mayBeNumber = !isInHeaders && findNumberOrUuidDecoder(bytes) !== undefined
-        return mayBeNumber && !canRead(readValue, bytes) ? undefined : reason
-      },
+      name: isAvro ? 'avro' : 'protobuf',
+      recognise: bytes => (isNumberInsteadOfId(framing, readValue, bytes) ? undefined : reason),
       read: readValue,
       spans,
     })
-  // Creates a faster decoder for all values with the same prefix and headers. Values that `print` cannot handle use the general reader.
-  const createSharedDecoding = (bytes: Uint8Array) => {
-    const layout = findSharedLayout?.(bytes)
-    if (layout === undefined) return undefined
-    const print = createLayoutPrinter(layout)
-    return { layout, decoder: createDecoder(value => print(value) ?? readByLayout(layout, value)) }
-  }
   return {
     ...createDecoder(read),
-    schema,
-    share: createSharedDecoding,
+    schema: registered.registeredAs,
+    createSharedDecoding(bytes) {
+      const layout = findSharedLayout?.(bytes)
+      return layout && { layout, decoder: createDecoder(createFastReader(layout)) }
+    },
     envelope: () => toEnvelope(framing, registered),
-    ...readerMethods,
+    ...otherDecoderMethods,
   }
 }
 
-/** Returns compact JSON. Throws DecodeError. */
+/** A number or UUID may start like a schema id by chance. The remaining bytes then don't match that schema. */
+function isNumberInsteadOfId({ isInHeaders }: Framing, read: FramedReader['read'], bytes: Uint8Array): boolean {
+  const mayBeNumber = !isInHeaders && findNumberOrUuidDecoder(bytes) !== undefined
+  return mayBeNumber && !canRead(read, bytes)
+}
+
+/** The printer is compiled once for the type, which makes it fast. Values that it cannot handle are left to the general reader. */
+function createFastReader(layout: SharedLayout): FramedReader['read'] {
+  const print = createLayoutPrinter(layout)
+  return bytes => print(bytes) ?? readByLayout(layout, bytes)
+}
+
+/** Decodes a value whose type and payload position are known. Returns compact JSON. Throws DecodeError. */
 export function readByLayout(layout: SharedLayout, bytes: Uint8Array): string {
   const payload = bytes.subarray(layout.start)
   return layout.format === 'avro' ? readAvro(layout.type, payload) : readProtobuf(layout.type, payload)
@@ -246,6 +254,7 @@ interface FramedReader {
 
 function createAvroReader(registered: RegisteredSchema, start: number): FramedReader {
   const type = parseRegisteredAvro(registered)
+  // If the whole schema is `"bytes"`, the payload is just those bytes, and has no fields.
   if (type.kind === 'bytes')
     return {
       read: bytes => readAvro(type, withLength(bytes.subarray(start))),
@@ -305,9 +314,10 @@ function createProtobufReader(registered: RegisteredSchema, framing: Framing, fi
     findSharedLayout(bytes) {
       const { type, messageBytes, path } = readMessage(bytes)
       const start = bytes.length - messageBytes.length
-      // Other values with the same message indexes could turn out to be another message.
-      if (path !== undefined && (indexesResembleName(bytes, framing.start, start) || messages.isAmbiguous(path))) return undefined
-      return { format: 'protobuf', type, start }
+      // Two values with the same message indexes can be different messages if the indexes are ambiguous, or are the start of a name.
+      const mayDifferPerValue =
+        path !== undefined && (indexesResembleName(bytes, framing.start, start) || messages.isAmbiguous(path))
+      return mayDifferPerValue ? undefined : { format: 'protobuf', type, start }
     },
     check(bytes) {
       const { type, messageBytes } = readMessage(bytes)
@@ -325,7 +335,7 @@ function createProtobufReader(registered: RegisteredSchema, framing: Framing, fi
   }
 }
 
-/** Apicurio's message name stands where Confluent's message indexes do, and is recognised by the tag in its second byte. */
+/** Apicurio writes the message's name where Confluent writes its indexes. A name is recognised by the tag in its second byte. */
 const indexesResembleName = (bytes: Uint8Array, indexesFrom: number, indexesTo: number): boolean =>
   indexesTo - indexesFrom >= 2 && bytes[indexesFrom + 1] === messageNameTag
 

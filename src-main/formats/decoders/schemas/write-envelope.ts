@@ -6,14 +6,14 @@ import { type Envelope, envelopeHeaders, type EnvelopeId } from '../../../contra
 import type { LogHeader } from '../../log-record.ts'
 import { DecodeError } from '../decoder.ts'
 import { ProtobufOutput } from '../protobuf/protobuf-output.ts'
-import { indexBytes } from '../protobuf/protobuf-typed.ts'
+import { writeMessageIndexes } from '../protobuf/message-indexes.ts'
 import { guidMagicByte, messageNameTag } from './framings.ts'
 import { writeSpringHeader } from './spring-header.ts'
 
 /** Puts encoded keys or values into one envelope. */
 export interface EnvelopeWriter {
   readonly wrap: (payload: Uint8Array) => Uint8Array
-  /** These replace the record's envelope headers for this part. Undefined if the record's headers stay as they are. */
+  /** These replace any headers that name the schema of this key or value, so `[]` removes them. Undefined keeps the record's headers. */
   readonly headers: readonly LogHeader[] | undefined
 }
 
@@ -31,12 +31,8 @@ const noBytes = Buffer.of()
 
 /** Throws DecodeError if the envelope lacks something that its framing needs. */
 export function createEnvelopeWriter(envelope: Envelope, part: 'key' | 'value'): EnvelopeWriter {
+  // For Protobuf, these bytes say which message the payload is. For other formats, they are empty.
   const messageReference = writeMessageReference(envelope)
-  const prefixWith = (...pieces: readonly Uint8Array[]) => {
-    const prefix = Buffer.concat(pieces)
-    return (payload: Uint8Array) => join(prefix, payload)
-  }
-  const withoutPrefix = prefixWith(noBytes)
   switch (envelope.framing) {
     case 'confluent':
     case 'apicurio':
@@ -47,29 +43,41 @@ export function createEnvelopeWriter(envelope: Envelope, part: 'key' | 'value'):
     }
     case 'apicurio-headers':
       return { wrap: prefixWith(messageReference), headers: writeApicurioHeaders(envelope, part) }
-    case 'glue': {
-      const isCompressed = envelope.compression === 'zlib'
-      const compressionByte = isCompressed ? glueZlib : glueUncompressed
-      const addGlueHeader = prefixWith(Buffer.of(glueVersionByte, compressionByte), writeUuid(requireId(envelope)))
-      const wrap = (payload: Uint8Array) => {
-        const body = join(messageReference, payload)
-        return addGlueHeader(isCompressed ? deflateSync(body) : body)
-      }
-      return { wrap, headers: [] }
-    }
-    case 'spring': {
-      const { subject, version, format } = envelope
-      if (subject === undefined || version === undefined || format !== 'AVRO' || part === 'key')
-        throw new DecodeError('Spring’s contentType header can only name a version of an Avro subject, for a value')
-      return { wrap: withoutPrefix, headers: [writeSpringHeader(subject, version)] }
-    }
+    case 'glue':
+      return { wrap: createGlueWrapper(envelope, messageReference), headers: [] }
+    case 'spring':
+      return { wrap: withoutPrefix, headers: [createSpringHeader(envelope, part)] }
     case 'single-object': {
-      const fingerprint = writeNumber(requireId(envelope), fingerprintSizeBytes).reverse()
-      return { wrap: prefixWith(singleObjectMarker, fingerprint), headers: undefined }
+      const littleEndianFingerprint = writeNumber(requireId(envelope), fingerprintSizeBytes).reverse()
+      return { wrap: prefixWith(singleObjectMarker, littleEndianFingerprint), headers: undefined }
     }
     case 'bare':
       return { wrap: withoutPrefix, headers: undefined }
   }
+}
+
+function prefixWith(...pieces: readonly Uint8Array[]): EnvelopeWriter['wrap'] {
+  const prefix = Buffer.concat(pieces)
+  return payload => join(prefix, payload)
+}
+
+const withoutPrefix = prefixWith(noBytes)
+
+/** AWS Glue compresses everything after its header, including the reference to the Protobuf message. */
+function createGlueWrapper(envelope: Envelope, messageReference: Uint8Array): EnvelopeWriter['wrap'] {
+  const isCompressed = envelope.compression === 'zlib'
+  const compressionByte = isCompressed ? glueZlib : glueUncompressed
+  const addGlueHeader = prefixWith(Buffer.of(glueVersionByte, compressionByte), writeUuid(requireId(envelope)))
+  return payload => {
+    const body = join(messageReference, payload)
+    return addGlueHeader(isCompressed ? deflateSync(body) : body)
+  }
+}
+
+function createSpringHeader({ subject, version, format }: Envelope, part: 'key' | 'value'): LogHeader {
+  if (subject === undefined || version === undefined || format !== 'AVRO' || part === 'key')
+    throw new DecodeError('Spring’s contentType header can only name a version of an Avro subject, for a value')
+  return writeSpringHeader(subject, version)
 }
 
 function join(front: Uint8Array, rest: Uint8Array): Uint8Array {
@@ -110,12 +118,25 @@ export const toSimpleName = (fullName: string): string => fullName.slice(fullNam
 function writeMessageReference({ message, messageNaming }: Envelope): Uint8Array {
   if (message === undefined) return noBytes
   const indexes = message.indexes ?? [0]
-  if (messageNaming === 'indexes') return indexBytes(indexes)
-  if (messageNaming === 'position') return writeVarint(indexes[0] ?? 0)
-  if (messageNaming !== 'name' && messageNaming !== 'full-name') return noBytes
-  const name = Buffer.from(messageNaming === 'name' ? toSimpleName(message.name) : message.name)
-  // Apicurio writes the name as the only field of a small message, preceded by that message's length.
-  const field = Buffer.concat([Buffer.of(messageNameTag), writeVarint(name.length), name])
+  switch (messageNaming) {
+    case 'indexes':
+      return writeMessageIndexes(indexes)
+    case 'position':
+      // Glue's position is passed as the only index.
+      return writeVarint(indexes[0] ?? 0)
+    case 'name':
+      return writeMessageName(toSimpleName(message.name))
+    case 'full-name':
+      return writeMessageName(message.name)
+    default:
+      return noBytes
+  }
+}
+
+/** Apicurio writes the name as the only field of a small message, preceded by that message's length. */
+function writeMessageName(name: string): Uint8Array {
+  const nameBytes = Buffer.from(name)
+  const field = Buffer.concat([Buffer.of(messageNameTag), writeVarint(nameBytes.length), nameBytes])
   return join(writeVarint(field.length), field)
 }
 
@@ -125,6 +146,7 @@ function writeVarint(value: number): Uint8Array {
   return out.written()
 }
 
+/** Writes the header with the id, followed by the envelope's other headers, in which the name of the Protobuf message is updated. */
 function writeApicurioHeaders(envelope: Envelope, part: 'key' | 'value'): LogHeader[] {
   const { message, messageNaming, headers = [] } = envelope
   const names = envelopeHeaders[part]

@@ -1,9 +1,10 @@
-// Guesses whether Kafka Streams wrote the keys of a topic, from the topic's name and a sample of its keys.
-// Streams wraps the application's key in extra bytes, such as the start time of a window. A layout names those bytes
-// (`streams-key.ts` lists them). A hint is a note to the user that offers other decoder choices, such as `windowed>auto` (unwrap
-// the key as `windowed`, then detect the format of the inner key).
-// Example: keys like "alice" + the 8-byte time 12:05:00 are shown as `windowed`. With 12:05:03.217, which is an unlikely start of
-// a window, they are shown unchanged and the hint offers `windowed>auto`.
+// Guesses whether Kafka Streams wrote the keys of a topic, from the topic's name and a sample of its keys. Streams adds bytes to the
+// application's key, such as the start time of a window, in one of several layouts. The steps are:
+// 1. Find a layout that nearly all sampled keys fit.
+// 2. Drop it if most keys can be decoded as they are.
+// 3. Apply the layout if it is likely. If it is merely possible, only offer it in a hint to the user.
+// Example: keys like "alice" + the 8-byte time 12:05:00 are shown as `windowed`. With 12:05:03.217, which is an unlikely start of a window,
+// they are shown unchanged, and the hint offers the decoder `windowed>auto` (remove the window, then detect the format of the rest).
 import { formatWindowSize, type StreamsLayout } from '../../../contract/decoders.ts'
 import type { FormatHint } from '../../../contract/views/records.ts'
 import { measureShare, type RecordToDecode } from '../topic-format/guess.ts'
@@ -15,9 +16,20 @@ interface LayoutGuess {
   readonly hint?: FormatHint
 }
 
+const notStreamsKeys: LayoutGuess = {}
+
 export interface KeyedSample extends RecordToDecode {
   readonly key: Uint8Array
+  readonly timestampMs: number
 }
+
+/** A sampled key that fits the layout, with the timestamp of its record. */
+interface SplitKey extends StreamsKey {
+  readonly recordTimestampMs: number
+}
+
+/** Kafka's timestamp for a record that has none. */
+const noTimestamp = -1
 
 /** A guess is final after this many keys. */
 const sampleMax = 64
@@ -29,29 +41,28 @@ const keySchemaHeaderPattern = /^(?:__key_schema_id|apicurio\.key\.)/
 
 interface TopicSource {
   readonly topic: string
-  /** Reads the topic's oldest records. */
-  readonly readMore: () => Promise<readonly RecordToDecode[]>
+  readonly readOldestRecords: () => Promise<readonly RecordToDecode[]>
   /** Returns the keys that can be decoded as they are. CBOR, MessagePack and Avro can end with the same bytes as a window. */
   readonly listDecodable: (sample: readonly KeyedSample[]) => Promise<readonly KeyedSample[]>
 }
 
 /** Detects the keys of Kafka Streams from a topic's name and the records that are read anyway. */
 export class SampledLayout {
-  guess: LayoutGuess = {}
+  guess = notStreamsKeys
   readonly #sample: KeyedSample[] = []
   #hasReadOldest = false
-  #decision: Promise<void> = Promise.resolve()
+  #pendingUpdate: Promise<void> = Promise.resolve()
 
   /** Adds keys to the sample and updates `guess`. Callers share the sample, so each also waits for updates that others started. */
   learn(records: readonly RecordToDecode[], source: TopicSource): Promise<void> {
-    if (this.#add(records)) this.#decision = this.#decision.then(() => this.#decide(source))
-    return this.#decision
+    if (this.#add(records)) this.#pendingUpdate = this.#pendingUpdate.then(() => this.#updateGuess(source))
+    return this.#pendingUpdate
   }
 
   /** Returns whether the sample has grown. */
   #add(records: readonly RecordToDecode[]): boolean {
     const sizeBefore = this.#sample.length
-    for (const { key, headers, timestampMs = -1 } of records) {
+    for (const { key, headers, timestampMs = noTimestamp } of records) {
       if (this.#sample.length >= sampleMax) break
       if (key === null || key.length > keyBytesMax) continue
       const schemaHeaders = headers.filter(({ name }) => keySchemaHeaderPattern.test(name))
@@ -61,17 +72,18 @@ export class SampledLayout {
     return this.#sample.length > sizeBefore
   }
 
-  async #decide({ topic, readMore, listDecodable }: TopicSource): Promise<void> {
+  async #updateGuess({ topic, readOldestRecords, listDecodable }: TopicSource): Promise<void> {
     const sample = this.#sample
     // The oldest records fill up a small sample, so that a key gets the same layout whether it is read alone or in a page.
-    if (!this.#hasReadOldest && sample.length < sampleMax && findFittingLayout(topic, sample) !== undefined) {
+    const canGrow = !this.#hasReadOldest && sample.length < sampleMax
+    if (canGrow && findFittingLayout(topic, sample) !== undefined) {
       this.#hasReadOldest = true
-      this.#add(await readMore())
+      this.#add(await readOldestRecords())
     }
     const layout = findFittingLayout(topic, sample)
     // If most keys can be decoded without unwrapping, they fit the layout only by chance.
     const isWrapped = layout !== undefined && (await listDecodable(sample)).length < sample.length / 2
-    this.guess = isWrapped ? weighLayout(topic, layout, sample) : {}
+    this.guess = isWrapped ? applyOrOfferLayout(topic, layout, sample) : notStreamsKeys
   }
 }
 
@@ -87,7 +99,10 @@ const fittingShareMin = 0.8
  */
 const alignmentMs = 5_000
 
-/** Returns the layout that nearly all keys fit. The order matters: a session also fits `windowed`, and a windowed Long may fit `window-store`. */
+/**
+ * Returns the layout that nearly all keys fit. The order matters: a session also fits `windowed`, and a windowed Long may fit
+ * `window-store`.
+ */
 function findFittingLayout(topic: string, sample: readonly KeyedSample[]): StreamsLayout | undefined {
   const layouts: StreamsLayout[] = isOuterJoinStore(topic) ? ['outer-join'] : ['session', 'windowed', 'window-store']
   return layouts.find(layout => measureShare(sample, ({ key }) => splitRecentKey(key, layout) !== undefined) > fittingShareMin)
@@ -97,48 +112,53 @@ function findFittingLayout(topic: string, sample: readonly KeyedSample[]): Strea
  * Decides whether to apply a layout that the keys fit, or only to offer it in a hint. An application's own key may end with a
  * time too, so only the name of a changelog topic makes a layout certain.
  */
-function weighLayout(topic: string, layout: StreamsLayout, sample: readonly KeyedSample[]): LayoutGuess {
-  const keys = sample.flatMap(({ key }) => splitRecentKey(key, layout) ?? [])
+function applyOrOfferLayout(topic: string, layout: StreamsLayout, sample: readonly KeyedSample[]): LayoutGuess {
+  const keys = splitFittingKeys(layout, sample)
   switch (layout) {
     case 'outer-join':
       return { layout }
     case 'session':
-      if (keys.some(({ startMs, endMs = startMs }) => endMs < startMs)) return {}
-      return isChangelog(topic) ? { layout } : { layout, hint: describeLikely(layout, []) }
+      if (keys.some(endsBeforeItStarts)) return notStreamsKeys
+      return isChangelog(topic) ? { layout } : { layout, hint: createAppliedHint(layout, []) }
     case 'windowed':
-      if (keys.some(({ startMs }) => startMs % alignmentMs !== 0)) return { hint: describePossible(layout) }
-      return { layout, hint: describeLikely(layout, findTumblingChoices(layout, keys, sample)) }
+      if (keys.some(({ startMs }) => startMs % alignmentMs !== 0)) return { hint: createOfferHint(layout) }
+      return { layout, hint: createAppliedHint(layout, findTumblingChoices(layout, keys)) }
     default:
-      return weighStoreLayout(topic, layout, keys, sample)
+      return applyOrOfferStoreLayout(topic, layout, keys)
   }
 }
 
+function splitFittingKeys(layout: StreamsLayout, sample: readonly KeyedSample[]): SplitKey[] {
+  return sample.flatMap(({ key, timestampMs }) => {
+    const split = splitRecentKey(key, layout)
+    return split === undefined ? [] : [{ ...split, recordTimestampMs: timestampMs }]
+  })
+}
+
+const endsBeforeItStarts = ({ startMs, endMs }: StreamsKey): boolean => endMs !== undefined && endMs < startMs
+
 /** Window stores and join stores have the same bytes: key, start, sequence number. A window store usually has sequence 0. */
-function weighStoreLayout(
-  topic: string,
-  layout: StreamsLayout,
-  keys: readonly StreamsKey[],
-  sample: readonly KeyedSample[],
-): LayoutGuess {
+function applyOrOfferStoreLayout(topic: string, layout: StreamsLayout, keys: readonly SplitKey[]): LayoutGuess {
   if (joinStorePattern.test(topic)) return { layout: 'join-store' }
+  // A window store's key has a `sequence` only if it is not 0.
   const hasSequences = keys.some(({ sequence }) => sequence !== undefined)
-  if (hasSequences) return isChangelog(topic) ? { hint: describePossible('join-store') } : {}
-  if (!isChangelog(topic)) return { hint: describePossible(layout) }
-  const choices = findTumblingChoices(layout, keys, sample)
+  if (hasSequences) return isChangelog(topic) ? { hint: createOfferHint('join-store') } : notStreamsKeys
+  if (!isChangelog(topic)) return { hint: createOfferHint(layout) }
+  const choices = findTumblingChoices(layout, keys)
   const text = 'The keys contain only the start of their window. The sampled records fit tumbling windows of one size.'
   return choices.length === 0 ? { layout } : { layout, hint: { part: 'key', text, current: `${layout}>auto`, choices } }
 }
 
 const isChangelog = (topic: string): boolean => topic.endsWith('-changelog')
 
-const describeLikely = (layout: StreamsLayout, choices: FormatHint['choices']): FormatHint => ({
+const createAppliedHint = (layout: StreamsLayout, choices: FormatHint['choices']): FormatHint => ({
   part: 'key',
   text: `The keys are shown as ${layout} keys of Kafka Streams, but may be other keys that end with a time.`,
   current: `${layout}>auto`,
   choices: [...choices, 'hex'],
 })
 
-const describePossible = (layout: StreamsLayout): FormatHint => ({
+const createOfferHint = (layout: StreamsLayout): FormatHint => ({
   part: 'key',
   text: 'The keys contain a time, and may have been written by Kafka Streams.',
   current: 'hex',
@@ -153,10 +173,10 @@ const gcd = (a: number, b: number): number => (b === 0 ? a : gcd(b, a % b))
  * and one lies in the second half, which rules out smaller sizes. Hopping windows that barely overlap can pass too.
  * Example: windows that start at 12:00 and 12:05, with records at 12:01 and 12:09, give `windowed-5m>auto`.
  */
-function findTumblingChoices(layout: StreamsLayout, keys: readonly StreamsKey[], sample: readonly KeyedSample[]) {
+function findTumblingChoices(layout: StreamsLayout, keys: readonly SplitKey[]) {
   const sizeMs = keys.reduce((divisor, { startMs }) => gcd(divisor, startMs), 0)
-  const delaysMs = sample.map(({ key, timestampMs = -1 }) => timestampMs - (splitRecentKey(key, layout)?.startMs ?? timestampMs))
-  const longestDelayMs = Math.max(...delaysMs)
-  const fits = Math.min(...delaysMs) >= 0 && longestDelayMs >= sizeMs / 2 && longestDelayMs < sizeMs
-  return fits ? [`${layout}-${formatWindowSize(sizeMs)}>auto` as const] : []
+  const timesInWindowMs = keys.map(({ recordTimestampMs, startMs }) => recordTimestampMs - startMs)
+  const areAllInWindow = timesInWindowMs.every(timeMs => timeMs >= 0 && timeMs < sizeMs)
+  const isAnyInSecondHalf = timesInWindowMs.some(timeMs => timeMs >= sizeMs / 2)
+  return areAllInWindow && isAnyInSecondHalf ? [`${layout}-${formatWindowSize(sizeMs)}>auto` as const] : []
 }

@@ -2,7 +2,7 @@
 // bytes of its own, and a layout names those bytes. This file unwraps them and passes the inner bytes to the inner decoding.
 // A decoder choice can name both: `windowed-5m>avro` means a windowed key of 5 minutes around Avro.
 // Example: the key "alice" + an 8-byte time is shown as the text alice together with the start of its window.
-import { parseStreamsChoice, type StreamsChoice } from '../../../contract/decoders.ts'
+import { parseStreamsChoice, type StreamsChoice, type StreamsLayout } from '../../../contract/decoders.ts'
 import type { FormatHint } from '../../../contract/views/records.ts'
 import { decodeFormatted } from '../decode.ts'
 import type { ChosenDecoder, DecodingChoice, InnerDecoding, Part, PartDecoding } from '../decoding.ts'
@@ -33,14 +33,17 @@ export function createStreamsDecoding(choice: DecodingChoice, format: TopicForma
       await wrapping.learn(records)
       return await inner.prepare(wrapping.unwrapRecords(records))
     },
-    findSchemaProblem: (part, record) =>
-      wrapping.unwrapRecords([record]).flatMap(it => inner.findSchemaProblem(part, it) ?? [])[0],
+    findSchemaProblem(part, record) {
+      const problems = wrapping.unwrapRecords([record]).map(innerRecord => inner.findSchemaProblem(part, innerRecord))
+      return problems.find(problem => problem !== undefined)
+    },
     preview(part, bytes, context) {
       const unwrapped = wrapping.unwrap(part, bytes)
       const preview =
         unwrapped === undefined ? inner.preview(part, bytes, context) : formatPreview(unwrapped, bytes, inner, context)
       const hint = wrapping.adaptHint(part, preview.hint)
-      return hint === preview.hint || hint === undefined ? preview : { ...preview, hint }
+      const hasNewHint = hint !== undefined && hint !== preview.hint
+      return hasNewHint ? { ...preview, hint } : preview
     },
     whole(part, bytes, context) {
       const unwrapped = wrapping.unwrap(part, bytes)
@@ -58,12 +61,15 @@ export function createStreamsDecoding(choice: DecodingChoice, format: TopicForma
     spans: (part, bytes, context) =>
       wrapping.unwrap(part, bytes) === undefined ? inner.spans(part, bytes, context) : 'it is in a format of Kafka Streams',
     isBinary: (part, bytes, context) => wrapping.unwrap(part, bytes) !== undefined || inner.isBinary(part, bytes, context),
-    // An import could not restore the bytes from the JSON.
+    // A wrapped part counts as unreadable, so that exports keep its bytes. An import could not restore them from the JSON.
     isUnreadable: (part, bytes, context) =>
       wrapping.unwrap(part, bytes) !== undefined || inner.isUnreadable(part, bytes, context),
     listKeyForms(bytes, context) {
       const key = wrapping.unwrapKey(bytes)
-      return key && [decodeInner('key', key.inner, inner, context).text, formatPreview(key, bytes, inner, context).text]
+      if (key === undefined) return undefined
+      const innerText = decodeInner('key', key.inner, inner, context).text
+      const rowText = formatPreview(key, bytes, inner, context).text
+      return [innerText, rowText]
     },
   }
 }
@@ -85,7 +91,9 @@ class Wrapping {
     const keyWrapping = parseStreamsChoice(choice.key)
     const valueWrapping = parseStreamsChoice(choice.value)
     this.#chosenKeyWrapping = keyWrapping
+    // The store of an outer join is the only topic in which Streams wraps the values too.
     this.#hasJoinValues = valueWrapping?.layout === 'outer-join' || (choice.value === 'auto' && isOuterJoinStore(choice.topic))
+    // `rest` is the choice without its layout, such as `avro` in `windowed>avro`.
     const innerDecoders = {
       key: (keyWrapping?.rest ?? choice.key) as ChosenDecoder,
       value: (valueWrapping?.rest ?? choice.value) as ChosenDecoder,
@@ -95,18 +103,18 @@ class Wrapping {
       ...format,
       key: keyWrapping === undefined ? format.key : new SampledFormat('key'),
       value: valueWrapping === undefined ? format.value : new SampledFormat('value'),
-      readMore: async () => this.unwrapRecords(await format.readMore()),
+      readOldestRecords: async () => this.unwrapRecords(await format.readOldestRecords()),
     }
     this.inner = createInner({ ...choice, ...innerDecoders }, innerFormat)
   }
 
-  /** The layout of the keys, if they are wrapped. */
-  get #layout() {
+  /** Undefined if the keys are not wrapped. */
+  get #keyLayout() {
     return this.#choice.key === 'auto' ? this.#topicFormat.streams.guess.layout : this.#chosenKeyWrapping?.layout
   }
 
   get wrapsKeys(): boolean {
-    return this.#layout !== undefined
+    return this.#keyLayout !== undefined
   }
 
   get wrapsValues(): boolean {
@@ -116,8 +124,8 @@ class Wrapping {
   /** Adds the keys to the sample from which the layout is guessed, unless the user chose a key decoder. */
   async learn(records: readonly RecordToDecode[]): Promise<void> {
     const { topic, key } = this.#choice
-    const { streams, readMore } = this.#topicFormat
-    if (key === 'auto') await streams.learn(records, { topic, readMore, listDecodable: it => this.#listDecodable(it) })
+    const { streams, readOldestRecords } = this.#topicFormat
+    if (key === 'auto') await streams.learn(records, { topic, readOldestRecords, listDecodable: it => this.#listDecodable(it) })
   }
 
   /** Returns the keys that have a known format without being unwrapped. `hex` is the fallback for all others. */
@@ -128,12 +136,13 @@ class Wrapping {
   }
 
   unwrapKey(bytes: Uint8Array): StreamsKey | undefined {
-    const layout = this.#layout
+    const layout = this.#keyLayout
     if (layout === undefined) return undefined
     // A guessed layout applies only to keys with plausible times. A chosen one applies to every key that fits.
     const isGuessed = this.#chosenKeyWrapping === undefined
     const key = isGuessed ? splitRecentKey(bytes, layout) : splitKey(bytes, layout)
     const sizeMs = this.#chosenKeyWrapping?.sizeMs
+    // A window's end is not stored. It is known only if the choice includes the size, as `windowed-5m` does.
     return key === undefined || sizeMs === undefined ? key : { ...key, endMs: key.startMs + sizeMs }
   }
 
@@ -144,7 +153,7 @@ class Wrapping {
 
   /** Returns the records with their inner keys and values. The value of an outer join is a list, which gives one record per entry. */
   unwrapRecords(records: readonly RecordToDecode[]): readonly RecordToDecode[] {
-    if (this.#layout === undefined && !this.#hasJoinValues) return records
+    if (this.#keyLayout === undefined && !this.#hasJoinValues) return records
     return records.flatMap(({ key, value, headers }) => {
       const joinValues = value !== null && this.#hasJoinValues ? splitJoinValues(value) : undefined
       const values = joinValues ?? [value]
@@ -153,16 +162,18 @@ class Wrapping {
     })
   }
 
-  /**
-   * Puts the layout in front of the choices of the inner decoding's hint, so that `int64` becomes `windowed>int64`. If the inner
-   * decoding has no hint or the part is not wrapped, the hint about the guessed layout takes precedence.
-   */
-  adaptHint(part: Part, hint: FormatHint | undefined): FormatHint | undefined {
-    const valueLayout = this.#hasJoinValues ? 'outer-join' : undefined
-    const layout = part === 'key' ? this.#layout : valueLayout
-    const layoutHint = part === 'key' && this.#choice.key === 'auto' ? this.#topicFormat.streams.guess.hint : undefined
-    if (hint === undefined || layout === undefined) return layoutHint ?? hint
-    return { ...hint, current: `${layout}>${hint.current}`, choices: hint.choices.map(it => `${layout}>${it}` as const) }
+  /** Returns the hint to show for a part, given the inner decoding's hint. A hint tells the user that the format is doubtful. */
+  adaptHint(part: Part, innerHint: FormatHint | undefined): FormatHint | undefined {
+    const layout = this.#findLayout(part)
+    if (innerHint !== undefined && layout !== undefined) return prependLayout(layout, innerHint)
+    const isLayoutGuessed = part === 'key' && this.#choice.key === 'auto'
+    const layoutHint = isLayoutGuessed ? this.#topicFormat.streams.guess.hint : undefined
+    return layoutHint ?? innerHint
+  }
+
+  #findLayout(part: Part): StreamsLayout | undefined {
+    if (part === 'key') return this.#keyLayout
+    return this.#hasJoinValues ? 'outer-join' : undefined
   }
 
   listHints(): FormatHint[] {
@@ -173,3 +184,10 @@ class Wrapping {
     })
   }
 }
+
+/** The inner decoding's hint offers decoders for the inner bytes. A full choice needs the layout too: `int64` becomes `windowed>int64`. */
+const prependLayout = (layout: StreamsLayout, hint: FormatHint): FormatHint => ({
+  ...hint,
+  current: `${layout}>${hint.current}`,
+  choices: hint.choices.map(choice => `${layout}>${choice}` as const),
+})

@@ -33,50 +33,67 @@ export interface StreamsKey extends Omit<StreamsKeyView, 'inner'> {
   readonly inner: Uint8Array
 }
 
-/** Reads a big-endian time. Returns NaN unless its first two bytes are zero, which means a time between 1970 and the year 10889. */
-function readTime(key: Uint8Array, at: number): number {
-  if (key[at] !== 0 || key[at + 1] !== 0) return Number.NaN
+/** Returns undefined if the key cannot have this layout. */
+export function splitKey(key: Uint8Array, layout: StreamsLayout): StreamsKey | undefined {
+  const innerLength = key.length - addedBytes[layout]
+  if (innerLength < 0) return undefined
+  switch (layout) {
+    case 'windowed':
+      return splitWindowedKey(key, innerLength)
+    case 'session':
+      return splitSessionKey(key, innerLength)
+    case 'outer-join':
+      return splitOuterJoinKey(key)
+    default:
+      return splitStoreKey(key, innerLength, layout)
+  }
+}
+
+function splitWindowedKey(key: Uint8Array, innerLength: number): StreamsKey | undefined {
+  const startMs = readTime(key, innerLength)
+  return startMs === undefined ? undefined : { layout: 'windowed', inner: key.subarray(0, innerLength), startMs }
+}
+
+function splitSessionKey(key: Uint8Array, innerLength: number): StreamsKey | undefined {
+  const endMs = readTime(key, innerLength)
+  const startMs = readTime(key, innerLength + timeBytes)
+  if (endMs === undefined || startMs === undefined) return undefined
+  return { layout: 'session', inner: key.subarray(0, innerLength), startMs, endMs }
+}
+
+function splitOuterJoinKey(key: Uint8Array): StreamsKey | undefined {
+  const startMs = readTime(key, 0)
+  const side = key[timeBytes]
+  if (startMs === undefined || (side !== leftSide && side !== rightSide)) return undefined
+  const inner = key.subarray(addedBytes['outer-join'])
+  return { layout: 'outer-join', inner, startMs, side: side === leftSide ? 'left' : 'right' }
+}
+
+function splitStoreKey(key: Uint8Array, innerLength: number, layout: 'window-store' | 'join-store'): StreamsKey | undefined {
+  const startMs = readTime(key, innerLength)
+  if (startMs === undefined) return undefined
+  const inner = key.subarray(0, innerLength)
+  const sequence = new ByteReader(key, innerLength + timeBytes).uint(sequenceBytes)
+  // A window store writes the sequence number 0 unless it retains duplicates, so that number is not worth showing.
+  return layout === 'window-store' && sequence === 0 ? { layout, inner, startMs } : { layout, inner, startMs, sequence }
+}
+
+/** Reads a big-endian time. Returns undefined unless its first two bytes are zero, which means a time between 1970 and the year 10889. */
+function readTime(key: Uint8Array, at: number): number | undefined {
+  if (key[at] !== 0 || key[at + 1] !== 0) return undefined
   let timeMs = 0
   for (let index = at + 2; index < at + timeBytes; index += 1) timeMs = timeMs * 256 + (key[index] as number)
   return timeMs
 }
 
-/** Returns undefined if the key cannot have this layout. */
-export function splitKey(key: Uint8Array, layout: StreamsLayout): StreamsKey | undefined {
-  const innerBytes = key.length - addedBytes[layout]
-  if (innerBytes < 0) return undefined
-  const isOuterJoin = layout === 'outer-join'
-  const endTimeBytes = layout === 'session' ? timeBytes : 0
-  const startMs = readTime(key, isOuterJoin ? 0 : innerBytes + endTimeBytes)
-  if (Number.isNaN(startMs)) return undefined
-  const inner = isOuterJoin ? key.subarray(addedBytes[layout]) : key.subarray(0, innerBytes)
-  switch (layout) {
-    case 'windowed':
-      return { layout, inner, startMs }
-    case 'session': {
-      const endMs = readTime(key, innerBytes)
-      return Number.isNaN(endMs) ? undefined : { layout, inner, startMs, endMs }
-    }
-    case 'outer-join': {
-      const side = key[timeBytes]
-      if (side !== leftSide && side !== rightSide) return undefined
-      return { layout, inner, startMs, side: side === leftSide ? 'left' : 'right' }
-    }
-    default: {
-      const sequence = new ByteReader(key, innerBytes + timeBytes).uint(sequenceBytes)
-      return layout === 'window-store' && sequence === 0 ? { layout, inner, startMs } : { layout, inner, startMs, sequence }
-    }
-  }
-}
-
 /** The years 2001 to 2100. */
 const isRecent = (timeMs: number): boolean => timeMs > 1e12 && timeMs < 4.1e12
 
-/** Like `splitKey`, but only if the times are recent and the inner key is not empty. */
+/** A stricter `splitKey`, for guessing the layout: the times must be recent, and the inner key must not be empty. */
 export function splitRecentKey(key: Uint8Array, layout: StreamsLayout): StreamsKey | undefined {
   const split = splitKey(key, layout)
   if (split === undefined || !isRecent(split.startMs) || !isRecent(split.endMs ?? split.startMs)) return undefined
-  // A key with a schema id starts with zeros, as a time does. A longer inner key is required, so that the two are not confused.
+  // The zeros in Confluent's prefix (00 00 00 …) could be mistaken for the start of a time that follows a very short inner key.
   const mayStartWithSchemaId = key[0] === 0 && layout !== 'outer-join'
   const innerBytesMin = mayStartWithSchemaId ? 4 : 1
   return split.inner.length >= innerBytesMin ? split : undefined
@@ -98,11 +115,13 @@ export function hasInnerKey(
   return false
 }
 
-/** Strips what looks like a window from a single key, without knowing the topic. */
+/** Strips what looks like a window from a single key, without knowing the topic. Returns the key itself if no layout fits. */
 export function withoutWindow(key: Uint8Array): Uint8Array {
   const endsWithSmallSequence = key[key.length - sequenceBytes] === 0
   const storeKey = endsWithSmallSequence ? splitRecentKey(key, 'join-store') : undefined
-  return (splitRecentKey(key, 'session') ?? splitRecentKey(key, 'windowed') ?? storeKey)?.inner ?? key
+  // A session key also ends like a windowed key, so it is tried first.
+  const split = splitRecentKey(key, 'session') ?? splitRecentKey(key, 'windowed') ?? storeKey
+  return split === undefined ? key : split.inner
 }
 
 /** The first byte that Kafka's `ListSerializer` writes if the entries vary in size. */

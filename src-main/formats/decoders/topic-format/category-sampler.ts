@@ -18,23 +18,42 @@ const distinctValuesMax = 16
 const valuesPerCategoryMax = 200
 /** No more values are added for comparison once the sample has this many. */
 const sampleSizeMax = 400
-/** Fewer sampled bytes of one size than this are too little evidence for a guess. */
+/** If all sampled values of one size add up to fewer bytes than this, such as a single int32, their guess is rechecked. */
 const evidenceBytesMin = 7
 const numberBytesMax = 8
 const fixedSizeMax = 16
 
-/** Returns a bit mask in which bit N stands for a size of N bytes. Masks are used because every record of a scan is tested. */
-const toSizeMask = (sizes: readonly number[]): number => sizes.reduce((bits, size) => bits | (1 << size), 0)
-const toSizeBit = (sizeBytes: number): number => (sizeBytes <= fixedSizeMax ? 1 << sizeBytes : 0)
+/** A set of sizes in bytes, up to 16. It is stored as a bit mask, because every record of a scan is tested against it. */
+class SizeSet {
+  /** Bit N stands for a size of N bytes. */
+  mask = 0
 
+  constructor(sizes: readonly FixedSize[]) {
+    for (const size of sizes) this.add(size)
+  }
+
+  has(sizeBytes: number): boolean {
+    return sizeBytes <= fixedSizeMax && (this.mask & (1 << sizeBytes)) !== 0
+  }
+
+  add(size: FixedSize): void {
+    this.mask |= 1 << size
+  }
+
+  delete(size: FixedSize): void {
+    this.mask &= ~(1 << size)
+  }
+}
+
+/** The caller passes each value to `findCategoryToSample` and `add`, and calls `updateGuesses` once per batch of records. */
 export class CategorySampler {
   /** The decoders of the current guesses. Each recognises only the values of its category. */
   decoders: readonly Decoder[] = []
   readonly #part: 'key' | 'value'
   readonly #guesses = new Map<Category, Guess>()
-  #samplingSizesMask = toSizeMask(fixedSizes)
+  readonly #sizesBeingSampled = new SizeSet(fixedSizes)
   #isSamplingEncodedText = true
-  #sizesWithDecoderMask = 0
+  #sizesWithDecoder = new SizeSet([])
   readonly #sampledCounts = new Map<Category, number>()
   /** An uncertain guess is checked once against the topic's oldest records, so that it depends less on the range being read. */
   readonly #rechecks = new Map<Category, 'pending' | 'done'>()
@@ -45,21 +64,20 @@ export class CategorySampler {
     this.#part = part
   }
 
-  /** A mask of the sizes whose guess has a decoder, or that have no guess yet. */
+  /** The sizes whose guess has a decoder, or that have no guess yet, as the mask of a `SizeSet`. */
   get possibleNumberSizes(): number {
-    return this.#sizesWithDecoderMask | toSizeMask(fixedSizes.filter(size => !this.#guesses.has(size)))
+    return new SizeSet(fixedSizes.filter(size => this.#sizesWithDecoder.has(size) || !this.#guesses.has(size))).mask
   }
 
   isSamplingOrDecoding(sizeBytes: number): boolean {
-    return (toSizeBit(sizeBytes) & (this.#samplingSizesMask | this.#sizesWithDecoderMask)) !== 0
+    return this.#sizesBeingSampled.has(sizeBytes) || this.#sizesWithDecoder.has(sizeBytes)
   }
 
   /** Returns the value's category, or undefined if it is in none that is still being sampled. */
   findCategoryToSample(bytes: Uint8Array): Category | undefined {
-    const sizeBit = toSizeBit(bytes.length)
-    if ((sizeBit & this.#samplingSizesMask) !== 0) return hasNonZeroByte(bytes) ? (bytes.length as FixedSize) : undefined
-    const hasDecoderForSize = (sizeBit & this.#sizesWithDecoderMask) !== 0
-    return this.#isSamplingEncodedText && !hasDecoderForSize && mayBeEncodedText(bytes) ? 'encoded-text' : undefined
+    if (this.#sizesBeingSampled.has(bytes.length)) return hasNonZeroByte(bytes) ? (bytes.length as FixedSize) : undefined
+    if (this.#sizesWithDecoder.has(bytes.length)) return undefined
+    return this.#isSamplingEncodedText && mayBeEncodedText(bytes) ? 'encoded-text' : undefined
   }
 
   add(category: Category, bytes: Uint8Array): void {
@@ -76,7 +94,7 @@ export class CategorySampler {
     // Encoded text may have the size of a number, so a change in any category can affect its guess.
     if (this.#isSamplingEncodedText || changedCategories.has('encoded-text')) this.#guessTextEncoding()
     this.decoders = categories.flatMap(category => this.#guesses.get(category)?.decoder ?? [])
-    this.#sizesWithDecoderMask = toSizeMask(fixedSizes.filter(size => this.#hasDecoderForSize(size)))
+    this.#sizesWithDecoder = new SizeSet(fixedSizes.filter(size => this.#hasDecoderForSize(size)))
   }
 
   listPendingRechecks(): Category[] {
@@ -112,7 +130,8 @@ export class CategorySampler {
     this.#setGuess(size, guessFixedSize(size, values, otherSizeValues, this.#part), values.length)
     // A few bytes can look like anything, unless they begin with zero as small integers do.
     const sampledBytes = (this.#sampledCounts.get(size) ?? 0) * size
-    if (sampledBytes < evidenceBytesMin && values.every(({ bytes }) => bytes[0] !== 0)) this.#requestRecheck(size)
+    const hasSmallInteger = values.some(({ bytes }) => bytes[0] === 0)
+    if (sampledBytes < evidenceBytesMin && !hasSmallInteger) this.#requestRecheck(size)
   }
 
   #guessTextEncoding(): void {
@@ -140,12 +159,12 @@ export class CategorySampler {
 
   #stopSampling(category: Category): void {
     if (category === 'encoded-text') this.#isSamplingEncodedText = false
-    else this.#samplingSizesMask &= ~toSizeBit(category)
+    else this.#sizesBeingSampled.delete(category)
   }
 
   #resumeSampling(category: Category): void {
     if (category === 'encoded-text') this.#isSamplingEncodedText = true
-    else this.#samplingSizesMask |= toSizeBit(category)
+    else this.#sizesBeingSampled.add(category)
   }
 
   /** Adds a value to the sample, or counts it again. A value in a binary format, such as Protobuf, is never taken for encoded text. */
@@ -186,7 +205,9 @@ const contextBytes = 16
 /** Copies a value. Of a long one, it keeps the start and the part around the first non-ASCII byte, which shows the encoding. */
 export function copyExcerpt(bytes: Uint8Array): Buffer {
   if (bytes.length <= excerptBytes) return Buffer.from(bytes)
-  const from = bytes.findIndex(byte => byte >= 0x80) - contextBytes
-  if (from <= contextBytes) return Buffer.from(bytes.subarray(0, excerptBytes))
+  const firstNonAsciiAt = bytes.findIndex(byte => byte >= 0x80)
+  const isAsciiOrNearStart = firstNonAsciiAt <= 2 * contextBytes
+  if (isAsciiOrNearStart) return Buffer.from(bytes.subarray(0, excerptBytes))
+  const from = firstNonAsciiAt - contextBytes
   return Buffer.concat([bytes.subarray(0, contextBytes), bytes.subarray(from, from + excerptBytes)])
 }

@@ -12,7 +12,7 @@ import { isSchema, type RegisteredSchema, type SchemaLookup } from '../schemas/s
 
 /** A key or value that seems to name a schema, checked against that schema. */
 export type FramedPart = {
-  /** False if other data might start with the same bytes by chance. */
+  /** Whether the part certainly has a schema id. False if other data might start with the same bytes by chance. */
   readonly isCertain: boolean
 } & (
   | { readonly state: 'valid'; readonly schema: RegisteredSchema }
@@ -24,11 +24,16 @@ export type FramedPart = {
 )
 
 /** The key or value that is being checked. */
-export type CheckedPart = readonly [part: 'key' | 'value', bytes: Uint8Array, context: RecordContext]
+export interface CheckedPart {
+  readonly part: 'key' | 'value'
+  readonly bytes: Uint8Array
+  /** The key and headers of its record. */
+  readonly context: RecordContext
+}
 
 /** The schema that a part refers to. */
 interface SchemaReference {
-  /** How messages call the schema. */
+  /** The schema's name in messages to the user, such as `schema 7`. */
   readonly name: string
   readonly lookup: SchemaLookup
   readonly isCertain: boolean
@@ -39,32 +44,37 @@ interface SchemaReference {
  * `cachedDecoder` is the decoder of an earlier part with the same schema id, which is faster.
  */
 export function checkFramedPart(sources: TopicSchemas, checked: CheckedPart, cachedDecoder?: Decoder): FramedPart | undefined {
-  const [part, bytes] = checked
-  const reference = findSchemaReference(sources, ...checked)
+  const { part, bytes, context } = checked
+  const reference = findSchemaReference(sources, checked)
   if (reference === undefined) return undefined
   const { name, lookup, isCertain } = reference
   if (lookup === 'missing') return { state: 'missing', isCertain, problem: `the registry has no ${name}` }
   if (!isSchema(lookup)) return { state: 'unavailable', isCertain, problem: lookup?.problem ?? `${name} could not be fetched` }
-  const [decoder] = findSchemaDecoders(sources, ...checked)
+  const [decoder] = findSchemaDecoders(sources, part, bytes, context)
   // If a schema cannot be compiled, its decoder only shows the bytes in hex.
   if (decoder === undefined || decoder.name === 'hex') return { state: 'unavailable', isCertain, problem: `${name} is invalid` }
-  const { registeredAs } = lookup
   // An id of the topic's own subject is no coincidence, unless the value may be a number.
-  const hasTopicSubject = part === 'value' && registeredAs?.subject === `${sources.topic}-value` && !hasNumberSize(bytes)
+  const hasTopicSubject = part === 'value' && lookup.registeredAs?.subject === `${sources.topic}-value` && !hasNumberSize(bytes)
   const commonFields = { schema: lookup, isCertain: isCertain || hasTopicSubject }
-  const check = checkAgainstSchema(decoder, bytes, cachedDecoder)
-  if (check === undefined) return { ...commonFields, state: 'valid' }
-  if ('unchecked' in check) return { ...commonFields, state: 'unchecked', problem: check.unchecked }
-  const title = registeredAs === undefined ? name : `${registeredAs.subject} version ${registeredAs.version}`
-  return { ...commonFields, state: 'mismatch', name: title, problem: check.misfit }
+  const problem = checkAgainstSchema(decoder, bytes, cachedDecoder)
+  if (problem === undefined) return { ...commonFields, state: 'valid' }
+  if ('unchecked' in problem) return { ...commonFields, state: 'unchecked', problem: problem.unchecked }
+  return { ...commonFields, state: 'mismatch', name: formatSubjectVersion(lookup) ?? name, problem: problem.misfit }
 }
 
+const formatSubjectVersion = ({ registeredAs }: RegisteredSchema): string | undefined =>
+  registeredAs && `${registeredAs.subject} version ${registeredAs.version}`
+
+/** Numbers and other binary data may start like a schema id, especially in keys. */
+export const isSchemaIdLikelyReal = ({ isCertain }: FramedPart, { part, bytes }: CheckedPart): boolean =>
+  isCertain || (part === 'value' && !hasNumberSize(bytes))
+
 /** Whether the bytes have the size of a long or a UUID. Those may start with a zero byte, as a schema id does. */
-export const hasNumberSize = ({ length }: Uint8Array): boolean => length === 8 || length === 16
+const hasNumberSize = ({ length }: Uint8Array): boolean => length === 8 || length === 16
 
 const lookupWithoutRegistry = (problem: string): SchemaLookup => ({ problem, isRegistered: false })
 
-function findSchemaReference(sources: TopicSchemas, ...[part, bytes, context]: CheckedPart): SchemaReference | undefined {
+function findSchemaReference(sources: TopicSchemas, { part, bytes, context }: CheckedPart): SchemaReference | undefined {
   const { topic, schemas, glue } = sources
   const glueVersion = readGlueVersion(bytes)
   if (glueVersion !== undefined) {
@@ -102,8 +112,8 @@ function assertDecodable(decoder: Decoder, bytes: Uint8Array, cachedDecoder: Dec
 }
 
 function describeMismatch({ detail, unreadBytes }: SchemaMismatch, decoder: Decoder, bytes: Uint8Array): string {
-  // Only a decoder that reads the record's own bytes can give their layout. Another may have decompressed them first.
-  const readsInPlace = decoder.layout !== undefined
-  if (unreadBytes === undefined || !readsInPlace) return detail
+  // A position is only meaningful in the record's own bytes. A decoder that may decompress them first has no `layout` method.
+  const mayDecompress = decoder.layout === undefined
+  if (unreadBytes === undefined || mayDecompress) return detail
   return `at byte ${formatCount(bytes.length - unreadBytes)}, ${detail}`
 }

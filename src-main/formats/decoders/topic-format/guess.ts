@@ -38,6 +38,14 @@ export const isTextName = (format: DecoderName): boolean => textFormats.has(form
 /** Whether the format can be told from one value, apart from coincidences. */
 export const isSelfDescribing = (format: DecoderName): boolean => textFormats.has(format) || taggedFormats.has(format)
 
+/** The fraction of a sample that counts as nearly all. It allows for a few stray records. */
+export const nearlyAll = 0.9
+/** With fewer distinct values, a pattern may be a coincidence. */
+export const convincingCount = 6
+
+/** Returns why a complete value looks like the decoder's format, or undefined if it doesn't. */
+export const recogniseWhole = (decoder: Decoder, bytes: Uint8Array): string | undefined => decoder.recognise(bytes, true)
+
 export const measureShare = <T>(items: readonly T[], test: (item: T) => boolean): number =>
   items.filter(test).length / Math.max(1, items.length)
 

@@ -1,4 +1,5 @@
-// Holds what has been learned about the format of a topic's keys and values from the records that were read anyway.
+// Holds what has been learned about the format of a topic's keys and values from the records that were read anyway. `SampledFormat.learn`
+// feeds records to a sampler, which guesses decoders, and then picks at most one hint that tells the user about a doubtful guess.
 // For example, if the sampled values have 8 bytes like 00 00 00 00 00 00 04 d2, `value.decoders` shows that one as the int64 1234.
 import { type DecoderInMenu, type DecoderName, findDecoderInfo } from '../../../contract/decoders.ts'
 import type { FormatHint } from '../../../contract/views/records.ts'
@@ -21,7 +22,7 @@ export interface TopicFormat {
   /** The format that most records have, against which malformed ones are recognised. */
   readonly usual: UsualFormatCache
   /** Reads the topic's oldest records, at most once. Never rejects. */
-  readonly readMore: () => Promise<readonly RecordToDecode[]>
+  readonly readOldestRecords: () => Promise<readonly RecordToDecode[]>
 }
 
 export function createTopicFormat(
@@ -34,7 +35,7 @@ export function createTopicFormat(
     value: new SampledFormat('value'),
     streams: new SampledLayout(),
     usual: new UsualFormatCache(usualFormatSource),
-    readMore() {
+    readOldestRecords() {
       sample ??= readSample().catch(() => [])
       return sample
     },
@@ -45,7 +46,7 @@ export function createTopicFormat(
 const suggestionChecksMax = 16
 /** This many values at the start are checked for having an unknown format. */
 const unknownFormatChecksMax = 200
-/** The limit for each call of `learn`. */
+/** From each batch of records, the sampler gets at most this many values that it doesn't sample, to compare its own with. */
 const comparisonValuesMax = 100
 
 /** Returns the decoder of the schema that a key or value has, if any. */
@@ -60,14 +61,14 @@ export class SampledFormat {
   readonly #part: 'key' | 'value'
   /** Groups values into categories, such as all values of 8 bytes, and guesses a format for each. */
   readonly #sampler: CategorySampler
-  /** Hints that suggest a decoder, from the first `#suggestionChecks` values. */
+  /** Hints that suggest another decoder to the user, one for each checked value that has such a suggestion. */
   readonly #suggestions: FormatHint[] = []
-  #suggestionChecks = 0
+  #suggestionCheckCount = 0
   /** The format of the first sampled value that is shown as a number, if any. */
   #numberFormat: DecoderName | undefined
-  /** A value of unknown format. It suggests that the values shown as numbers may really be the same kind of binary data. */
+  /** A binary value of another size than a number. If there is one, the "numbers" may just be short values of the same binary format. */
   #unknownFormatExample: Uint8Array | undefined
-  #unknownFormatChecks = 0
+  #unknownFormatCheckCount = 0
 
   constructor(part: 'key' | 'value') {
     this.#part = part
@@ -84,9 +85,9 @@ export class SampledFormat {
     return this.#sampler.possibleNumberSizes
   }
 
-  /** Whether UTF-8 text of this size neither adds to the sample nor may be shown as something else. */
-  ignoresText(sizeBytes: number): boolean {
-    return !this.#sampler.isSamplingOrDecoding(sizeBytes)
+  /** Whether values of this size may be shown as numbers or UUIDs even if they look like text, now or after more sampling. */
+  mayBeNumber(sizeBytes: number): boolean {
+    return this.#sampler.isSamplingOrDecoding(sizeBytes)
   }
 
   /** Whether one of the guessed decoders recognises this whole value. */
@@ -94,12 +95,19 @@ export class SampledFormat {
     return this.decoders.length > 0 && this.decoders.some(decoder => decoder.recognise(bytes, true) !== undefined)
   }
 
-  /**
-   * Adds records to the sample and updates `decoders` and `hint`. Returns true if a guess is uncertain. The caller then passes the topic's
-   * oldest records, with `areOldest` set.
-   */
-  learn(records: readonly RecordToDecode[], findSchema: FindSchema, areOldest: boolean): boolean {
-    const changedCategories = new Set<Category>(areOldest ? this.#sampler.startRechecks() : [])
+  /** Adds records to the sample, and updates `decoders` and `hint`. If a guess is uncertain, the caller must follow up with `recheck`. */
+  learn(records: readonly RecordToDecode[], findSchema: FindSchema): { readonly needsOldestRecords: boolean } {
+    this.#addRecords(records, findSchema, [])
+    return { needsOldestRecords: this.#sampler.listPendingRechecks().length > 0 }
+  }
+
+  /** Repeats the uncertain guesses with the topic's oldest records, so that they depend less on which records are being viewed. */
+  recheck(oldestRecords: readonly RecordToDecode[], findSchema: FindSchema): void {
+    this.#addRecords(oldestRecords, findSchema, this.#sampler.startRechecks())
+  }
+
+  #addRecords(records: readonly RecordToDecode[], findSchema: FindSchema, categoriesToRecheck: readonly Category[]): void {
+    const changedCategories = new Set(categoriesToRecheck)
     // Values that are not sampled themselves still show what else the topic contains.
     const comparisonValues: Uint8Array[] = []
     for (const record of records) {
@@ -117,7 +125,6 @@ export class SampledFormat {
     }
     if (changedCategories.size > 0) this.#updateGuesses(changedCategories, comparisonValues)
     this.hint = this.#chooseHint()
-    return this.#sampler.listPendingRechecks().length > 0
   }
 
   #needsGuess(bytes: Uint8Array, record: RecordToDecode, findSchema: FindSchema): boolean {
@@ -129,21 +136,21 @@ export class SampledFormat {
   }
 
   #checkForSuggestion(bytes: Uint8Array, record: RecordToDecode, findSchema: FindSchema): void {
-    if (this.#suggestionChecks >= suggestionChecksMax) return
+    if (this.#suggestionCheckCount >= suggestionChecksMax) return
     const schemaDecoder = findSchema(bytes, record)
     const isAvroWithoutSchema =
       schemaDecoder === undefined && this.#hasAvroContentType(record) && declaredAvro.recognise(bytes, true) !== undefined
     const suggestion = suggestDecoder(this.#part, bytes, schemaDecoder) ?? (isAvroWithoutSchema ? declaredAvroHint : undefined)
-    this.#suggestionChecks += 1
+    this.#suggestionCheckCount += 1
     if (suggestion !== undefined) this.#suggestions.push(suggestion)
   }
 
   #checkForUnknownFormat(bytes: Uint8Array, record: RecordToDecode, findSchema: FindSchema): void {
     if (this.#unknownFormatExample !== undefined || hasNumberSize(bytes)) return
-    this.#unknownFormatChecks += 1
+    this.#unknownFormatCheckCount += 1
     // Detection is slow, so after the first values it continues only in topics with numbers, and skips values that start like JSON.
     const isWorthChecking =
-      this.#unknownFormatChecks <= unknownFormatChecksMax || (this.#numberFormat !== undefined && bytes[0] !== openBrace)
+      this.#unknownFormatCheckCount <= unknownFormatChecksMax || (this.#numberFormat !== undefined && bytes[0] !== openBrace)
     if (isWorthChecking && findSchema(bytes, record) === undefined && this.#hasUnknownFormat(bytes))
       this.#unknownFormatExample = copyExcerpt(bytes)
   }
@@ -163,7 +170,7 @@ export class SampledFormat {
 
   /** A suggested decoder takes precedence over other hints if at least a quarter of the first values suggest one. */
   #chooseHint(): FormatHint | undefined {
-    if (this.#suggestions.length >= this.#suggestionChecks / 4) return this.#suggestions[0]
+    if (this.#suggestions.length >= this.#suggestionCheckCount / 4) return this.#suggestions[0]
     return this.#describeAmbiguity() ?? this.#describeDoubtfulNumbers()
   }
 

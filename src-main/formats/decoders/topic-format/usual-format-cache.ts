@@ -1,14 +1,19 @@
+// Caches the formats that most keys and values of one topic have, against which malformed records are recognised. Finding them means
+// reading a sample from the broker, so the record pages and the inspector share one result.
 import type { RecordToDecode } from './guess.ts'
 import type { UsualFormat } from './usual-format.ts'
 
 export type UsualFormats = Readonly<Record<'key' | 'value', UsualFormat>>
 
-/** Runs of records from several positions in a topic, oldest first. */
+/** A sample that is spread over the whole topic. */
 export interface SpreadSample {
+  /** Runs of consecutive records from several positions in the topic, oldest first. */
   readonly windows: readonly (readonly RecordToDecode[])[]
   /** The topic has so few records that the next ones may change its usual format. */
   readonly isProvisional: boolean
 }
+
+type DecideFormats = (windows: SpreadSample['windows']) => Promise<UsualFormats>
 
 export interface SampleSource {
   readonly read: () => Promise<SpreadSample>
@@ -24,10 +29,6 @@ function createUnknownFormats(reason: string): UsualFormats {
 
 export const notSampled = createUnknownFormats('the topic was not sampled')
 
-/**
- * Caches the formats that most keys and values of one topic have, so that the record pages and the inspector share one sample.
- * A known result never expires, unless the sample is provisional. An unknown one is retried after `retryAfterMs`.
- */
 export class UsualFormatCache {
   readonly #source: SampleSource | undefined
   #formats: Promise<UsualFormats> | undefined
@@ -38,19 +39,22 @@ export class UsualFormatCache {
   }
 
   /** Returns the cached formats, or reads a sample and lets `decide` derive them from it. Never rejects. */
-  load(decide: (windows: SpreadSample['windows']) => Promise<UsualFormats>): Promise<UsualFormats> {
+  load(decide: DecideFormats): Promise<UsualFormats> {
     const source = this.#source
     if (source === undefined) return Promise.resolve(notSampled)
     if (this.#formats === undefined || source.nowMs() >= this.#expiresAtMs) this.#formats = this.#sample(source, decide)
     return this.#formats
   }
 
-  async #sample({ read, nowMs }: SampleSource, decide: Parameters<UsualFormatCache['load']>[0]): Promise<UsualFormats> {
+  async #sample({ read, nowMs }: SampleSource, decide: DecideFormats): Promise<UsualFormats> {
+    // Nothing expires while the sample is being read, so that concurrent callers share it.
     this.#expiresAtMs = Number.POSITIVE_INFINITY
     try {
       const { windows, isProvisional } = await read()
       const formats = await decide(windows)
-      if (formats.key.kind === 'unknown' || formats.value.kind === 'unknown') this.#expiresAtMs = nowMs() + retryAfterMs
+      // An unknown format is retried after a delay, and a provisional one on the next call. Any other result is kept for good.
+      const isUnknown = formats.key.kind === 'unknown' || formats.value.kind === 'unknown'
+      if (isUnknown) this.#expiresAtMs = nowMs() + retryAfterMs
       else if (isProvisional) this.#expiresAtMs = nowMs()
       return formats
     } catch (error) {

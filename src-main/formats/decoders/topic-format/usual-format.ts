@@ -1,7 +1,6 @@
-// Decides which format a topic's consumers expect, from a sample that doesn't depend on the records being viewed.
-// A "part" is a key or a value, and it is "framed" if it has a schema id. The sample consists of "windows": runs of neighbouring
-// records from several positions in the topic.
-// Example: three windows of JSON and one window of plain text give the usual format `json`.
+// Decides which format a topic's consumers expect. The sample consists of runs of consecutive records from several positions in the topic,
+// so that a burst from one faulty producer cannot dominate it. A key or value is "framed" if it has a schema id.
+// Example: three runs of JSON and one run of plain text give the usual format `json`.
 
 export type UsualFormat =
   | { readonly kind: 'json' }
@@ -22,36 +21,27 @@ export type PartClass =
   /** It has a schema id, but the registry could not be queried. */
   | { readonly kind: 'unknown'; readonly reason: string }
 
-/** The classes of neighbouring records, without null and empty ones. */
-type Window = readonly PartClass[]
-type ClassTest = (it: PartClass) => boolean
-
-const isFramed: ClassTest = ({ kind }) => kind === 'framed' || kind === 'broken-framed' || kind === 'unknown'
-const isJson: ClassTest = ({ kind }) => kind === 'json' || kind === 'broken-json'
-
-const count = <Part>(window: readonly Part[], test: (it: Part) => boolean): number => window.filter(test).length
-
-/** Whether nearly all parts pass the test. A tenth may fail; in a small window, up to three may, but no more than a fifth. */
-function isUniform<Part>(window: readonly Part[], test: (it: Part) => boolean): boolean {
-  const { length } = window
-  const exceptionsMax = Math.max(length / 10, Math.min(3, length / 5))
-  return length - count(window, test) <= exceptionsMax
-}
-
-/**
- * Whether the whole sample, or three quarters of its windows, are uniform. A faulty producer writes a burst, which spoils only one window,
- * while a topic that mixes formats does so in all of them.
- */
-export function isDominant<Part>(windows: readonly (readonly Part[])[], test: (it: Part) => boolean): boolean {
-  if (isUniform(windows.flat(), test)) return true
-  const uniformWindows = windows.filter(window => isUniform(window, test))
-  return uniformWindows.length >= windows.length * 0.75
-}
-
+/** The classes of consecutive keys or values, without null and empty ones. */
+type Run = readonly PartClass[]
 type ValidFramed = Extract<PartClass, { kind: 'framed' }>
 
-/** Returns the newest part that matches its schema, preferably one of the topic's own subject. */
-function findFramedExample(part: 'key' | 'value', allParts: Window): ValidFramed | undefined {
+const hasSchemaId = ({ kind }: PartClass): boolean => kind === 'framed' || kind === 'broken-framed' || kind === 'unknown'
+const looksLikeJson = ({ kind }: PartClass): boolean => kind === 'json' || kind === 'broken-json'
+
+/** `sample` has a run for each of several positions in the topic, oldest first. */
+export function findUsualFormat(part: 'key' | 'value', sample: readonly Run[]): UsualFormat {
+  const runs = sample.filter(run => run.length > 0)
+  const validExample = findValidExample(part, runs.flat())
+  if (validExample !== undefined) return decideWithSchema(runs, validExample)
+  if (isMostlyJson(runs)) return { kind: 'json' }
+  const seemsToUseSchemas = isDominant(runs, hasSchemaId) || startsWithSchemaIds(runs)
+  // No record could be validated. If that is because the registry is down, the format is unknown.
+  const registryFailure = seemsToUseSchemas ? runs.flat().find(it => it.kind === 'unknown') : undefined
+  return registryFailure ?? { kind: 'any' }
+}
+
+/** Returns the newest key or value that matches its schema, preferably one of the topic's own subject. */
+function findValidExample(part: 'key' | 'value', allParts: Run): ValidFramed | undefined {
   const validParts = allParts.filter(it => it.kind === 'framed')
   // Binary keys often start like a schema id, and some of them then decode by chance.
   const mayBeChance = part === 'key' && validParts.length <= count(allParts, it => it.kind === 'broken-framed')
@@ -59,26 +49,41 @@ function findFramedExample(part: 'key' | 'value', allParts: Window): ValidFramed
   return validParts.findLast(it => it.subject !== undefined) ?? validParts.at(-1)
 }
 
-/** `sample` has a window for each of several positions in the topic, oldest first. */
-export function findUsualFormat(part: 'key' | 'value', sample: readonly Window[]): UsualFormat {
-  const windows = sample.filter(window => window.length > 0)
-  const allParts = windows.flat()
-  const framedExample = findFramedExample(part, allParts)
-  const isMostlyFramed = isDominant(windows, isFramed)
-  const startsFramed = isUniform(windows[0] ?? [], isFramed)
-  if (framedExample !== undefined && isMostlyFramed) return framedExample
-  const usesTopicSubject = framedExample?.subject !== undefined
+/** Decides for a topic in which at least one record matches its schema. If schemas are usual, the example serves as the format. */
+function decideWithSchema(runs: readonly Run[], validExample: ValidFramed): UsualFormat {
+  if (isDominant(runs, hasSchemaId)) return validExample
+  const usesTopicSubject = validExample.subject !== undefined
   if (usesTopicSubject) {
     // If the oldest records have a schema id, consumers expect one, however many records without it have followed.
-    const isMostlyValid = count(allParts, it => it.kind === 'framed') > allParts.length * 0.75
-    if (startsFramed || isMostlyValid) return framedExample
+    if (startsWithSchemaIds(runs) || isMostlyValid(runs.flat())) return validExample
     // The topic may be moving to a schema, so neither its old nor its new records are wrong.
-    const endsFramed = isUniform(windows.at(-1) ?? [], isFramed)
-    if (endsFramed) return { kind: 'partly-framed' }
+    if (endsWithSchemaIds(runs)) return { kind: 'partly-framed' }
   }
-  if (allParts.some(it => it.kind === 'json') && isDominant(windows, isJson)) return { kind: 'json' }
-  if (framedExample !== undefined) return { kind: 'partly-framed' }
-  if (!isMostlyFramed && !startsFramed) return { kind: 'any' }
-  // The records seem to have schema ids, but none could be validated, perhaps because the registry is down.
-  return allParts.find(it => it.kind === 'unknown') ?? { kind: 'any' }
+  return isMostlyJson(runs) ? { kind: 'json' } : { kind: 'partly-framed' }
 }
+
+const startsWithSchemaIds = (runs: readonly Run[]): boolean => isUniform(runs[0] ?? [], hasSchemaId)
+const endsWithSchemaIds = (runs: readonly Run[]): boolean => isUniform(runs.at(-1) ?? [], hasSchemaId)
+const isMostlyValid = (allParts: Run): boolean => count(allParts, it => it.kind === 'framed') > allParts.length * 0.75
+
+/** Broken JSON counts too, as long as some of it is valid. */
+const isMostlyJson = (runs: readonly Run[]): boolean =>
+  runs.flat().some(it => it.kind === 'json') && isDominant(runs, looksLikeJson)
+
+/**
+ * Whether the whole sample, or three quarters of its runs, are uniform. A faulty producer writes a burst, which spoils only one run,
+ * while a topic that mixes formats does so in all of them.
+ */
+export function isDominant<Part>(runs: readonly (readonly Part[])[], test: (it: Part) => boolean): boolean {
+  if (isUniform(runs.flat(), test)) return true
+  const uniformRuns = runs.filter(run => isUniform(run, test))
+  return uniformRuns.length >= runs.length * 0.75
+}
+
+/** Whether nearly all parts pass the test. A tenth may fail; in a short run, up to three may, but no more than a fifth. */
+function isUniform<Part>(run: readonly Part[], test: (it: Part) => boolean): boolean {
+  const exceptionsMax = Math.max(run.length / 10, Math.min(3, run.length / 5))
+  return run.length - count(run, test) <= exceptionsMax
+}
+
+const count = <Part>(run: readonly Part[], test: (it: Part) => boolean): number => run.filter(test).length

@@ -20,7 +20,7 @@ describe('a compiled Protobuf schema', () => {
   const messages = registeredMessages(decompileProto(descriptor), [])
 
   it('reads values like the .proto file from which it was compiled', () => {
-    expect(JSON.parse(readProtobuf(messages.at([0]), Buffer.from(order, 'hex')))).toMatchObject({
+    expect(JSON.parse(readProtobuf(messages.findByIndexes([0]), Buffer.from(order, 'hex')))).toMatchObject({
       id: 'A-1',
       status: 'PAID',
       card: 'visa',
@@ -32,8 +32,8 @@ describe('a compiled Protobuf schema', () => {
   })
 
   it('counts messages as the compiler does, with one for every map', () => {
-    expect(messages.at([1]).fullName).toBe('shop.Other')
-    expect(messages.at([0, 1]).fullName).toBe('shop.Order.Line')
+    expect(messages.findByIndexes([1]).fullName).toBe('shop.Other')
+    expect(messages.findByIndexes([0, 1]).fullName).toBe('shop.Order.Line')
   })
 
   it('is distinguished from the text of a .proto file, and from other text', () => {

@@ -1,0 +1,72 @@
+// Reads keys or values through a decoder chain such as `base64>gunzip>json`: the steps convert the bytes, and a final decoder reads them.
+import { formatSteps, runChain } from './chain.ts'
+import { decodePart, decodePreview } from './decode.ts'
+import { DecodeError } from './decoder.ts'
+import type { PartReader } from './decoding.ts'
+
+/** For a row of the records table, the steps of a decoder chain run only on values up to this size, and only up to this output. */
+const previewInputBytesMax = 262_144
+const previewOutputBytesMax = 1_048_576
+
+/** `finalReader` decodes the output of the last step. If a step fails, the preview shows hex and names that step. */
+export function createChainReader(finalReader: PartReader, steps: readonly string[]): PartReader {
+  const stepsText = formatSteps(steps)
+  const addStepsToReason = <T extends { readonly reason: string }>(decoded: T, sizeBytes: number): T => ({
+    ...decoded,
+    reason: `${stepsText} → ${decoded.reason}`,
+    sizeBytes,
+  })
+  return {
+    preprocess(bytes, context) {
+      try {
+        return finalReader.preprocess(runChain(bytes, steps, previewOutputBytesMax), context)
+      } catch (error) {
+        if (!(error instanceof DecodeError)) throw error
+        return undefined
+      }
+    },
+    preview(bytes, context) {
+      try {
+        if (bytes.length > previewInputBytesMax) throw new DecodeError('too large to expand in the list')
+        return addStepsToReason(finalReader.preview(runChain(bytes, steps, previewOutputBytesMax), context), bytes.length)
+      } catch (error) {
+        if (!(error instanceof DecodeError)) throw error
+        return { ...decodePreview(bytes, 'hex'), reason: error.message }
+      }
+    },
+    whole(bytes, context) {
+      try {
+        return addStepsToReason(finalReader.whole(runChain(bytes, steps), context), bytes.length)
+      } catch (error) {
+        if (!(error instanceof DecodeError)) throw error
+        return {
+          ...decodePart(bytes, 'hex'),
+          reason: `${stepsText}: incomplete`,
+          text: null,
+          truncated: false,
+          failure: error.message,
+        }
+      }
+    },
+    text: (bytes, context) => finalReader.text(runChain(bytes, steps), context),
+    // Returns the position of each field, or a string that says why the positions are not known.
+    spans(bytes, context) {
+      // Positions can be mapped back to the stored bytes only if all steps just skip a prefix.
+      const convertingStep = steps.find(step => !step.startsWith('skip-'))
+      if (convertingStep !== undefined) return `its fields cannot be located because of the steps ${convertingStep}`
+      const payload = runChain(bytes, steps)
+      const spans = finalReader.spans(payload, context)
+      return typeof spans === 'string' ? spans : { ...spans, skipped: bytes.length - payload.length }
+    },
+    compact: (bytes, context) => finalReader.compact(runChain(bytes, steps), context),
+    isBinary: () => true,
+    isUnreadable(bytes, context) {
+      try {
+        return finalReader.isUnreadable(runChain(bytes, steps), context)
+      } catch (error) {
+        if (!(error instanceof DecodeError)) throw error
+        return true
+      }
+    },
+  }
+}

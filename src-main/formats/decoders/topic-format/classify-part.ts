@@ -1,0 +1,59 @@
+// Classifies one key or value (a "part" of a record) on its own: as JSON, as having a schema id ("framed"), as a broken version of either,
+// or as something else. The classes of a topic's sampled records decide which format is usual for that topic.
+import { afterSpace, openBrace, openBracket } from '../../json/json-bytes.ts'
+import { findJsonError, startOfText } from '../../json/json-error.ts'
+import { DecodeError } from '../decoder.ts'
+import type { DecodingChoice, PartDecoding } from '../decoding.ts'
+import { isOuterJoinStore } from '../streams/guess-layout.ts'
+import { startsLikeJson } from '../text.ts'
+import { type CheckedPart, checkFramedPart, isSchemaIdLikelyReal } from './framed-part.ts'
+import type { PartClass } from './usual-format.ts'
+
+export function classifyPart(choice: DecodingChoice, decoding: PartDecoding, checked: CheckedPart): PartClass {
+  const { part, bytes } = checked
+  if (isWrappedByStreams(choice, decoding, checked)) return { kind: 'other' }
+  const schemaCheck = checkFramedPart(choice, checked)
+  if (schemaCheck === undefined) return { kind: classifyWithoutSchemaId(bytes) }
+  // `unchecked` means that the schema exists, but our validator could not judge the part.
+  if (schemaCheck.state === 'valid' || schemaCheck.state === 'unchecked') {
+    const subject = schemaCheck.schema.registeredAs?.subject
+    return { kind: 'framed', type: schemaCheck.schema.type, subject: subject === `${choice.topic}-${part}` ? subject : undefined }
+  }
+  // If the schema could not be loaded, the part may well be valid. Otherwise, it violates its schema or has an id that the registry lacks.
+  const isUnknown = schemaCheck.state === 'unavailable' && isSchemaIdLikelyReal(schemaCheck, checked)
+  return isUnknown ? { kind: 'unknown', reason: schemaCheck.problem } : { kind: 'broken-framed' }
+}
+
+/** Enough to tell whether a text starts like JSON. */
+const jsonStartBytes = 64
+
+/**
+ * Only a syntax error in text that starts like `{"` counts as broken JSON. JSON that is followed by more text may be a log line,
+ * and JSON that is not UTF-8 may be normal for its topic, so both are `other`.
+ */
+function classifyWithoutSchemaId(bytes: Uint8Array): 'json' | 'broken-json' | 'other' {
+  const firstByte = bytes[afterSpace(bytes, startOfText(bytes))]
+  if (firstByte !== openBrace && firstByte !== openBracket) return 'other'
+  const error = findJsonError(bytes, { allowsLines: true })
+  if (error === undefined) return 'json'
+  if (error.kind !== 'syntax') return 'other'
+  const start = String.fromCharCode(...bytes.subarray(0, jsonStartBytes))
+  return startsLikeJson(start) ? 'broken-json' : 'other'
+}
+
+/** Whether Kafka Streams has added bytes of its own, such as a window. Such a part is valid, although it fits no other format. */
+export function isWrappedByStreams(
+  { topic }: DecodingChoice,
+  decoding: PartDecoding,
+  { part, bytes, context }: CheckedPart,
+): boolean {
+  if (part === 'value') return isOuterJoinStore(topic)
+  try {
+    // `listKeyForms` returns the texts of a key with and without its window, and undefined for a key that is not wrapped.
+    return decoding.listKeyForms(bytes, context) !== undefined
+  } catch (error) {
+    // The key was unwrapped, but its inner key cannot be decoded.
+    if (error instanceof DecodeError) return true
+    throw error
+  }
+}

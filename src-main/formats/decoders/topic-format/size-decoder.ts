@@ -1,0 +1,43 @@
+// Applies a guess from a topic's sample, such as "the values of 8 bytes are int64", to single values. A topic may have stray records in
+// other formats, so the decoder leaves a value alone if there is good evidence that it is something else.
+import { openBrace, openBracket } from '../../json/json-bytes.ts'
+import { hex } from '../binary.ts'
+import { detectDecoder } from '../decode.ts'
+import type { Decoder } from '../decoder.ts'
+import { isMarkup, isSelfDescribing } from './guess.ts'
+
+interface ValueTests {
+  /** Whether a value resembles the sampled ones. It is then recognised even if it happens to look like text. */
+  readonly isTypical: (bytes: Uint8Array) => boolean
+  /** Whether an untypical value is better shown in another format, such as a float among small integers. */
+  readonly fitsOtherFormat?: (bytes: Uint8Array) => boolean
+}
+
+/** Returns a copy of the decoder that recognises the values of one size, instead of judging each value on its own. */
+export function applyToSize(decoder: Decoder, size: number, { isTypical, fitsOtherFormat }: ValueTests): Decoder {
+  const reason = `${size} bytes, like other records of this topic`
+  const applies = (bytes: Uint8Array): boolean => {
+    if (bytes.length !== size) return false
+    if (isTypical(bytes)) {
+      // Detection is slow, so it runs for a typical value only if that value may be JSON.
+      const mayBeJson = bytes[0] === openBrace || bytes[0] === openBracket
+      return !mayBeJson || !overridesGuess(detectDecoder(bytes), bytes, decoder)
+    }
+    if (fitsOtherFormat?.(bytes) === true) return false
+    const detectedFormat = detectDecoder(bytes)
+    return !overridesGuess(detectedFormat, bytes, decoder) && !isSelfDescribing(detectedFormat)
+  }
+  return { ...decoder, recognise: bytes => (applies(bytes) ? reason : undefined) }
+}
+
+/** Shows the values of one size in hex, except those that have a format of their own. No value counts as typical. */
+export const applyHexToSize = (size: number): Decoder => applyToSize(hex, size, { isTypical: () => false })
+
+const uuidBytes = 16
+
+/** Valid JSON wins over any guess. So does the start of JSON or XML in 16 bytes, and Protobuf is more useful than hex. */
+function overridesGuess(detectedFormat: Decoder['name'], bytes: Uint8Array, guessedDecoder: Decoder): boolean {
+  if (detectedFormat === 'json') return true
+  if (bytes.length === uuidBytes && isMarkup(bytes)) return true
+  return detectedFormat === 'protobuf' && guessedDecoder === hex
+}
