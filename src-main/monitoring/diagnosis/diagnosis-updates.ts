@@ -1,6 +1,22 @@
+// Keeps the stream of diagnoses to the UI small. Each update has the keys of all current findings, but the content of only those
+// that have changed since the previous update. The number of findings about groups is limited too.
 import { isDeepStrictEqual } from 'node:util'
 import { needsAttention } from '../../shared/group-findings.ts'
 import type { Diagnosis, DiagnosisUpdate, Finding } from '../../contract/views/findings.ts'
+
+/** Returns a function that reduces each diagnosis to the findings that have changed, or to undefined if it is the same diagnosis. */
+export function createDiagnosisUpdates(groupFindingsMax: number): (diagnosis: Diagnosis) => DiagnosisUpdate | undefined {
+  let lastDiagnosis: Diagnosis | undefined
+  let sentFindings = new Map<string, Finding>()
+  return diagnosis => {
+    if (diagnosis === lastDiagnosis) return undefined
+    lastDiagnosis = diagnosis
+    const limitedDiagnosis = limitGroupFindings(diagnosis, groupFindingsMax)
+    const changedFindings = limitedDiagnosis.findings.filter(it => !isDeepStrictEqual(sentFindings.get(it.key), it))
+    sentFindings = new Map(limitedDiagnosis.findings.map(it => [it.key, it]))
+    return { ...limitedDiagnosis, findings: changedFindings, keys: limitedDiagnosis.findings.map(it => it.key) }
+  }
+}
 
 /** Keeps all findings that are not about a group, and the most important ones that are. */
 function limitGroupFindings(diagnosis: Diagnosis, max: number): DiagnosisUpdate {
@@ -17,19 +33,5 @@ function limitGroupFindings(diagnosis: Diagnosis, max: number): DiagnosisUpdate 
     alarmCount: alarmCount - omittedAlarms,
     adviceCount,
     omitted: { findings: omittedFindings.size, alarms: omittedAlarms },
-  }
-}
-
-/** Returns a function that reduces each diagnosis to the findings that have changed, or to undefined if it is the same diagnosis. */
-export function createDiagnosisUpdates(groupFindingsMax: number): (diagnosis: Diagnosis) => DiagnosisUpdate | undefined {
-  let lastDiagnosis: Diagnosis | undefined
-  let sentFindings = new Map<string, Finding>()
-  return diagnosis => {
-    if (diagnosis === lastDiagnosis) return undefined
-    lastDiagnosis = diagnosis
-    const limitedDiagnosis = limitGroupFindings(diagnosis, groupFindingsMax)
-    const changedFindings = limitedDiagnosis.findings.filter(it => !isDeepStrictEqual(sentFindings.get(it.key), it))
-    sentFindings = new Map(limitedDiagnosis.findings.map(it => [it.key, it]))
-    return { ...limitedDiagnosis, findings: changedFindings, keys: limitedDiagnosis.findings.map(it => it.key) }
   }
 }

@@ -1,7 +1,8 @@
-// Ranks and merges the drafts that checks return, and words them as the findings that users see. A finding has a level (problem,
-// risk or hint), a headline (`sentence`), `evidence` and a fix (`cure`). A "verdict" is a finding or a status as a page's headline.
-// A draft also has a role, which decides whether it explains another draft about the same "subject" (a client or a group).
-// Example: "billing polls too late" (role `cause`) hides "billing keeps retrying offset 42" (role `redelivery`) at the same time.
+// Turns the drafts that the checks return into the findings that users see, in three steps:
+// 1. Drop each draft that is only an effect of another one about the same client or group. For example, "billing polls too late"
+//    explains "billing keeps retrying offset 42", if both happen at the same time.
+// 2. Sort the rest, worst first, and merge those with the same cause.
+// 3. Complete their texts: the headline (`sentence`), the evidence and the fix (`cure`).
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { oncePer } from '../../base/once.ts'
 import type { FindingId } from '../../contract/finding-ids.ts'
@@ -11,22 +12,28 @@ import { distinct, fitHeadline, joinSentences, mentions, stripBidiControls } fro
 import { formatList } from '../../shared/text/lists.ts'
 
 /**
- * What a finding rests on. A check cannot choose the level `problem`: it can only present harm that the brokers observed. Everything else
- * is at most a risk, which has to state its harmless explanation.
+ * Determines a finding's level. A check cannot choose the level `problem`: a finding becomes one only if it has `harm` that the
+ * brokers observed. Anything else is at most a risk. `harmless` is a sentence that tells the user when they can ignore it.
  */
 export type Basis =
   | { readonly harm: Harm | undefined; readonly harmless?: string; readonly level?: never }
   | { readonly level: 'risk'; readonly harmless: string }
   | { readonly level: 'hint'; readonly harmless?: string }
 
-/** In the order of their rank within a level. */
-const roles = ['outage', 'fault', 'error', 'cause', 'redelivery', 'other', 'symptom', 'advice'] as const
-/**
- * A draft hides the drafts that it explains, if they are about the same client or group: see `explainedRoles`. A `fault` was injected,
- * and an `error` came from the brokers. `advice` concerns settings, and never becomes the headline of a page.
- */
+/** What part a draft plays in an incident. Within a level, drafts are sorted in this order. */
+const roles = [
+  'outage', // Brokers or replicas are unavailable.
+  'fault', // The user has injected a fault.
+  'error', // The brokers have returned an error to a client.
+  'cause', // A reason for a consumer to stall, such as a late poll.
+  'redelivery', // A consumer receives the same records again and again.
+  'other', // The default.
+  'symptom', // An effect, such as a growing lag.
+  'advice', // A setting could be better. This never becomes the headline of a page.
+] as const
 type Role = (typeof roles)[number]
 
+/** For each role that can be a cause, the roles of the effects that it explains, and so hides. */
 const explainedRoles: Partial<Readonly<Record<Role, readonly Role[]>>> = {
   fault: ['cause', 'redelivery', 'symptom'],
   error: ['redelivery', 'symptom'],
@@ -39,9 +46,9 @@ export interface DraftContent
   extends Pick<Finding, 'sentence' | 'evidence' | 'cure' | 'about'>,
     Partial<Pick<Finding, 'clients' | 'groups' | 'topics' | 'lines' | 'cost' | 'sinceMs' | 'error'>> {
   readonly id: FindingId
-  /** Distinguishes findings of the same kind about the same subject. */
+  /** Distinguishes findings of the same kind about the same client or group, for example by their topic. */
   readonly of?: string
-  /** Drafts with the same id and the same shared cause are merged, whatever their subject. */
+  /** Drafts with the same id and the same shared cause are merged, even if they are about different clients or groups. */
   readonly sharedCause?: string
   readonly role?: Role
   /** When it last occurred. Absent for a current state. */
@@ -63,9 +70,12 @@ export function determineLevel(basis: Basis): FindingLevel {
 }
 
 export const isAdvice = (draft: Draft): boolean => draft.role === 'advice'
-/** Lower ranks come first: by level, and within a level by role. */
-const computeRank = (draft: Draft): number =>
-  levels.indexOf(determineLevel(draft)) * roles.length + roles.indexOf(draft.role ?? 'other')
+
+/** Sorts by level, and within a level by role. */
+function compareWorstFirst(one: Draft, other: Draft): number {
+  const byLevel = levels.indexOf(determineLevel(one)) - levels.indexOf(determineLevel(other))
+  return byLevel || roles.indexOf(one.role ?? 'other') - roles.indexOf(other.role ?? 'other')
+}
 
 /** Drafts with the same key are merged. The records that a draft points to may change, so they are not part of it. */
 export const toDraftKey = ({ id, about, of = '', sharedCause }: Draft): string =>
@@ -75,26 +85,33 @@ const namesGroup = ({ groups }: Draft): boolean => groups !== undefined && group
 
 /** Leaves out what another draft explains, merges drafts with one cause, and sorts the rest: worst first, and causes before effects. */
 export function rankDrafts(drafts: readonly Draft[], nowMs: number): Draft[] {
+  const ranked = dropExplainedEffects(drafts, nowMs).sort(compareWorstFirst)
+  return [...groupedBy(ranked, toDraftKey).values()].map(mergeDrafts)
+}
+
+/** A client or a group that a draft is about. Causes are matched with effects that have the same subject. */
+type SubjectKey = `client ${string}` | `group ${string}`
+
+function dropExplainedEffects(drafts: readonly Draft[], nowMs: number): Draft[] {
   const causes = drafts.filter(it => explainedRoles[it.role ?? 'other'] !== undefined)
   const causesBySubject = groupedBy(
     causes.flatMap(cause => listCauseSubjects(cause).map(subject => ({ subject, cause }))),
     it => it.subject,
   )
-  const sharedSubjects = findSharedSubjects(drafts)
-  const isExplained = (draft: Draft) =>
-    listEffectSubjects(draft).some(subject => {
-      // A cause that names no group cannot tell which of several groups with one client id it affects.
-      const isAmbiguous = (cause: Draft) => sharedSubjects.has(subject) && !namesGroup(cause) && namesGroup(draft)
-      return causesBySubject.get(subject)?.some(({ cause }) => !isAmbiguous(cause) && explains(cause, draft, nowMs))
-    })
-  const ranked = drafts.filter(it => !isExplained(it)).sort((one, other) => computeRank(one) - computeRank(other))
-  return [...groupedBy(ranked, toDraftKey).values()].map(mergeDrafts)
+  const sharedClients = findClientsInSeveralGroups(drafts)
+  const hasCauseAt = (subject: SubjectKey, effect: Draft): boolean => {
+    // If several groups use this client id, only a cause that names a group can tell which of them it affects.
+    const mustNameGroup = sharedClients.has(subject) && namesGroup(effect)
+    const candidates = causesBySubject.get(subject) ?? []
+    return candidates.some(({ cause }) => (!mustNameGroup || namesGroup(cause)) && explains(cause, effect, nowMs))
+  }
+  return drafts.filter(draft => !listEffectSubjects(draft).some(subject => hasCauseAt(subject, draft)))
 }
 
 /** Returns the subjects that have effects in more than one group. These are client ids that several groups use, such as "rdkafka". */
-function findSharedSubjects(drafts: readonly Draft[]): Set<string> {
-  const firstGroups = new Map<string, string>()
-  const sharedSubjects = new Set<string>()
+function findClientsInSeveralGroups(drafts: readonly Draft[]): Set<SubjectKey> {
+  const firstGroups = new Map<SubjectKey, string>()
+  const sharedSubjects = new Set<SubjectKey>()
   for (const draft of drafts) {
     const group = draft.groups?.[0]
     if (group === undefined) continue
@@ -106,31 +123,32 @@ function findSharedSubjects(drafts: readonly Draft[]): Set<string> {
   return sharedSubjects
 }
 
-const toClientSubject = (clientId: string): string => `client ${clientId}`
-const toGroupSubject = (group: string): string => `group ${group}`
+const toClientSubject = (clientId: string): SubjectKey => `client ${clientId}`
+const toGroupSubject = (group: string): SubjectKey => `group ${group}`
 
 /** A cause can explain effects on any of its clients and groups. */
-function listCauseSubjects({ clients = [], groups = [] }: Draft): string[] {
+function listCauseSubjects({ clients = [], groups = [] }: Draft): SubjectKey[] {
   return [...clients.map(toClientSubject), ...groups.map(toGroupSubject)]
 }
 
 /** An effect is matched by its clients, or by its groups if it names no client. Empty for a role that nothing explains. */
-function listEffectSubjects({ clients = [], groups = [], role = 'other' }: Draft): string[] {
+function listEffectSubjects({ clients = [], groups = [], role = 'other' }: Draft): SubjectKey[] {
   if (!effectRoles.has(role)) return []
   return clients.length > 0 ? clients.map(toClientSubject) : groups.map(toGroupSubject)
 }
 
 function explains(cause: Draft, effect: Draft, nowMs: number): boolean {
   if (!explainedRoles[cause.role ?? 'other']?.includes(effect.role ?? 'other')) return false
-  // Clients with the same default id can be different applications, which their groups reveal.
+  // Clients with the same default id, but in different groups, are different applications.
   const bothNameGroups = namesGroup(cause) && namesGroup(effect)
   if (bothNameGroups && !cause.groups?.some(it => effect.groups?.includes(it))) return false
-  // A single event may be a coincidence, so it must not hide lasting harm.
+  // A cause that occurred only once may be a coincidence, so it must not hide a problem with redeliveries or lag.
   const isLastingHarm = effect.role !== 'cause' && determineLevel(effect) === 'problem'
   const isSingleEvent = (cause.occurrences ?? 1) < 2
   if (isLastingHarm && isSingleEvent) return false
-  const atMs = effect.lastMs ?? nowMs
-  return atMs >= (cause.sinceMs ?? 0) && atMs <= (cause.lastMs ?? nowMs) + aftermathMs
+  const effectMs = effect.lastMs ?? nowMs
+  const aftermathEndMs = (cause.lastMs ?? nowMs) + aftermathMs
+  return effectMs >= (cause.sinceMs ?? 0) && effectMs <= aftermathEndMs
 }
 
 function mergeDrafts(drafts: readonly Draft[]): Draft {
@@ -181,6 +199,7 @@ function wordFinding(draft: Draft): Finding {
   }
 }
 
+/** A verdict is the headline of a page. It shows either a finding, or a plain status such as "All good." */
 export function toVerdict(finding: Finding): Verdict {
   return { tone: tones[finding.level], main: finding.sentence, rest: finding.evidence, finding }
 }

@@ -1,12 +1,13 @@
+// The fix for each finding about a client, as the configuration or code that a user of each client library would write.
+// They were checked against the sources of librdkafka 2, kafkajs 2.2, franz-go 1.22, sarama 1.62, kafka-go 0.4,
+// kafka-python 3.0, aiokafka 0.15 and @platformatic/kafka 1.35. Java's were checked against the ConfigDefs of Kafka 4.4.
+// Where the right value is the default, the fix may be to remove the override. A library that lacks the setting has no entry.
 import { removalPrefix } from '../../shared/wording/findings-text.ts'
 import type { Library } from './libraries.ts'
 
-// The fixes for each library, checked against the sources of librdkafka 2, kafkajs 2.2, franz-go 1.22, sarama 1.62, kafka-go 0.4,
-// kafka-python 3.0, aiokafka 0.15 and @platformatic/kafka 1.35. Java's were checked against the ConfigDefs of Kafka 4.4.
-// Where the right value is the default, the fix may be to remove the override. A library that lacks the setting has no entry.
-
 export type LibrarySettings = Partial<Readonly<Record<Library, string>>>
 
+/** An instruction to remove a setting from the application's configuration. */
 const remove = (setting: string, remark = 'use the default'): string => `${removalPrefix}${setting} (${remark})`
 
 /** A setting that Java, librdkafka, the Python libraries and our own client spell alike. */

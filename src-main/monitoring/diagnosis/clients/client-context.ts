@@ -33,7 +33,7 @@ export interface ClientContext {
   readonly seesAllClients: boolean
   /** What is known about the records at which consumers have stopped. */
   readonly oddRecords: OddRecords
-  /** Everything since the last reset. Given only if `activity` is recent, and a check needs older key samples. */
+  /** The activity since the last reset. It is set only if `activity` covers just the recent past, and a check needs older key samples. */
   readonly cumulative?: ClientContext | undefined
   clientOf(row: { readonly client: string }): ObservedClient
 }
@@ -87,9 +87,9 @@ interface Application<Row> {
 
 /** A finding names only this many of an application's clients, the most recently active ones. */
 const namedClientsMax = 5
-/** Further applications share one finding, which bounds the work and the length of a report. */
+/** Applications beyond this number are combined into one, which bounds the work and the length of a report. */
 const applicationsMax = 100
-const othersKey = 'others'
+const combinedApplicationKey = 'others'
 
 /** Groups the rows of producers by application, such as `producer-1` and `producer-2` of one process. */
 export function groupByApplication<Row extends { readonly client: string }>(
@@ -97,21 +97,30 @@ export function groupByApplication<Row extends { readonly client: string }>(
   { activity, clientOf }: ClientContext,
 ): Application<Row>[] {
   const model = modelApplications(activity)
-  const rowsByApplication = [...groupedBy(rows, row => model.identifyProducer(clientOf(row)).key)]
-  const reportedApplications = rowsByApplication.slice(0, applicationsMax)
-  const otherRows = rowsByApplication.slice(applicationsMax).flatMap(([, applicationRows]) => applicationRows)
-  if (otherRows.length > 0) reportedApplications.push([othersKey, otherRows])
-  return reportedApplications.map(([key, applicationRows]) => {
-    const clients = [...new Set(applicationRows.map(clientOf))]
+  const nameApplication = (key: string, clients: readonly ObservedClient[]): string => {
     const firstClient = clients[0] as ObservedClient
-    const sharedName =
-      key === othersKey ? `Each of ${plural(clients.length, 'other client')}` : model.identifyProducer(firstClient).name
-    return { key, name: clients.length === 1 ? clientName(firstClient) : sharedName, clients, rows: applicationRows }
+    if (clients.length === 1) return clientName(firstClient)
+    if (key === combinedApplicationKey) return `Each of ${plural(clients.length, 'other client')}`
+    return model.identifyProducer(firstClient).name
+  }
+  const rowsByApplication = groupedBy(rows, row => model.identifyProducer(clientOf(row)).key)
+  return combineExcessApplications([...rowsByApplication]).map(([key, applicationRows]) => {
+    const clients = [...new Set(applicationRows.map(clientOf))]
+    return { key, name: nameApplication(key, clients), clients, rows: applicationRows }
   })
+}
+
+type ApplicationRows<Row> = readonly [key: string, rows: readonly Row[]]
+
+function combineExcessApplications<Row>(applications: readonly ApplicationRows<Row>[]): readonly ApplicationRows<Row>[] {
+  if (applications.length <= applicationsMax) return applications
+  const excessRows = applications.slice(applicationsMax).flatMap(([_key, rows]) => rows)
+  return [...applications.slice(0, applicationsMax), [combinedApplicationKey, excessRows]]
 }
 
 export type ClientDraft = Omit<DraftContent, 'about' | 'clients' | 'lines'> &
   Basis & {
+    /** The fix, as code or configuration for each client library. */
     readonly settings?: LibrarySettings
     /** The clients that should change, if not all. */
     readonly toChange?: readonly ObservedClient[]
@@ -132,20 +141,22 @@ export function clientDraft(clients: readonly ObservedClient[], draft: ClientDra
 /** Creates a draft whose key stays the same while the application's producers come and go. */
 export function applicationDraft({ clients, key }: Application<unknown>, draft: ClientDraft): Draft {
   const namedClients =
-    key === othersKey ? clients : clients.toSorted((one, other) => other.lastMs - one.lastMs).slice(0, namedClientsMax)
+    key === combinedApplicationKey
+      ? clients
+      : clients.toSorted((one, other) => other.lastMs - one.lastMs).slice(0, namedClientsMax)
   return clientDraft(namedClients, { ...draft, sharedCause: key })
 }
 
 const noCount: Count = { total: 0, seconds: 0, firstMs: 0, lastMs: 0 }
 
-/**
- * Adds up the counters of several rows. `seconds` is the number of distinct seconds with activity. Short-lived clients that
- * follow each other have few such seconds each, so the result has at least as many as there are distinct seconds in which a row began.
- */
+/** Adds up the counters of several rows. */
 export function sumCounts<Row>(rows: readonly Row[], selectCount: (row: Row) => Count): Count {
   const counts = rows.map(selectCount).filter(it => it.total > 0)
   const sum = counts.reduce(mergeCounts, noCount)
-  return { ...sum, seconds: Math.max(sum.seconds, new Set(counts.map(it => Math.floor(it.firstMs / 1000))).size) }
+  // `seconds` is the number of distinct seconds with activity, and merging can underestimate it. For example, ten clients that
+  // run one after the other for a second each were active in ten seconds, although each counter says one.
+  const distinctStartSeconds = new Set(counts.map(it => Math.floor(it.firstMs / 1000))).size
+  return { ...sum, seconds: Math.max(sum.seconds, distinctStartSeconds) }
 }
 
 /** When and how often something happened, in the fields of a draft. */
@@ -154,4 +165,4 @@ export function toOccurrences({ firstMs, lastMs, total }: Count): { sinceMs: num
 }
 
 /** Doubles a timeout, and rounds it up to whole seconds: 1,200 ms becomes 3,000 ms. */
-export const raiseLimit = (ms: number): number => Math.ceil(ms / 500) * 1_000
+export const doubleTimeout = (ms: number): number => Math.ceil((2 * ms) / 1_000) * 1_000

@@ -1,6 +1,6 @@
 // Hints about consumers that work correctly but wastefully: eager rebalances, a commit per record, and fetching in a busy loop.
-// Each check turns the client activity that the brokers have observed into drafts of findings. In that activity, a counter has a
-// `total`, the number of distinct `seconds` in which it was incremented, and the times of its first and last increment.
+// Each check turns the client activity that the brokers have observed into drafts of findings.
+import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
 import type { GroupIncidents } from '../../../../broker-core/traffic/group-incidents.ts'
 import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
 import type { OffsetActivity } from '../../../../broker-core/traffic/offsets.ts'
@@ -12,20 +12,20 @@ import * as settings from '../library-settings.ts'
 import { joinSentences } from '../wording.ts'
 import { clientDraft, type Check, findConsumedTopic, listGroupOffsets, rowsOfGroup } from './client-context.ts'
 
-const stopsMin = 2
+const eagerRebalancesMin = 2
 /** A rate counts only if it was measured in at least this many seconds. */
 const activeSecondsMin = 3
 
 export const eagerRebalances: Check = ({ clientOf, activity }) =>
   activity.groupIncidents.flatMap(incidents => {
     const { counts, groupId } = incidents
-    // A stop is an eager rebalance, in which the member gave up all its partitions.
-    if (counts.stops.total < stopsMin) return []
+    const { stops: eagerRevocations, stoppedMs: timeWithoutPartitionsMs } = counts
+    if (eagerRevocations.total < eagerRebalancesMin) return []
     const library = identifyLibrary(clientOf(incidents))?.library
-    // These libraries have neither another protocol nor static members.
+    // There is no fix to suggest for these libraries: they support neither the consumer protocol nor static membership.
     if (library === 'kafkajs' || library === 'kafka-go') return []
     const members = rowsOfGroup(activity.members, groupId)
-    if (!hasStoppedForRestart(incidents, members)) return []
+    if (!wasInterruptedByRestart(incidents, members)) return []
     const isStatic = members.every(it => it.instanceId !== null)
     return clientDraft([clientOf(incidents)], {
       id: 'eager-rebalances',
@@ -34,26 +34,29 @@ export const eagerRebalances: Check = ({ clientOf, activity }) =>
       role: 'advice',
       level: 'hint',
       sentence: `All members of ${groupId} stop whenever one of them restarts.`,
-      evidence: `${clientName(clientOf(incidents))} revoked all its partitions ${plural(counts.stops.total, 'time')}, and waited ${formatDuration(counts.stoppedMs.total)} in total for new ones.`,
+      evidence: `${clientName(clientOf(incidents))} revoked all its partitions ${plural(eagerRevocations.total, 'time')}, and waited ${formatDuration(timeWithoutPartitionsMs.total)} in total for new ones.`,
       cure: joinSentences(
         'Use the consumer protocol of Kafka 4, which moves only the partitions that must move.',
         isStatic
           ? 'Or let its static members stop without leaving the group.'
           : 'Or use static membership, so that a restart within the session timeout moves none.',
       ),
-      sinceMs: counts.stops.firstMs,
+      sinceMs: eagerRevocations.firstMs,
       settings: isStatic ? settings.consumerProtocol : settings.fewerRebalances,
     })
   })
 
-/** True if a member left and a new one joined, while this client stayed in the group and had to rejoin it. */
-function hasStoppedForRestart({ client, counts }: GroupIncidents, members: readonly ObservedMember[]): boolean {
-  const firstLeaveMs = Math.min(...members.flatMap(it => (it.end?.how === 'left' ? it.end.atMs : [])))
-  const lastStopMs = counts.stops.lastMs
-  const isRestart = members.some(it => it.firstMs > firstLeaveMs && it.firstMs <= lastStopMs)
-  const stayingMembers = members.filter(it => it.client === client && it.firstMs < firstLeaveMs && it.lastMs >= lastStopMs)
-  const hasRejoined = stayingMembers.some(it => it.counts.joins.total > 1)
-  return isRestart && hasRejoined
+/** Whether another member has restarted (it left, and a new one joined), and this client had to rejoin the group meanwhile. */
+function wasInterruptedByRestart({ client, counts }: GroupIncidents, members: readonly ObservedMember[]): boolean {
+  const leaveTimesMs = members.flatMap(it => (it.end?.how === 'left' ? it.end.atMs : []))
+  if (leaveTimesMs.length === 0) return false
+  const firstLeaveMs = Math.min(...leaveTimesMs)
+  const lastRevocationMs = counts.stops.lastMs
+  const hasJoinedInBetween = (member: ObservedMember) => member.firstMs > firstLeaveMs && member.firstMs <= lastRevocationMs
+  const hasStayedThroughout = (member: ObservedMember) => member.firstMs < firstLeaveMs && member.lastMs >= lastRevocationMs
+  const hasRejoined = (member: ObservedMember) => member.counts.joins.total > 1
+  const ownMembers = members.filter(it => it.client === client)
+  return members.some(hasJoinedInBetween) && ownMembers.some(it => hasStayedThroughout(it) && hasRejoined(it))
 }
 
 const singleCommitsMin = 50
@@ -65,13 +68,14 @@ const autoCommitsPerSecond = 0.2
 export const commitPerRecord: Check = context =>
   context.activity.offsets.flatMap(row => {
     const { clientOf } = context
-    // Only commits that advanced the offsets are counted.
     const { steps: commits, stepsOfOne: singleRecordCommits } = row.counts
     const commitsPerSecond = perActiveSecond(commits)
+    const commitsOften = commitsPerSecond >= singleCommitsPerSecondMin && commits.seconds >= activeSecondsMin
     const isMostlySingle = singleRecordCommits.total >= Math.max(singleCommitsMin, commits.total * singleCommitsShareMin)
-    if (!isMostlySingle || commitsPerSecond < singleCommitsPerSecondMin || commits.seconds < activeSecondsMin) return []
+    if (!commitsOften || !isMostlySingle) return []
     const consumed = findConsumedTopic(context, row)
-    if (consumed === undefined || !hadFetchedMore(row, consumed)) return []
+    if (consumed === undefined || !commitsSeveralTimesPerFetch(row, consumed)) return []
+    const oneCommitPerFetchRate = consumed.counts.deliveries.total / commits.seconds
     return clientDraft([clientOf(row)], {
       id: 'commit-per-record',
       of: `${row.topic} ${row.groupId}`,
@@ -85,19 +89,19 @@ export const commitPerRecord: Check = context =>
       cost: {
         unit: 'commits/s',
         now: commitsPerSecond,
-        cured: Math.max(autoCommitsPerSecond, consumed.counts.deliveries.total / commits.seconds),
+        cured: Math.max(autoCommitsPerSecond, oneCommitPerFetchRate),
       },
       sinceMs: singleRecordCommits.firstMs,
       settings: settings.commitPerPoll,
     })
   })
 
-/**
- * Whether the consumer has committed at least three times per fetch response with records. A consumer that keeps up receives its
- * records one by one, so committing them one by one is fine.
- */
-const hadFetchedMore = (row: OffsetActivity, consumed: ConsumedTopic): boolean =>
-  row.counts.steps.total >= consumed.counts.deliveries.total * 3
+/** A consumer that keeps up receives its records one by one, so committing them one by one is fine. */
+function commitsSeveralTimesPerFetch(offsets: OffsetActivity, consumed: ConsumedTopic): boolean {
+  const commitCount = offsets.counts.steps.total
+  const nonEmptyFetchCount = consumed.counts.deliveries.total
+  return commitCount >= 3 * nonEmptyFetchCount
+}
 
 const emptyFetchesPerSecondMin = 20
 /** The rate of an idle consumer with the usual fetch wait of half a second. */
@@ -107,15 +111,10 @@ const shortFetchWaitMs = 20
 export const busyFetches: Check = context =>
   context.activity.consumed.flatMap(consumed => {
     const client = context.clientOf(consumed)
-    // `emptyFetchSeconds` adds up, over all connections, the seconds in which a connection had an empty fetch.
-    const { emptyFetches, emptyFetchSeconds } = client.counts
-    const hasShortWait = consumed.shareGroup === undefined && (consumed.maxWaitMs <= shortFetchWaitMs || consumed.minBytes <= 0)
-    const isBusy =
-      emptyFetches.seconds >= activeSecondsMin && emptyFetches.total >= emptyFetchSeconds.total * emptyFetchesPerSecondMin
-    if (!hasShortWait || !isBusy || isTool(client)) return []
+    if (!hasShortFetchWait(consumed) || !getsManyEmptyFetches(client) || isTool(client)) return []
+    const { emptyFetches } = client.counts
     const fetchesPerSecond = perActiveSecond(emptyFetches)
-    const connectionCount = Math.ceil(emptyFetchSeconds.total / emptyFetches.seconds)
-    const expectedPerSecond = usualFetchesPerSecond * connectionCount
+    const expectedPerSecond = usualFetchesPerSecond * estimateFetchConnections(client)
     const reason = consumed.minBytes <= 0 ? 'they ask for at least 0 bytes' : `they wait for at most ${consumed.maxWaitMs} ms`
     return clientDraft([client], {
       id: 'busy-fetches',
@@ -131,3 +130,18 @@ export const busyFetches: Check = context =>
       settings: settings.fetchWait,
     })
   })
+
+const hasShortFetchWait = ({ shareGroup, maxWaitMs, minBytes }: ConsumedTopic): boolean =>
+  shareGroup === undefined && (maxWaitMs <= shortFetchWaitMs || minBytes <= 0)
+
+/** The limit applies per connection, because a consumer fetches from each broker separately. */
+function getsManyEmptyFetches({ counts }: ObservedClient): boolean {
+  const { emptyFetches, emptyFetchSeconds: connectionSeconds } = counts
+  return emptyFetches.seconds >= activeSecondsMin && emptyFetches.total >= connectionSeconds.total * emptyFetchesPerSecondMin
+}
+
+/** For example, 30 connection-seconds with empty fetches within 10 seconds mean 3 connections. */
+function estimateFetchConnections({ counts }: ObservedClient): number {
+  const { emptyFetches, emptyFetchSeconds: connectionSeconds } = counts
+  return Math.ceil(connectionSeconds.total / emptyFetches.seconds)
+}

@@ -1,10 +1,11 @@
 // Finds consumers that disconnected soon after receiving a record, and so may have crashed on it. That is only reported if one of
-// the received records is in another format than its neighbours, or contradicts its schema.
+// the received records is odd: it is in another format than its neighbours, or contradicts its schema.
 // Example: billing committed offset 40, received offsets 40 to 44 and disconnected. Offset 42 is malformed JSON, so it is reported.
 import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
 import type { Position } from '../../../../broker-core/traffic/positions.ts'
+import type { Draft } from '../finding.ts'
 import { clientName, identifyLibrary, isTool } from '../libraries.ts'
-import type { Stop } from '../records/odd-records.ts'
+import type { OddRecord, Stop } from '../records/odd-records.ts'
 import {
   type Check,
   type ClientContext,
@@ -15,7 +16,7 @@ import {
 } from './client-context.ts'
 import { findRetryLoops } from './retry-loops.ts'
 
-/** The position of a consumer when it disconnected. */
+/** The partition and offset at which a consumer disconnected. */
 interface Exit extends Stop {
   readonly consumed: ConsumedTopic
   readonly groupId: string | undefined
@@ -25,7 +26,16 @@ interface Exit extends Stop {
 /** A consumer that fails on a record exits soon after receiving it. Its library may retry for a while first. */
 const exitWithinMs = 15_000
 
-const noOffset = -1
+/** A consumer that keeps coming back to the record is reported as `poison-record` instead. */
+export const exitAtOddRecord: Check = context => {
+  const loops = findRetryLoops(context)
+  const isLooping = ({ groupId, topic, partition }: Exit) =>
+    loops.some(it => it.groupId === groupId && it.topic === topic && it.partition === partition)
+  return findExits(context).flatMap(exit => {
+    const oddRecord = context.oddRecords.at(exit)
+    return oddRecord === undefined || isLooping(exit) ? [] : describeExit(context, exit, oddRecord)
+  })
+}
 
 /** Finds where consumers were when they disconnected, most recent first. */
 export const findExits = (context: ClientContext): Exit[] =>
@@ -34,45 +44,55 @@ export const findExits = (context: ClientContext): Exit[] =>
     .flatMap(consumed => consumed.positions.flatMap(it => listExits(context, consumed, it)))
     .sort((one, other) => other.atMs - one.atMs)
 
-/**
- * Returns the exits at one fetch position. Consumers with the same client id share a position, even if they are in different
- * groups. So this considers the group that was active last, and the groups that were still connected when its consumer began
- * to receive records.
- */
+/** Returns the exits at one fetch position: at most one for each group that the consumer may belong to. */
 function listExits(context: ClientContext, consumed: ConsumedTopic, position: Position): Exit[] {
   if (position.isConnected) return []
-  const groupCommits = listCommitted(context, consumed, position.partition)
-  // `latestCommit` is undefined for a consumer without a group.
-  const [latestCommit, ...earlierCommits] = groupCommits.sort((one, other) => other.row.lastMs - one.row.lastMs)
-  const concurrentCommits = earlierCommits.filter(({ row }) => row.closedMs !== null && row.closedMs >= position.receivingSinceMs)
-  return [latestCommit, ...concurrentCommits].flatMap(ownCommit => findExit(context, consumed, position, ownCommit) ?? [])
+  const candidateGroups = listCandidateGroups(context, consumed, position)
+  const exits =
+    candidateGroups.length === 0
+      ? [findExit(context, consumed, position)]
+      : candidateGroups.map(ownCommit => findExit(context, consumed, position, ownCommit))
+  return exits.filter(it => it !== undefined)
 }
 
-/** Returns undefined if nothing suggests that the consumer failed on a record. `ownCommit` is the offset as this client last saw it. */
+/**
+ * A Fetch request names no group, and several groups may use the same client id. The candidates are the group that was active
+ * last, and any other group that disconnected after the records began to arrive.
+ */
+function listCandidateGroups(context: ClientContext, consumed: ConsumedTopic, position: Position): CommittedPartition[] {
+  const groupCommits = listCommitted(context, consumed, position.partition)
+  const [lastActive, ...others] = groupCommits.sort((one, other) => other.row.lastMs - one.row.lastMs)
+  if (lastActive === undefined) return []
+  return [lastActive, ...others.filter(({ row }) => row.closedMs !== null && row.closedMs >= position.receivingSinceMs)]
+}
+
+/**
+ * Returns undefined if nothing suggests that the consumer failed on a record. `ownCommit` is the group's offset as this client
+ * last saw it. A consumer without a group has none.
+ */
 function findExit(
   context: ClientContext,
   consumed: ConsumedTopic,
   position: Position,
-  ownCommit: CommittedPartition | undefined,
+  ownCommit?: CommittedPartition,
 ): Exit | undefined {
   const { partition, firstDelivery, deliveredMs, requestedMs } = position
   if (firstDelivery === null || deliveredMs === null) return undefined
   const groupId = ownCommit?.row.groupId
+  if (commitsInTransactions(context, groupId)) return undefined
+
   const receivedEnd = findReceivedEnd(position)
-  const groupOffset = groupId === undefined ? noOffset : findHighestCommit(context, groupId, consumed.topic, partition)
+  const groupOffset = ownCommit && findHighestCommit(context, ownCommit)
+  if (wasProcessedByOtherMember(receivedEnd, groupOffset, ownCommit)) return undefined
 
-  // Another member has since committed past these records, so they can be processed.
-  const wasTakenOver = groupOffset >= receivedEnd && groupOffset > (ownCommit?.offset ?? noOffset)
-  if (wasTakenOver || commitsInTransactions(context, groupId)) return undefined
-
-  const hasUncommittedRecords = groupOffset >= 0 && groupOffset < receivedEnd
-  const hasKeptFetching = requestedMs - deliveredMs > exitWithinMs
-  if (!hasUncommittedRecords && hasKeptFetching) return undefined
+  const hasUncommittedRecords = groupOffset !== undefined && groupOffset < receivedEnd
+  const hasExitedSoon = requestedMs - deliveredMs <= exitWithinMs
+  if (!hasUncommittedRecords && !hasExitedSoon) return undefined
 
   return {
     topic: consumed.topic,
     partition,
-    offset: groupOffset < 0 ? firstDelivery.offset : groupOffset,
+    offset: groupOffset ?? firstDelivery.offset,
     exit: {
       end: receivedEnd,
       commit: groupId === undefined ? 'no-group' : classifyCommit(context, consumed, groupOffset),
@@ -82,6 +102,16 @@ function findExit(
     groupId,
     atMs: requestedMs,
   }
+}
+
+/** Whether the group has committed past the received records, and further than this client has. Then they can be processed. */
+function wasProcessedByOtherMember(
+  receivedEnd: number,
+  groupOffset: number | undefined,
+  ownCommit: CommittedPartition | undefined,
+): boolean {
+  if (groupOffset === undefined || ownCommit === undefined) return false
+  return groupOffset >= receivedEnd && groupOffset > ownCommit.offset
 }
 
 /** The offset after the last received record. */
@@ -105,51 +135,44 @@ function hasLeftGroupSince(
   return ownMembers.some(it => it.end?.how === 'left' && it.end.atMs >= sinceMs)
 }
 
-/** Returns the highest offset that any client has committed for the group, or `noOffset`. */
-function findHighestCommit({ activity }: ClientContext, groupId: string, topic: string, partition: number): number {
-  const rows = rowsOfGroup(activity.offsets, groupId).filter(it => it.topic === topic)
-  const commits = rows.flatMap(row => row.partitions.filter(it => it.partition === partition))
-  return commits.reduce((highest, it) => Math.max(highest, it.offset), noOffset)
+/** Returns the highest offset that any client has committed for the same group and partition, if there is one. */
+function findHighestCommit({ activity }: ClientContext, { partition, row: ownRow }: CommittedPartition): number | undefined {
+  const rows = rowsOfGroup(activity.offsets, ownRow.groupId).filter(it => it.topic === ownRow.topic)
+  const commits = rows.flatMap(row => row.partitions.filter(it => it.partition === partition && it.offset >= 0))
+  return commits.length === 0 ? undefined : commits.reduce((highest, it) => Math.max(highest, it.offset), 0)
 }
 
 /**
  * Tells what the committed offset means. KafkaJS commits only what was processed (`exact`). Other libraries commit what they have
  * handed to the application (`automatic`), so their offset may be one past the failing record.
  */
-function classifyCommit(context: ClientContext, consumed: ConsumedTopic, committed: number): 'none' | 'exact' | 'automatic' {
-  if (committed < 0) return 'none'
+function classifyCommit(
+  context: ClientContext,
+  consumed: ConsumedTopic,
+  committed: number | undefined,
+): 'none' | 'exact' | 'automatic' {
+  if (committed === undefined) return 'none'
   return identifyLibrary(context.clientOf(consumed))?.library === 'kafkajs' ? 'exact' : 'automatic'
 }
 
-/** A consumer that keeps coming back to the record is reported as `poison-record` instead. */
-export const exitAtOddRecord: Check = context => {
-  const loops = findRetryLoops(context)
-  const isLooping = ({ groupId, topic, partition }: Exit) =>
-    loops.some(it => it.groupId === groupId && it.topic === topic && it.partition === partition)
-  return findExits(context)
-    .filter(it => context.oddRecords.at(it) !== undefined && !isLooping(it))
-    .flatMap(({ consumed, groupId, atMs, ...stop }) => {
-      const oddRecord = context.oddRecords.at(stop)
-      if (oddRecord === undefined) return []
-      const client = context.clientOf(consumed)
-      const draft = clientDraft([client], {
-        id: 'odd-record',
-        sharedCause: JSON.stringify([groupId, stop.topic, oddRecord.what, oddRecord.isCandidate]),
-        // A candidate is only a guess, so it doesn't get the role `cause`, which would hide other findings.
-        role: oddRecord.isCandidate ? 'other' : 'cause',
-        level: 'risk',
-        harmless: 'This is harmless if the consumer handles such records, and has stopped for another reason.',
-        sentence: oddRecord.isCandidate
-          ? `A consumer of ${stop.topic} may have stopped at an odd record.`
-          : `A record in ${stop.topic} ${oddRecord.what}.`,
-        evidence: `${oddRecord.sentence} ${clientName(client)} received it and disconnected, without committing any later record.`,
-        cure: oddRecord.fix,
-        groups: groupId === undefined ? [] : [groupId],
-        topics: [stop.topic],
-        sinceMs: atMs,
-        lastMs: atMs,
-      })
-      const records = [{ topic: stop.topic, partition: stop.partition, offset: oddRecord.offset }]
-      return { ...draft, about: { kind: 'clients', keys: [client.key], records } }
-    })
+function describeExit(context: ClientContext, { consumed, groupId, atMs, topic, partition }: Exit, oddRecord: OddRecord): Draft {
+  const { isCandidate: isOnlyGuess, what: oddity } = oddRecord
+  const client = context.clientOf(consumed)
+  const draft = clientDraft([client], {
+    id: 'odd-record',
+    sharedCause: JSON.stringify([groupId, topic, oddity, isOnlyGuess]),
+    // A draft with the role `cause` hides other findings, which a guess must not do.
+    role: isOnlyGuess ? 'other' : 'cause',
+    level: 'risk',
+    harmless: 'This is harmless if the consumer handles such records, and has stopped for another reason.',
+    sentence: isOnlyGuess ? `A consumer of ${topic} may have stopped at an odd record.` : `A record in ${topic} ${oddity}.`,
+    evidence: `${oddRecord.sentence} ${clientName(client)} received it and disconnected, without committing any later record.`,
+    cure: oddRecord.fix,
+    groups: groupId === undefined ? [] : [groupId],
+    topics: [topic],
+    sinceMs: atMs,
+    lastMs: atMs,
+  })
+  const records = [{ topic, partition, offset: oddRecord.offset }]
+  return { ...draft, about: { kind: 'clients', keys: [client.key], records } }
 }

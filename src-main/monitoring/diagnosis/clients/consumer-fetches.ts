@@ -1,6 +1,5 @@
 // Checks what consumers fetch: aborted records, records that they skip, and batches that they cannot decompress.
-// Each check turns the activity that the brokers have observed into drafts of findings. `consumed` is one client's activity in
-// one topic, with a fetch position per partition. A draft with `harm` becomes a problem; without it, it is at most a risk.
+// Each check goes through the topics of each consumer, as the brokers have observed them, and returns drafts of findings.
 import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
 import type { Position } from '../../../../broker-core/traffic/positions.ts'
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
@@ -12,18 +11,13 @@ import { distinct } from '../wording.ts'
 import {
   type Check,
   type ClientContext,
+  type CommittedPartition,
   clientDraft,
   listCommitted,
   listGroupOffsets,
   rowsOfTopic,
   toOccurrences,
 } from './client-context.ts'
-
-/** On a codec that it lacks, kafka-python throws once and stops fetching. A slow handler looks the same, so the pause must be this long. */
-const codecPauseMinMs = 5_000
-
-/** A batch that was delivered this often at the same offset is not being processed. */
-const stuckDeliveriesMin = 3
 
 const listGroupIds = (context: ClientContext, consumed: ConsumedTopic): string[] =>
   distinct(listGroupOffsets(context, consumed).map(it => it.groupId))
@@ -49,28 +43,22 @@ export const abortedRecordsRead: Check = context =>
     })
   })
 
-/** Reports jumps: offset resets after OFFSET_OUT_OF_RANGE, as from offset 100, which retention has deleted, to the log start at 500. */
+/** Reports offset resets after OFFSET_OUT_OF_RANGE. Example: retention has deleted offset 100, so the consumer continues at 500. */
 export const positionLost: Check = context =>
   context.activity.consumed.flatMap(consumed => {
     if (consumed.counts.jumps.total === 0) return []
-    const jumps = consumed.positions.flatMap(({ jump, partition }) => {
-      if (jump === null) return []
-      // An offset that the consumer reached neither by consuming nor from its group was an intentional seek.
-      const isFromGroupOffset = () => listCommitted(context, consumed, partition).some(it => it.resumedAt.includes(jump.from))
-      const isUnwanted = jump.wasReading || isFromGroupOffset()
-      return isUnwanted ? [{ ...jump, partition }] : []
-    })
-    const [firstJump] = jumps
-    if (firstJump === undefined) return []
+    const resets = consumed.positions.flatMap(position => findUnintendedReset(context, consumed, position) ?? [])
+    const [firstReset] = resets
+    if (firstReset === undefined) return []
     const client = context.clientOf(consumed)
-    const skippedCount = jumps.reduce((sum, { from, to }) => sum + to - from, 0)
-    const isToEnd = jumps.some(it => it.isToEnd)
+    const skippedCount = resets.reduce((sum, { from, to }) => sum + to - from, 0)
+    const isToEnd = resets.some(it => it.isToEnd)
     return clientDraft([client], {
       id: 'position-lost',
       of: consumed.topic,
       harm: Harm.fromCounter([consumed], 'jumps'),
       sentence: `${clientName(client)} skipped up to ${plural(skippedCount, 'record')} of ${consumed.topic}.`,
-      evidence: `Offset ${formatCount(firstJump.from)} of partition ${firstJump.partition} was deleted before it was consumed. The consumer continued at ${formatCount(firstJump.to)}${firstJump.isToEnd ? ', the end of the partition' : ''}.`,
+      evidence: `Offset ${formatCount(firstReset.from)} of partition ${firstReset.partition} was deleted before it was consumed. The consumer continued at ${formatCount(firstReset.to)}${firstReset.isToEnd ? ', the end of the partition' : ''}.`,
       cure: `Keep records for longer than the consumer can lag (retention.ms, retention.bytes).${isToEnd ? ' Reset to the earliest offset instead of the latest; a new group then starts there too.' : ''}`,
       settings: isToEnd ? settings.resetToEarliest : {},
       groups: listGroupIds(context, consumed),
@@ -78,6 +66,16 @@ export const positionLost: Check = context =>
       ...toOccurrences(consumed.counts.jumps),
     })
   })
+
+/**
+ * A reset counts only if the consumer got to the deleted offset by consuming, or from its group's committed offset. Otherwise the
+ * application sought to that offset on purpose.
+ */
+function findUnintendedReset(context: ClientContext, consumed: ConsumedTopic, { jump: reset, partition }: Position) {
+  if (reset === null) return undefined
+  const wasResumedFromGroup = () => listCommitted(context, consumed, partition).some(it => it.resumedAt.includes(reset.from))
+  return reset.wasReading || wasResumedFromGroup() ? { ...reset, partition } : undefined
+}
 
 export const missingCodec: Check = context =>
   context.activity.consumed.flatMap(consumed => {
@@ -123,13 +121,17 @@ function findUnreadCodec(context: ClientContext, consumed: ConsumedTopic): Unrea
     const codec = position.codecs.find(it => needsPackage(it) && !consumed.codecsRead.includes(it))
     if (codec === undefined) continue
     const groupCommits = listCommitted(context, consumed, position.partition)
-    if (groupCommits.some(it => it.offset > position.offset)) continue
+    const hasCommittedPastBatch = groupCommits.some(it => it.offset > position.offset)
+    if (hasCommittedPastBatch) continue
     if (hasStoppedAtBatch(library, position)) return { codec, position, hasStopped: true }
-    const mayHaveStopped = library === 'kafka-python' && groupCommits.length > 0 && hasPausedAfterDelivery(context, position)
-    if (mayHaveStopped) return { codec, position, hasStopped: false }
+    const hasGroup = groupCommits.length > 0
+    if (hasGroup && mayHaveStoppedAtBatch(context, library, position)) return { codec, position, hasStopped: false }
   }
   return undefined
 }
+
+/** A batch that was delivered this often at the same offset is not being processed. */
+const stuckDeliveriesMin = 3
 
 /** kafkajs disconnects for good at the first batch that it cannot decompress. The others, such as aiokafka, fetch it again. */
 function hasStoppedAtBatch(library: Library, { isConnected, repeat, deliveries }: Position): boolean {
@@ -137,8 +139,13 @@ function hasStoppedAtBatch(library: Library, { isConnected, repeat, deliveries }
   return repeat !== null && deliveries >= stuckDeliveriesMin
 }
 
-const hasPausedAfterDelivery = ({ activity }: ClientContext, { deliveredMs }: Position): boolean =>
-  deliveredMs !== null && activity.asOfMs - deliveredMs >= codecPauseMinMs
+const codecPauseMinMs = 5_000
+
+/** kafka-python throws once and stops fetching. A slow handler looks the same to the brokers, so a pause is no proof. */
+function mayHaveStoppedAtBatch({ activity }: ClientContext, library: Library, { deliveredMs }: Position): boolean {
+  const hasPausedSinceDelivery = deliveredMs !== null && activity.asOfMs - deliveredMs >= codecPauseMinMs
+  return library === 'kafka-python' && hasPausedSinceDelivery
+}
 
 /** A consumer looks up the latest offset soon after it has learned that its group has none. */
 const resetWithinMs = 10_000
@@ -172,10 +179,10 @@ function findResetToEnd(context: ClientContext, consumed: ConsumedTopic, { parti
   const { offset, atMs } = startAtEnd
   const logStart = context.topics.get(consumed.topic)?.startOffset?.(partition) ?? offset
   const skipped = offset - logStart
-  // `missingMs` is when OffsetFetch last told the client that its group has no offset.
-  const [latestLookup] = listCommitted(context, consumed, partition)
-    .filter(it => it.missingMs <= atMs && atMs - it.missingMs < resetWithinMs)
-    .sort((one, other) => other.missingMs - one.missingMs)
-  if (latestLookup === undefined || skipped <= 0) return undefined
-  return { groupId: latestLookup.row.groupId, skipped, atMs }
+  // Shortly before the reset, OffsetFetch must have told the client that the group has no committed offset.
+  const hadNoOffset = ({ missingMs: toldAtMs }: CommittedPartition) => toldAtMs <= atMs && atMs - toldAtMs < resetWithinMs
+  const groupsWithoutOffset = listCommitted(context, consumed, partition).filter(hadNoOffset)
+  const [mostRecent] = groupsWithoutOffset.sort((one, other) => other.missingMs - one.missingMs)
+  if (mostRecent === undefined || skipped <= 0) return undefined
+  return { groupId: mostRecent.row.groupId, skipped, atMs }
 }

@@ -1,15 +1,16 @@
 // Checks the members of consumer groups: differing subscriptions, late polls and missed heartbeats. Each check turns the activity
-// that the brokers have observed into drafts of findings. A draft with `harm` becomes a problem; without it, it is at most a risk.
+// that the brokers have observed into drafts of findings.
 // Example: two members of one group start together, one subscribed to orders and one to payments. That is reported after 3 s. If
 // the second starts later and subscribes to both, it may be a new version in a rolling deployment, and is reported only after 2 minutes.
 import type { GroupIncidents } from '../../../../broker-core/traffic/group-incidents.ts'
 import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
+import type { Count } from '../../../../broker-core/traffic/tally.ts'
 import { formatDuration, plural } from '../../../shared/text/numbers.ts'
 import { clientName } from '../libraries.ts'
 import { Harm } from '../harm.ts'
 import * as settings from '../library-settings.ts'
 import { distinct, formatTimes } from '../wording.ts'
-import { clientDraft, type Check, type ClientContext, raiseLimit, rowsOfClient, toOccurrences } from './client-context.ts'
+import { clientDraft, type Check, type ClientContext, doubleTimeout, rowsOfClient, toOccurrences } from './client-context.ts'
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { Draft } from '../finding.ts'
 import { formatList } from '../../../shared/text/lists.ts'
@@ -38,18 +39,28 @@ export const mixedSubscriptions: Check = context => {
   })
 }
 
-/** Finds two members whose subscriptions have differed for too long, the one that subscribed earlier first. */
-function findDifferingPair(members: readonly Subscriber[]): readonly [Subscriber, Subscriber] | undefined {
+interface DifferingPair {
+  /** The member that subscribed first. */
+  readonly older: Subscriber
+  readonly newer: Subscriber
+}
+
+function findDifferingPair(members: readonly Subscriber[]): DifferingPair | undefined {
   if (members.every(it => it.subscription === members[0]?.subscription)) return undefined
   const comparedMembers = selectCompared(members)
   const oldestFirst = comparedMembers.toSorted((one, other) => one.topicsSinceMs - other.topicsSinceMs)
-  for (const [index, older] of oldestFirst.entries())
-    for (const newer of oldestFirst.slice(index + 1)) {
-      const sideBySideMs = Math.min(older.lastMs, newer.lastMs) - newer.topicsSinceMs
-      if (older.subscription === newer.subscription || sideBySideMs < differingMinMs) continue
-      if (sideBySideMs >= deploymentMaxMs || !mayBeDeployment(older, newer, comparedMembers)) return [older, newer]
-    }
+  for (const [index, older] of oldestFirst.entries()) {
+    const newer = oldestFirst.slice(index + 1).find(it => haveDifferedTooLong(older, it, comparedMembers))
+    if (newer !== undefined) return { older, newer }
+  }
   return undefined
+}
+
+function haveDifferedTooLong(older: Subscriber, newer: Subscriber, members: readonly Subscriber[]): boolean {
+  if (older.subscription === newer.subscription) return false
+  const sideBySideMs = Math.min(older.lastMs, newer.lastMs) - newer.topicsSinceMs
+  if (sideBySideMs < differingMinMs) return false
+  return sideBySideMs >= deploymentMaxMs || !mayBeDeployment(older, newer, members)
 }
 
 /** Limits the members of a large group, because they are compared in pairs. */
@@ -66,32 +77,30 @@ function mayBeDeployment(older: Subscriber, newer: Subscriber, members: readonly
   if (haveStartedTogether) return false
   if (newer.topics.some(topic => older.topics.includes(topic))) return true
   const oldVersionMembers = members.filter(it => it.subscription === older.subscription)
-  const stoppedMembers = oldVersionMembers.filter(it => it.end !== null || it.disconnectedMs !== null)
-  return stoppedMembers.some(stopped => {
-    const hasStoppedAlone = older.lastMs - stopped.lastMs > simultaneousMs
-    const isFollowedByNewVersion = newer.firstMs - stopped.lastMs < deploymentMaxMs
-    return hasStoppedAlone && isFollowedByNewVersion
-  })
+  return oldVersionMembers.some(it => wasReplacedInRollingRestart(it, older, newer))
 }
 
-function describeMismatch(
-  context: ClientContext,
-  groupMembers: readonly Subscriber[],
-  pair: readonly [Subscriber, Subscriber],
-): Draft {
-  const [older, newer] = pair
+/** Whether `member` stopped while `older` kept running, and `newer` started soon enough to be its replacement. */
+function wasReplacedInRollingRestart(member: Subscriber, older: Subscriber, newer: Subscriber): boolean {
+  const hasStopped = member.end !== null || member.disconnectedMs !== null
+  const hasOlderKeptRunning = older.lastMs - member.lastMs > simultaneousMs
+  const hasNewerStartedInTime = newer.firstMs - member.lastMs < deploymentMaxMs
+  return hasStopped && hasOlderKeptRunning && hasNewerStartedInTime
+}
+
+function describeMismatch(context: ClientContext, groupMembers: readonly Subscriber[], { older, newer }: DifferingPair): Draft {
   const { groupId } = older
   const currentMembers = groupMembers.filter(it => it.lastMs >= newer.topicsSinceMs)
   const unassigned = countUnassigned(context, currentMembers)
   const unassignedCount = unassigned.reduce((sum, it) => sum + it.partitionCount, 0)
   const describe = (it: Subscriber) => `${clientName(context.clientOf(it))} subscribes to ${formatList(it.topics)}`
   const bothSubscriptions = `${describe(older)}; ${describe(newer)}.`
-  const clients = pair.map(it => context.clientOf(it))
+  const clients = [context.clientOf(older), context.clientOf(newer)]
   const cure = 'Give each application its own group id, and set the offsets of a new group before it starts.'
   const commonFields = {
     of: groupId,
     groups: [groupId],
-    topics: distinct(pair.flatMap(it => it.topics)),
+    topics: distinct([...older.topics, ...newer.topics]),
     cure,
     sinceMs: newer.topicsSinceMs,
   }
@@ -118,7 +127,7 @@ interface UnassignedPartitions {
   readonly partitionCount: number
 }
 
-/** Counts the partitions that are assigned to no subscriber. Empty if a rebalance may be incomplete, or members may be hidden. */
+/** Counts the partitions that are assigned to no subscriber. Empty during a rebalance, or if some members may be unobserved. */
 function countUnassigned({ seesAllClients, topics }: ClientContext, members: readonly Subscriber[]): UnassignedPartitions[] {
   if (!seesAllClients) return []
   const hasFinalAssignment = (it: Subscriber) =>
@@ -137,16 +146,15 @@ const fallbackPollIntervalMs = 600_000
 
 export const latePoll: Check = context =>
   context.activity.groupIncidents.flatMap(incidents => {
-    // `latePolls`: the member left and gave the poll interval as its reason.
-    // `absences`: it left without a reason after a whole poll interval without commits, and rejoined later.
-    const { absences, latePolls } = incidents.counts
-    const hasStatedReason = latePolls.total > 0
-    if (!hasStatedReason && !hasRefetched(context, incidents)) return []
+    // Some libraries give the late poll as their reason for leaving the group. For the others, the brokers infer it: the member
+    // left after a whole poll interval without commits, and rejoined later.
+    const { latePolls: statedLatePolls, absences: inferredLatePolls } = incidents.counts
+    const hasStatedReason = statedLatePolls.total > 0
+    if (!hasStatedReason && !hasRefetchedSince(context, incidents, inferredLatePolls)) return []
     const client = context.clientOf(incidents)
-    const count = hasStatedReason ? latePolls : absences
-    const member = rowsOfClient(context.activity.members, incidents.client).find(it => it.groupId === incidents.groupId)
-    const limitMs = incidents.limitMs || member?.rebalanceTimeoutMs
-    const limitText = limitMs ? formatDuration(limitMs) : 'too long'
+    const count = hasStatedReason ? statedLatePolls : inferredLatePolls
+    const pollIntervalMs = findMaxPollIntervalMs(context, incidents)
+    const limitText = pollIntervalMs === undefined ? 'too long' : formatDuration(pollIntervalMs)
     return clientDraft([client], {
       id: 'late-poll',
       of: incidents.groupId,
@@ -160,22 +168,29 @@ export const latePoll: Check = context =>
         : `It left ${formatTimes(count.total)} after a whole poll interval without commits, rejoined, and fetched the same records again. Its maximum poll interval is ${limitText}.`,
       cure: 'Process fewer records per poll, or allow more time between polls. A member that hangs is then noticed later.',
       ...toOccurrences(count),
-      settings: settings.pollInterval(limitMs ? raiseLimit(limitMs) : fallbackPollIntervalMs),
+      settings: settings.pollInterval(pollIntervalMs === undefined ? fallbackPollIntervalMs : doubleTimeout(pollIntervalMs)),
     })
   })
 
-/** Whether the client has received records of the group's topics a second time since its first absence. */
-function hasRefetched({ activity }: ClientContext, { client, counts: { absences }, groupId }: GroupIncidents): boolean {
-  if (absences.total === 0) return false
+/** The limit that the member exceeded, or else the rebalance timeout that it joined with. Either is 0 if the brokers missed it. */
+function findMaxPollIntervalMs({ activity }: ClientContext, { client, groupId, limitMs }: GroupIncidents): number | undefined {
+  if (limitMs !== 0) return limitMs
+  const member = rowsOfClient(activity.members, client).find(it => it.groupId === groupId)
+  return member?.rebalanceTimeoutMs || undefined
+}
+
+/** Whether the client has received records of the group's topics a second time, since the first of these late polls. */
+function hasRefetchedSince({ activity }: ClientContext, { client, groupId }: GroupIncidents, latePolls: Count): boolean {
+  if (latePolls.total === 0) return false
   const topics = new Set(
     rowsOfClient(activity.offsets, client)
       .filter(it => it.groupId === groupId)
       .map(it => it.topic),
   )
-  return rowsOfClient(activity.consumed, client).some(it => topics.has(it.topic) && it.counts.repeats.lastMs >= absences.firstMs)
+  return rowsOfClient(activity.consumed, client).some(it => topics.has(it.topic) && it.counts.repeats.lastMs >= latePolls.firstMs)
 }
 
-/** Reports silences: the member stayed connected, but sent no heartbeat for longer than its session timeout. */
+/** Reports a member that stayed connected, but sent no heartbeat for longer than its session timeout. */
 export const blockedHeartbeat: Check = ({ clientOf, activity }) =>
   activity.groupIncidents
     .filter(({ counts }) => counts.silences.total > 0)
@@ -190,6 +205,6 @@ export const blockedHeartbeat: Check = ({ clientOf, activity }) =>
         evidence: `It stayed connected but sent no heartbeat for ${formatDuration(incidents.silentMs)}, and its session timeout is ${formatDuration(incidents.limitMs)}. This happened ${formatTimes(incidents.counts.silences.total)}. Uncommitted records are processed again.`,
         cure: 'Find what blocks the consumer: a long handler, a blocked event loop or a paused process. A longer session helps too, but a crash is then noticed later.',
         ...toOccurrences(incidents.counts.silences),
-        settings: settings.sessionTimeout(raiseLimit(incidents.silentMs)),
+        settings: settings.sessionTimeout(doubleTimeout(incidents.silentMs)),
       })
     })

@@ -1,5 +1,5 @@
-// Finds topics that a group joins, but whose producers put the same key into different partitions. The evidence is the keys that
-// the brokers have sampled.
+// Finds topics that a group joins, but whose producers put the same key into different partitions. It first lists the topics that
+// each group joins, or may join, and then compares the keys that the brokers have sampled in them.
 // Example: a group consumes orders and customers. The key "42" is in partition 1 of orders (Java, murmur2) and in partition 4 of
 // customers (librdkafka, CRC32), so the join misses that key.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
@@ -11,7 +11,7 @@ import { clientName, isStreamsMember } from '../libraries.ts'
 import * as settings from '../library-settings.ts'
 import { distinct, joinSentences } from '../wording.ts'
 import { type Check, type ClientContext, clientDraft, rowsOfTopic } from './client-context.ts'
-import { findDisagreements, identifyPartitioner, type KeyedProducer } from './producer-keys.ts'
+import { findDisagreements, identifyPartitioner, type KeyedProducer } from './partitioners.ts'
 
 /** Topics with the same number of partitions, which a group may expect to be co-partitioned. */
 interface Join {
@@ -39,36 +39,6 @@ interface Mismatch {
   readonly misplacedKey?: readonly [ProducedKey, ProducedKey]
 }
 
-/** These assignors give a member unrelated partitions of each topic, so an application that uses one cannot join by partition. */
-const scatteringAssignor = /round-?robin|sticky|^uniform$/i
-/** A retry or dead-letter topic has the keys of its main topic, and is consumed by the same group without being joined. */
-const retryTopic = /(^|[._-])(retry|retries|dlt|dlq)([._-]|$)/i
-
-/** Lists the joins of the groups that were active in the period of the activity. */
-export function listJoins({ activity, topics }: ClientContext): Join[] {
-  const activeMembers = activity.members.filter(({ counts }) => counts.heartbeats.total + counts.joins.total > 0)
-  const copartitionedByGroup = new Map(activity.topologies.map(it => [it.groupId, it.copartitionGroups]))
-  return [...groupedBy(activeMembers, it => it.groupId)].flatMap(([groupId, members]) => {
-    const newestMember = members.reduce((one, other) => (other.lastMs > one.lastMs ? other : one))
-    const declaredTopicSets = newestMember.protocol === 'streams' ? copartitionedByGroup.get(groupId) : undefined
-    const isInTopology = declaredTopicSets !== undefined
-    const isStreams = isStreamsMember(newestMember)
-    return (declaredTopicSets ?? [guessJoinedTopics(newestMember)]).flatMap(candidates => {
-      const byPartitionCount = groupedBy(candidates, topic => topics.get(topic)?.partitions ?? 1)
-      return [...byPartitionCount]
-        .filter(([partitions, topicNames]) => partitions > 1 && topicNames.length > 1)
-        .map(([partitions, topicNames]) => ({ partitions, groupId, topics: distinct(topicNames), isInTopology, isStreams }))
-    })
-  })
-}
-
-/** Returns the subscribed topics that the member could be joining. Without an assignor of its own, it gets the broker's default. */
-function guessJoinedTopics({ protocol, assignors, topics }: ObservedMember): string[] {
-  const assignor = assignors[0] ?? 'uniform'
-  const mayJoin = protocol === 'streams' || (protocol !== 'share' && !scatteringAssignor.test(assignor))
-  return mayJoin ? (topics ?? []).filter(topic => !retryTopic.test(topic)) : []
-}
-
 export const joinedTopics: Check = context => {
   // The table of a join is often loaded long before the stream arrives, so all key samples are used, not only recent ones.
   const sampleContext = context.cumulative ?? context
@@ -83,6 +53,45 @@ export const joinedTopics: Check = context => {
       : checkGuessedJoin(sampleContext, join, listKeys)
     return mismatch === undefined ? [] : describeMismatch(join, mismatch)
   })
+}
+
+/** These assignors give a member unrelated partitions of each topic, so an application that uses one cannot join by partition. */
+const scatteringAssignor = /round-?robin|sticky|^uniform$/i
+/** A retry or dead-letter topic has the keys of its main topic, and is consumed by the same group without being joined. */
+const retryTopic = /(^|[._-])(retry|retries|dlt|dlq)([._-]|$)/i
+
+/** Lists the joins of the groups that were active in the period of the activity. */
+export function listJoins({ activity, topics }: ClientContext): Join[] {
+  const activeMembers = activity.members.filter(({ counts }) => counts.heartbeats.total + counts.joins.total > 0)
+  const copartitionedByGroup = new Map(activity.topologies.map(it => [it.groupId, it.copartitionGroups]))
+  return [...groupedBy(activeMembers, it => it.groupId)].flatMap(([groupId, members]) => {
+    const newestMember = members.reduce((one, other) => (other.lastMs > one.lastMs ? other : one))
+    const topologyJoins = newestMember.protocol === 'streams' ? copartitionedByGroup.get(groupId) : undefined
+    const isInTopology = topologyJoins !== undefined
+    const isStreams = isStreamsMember(newestMember)
+    const topicSets = topologyJoins ?? [guessJoinedTopics(newestMember)]
+    return topicSets
+      .flatMap(topicNames => splitByPartitionCount(topicNames, topics))
+      .map(it => ({ ...it, groupId, isInTopology, isStreams }))
+  })
+}
+
+/** Returns the sets of at least two topics with the same partition count. With a single partition, no key can be misplaced. */
+function splitByPartitionCount(
+  topicNames: readonly string[],
+  shapes: ClientContext['topics'],
+): Pick<Join, 'partitions' | 'topics'>[] {
+  const byPartitionCount = groupedBy(topicNames, topic => shapes.get(topic)?.partitions ?? 1)
+  return [...byPartitionCount]
+    .filter(([partitions, names]) => partitions > 1 && names.length > 1)
+    .map(([partitions, names]) => ({ partitions, topics: distinct(names) }))
+}
+
+/** Returns the subscribed topics that the member could be joining. Without an assignor of its own, it gets the broker's default. */
+function guessJoinedTopics({ protocol, assignors, topics }: ObservedMember): string[] {
+  const assignor = assignors[0] ?? 'uniform'
+  const mayJoin = protocol === 'streams' || (protocol !== 'share' && !scatteringAssignor.test(assignor))
+  return mayJoin ? (topics ?? []).filter(topic => !retryTopic.test(topic)) : []
 }
 
 /** Identifies a key by two of its hashes, because its sampled text may be truncated. */
@@ -115,21 +124,22 @@ function findKeyInTwoPartitions(keys: readonly ProducedKey[]): Mismatch | undefi
 type KeyLister = (topic: string) => readonly ProducedKey[]
 
 /**
- * For a join in a Streams topology, either is enough: a key in different partitions, or producers of two topics that have no
- * partitioner in common.
+ * A join in a Streams topology is certain. It is reported if a key is in different partitions, or even if the producers of two
+ * of its topics merely use different partitioners.
  */
 function checkTopologyJoin(context: ClientContext, { topics }: Join, listKeys: KeyLister): Mismatch | undefined {
   const mismatch = findKeyInTwoPartitions(topics.flatMap(listKeys))
   if (mismatch !== undefined) return mismatch
-  // A producer whose keys have all been produced again by another one no longer matters.
+  // A producer no longer matters once another one has produced all its keys again, for example after a fix.
+  const isLastProducerOfAnyKey = (topic: string, client: string) => listKeys(topic).some(key => key.client.key === client)
   const producers = topics.flatMap(topic =>
     rowsOfTopic(context.activity.produced, topic)
-      .filter(row => listKeys(topic).some(key => key.client.key === row.client))
+      .filter(row => isLastProducerOfAnyKey(topic, row.client))
       .flatMap(row => identifyPartitioner(row, context) ?? [])
       .map(producer => ({ ...producer, topic })),
   )
   const sides = findDisagreements(producers).find(([one, other]) => one.topic !== other.topic)
-  return sides && { sides }
+  return sides === undefined ? undefined : { sides }
 }
 
 /**
@@ -140,22 +150,22 @@ function checkGuessedJoin(context: ClientContext, { groupId, topics }: Join, lis
   const model = modelApplications(context.activity)
   const keys = topics.flatMap(listKeys)
   const isProducedByGroup = (key: ProducedKey) => model.findGroupOfProducer(key.client.key) === groupId
-  // If the group itself produces the keys of a mismatched topic again, it is repartitioning that topic, which solves the problem.
-  const repartitionedKeyIds = new Set(keys.filter(isProducedByGroup).map(toKeyId))
   const mismatch = findKeyInTwoPartitions(keys.filter(key => key.partitioner !== undefined && !isProducedByGroup(key)))
-  const isSolved = mismatch?.sides.some(({ topic }) => listKeys(topic).some(key => repartitionedKeyIds.has(toKeyId(key))))
-  return isSolved === true ? undefined : mismatch
+  if (mismatch === undefined) return undefined
+
+  // If the group itself produces the keys of a mismatched topic again, it is repartitioning that topic, which solves the problem.
+  const reproducedKeyIds = new Set(keys.filter(isProducedByGroup).map(toKeyId))
+  const isRepartitioned = ({ topic }: Side) => listKeys(topic).some(key => reproducedKeyIds.has(toKeyId(key)))
+  return mismatch.sides.some(isRepartitioned) ? undefined : mismatch
 }
 
-function describeMismatch({ groupId, partitions, isInTopology, isStreams }: Join, { sides, misplacedKey }: Mismatch): Draft {
+function describeMismatch({ groupId, partitions, isInTopology, isStreams }: Join, mismatch: Mismatch): Draft {
+  const { sides, misplacedKey } = mismatch
   const [one, other] = sides
   const bothTopics = `${one.topic} and ${other.topic}`
   const describeSide = ({ client, partitioner, topic }: Side) =>
     partitioner !== undefined && `${clientName(client)} produces to ${topic} with ${partitioner}.`
-  // A misplaced key shows which side does not use murmur2, even if there are too few keys to identify that side's partitioner.
-  const sidesToChange =
-    misplacedKey?.filter(key => key.hashes.murmur2 % partitions !== key.partition) ??
-    sides.filter(it => it.partitioner !== 'murmur2')
+  const sidesToChange = listSidesWithoutMurmur2(mismatch, partitions)
   return clientDraft([one.client, other.client], {
     id: 'join-partitioners-differ',
     sharedCause: `${groupId} ${bothTopics}`,
@@ -170,9 +180,7 @@ function describeMismatch({ groupId, partitions, isInTopology, isStreams }: Join
       : `${groupId} consumes ${bothTopics}, which are partitioned differently.`,
     evidence: joinSentences(
       ...sides.map(describeSide),
-      misplacedKey === undefined
-        ? 'No key was sampled in both topics.'
-        : `The key "${misplacedKey[0].text}" is in partition ${misplacedKey[0].partition} of ${one.topic} and in partition ${misplacedKey[1].partition} of ${other.topic}.`,
+      misplacedKey === undefined ? 'No key was sampled in both topics.' : describeMisplacedKey(...misplacedKey),
       'A join only matches records with the same partition number, and misses the others without an error.',
     ),
     cure: joinSentences(
@@ -185,3 +193,12 @@ function describeMismatch({ groupId, partitions, isInTopology, isStreams }: Join
     topics: [one.topic, other.topic],
   })
 }
+
+/** A misplaced key shows which side does not use murmur2, even if there are too few keys to identify that side's partitioner. */
+function listSidesWithoutMurmur2({ sides, misplacedKey }: Mismatch, partitions: number): Side[] {
+  if (misplacedKey === undefined) return sides.filter(it => it.partitioner !== 'murmur2')
+  return misplacedKey.filter(key => key.hashes.murmur2 % partitions !== key.partition)
+}
+
+const describeMisplacedKey = (one: ProducedKey, other: ProducedKey): string =>
+  `The key "${one.text}" is in partition ${one.partition} of ${one.topic} and in partition ${other.partition} of ${other.topic}.`

@@ -1,5 +1,4 @@
 // Hints about producers that send few records per request, from the timing of their requests at the brokers.
-// A draft's `cost` compares the current rate (`now`) with the expected rate after the fix (`cured`).
 // Example: 900 requests a second with one record each, every one sent right after the previous response, gives "sends one
 // record at a time".
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
@@ -13,14 +12,16 @@ import * as settings from '../library-settings.ts'
 import { clientDraft, type Check, type ClientContext, rowsOfClient } from './client-context.ts'
 import { listTopics, roundRate } from './producer-costs.ts'
 
-/** A producer that waits for each response creates its next record within this time. One with its own pace does not. */
-const promptMs = 2
+/** A request follows right after the previous response if no more than this time lies between them. */
+const backToBackMs = 2
 /** The linger.ms that the hint suggests. */
 const lingerMs = 20
 const usualBatchBytes = 16_384
 /** The timing of a producer is judged only with this much evidence. */
 const timingEvidenceMin = { activeSeconds: 4, requestsPerSecond: 10, timedRequests: 16 }
-const promptShareMin = 0.6
+/** A synchronous producer sends at least this share of its requests right after the previous response. */
+const backToBackShareMin = 0.6
+/** A producer is asynchronous if it creates this share of its requests before the previous response has arrived. */
 const overlappingShareMax = 0.1
 /** A batch with fewer records than this is small. */
 const smallBatchRecords = 5
@@ -39,7 +40,7 @@ export const batching: Check = context =>
     if (produced.length === 0) return []
     const sendMode = classifySendMode(producer, produced)
     if (sendMode === 'synchronous') return [describeOneAtATime(producer, context)]
-    // More linger could help or harm.
+    // Without knowing whether the producer waits, more linger could either help or harm, so nothing is suggested.
     if (sendMode === 'unknown') return []
     const rateWithLinger = (requestsPerLinger(context.clientOf(producer), produced) * 1000) / lingerMs
     const expectedRate = Math.max(rateWithLinger, countFullBatchesPerSecond(producer))
@@ -56,13 +57,13 @@ function classifySendMode(
   { counts, lastRequests }: ProducerActivity,
   produced: readonly ProducedTopic[],
 ): 'synchronous' | 'asynchronous' | 'unknown' {
-  const { overlappingShare, promptShare } = measureTiming(lastRequests)
+  const { overlappingShare, backToBackShare } = measureTiming(lastRequests)
   const getsResponses = produced.every(it => it.acks !== 0)
   const mayWaitForResponses = getsResponses && overlappingShare < overlappingShareMax
   if (!mayWaitForResponses) return 'asynchronous'
   // The margin is tiny, because a producer that does not wait has two records in a request now and then.
   const hasOneRecordPerRequest = counts.records.total <= 1.001 * counts.requests.total
-  const sendsRightAfterResponse = promptShare >= promptShareMin
+  const sendsRightAfterResponse = backToBackShare >= backToBackShareMin
   if (hasOneRecordPerRequest && sendsRightAfterResponse) return 'synchronous'
   return hasOneRecordPerRequest || sendsRightAfterResponse ? 'unknown' : 'asynchronous'
 }
@@ -75,40 +76,57 @@ function wouldGainFromLinger({ counts: { batches, records, requests } }: Produce
 /** The maximum number of requests per linger period: one per broker, or with librdkafka one per partition. */
 function requestsPerLinger(client: ObservedClient, produced: readonly ProducedTopic[]): number {
   const partitions = produced.reduce((sum, it) => sum + it.sample.partitions.length, 0)
+  const library = identifyLibrary(client)?.library
+  const brokerCount = client.connections
   // If the library or the number of brokers is unknown, the higher limit is assumed.
-  const isByPartition = client.connections === 0 || (identifyLibrary(client)?.library ?? 'librdkafka') === 'librdkafka'
-  return isByPartition ? partitions : Math.min(partitions, client.connections)
+  if (library === undefined || brokerCount === 0) return partitions
+  return library === 'librdkafka' ? partitions : Math.min(partitions, brokerCount)
 }
 
 interface RequestTiming {
   /** The share of requests whose records were created before the previous response arrived. */
   readonly overlappingShare: number
   /** The share of requests that were created or sent right after the previous response. */
-  readonly promptShare: number
+  readonly backToBackShare: number
 }
 
-/**
- * Compares each request with the previous response. `createdMs` is the timestamp of a request's first record, from the client's
- * clock. `startedMs` and `answeredMs` are when the broker received the request and responded, from the broker's clock.
- */
+/** Compares the time of each request with that of the previous response. */
 function measureTiming(requests: readonly RequestTimes[]): RequestTiming {
-  // The client's clock may be behind, which must not look like an overlap. The shortest delay between creation and arrival is
-  // taken as the difference between the clocks. It also includes the linger time, so some real overlaps are missed.
+  // A record's timestamp comes from the client's clock, which may be behind the broker's. The shortest delay between creation and
+  // arrival is taken as the difference between the clocks. It also includes the linger time, so some real overlaps are missed.
   const clockOffsetMs = Math.min(...requests.map(it => it.startedMs - it.createdMs))
-  // With a larger difference, the timestamps are probably event times, which say nothing about when a record was sent.
-  const setsOwnTimestamps = clockOffsetMs > 1_000
-  let overlappingCount = 0
-  let promptCount = 0
-  for (const [index, { startedMs, createdMs }] of requests.slice(1).entries()) {
-    const previousResponseMs = (requests[index] as RequestTimes).answeredMs
-    // The extra millisecond allows for truncated timestamps.
-    const createdOnBrokerClockMs = setsOwnTimestamps ? startedMs : createdMs + clockOffsetMs + 1
-    if (createdOnBrokerClockMs < previousResponseMs) overlappingCount += 1
-    if (startedMs - previousResponseMs <= promptMs || Math.abs(createdMs - previousResponseMs) <= promptMs) promptCount += 1
+  const followUps = listFollowUps(requests)
+  return {
+    overlappingShare: followUps.filter(it => wasCreatedBeforeResponse(it, clockOffsetMs)).length / followUps.length,
+    backToBackShare: followUps.filter(isBackToBack).length / followUps.length,
   }
-  const comparedCount = requests.length - 1
-  return { overlappingShare: overlappingCount / comparedCount, promptShare: promptCount / comparedCount }
 }
+
+/** A request that is not the producer's first. */
+interface FollowUp {
+  /** The timestamp of its first record, from the client's clock. */
+  readonly createdMs: number
+  /** When the broker received it. */
+  readonly receivedMs: number
+  readonly previousResponseMs: number
+}
+
+const listFollowUps = (requests: readonly RequestTimes[]): FollowUp[] =>
+  requests.flatMap(({ createdMs, startedMs }, index) => {
+    const previous = requests[index - 1]
+    return previous === undefined ? [] : { createdMs, receivedMs: startedMs, previousResponseMs: previous.answeredMs }
+  })
+
+function wasCreatedBeforeResponse({ createdMs, receivedMs, previousResponseMs }: FollowUp, clockOffsetMs: number): boolean {
+  // Timestamps that are this far off are probably event times, which say nothing about when a record was sent.
+  const areEventTimes = clockOffsetMs > 1_000
+  if (areEventTimes) return receivedMs < previousResponseMs
+  // The extra millisecond allows for truncated timestamps.
+  return createdMs + clockOffsetMs + 1 < previousResponseMs
+}
+
+const isBackToBack = ({ createdMs, receivedMs, previousResponseMs }: FollowUp): boolean =>
+  receivedMs - previousResponseMs <= backToBackMs || Math.abs(createdMs - previousResponseMs) <= backToBackMs
 
 /** How many batches of the default size its records would fill per second. */
 const countFullBatchesPerSecond = ({ counts }: ProducerActivity): number =>
@@ -161,7 +179,7 @@ export const batchTimeout: Check = ({ activity, clientOf }) =>
   activity.producers.flatMap(producer => {
     const { lastRequests, counts } = producer
     if (lastRequests.length === 0 || identifyLibrary(clientOf(producer))?.library !== 'kafka-go') return []
-    const gapsMs = lastRequests.slice(1).map((it, index) => it.startedMs - (lastRequests[index] as RequestTimes).answeredMs)
+    const gapsMs = listFollowUps(lastRequests).map(it => it.receivedMs - it.previousResponseMs)
     const waits = gapsMs.filter(ms => ms >= batchTimeoutMs && ms < 1.1 * batchTimeoutMs)
     const mostlyWaits = waits.length >= 0.8 * gapsMs.length
     const hasTinyBatches = counts.records.total <= 2 * counts.requests.total

@@ -1,6 +1,7 @@
-// Checks for producer settings that lose or duplicate records. Each check turns the activity that the brokers have observed into
-// drafts of findings. A row is one client's activity in one topic. Its counters have a `total`, and the number of distinct
-// `seconds` in which they were incremented. A draft with `harm` becomes a problem; without it, it is at most a risk.
+// Checks for producer settings that lose or duplicate records: weak acks, no idempotence, and timestamps that expire at once.
+// Each check goes through what each client has produced to each topic, as the brokers observed it, and returns drafts of findings.
+import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
+import type { ProducerActivity } from '../../../../broker-core/traffic/producers.ts'
 import type { ProducedTopic } from '../../../../broker-core/traffic/produced-topics.ts'
 import { formatDuration, plural } from '../../../shared/text/numbers.ts'
 import { Harm } from '../harm.ts'
@@ -22,8 +23,6 @@ const acksAll = -1
 const getRecordCounter = (row: ProducedTopic) => row.counts.records
 const listTopics = (rows: readonly ProducedTopic[]): string[] => distinct(rows.map(it => it.topic))
 const hasDuplicates = (row: ProducedTopic): boolean => row.counts.duplicates.total > 0
-/** Kafka Connect disables idempotence for the producers of its own topics, whatever the worker's properties say. */
-const connectInternalClientId = /-(statuses|offsets|configs)$|offset-syncs/
 
 /** Recommends only what the latest batches of these producers lack. */
 function recommendIdempotence(rows: readonly ProducedTopic[]): Pick<ClientDraft, 'cure' | 'settings'> {
@@ -79,28 +78,15 @@ export const duplicates: Check = context =>
     })
   })
 
-/** A producer is long-lived if it sent requests in this many distinct seconds. */
-const longLivedSecondsMin = 3
-
-/** Only for long-lived producers that can be made idempotent. With acks=0 there are no retries. */
+/** Reports only long-lived producers that can be made idempotent. With acks=0 there are no retries, and so no duplicates. */
 export const noIdempotence: Check = context => {
   const { activity, clientOf } = context
-  const candidateProducers = activity.producers.filter(producer => {
-    const { requests, connections } = producer.counts
-    const client = clientOf(producer)
-    const library = identifyLibrary(client)?.library
-    const isFramework =
-      client.clientId.startsWith('faust-') || (library === 'Java' && connectInternalClientId.test(client.clientId))
-    const isFixable = library !== 'kafka-go' && !isFramework
-    const reusesConnections = requests.total >= 2 * connections.total
-    const isLongLived = requests.seconds >= longLivedSecondsMin && reusesConnections
-    return isFixable && isLongLived
-  })
+  const candidateProducers = activity.producers.filter(it => canEnableIdempotence(clientOf(it)) && isLongLived(it))
   const candidateKeys = new Set(candidateProducers.map(it => it.client))
   const produced = activity.produced.filter(
     it => candidateKeys.has(it.client) && !it.isIdempotent && it.acks !== 0 && getRecordCounter(it).total > 0,
   )
-  // An application that has already written duplicates is reported by the check above.
+  // An application that has already written duplicates is reported by the check `duplicates`.
   return groupByApplication(produced, context)
     .filter(({ rows }) => !rows.some(hasDuplicates))
     .map(application => {
@@ -122,17 +108,34 @@ export const noIdempotence: Check = context => {
     })
 }
 
-/** Reports batches whose timestamps were already older than the topic's retention when they arrived (`ageMs` at the time `atMs`). */
+/** kafka-go has no idempotent producer. Faust, and Kafka Connect for its own topics, configure their producers themselves. */
+function canEnableIdempotence(client: ObservedClient): boolean {
+  const library = identifyLibrary(client)?.library
+  const isFaust = client.clientId.startsWith('faust-')
+  const isConnectInternal = library === 'Java' && /-(statuses|offsets|configs)$|offset-syncs/.test(client.clientId)
+  return library !== 'kafka-go' && !isFaust && !isConnectInternal
+}
+
+/** A producer is long-lived if it sent requests in this many distinct seconds. */
+const longLivedSecondsMin = 3
+
+function isLongLived({ counts: { requests, connections } }: ProducerActivity): boolean {
+  const reusesConnections = requests.total >= 2 * connections.total
+  return requests.seconds >= longLivedSecondsMin && reusesConnections
+}
+
+/** Reports batches whose timestamps were already older than the topic's retention when they arrived. */
 export const expiredTimestamps: Check = ({ activity, clientOf, topics }) =>
   activity.produced.flatMap(row => {
     const { oldestBatch: batch, topic } = row
     const { retentionMs, startOffset } = topics.get(topic) ?? {}
-    if (batch === null || retentionMs === undefined || batch.ageMs <= retentionMs) return []
-    const isDeleted = batch.offset >= 0 && (startOffset?.(batch.partition) ?? 0) > batch.offset
-    const wasDeletedEarly = isDeleted && activity.asOfMs - batch.atMs < retentionMs
-    const timestampMs = batch.atMs - batch.ageMs
-    // Read as seconds, the timestamp would be within 10% of the arrival time.
-    const isInSeconds = Math.abs(timestampMs * 1_000 - batch.atMs) < batch.atMs / 10
+    if (batch === null || retentionMs === undefined) return []
+    const { atMs: arrivedMs, ageMs: ageOnArrivalMs } = batch
+    if (ageOnArrivalMs <= retentionMs) return []
+    const isOffsetKnown = batch.offset >= 0
+    const isDeleted = isOffsetKnown && batch.offset < (startOffset?.(batch.partition) ?? 0)
+    const wasDeletedEarly = isDeleted && activity.asOfMs - arrivedMs < retentionMs
+    const timestampMs = arrivedMs - ageOnArrivalMs
     return clientDraft([clientOf(row)], {
       id: 'timestamps-expired',
       sharedCause: topic,
@@ -141,11 +144,15 @@ export const expiredTimestamps: Check = ({ activity, clientOf, topics }) =>
       sentence: `The timestamps from ${clientName(clientOf(row))} are past the retention of ${topic}.`,
       evidence: joinSentences(
         `A batch had the timestamp ${new Date(timestampMs).toISOString()}, and the topic keeps records for ${formatDuration(retentionMs)}.`,
-        isInSeconds && 'The timestamp seems to be in seconds instead of milliseconds.',
+        seemsToBeInSeconds(timestampMs, arrivedMs) && 'The timestamp seems to be in seconds instead of milliseconds.',
         isDeleted ? 'Those records have already been deleted.' : 'Retention can delete such records at its next check.',
       ),
       cure: 'Send current timestamps in milliseconds, or set message.timestamp.type=LogAppendTime or a longer retention.ms on the topic.',
       topics: [topic],
-      sinceMs: batch.atMs,
+      sinceMs: arrivedMs,
     })
   })
+
+/** Whether the timestamp, read as seconds instead of milliseconds, is within 10% of the arrival time. */
+const seemsToBeInSeconds = (timestamp: number, arrivedMs: number): boolean =>
+  Math.abs(timestamp * 1_000 - arrivedMs) < arrivedMs / 10

@@ -1,6 +1,5 @@
 // Hints about producers that work correctly but wastefully: a new producer for each record, and no compression. Each check turns the
-// activity that the brokers have observed into drafts of findings. A counter in that activity has a `total`, and the number of
-// distinct `seconds` in which it was incremented. A draft's `cost` compares the rate `now` with that after the fix (`cured`).
+// activity that the brokers have observed into drafts of findings, with the cost now and after the fix.
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
 import type { ProducerActivity } from '../../../../broker-core/traffic/producers.ts'
 import { type Count, perActiveSecond } from '../../../../broker-core/traffic/tally.ts'
@@ -24,13 +23,6 @@ export const roundRate = (count: Count): number => Math.round(perActiveSecond(co
 export const listTopics = ({ client }: ProducerActivity, { produced }: ClientContext['activity']): string[] =>
   distinct(rowsOfClient(produced, client).map(it => it.topic))
 
-/** Tests send these requests about as often as they create a producer, and services don't. */
-const apisOfTests = ['CreateTopics', 'JoinGroup', 'ListOffsets']
-
-/** kcat in a loop has to create a producer for each record. It only identifies itself as librdkafka. */
-const mayBeKcat = ({ clientId, software }: ObservedClient): boolean =>
-  software?.name === 'librdkafka' && /^(rdkafka|kcat)$/.test(clientId)
-
 const reconnectingSecondsMin = 7
 const connectionsPerSecondMin = 5
 
@@ -39,19 +31,9 @@ export const producerPerRecord: Check = context =>
     const { activity } = context
     const connections = sumCounts(application.rows, it => it.counts.connections)
     const records = sumCounts(application.rows, it => it.counts.records)
-    const keepsConnecting =
-      connections.seconds >= reconnectingSecondsMin && perActiveSecond(connections) >= connectionsPerSecondMin
-    const reusesConnections = records.total > 2 * connections.total
-    if (!keepsConnecting || reusesConnections) return []
-    const testClients = activity.clients.filter(it => it.apis.some(({ api }) => apisOfTests.includes(api)))
-    const isTestSuite = sumCounts(testClients, it => it.counts.opened).total >= connections.total / 2
-    if (isTestSuite || application.clients.some(mayBeKcat)) return []
-    const initRequests = application.clients.flatMap(it => it.apis.filter(({ api }) => api === 'InitProducerId'))
-    const producerIdRequests = sumCounts(initRequests, it => it.count)
-    const producerIdNote =
-      producerIdRequests.total < connections.total / 2
-        ? ''
-        : ` It requested a producer id ${plural(producerIdRequests.total, 'time')}, and brokers keep each id in memory, by default for a day.`
+    if (!connectsForEachRecord(connections, records)) return []
+    if (isTestSuite(activity, connections) || application.clients.some(mayBeKcat)) return []
+    const producerIdNote = describeProducerIdRequests(application.clients, connections)
     return applicationDraft(application, {
       id: 'producer-per-record',
       topics: distinct(application.rows.flatMap(it => listTopics(it, activity))),
@@ -64,6 +46,36 @@ export const producerPerRecord: Check = context =>
       sinceMs: connections.firstMs,
     })
   })
+
+function connectsForEachRecord(connections: Count, records: Count): boolean {
+  const keepsConnecting = connections.seconds >= reconnectingSecondsMin && perActiveSecond(connections) >= connectionsPerSecondMin
+  const reusesConnections = records.total > 2 * connections.total
+  return keepsConnecting && !reusesConnections
+}
+
+const apisOfTests = ['CreateTopics', 'JoinGroup', 'ListOffsets']
+
+/**
+ * A test suite rightly creates many producers. Unlike a service, it opens connections to create topics or to consume about as
+ * often as it opens one to produce.
+ */
+function isTestSuite({ clients }: ClientContext['activity'], producerConnections: Count): boolean {
+  const testClients = clients.filter(it => it.apis.some(({ api }) => apisOfTests.includes(api)))
+  const testConnections = sumCounts(testClients, it => it.counts.opened)
+  return testConnections.total >= producerConnections.total / 2
+}
+
+/** kcat in a shell loop has to create a producer for each record. It reports its software only as librdkafka. */
+const mayBeKcat = ({ clientId, software }: ObservedClient): boolean =>
+  software?.name === 'librdkafka' && /^(rdkafka|kcat)$/.test(clientId)
+
+/** Returns a further sentence if at least every second connection has requested a producer id. */
+function describeProducerIdRequests(clients: readonly ObservedClient[], connections: Count): string {
+  const initRequests = clients.flatMap(it => it.apis.filter(({ api }) => api === 'InitProducerId'))
+  const requestCount = sumCounts(initRequests, it => it.count).total
+  if (requestCount < connections.total / 2) return ''
+  return ` It requested a producer id ${plural(requestCount, 'time')}, and brokers keep each id in memory, by default for a day.`
+}
 
 const uncompressedBytesPerSecondMin = 50_000
 

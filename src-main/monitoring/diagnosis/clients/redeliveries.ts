@@ -6,30 +6,38 @@ import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-top
 import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
 import { formatList } from '../../../shared/text/lists.ts'
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
-import type { Draft } from '../finding.ts'
+import { type Draft, determineLevel } from '../finding.ts'
 import { Harm } from '../harm.ts'
 import { clientName } from '../libraries.ts'
 import { formatSeconds, joinSentences } from '../wording.ts'
 import { type Check, type ClientContext, clientDraft, listGroupOffsets, rowsOfGroup } from './client-context.ts'
-import { commitDelayMs, findRetryLoops, intentionalRepeatsMax, repeatsMin, type RetryLoop } from './retry-loops.ts'
+import { autoCommitDelayMs, findRetryLoops, intentionalRepeatsMax, repeatsMin, type RetryLoop } from './retry-loops.ts'
 
-/** Reports one loop for each group and topic, preferably one whose draft has `harm`, which makes it a problem rather than a risk. */
-export const checkPoisonRecords: Check = context =>
-  [...groupedBy(findRetryLoops(context), it => JSON.stringify([it.groupId, it.topic])).values()].flatMap(loops => {
-    const oldestFirst = loops.toSorted((one, other) => one.lastMs - other.lastMs)
-    const newestByPartition = new Map(oldestFirst.map(it => [it.partition, it]))
-    const otherPartitionCount = newestByPartition.size - 1
-    const drafts = [...newestByPartition.values()]
-      .sort((one, other) => one.partition - other.partition)
-      .flatMap(it => describeLoop(context, it, otherPartitionCount))
-    return drafts.find(it => 'harm' in it && it.harm !== undefined) ?? drafts.slice(0, 1)
+/** Reports one retry loop for each group and topic: the first that is a problem, or else the first that is a risk. */
+export const checkPoisonRecords: Check = context => {
+  const loopsByGroupAndTopic = groupedBy(findRetryLoops(context), it => JSON.stringify([it.groupId, it.topic]))
+  return [...loopsByGroupAndTopic.values()].flatMap(loops => {
+    const currentLoops = keepNewestPerPartition(loops)
+    const otherPartitionCount = currentLoops.length - 1
+    const drafts = currentLoops.flatMap(it => describeLoop(context, it, otherPartitionCount))
+    return drafts.find(it => determineLevel(it) === 'problem') ?? drafts.slice(0, 1)
   })
+}
 
+/** The result is sorted by partition. */
+function keepNewestPerPartition(loops: readonly RetryLoop[]): RetryLoop[] {
+  const oldestFirst = loops.toSorted((one, other) => one.lastMs - other.lastMs)
+  const newestByPartition = new Map(oldestFirst.map(it => [it.partition, it]))
+  return [...newestByPartition.values()].sort((one, other) => one.partition - other.partition)
+}
+
+/** Redeliveries have two possible causes: a record that the consumer fails on, or a rebalance for each of many new members. */
 function describeLoop(context: ClientContext, loop: RetryLoop, otherPartitionCount: number): Draft[] {
   const members = rowsOfGroup(context.activity.members, loop.groupId)
-  const accumulatedMembers = findAccumulatedMembers(members, loop.sinceMs - commitDelayMs)
-  const isCausedByNewMembers = accumulatedMembers.length >= Math.max(repeatsMin, loop.times)
-  if (isCausedByNewMembers) return [describeGrowingGroup(context, loop.consumed, accumulatedMembers)]
+  const shortlyBeforeLoopMs = loop.sinceMs - autoCommitDelayMs
+  const accumulatedMembers = findAccumulatedMembers(members, shortlyBeforeLoopMs)
+  const hasNewMemberPerRedelivery = accumulatedMembers.length >= Math.max(repeatsMin, loop.times)
+  if (hasNewMemberPerRedelivery) return [describeGrowingGroup(context, loop.consumed, accumulatedMembers)]
   return describePoisonRecord(context, loop, otherPartitionCount)
 }
 
@@ -42,12 +50,14 @@ function nameConsumer(context: ClientContext, { clients, consumed, groupId }: Re
 
 function describePoisonRecord(context: ClientContext, loop: RetryLoop, otherPartitionCount: number): Draft[] {
   const { clients, groupId, topic, partition, offset, times, sinceMs, lastMs } = loop
-  // A record at or after the offset that has an unexpected format. With `isCandidate`, it is only a guess at the cause.
+  // An odd record has an unexpected format, and lies at or after the offset. A mere candidate is only a guess at the cause.
   const oddRecord = context.oddRecords.at(loop)
   const certainCause = oddRecord?.isCandidate === false ? oddRecord : undefined
   // A tool that shows the same records on each run is not failing on them.
-  if (loop.isPeeking && certainCause === undefined) return []
-  const isFailing = loop.keepsRestarting || certainCause !== undefined || times >= intentionalRepeatsMax
+  if (loop.looksLikeViewerTool && certainCause === undefined) return []
+  // A consumer may also seek back on purpose, to delay a record until it is due.
+  const mayBeDelaying = !loop.keepsRestarting && certainCause === undefined
+  const isFailing = !mayBeDelaying || times >= intentionalRepeatsMax
   const draft = clientDraft(clients, {
     id: 'poison-record',
     sharedCause: `${groupId} ${topic}`,
@@ -66,7 +76,7 @@ function describePoisonRecord(context: ClientContext, loop: RetryLoop, otherPart
     cure: joinSentences(
       oddRecord?.fix ?? "Check the application's log and those records.",
       'If a record can never be processed, send it to a dead-letter topic and continue.',
-      !loop.keepsRestarting && certainCause === undefined && 'To delay a record, pause its partition until it is due.',
+      mayBeDelaying && 'To delay a record, pause its partition until it is due.',
     ),
     groups: [groupId],
     topics: [topic],

@@ -4,6 +4,7 @@
 // the retries are attributed to billing.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
+import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
 import type { OffsetActivity } from '../../../../broker-core/traffic/offsets.ts'
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
 import type { Repeat } from '../../../../broker-core/traffic/positions.ts'
@@ -11,11 +12,11 @@ import { type ClientContext, type CommittedPartition, listCommitted, rowsOfGroup
 
 /** Fewer redeliveries are ordinary retries or restarts. */
 export const repeatsMin = 3
-/** An automatic commit can follow the first failure by this long. */
-export const commitDelayMs = 10_000
-/** A deployment can restart a waiting consumer once. */
+/** After a consumer's first failure, its library may still send an automatic commit within this time. */
+export const autoCommitDelayMs = 10_000
+/** One restart may be a deployment. This many mean that the consumer keeps crashing. */
 const restartsMin = 2
-/** A consumer that delays a record on purpose pauses or sleeps, and so seeks back less often than this before the record is due. */
+/** A consumer may seek back on purpose, to delay a record. It sleeps in between, so it gets fewer redeliveries than this. */
 export const intentionalRepeatsMax = 100
 /** An application that reloads a topic on purpose waits longer than this in between. */
 const reloadIntervalMinMs = 2_000
@@ -25,7 +26,7 @@ interface AttributedRepeat extends Repeat {
   readonly consumed: ConsumedTopic
   readonly partition: number
   readonly groupId: string
-  /** Several groups are blamed, so the counts were divided between them. */
+  /** The redeliveries were attributed to several groups, so the counts were divided between them. */
   readonly isEstimate: boolean
   /** Other groups to which the consumer may belong instead. */
   readonly alternativeGroups: readonly string[]
@@ -40,10 +41,10 @@ export interface RetryLoop extends AttributedRepeat {
   readonly clients: readonly ObservedClient[]
   readonly keepsRestarting: boolean
   /** It looks like a tool that shows the same records on each run: it commits nothing, and leaves its group. */
-  readonly isPeeking: boolean
+  readonly looksLikeViewerTool: boolean
 }
 
-/** Counts by group and partition, because rebalances hand a failing record from one member to the next. */
+/** Adds up the redeliveries to all clients of a group, because rebalances hand a failing record from one member to the next. */
 export function findRetryLoops(context: ClientContext): RetryLoop[] {
   const redeliveries: AttributedRepeat[] = []
   for (const consumed of context.activity.consumed) {
@@ -62,10 +63,6 @@ function mergeIntoLoop(context: ClientContext, redeliveries: readonly Attributed
   const sum = (field: 'times' | 'reconnects') => redeliveries.reduce((total, it) => total + it[field], 0)
   const sinceMs = Math.min(...redeliveries.map(it => it.sinceMs))
   const members = rowsOfGroup(context.activity.members, first.groupId)
-  // `joins.seconds` is the number of distinct seconds in which the member has joined.
-  const keepsRejoining = members.some(
-    ({ counts: { joins } }) => joins.seconds > repeatsMin && joins.lastMs > sinceMs + commitDelayMs,
-  )
   const hasReconnectedEachTime = sum('reconnects') === sum('times')
   const haveAllLeft = members.length > 0 && members.every(it => it.end?.how === 'left')
   return {
@@ -75,14 +72,19 @@ function mergeIntoLoop(context: ClientContext, redeliveries: readonly Attributed
     times: sum('times'),
     sinceMs,
     lastMs: Math.max(...redeliveries.map(it => it.lastMs)),
-    keepsRestarting: sum('reconnects') >= restartsMin || keepsRejoining,
-    isPeeking: !first.hasCommitted && hasReconnectedEachTime && haveAllLeft,
+    keepsRestarting: sum('reconnects') >= restartsMin || members.some(it => keepsRejoining(it, sinceMs)),
+    looksLikeViewerTool: !first.hasCommitted && hasReconnectedEachTime && haveAllLeft,
   }
 }
 
+/** Whether a member has joined in several distinct seconds, and was still doing so well after the redeliveries began. */
+const keepsRejoining = ({ counts: { joins } }: ObservedMember, loopSinceMs: number): boolean =>
+  joins.seconds > repeatsMin && joins.lastMs > loopSinceMs + autoCommitDelayMs
+
 /** Attributes a client's repeated fetches to the likeliest groups, and divides the counts between them. */
 function attributeRepeat(context: ClientContext, consumed: ConsumedTopic, partition: number, repeat: Repeat): AttributedRepeat[] {
-  const { blamed, alternativeGroups } = chooseBlamed(listSuspects(context, consumed, partition, repeat), repeat)
+  const suspects = listSuspects(context, consumed, partition, repeat)
+  const { blamed, alternativeGroups } = chooseBlamed(suspects, repeat)
   const times = Math.floor(repeat.times / blamed.length)
   return blamed.map(({ offset, row: { groupId } }) => {
     const hasCommitted = offset >= 0
@@ -102,33 +104,20 @@ function attributeRepeat(context: ClientContext, consumed: ConsumedTopic, partit
 }
 
 /**
- * Several groups may share the client id and the committed offset of the likeliest one. As many of them are blamed as consumers took
- * part in the repeat, plus any that keep restarting. The rest remain alternatives, unless restarts have identified the group.
- */
-function chooseBlamed(suspects: readonly CommittedPartition[], repeat: Repeat) {
-  const likeliest = suspects.filter(it => it.offset === suspects[0]?.offset)
-  const blamed = likeliest.filter(({ row }, index) => index < repeat.consumers || isRestarting(row, repeat))
-  const hasRestarts = blamed.some(({ row }) => isRestarting(row, repeat))
-  return { blamed, alternativeGroups: hasRestarts ? [] : likeliest.slice(blamed.length).map(it => it.row.groupId) }
-}
-
-/** A group that never commits may be reloading the topic on purpose. It would then fetch beyond the offset, and pause between reloads. */
-function mayBeReloading({ deliveriesInPlace, sinceMs, lastMs }: Repeat, times: number): boolean {
-  const staysAtOffset = deliveriesInPlace > repeatsMin
-  const isTooRapid = times >= intentionalRepeatsMax && lastMs - sinceMs < times * reloadIntervalMinMs
-  return !staysAtOffset && !isTooRapid
-}
-
-/**
- * Returns the groups that may have caused a repeat, the likeliest first. A deliberate replay also returns to an offset, but not to the
- * one at which the group's commits have stopped.
+ * Returns the client's groups that may have caused a repeat, the likeliest first. A group that has committed further is left out:
+ * if it fetched the offset again, that was a deliberate replay.
  */
 function listSuspects(context: ClientContext, consumed: ConsumedTopic, partition: number, repeat: Repeat): CommittedPartition[] {
   // One entry for each of the client's groups. Its `row` has the client's commits and OffsetFetch requests for that group.
   const groupCommits = listCommitted(context, consumed, partition)
   const suspects = groupCommits.filter(it => hasStoppedAt(it, repeat) && wasActiveDuring(context, it.row, repeat))
-  const countClues = ({ offset, row }: CommittedPartition) => Number(isRestarting(row, repeat)) + Number(offset === repeat.offset)
-  return suspects.sort((one, other) => countClues(other) - countClues(one) || other.offset - one.offset)
+  return suspects.sort((one, other) => countClues(other, repeat) - countClues(one, repeat) || other.offset - one.offset)
+}
+
+/** Two things point to a group: its consumer keeps restarting, and it has committed exactly the repeated offset. */
+function countClues({ offset, row }: CommittedPartition, repeat: Repeat): number {
+  const clues = [isRestarting(row, repeat), offset === repeat.offset]
+  return clues.filter(Boolean).length
 }
 
 /** Whether a group's commits have stopped at the repeated offset or before it, by about the time that the repeats began. */
@@ -136,7 +125,7 @@ function hasStoppedAt({ offset, sinceMs }: CommittedPartition, repeat: Repeat): 
   // librdkafka stores the offset of a record when it hands the record over, so its automatic commit is one past the failing one.
   if (offset > repeat.offset + 1) return false
   const hasCommitted = offset >= 0
-  const allowedDelayMs = hasCommitted ? commitDelayMs : 0
+  const allowedDelayMs = hasCommitted ? autoCommitDelayMs : 0
   return sinceMs <= repeat.sinceMs + allowedDelayMs
 }
 
@@ -147,9 +136,32 @@ function wasActiveDuring({ activity }: ClientContext, row: OffsetActivity, repea
   // An end of null means that the connection or membership is still open.
   if (endsMs.some(endMs => endMs === null || endMs >= repeat.lastMs)) return true
   // A consumer that keeps crashing counts even if it happened to be down when another one caused the last repeat.
-  return isRestarting(row, repeat) && repeat.lastMs - row.lastMs < commitDelayMs
+  return isRestarting(row, repeat) && repeat.lastMs - row.lastMs < autoCommitDelayMs
 }
 
-/** Whether the group's consumer keeps restarting: it reconnects, and requests its committed offsets (`lookups`) again and again. */
-const isRestarting = ({ counts: { lookups } }: OffsetActivity, repeat: Repeat): boolean =>
-  repeat.reconnects >= restartsMin && lookups.seconds > restartsMin && lookups.lastMs >= repeat.sinceMs
+/** Whether the group's consumer keeps restarting: it reconnects, and fetches its committed offsets again and again. */
+function isRestarting({ counts: { lookups: offsetFetches } }: OffsetActivity, repeat: Repeat): boolean {
+  const keepsFetchingOffsets = offsetFetches.seconds > restartsMin && offsetFetches.lastMs >= repeat.sinceMs
+  return repeat.reconnects >= restartsMin && keepsFetchingOffsets
+}
+
+/**
+ * Decides between the groups that have the same committed offset as the likeliest suspect. If two consumers received the
+ * redeliveries, the first two groups are blamed. So is any group whose consumer keeps restarting.
+ */
+function chooseBlamed(suspects: readonly CommittedPartition[], repeat: Repeat) {
+  const { consumers: consumerCount } = repeat
+  const tiedSuspects = suspects.filter(it => it.offset === suspects[0]?.offset)
+  const blamed = tiedSuspects.filter(({ row }, rank) => rank < consumerCount || isRestarting(row, repeat))
+  // Restarts identify a group for certain. Without them, the choice was a guess, and the other groups are mentioned too.
+  const isCertain = blamed.some(({ row }) => isRestarting(row, repeat))
+  const alternatives = isCertain ? [] : tiedSuspects.slice(blamed.length)
+  return { blamed, alternativeGroups: alternatives.map(it => it.row.groupId) }
+}
+
+/** A group that never commits may be reloading the topic on purpose. It would then fetch beyond the offset, and pause between reloads. */
+function mayBeReloading({ deliveriesInPlace, sinceMs, lastMs }: Repeat, times: number): boolean {
+  const neverGetsPastOffset = deliveriesInPlace > repeatsMin
+  const isTooRapid = times >= intentionalRepeatsMax && lastMs - sinceMs < times * reloadIntervalMinMs
+  return !neverGetsPastOffset && !isTooRapid
+}

@@ -3,10 +3,10 @@ import type { ClusterFigures, ClusterStatus } from '../../../contract/views/clus
 import type { Diagnosis, ClusterBrief } from '../../../contract/views/findings.ts'
 import type { ClusterState, LocalState } from './cluster-state.ts'
 import { detectLostQuorum } from './cluster-findings.ts'
-import { listDownBrokers, partitionHealth } from './partitions.ts'
+import { listDownBrokers, countUnhealthyPartitions } from './partitions.ts'
 
 interface Counts extends Pick<ClusterStatus, 'reachable' | 'brokersUp' | 'brokersTotal'> {
-  readonly health: ReturnType<typeof partitionHealth>
+  readonly health: ReturnType<typeof countUnhealthyPartitions>
 }
 
 export function clusterBrief(cluster: ClusterState): ClusterBrief | undefined {
@@ -14,7 +14,10 @@ export function clusterBrief(cluster: ClusterState): ClusterBrief | undefined {
   if (brokers === null && failure === null) return undefined
   const brokersUp = local?.brokers.length ?? brokers?.length ?? 0
   const brokersTotal = local === null ? brokersUp + listDownBrokers(cluster).length : brokersUp
-  return briefOf({ reachable: failure === null, brokersUp, brokersTotal, health: partitionHealth(cluster) }, local ?? undefined)
+  return briefOf(
+    { reachable: failure === null, brokersUp, brokersTotal, health: countUnhealthyPartitions(cluster) },
+    local ?? undefined,
+  )
 }
 
 /** Summarizes brokers and replicas, in the colour of the corresponding finding. Red means that clients cannot produce or consume. */

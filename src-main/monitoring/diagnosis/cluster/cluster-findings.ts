@@ -31,13 +31,18 @@ export const isRunning = ({ local }: ClusterState): boolean => local === null ||
 
 /** Detects an outage, which makes everything else that is known about the cluster stale. */
 export function detectOutage(cluster: ClusterState): Draft | undefined {
-  const { failure, local } = cluster
-  const lostQuorum = local === null ? undefined : detectLostQuorum(local)
-  if (local !== null && lostQuorum !== undefined) return withPendingRestart(lostQuorum, local)
-  if (local?.state === 'failed') return describeFailure(local)
-  // `failure` says why the cluster cannot be reached. That is expected while the local cluster is stopped, starting or stopping.
-  const isExpectedToBeDown = local !== null && local.state !== 'running'
-  if (failure === null || isExpectedToBeDown) return undefined
+  const { failure: connectionFailure, local } = cluster
+  if (local !== null) {
+    const lostQuorum = detectLostQuorum(local)
+    if (lostQuorum !== undefined) return withPendingRestart(lostQuorum, local)
+    if (local.state === 'failed') return describeFailure(local)
+    // A cluster that is stopped, starting or stopping is expected to be unreachable.
+    if (local.state !== 'running') return undefined
+  }
+  return connectionFailure === null ? undefined : describeUnreachable(connectionFailure)
+}
+
+function describeUnreachable(failure: string): Draft {
   const cure = 'Check that its brokers are running, and that the address and credentials of the connection are correct.'
   return {
     id: 'unreachable',
@@ -76,9 +81,14 @@ export function detectLostQuorum({ brokers }: Pick<LocalState, 'brokers'>): Draf
   const voters = brokers.filter(it => it.isVoter)
   const downVoterIds = voters.filter(it => it.state === 'stopped' || it.state === 'failed').map(it => it.brokerId)
   const majority = Math.floor(voters.length / 2) + 1
-  const missingVoters = majority - (voters.length - downVoterIds.length)
+  const upVoterCount = voters.length - downVoterIds.length
+  const missingVoters = majority - upVoterCount
   const isAnyBrokerUp = brokers.some(it => it.state === 'running' || it.state === 'starting')
   if (voters.length === 0 || missingVoters <= 0 || !isAnyBrokerUp) return undefined
+  return describeLostQuorum(voters, downVoterIds, missingVoters)
+}
+
+function describeLostQuorum(voters: LocalState['brokers'], downVoterIds: readonly number[], missingVoters: number): Draft {
   const someVoters = `${downVoterIds.length} of ${voters.length} voters ${downVoterIds.length === 1 ? 'is' : 'are'}`
   const subjectText = downVoterIds.length === voters.length ? 'every voter is' : someVoters
   const startSeveral = `Start ${missingVoters === 1 ? 'one' : missingVoters} of the brokers ${formatList(downVoterIds)}.`

@@ -21,7 +21,7 @@ export function findLostRecords({ brokers }: Pick<LocalState, 'brokers'>): Draft
 
 const describeMissingRecords = (losses: readonly LostRecordsView[]): Draft => ({
   id: 'records-missing',
-  ...describeHarm(losses),
+  ...buildCommonFields(losses),
   sentence: `${countWithVerb(countPartitions(losses), 'partition', 'has', 'have')} lost records.`,
   evidence: `Files were missing or damaged when a broker started, and the records of ${listLosses(losses)} could not be fetched from another replica.`,
   cure:
@@ -31,16 +31,16 @@ const describeMissingRecords = (losses: readonly LostRecordsView[]): Draft => ({
 
 const describeTruncatedRecords = (losses: readonly LostRecordsView[]): Draft => ({
   id: 'committed-records-truncated',
-  ...describeHarm(losses),
+  ...buildCommonFields(losses),
   sentence: `Committed records were truncated from ${countPartitions(losses) === 1 ? 'a partition' : `${countPartitions(losses)} partitions`}.`,
   evidence: `A new leader lacked the records of ${listLosses(losses)}. They were kept in ${formatList(distinct(losses.map(loss => loss.keptIn ?? '')))}.`,
   cure: 'Read or export the kept records with brokerbench open DIRECTORY, and delete that directory when you no longer need it.',
 })
 
-function describeHarm(losses: readonly LostRecordsView[]) {
+function buildCommonFields(losses: readonly LostRecordsView[]) {
   const topics = distinct(losses.map(loss => loss.topic))
-  const topic = topics[0] ?? ''
-  const about = topics.length === 1 ? ({ kind: 'topic', topic } as const) : ({ kind: 'cluster' } as const)
+  const onlyTopic = topics.length === 1 ? topics[0] : undefined
+  const about: Draft['about'] = onlyTopic === undefined ? { kind: 'cluster' } : { kind: 'topic', topic: onlyTopic }
   return { role: 'outage', harm: Harm.fromState('records-lost', losses), topics, about } as const
 }
 

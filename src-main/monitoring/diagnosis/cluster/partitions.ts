@@ -18,6 +18,31 @@ interface Partition extends ReplicaState {
 
 const sortDistinct = (ids: Iterable<number>): number[] => [...new Set(ids)].sort((a, b) => a - b)
 
+/** Finds what is wrong with brokers and replicas, in the whole cluster or for one topic. */
+export function findPartitionProblems(cluster: ClusterState, onlyTopic?: TopicState): Draft[] {
+  const allDownBrokers = listDownBrokers(cluster)
+  const partitions = listUnhealthyPartitions(onlyTopic === undefined ? cluster.topics : [onlyTopic], allDownBrokers)
+  // For one topic, only the brokers that have one of its replicas matter.
+  const keepRelevant = (brokerIds: readonly number[]) =>
+    onlyTopic === undefined ? brokerIds : keepReplicaBrokers(partitions, brokerIds)
+  const downBrokers = keepRelevant(allDownBrokers)
+  const brokersWithLostDisk = keepRelevant(cluster.brokersWithLostDisk)
+
+  // Each partition is reported under its worst condition only.
+  const leaderless = partitions.filter(hasNoLeader)
+  const withLeader = partitions.filter(it => !hasNoLeader(it))
+  const underMinIsr = withLeader.filter(isUnderMinIsr)
+  const failedBrokers = new Set([...downBrokers, ...brokersWithLostDisk])
+  const withLaggingReplica = withLeader.filter(it => !isUnderMinIsr(it) && listLaggingReplicas(it, failedBrokers).length > 0)
+  return [
+    leaderless.length > 0 && describeNoLeader(leaderless, downBrokers),
+    underMinIsr.length > 0 && describeUnderMinIsr(underMinIsr, downBrokers),
+    ...checkBrokersDown(partitions, downBrokers),
+    brokersWithLostDisk.length > 0 && describeLostDisk(brokersWithLostDisk, describeLeaders(partitions, downBrokers)),
+    withLaggingReplica.length > 0 && describeOutOfSync(withLaggingReplica, failedBrokers),
+  ].filter(it => it !== false)
+}
+
 /** Local broker states are known directly. A remote broker is down if it is still a replica, but no longer listed. */
 export function listDownBrokers({ brokers, local, topics }: ClusterState): number[] {
   if (local !== null) return local.brokers.filter(it => it.state === 'stopped' || it.state === 'failed').map(it => it.brokerId)
@@ -30,29 +55,7 @@ const listReplicaBrokers = oncePer((topics: readonly TopicState[]): number[] => 
   return sortDistinct(brokerIds)
 })
 
-/** Finds what is wrong with brokers and replicas, in the whole cluster or for one topic. */
-export function findPartitionProblems(cluster: ClusterState, onlyTopic?: TopicState): Draft[] {
-  const allDownBrokers = listDownBrokers(cluster)
-  const partitions = listUnhealthyPartitions(onlyTopic === undefined ? cluster.topics : [onlyTopic], allDownBrokers)
-  const keepAffecting = (brokerIds: readonly number[]) =>
-    onlyTopic === undefined ? brokerIds : keepReplicaBrokers(partitions, brokerIds)
-  const downBrokers = keepAffecting(allDownBrokers)
-  const brokersWithLostDisk = keepAffecting(cluster.brokersWithLostDisk)
-  const leaderless = partitions.filter(hasNoLeader)
-  const withLeader = partitions.filter(it => !hasNoLeader(it))
-  const underMinIsr = withLeader.filter(isUnderMinIsr)
-  const explainedBrokers = new Set([...downBrokers, ...brokersWithLostDisk])
-  const withLaggingReplica = withLeader.filter(it => !isUnderMinIsr(it) && listLaggingReplicas(it, explainedBrokers).length > 0)
-  return [
-    leaderless.length > 0 && describeNoLeader(leaderless, downBrokers),
-    underMinIsr.length > 0 && describeUnderMinIsr(underMinIsr, downBrokers),
-    ...checkBrokersDown(partitions, downBrokers),
-    brokersWithLostDisk.length > 0 && describeLostDisk(brokersWithLostDisk, describeLeaders(partitions, downBrokers)),
-    withLaggingReplica.length > 0 && describeOutOfSync(withLaggingReplica, explainedBrokers),
-  ].filter(it => it !== false)
-}
-
-/** The findings about unavailable partitions name their brokers that are down. This one is needed only if they leave one out. */
+/** Reports the brokers that are down, unless the findings about unavailable partitions already name all of them. */
 function checkBrokersDown(partitions: readonly Partition[], downBrokers: readonly number[]): Draft[] {
   const unavailable = partitions.filter(it => hasNoLeader(it) || isUnderMinIsr(it))
   const alreadyNamedBrokers = keepReplicaBrokers(unavailable, downBrokers)
@@ -62,8 +65,7 @@ function checkBrokersDown(partitions: readonly Partition[], downBrokers: readonl
   return [describeBrokerDown(downBrokers, evidence)]
 }
 
-/** Counts the unhealthy partitions. */
-export function partitionHealth(cluster: ClusterState): Omit<ClusterHealth, 'notPreferred'> {
+export function countUnhealthyPartitions(cluster: ClusterState): Omit<ClusterHealth, 'notPreferred'> {
   const partitions = listUnhealthyPartitions(cluster.topics, listDownBrokers(cluster))
   return {
     offline: partitions.filter(hasNoLeader).length,
@@ -72,15 +74,17 @@ export function partitionHealth(cluster: ClusterState): Omit<ClusterHealth, 'not
   }
 }
 
+/** The last result for each list of topics, and the brokers that were down at that time. */
+const unhealthyCache = new WeakMap<readonly TopicState[], { readonly downBrokersKey: string; readonly partitions: Partition[] }>()
+
 /** Cached, because there may be 100,000 partitions to check. */
 function listUnhealthyPartitions(topics: readonly TopicState[], downBrokers: readonly number[]): Partition[] {
-  const cached = getCachedPartitions(topics)
-  const cacheKey = downBrokers.join()
-  if (cached.key === cacheKey) return cached.partitions
-  cached.key = cacheKey
+  const downBrokersKey = downBrokers.join()
+  const cached = unhealthyCache.get(topics)
+  if (cached?.downBrokersKey === downBrokersKey) return cached.partitions
   const isUnhealthy = ({ leaderId, replicas, isr }: ReplicaState) =>
     leaderId < 0 || replicas.some(id => downBrokers.includes(id) || !isr.includes(id))
-  cached.partitions = topics.flatMap(topic =>
+  const partitions = topics.flatMap(topic =>
     topic.partitions.filter(isUnhealthy).map(({ partition, leaderId, replicas, isr }) => ({
       partition,
       leaderId,
@@ -90,17 +94,13 @@ function listUnhealthyPartitions(topics: readonly TopicState[], downBrokers: rea
       liveIsr: isr.filter(id => !downBrokers.includes(id)),
     })),
   )
-  return cached.partitions
+  unhealthyCache.set(topics, { downBrokersKey, partitions })
+  return partitions
 }
 
-/** Returns the mutable cache entry for one list of topics. Its key is the brokers that were down when it was filled. */
-const getCachedPartitions = oncePer((_topics: readonly TopicState[]): { key?: string; partitions: Partition[] } => ({
-  partitions: [],
-}))
-
-/** The replicas outside the ISR, except on brokers whose state already explains that. */
-const listLaggingReplicas = ({ replicas, isr }: Partition, explainedBrokers: ReadonlySet<number>): number[] =>
-  replicas.filter(id => !isr.includes(id) && !explainedBrokers.has(id))
+/** The replicas outside the ISR. Those on failed brokers (down, or with a lost disk) have their own finding. */
+const listLaggingReplicas = ({ replicas, isr }: Partition, failedBrokers: ReadonlySet<number>): number[] =>
+  replicas.filter(id => !isr.includes(id) && !failedBrokers.has(id))
 
 /** Keeps the brokers that have a replica of any of these partitions. */
 const keepReplicaBrokers = (partitions: readonly Partition[], ids: readonly number[]): number[] =>
@@ -109,7 +109,7 @@ const keepReplicaBrokers = (partitions: readonly Partition[], ids: readonly numb
 /** Also true if all in-sync replicas are down. A crashed broker remains the leader until the controller misses its heartbeats. */
 const hasNoLeader = ({ leaderId, liveIsr }: Partition): boolean => leaderId < 0 || liveIsr.length === 0
 
-/** Brokers cap min.insync.replicas at the replication factor (PROD-08). */
+/** Brokers cap min.insync.replicas at the replication factor. */
 const isUnderMinIsr = ({ topic, liveIsr, replicas }: Partition): boolean =>
   liveIsr.length < Math.min(topic.minInSync ?? 0, replicas.length)
 
@@ -121,7 +121,7 @@ function chooseSubject([first, ...others]: readonly Partition[]): Subject {
   return others.every(it => it.topic.name === topic) ? { kind: 'topic', topic } : { kind: 'cluster' }
 }
 
-function describeCause(partitions: readonly Partition[], downBrokers: readonly number[]): string {
+function formatDownBrokersPrefix(partitions: readonly Partition[], downBrokers: readonly number[]): string {
   const brokerIds = keepReplicaBrokers(partitions, downBrokers)
   return brokerIds.length === 0 ? '' : `${brokersWithVerb(brokerIds, 'is', 'are')} down: `
 }
@@ -143,7 +143,7 @@ const describeNoLeader = (partitions: readonly Partition[], downBrokers: readonl
   role: 'outage',
   harm: Harm.fromState('unavailable', partitions),
   topics: distinct(partitions.map(it => it.topic.name)),
-  sentence: `${describeCause(partitions, downBrokers)}${countWithVerb(partitions.length, 'partition', 'has', 'have')} no leader.`,
+  sentence: `${formatDownBrokersPrefix(partitions, downBrokers)}${countWithVerb(partitions.length, 'partition', 'has', 'have')} no leader.`,
   evidence: `No client can produce to or consume from ${formatPartitions(partitions)}.`,
   cure: 'Start the brokers that have its replicas, above all those that were last in sync. Electing another replica loses the records that it lacks.',
   about: chooseSubject(partitions),
@@ -154,7 +154,7 @@ const describeUnderMinIsr = (partitions: readonly Partition[], downBrokers: read
   role: 'outage',
   harm: Harm.fromState('unavailable', partitions),
   topics: distinct(partitions.map(it => it.topic.name)),
-  sentence: `${describeCause(partitions, downBrokers)}${countWithVerb(partitions.length, 'partition', 'rejects', 'reject')} records with acks=all.`,
+  sentence: `${formatDownBrokersPrefix(partitions, downBrokers)}${countWithVerb(partitions.length, 'partition', 'rejects', 'reject')} records with acks=all.`,
   evidence: `Fewer replicas of ${formatPartitions(partitions)} are in sync than min.insync.replicas requires.`,
   cure: 'Bring back the brokers with the other replicas. A lower min.insync.replicas lets records through, but keeps fewer copies of them.',
   about: chooseSubject(partitions),
@@ -182,9 +182,9 @@ const describeLostDisk = (brokers: readonly number[], evidence: string): Draft =
   about: { kind: 'cluster' },
 })
 
-function describeOutOfSync(partitions: readonly Partition[], explainedBrokers: ReadonlySet<number>): Draft {
-  const laggingBrokers = sortDistinct(partitions.flatMap(it => listLaggingReplicas(it, explainedBrokers)))
-  // Whether records with acks=all are accepted depends on a setting that not every user may read.
+function describeOutOfSync(partitions: readonly Partition[], failedBrokers: ReadonlySet<number>): Draft {
+  const laggingBrokers = sortDistinct(partitions.flatMap(it => listLaggingReplicas(it, failedBrokers)))
+  // Producing can only be promised if min.insync.replicas is known, and not every user may read that setting.
   const effect = partitions.every(it => it.topic.minInSync !== null)
     ? 'Producing and consuming continue.'
     : 'Consuming continues.'

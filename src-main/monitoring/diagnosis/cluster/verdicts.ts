@@ -1,7 +1,6 @@
-// Combines findings into the diagnosis of a cluster or a topic. A draft is a finding that has not been ranked and worded yet.
-// The "verdict" is the headline of the page, with a tone and a line of detail. It is the top finding if there is an "alarm": a
-// problem or a risk that is not merely advice about settings. Otherwise it says how healthy things look.
-// Example: without alarms, the verdict is "All good." with "3 brokers are running, and every group is keeping up."
+// Combines findings into the diagnosis of a cluster or a topic, and chooses its verdict: the headline of the page.
+// The verdict is the worst finding, unless there are only hints and advice about settings. Then it says how healthy things look.
+// Example: "All good.", with the detail "3 brokers are running, and every group is keeping up."
 import { formatCount, formatDuration, plural } from '../../../shared/text/numbers.ts'
 import type { Diagnosis, Verdict } from '../../../contract/views/findings.ts'
 import { clusterBrief } from './brief.ts'
@@ -21,8 +20,11 @@ export interface OtherFindings {
   readonly uncheckedGroups?: number
 }
 
+/** The part of a group's status that is known both for a whole cluster and for a single topic. */
+type GroupLagStatus = Pick<GroupStatus, 'group' | 'state' | 'lag' | 'lagMs'> & Partial<Pick<GroupStatus, 'topics'>>
+
 /** Most clients commit every 5 s, so younger records may well have been consumed. */
-const keepsUpMs = 10_000
+const normalLagMs = 10_000
 /** A group whose oldest unconsumed record is this old counts as late. Few clients commit less often than once a minute. */
 export const lateMs = 60_000
 const inSyncHeadline = 'All replicas are in sync.'
@@ -34,18 +36,21 @@ export function diagnoseCluster(cluster: ClusterState, otherFindings: OtherFindi
   // During an outage, findings about groups are stale, or mere consequences.
   const groupDrafts = isRunning(cluster) && !isOutage ? otherFindings.groups : []
   const diagnosis = buildDiagnosis(cluster, [...checkCluster(cluster), ...groupDrafts], otherFindings.clients)
-  const transition = isOutage ? null : transitionVerdict(cluster)
+  const transition = isOutage ? null : judgeStoppedOrChanging(cluster)
   const brief = clusterBrief(cluster)
   const { uncheckedGroups = 0 } = otherFindings
   return {
     ...diagnosis,
     ...(brief && { brief }),
     ...(uncheckedGroups > 0 && { uncheckedGroups }),
-    verdict: transition ?? diagnosis.verdict ?? healthyClusterVerdict(cluster, groupDrafts, uncheckedGroups),
+    verdict: transition ?? diagnosis.verdict ?? judgeClusterWithoutAlarms(cluster, groupDrafts, uncheckedGroups),
   }
 }
 
-/** Hints and advice about settings never become the headline. */
+/** An alarm is a finding that may become the headline: a problem or a risk that is more than advice about settings. */
+const isAlarm = (draft: Draft): boolean => determineLevel(draft) !== 'hint' && !isAdvice(draft)
+
+/** The verdict is null if there is no alarm. */
 function buildDiagnosis(
   { nowMs }: ClusterState,
   clusterAndGroupDrafts: readonly Draft[],
@@ -53,21 +58,22 @@ function buildDiagnosis(
 ): Diagnosis {
   const ranked = rankDrafts([...clusterAndGroupDrafts, ...clientDrafts], nowMs)
   const findings = ranked.map(toFinding)
-  const alarmCount = ranked.filter(it => determineLevel(it) !== 'hint' && !isAdvice(it)).length
+  const alarmCount = ranked.filter(isAlarm).length
   const verdict = alarmCount === 0 || findings[0] === undefined ? null : toVerdict(findings[0])
   return { asOfMs: nowMs, findings, alarmCount, adviceCount: ranked.filter(isAdvice).length, verdict }
 }
 
 /** The verdict while the local cluster is not fully running. The cluster counts as starting or stopping even if only one broker is. */
-function transitionVerdict(cluster: ClusterState): Verdict | null {
+function judgeStoppedOrChanging(cluster: ClusterState): Verdict | null {
   const { local } = cluster
   if (local === null || local.state === 'running') return null
   if (local.state === 'stopped') return plainVerdict('muted', 'The cluster is stopped.', 'Its data stays on disk.')
-  const ids = local.brokers.filter(it => it.state === local.state).map(it => it.brokerId)
-  return plainVerdict('muted', `${isRunning(cluster) ? brokersWithVerb(ids, 'is', 'are') : 'The cluster is'} ${local.state}.`)
+  if (!isRunning(cluster)) return plainVerdict('muted', `The cluster is ${local.state}.`)
+  const changingBrokers = local.brokers.filter(it => it.state === local.state).map(it => it.brokerId)
+  return plainVerdict('muted', `${brokersWithVerb(changingBrokers, 'is', 'are')} ${local.state}.`)
 }
 
-function healthyClusterVerdict(
+function judgeClusterWithoutAlarms(
   { brokers, groups, isPartial, local }: ClusterState,
   groupDrafts: readonly Draft[],
   uncheckedGroups: number,
@@ -81,15 +87,18 @@ function healthyClusterVerdict(
     return plainVerdict('muted', noProblemsSoFar, `${runningText}. ${uncheckedText} not been checked yet.`)
   }
   const consumerGroups = groups.filter(it => it.topics.length > 0 || isConsumerProtocol(it.protocolType))
-  const groupsText = describeGroups(consumerGroups)
-  const detail = `${runningText}${groupsText === '' ? '' : `, and ${groupsText}`}.`
-  const lagVerdict =
-    reportLateGroup(consumerGroups, groupDrafts) ?? reportUnknownAge(consumerGroups) ?? reportUnknownLag(consumerGroups)
+  const lagVerdict = judgeLag(consumerGroups, groupDrafts)
   if (lagVerdict !== undefined) return lagVerdict
+  const groupsText = describeGroupsKeepingUp(consumerGroups)
+  const detail = groupsText === undefined ? `${runningText}.` : `${runningText}, and ${groupsText}.`
   return isPartial
     ? plainVerdict('good', 'No problems are visible to this user.', `${detail} The figures may be incomplete.`)
     : plainVerdict('good', 'All good.', detail)
 }
+
+/** Returns a verdict if the lag of some group is too high or too uncertain for "All good". */
+const judgeLag = (groups: readonly GroupLagStatus[], groupDrafts: readonly Draft[]): Verdict | undefined =>
+  reportLateGroup(groups, groupDrafts) ?? reportUnknownAge(groups) ?? reportUnknownLag(groups)
 
 /**
  * Returns a verdict if a group is at least `lateMs` behind. Such a group may raise no alarm, for example because it was stopped
@@ -100,10 +109,10 @@ function reportLateGroup(groups: readonly GroupLagStatus[], groupDrafts: readonl
   const lateGroupIds = new Set(lateGroups.map(it => it.group))
   const draft = groupDrafts.find(({ about }) => about.kind === 'group' && lateGroupIds.has(about.group))
   if (draft !== undefined) return toVerdict(toFinding(draft))
-  return lateGroups.length === 0 ? undefined : plainVerdict('good', inSyncHeadline, `${describeLag(lateGroups)}.`)
+  return lateGroups.length === 0 ? undefined : plainVerdict('good', inSyncHeadline, `${describeWorstLag(lateGroups)}.`)
 }
 
-/** A group whose lag has an unknown age may be late, so the verdict cannot be "All good" yet. */
+/** If the age of a group's oldest unconsumed record is unknown, the group may be late, so the verdict cannot be "All good" yet. */
 function reportUnknownAge(groups: readonly GroupLagStatus[]): Verdict | undefined {
   const withUnknownAge = groups.filter(it => countLagRecords(it) > 0 && it.lagMs === null)
   const [worst] = withUnknownAge.sort((a, b) => countLagRecords(b) - countLagRecords(a))
@@ -118,26 +127,23 @@ function reportUnknownLag(groups: readonly GroupLagStatus[]): Verdict | undefine
   return plainVerdict('good', inSyncHeadline, `The lag of ${formatList(inexact.map(it => it.group))} is ${partly}unknown.`)
 }
 
-/** Names the group that is furthest behind. Undefined if none is at least `keepsUpMs` behind. */
-function describeLag(groups: readonly GroupLagStatus[]): string | undefined {
+/** Names the group that is furthest behind. Undefined if none is at least `normalLagMs` behind. */
+function describeWorstLag(groups: readonly GroupLagStatus[]): string | undefined {
   const [worst] = groups.filter(it => countLagRecords(it) > 0).sort((a, b) => (b.lagMs ?? 0) - (a.lagMs ?? 0))
-  return worst !== undefined && (worst.lagMs ?? 0) >= keepsUpMs
+  return worst !== undefined && (worst.lagMs ?? 0) >= normalLagMs
     ? `${worst.group} is ${formatDuration(worst.lagMs)} behind`
     : undefined
 }
 
-/** Says how many groups are keeping up. Empty if no lag is exact, or if a group is somewhat behind or falling behind. */
-function describeGroups(groups: readonly GroupStatus[]): string {
+/** Says how many groups are keeping up. Undefined if no lag is exact, or if a group is somewhat behind or falling behind. */
+function describeGroupsKeepingUp(groups: readonly GroupStatus[]): string | undefined {
   const withExactLag = groups.filter(it => it.lag.kind === 'exact')
-  const isAnyBehind = describeLag(withExactLag) !== undefined
+  const isAnyBehind = describeWorstLag(withExactLag) !== undefined
   const isAnyFallingBehind = withExactLag.some(it => it.isLagGrowing === true)
-  if (withExactLag.length === 0 || isAnyBehind || isAnyFallingBehind) return ''
+  if (withExactLag.length === 0 || isAnyBehind || isAnyFallingBehind) return undefined
   if (withExactLag.length === groups.length) return `${withExactLag.length === 1 ? 'the group' : 'every group'} is keeping up`
   return `${formatCount(withExactLag.length)} of ${plural(groups.length, 'group')} ${withExactLag.length === 1 ? 'is' : 'are'} keeping up`
 }
-
-/** The part of a group's status that is known both for a whole cluster and for a single topic. */
-type GroupLagStatus = Pick<GroupStatus, 'group' | 'state' | 'lag' | 'lagMs'> & Partial<Pick<GroupStatus, 'topics'>>
 
 const countLagRecords = ({ lag }: GroupLagStatus): number => knownRecords(lag) ?? 0
 
@@ -157,7 +163,7 @@ export interface TopicActivity {
 export function diagnoseTopic(cluster: ClusterState, activity: TopicActivity, otherFindings: OtherFindings): Diagnosis {
   const outage = detectOutage(cluster)
   if (outage !== undefined) return buildDiagnosis(cluster, [outage], [])
-  if (!isRunning(cluster)) return { ...buildDiagnosis(cluster, [], []), verdict: transitionVerdict(cluster) }
+  if (!isRunning(cluster)) return { ...buildDiagnosis(cluster, [], []), verdict: judgeStoppedOrChanging(cluster) }
   const consumerGroupIds = new Set(activity.consumers?.map(it => it.group))
   const concernsTopic = ({ about, topics }: Draft) =>
     about.kind === 'group' ? consumerGroupIds.has(about.group) : topics?.includes(activity.topic.name)
@@ -167,10 +173,10 @@ export function diagnoseTopic(cluster: ClusterState, activity: TopicActivity, ot
     topicDrafts,
     otherFindings.clients.filter(it => concernsTopic(it) && !isAdvice(it)),
   )
-  return { ...diagnosis, verdict: diagnosis.verdict ?? healthyTopicVerdict(activity, topicDrafts) }
+  return { ...diagnosis, verdict: diagnosis.verdict ?? judgeTopicWithoutAlarms(activity, topicDrafts) }
 }
 
-function healthyTopicVerdict(
+function judgeTopicWithoutAlarms(
   { isEmpty, mayBeLimited, hasUncheckedGroups, consumers, topic }: TopicActivity,
   groupDrafts: readonly Draft[],
 ): Verdict | null {
@@ -186,12 +192,7 @@ function healthyTopicVerdict(
         )
       : plainVerdict('muted', 'No group consumes this topic.', 'A consumer without a group may still consume it.')
   const replicas = `All replicas of ${plural(topic.partitions.length, 'partition')} are in sync.`
-  return (
-    reportLateGroup(consumers, groupDrafts) ??
-    reportUnknownAge(consumers) ??
-    reportUnknownLag(consumers) ??
-    plainVerdict('good', 'All good.', `${describeConsumers(consumers)} ${replicas}`)
-  )
+  return judgeLag(consumers, groupDrafts) ?? plainVerdict('good', 'All good.', `${describeConsumers(consumers)} ${replicas}`)
 }
 
 /** Only counts groups with members as consuming, and only claims a small lag if the lag of each is known. */

@@ -1,7 +1,6 @@
 // Collects the state of a cluster for its diagnosis: brokers, topics, groups, connectors and rejected clients.
-// Most of it comes from the connection's monitor without a request. Its `sampler` polls metadata and offsets in the background,
-// and its `facts` cache topic configs and log directories. `host` is Brokerbench's own local cluster. The connection's `kind` is
-// `foreign` for a remote cluster, and `directory` for log files that were opened without a broker.
+// Most of it comes from the connection's monitor, which polls metadata and offsets in the background and caches topic configs.
+// The rest is requested here, cached, and awaited only briefly, so that a hanging broker does not hold up the diagnosis.
 import { listReassignments } from '../../../../broker-core/client/admin/reassignments.ts'
 import {
   type ClusterMetadata,
@@ -33,9 +32,10 @@ import { createTimeSlicer } from '../../../base/scheduling/time-slicer.ts'
 
 /** The data sources for one connection. */
 export interface DiagnosisSources {
+  /** `foreign` is a remote cluster, and `directory` is log files that were opened without a broker. */
   readonly kind: ConnectionView['kind']
   readonly monitor: ConnectionMonitor
-  /** Undefined for remote clusters, whose processes and clients cannot be observed. */
+  /** Brokerbench's own local cluster. Undefined for remote clusters, whose processes and clients cannot be observed. */
   readonly host: ClusterHost | undefined
   readonly connectors: (signal: AbortSignal) => Promise<ClusterState['connectors']>
   /** Without it, no records are read. */
@@ -47,14 +47,14 @@ export interface DiagnosisSources {
 const requestWaitMaxMs = 300
 /** If the last sample is older, the sampler is waiting for a broker or backing off from a slow cluster. */
 const sampleFreshMs = 2_500
-/** Longer than the sampler's longest pause. */
+/** The groups of an older sample count as unknown. This is longer than the sampler's longest pause between polls. */
 const groupsFreshMs = 35_000
 /** A large cluster's topics are rebuilt when their metadata changes, and this often for their configs and reassignments. */
 const topicsFreshMs = 30_000
 const probeTimeoutMs = 10_000
 const configsMaxAgeMs = 10_000
 const configsTimeoutMs = 10_000
-const noPermissions = { learning: [], isComplete: true, used: [], refused: [] }
+const emptyPermissionReport = { learning: [], isComplete: true, used: [], refused: [] }
 
 /** Whether all replicas are in sync. The result is cached for each version of the metadata. */
 const checkReplicas = oncePer((topics: ClusterMetadata['topics']) => ({
@@ -68,9 +68,9 @@ export class ClusterStateCollector {
   readonly #probeMetadata: () => Promise<string | null>
   readonly #refreshConfigs: () => Promise<unknown>
   /** The replicas that reassignments are adding, by partition key. */
-  readonly #addingReplicas: () => Promise<ReadonlyMap<string, readonly number[]>>
-  readonly #connectors: () => Promise<ClusterState['connectors']>
-  readonly #permissions: () => Promise<PermissionReport | undefined>
+  readonly #fetchAddingReplicas: () => Promise<ReadonlyMap<string, readonly number[]>>
+  readonly #fetchConnectors: () => Promise<ClusterState['connectors']>
+  readonly #fetchPermissions: () => Promise<PermissionReport | undefined>
   /** The states of the local brokers at the last collection, joined into one text. */
   #brokerStates: string | undefined
   #lastTopics:
@@ -78,7 +78,7 @@ export class ClusterStateCollector {
     | undefined
 
   constructor(sources: DiagnosisSources) {
-    const { client, facts, polling, sampler } = sources.monitor
+    const { client, facts: clusterDetails, polling, sampler } = sources.monitor
     const signal = sampler.stopped
     const cached = <T>(options: CacheOptions<T>, request: () => Promise<T>) => cachedRequest(options, client.env, request)
     this.#sources = sources
@@ -86,11 +86,11 @@ export class ClusterStateCollector {
       fetchAllTopics(client, { signal, timeoutMs: probeTimeoutMs }).then(() => null, reasonOf),
     )
     this.#refreshConfigs = cached({ maxAgeMs: 1_000, fallback: undefined }, () =>
-      facts.refresh(client.cluster().topics, configsMaxAgeMs, configsTimeoutMs),
+      clusterDetails.refresh(client.cluster().topics, configsMaxAgeMs, configsTimeoutMs),
     )
-    this.#connectors = cached({ maxAgeMs: 5_000, fallback: [] }, () => sources.connectors(signal))
-    this.#permissions = cached({ maxAgeMs: 0, fallback: undefined }, async () => await sources.host?.permissions())
-    this.#addingReplicas = cached({ maxAgeMs: 2_000, fallback: new Map<string, readonly number[]>() }, async () => {
+    this.#fetchConnectors = cached({ maxAgeMs: 5_000, fallback: [] }, () => sources.connectors(signal))
+    this.#fetchPermissions = cached({ maxAgeMs: 0, fallback: undefined }, async () => await sources.host?.permissions())
+    this.#fetchAddingReplicas = cached({ maxAgeMs: 2_000, fallback: new Map<string, readonly number[]>() }, async () => {
       const moves = await listReassignments(polling, { signal, timeoutMs: 3_000 })
       return new Map(moves.map(it => [toPartitionKey(it.topic, it.partition), it.addingReplicas]))
     })
@@ -98,12 +98,12 @@ export class ClusterStateCollector {
 
   async collect(scope: Scope, activity: ClientActivity | undefined): Promise<ClusterState> {
     const { host, kind, monitor, nowMs } = this.#sources
-    const { client, facts, sampler } = monitor
+    const { client, facts: clusterDetails, sampler } = monitor
     this.#sampleIfBrokersChanged()
     const canReadConfigs = sampler.now.value.failure === null && kind !== 'directory'
     const [failure, connectors, access] = await Promise.all([
       this.#findFailure(),
-      this.#connectors(),
+      this.#fetchConnectors(),
       this.#collectAccess(scope, activity),
       canReadConfigs && this.#refreshConfigs(),
     ])
@@ -112,16 +112,17 @@ export class ClusterStateCollector {
     const sample = sampler.now.value
     const areBrokersKnown = sample.asOfMs > 0 || sample.cluster.brokers.size > 0
     const areGroupsKnown = sample.failure === null && nowMs() - sample.asOfMs < groupsFreshMs
-    const lostDisks = facts.directories()?.filter(it => it.error === 'KAFKA_STORAGE_ERROR' && cluster.brokers.has(it.brokerId))
+    // A user without Describe on the cluster cannot see its controller.
+    const isControllerHidden = sample.controllerId < 0
+    const isAnythingUnreadable = clusterDetails.missing.length > 0 || isControllerHidden || sample.groupsFailure !== null
     return {
       nowMs: nowMs(),
       local: host === undefined ? null : { ...host.view.value, securityFault: findSecurityFault(host.faults) },
       failure,
       brokers: areBrokersKnown ? [...cluster.brokers.keys()] : null,
       topics,
-      brokersWithLostDisk: [...new Set(lostDisks?.map(it => it.brokerId))],
-      // Without Describe on the cluster, the controller is unknown.
-      isPartial: kind === 'foreign' && (facts.missing.length > 0 || sample.controllerId < 0 || sample.groupsFailure !== null),
+      brokersWithLostDisk: this.#listBrokersWithLostDisk(cluster),
+      isPartial: kind === 'foreign' && isAnythingUnreadable,
       groups: areGroupsKnown ? sample.groups.map(it => this.#toGroupStatus(it)) : null,
       connectors,
       access,
@@ -148,12 +149,20 @@ export class ClusterStateCollector {
     if (host === undefined || activity === undefined) return null
     const sinceMs = scope === 'all' ? 0 : nowMs() - rejectionWindowMs
     const mergedAccess = mergeAccess(activity.access, nowMs())
-    if (!mergedAccess.clients.some(({ refusal }) => refusal !== null && refusal.lastMs > sinceMs)) return null
-    const report = { ...((await this.#permissions()) ?? noPermissions), ...mergedAccess }
+    const wasAnyClientRejected = mergedAccess.clients.some(({ refusal }) => refusal !== null && refusal.lastMs > sinceMs)
+    if (!wasAnyClientRejected) return null
+    const report = { ...((await this.#fetchPermissions()) ?? emptyPermissionReport), ...mergedAccess }
     const context = { security: host.shape.security, injected: host.injectedFault(), isOwnClientId: () => false }
-    const { clients, refused, rehearsal } = toLocalPermissions(report, context)
-    // The reset of a test cluster clears the activity, but not the denials.
-    return { clients, refused: refused.filter(it => it.lastMs >= activity.sinceMs), rehearsal, sinceMs }
+    const permissions = toLocalPermissions(report, context)
+    // Resetting a test cluster clears its activity, but not the brokers' list of denied requests.
+    const deniedSinceReset = permissions.refused.filter(it => it.lastMs >= activity.sinceMs)
+    return { clients: permissions.clients, refused: deniedSinceReset, rehearsal: permissions.rehearsal, sinceMs }
+  }
+
+  #listBrokersWithLostDisk({ brokers }: ClusterMetadata): number[] {
+    const logDirectories = this.#sources.monitor.facts.directories() ?? []
+    const failedDirectories = logDirectories.filter(it => it.error === 'KAFKA_STORAGE_ERROR' && brokers.has(it.brokerId))
+    return [...new Set(failedDirectories.map(it => it.brokerId))]
   }
 
   /** Polls immediately when a broker's state changes. After a slow poll, the sampler would otherwise pause for up to 15 s. */
@@ -172,12 +181,14 @@ export class ClusterStateCollector {
     const { host, monitor, nowMs } = this.#sources
     const { asOfMs, failure } = monitor.sampler.now.value
     if (host === undefined) return failure?.message ?? null
-    const isFresh = failure === null && nowMs() - asOfMs < sampleFreshMs
-    if (isFresh || !host.view.value.brokers.some(it => it.state === 'running')) return null
-    const reason = await this.#probeMetadata()
-    const hasFreshMetadata = monitor.client.metadataAgeMs() < sampleFreshMs
     const hasPollFailed = failure !== null
-    return hasPollFailed && !hasFreshMetadata ? reason : null
+    const isPollLate = nowMs() - asOfMs >= sampleFreshMs
+    if (!hasPollFailed && !isPollLate) return null
+    if (!host.view.value.brokers.some(it => it.state === 'running')) return null
+    // A late poll is never an outage. The request is sent anyway, because it refreshes the metadata that the diagnosis uses.
+    const probeFailure = await this.#probeMetadata()
+    const hasFreshMetadata = monitor.client.metadataAgeMs() < sampleFreshMs
+    return hasPollFailed && !hasFreshMetadata ? probeFailure : null
   }
 
   async #collectTopics({ topics }: ClusterMetadata): Promise<readonly TopicState[]> {
@@ -187,7 +198,7 @@ export class ClusterStateCollector {
     const isReusable = isLargeCluster && lastTopics?.metadata === topics && Math.abs(nowMs() - lastTopics.atMs) < topicsFreshMs
     if (isReusable) return lastTopics.states
     const mayBeReassigning = !checkReplicas(topics).isInSync && kind !== 'directory'
-    const addingByPartition = mayBeReassigning ? await this.#addingReplicas() : undefined
+    const addingByPartition = mayBeReassigning ? await this.#fetchAddingReplicas() : undefined
     const states = [...topics.values()].map(topic => this.#toTopicState(topic, addingByPartition))
     this.#lastTopics = { metadata: topics, atMs: nowMs(), states }
     return states

@@ -1,7 +1,10 @@
-// Runs the diagnosis of one connection: collects the cluster's state, runs the checks of clients and groups, and caches the result.
-// Checks return drafts, which are then ranked and worded as findings. Client activity is only known for the local cluster
-// (`host`) or behind Brokerbench's proxy. Its scope is `recent` for the UI, or `all` (since the last reset) for tests.
-// The monitor's `sampler` polls metadata and offsets in the background; each poll gives one sample.
+// Runs the diagnosis of one connection, and caches the result. One evaluation has these steps:
+// 1. Read the activity of the clients. It is only known for the local cluster (`host`), or behind Brokerbench's proxy.
+// 2. Collect the state of the cluster, and run the checks of clients.
+// 3. Run the checks of groups, on the offsets that the sampler polls in the background.
+// 4. Rank the drafts that all checks have returned, and turn them into findings.
+// The UI evaluates the recent activity (scope `recent`), and tests evaluate everything since the last reset (scope `all`).
+import { isDeepStrictEqual } from 'node:util'
 import type { Scope } from '../../../../broker-core/traffic/tally.ts'
 import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
@@ -22,30 +25,24 @@ import { GroupFindings, findRetentionMs } from './group-findings.ts'
 import { createTimeSlicer } from '../../../base/scheduling/time-slicer.ts'
 import { watched } from '../../../base/scheduling/watch.ts'
 import { ShareGroupCollector } from './share-group-collector.ts'
+import type { ClusterSample } from '../../../sampling/cluster-sample.ts'
 import type { SampledGroup } from '../../../sampling/polling/probe.ts'
 import { fetchAllTopics } from '../../../sampling/topics/all-topics.ts'
-import { type Draft, toDraftKey } from '../finding.ts'
-
-const hintHeldMs = 20_000
-
-/** Hints depend on rates that fluctuate around their thresholds. Each hint is held for a while, so that it does not flap. */
-export class SteadyHints {
-  readonly #heldHints = new Map<string, { readonly hint: Draft; readonly atMs: number }>()
-
-  /** Returns the current findings, with the hints in the order in which they first appeared. */
-  of(findings: readonly Draft[], nowMs: number): Draft[] {
-    for (const hint of findings) if (hint.level === 'hint') this.#heldHints.set(toDraftKey(hint), { hint, atMs: nowMs })
-    for (const [key, { atMs }] of this.#heldHints) if (Math.abs(nowMs - atMs) >= hintHeldMs) this.#heldHints.delete(key)
-    const hints = [...this.#heldHints.values()].map(({ hint }) => hint)
-    return [...findings.filter(it => it.level !== 'hint'), ...hints]
-  }
-}
+import type { Draft } from '../finding.ts'
+import { SteadyHints } from './steady-hints.ts'
 
 /** One evaluation of a cluster, shared by its own diagnosis and those of its topics. */
 interface Evaluation extends OtherFindings {
   readonly uncheckedGroups: number
   readonly cluster: ClusterState
   readonly diagnosis: Diagnosis
+}
+
+/** The properties of a sample that change when an outage begins or ends. */
+interface Availability {
+  readonly hasBeenSampled: boolean
+  readonly isReachable: boolean
+  readonly brokerCount: number
 }
 
 /** All callers within this time share one evaluation. */
@@ -55,28 +52,18 @@ const openGroupFreshMs = 3_000
 /** How long the cumulative client activity (scope `all`) is cached. It is expensive to read, and its older part hardly changes. */
 const cumulativeFreshMs = 10_000
 /** How long `all()` waits for a fresh sample. */
-const sampledWithinMs = 3_000
+const sampleTimeoutMs = 3_000
 /** The shorter wait while a broker is down. A killed broker delays a poll for seconds, and client activity is known without it. */
-const sampledWithoutBrokerMs = 750
+const sampleTimeoutWhileDownMs = 750
 /** How long to wait for records to be inspected. The UI gets a late result with its next refresh, but a test calls only once. */
-const inspectedWithinMs: Readonly<Record<Scope, number>> = { recent: 300, all: 5_000 }
+const inspectionTimeoutMs: Readonly<Record<Scope, number>> = { recent: 300, all: 5_000 }
 
 const topicDetailsMaxAgeMs = 10_000
 const topicDetailsTimeoutMs = 1_000
 
-/** Waits for two polls, because the one in progress may have started before this call. */
-async function waitForFreshSample({ client, sampler }: DiagnosisSources['monitor'], withinMs: number): Promise<void> {
-  const { clock } = client.env
-  const endMs = clock.monotonicMs() + withinMs
-  for (let round = 0; round < 2 && clock.monotonicMs() < endMs; round += 1) {
-    sampler.sampleNow()
-    await sampler.nextRound(endMs - clock.monotonicMs())
-  }
-}
-
 /** The diagnosis of one connection, computed on demand. */
 export class ConnectionFindings {
-  /** The last result of `now`, whoever has caused it. */
+  /** The result of the last evaluation of recent activity. */
   readonly latest = watched<Diagnosis | undefined>(undefined)
   readonly #sources: DiagnosisSources
   readonly #proxyTraffic: () => HostTraffic | undefined
@@ -86,7 +73,9 @@ export class ConnectionFindings {
   readonly #recordInspector: RecordInspector | undefined
   #hintState = { sinceMs: 0, steady: new SteadyHints() }
   #cumulative: ClientContext | undefined
-  #lastEvaluation: { readonly atMs: number; readonly availability: string; readonly evaluation: Promise<Evaluation> } | undefined
+  #lastEvaluation:
+    | { readonly atMs: number; readonly availability: Availability; readonly evaluation: Promise<Evaluation> }
+    | undefined
 
   constructor(sources: DiagnosisSources, proxyTraffic: () => HostTraffic | undefined = () => undefined) {
     this.#proxyTraffic = proxyTraffic
@@ -111,42 +100,48 @@ export class ConnectionFindings {
     const { cluster } = evaluation
     const topic = cluster.topics.find(it => it.name === name)
     if (topic === undefined) return { asOfMs: cluster.nowMs, findings: [], alarmCount: 0, adviceCount: 0, verdict: null }
-    const hasUncheckedGroups =
-      (sampler.now.value.progress?.unreadGroups ?? 0) > 0 ||
-      (evaluation.uncheckedGroups > 0 && !sampler.groupsOf(name).every(it => this.isChecked(it)))
+    const hasUncheckedGroups = this.#mayHaveUncheckedGroups(name, evaluation)
     const activity = await this.#clusterCollector.collectTopicActivity(topic, cluster)
     return diagnoseTopic(cluster, { ...activity, hasUncheckedGroups }, evaluation)
   }
 
-  #evaluateRecent(maxAgeMs = Number.POSITIVE_INFINITY): Promise<Evaluation> {
+  #mayHaveUncheckedGroups(topic: string, { uncheckedGroups }: Evaluation): boolean {
     const { sampler } = this.#sources.monitor
-    const { asOfMs, cluster, failure } = sampler.now.value
+    // Any group whose offsets have not been read yet may be consuming the topic.
+    const unreadGroups = sampler.now.value.progress?.unreadGroups ?? 0
+    if (unreadGroups > 0) return true
+    return uncheckedGroups > 0 && !sampler.groupsOf(topic).every(it => this.isChecked(it))
+  }
+
+  /** Reuses the last evaluation while it is fresh enough. */
+  #evaluateRecent(maxAgeMs = Number.POSITIVE_INFINITY): Promise<Evaluation> {
+    const availability = readAvailability(this.#sources.monitor.sampler.now.value)
     const atMs = this.#sources.nowMs()
-    // `surveyIntervalMs` is how often a large cluster's totals are renewed. It is 0 for a small cluster.
-    const intervalMs = Math.max(freshMs, 1.5 * sampler.surveyIntervalMs())
-    // This string changes when an outage begins or ends, which is then evaluated without waiting for the interval.
-    const availability = `${asOfMs > 0} ${failure === null} ${cluster.brokers.size}`
-    const limitMs = Math.min(maxAgeMs, availability === this.#lastEvaluation?.availability ? intervalMs : freshMs)
+    const limitMs = Math.min(maxAgeMs, this.#chooseEvaluationIntervalMs(availability))
     if (this.#lastEvaluation === undefined || Math.abs(atMs - this.#lastEvaluation.atMs) >= limitMs)
       this.#lastEvaluation = { atMs, availability, evaluation: this.#evaluate('recent') }
     return this.#lastEvaluation.evaluation
+  }
+
+  /** A large cluster is sampled slowly, and so is evaluated less often, except when an outage begins or ends. */
+  #chooseEvaluationIntervalMs(availability: Availability): number {
+    const hasAvailabilityChanged = !isDeepStrictEqual(availability, this.#lastEvaluation?.availability)
+    if (hasAvailabilityChanged) return freshMs
+    return Math.max(freshMs, 1.5 * this.#sources.monitor.sampler.surveyIntervalMs())
   }
 
   /** The findings from a fresh sample and from all client activity since the last reset. */
   async all(): Promise<readonly Finding[]> {
     const { host, monitor } = this.#sources
     const areAllRunning = host?.view.value.brokers.every(it => it.state === 'running') ?? true
-    await waitForFreshSample(monitor, areAllRunning ? sampledWithinMs : sampledWithoutBrokerMs)
+    await waitForFreshSample(monitor, areAllRunning ? sampleTimeoutMs : sampleTimeoutWhileDownMs)
     host?.traffic.expire()
     this.#proxyTraffic()?.expire()
     return (await this.#evaluate('all')).diagnosis.findings
   }
 
   async ofGroup(group: string): Promise<GroupDiagnosis | null> {
-    const refresh = (isNeeded: boolean) => {
-      const maxAgeMs = isNeeded ? 0 : openGroupFreshMs
-      return this.#evaluateRecent(maxAgeMs)
-    }
+    const refresh = (isForced: boolean) => this.#evaluateRecent(isForced ? 0 : openGroupFreshMs)
     return await this.#groupFindings.of(group, refresh)
   }
 
@@ -161,13 +156,17 @@ export class ConnectionFindings {
 
   /** Null if the clients of this connection cannot be observed. */
   async coverage(): Promise<DiagnosisScope | null> {
-    const activity = await (this.#sources.host?.traffic ?? this.#proxyTraffic())?.activity('all')
+    const activity = await this.#findTraffic()?.activity('all')
     return activity === undefined ? null : summarizeScope(activity)
+  }
+
+  #findTraffic(): HostTraffic | undefined {
+    return this.#sources.host?.traffic ?? this.#proxyTraffic()
   }
 
   async #evaluate(scope: Scope): Promise<Evaluation> {
     const localActivity = await this.#sources.host?.traffic.activity(scope)
-    // A proxy sees only some of the clients, so nothing about groups or the cluster follows from it.
+    // A proxy sees only some of the clients, so its activity is used for the checks of clients, but not of groups or the cluster.
     const proxy = localActivity === undefined ? this.#proxyTraffic() : undefined
     const activity = localActivity ?? (await proxy?.activity(scope).catch(() => undefined))
     const pauseIfDue = createTimeSlicer(this.#sources.monitor.client.env)
@@ -176,11 +175,7 @@ export class ConnectionFindings {
       this.#checkClients(scope, activity),
     ])
     const steadyDrafts = scope === 'recent' && activity !== undefined ? this.#holdHints(currentDrafts, activity) : currentDrafts
-    // The cluster's own finding names a missing permission, so the client's less precise authorization error is left out.
-    const deniedClientIds = new Set(cluster.access?.refused.map(it => it.clientId))
-    const isKnownDenial = ({ error, role, clients: clientIds }: Draft) =>
-      role === 'error' && error?.name.endsWith('_AUTHORIZATION_FAILED') && clientIds?.every(id => deniedClientIds.has(id))
-    const clientDrafts = steadyDrafts.filter(it => !isKnownDenial(it))
+    const clientDrafts = dropDuplicateDenials(steadyDrafts, cluster)
     await pauseIfDue()
     const groupDrafts = await this.#checkGroups(scope, localActivity, clientDrafts)
     await pauseIfDue()
@@ -198,11 +193,11 @@ export class ConnectionFindings {
     return await this.#explainStuck(scope, groupDrafts)
   }
 
-  /** If a group is stuck at a record with an unexpected format (an "odd" record), adds that to the group's draft. */
+  /** If a group is stuck at a record with an unexpected format, adds that to the group's draft. */
   async #explainStuck(scope: Scope, drafts: readonly Draft[]): Promise<Draft[]> {
     const listStuckRecords = ({ id, about }: Draft) =>
       id === 'member-stuck' && about.kind === 'group' ? (about.records ?? []) : []
-    await this.#recordInspector?.inspect(drafts.flatMap(listStuckRecords), inspectedWithinMs[scope])
+    await this.#recordInspector?.inspect(drafts.flatMap(listStuckRecords), inspectionTimeoutMs[scope])
     return drafts.map(draft => {
       const [oddRecord] = listStuckRecords(draft).flatMap(it => this.#recordInspector?.at(it) ?? [])
       return oddRecord
@@ -214,7 +209,7 @@ export class ConnectionFindings {
   /** Resetting the client activity also clears the held hints. */
   #holdHints(drafts: readonly Draft[], { asOfMs, sinceMs }: ClientActivity): Draft[] {
     if (sinceMs !== this.#hintState.sinceMs) this.#hintState = { sinceMs, steady: new SteadyHints() }
-    return this.#hintState.steady.of(drafts, asOfMs)
+    return this.#hintState.steady.update(drafts, asOfMs)
   }
 
   async #checkClients(scope: Scope, activity: ClientActivity | undefined): Promise<Draft[]> {
@@ -223,12 +218,12 @@ export class ConnectionFindings {
     const { host, nowMs } = this.#sources
     const oddRecords = this.#recordInspector ?? noOddRecords
     const context = createClientContext(activity, { topics, seesAllClients: host !== undefined, oddRecords })
-    // The positions at which consumers keep retrying or have disconnected. Their records are read, to look for odd ones.
+    // The positions at which consumers keep retrying or have disconnected. Their records are read, in case one is malformed.
     const stops = [...findRetryLoops(context), ...findExits(context)]
-    await this.#recordInspector?.inspect(stops, inspectedWithinMs[scope])
-    const oddAtStops = stops.flatMap(it => oddRecords.at(it) ?? [])
+    await this.#recordInspector?.inspect(stops, inspectionTimeoutMs[scope])
+    const oddRecordsAtStops = stops.flatMap(it => oddRecords.at(it) ?? [])
     const pauseIfDue = createTimeSlicer(this.#sources.monitor.client.env)
-    const draftLists = [checkRegistry(host?.traffic.registry.activity(scope, nowMs()) ?? [], topics, oddAtStops)]
+    const draftLists = [checkRegistry(host?.traffic.registry.activity(scope, nowMs()) ?? [], topics, oddRecordsAtStops)]
     const cumulative = scope === 'recent' ? await this.#loadCumulative(context) : undefined
     for (const drafts of checkClients({ ...context, cumulative })) {
       draftLists.push(drafts)
@@ -247,7 +242,9 @@ export class ConnectionFindings {
     const cachedActivity = this.#cumulative?.activity
     if (cachedActivity?.sinceMs === sinceMs && Math.abs(asOfMs - cachedActivity.asOfMs) < cumulativeFreshMs)
       return this.#cumulative
-    const allActivity = await (this.#sources.host?.traffic ?? this.#proxyTraffic())?.activity('all').catch(() => undefined)
+    const allActivity = await this.#findTraffic()
+      ?.activity('all')
+      .catch(() => undefined)
     this.#cumulative = allActivity && createClientContext(allActivity, recentContext)
     return this.#cumulative
   }
@@ -272,4 +269,28 @@ export class ConnectionFindings {
     })
     return new Map([...topics].map(([name, { partitions }]) => [name, toShape(name, partitions)]))
   }
+}
+
+const readAvailability = ({ asOfMs, cluster, failure }: ClusterSample): Availability => ({
+  hasBeenSampled: asOfMs > 0,
+  isReachable: failure === null,
+  brokerCount: cluster.brokers.size,
+})
+
+/** Waits for two polls, because the one in progress may have started before this call. */
+async function waitForFreshSample({ client, sampler }: DiagnosisSources['monitor'], withinMs: number): Promise<void> {
+  const { clock } = client.env
+  const endMs = clock.monotonicMs() + withinMs
+  for (let round = 0; round < 2 && clock.monotonicMs() < endMs; round += 1) {
+    sampler.sampleNow()
+    await sampler.nextRound(endMs - clock.monotonicMs())
+  }
+}
+
+/** The cluster's own finding names the permission that a client lacks, so that client's less precise authorization error is left out. */
+function dropDuplicateDenials(drafts: readonly Draft[], { access }: ClusterState): Draft[] {
+  const deniedClientIds = new Set(access?.refused.map(it => it.clientId))
+  const isAuthorizationError = ({ error, role }: Draft) => role === 'error' && error?.name.endsWith('_AUTHORIZATION_FAILED')
+  const isReportedByCluster = ({ clients }: Draft) => clients?.every(id => deniedClientIds.has(id))
+  return drafts.filter(it => !(isAuthorizationError(it) && isReportedByCluster(it)))
 }

@@ -1,15 +1,15 @@
-// Follows the committed offsets of groups from sample to sample, and finds out what keeps the stalled ones from consuming.
-// An "obstacle" is a reason that is not the group's fault: an open transaction, or a lag that consists only of transaction
-// markers. While a partition has an obstacle, the clock that measures its stall starts again.
+// Tracks the committed offsets of groups from sample to sample, to measure how long each partition has gone without a commit.
+// It also looks for obstacles that are not the group's fault: an open transaction, or a lag that consists only of transaction
+// markers. The time that a partition spends behind an obstacle does not count as a stall.
 // Example: a group has had a lag of 1 for a minute. A fetch shows that this offset is a commit marker, so the group is not stuck.
-// A large cluster (`budget.isLimited`) has a budget for requests, so its groups are sampled and checked in turns.
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { abortAfter } from '../../../base/scheduling/abort-after.ts'
 import type { ClusterSample } from '../../../sampling/cluster-sample.ts'
 import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
 import { type GroupLag, isKeepingUpInTurn } from '../../../sampling/groups/group-lag.ts'
 import type { PartitionLag } from '../../../sampling/groups/partition-lag.ts'
-import { toPartitionKey, type SampledGroup } from '../../../sampling/polling/probe.ts'
+import type { SampledGroup } from '../../../sampling/polling/probe.ts'
+import { indexByPartition } from '../groups/partition-index.ts'
 import { GroupProgress, isRebalancing } from '../groups/progress.ts'
 import { GroupObstacles, markersMax } from './group-obstacles.ts'
 
@@ -20,8 +20,8 @@ const obstacleCheckAfterMs = 7_000
 export const obstacleFetchesPerRound = 32
 const obstacleTimeoutMs = 1_500
 /** In a large cluster, a group may not be examined again for minutes, so its obstacles are worth waiting for. */
-const limitedObstacleTimeoutMs = 10_000
-/** Open transactions are found with two ListOffsets requests. */
+const largeClusterTimeoutMs = 10_000
+/** The traffic per partition of the two ListOffsets requests that reveal open transactions. */
 const checkBytesPerPartition = 120
 
 /** A partition with lag, and the progress of its group. */
@@ -35,11 +35,10 @@ export interface CheckCost {
   readonly fetches: number
 }
 
-/** Follows the progress of every group from sample to sample, and finds out what keeps the stalled ones from consuming. */
 export class FollowedGroups {
   readonly obstacles: GroupObstacles
   readonly #sources: Sources
-  readonly #followed = new Map<string, { readonly progress: GroupProgress; lag: GroupLag | undefined }>()
+  readonly #followed = new Map<string, { readonly progress: GroupProgress; lastSample: GroupLag | undefined }>()
 
   constructor(sources: Sources, nowMs: () => number) {
     const { polling, refusals, sampler } = sources
@@ -54,24 +53,29 @@ export class FollowedGroups {
     sampler.onSample((_atMs, sampled, _total, removed) => {
       for (const group of removed) this.#followed.delete(group)
       for (const [group, { now: lag }] of sampled) {
-        const isUneventful =
-          isKeepingUpInTurn(lag) && !isRebalancing(sampler.listed(group)?.state ?? '') && !sampler.onScreen.groups.has(group)
-        if (isUneventful) this.#followed.delete(group)
-        // `progress` adds the new sample to the group's history.
-        else this.progress(group)
+        if (this.#isWorthFollowing(group, lag)) this.updateProgress(group)
+        else this.#followed.delete(group)
       }
     })
   }
 
-  /** Returns a group's progress, after adding its last sample. Samples in which its offsets could not be read are skipped. */
-  progress(name: string): GroupProgress | undefined {
+  /** A large cluster has too many groups to follow all. Those that are healthy and not on screen are left out. */
+  #isWorthFollowing(group: string, lag: GroupLag): boolean {
+    const { sampler } = this.#sources
+    const isHealthyInLargeCluster = isKeepingUpInTurn(lag) && !isRebalancing(sampler.listed(group)?.state ?? '')
+    return !isHealthyInLargeCluster || sampler.onScreen.groups.has(group)
+  }
+
+  /** Adds the group's latest sample to its progress, unless it was added before or has no offsets. Returns the progress. */
+  updateProgress(name: string): GroupProgress | undefined {
     const { sampler } = this.#sources
     const group = sampler.listed(name)
     const lag = sampler.group(name)?.now
     if (group === undefined || lag === undefined) return undefined
-    const followedGroup = this.#followed.get(name) ?? { progress: new GroupProgress(), lag: undefined }
+    const followedGroup = this.#followed.get(name) ?? { progress: new GroupProgress(), lastSample: undefined }
     this.#followed.set(name, followedGroup)
-    const isNewSample = lag !== followedGroup.lag
+    // The sampler creates a new object for each sample.
+    const isNewSample = lag !== followedGroup.lastSample
     if (isNewSample && lag.asOfMs !== null && !lag.isStale)
       followedGroup.progress.add({
         atMs: lag.asOfMs,
@@ -82,7 +86,7 @@ export class FollowedGroups {
         isReset: lag.reset !== null,
         wasQueued: lag.wasQueued,
       })
-    followedGroup.lag = lag
+    followedGroup.lastSample = lag
     return followedGroup.progress
   }
 
@@ -90,25 +94,22 @@ export class FollowedGroups {
   estimateCheck(group: SampledGroup): CheckCost {
     const stalled = this.#listStalled(group)
     const { topics } = this.#sources.sampler.now.value.cluster
+    // Open transactions are looked for in all partitions of the affected topics.
     const stalledTopics = [...new Set(stalled.map(it => it.topic))]
-    return {
-      bytes: stalledTopics.reduce(
-        (bytes, name) => bytes + (topics.get(name)?.partitions.length ?? 0) * checkBytesPerPartition,
-        0,
-      ),
-      // Only a small lag can consist of markers, so only that is fetched.
-      fetches: stalled.filter(it => (it.endOffset ?? 0) - it.offset <= markersMax).length,
-    }
+    const partitionCount = stalledTopics.reduce((sum, name) => sum + (topics.get(name)?.partitions.length ?? 0), 0)
+    // Only a small lag can consist of markers, so only that is fetched.
+    const withSmallLag = stalled.filter(it => (it.endOffset ?? 0) - it.offset <= markersMax)
+    return { bytes: partitionCount * checkBytesPerPartition, fetches: withSmallLag.length }
   }
 
-  /** Looks for transaction markers and open transactions in front of these groups. Afterwards, `obstacles` is about them only. */
+  /** Looks for transaction markers and open transactions in front of these groups. The results replace all earlier ones in `obstacles`. */
   async checkObstacles(groups: readonly SampledGroup[]): Promise<void> {
     const { polling, sampler } = this.#sources
-    const { isLimited } = sampler.budget
+    const { isLimited: isLargeCluster } = sampler.budget
     const stalled = groups.flatMap(group => this.#listStalled(group))
     // In a large cluster, each round checks different groups, so the cached transactions don't apply.
-    if (isLimited) this.obstacles.expire()
-    const signal = abortAfter(polling.env.timers, isLimited ? limitedObstacleTimeoutMs : obstacleTimeoutMs, sampler.stopped)
+    if (isLargeCluster) this.obstacles.expire()
+    const signal = abortAfter(polling.env.timers, isLargeCluster ? largeClusterTimeoutMs : obstacleTimeoutMs, sampler.stopped)
     await Promise.all([
       this.obstacles.checkRecords(stalled, signal),
       this.obstacles.checkTransactions({ cluster: sampler.now.value.cluster, groups }, stalled, signal),
@@ -116,49 +117,53 @@ export class FollowedGroups {
   }
 
   /** Restarts the stall clock of each partition that has an obstacle, has no leader, or whose Streams task is restoring its state. */
-  restartWait(groups: readonly SampledGroup[], sample: ClusterSample): void {
-    const blockedGroupsByPartition = new Map(
-      this.obstacles.held.map(it => [toPartitionKey(it.topic, it.partition), it.waitingGroups]),
-    )
-    const isBlockedByTransaction = ({ topic, partition }: TopicPartition, group: string) =>
-      blockedGroupsByPartition.size > 0 &&
-      blockedGroupsByPartition.get(toPartitionKey(topic, partition))?.includes(group) === true
+  restartBlockedWaits(groups: readonly SampledGroup[], sample: ClusterSample): void {
+    const findOpenTransactions = indexByPartition(this.obstacles.held)
+    const isBlockedByTransaction = (partition: TopicPartition, { group }: SampledGroup) =>
+      findOpenTransactions(partition).at(-1)?.waitingGroups.includes(group) === true
     for (const group of groups) {
       for (const { partitionLag, progress } of this.#listLagging(group)) {
+        // Undefined if the offsets have not been fetched yet.
         const hasRecords = this.obstacles.hasRecordsFrom(partitionLag)
         if (hasRecords === true) progress.confirmRecord(partitionLag)
         const hasOnlyMarkers = hasRecords === false
-        if (hasOnlyMarkers || !hasLeader(sample, partitionLag) || isBlockedByTransaction(partitionLag, group.group))
+        if (hasOnlyMarkers || !hasLeader(sample, partitionLag) || isBlockedByTransaction(partitionLag, group))
           progress.restartWait(partitionLag, sample.asOfMs)
       }
-      // A Streams task cannot consume while it is restoring its state.
-      const members = group.type === 'streams' ? (this.#sources.sampler.description(group.group)?.members ?? []) : []
-      for (const partition of members.flatMap(it => it.restoring ?? []))
-        this.progress(group.group)?.restartWait(partition, sample.asOfMs)
+      for (const partition of this.#listRestoring(group)) this.updateProgress(group.group)?.restartWait(partition, sample.asOfMs)
     }
   }
 
-  /** Returns the partitions with lag. An abandoned group has none here, because a cluster may have thousands of those. */
+  /** Returns the partitions whose Streams task is restoring its state, and so cannot consume. */
+  #listRestoring({ group, type }: SampledGroup): TopicPartition[] {
+    if (type !== 'streams') return []
+    const members = this.#sources.sampler.description(group)?.members ?? []
+    return members.flatMap(it => it.restoring ?? [])
+  }
+
+  /** Returns the partitions with lag. Abandoned groups are skipped, because a cluster may have thousands of them. */
   #listLagging({ group, state }: SampledGroup): LaggingPartition[] {
-    const progress = this.progress(group)
+    const progress = this.updateProgress(group)
     const isAbandoned = state === 'Empty' && progress?.commits === 0
     if (progress === undefined || isAbandoned) return []
     const lags = this.#sources.sampler.group(group)?.now.lags.list() ?? []
     return lags.filter(it => (it.lag ?? 0) > 0).map(partitionLag => ({ partitionLag, progress }))
   }
 
-  /** Returns the lagging partitions that may have an obstacle: no commit was seen, they had one before, or the commit is late. */
   #listStalled(group: SampledGroup): PartitionLag[] {
-    const isStalled = ({ partitionLag, progress }: LaggingPartition) => {
-      const partitionProgress = progress.of(partitionLag)
-      if (partitionProgress === undefined || partitionProgress.lastCommitMs === null || partitionProgress.wasBlocked) return true
-      const asOfMs = progress.lastMs ?? 0
-      return asOfMs - (partitionProgress.waitingSinceMs ?? asOfMs) >= obstacleCheckAfterMs
-    }
     return this.#listLagging(group)
-      .filter(isStalled)
+      .filter(mayHaveObstacle)
       .map(it => it.partitionLag)
   }
+}
+
+/** True if no commit has been seen, if the partition had an obstacle before, or if its commit is late. */
+function mayHaveObstacle({ partitionLag, progress }: LaggingPartition): boolean {
+  const partitionProgress = progress.of(partitionLag)
+  if (partitionProgress === undefined) return true
+  const { lastCommitMs, wasBlocked, waitingSinceMs } = partitionProgress
+  const waitedMs = waitingSinceMs === null ? 0 : (progress.lastMs ?? 0) - waitingSinceMs
+  return lastCommitMs === null || wasBlocked || waitedMs >= obstacleCheckAfterMs
 }
 
 const hasLeader = ({ cluster }: ClusterSample, { topic, partition }: TopicPartition): boolean =>

@@ -1,5 +1,8 @@
-// Decides which consumer groups to diagnose in each round, diagnoses them from the sampler's data, and caches the results.
-// Only suspects are examined: groups that pass a cheap filter, for example because their lag is a few seconds old.
+// Decides which consumer groups to diagnose, diagnoses them from the sampler's data, and caches the results. One round:
+// 1. Lists the suspects: groups that pass a cheap filter, for example because their lag is a few seconds old.
+// 2. Selects the most urgent ones. A large cluster also has a budget for requests, and selects only those that it can afford.
+// 3. Checks for obstacles, such as open transactions, behind which a group is waiting rather than stuck.
+// 4. Examines the selected groups.
 // Example: of 5,000 groups, 300 are suspects. A round examines the 200 most urgent. The other 100 keep their earlier results or,
 // if they have none, count as not checked yet.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
@@ -71,6 +74,17 @@ const lastDiagnosisMaxAgeMs = 30_000
 /** How long a group's page waits for its first sample. */
 const firstRoundMs = 3_000
 
+/** The scores by which suspects are selected, from the highest to the lowest. */
+const urgency = {
+  openOrWithMemberIssues: Number.POSITIVE_INFINITY,
+  /** Never examined, and visible in a list or with an offset outside its log. */
+  newAndProminent: Number.MAX_SAFE_INTEGER,
+  /** Never examined. The score is at least 2, and higher with more lag. */
+  newWithLag: (records: number) => 2 + records,
+  /** The score is below 1, and higher for an earlier round. */
+  examinedInRound: (roundNumber: number) => 1 / (1 + roundNumber),
+}
+
 /** Holds the results of the last round. Each call of `all` is one round. */
 export class GroupFindings {
   readonly #sources: Sources
@@ -85,7 +99,11 @@ export class GroupFindings {
     this.#followed = new FollowedGroups(sources, nowMs)
   }
 
-  /** The findings of all groups. */
+  get #isLargeCluster(): boolean {
+    return this.#sources.sampler.budget.isLimited
+  }
+
+  /** Runs one round, and returns the drafts of all groups. */
   async all(
     activity: ClientActivity | undefined,
     shareGroups: Round['shareGroups'] = new Map(),
@@ -93,8 +111,9 @@ export class GroupFindings {
   ): Promise<Draft[]> {
     const withMemberIssues = findGroupsWithMemberIssues(activity)
     for (const [group, shareGroup] of shareGroups) if (isTroubled(shareGroup)) withMemberIssues.add(group)
-    const isLargeCluster = this.#sources.sampler.budget.isLimited
-    const plan = isLargeCluster ? await this.#planWithinBudget(withMemberIssues) : await this.#planWithoutBudget(withMemberIssues)
+    const plan = this.#isLargeCluster
+      ? await this.#planWithinBudget(withMemberIssues)
+      : await this.#planWithoutBudget(withMemberIssues)
     const { sample } = plan
     const round: Round = { sample, activity, shareGroups, clientDrafts: indexByGroup(clientDrafts), examined: new Map() }
     this.#round = round
@@ -107,7 +126,7 @@ export class GroupFindings {
     const dueGroups = this.#selectAffordable(suspects, withMemberIssues)
     await this.#checkObstacles(dueGroups)
     const sample = this.#sources.sampler.now.value
-    this.#followed.restartWait(dueGroups, sample)
+    this.#followed.restartBlockedWaits(dueGroups, sample)
     return { sample, suspects, dueGroups: new Set(dueGroups), isLargeCluster: true, withMemberIssues }
   }
 
@@ -116,7 +135,7 @@ export class GroupFindings {
     const { sampler } = this.#sources
     await this.#checkObstacles(sampler.now.value.groups)
     const sample = sampler.now.value
-    this.#followed.restartWait(sample.groups, sample)
+    this.#followed.restartBlockedWaits(sample.groups, sample)
     const suspects = this.#listSuspects(withMemberIssues)
     const dueGroups = new Set(this.#takeMostUrgent(suspects, withMemberIssues))
     return { sample, suspects, dueGroups, isLargeCluster: false, withMemberIssues }
@@ -133,7 +152,7 @@ export class GroupFindings {
       const { group: name, revision } = group
       const isDue = dueGroups.has(group)
       if (isDue) await pauseIfDue()
-      const result = isDue ? { ...this.#conclude(group, round), roundNumber, revision } : this.#lastResults.get(name)
+      const result = isDue ? { ...this.#examineAndAssess(group, round), roundNumber, revision } : this.#lastResults.get(name)
       if (result !== undefined) results.set(name, result)
       // A large cluster requests the members before the examination instead: see `#checkReadiness`.
       const needsMembers = (result?.drafts.length ?? 0) > 0 || withMemberIssues.has(name)
@@ -144,7 +163,7 @@ export class GroupFindings {
     return [...results.values()].flatMap(it => it.drafts)
   }
 
-  /** Leaves out the groups whose offsets were never read, because the sample's `unreadGroups` counts them. */
+  /** Counts the suspects without a conclusive result. Groups whose offsets were never read are counted separately by the caller. */
   #countUndecided(suspects: readonly SampledGroup[]): number {
     const isUndecided = ({ group }: SampledGroup) =>
       this.#lastResults.get(group)?.isConclusive !== true && this.#sources.sampler.group(group)?.now.asOfMs !== null
@@ -152,22 +171,23 @@ export class GroupFindings {
   }
 
   /**
-   * Diagnoses the group whose page is open. Returns null if the cluster does not list it. `refresh` must call `all`, which it may skip
-   * if `isNeeded` is false and the last call was recent.
+   * Diagnoses the group whose page is open. Returns null if the cluster does not list it. `refresh` runs a round by calling `all`.
+   * Unless it is forced, it may reuse a recent round instead.
    */
-  async of(name: string, refresh: (isNeeded: boolean) => Promise<unknown>): Promise<GroupDiagnosis | null> {
+  async of(name: string, refresh: (isForced: boolean) => Promise<unknown>): Promise<GroupDiagnosis | null> {
     const { sampler } = this.#sources
-    const isOpening = sampler.budget.isLimited && !sampler.onScreen.groups.isOpen(name)
+    // In a large cluster, the last sample of a group may be minutes old when its page opens.
+    const needsFreshSample = this.#isLargeCluster && !sampler.onScreen.groups.isOpen(name)
     if (!this.#hasManyPartitions(name)) sampler.describeSoon(name)
     sampler.show({ groups: [name] })
     const isNotSampledYet = sampler.now.value.asOfMs === 0 || sampler.listed(name) === undefined
-    if (isOpening || isNotSampledYet) await sampler.nextRound(firstRoundMs)
-    await refresh(isOpening)
+    if (needsFreshSample || isNotSampledYet) await sampler.nextRound(firstRoundMs)
+    await refresh(needsFreshSample)
     const round = this.#round
     const group = sampler.listed(name)
     if (round === undefined || group === undefined) return null
-    // Without the round's check of its obstacles, a group that is waiting for a transaction would seem to be stuck.
-    const isLeftForLater = sampler.budget.isLimited && !round.examined.has(name) && mayHaveFindings(sampler, group)
+    // A suspect that the round could not afford is not examined now: its obstacles are unchecked, so it might wrongly seem stuck.
+    const isLeftForLater = this.#isLargeCluster && !round.examined.has(name) && mayHaveFindings(sampler, group)
     if (!isLeftForLater) return this.#examine(group, round).diagnosis
     const earlierResult =
       this.#lastResults.get(name) ?? createUnknownResult(round.sample, notChecked, sampler.group(name)?.now.lag)
@@ -193,7 +213,7 @@ export class GroupFindings {
     return this.#uncheckedCount
   }
 
-  /** Describing or examining such a group takes long, so both wait for its next sample even if its page is open. */
+  /** A group with many partitions takes long to describe and to examine, so an open page does not make that happen more often. */
   #hasManyPartitions(group: string): boolean {
     return (this.#sources.sampler.group(group)?.partitionCount ?? 0) > foregroundOffsetsMax
   }
@@ -203,25 +223,18 @@ export class GroupFindings {
     return sampler.now.value.groups.filter(it => withMemberIssues.has(it.group) || mayHaveFindings(sampler, it))
   }
 
-  /**
-   * Returns the suspects to examine in this round, in this order:
-   * - groups whose page is open, and groups with member issues;
-   * - new suspects that are visible in a list or have lost their position;
-   * - other new suspects, highest lag first;
-   * - suspects that were examined before, longest ago first.
-   */
   #takeMostUrgent(suspects: readonly ListedSampledGroup[], withMemberIssues: ReadonlySet<string>): ListedSampledGroup[] {
+    return takeHighest(suspects, examinedPerRound, ({ group }) => this.#measureUrgency(group, withMemberIssues))
+  }
+
+  #measureUrgency(group: string, withMemberIssues: ReadonlySet<string>): number {
     const { sampler } = this.#sources
-    const measureUrgency = ({ group }: SampledGroup): number => {
-      if (sampler.onScreen.groups.isOpen(group) || withMemberIssues.has(group)) return Number.POSITIVE_INFINITY
-      const lastResult = this.#lastResults.get(group)
-      // This is below 1, so every new suspect, with at least 2, comes first.
-      if (lastResult !== undefined) return 1 / (1 + lastResult.roundNumber)
-      const lag = sampler.group(group)?.now
-      if (lag === undefined || sampler.onScreen.groups.has(group) || hasLostPosition(lag)) return Number.MAX_SAFE_INTEGER
-      return 2 + (knownRecords(lag.lag) ?? 0)
-    }
-    return takeHighest(suspects, examinedPerRound, measureUrgency)
+    if (sampler.onScreen.groups.isOpen(group) || withMemberIssues.has(group)) return urgency.openOrWithMemberIssues
+    const lastResult = this.#lastResults.get(group)
+    if (lastResult !== undefined) return urgency.examinedInRound(lastResult.roundNumber)
+    const lag = sampler.group(group)?.now
+    if (lag === undefined || sampler.onScreen.groups.has(group) || hasLostPosition(lag)) return urgency.newAndProminent
+    return urgency.newWithLag(knownRecords(lag.lag) ?? 0)
   }
 
   /** Chooses the suspects of a large cluster that need a new result, whose members are known, and whose obstacles the budget can afford. */
@@ -237,11 +250,12 @@ export class GroupFindings {
     let fetchesLeft = obstacleFetchesPerRound
     for (const group of this.#takeMostUrgent(readySuspects, withMemberIssues)) {
       const { bytes, fetches } = this.#followed.estimateCheck(group)
-      const hasBytes = bytesLeft > (onScreen.groups.isOpen(group.group) ? -openGroupOverdraftBytes : 0)
+      const overdraftBytes = onScreen.groups.isOpen(group.group) ? openGroupOverdraftBytes : 0
       // The first group that needs fetches gets them, even if it needs more than a round allows.
-      const hasFetches = fetches <= fetchesLeft || fetchesLeft === obstacleFetchesPerRound
+      const isFirstToFetch = fetchesLeft === obstacleFetchesPerRound
+      const isAffordable = bytesLeft > -overdraftBytes && (fetches <= fetchesLeft || isFirstToFetch)
       const needsRequests = bytes > 0
-      if (needsRequests && !(hasBytes && hasFetches)) continue
+      if (needsRequests && !isAffordable) continue
       selected.push(group)
       bytesLeft -= bytes
       fetchesLeft -= fetches
@@ -254,6 +268,7 @@ export class GroupFindings {
     const { sampler } = this.#sources
     const lag = sampler.group(group)?.now
     if (lag === undefined || lag.asOfMs === null) return false
+    // If the offsets are unreadable, the result says just that, and needs no members.
     if (error !== null || lag.isStale) return true
     // Nearly every active group has some lag, and only a second sample shows whether it is moving. So a group waits for that.
     const hasOnlyOneSample = !Number.isFinite(lag.stepMs)
@@ -284,20 +299,20 @@ export class GroupFindings {
 
   /**
    * Examines a group, and decides whether the result is conclusive. In a large cluster, finding nothing counts only if the
-   * group's few samples could have shown a stall. If they could not, this asks the sampler for more.
+   * group's few samples could have shown a stall. If they could not, more samples are requested.
    */
-  #conclude(group: SampledGroup, round: Round): Examination & Pick<SuspectResult, 'isConclusive'> {
+  #examineAndAssess(group: SampledGroup, round: Round): Examination & Pick<SuspectResult, 'isConclusive'> {
     const { sampler } = this.#sources
     const examination = this.#examine(group, round)
-    if (!sampler.budget.isLimited || examination.drafts.length > 0) return { ...examination, isConclusive: true }
+    if (!this.#isLargeCluster || examination.drafts.length > 0) return { ...examination, isConclusive: true }
     const lag = sampler.group(group.group)?.now
-    const progress = this.#followed.progress(group.group)
+    const progress = this.#followed.updateProgress(group.group)
     if (lag === undefined || progress === undefined || isIncomplete(lag)) return { ...examination, isConclusive: false }
-    // The groups of a large cluster are described too rarely to see every rebalance, so two recent ones may already be churn.
+    // The groups of a large cluster are described too rarely to see every rebalance, so two recent ones may stand for many more.
     const secondLastRebalance = sampler.recentRebalances(group.group)?.at(-2)
-    const mayChurn = secondLastRebalance !== undefined && secondLastRebalance.atMs > round.sample.asOfMs - churnWindowMs
-    if (mayChurn) sampler.describeSoon(group.group)
-    const isConclusive = !mayChurn && !mayBeStalled(group, lag, progress)
+    const mayKeepRebalancing = secondLastRebalance !== undefined && secondLastRebalance.atMs > round.sample.asOfMs - churnWindowMs
+    if (mayKeepRebalancing) sampler.describeSoon(group.group)
+    const isConclusive = !mayKeepRebalancing && !mayBeStalled(group, lag, progress)
     if (!isConclusive) sampler.sampleSoon(group.group)
     return { ...examination, isConclusive }
   }
@@ -319,7 +334,7 @@ export class GroupFindings {
     const description = group.state === 'Empty' ? { state: 'Empty', members: [] } : sampler.description(name)
     if (description === undefined || (description.members.length === 0 && group.state === 'Stable'))
       return createUnknownResult(sample, 'Its members are not known yet.', tracker.now.lag)
-    // A description from the middle of a rebalance names no owners, so the group counts as rebalancing until it is described again.
+    // A description from the middle of a rebalance has no assignments, so the group counts as rebalancing until it is described again.
     const state = isRebalancing(description.state) ? description.state : group.state
     const { obstacles } = this.#followed
     const { lags } = tracker.now
@@ -330,7 +345,7 @@ export class GroupFindings {
         tracker,
         description.members,
       ),
-      progress: this.#followed.progress(name),
+      progress: this.#followed.updateProgress(name),
       totals: listTrendTotals(tracker),
       clientActivity: activity,
       clientDrafts: clientDrafts.get(name)?.map(it => it.draft),

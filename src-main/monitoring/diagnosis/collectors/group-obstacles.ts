@@ -19,11 +19,19 @@ interface ObstacleSources {
   readonly fetchesMax: number
 }
 
+/** The result of fetching from a committed offset. */
+interface RecordCheck {
+  /** The partition's end offset at the time of the fetch. */
+  readonly end: number
+  /** Undefined if the fetch failed. */
+  readonly hasRecords: boolean | undefined
+}
+
 /** A lag of up to this many offsets may consist only of transaction markers. A higher one is assumed to include records. */
 export const markersMax = 50
 const fetchConcurrency = 8
 /** How long the result of `checkTransactions` is reused. */
-const heldMaxAgeMs = 3_000
+const transactionsMaxAgeMs = 3_000
 
 const toOffsetKey = ({ topic, partition, offset }: Offset): string => `${topic}/${partition} ${offset}`
 
@@ -34,9 +42,9 @@ const toOffsetKey = ({ topic, partition, offset }: Offset): string => `${topic}/
  */
 export class GroupObstacles {
   readonly #sources: ObstacleSources
-  /** Results for the offsets at which groups are currently stalled. `end` is the end offset at the time of the fetch. */
-  #checks = new Map<string, { readonly end: number; readonly hasRecords: boolean | undefined }>()
-  #heldAtMs = Number.NEGATIVE_INFINITY
+  /** The results for the offsets at which groups are currently stalled. */
+  #checks = new Map<string, RecordCheck>()
+  #transactionsCheckedMs = Number.NEGATIVE_INFINITY
   /** The partitions in which an open transaction holds back read_committed consumers. */
   held: readonly HeldPartition[] = []
 
@@ -58,17 +66,20 @@ export class GroupObstacles {
     const { client, denials, fetchesMax } = this.#sources
     const offsets = new Map(stalled.map(it => [toOffsetKey(it), it]))
     this.#checks = new Map([...this.#checks].filter(([key]) => offsets.has(key)))
-    const uncheckedOffsets = [...offsets].filter(([key, committed]) => {
-      const check = this.#checks.get(key)
-      const end = this.#findEnd(committed)
-      return end - committed.offset <= markersMax && check?.hasRecords !== true && check?.end !== end
-    })
-    await mapConcurrently(uncheckedOffsets.slice(0, fetchesMax), fetchConcurrency, async ([key, committed]) => {
+    const uncheckedOffsets = [...offsets.values()].filter(it => this.#needsFetch(it))
+    await mapConcurrently(uncheckedOffsets.slice(0, fetchesMax), fetchConcurrency, async committed => {
       const end = this.#findEnd(committed)
       const read = () => hasRecordsFrom(client, committed, end, signal)
       const hasRecords = await denials.guard(`Fetch ${committed.topic}`, read).catch(() => undefined)
-      if (!signal.aborted) this.#checks.set(key, { end, hasRecords })
+      if (!signal.aborted) this.#checks.set(toOffsetKey(committed), { end, hasRecords })
     })
+  }
+
+  /** Once a record has been found, that result stays valid. Any other result is valid only until the partition grows. */
+  #needsFetch(committed: Offset): boolean {
+    if (this.hasRecordsFrom(committed) === true) return false
+    const lastCheck = this.#checks.get(toOffsetKey(committed))
+    return lastCheck?.end !== this.#findEnd(committed)
   }
 
   /** Updates `held` for the topics of these offsets. */
@@ -82,8 +93,8 @@ export class GroupObstacles {
       this.held = []
       return
     }
-    if (Math.abs(nowMs() - this.#heldAtMs) < heldMaxAgeMs) return
-    this.#heldAtMs = nowMs()
+    if (Math.abs(nowMs() - this.#transactionsCheckedMs) < transactionsMaxAgeMs) return
+    this.#transactionsCheckedMs = nowMs()
     const topicNames = new Set(stalled.map(it => it.topic))
     const topics = new Map([...cluster.topics].filter(([name]) => topicNames.has(name)))
     const groups = allGroups.filter(group => group.topics.some(topic => topicNames.has(topic)))
@@ -91,13 +102,13 @@ export class GroupObstacles {
     const result = await findHeldPartitions(client, sources).catch(() => undefined)
     // Keep the previous result after a timeout: a slow cluster has not ended its transactions.
     if (result === undefined && signal.aborted) return
-    // In the `unnamed` partitions, the last stable offset shows an open transaction, but its producer is unknown.
-    this.held = [...(result?.held ?? []), ...(result?.unnamed ?? []).map(it => toHeldByUnknownProducer(it, groups, nowMs()))]
+    const { held: withKnownProducer = [], unnamed: withUnknownProducer = [] } = result ?? {}
+    this.held = [...withKnownProducer, ...withUnknownProducer.map(it => toHeldByUnknownProducer(it, groups, nowMs()))]
   }
 
   /** Makes the next `checkTransactions` send its requests, however recent the last ones are. */
   expire(): void {
-    this.#heldAtMs = Number.NEGATIVE_INFINITY
+    this.#transactionsCheckedMs = Number.NEGATIVE_INFINITY
   }
 
   #findEnd({ topic, partition }: TopicPartition): number {
@@ -106,8 +117,8 @@ export class GroupObstacles {
 }
 
 /**
- * Describes a transaction whose producer is unknown, as for a user who may not read the topic. A group counts as waiting for it
- * if it is at most one offset before the last stable offset, because that one may be a marker.
+ * Describes a transaction that shows only in the last stable offset. Its producer is unknown if the user may not read the topic.
+ * A group counts as waiting for it even one offset before the last stable offset, because that offset may be a marker.
  */
 function toHeldByUnknownProducer(
   partitionEnds: HeldPartitions['unnamed'][number],

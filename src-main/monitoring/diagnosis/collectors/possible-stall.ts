@@ -1,7 +1,7 @@
 import { type GroupLag, lateInTurnMs } from '../../../sampling/groups/group-lag.ts'
 import type { PartitionLag } from '../../../sampling/groups/partition-lag.ts'
 import type { SampledGroup } from '../../../sampling/polling/probe.ts'
-import type { GroupProgress } from '../groups/progress.ts'
+import type { GroupProgress, PartitionProgress } from '../groups/progress.ts'
 import { defaultStallThresholdMs, minStallThresholdMs } from '../groups/stalled-partitions.ts'
 
 /**
@@ -17,17 +17,27 @@ export function mayBeStalled(
   const isAbandoned = state === 'Empty' && protocolType !== '' && progress.commits === 0
   // An abandoned group is only reported while its topics receive records.
   if (isAbandoned && lag.appendedPerSecond === 0) return false
-  const thresholdMs = isAbandoned ? minStallThresholdMs : defaultStallThresholdMs
-  const isUndecided = (at: PartitionLag): boolean => {
-    const hasOnlyYoungRecords = at.lagMs !== null && at.lagMs < lateInTurnMs
-    if (!at.isBehind || hasOnlyYoungRecords) return false
-    const partitionProgress = progress.of(at)
-    const lastCommitMs = partitionProgress?.lastCommitMs ?? null
-    const commitIntervalsMs = partitionProgress?.waits.map(it => it.untilMs - it.fromMs) ?? []
-    const withoutCommitMs = (progress.lastMs ?? 0) - (lastCommitMs ?? progress.settledSinceMs)
-    const overdueMs = Math.max(minStallThresholdMs, 2 * Math.max(0, ...commitIntervalsMs))
-    const isCommitOverdue = lastCommitMs === null || withoutCommitMs >= overdueMs
-    return isCommitOverdue && withoutCommitMs < thresholdMs
-  }
-  return lag.lags.list().some(isUndecided)
+  const stallThresholdMs = isAbandoned ? minStallThresholdMs : defaultStallThresholdMs
+  return lag.lags.list().some(it => mayHaveOldRecords(it) && isOverdueButNotStalled(progress, it, stallThresholdMs))
 }
+
+/** A record of unknown age may be old. */
+function mayHaveOldRecords({ isBehind: hasWaitingRecords, lagMs: oldestRecordAgeMs }: PartitionLag): boolean {
+  return hasWaitingRecords && (oldestRecordAgeMs === null || oldestRecordAgeMs >= lateInTurnMs)
+}
+
+/** Whether the partition's next commit is overdue, or none was ever seen, but for less than the threshold. */
+function isOverdueButNotStalled(groupProgress: GroupProgress, partition: PartitionLag, stallThresholdMs: number): boolean {
+  const lastSampleMs = groupProgress.lastMs ?? 0
+  const progress = groupProgress.of(partition)
+  if (progress === undefined || progress.lastCommitMs === null) {
+    const watchedForMs = lastSampleMs - groupProgress.inStateSinceMs
+    return watchedForMs < stallThresholdMs
+  }
+  const sinceCommitMs = lastSampleMs - progress.lastCommitMs
+  const overdueMs = Math.max(minStallThresholdMs, 2 * findLongestCommitIntervalMs(progress))
+  return sinceCommitMs >= overdueMs && sinceCommitMs < stallThresholdMs
+}
+
+const findLongestCommitIntervalMs = ({ waits }: PartitionProgress): number =>
+  Math.max(0, ...waits.map(it => it.untilMs - it.fromMs))

@@ -1,5 +1,5 @@
-// Reads the records around a "stop": an offset at which a consumer of the local cluster is stuck, keeps retrying, or has
-// disconnected. It looks for an "odd" record there, whose format differs from that of its neighbours or contradicts its schema.
+// Reads the records around the offsets at which consumers of the local cluster have stopped: they are stuck, keep retrying, or have
+// disconnected. It looks for an odd record there, whose format differs from that of its neighbours or contradicts its schema.
 // Example: a group keeps retrying offset 42, which is plain text among Avro records. After `inspect`, `at` returns that record.
 import { setNewest } from '../../../../broker-core/kafka/base/newest-entries.ts'
 import { once } from '../../../base/once.ts'
@@ -18,11 +18,19 @@ export interface RecordSources {
   registry(): HttpAddress | null
 }
 
+interface Inspection {
+  readonly startedMs: number
+  readonly done: Promise<unknown>
+  oddRecord: OddRecord | undefined
+}
+
+type OpenReader = () => ReturnType<typeof openFormatReader>
+
 const recordsBefore = 10
 const recordsAfter = 200
 /** One call inspects at most this many stops, and the others take turns. Callers list the most important ones first. */
 const stopsAtOnce = 24
-/** How long a result is reused. It is multiplied by the number of turns, so that more stops don't cause more load. */
+/** How long a result is reused. With more stops, it is reused for longer, so that the load stays the same. */
 const freshMs = 10_000
 /** The cache keeps this many results for each current stop, but at least `resultsKeptMin`. */
 const resultsKeptPerStop = 4
@@ -35,7 +43,7 @@ export class RecordInspector implements OddRecords {
   readonly #sources: RecordSources
   readonly #host: ClusterHost
   readonly #time: Time
-  readonly #results = new Map<string, { readonly atMs: number; done: Promise<unknown>; odd: OddRecord | undefined }>()
+  readonly #inspections = new Map<string, Inspection>()
 
   constructor(sources: RecordSources, host: ClusterHost, time: Time) {
     this.#sources = sources
@@ -44,7 +52,7 @@ export class RecordInspector implements OddRecords {
   }
 
   at(stop: Stop): OddRecord | undefined {
-    return this.#results.get(toStopKey(stop))?.odd
+    return this.#inspections.get(toStopKey(stop))?.oddRecord
   }
 
   async inspect(stops: readonly Stop[], withinMs: number): Promise<void> {
@@ -57,27 +65,34 @@ export class RecordInspector implements OddRecords {
       return await formats.openFormatReader(this.#sources.registry())
     })
     const distinctStops = [...new Map(stops.map(stop => [toStopKey(stop), stop])).values()]
-    for (const stop of this.#listDue(distinctStops)) {
-      const previousResult = this.#results.get(toStopKey(stop))
-      // The previous result stays in place until the new one has arrived.
-      const result = { atMs: this.#time.clock.nowMs(), odd: previousResult?.odd, done: Promise.resolve<unknown>(undefined) }
-      result.done = this.#examine(stop, openReader).then(
-        odd => {
-          result.odd = odd
+    const cacheSize = Math.max(resultsKeptMin, resultsKeptPerStop * distinctStops.length)
+    for (const stop of this.#listDue(distinctStops))
+      setNewest(this.#inspections, toStopKey(stop), this.#startInspection(stop, openReader), cacheSize)
+    const pending = distinctStops.flatMap(stop => this.#inspections.get(toStopKey(stop))?.done ?? [])
+    await resultWithin(this.#time.timers, withinMs, Promise.all(pending))
+  }
+
+  /** The previous result stays in place until the new one has arrived, and also if the records cannot be read. */
+  #startInspection(stop: Stop, openReader: OpenReader): Inspection {
+    const inspection: Inspection = {
+      startedMs: this.#time.clock.nowMs(),
+      oddRecord: this.at(stop),
+      done: this.#examine(stop, openReader).then(
+        oddRecord => {
+          inspection.oddRecord = oddRecord
         },
         () => undefined,
-      )
-      setNewest(this.#results, toStopKey(stop), result, Math.max(resultsKeptMin, resultsKeptPerStop * distinctStops.length))
+      ),
     }
-    const pending = distinctStops.flatMap(stop => this.#results.get(toStopKey(stop))?.done ?? [])
-    await resultWithin(this.#time.timers, withinMs, Promise.all(pending))
+    return inspection
   }
 
   /** Stops that were never inspected come first, then those with the oldest results. */
   #listDue(stops: readonly Stop[]): Stop[] {
-    const maxAgeMs = freshMs * Math.ceil(stops.length / stopsAtOnce)
+    const callsToInspectAll = Math.ceil(stops.length / stopsAtOnce)
+    const maxAgeMs = freshMs * callsToInspectAll
     const nowMs = this.#time.clock.nowMs()
-    const findInspectedMs = (stop: Stop) => this.#results.get(toStopKey(stop))?.atMs ?? -Number.MAX_SAFE_INTEGER
+    const findInspectedMs = (stop: Stop) => this.#inspections.get(toStopKey(stop))?.startedMs ?? -Number.MAX_SAFE_INTEGER
     return stops
       .map(stop => ({ stop, ageMs: Math.abs(nowMs - findInspectedMs(stop)) }))
       .filter(({ ageMs }) => ageMs >= maxAgeMs)
@@ -86,22 +101,17 @@ export class RecordInspector implements OddRecords {
       .map(({ stop }) => stop)
   }
 
-  async #examine(stop: Stop, openReader: () => ReturnType<typeof openFormatReader>): Promise<OddRecord | undefined> {
+  async #examine(stop: Stop, openReader: OpenReader): Promise<OddRecord | undefined> {
     const { subjects, readFormats } = await openReader()
-    const { topic, partition, offset, exit } = stop
-    // `exit` is set if the consumer has disconnected, and `exit.end` is where the records that it received end.
-    // An exit is ordinary if the consumer has no group, or has committed all that it received. Then only a record that contradicts
-    // the schema registry is reported, which is impossible if the registry has no subjects.
-    const isOrdinaryExit = exit !== undefined && (exit.commit === 'no-group' || offset >= exit.end)
-    if (isOrdinaryExit && subjects.size === 0) return undefined
+    // After an ordinary exit, only a record that contradicts the schema registry is reported. An empty registry rules that out.
+    if (isOrdinaryExit(stop) && subjects.size === 0) return undefined
+    const { topic, partition, offset } = stop
     const read = (from: number, count: number) => this.#sources.read({ topic, partition, offset: Math.max(0, from) }, count)
     const [earlierRecords, laterRecords] = await Promise.all([
       read(offset - recordsBefore, recordsBefore),
       read(offset, recordsAfter),
     ])
-    const records = [...earlierRecords.filter(it => it.offset < offset), ...laterRecords].filter(
-      it => it.control === null && it.damage === undefined,
-    )
+    const records = [...earlierRecords.filter(it => it.offset < offset), ...laterRecords].filter(isIntactDataRecord)
     const { registry } = this.#host.traffic
     // The schemas that clients have requested from the registry without success.
     const missedSchemas = new Set(registry.activity('all', this.#time.clock.nowMs()).flatMap(it => findMissedSchema(it) ?? []))
@@ -112,3 +122,12 @@ export class RecordInspector implements OddRecords {
     })
   }
 }
+
+/** Whether the consumer has disconnected without a sign of failure: it has no group, or has committed all that it received. */
+function isOrdinaryExit({ offset, exit }: Stop): boolean {
+  if (exit === undefined) return false
+  const { commit, end: receivedEnd } = exit
+  return commit === 'no-group' || offset >= receivedEnd
+}
+
+const isIntactDataRecord = ({ control, damage }: LogRecord): boolean => control === null && damage === undefined

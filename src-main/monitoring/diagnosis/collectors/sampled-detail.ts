@@ -1,3 +1,4 @@
+import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { memberView, summarizeGroup } from '../../../admin/groups/group-views.ts'
 import type { GroupDetail, GroupPartition } from '../../../contract/views/groups.ts'
 import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
@@ -5,20 +6,22 @@ import type { GroupLagTracker } from '../../../sampling/groups/group-lag.ts'
 import { findPartitionIndex } from '../../../sampling/groups/partition-rows.ts'
 import { type DescribedMember, toPartitionKey, type SampledGroup } from '../../../sampling/polling/probe.ts'
 
+type PartitionRow = { -readonly [Field in keyof GroupPartition]: GroupPartition[Field] }
+
 /**
  * Builds the same view of a group as the call `groups.detail`, but from the group's last sample, without a request. It has a row
  * for each partition that has a committed offset, is known to lack one, or is assigned to a member.
  */
 export function buildSampledDetail(
-  { facts, sampler }: Pick<ConnectionMonitor, 'facts' | 'sampler'>,
+  { facts: topicDetails, sampler }: Pick<ConnectionMonitor, 'facts' | 'sampler'>,
   group: Omit<SampledGroup, 'committed'>,
   tracker: GroupLagTracker,
   members: readonly DescribedMember[],
 ): GroupDetail {
-  const createRow = (topic: string, partition: number): { -readonly [Field in keyof GroupPartition]: GroupPartition[Field] } => ({
+  const createRow = (topic: string, partition: number): PartitionRow => ({
     topic,
     partition,
-    startOffset: sampler.topic(topic)?.start(partition) ?? facts.startOffset(topic, partition) ?? 0,
+    startOffset: sampler.topic(topic)?.start(partition) ?? topicDetails.startOffset(topic, partition) ?? 0,
     endOffset: sampler.currentEnd(topic, partition) ?? null,
     committed: null,
     lag: null,
@@ -36,11 +39,16 @@ export function buildSampledDetail(
   )
   // The members of a share group share its partitions, so none of them is the owner.
   const owners = group.type === 'share' ? [] : members
+  const findCommittedRow = (partition: TopicPartition): PartitionRow | undefined => {
+    const index = findPartitionIndex(tracker.now.lags.partitions, partition)
+    return index === -1 ? undefined : committedRows[index]
+  }
   for (const { memberId, assignment } of owners)
-    for (const at of assignment) {
-      const committedRow = committedRows[findPartitionIndex(tracker.now.lags.partitions, at)]
+    for (const assigned of assignment) {
+      const { topic, partition } = assigned
+      const committedRow = findCommittedRow(assigned)
       if (committedRow !== undefined) committedRow.memberId = memberId
-      else uncommittedRows.set(toPartitionKey(at.topic, at.partition), { ...createRow(at.topic, at.partition), memberId })
+      else uncommittedRows.set(toPartitionKey(topic, partition), { ...createRow(topic, partition), memberId })
     }
   return {
     summary: summarizeGroup(group, tracker, members.length),

@@ -22,30 +22,34 @@ const quietMs = 6_000
 export function mayHaveFindings(sampler: Sampler, { group, state }: SampledGroup): boolean {
   const lag = sampler.group(group)?.now
   if (lag === undefined) return false
-  if (sampler.budget.isLimited && isIncomplete(lag)) return true
+  if (isLargeCluster(sampler) && isIncomplete(lag)) return true
   const isWaitingForAssignment = state === 'PreparingRebalance' || isNotReady(state)
   return isLate(sampler, group, lag) || hasLostPosition(lag) || isWaitingForAssignment || hasRebalanced(sampler, group, lag)
 }
 
+/** A large cluster has a budget for requests, so each of its groups is sampled only now and then. */
+const isLargeCluster = ({ budget }: Sampler): boolean => budget.isLimited
+
+/** Whether the oldest unconsumed record is too old, or of unknown age. */
 function isLate(sampler: Sampler, group: string, { lag, lagMs }: GroupLag): boolean {
   if ((knownRecords(lag) ?? 0) <= 0) return false
   if (lagMs === null) return true
-  // The groups of a large cluster are sampled in turns, and get a higher limit, unless their page is open.
-  const isSampledInTurns = sampler.budget.isLimited && !sampler.onScreen.groups.isOpen(group)
+  // With rare samples, the age is only interpolated, so the limit is higher. A group whose page is open is sampled often.
+  const isSampledInTurns = isLargeCluster(sampler) && !sampler.onScreen.groups.isOpen(group)
   return lagMs >= (isSampledInTurns ? lateInTurnMs : lateMs)
 }
 
-/** In a large cluster, only a rebalance that is recent enough to be part of churn counts. */
+/** In a large cluster, only a rebalance that is recent enough to be one of a series counts. */
 function hasRebalanced(sampler: Sampler, group: string, { asOfMs }: GroupLag): boolean {
   const rebalancedMs = sampler.recentRebalances(group)?.at(-1)?.atMs
   if (rebalancedMs === undefined) return false
-  return !sampler.budget.isLimited || rebalancedMs > (asOfMs ?? 0) - churnWindowMs
+  return !isLargeCluster(sampler) || rebalancedMs > (asOfMs ?? 0) - churnWindowMs
 }
 
 export const isIncomplete = ({ isStale, isPartlyRead }: GroupLag): boolean => isStale || isPartlyRead
 
 /** Whether a committed offset is outside its log: the records were deleted, or the offset is past the end. */
-export const hasLostPosition = ({ removed, pastEnd }: GroupLag): boolean => removed > 0 || pastEnd !== null
+export const hasLostPosition = ({ removed: deletedRecords, pastEnd }: GroupLag): boolean => deletedRecords > 0 || pastEnd !== null
 
 /** The groups that may have findings without any known lag: a member is quiet, has never committed, or members come and go. */
 export function findGroupsWithMemberIssues(activity: ClientActivity | undefined): Set<string> {

@@ -72,50 +72,58 @@ function indexActivity(clientActivity: ClientActivity): ActivityIndex {
  */
 function indexRestores({ consumed }: ClientActivity, clients: ReadonlyMap<string, ObservedClient>) {
   const parseId = (client: string) => parseStreamsClientId(clients.get(client)?.clientId ?? '')
+  // An instance restores through a separate consumer. Its client id names the same instance as those of the members.
   const toKey = (client: string, topic: string, partition: number): string =>
     `${partitionName(topic, partition)} ${parseId(client)?.instance ?? ''}`
-  const restoredMs = new Map<string, number>()
-  for (const { client, topic, positions } of consumed.filter(it => parseId(it.client)?.role === 'restore-consumer'))
+  const restoreFetches = consumed.filter(it => parseId(it.client)?.role === 'restore-consumer')
+  const lastDeliveryMs = new Map<string, number>()
+  for (const { client, topic, positions } of restoreFetches)
     for (const { partition, deliveredMs } of positions) {
       const key = toKey(client, topic, partition)
-      restoredMs.set(key, Math.max(restoredMs.get(key) ?? 0, deliveredMs ?? 0))
+      lastDeliveryMs.set(key, Math.max(lastDeliveryMs.get(key) ?? 0, deliveredMs ?? 0))
     }
-  return (member: ObservedMember, at: TopicPartition): number => {
-    if (restoredMs.size === 0) return 0
+
+  return function findRestoredMs(member: ObservedMember, source: TopicPartition): number {
+    if (lastDeliveryMs.size === 0) return 0
     const findAssignments = indexAssigned(member)
-    const changelogs = findAssignments(at)[0]?.changelogs
+    const changelogs = findAssignments(source)[0]?.changelogs
     if (!changelogs) return 0
     // A table can use its source topic as its changelog.
-    const topics = [at.topic, ...changelogs]
-    return Math.max(0, ...topics.map(topic => restoredMs.get(toKey(member.client, topic, at.partition)) ?? 0))
+    const topics = [source.topic, ...changelogs]
+    return Math.max(0, ...topics.map(topic => lastDeliveryMs.get(toKey(member.client, topic, source.partition)) ?? 0))
   }
 }
 
 /** Returns a lookup of the connected consumer, if any, that uses a group's offsets without being a member. */
 function indexStandalone(activity: ClientActivity): ActivityIndex['standalone'] {
-  const { clients, commits, consumed, members } = activity
   const model = modelApplications(activity)
-  // The fetches of a client that is also a member of some group prove nothing about another consumer with its id. Brokerbench's own
-  // clients (`isOurOwn`) are excluded too.
-  const excludedClients = new Set([...members.map(it => it.client), ...clients.filter(isOurOwn).map(it => it.key)])
-  const connectedFetches = consumed.filter(
-    it => !excludedClients.has(it.client) && it.positions.some(position => position.isConnected),
-  )
-  const fetchesByClient = groupedBy(connectedFetches, it => it.client)
-  const commitsByGroup = groupedBy(commits, it => it.groupId)
+  const fetchesByClient = groupedBy(listNonMemberFetches(activity), it => it.client)
+  const commitsByGroup = groupedBy(activity.commits, it => it.groupId)
   return ({ group, protocolType, topics }) => {
-    // A `lookup` (OffsetFetch) is enough only if the group never had members, which an empty protocol type shows. Otherwise the
-    // client may be a member that has left.
-    const acceptedEvidence: readonly GroupEvidence[] =
-      protocolType === '' ? ['transaction', 'commit', 'lookup'] : ['transaction', 'commit']
     const groupTopics = new Set(topics)
-    const link = model
+    const fetchesGroupTopic = (client: string) => fetchesByClient.get(client)?.some(it => groupTopics.has(it.topic))
+    const consumer = model
       .listClients(group)
-      .find(
-        ({ client, evidence }) =>
-          acceptedEvidence.includes(evidence) && fetchesByClient.get(client)?.some(it => groupTopics.has(it.topic)),
-      )
+      .find(({ client, evidence }) => provesStandaloneUse(evidence, protocolType) && fetchesGroupTopic(client))
+    if (consumer === undefined) return undefined
     // A commit from outside the group has an empty member id.
-    return link && { commits: commitsByGroup.get(group)?.find(it => it.client === link.client && it.memberId === '') }
+    return { commits: commitsByGroup.get(group)?.find(it => it.client === consumer.client && it.memberId === '') }
   }
+}
+
+/**
+ * Returns what the connected consumers that belong to no group are fetching. A client id that any member uses is left out, because
+ * its fetches may be that member's. So are Brokerbench's own clients.
+ */
+function listNonMemberFetches({ clients, consumed, members }: ClientActivity): ClientActivity['consumed'] {
+  const excludedClients = new Set([...members.map(it => it.client), ...clients.filter(isOurOwn).map(it => it.key)])
+  return consumed.filter(it => !excludedClients.has(it.client) && it.positions.some(position => position.isConnected))
+}
+
+/** Committing for the group is proof. Merely fetching its offsets is not, if the client could be a member that has left. */
+function provesStandaloneUse(evidence: GroupEvidence, protocolType: string): boolean {
+  const hasCommitted = evidence === 'commit' || evidence === 'transaction'
+  const hasFetchedOffsets = evidence === 'lookup'
+  const groupNeverHadMembers = protocolType === ''
+  return hasCommitted || (hasFetchedOffsets && groupNeverHadMembers)
 }

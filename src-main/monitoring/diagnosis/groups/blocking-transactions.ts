@@ -5,19 +5,20 @@ import type { Draft } from '../finding.ts'
 import { Harm } from '../harm.ts'
 import { formatSeconds, nameOrCount, distinct } from '../wording.ts'
 import { groupDraft } from './group-draft.ts'
+import type { HeldPartition } from '../../../contract/views/transactions.ts'
 import { checkpointPauseMs } from '../../../admin/transactions/blocking.ts'
 
 const unknownProducerId = -1
 
 /**
  * Returns the partitions in which an open transaction is blocking the group. If its producer is unknown, so is its age, and it
- * counts as blocking once the group has not committed for `checkpointPauseMs`.
+ * counts as blocking once the group has gone without a commit for longer than a job usually takes between checkpoints.
  */
 export function findBlockedPartitions({ partitions, nowMs, progress }: GroupContext): PartitionState[] {
   return partitions.filter(partition => {
     const hasUnknownProducer = partition.openTransaction?.producerId === unknownProducerId
     if (!hasUnknownProducer) return partition.openTransaction?.isBlocking === true
-    const waitingSinceMs = partition.progress?.lastCommitMs ?? progress.settledSinceMs
+    const waitingSinceMs = partition.progress?.lastCommitMs ?? progress.inStateSinceMs
     return nowMs - waitingSinceMs >= checkpointPauseMs
   })
 }
@@ -27,10 +28,7 @@ export function checkTransactions(context: GroupContext): Draft[] {
   const transaction = partitions[0]?.openTransaction
   if (transaction === undefined) return []
   const isProducerKnown = transaction.producerId >= 0
-  const producerName =
-    transaction.transactionalId ??
-    transaction.idOfProducer ??
-    (isProducerKnown ? `producer ${transaction.producerId}` : 'its producer')
+  const producerName = nameProducer(transaction)
   const producerSentence = isProducerKnown
     ? `${producerName} last produced ${formatSeconds(context.nowMs - transaction.lastActiveAtMs)} ago.`
     : 'The cluster does not report its producer.'
@@ -48,4 +46,9 @@ export function checkTransactions(context: GroupContext): Draft[] {
       cure: `Commit or abort the transaction in ${producerName}, or abort it on the Transactions page.`,
     }),
   ]
+}
+
+function nameProducer({ transactionalId, idOfProducer, producerId }: HeldPartition): string {
+  const name = transactionalId ?? idOfProducer
+  return name ?? (producerId >= 0 ? `producer ${producerId}` : 'its producer')
 }

@@ -23,23 +23,25 @@ const knownAfterCommits = 3
 const nearRebalanceMs = 4_000
 
 /**
- * Estimates the commit interval of whoever owns these partitions, from how long their records waited for recent commits.
- * While few such waits are known, the pauses between the owner's OffsetCommit requests are used as well. They are less reliable,
- * because some libraries commit only when offsets have changed.
+ * Estimates the commit interval of whoever owns these partitions. The best source is the samples, which show how long records
+ * waited for each commit. Until those show enough commits, the times between the OffsetCommit requests that the brokers have seen
+ * are used too. They are less reliable, because some libraries commit only when offsets have changed.
  */
 export function buildCommitter(
   partitions: readonly PartitionState[],
   activity: Pick<MemberActivity, 'commits'> | undefined,
   { rebalances = [] }: GroupInput,
 ): Committer {
-  const waits = summarizePartitionWaits(partitions, rebalances)
-  const commitRequests = waits.count >= knownAfterCommits ? undefined : activity?.commits
-  const pauses = summarizeWaits(commitRequests === undefined ? [] : listCommitPauses(commitRequests), rebalances)
+  const fromSamples = summarizePartitionWaits(partitions, rebalances)
+  const hasEnoughSamples = fromSamples.count >= knownAfterCommits
+  const commitRequests = hasEnoughSamples ? undefined : activity?.commits
+  const fromRequests = summarizeWaits(commitRequests === undefined ? [] : listCommitPauses(commitRequests), rebalances)
+  const commitCount = Math.max(fromSamples.count, fromRequests.count)
   return {
     partitions,
-    commitIntervalMs: waits.count + pauses.count === 0 ? null : Math.max(waits.longestMs, pauses.longestMs),
-    isCommitIntervalKnown: Math.max(waits.count, pauses.count) >= knownAfterCommits,
-    lastCommitIntervalMs: waits.lastMs,
+    commitIntervalMs: commitCount === 0 ? null : Math.max(fromSamples.longestMs, fromRequests.longestMs),
+    isCommitIntervalKnown: commitCount >= knownAfterCommits,
+    lastCommitIntervalMs: fromSamples.lastMs,
   }
 }
 
@@ -87,12 +89,12 @@ function summarizeWaits(waits: readonly Wait[], rebalances: readonly Rebalance[]
   return summary
 }
 
-/** A binary search for the last rebalance up to `untilMs`. */
+/** Returns the time of the last rebalance up to `untilMs`, by binary search. Without one, the result is -Infinity: long ago. */
 function findLastRebalanceMs(rebalances: readonly Rebalance[], untilMs: number): number {
   let low = 0
   let high = rebalances.length
   while (low < high) {
-    const middle = (low + high) >>> 1
+    const middle = Math.floor((low + high) / 2)
     if ((rebalances[middle] as Rebalance).atMs <= untilMs) low = middle + 1
     else high = middle
   }

@@ -15,8 +15,8 @@ import { isKeepingUp } from './keeping-up.ts'
 import { checkLag, checkNotReady, verdictWithoutFindings } from './pace.ts'
 import { checkDrops } from './dropped-records.ts'
 import { checkShareGroup } from './share-groups.ts'
-import type { PartitionState } from './partition-state.ts'
-import { type MemberContext, type GroupContext, type JudgedContext, buildGroupContext } from './group-context.ts'
+import { findLastCommitMs, type PartitionState } from './partition-state.ts'
+import { type MemberContext, type GroupContext, type ContextWithTrend, buildGroupContext } from './group-context.ts'
 import { findMaxPollIntervalMs, findStalledPartitions, describeStuckMembers, checkUnaccepted } from './stalled-partitions.ts'
 import { type Draft, toVerdict, toFindings } from '../finding.ts'
 import { joinSentences } from '../wording.ts'
@@ -38,17 +38,21 @@ export const diagnoseGroup = (input: GroupInput): GroupDiagnosis => examineGroup
 
 /** Also returns the group's own drafts, for the diagnosis of the cluster. */
 export function examineGroup(input: GroupInput): { readonly diagnosis: GroupDiagnosis; readonly drafts: readonly Draft[] } {
-  const contextWithoutTrend = buildGroupContext(input)
-  const absences = findAbsentMembers(contextWithoutTrend)
+  const baseContext = buildGroupContext(input)
+
+  // First, find the members and partitions that have stopped.
+  const absences = findAbsentMembers(baseContext)
   const absenceByMember = new Map(absences.map(it => [it.consumer, it]))
-  const symptoms = contextWithoutTrend.members.map(consumer =>
-    findSymptoms(contextWithoutTrend, consumer, absenceByMember.get(consumer)),
-  )
-  const members = symptoms.map(it => diagnoseMember(contextWithoutTrend, it))
-  const blockedPartitions = findBlockedPartitions(contextWithoutTrend).map(toPartitionPosition)
+  const symptoms = baseContext.members.map(member => findSymptoms(baseContext, member, absenceByMember.get(member)))
+  const members = symptoms.map(it => diagnoseMember(baseContext, it))
+  const blockedPartitions = findBlockedPartitions(baseContext).map(toPartitionPosition)
   const stalledPartitions = concatenate(members.map(it => it.standing))
-  const { trend, isOnSchedule, consumeRate } = judgePace(contextWithoutTrend, blockedPartitions.length + stalledPartitions.length)
-  const context: JudgedContext = { ...contextWithoutTrend, ...trend }
+
+  // Then judge the lag's trend, which depends on whether any have stopped.
+  const { trend, isOnSchedule, consumeRate } = judgePace(baseContext, blockedPartitions.length + stalledPartitions.length)
+  const context: ContextWithTrend = { ...baseContext, ...trend }
+
+  // Finally, run the checks, and rank their drafts together with those about the group's clients.
   const drafts = checkGroup(context, symptoms, absences)
   const findings = toFindings([...(input.clientDrafts ?? []), ...drafts], context.nowMs)
   const [worstFinding] = findings
@@ -70,20 +74,11 @@ export function examineGroup(input: GroupInput): { readonly diagnosis: GroupDiag
   return { diagnosis, drafts }
 }
 
-/** Adds up numbers instead of lags, since a group may have 100,000 partitions. */
-function sumByTopic(partitions: readonly PartitionState[]): NonNullable<GroupDiagnosis['topicLags']> {
-  const sums = new Map<string, { records: number; isExact: boolean }>()
-  for (const partition of partitions) {
-    let sum = sums.get(partition.topic)
-    if (sum === undefined) {
-      sum = { records: 0, isExact: true }
-      sums.set(partition.topic, sum)
-    }
-    const records = knownRecords(toPartitionLag(partition))
-    sum.records += records ?? 0
-    sum.isExact &&= records !== null
-  }
-  return [...sums].map(([topic, { records, isExact }]) => ({ topic, lag: toTotalLag(records, isExact) }))
+function findSymptoms(context: GroupContext, consumer: MemberContext, absence: Absence | undefined): MemberSymptoms {
+  if (absence !== undefined) return { consumer, absence, stalled: consumer.partitions.filter(it => it.waitingRecords > 0) }
+  // A static member that has shut down cleanly keeps its partitions until it returns.
+  const hasLeft = (consumer.activity?.member.end ?? null) !== null
+  return { consumer, absence, stalled: hasLeft ? [] : findStalledPartitions(context, consumer) }
 }
 
 /** Derives the lag trend and the consume rate. `stoppedCount` is the number of partitions that are stalled or blocked. */
@@ -106,21 +101,14 @@ function selectTrendSamples(context: GroupContext, hasNoConsumer: boolean, stopp
   const laggingPartitions = partitions.filter(it => it.waitingRecords > 0)
   const areAllPartitionsStopped = stoppedCount > 0 && stoppedCount >= laggingPartitions.length
   if (!hasNoConsumer && !areAllPartitionsStopped) return totals
-  const lastCommitMs = laggingPartitions.reduce((last, it) => Math.max(last, it.progress?.lastCommitMs ?? 0), 0)
-  const emptySinceMs = hasNoConsumer ? progress.settledSinceMs : 0
+  const lastCommitMs = findLastCommitMs(laggingPartitions)
+  const emptySinceMs = hasNoConsumer ? progress.inStateSinceMs : 0
   const stoppedSinceMs = Math.max(emptySinceMs, lastCommitMs)
   return stoppedSinceMs === 0 ? totals : totals.filter(it => it.atMs >= stoppedSinceMs)
 }
 
-function findSymptoms(context: GroupContext, consumer: MemberContext, absence: Absence | undefined): MemberSymptoms {
-  if (absence !== undefined) return { consumer, absence, stalled: consumer.partitions.filter(it => it.waitingRecords > 0) }
-  // A static member that has shut down cleanly keeps its partitions until it returns.
-  const hasLeft = (consumer.activity?.member.end ?? null) !== null
-  return { consumer, absence, stalled: hasLeft ? [] : findStalledPartitions(context, consumer) }
-}
-
 /** Causes come before their effects, and an effect that a cause explains is left out. */
-function checkGroup(context: JudgedContext, symptoms: readonly MemberSymptoms[], absences: readonly Absence[]): Draft[] {
+function checkGroup(context: ContextWithTrend, symptoms: readonly MemberSymptoms[], absences: readonly Absence[]): Draft[] {
   const stuckMembers = symptoms.filter(it => it.absence === undefined && it.stalled.length > 0)
   const shareGroupDrafts = checkShareGroup(context)
   const causes = [
@@ -128,9 +116,11 @@ function checkGroup(context: JudgedContext, symptoms: readonly MemberSymptoms[],
     ...describeAbsences(context, absences),
     // A share group keeps consuming while members join and leave.
     ...(isShareGroup(context.detail.summary) ? [] : checkChurn(context)),
+    // An absent member is what the rebalance is waiting for, and has already been reported.
     ...(absences.length === 0 ? checkDelayedRebalance(context) : []),
     ...checkTransactions(context),
     ...describeStuckMembers(context, stuckMembers),
+    // The share group's own checks name a precise cause. Without one, it is only reported that a record is not being accepted.
     ...(shareGroupDrafts.length > 0 ? shareGroupDrafts : checkUnaccepted(context)),
   ]
   return [
@@ -145,17 +135,19 @@ function checkGroup(context: JudgedContext, symptoms: readonly MemberSymptoms[],
 }
 
 /** The verdict of a group without findings. It becomes a warning if records were deleted before the group committed them. */
-function verdictWithDeleted(context: JudgedContext): GroupDiagnosis['verdict'] {
+function verdictWithDeleted(context: ContextWithTrend): GroupDiagnosis['verdict'] {
   const verdict = verdictWithoutFindings(context)
-  const { removed = 0 } = context.detail.summary
-  return removed === 0 ? verdict : { ...verdict, tone: 'warn', rest: joinSentences(verdict.rest, describeDeleted(removed)) }
+  const { removed: deletedRecords = 0 } = context.detail.summary
+  if (deletedRecords === 0) return verdict
+  return { ...verdict, tone: 'warn', rest: joinSentences(verdict.rest, describeDeleted(deletedRecords)) }
 }
 
 function classifyMember({ consumer, absence, stalled }: MemberSymptoms): MemberDiagnosis['state'] {
   if (absence !== undefined) return absence.how
   if (stalled.length > 0) return 'stuck'
-  const isObservedInGroup = consumer.activity?.member.end === null
-  return isObservedInGroup ? 'alive' : 'unknown'
+  // Only the local brokers observe a member's requests, and know whether its membership has ended.
+  if (consumer.activity === undefined) return 'unknown'
+  return consumer.activity.member.end === null ? 'alive' : 'unknown'
 }
 
 function diagnoseMember({ nowMs }: GroupContext, symptoms: MemberSymptoms): MemberDiagnosis {
@@ -178,4 +170,20 @@ function diagnoseMember({ nowMs }: GroupContext, symptoms: MemberSymptoms): Memb
     commitsEveryMs: consumer.commitIntervalMs,
     standing: stalled.map(toStalledPartition),
   }
+}
+
+/** Adds up numbers instead of lags, since a group may have 100,000 partitions. */
+function sumByTopic(partitions: readonly PartitionState[]): NonNullable<GroupDiagnosis['topicLags']> {
+  const sums = new Map<string, { records: number; isExact: boolean }>()
+  for (const partition of partitions) {
+    let sum = sums.get(partition.topic)
+    if (sum === undefined) {
+      sum = { records: 0, isExact: true }
+      sums.set(partition.topic, sum)
+    }
+    const records = knownRecords(toPartitionLag(partition))
+    sum.records += records ?? 0
+    sum.isExact &&= records !== null
+  }
+  return [...sums].map(([topic, { records, isExact }]) => ({ topic, lag: toTotalLag(records, isExact) }))
 }

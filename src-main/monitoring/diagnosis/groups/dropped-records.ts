@@ -1,7 +1,7 @@
 // Reports records that a share group will not deliver again, because a member rejected them or they reached the delivery limit.
 // Example: a record is released in each of its five deliveries, and there is no dead-letter topic. That gives "1 record was dropped."
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
-import type { DroppedRecords } from '../../../../broker-core/kafka/model/records-in-flight.ts'
+import type { DroppedRecords, PartitionInFlight } from '../../../../broker-core/kafka/model/records-in-flight.ts'
 import { plural } from '../../../shared/text/numbers.ts'
 import { countRunRecords } from '../../../contract/views/in-flight.ts'
 import type { GroupContext } from './group-context.ts'
@@ -12,16 +12,16 @@ import { groupDraft, formatPosition } from './group-draft.ts'
 import { recordAt } from './share-groups.ts'
 
 /** How many ranges of dropped records a leader remembers per partition. */
-const dropsKept = 20
+const rememberedDropsMax = 20
 
 const dropKinds = {
-  lost: {
+  deadLetterLost: {
     id: 'dead-letter-lost',
     isLoss: true,
     outcome: 'dropped and could not be dead-lettered',
     cure: 'Make sure that the topic in errors.deadletterqueue.topic.name exists, has errors.deadletterqueue.group.enable=true, and accepts records of this size.',
   },
-  failed: {
+  deliveryLimitReached: {
     id: 'records-dropped',
     isLoss: true,
     outcome: 'dropped',
@@ -42,8 +42,8 @@ const dropKinds = {
 } as const
 
 function classifyDrop({ cause, deadLetter }: DroppedRecords): keyof typeof dropKinds {
-  if (deadLetter === 'none') return cause === 'rejected' ? 'rejected' : 'failed'
-  return deadLetter === 'lost' ? 'lost' : 'deadLettered'
+  if (deadLetter === 'none') return cause === 'rejected' ? 'rejected' : 'deliveryLimitReached'
+  return deadLetter === 'lost' ? 'deadLetterLost' : 'deadLettered'
 }
 
 function describeDropCause({ cause, deliveryCount }: DroppedRecords): string {
@@ -51,29 +51,43 @@ function describeDropCause({ cause, deliveryCount }: DroppedRecords): string {
   return `${cause === 'released' ? 'was released' : 'lost its lock'} in the last of its ${deliveryCount} deliveries,`
 }
 
+/** A range of dropped records, and the share partition that they were in. */
+interface PartitionDrop {
+  readonly inFlight: PartitionInFlight
+  readonly drop: DroppedRecords
+}
+
 /** Reports recent drops, with one draft for each of the `dropKinds`. */
 export function checkDrops(context: GroupContext): Draft[] {
-  const { partitions = [], droppedWithinMs = 0 } = context.shareGroup ?? {}
-  const drops = partitions.flatMap(inFlight => {
-    const recentDrops = inFlight.dropped.filter(drop => drop.agoMs < droppedWithinMs)
-    return recentDrops.map(drop => ({ inFlight, drop }))
-  })
+  const drops = listRecentDrops(context)
   const byPartition = groupedBy(drops, it => it.inFlight)
-  // If all the drops that a leader keeps are recent, it may have forgotten further recent ones.
-  const mayBeMore = [...byPartition.values()].some(partitionDrops => partitionDrops.length >= dropsKept)
+  // If all the drops that a leader remembers are recent, it may have forgotten further recent ones.
+  const mayBeMore = [...byPartition.values()].some(partitionDrops => partitionDrops.length >= rememberedDropsMax)
   return [...groupedBy(drops, it => classifyDrop(it.drop))].map(([kind, dropsOfKind]) => {
-    const { inFlight, drop } = dropsOfKind.reduce((newest, it) => (it.drop.agoMs < newest.drop.agoMs ? it : newest))
-    const { outcome, isLoss, ...idAndCure } = dropKinds[kind]
+    const { id, cure, outcome, isLoss } = dropKinds[kind]
     const count = dropsOfKind.reduce((sum, it) => sum + countRunRecords(it.drop), 0)
-    const record = recordAt(inFlight, drop.lastOffset)
     const memberIds = new Set(dropsOfKind.map(it => it.drop.memberId))
+    const { inFlight, drop: newestDrop } = findNewest(dropsOfKind)
+    const record = recordAt(inFlight, newestDrop.lastOffset)
     return groupDraft(context, {
-      ...idAndCure,
+      id,
+      cure,
       ...(isLoss ? { harm: Harm.fromState('records-lost', dropsOfKind) } : { level: 'hint' }),
       sentence: `${mayBeMore ? 'At least ' : ''}${plural(count, 'record')} ${count === 1 ? 'was' : 'were'} ${outcome}.`,
-      evidence: `${formatPosition(record)} ${describeDropCause(drop)} ${formatSeconds(drop.agoMs)} ago. It is not delivered to ${context.name} again.`,
+      evidence: `${formatPosition(record)} ${describeDropCause(newestDrop)} ${formatSeconds(newestDrop.agoMs)} ago. It is not delivered to ${context.name} again.`,
       members: context.members.filter(({ member }) => memberIds.has(member.memberId)),
       records: [record],
     })
   })
 }
+
+function listRecentDrops({ shareGroup }: GroupContext): PartitionDrop[] {
+  if (shareGroup === undefined) return []
+  return shareGroup.partitions.flatMap(inFlight => {
+    const recentDrops = inFlight.dropped.filter(drop => drop.agoMs < shareGroup.droppedWithinMs)
+    return recentDrops.map(drop => ({ inFlight, drop }))
+  })
+}
+
+const findNewest = (drops: readonly PartitionDrop[]): PartitionDrop =>
+  drops.reduce((newest, it) => (it.drop.agoMs < newest.drop.agoMs ? it : newest))

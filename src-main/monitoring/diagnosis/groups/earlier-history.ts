@@ -17,30 +17,7 @@ const backlogMs = 10_000
 /** Rates need commits over at least this time. A topic without a new record for this long has a produce rate of 0. */
 const rateWindowMs = 10_000
 
-type Offsets = ClientActivity['offsets']
-
-function indexTopicCommits(rows: Offsets) {
-  const partitions = rows.flatMap(it => it.partitions)
-  return {
-    byPartition: groupedBy(partitions, it => it.partition),
-    /** When a commit last advanced an offset of the topic. */
-    lastAdvanceMs: rows.reduce((last, it) => Math.max(last, it.counts.steps.lastMs), 0),
-  }
-}
-
-type TopicCommits = ReturnType<typeof indexTopicCommits>
-
-const indexCommits = oncePer((rows: Offsets) => {
-  const byTopic = groupedBy(rows, it => it.topic)
-  return new Map([...byTopic].map(([topic, topicRows]) => [topic, indexTopicCommits(topicRows)]))
-})
-
-const indexProduced = oncePer((rows: ClientActivity['produced']) => {
-  const partitions = rows.flatMap(it => it.sample.partitions)
-  return groupedBy(partitions, it => it.partition)
-})
-
-/** Extends the wait of a partition that already had lag in the first sample. */
+/** For a partition that already had lag in the first sample: fills in since when its records have waited, and its last commit. */
 export function withEarlierProgress(
   progress: Readonly<PartitionProgress>,
   partition: GroupPartition,
@@ -49,41 +26,57 @@ export function withEarlierProgress(
 ): PartitionProgress {
   if (partition.lagMs === null || progress.waitingSinceMs === null) return progress
   const produced = countProduced(partition, activity)
-  // The application may set older timestamps, so a record cannot have waited for longer than the partition has been produced to.
-  // Nor does the time before the last reset of the activity count, or the time before the computer woke up.
-  const oldestRecordMs = Math.max(asOfMs - partition.lagMs, produced.firstMs, activity.sinceMs, activity.resumedMs)
-  const topicCommits = indexCommits(rowsOfGroup(activity.offsets, summary.group)).get(partition.topic)
-  const atOffsetSinceMs = findAtOffsetSinceMs(topicCommits, partition)
-  const lastCommitMs = wasCommittedAt(topicCommits, atOffsetSinceMs) ? atOffsetSinceMs : null
-  const hasBacklog = lastCommitMs !== null && lastCommitMs - oldestRecordMs >= backlogMs
-  const wasProducedToSinceCommit = produced.lastMs > (atOffsetSinceMs ?? 0) + backlogMs
+  const oldestRecordMs = clampToObserved(asOfMs - partition.lagMs, produced, activity)
+  const { atOffsetSinceMs, lastCommitMs } = findOffsetHistory(summary.group, partition, activity)
+  const couldCommitSinceMs = Math.max(oldestRecordMs, atOffsetSinceMs)
+  const hasCommitLeftBacklog = lastCommitMs !== null && lastCommitMs - oldestRecordMs >= backlogMs
+  const wasProducedToSinceCommit = produced.lastMs > atOffsetSinceMs + backlogMs
   return {
     ...progress,
-    waitingSinceMs: Math.min(progress.waitingSinceMs, Math.max(oldestRecordMs, atOffsetSinceMs ?? 0)),
+    waitingSinceMs: Math.min(progress.waitingSinceMs, couldCommitSinceMs),
     lastCommitMs,
     producedMs: progress.producedMs ?? (wasProducedToSinceCommit ? produced.lastMs : null),
-    backlogSinceMs: hasBacklog ? oldestRecordMs : null,
-    lastBacklogCommitMs: hasBacklog ? lastCommitMs : null,
+    backlogSinceMs: hasCommitLeftBacklog ? oldestRecordMs : null,
+    lastBacklogCommitMs: hasCommitLeftBacklog ? lastCommitMs : null,
   }
 }
+
+/**
+ * An application may set old timestamps, so a record's timestamp counts only from when the partition was first produced to.
+ * Nor does the time before the last reset of the activity count, or the time before the computer woke up from sleep.
+ */
+const clampToObserved = (timestampMs: number, produced: Count, { sinceMs, resumedMs }: ClientActivity): number =>
+  Math.max(timestampMs, produced.firstMs, sinceMs, resumedMs)
 
 function countProduced({ topic, partition }: GroupPartition, activity: ClientActivity): Count {
   const countsByProducer = indexProduced(rowsOfTopic(activity.produced, topic)).get(partition) ?? []
   return sumCounts(countsByProducer, it => it.count)
 }
 
-/** When a client first committed or fetched the partition's current committed offset. Null if none has. */
-function findAtOffsetSinceMs(topicCommits: TopicCommits | undefined, { partition, committed }: GroupPartition): number | null {
-  const sightings = topicCommits?.byPartition.get(partition)?.filter(it => it.offset === committed) ?? []
-  return sightings.length === 0 ? null : sightings.reduce((first, it) => Math.min(first, it.sinceMs), Infinity)
+/** What the brokers have observed about a partition's current committed offset. */
+interface OffsetHistory {
+  /** When a client first committed this offset, or got it from OffsetFetch. 0 if none has. */
+  readonly atOffsetSinceMs: number
+  /** The same time if the offset was committed then, and otherwise null. */
+  readonly lastCommitMs: number | null
 }
 
-/** If no commit has advanced an offset of the topic at that time or later, the client had only fetched the offset. */
-const wasCommittedAt = (topicCommits: TopicCommits | undefined, atMs: number | null): boolean =>
-  atMs !== null && (topicCommits?.lastAdvanceMs ?? 0) >= atMs
+function findOffsetHistory(
+  group: string,
+  { topic, partition, committed }: GroupPartition,
+  activity: ClientActivity,
+): OffsetHistory {
+  const topicCommits = indexCommits(rowsOfGroup(activity.offsets, group)).get(topic)
+  const observations = topicCommits?.byPartition.get(partition)?.filter(it => it.offset === committed) ?? []
+  if (topicCommits === undefined || observations.length === 0) return { atOffsetSinceMs: 0, lastCommitMs: null }
+  const atOffsetSinceMs = observations.reduce((first, it) => Math.min(first, it.sinceMs), Infinity)
+  // If no commit has advanced an offset of the topic at that time or later, the client had only fetched the offset.
+  const wasCommitted = topicCommits.lastAdvanceMs >= atOffsetSinceMs
+  return { atOffsetSinceMs, lastCommitMs: wasCommitted ? atOffsetSinceMs : null }
+}
 
 /** The average rates since the start, in records per second. Undefined until the group has committed for a while. */
-export function averageRates(
+export function computeAverageRates(
   { summary }: GroupDetail,
   activity: ClientActivity,
 ): { readonly consumed: number; readonly produced: number } | undefined {
@@ -100,7 +93,7 @@ export function averageRates(
 }
 
 /** The joins and departures of a group's members before a given time, oldest first. */
-export function earlierRebalances(
+export function listEarlierRebalances(
   group: string,
   activity: ClientActivity,
   beforeMs: number,
@@ -123,3 +116,25 @@ export function earlierRebalances(
     return { ...event, membersAfter }
   })
 }
+
+type Offsets = ClientActivity['offsets']
+
+function indexTopicCommits(rows: Offsets) {
+  const partitions = rows.flatMap(it => it.partitions)
+  return {
+    byPartition: groupedBy(partitions, it => it.partition),
+    /** When a commit last advanced an offset of the topic. */
+    lastAdvanceMs: rows.reduce((last, it) => Math.max(last, it.counts.steps.lastMs), 0),
+  }
+}
+
+/** The indexes are cached for each list of rows, because they are needed for every partition. */
+const indexCommits = oncePer((rows: Offsets) => {
+  const byTopic = groupedBy(rows, it => it.topic)
+  return new Map([...byTopic].map(([topic, topicRows]) => [topic, indexTopicCommits(topicRows)]))
+})
+
+const indexProduced = oncePer((rows: ClientActivity['produced']) => {
+  const partitions = rows.flatMap(it => it.sample.partitions)
+  return groupedBy(partitions, it => it.partition)
+})

@@ -6,7 +6,7 @@ import { isShareGroup, memberName } from '../../../shared/wording/member-name.ts
 import type { GroupDetail, GroupMember } from '../../../contract/views/groups.ts'
 import type { HeldPartition } from '../../../contract/views/transactions.ts'
 import { oncePer } from '../../../base/once.ts'
-import { averageRates, earlierRebalances } from './earlier-history.ts'
+import { computeAverageRates, listEarlierRebalances } from './earlier-history.ts'
 import type { GroupInput, Rebalance } from './group-input.ts'
 import type { TrendVerdict } from './lag-trend.ts'
 import { indexByPartition } from './partition-index.ts'
@@ -24,7 +24,7 @@ export interface GroupContext extends GroupInput {
   readonly nowMs: number
   readonly partitions: readonly PartitionState[]
   readonly members: readonly MemberContext[]
-  /** The partitions of no single member, with their commit interval: all of them in a share group, or in a group without members. */
+  /** The partitions that no member owns, with their commit interval. In a share group or an empty group, that is all of them. */
   readonly unassigned: Committer
   /** Whether the brokers see a consumer that uses the group's offsets without being a member. */
   readonly hasStandaloneConsumer: boolean
@@ -36,7 +36,7 @@ export interface GroupContext extends GroupInput {
 }
 
 /** Includes the lag's trend. Every sentence about the trend uses this one, so that none contradicts the trend arrow in the UI. */
-export interface JudgedContext extends GroupContext, TrendVerdict {}
+export interface ContextWithTrend extends GroupContext, TrendVerdict {}
 
 export interface MemberContext extends Committer {
   readonly member: GroupMember
@@ -47,35 +47,41 @@ export interface MemberContext extends Committer {
 /** Until a group has been sampled for this long, its rates come from the client activity. */
 const ratesKnownAfterMs = 5_000
 
-const indexHeld = oncePer((held: readonly HeldPartition[]) => indexByPartition(held))
+const indexOpenTransactions = oncePer((held: readonly HeldPartition[]) => indexByPartition(held))
 
 export function buildGroupContext(rawInput: GroupInput): GroupContext {
   const { detail, clientActivity } = rawInput
   const name = detail.summary.group
-  const progress = rawInput.progress ?? buildProgress(rawInput.earlier === undefined ? [detail] : [rawInput.earlier, detail])
+  const progress = rawInput.progress ?? buildProgress(rawInput)
+  const input = { ...rawInput, rebalances: listAllRebalances(rawInput, progress) }
+
   const activityIndex = clientActivity && getActivityIndex(clientActivity)
   const activityByMember = new Map(detail.members.map(it => [it.memberId, activityIndex?.member(name, it.memberId)]))
-  const input = { ...rawInput, rebalances: listAllRebalances(rawInput, progress) }
-  const findHeld = indexHeld(rawInput.held ?? [])
-  const partitions = detail.partitions.map(it =>
-    buildPartitionState(it, input, progress, activityByMember.get(it.memberId ?? ''), findHeld),
-  )
-  const standalone = detail.members.length === 0 ? activityIndex?.standalone(detail.summary) : undefined
+  const standaloneConsumer = detail.members.length === 0 ? activityIndex?.standalone(detail.summary) : undefined
+
+  const findOpenTransactions = indexOpenTransactions(rawInput.held ?? [])
+  const partitions = detail.partitions.map(partition => {
+    const ownerActivity = activityByMember.get(partition.memberId ?? '')
+    return buildPartitionState(partition, input, progress, ownerActivity, findOpenTransactions)
+  })
+
   const partitionsByMember = groupedBy(partitions, it => it.memberId)
+  const members = detail.members.map((member): MemberContext => {
+    const activity = activityByMember.get(member.memberId)
+    const committer = buildCommitter(partitionsByMember.get(member.memberId) ?? [], activity, input)
+    return { ...committer, member, name: memberName(detail.members, member.memberId), activity }
+  })
+  const unassignedPartitions = partitionsByMember.get(null) ?? []
+
   return {
     ...input,
     progress,
     name,
     nowMs: detail.asOfMs,
     partitions,
-    members: detail.members.map(member => ({
-      ...buildCommitter(partitionsByMember.get(member.memberId) ?? [], activityByMember.get(member.memberId), input),
-      member,
-      name: memberName(detail.members, member.memberId),
-      activity: activityByMember.get(member.memberId),
-    })),
-    unassigned: buildCommitter(partitionsByMember.get(null) ?? [], standalone, input),
-    hasStandaloneConsumer: standalone !== undefined,
+    members,
+    unassigned: buildCommitter(unassignedPartitions, standaloneConsumer, input),
+    hasStandaloneConsumer: standaloneConsumer !== undefined,
     waitingRecords: sumWaitingRecords(partitions),
     ...chooseRates(input, progress),
   }
@@ -86,45 +92,54 @@ function listAllRebalances({ detail, clientActivity, rebalances = [] }: GroupInp
   if (!clientActivity) return [...rebalances]
   const historyStartMs = Math.min(progress.startedMs ?? 0, rebalances[0]?.atMs ?? Number.POSITIVE_INFINITY)
   const findClientId = getActivityIndex(clientActivity).clientId
-  return [...earlierRebalances(detail.summary.group, clientActivity, historyStartMs, findClientId), ...rebalances]
+  return [...listEarlierRebalances(detail.summary.group, clientActivity, historyStartMs, findClientId), ...rebalances]
 }
 
-function buildProgress(details: readonly GroupDetail[]): GroupProgress {
+/** For callers that keep no history, and pass only one or two samples. */
+function buildProgress({ earlier, detail }: GroupInput): GroupProgress {
   const progress = new GroupProgress()
-  for (const detail of details) progress.add(toOffsetSample(detail))
+  if (earlier !== undefined) progress.add(toOffsetSample(earlier))
+  progress.add(toOffsetSample(detail))
   return progress
 }
 
 export function toOffsetSample({ asOfMs: atMs, summary, partitions }: GroupDetail): OffsetSample {
   const committed = partitions
     .filter(it => it.committed !== null)
-    .map(it => ({ topic: it.topic, partition: it.partition, offset: it.committed ?? 0, lag: it.lag && clampLag(it) }))
+    .map(it => ({
+      topic: it.topic,
+      partition: it.partition,
+      offset: it.committed ?? 0,
+      lag: it.lag === null ? null : clampLag(it),
+    }))
   return { atMs, state: summary.state, coordinatorId: summary.coordinatorId, partitions: committed }
 }
 
-/**
- * Chooses the best source for each rate:
- * - Right after sampling has begun, both are the averages from the client activity.
- * - The produce rate is the sampler's, which notices the end of a burst sooner than the rate from commit to commit.
- * - The consume rate is measured from commit to commit. A share group uses the sampler's, because it consumes past its start offset.
- */
+/** Chooses the best source for each rate. Right after sampling has begun, only the client activity covers enough time. */
 function chooseRates(
   { detail, clientActivity }: GroupInput,
   progress: GroupProgress,
 ): Pick<GroupContext, 'consumeRate' | 'produceRate'> {
-  const { summary } = detail
-  const roundRate = (rate: number | null) => (rate === null ? null : Math.max(0, Math.round(rate * 10) / 10))
-  const { committedPerSecond = null, lagGrowthPerSecond } = summary
-  const sampledProduceRate =
-    committedPerSecond === null || lagGrowthPerSecond === null ? null : committedPerSecond + lagGrowthPerSecond
-  const isJustSampled = detail.asOfMs - (progress.startedMs ?? 0) < ratesKnownAfterMs
-  const averagesSinceStart = isJustSampled && clientActivity ? averageRates(detail, clientActivity) : undefined
-  if (averagesSinceStart !== undefined)
-    return { consumeRate: roundRate(averagesSinceStart.consumed), produceRate: roundRate(averagesSinceStart.produced) }
+  const hasSamplingJustBegun = detail.asOfMs - (progress.startedMs ?? 0) < ratesKnownAfterMs
+  const averages = hasSamplingJustBegun && clientActivity ? computeAverageRates(detail, clientActivity) : undefined
+  if (averages !== undefined) return { consumeRate: roundRate(averages.consumed), produceRate: roundRate(averages.produced) }
   const commitToCommit = progress.rates()
-  const consumeRate = isShareGroup(summary) ? (committedPerSecond ?? commitToCommit?.consumed) : commitToCommit?.consumed
   return {
-    consumeRate: roundRate(consumeRate ?? null),
-    produceRate: roundRate(sampledProduceRate ?? commitToCommit?.produced ?? null),
+    consumeRate: roundRate(chooseConsumeRate(detail.summary, commitToCommit?.consumed ?? null)),
+    produceRate: roundRate(chooseProduceRate(detail.summary, commitToCommit?.produced ?? null)),
   }
 }
+
+/** A share group's commits are the moves of its start offset, and it consumes beyond that. So the sampler's rate is better for it. */
+function chooseConsumeRate(summary: GroupDetail['summary'], commitToCommitRate: number | null): number | null {
+  return isShareGroup(summary) ? (summary.committedPerSecond ?? commitToCommitRate) : commitToCommitRate
+}
+
+/** Prefers the sampler's rates, which show the end of a burst sooner. Each produced record is either committed or adds to the lag. */
+function chooseProduceRate(summary: GroupDetail['summary'], commitToCommitRate: number | null): number | null {
+  const { committedPerSecond = null, lagGrowthPerSecond } = summary
+  if (committedPerSecond === null || lagGrowthPerSecond === null) return commitToCommitRate
+  return committedPerSecond + lagGrowthPerSecond
+}
+
+const roundRate = (rate: number | null): number | null => (rate === null ? null : Math.max(0, Math.round(rate * 10) / 10))

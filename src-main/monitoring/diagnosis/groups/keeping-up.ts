@@ -9,6 +9,7 @@ import type { GroupContext } from './group-context.ts'
 import type { Committer } from './commit-interval.ts'
 import { describeLag, formatRecordRate } from './group-draft.ts'
 import { describeUnknownLag, explainEmptyLag, hasUnknownLag } from './lag-text.ts'
+import { findLongestStallMs } from './partition-state.ts'
 import { fewRecords } from './progress.ts'
 import { minStallThresholdMs } from './stalled-partitions.ts'
 
@@ -61,13 +62,10 @@ function commitsOnTime({ partitions, commitIntervalMs }: Committer): boolean {
   })
 }
 
-const findLongestStallMs = ({ partitions }: GroupContext): number =>
-  partitions.reduce((most, it) => Math.max(most, it.stalledMs), 0)
-
 /** Only a few records, or a few seconds of traffic, are waiting, and none for long. */
 function isLagSmall(context: GroupContext): boolean {
   const normalLag = Math.max(fewRecords, (context.produceRate ?? 0) * normalLagSeconds)
-  return context.waitingRecords <= normalLag && findLongestStallMs(context) < minStallThresholdMs
+  return context.waitingRecords <= normalLag && findLongestStallMs(context.partitions) < minStallThresholdMs
 }
 
 /** No more records are waiting than arrive between two commits. */
@@ -81,7 +79,7 @@ function fitsCommitInterval(
 
 /** Any number of records may be waiting for a commit that is rare but regular, for example after a burst. */
 const isBetweenRareCommits = (context: GroupContext, { isRare, usualIntervalMs }: CommitSchedule): boolean =>
-  isRare && findLongestStallMs(context) <= 2 * usualIntervalMs
+  isRare && findLongestStallMs(context.partitions) <= 2 * usualIntervalMs
 
 /** Explains a lag that is due to rare commits. Empty for any other lag. */
 function describeRareCommits({ detail, waitingRecords }: GroupContext, { isRare, lastIntervalMs }: CommitSchedule): string {
@@ -101,9 +99,11 @@ function describeConsumption(context: GroupContext): string {
 function judgeTransactionWait(context: GroupContext): Verdict | undefined {
   const { partitions } = context
   const transaction = partitions.find(it => it.openTransaction !== undefined)?.openTransaction
-  if (transaction === undefined || partitions.some(it => it.openTransaction === undefined && it.waitingRecords > fewRecords))
-    return undefined
+  if (transaction === undefined) return undefined
+  const hasOtherLag = partitions.some(it => it.openTransaction === undefined && it.waitingRecords > fewRecords)
+  if (hasOtherLag) return undefined
   if (hasUnknownLag(partitions)) return describePartlyUnknownLag(context)
+  // Without a transactional id, nothing shows that a producer is going to end the transaction.
   return transaction.transactionalId === null
     ? plainVerdict('info', 'The group is waiting for an open transaction.', `Its lag is ${describeLag(context)}.`)
     : plainVerdict(

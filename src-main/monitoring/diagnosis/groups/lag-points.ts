@@ -1,5 +1,5 @@
 // Prepares the samples of a group's total lag for the analysis of its trend, and measures their basic properties.
-// Lag forms a sawtooth: it rises as records arrive, and falls with each commit. A cycle is the time from one fall to the next.
+// Lag forms a sawtooth: it rises as records arrive, and falls with each commit.
 // Example: the lags 10, 20, 5 at intervals of 1 s become points with the changes 0, +10 and -15. The last one shows a commit.
 import type { LagSample } from '../../../contract/views/groups.ts'
 
@@ -25,7 +25,7 @@ export const commitIntervalMaxMs = 330_000
 export const assumedCommitIntervalMs = 65_000
 /** Most clients commit every 5 s, so samples that are closer than this show each commit. */
 const denseStepMaxMs = 4_000
-/** Even in a large cluster, a group is sampled more often than this. */
+/** Only a pause of over 30 minutes can be a gap in sampling. Even in a large cluster, a group is sampled more often. */
 const gapMinMs = 1_800_000
 
 /**
@@ -33,24 +33,28 @@ const gapMinMs = 1_800_000
  * partitions that they lack may have the opposite trend.
  */
 export function toLagPoints(totals: readonly LagTotal[]): LagPoint[] {
-  let points: { -readonly [Field in keyof LagPoint]: LagPoint[Field] }[] = []
+  let points: LagPoint[] = []
   for (const total of totals) {
     const { atMs, lag } = total
     if (lag.kind !== 'exact') continue
-    const previousPoint = points.at(-1)
-    const sincePreviousMs = atMs - (previousPoint?.atMs ?? atMs)
-    const startsAnew =
-      previousPoint === undefined ||
-      sincePreviousMs < 0 ||
-      sincePreviousMs > Math.max(gapMinMs, 3 * previousPoint.sincePreviousMs)
-    if (startsAnew) {
+    const previous = points.at(-1)
+    if (previous === undefined || isGapAfter(previous, atMs)) {
       points = [{ atMs, records: lag.records, lagDelta: 0, sincePreviousMs: Number.POSITIVE_INFINITY, total }]
-    } else if (sincePreviousMs > 0) {
-      if (points.length === 1) previousPoint.sincePreviousMs = sincePreviousMs
-      points.push({ atMs, records: lag.records, lagDelta: lag.records - previousPoint.records, sincePreviousMs, total })
+      continue
     }
+    const sincePreviousMs = atMs - previous.atMs
+    if (sincePreviousMs === 0) continue
+    // The first point has no predecessor, so it borrows the interval of the second.
+    if (points.length === 1) points[0] = { ...previous, sincePreviousMs }
+    points.push({ atMs, records: lag.records, lagDelta: lag.records - previous.records, sincePreviousMs, total })
   }
   return points
+}
+
+/** Whether the clock has gone back, or the next sample is far later than usual. */
+function isGapAfter(point: LagPoint, nextAtMs: number): boolean {
+  const intervalMs = nextAtMs - point.atMs
+  return intervalMs < 0 || intervalMs > Math.max(gapMinMs, 3 * point.sincePreviousMs)
 }
 
 export const computeSpanMs = (points: readonly LagPoint[]): number => (points.at(-1)?.atMs ?? 0) - (points[0]?.atMs ?? 0)
@@ -59,15 +63,17 @@ export const computeSlope = (from: LagPoint, to: LagPoint): number =>
   ((to.records - from.records) * 1_000) / (to.atMs - from.atMs)
 
 /** Returns the longest time for which the group had a lag before it fell. With periodic commits, that is their interval. */
-export function estimateCycleMs(points: readonly LagPoint[]): number {
+export function estimateCommitIntervalMs(points: readonly LagPoint[]): number {
   const fallCount = points.filter(it => it.lagDelta < 0).length
-  let cycleMs = 0
-  let cycleStartMs = points[0]?.atMs ?? 0
+  let longestRiseMs = 0
+  let riseStartMs = points[0]?.atMs ?? 0
   for (const { atMs, records, lagDelta } of points) {
-    if (lagDelta < 0) cycleMs = Math.max(cycleMs, atMs - cycleStartMs)
-    if (lagDelta < 0 || records === 0) cycleStartMs = atMs
+    const hasFallen = lagDelta < 0
+    if (hasFallen) longestRiseMs = Math.max(longestRiseMs, atMs - riseStartMs)
+    if (hasFallen || records === 0) riseStartMs = atMs
   }
-  const estimateMs = fallCount < 2 ? Math.max(cycleMs, assumedCommitIntervalMs) : cycleMs
+  const hasSeenWholeInterval = fallCount >= 2
+  const estimateMs = hasSeenWholeInterval ? longestRiseMs : Math.max(longestRiseMs, assumedCommitIntervalMs)
   return Math.min(estimateMs, commitIntervalMaxMs)
 }
 
@@ -90,20 +96,20 @@ export function averageCommitRate(points: readonly LagPoint[]): number {
 export const estimateHiddenAmplitude = (commitRate: number, samplingIntervalMs: number): number =>
   samplingIntervalMs < denseStepMaxMs ? 0 : (commitRate * Math.min(samplingIntervalMs, commitIntervalMaxMs)) / 1_000
 
-/** Returns the lowest point of each block of time that has samples, oldest first. The last block ends at the last point. */
-export function findTroughs(points: readonly LagPoint[], blockMs: number): LagPoint[] {
+/**
+ * Divides the time into blocks of equal length, counting back from the last point, and returns the point with the lowest lag in
+ * each, oldest first. An incomplete oldest block is left out, because it may not include a commit.
+ */
+export function findLowestPerBlock(points: readonly LagPoint[], blockMs: number): LagPoint[] {
   const endMs = points.at(-1)?.atMs ?? 0
-  // An incomplete first block may lack its trough.
-  const blockCount = Math.floor(computeSpanMs(points) / blockMs)
-  const troughs: LagPoint[] = []
-  let currentBlock = blockCount
+  const completeBlockCount = Math.floor(computeSpanMs(points) / blockMs)
+  const lowestByBlock = new Map<number, LagPoint>()
   for (const point of points) {
-    // Blocks are numbered backwards from the last point.
-    const block = Math.max(0, Math.ceil((endMs - point.atMs) / blockMs) - 1)
-    if (block >= blockCount) continue
-    if (block !== currentBlock) troughs.push(point)
-    else if (point.records <= (troughs.at(-1) as LagPoint).records) troughs[troughs.length - 1] = point
-    currentBlock = block
+    // The newest block is number 1, and includes the last point itself.
+    const block = Math.max(1, Math.ceil((endMs - point.atMs) / blockMs))
+    if (block > completeBlockCount) continue
+    const lowest = lowestByBlock.get(block)
+    if (lowest === undefined || point.records <= lowest.records) lowestByBlock.set(block, point)
   }
-  return troughs
+  return [...lowestByBlock.values()]
 }

@@ -13,16 +13,17 @@ export const hasUnknownLag = (partitions: readonly PartitionState[]): boolean =>
 export function describeUnknownLag(partitions: readonly PartitionState[]): string {
   const unknownPartitions = partitions.filter(isLagUnknown)
   const names = formatList(unknownPartitions.map(it => it.name))
-  if (unknownPartitions.some(it => it.committed !== null || it.endOffset === null)) return `The lag of ${names} is unknown.`
+  const lacksOnlyCommits = unknownPartitions.every(it => it.committed === null && it.endOffset !== null)
+  if (!lacksOnlyCommits) return `The lag of ${names} is unknown.`
   const records = unknownPartitions.reduce((sum, it) => sum + (it.endOffset ?? 0) - (it.startOffset ?? 0), 0)
   return `The lag of ${names} is unknown: ${countWithVerb(records, 'record', 'has', 'have')} no committed offset.`
 }
 
-/** Explains a lag that remains although no record is waiting. */
-export const explainEmptyLag = ({ partitions, waitingRecords }: GroupContext): string | false =>
-  waitingRecords === 0 &&
-  partitions.some(it => (it.lag ?? 0) > 0) &&
-  'Its lag consists of transaction markers or aborted records.'
+/** Explains a lag that remains although no record is waiting. Undefined for any other lag. */
+export function explainEmptyLag({ partitions, waitingRecords }: GroupContext): string | undefined {
+  const hasLagWithoutRecords = waitingRecords === 0 && partitions.some(it => (it.lag ?? 0) > 0)
+  return hasLagWithoutRecords ? 'Its lag consists of transaction markers or aborted records.' : undefined
+}
 
 export function describeBacklog(context: GroupContext): string {
   const { detail, partitions, waitingRecords } = context

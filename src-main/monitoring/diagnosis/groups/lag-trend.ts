@@ -1,8 +1,6 @@
-// Names the trend of a group's lag: caught-up, keeping-up, growing, shrinking, steady or unknown. `totals` are the samples of the
-// group's total lag, oldest first. `lagMs` is the age of the oldest unconsumed record.
+// Names the trend of a group's lag, from the samples of its total lag: caught-up, keeping-up, growing, shrinking, steady or unknown.
 // Example: a lag of 400 records that are at most 3 s old is `keeping-up`, because they are only awaiting the next commit. If they
 // are a minute old and each commit leaves more lag than the previous one, it is `growing`.
-import { oncePer } from '../../../base/once.ts'
 import { secondsToCatchUp, type LagTrend } from '../../../contract/lag.ts'
 import type { GroupDiagnosis } from '../../../contract/views/findings.ts'
 import type { GroupSummary, ListedGroup } from '../../../contract/views/groups.ts'
@@ -37,29 +35,35 @@ type CurrentLag = Pick<GroupSummary, 'lag' | 'lagMs'>
 
 const unknownTrend: TrendVerdict = { trend: 'unknown', trendPerSecond: null }
 
+/** Whether even the oldest unconsumed record is young. */
 export const isAwaitingCommit = ({ lagMs }: Pick<GroupSummary, 'lagMs'>): boolean => lagMs !== null && lagMs < normalLagMs
 
 export const isClearlyFaster = (rate: number, other: number): boolean => rate > other * sameRateFactor
 
-/**
- * A lag that is only a lower bound has no trend, because the missing partitions may have the opposite one. `change` is the growth of
- * the lag in records per second, or null if it cannot be measured.
- */
+/** `totals` are the samples of the group's total lag, oldest first. */
 export function judgeTrend(group: CurrentLag, totals: readonly LagTotal[], clues: TrendClues = {}): TrendVerdict {
+  // A lag that is only a lower bound has no trend, because the missing partitions may have the opposite one.
   if (group.lag.kind !== 'exact') return unknownTrend
   if (group.lag.records === 0) return { trend: 'caught-up', trendPerSecond: 0 }
   const points = toLagPoints(totals)
-  if (clues.isKeepingUp === true || isAwaitingCommit(group)) {
-    const change = growsThroughout(points) ? (measureLagChange(points) ?? 0) : 0
-    return change > 0 ? { trend: 'growing', trendPerSecond: change } : { trend: 'keeping-up', trendPerSecond: 0 }
-  }
-  const isTooEarlyToTell = clues.hasStopped !== true && totals.length > 0 && mayCommitSoon(points)
+  if (clues.isKeepingUp === true || isAwaitingCommit(group)) return judgeNormalLag(points)
+
+  const hasSamples = totals.length > 0
+  const isTooEarlyToTell = clues.hasStopped !== true && hasSamples && mayCommitSoon(points)
   if (isTooEarlyToTell) return unknownTrend
+
   // Rates are imprecise, so they are used only if there are no samples, or if the group is consuming nothing at all.
-  const canUseRates = totals.length === 0 || (clues.hasStopped === true && clues.consumeRate === 0)
-  const change = measureLagChange(points) ?? (canUseRates ? compareRates(clues) : null)
-  if (change === null) return unknownTrend
-  return { trend: nameTrend(change), trendPerSecond: change }
+  const consumesNothing = clues.hasStopped === true && clues.consumeRate === 0
+  const canUseRates = !hasSamples || consumesNothing
+  const growthPerSecond = measureLagChange(points) ?? (canUseRates ? compareRates(clues) : null)
+  return growthPerSecond === null ? unknownTrend : { trend: nameTrend(growthPerSecond), trendPerSecond: growthPerSecond }
+}
+
+/** A lag that is only awaiting the next commit counts as keeping up, unless it has been creeping up during all samples. */
+function judgeNormalLag(points: readonly LagPoint[]): TrendVerdict {
+  const growthPerSecond = growsThroughout(points) ? measureLagChange(points) : null
+  const isGrowing = growthPerSecond !== null && growthPerSecond > 0
+  return isGrowing ? { trend: 'growing', trendPerSecond: growthPerSecond } : { trend: 'keeping-up', trendPerSecond: 0 }
 }
 
 function nameTrend(perSecond: number): LagTrend {
@@ -110,18 +114,20 @@ type TotalsSource = Pick<GroupLagTracker, 'jumps' | 'latest' | 'listTotals'>
 /** Returns the totals since the group's offsets were last reset, because a reset would pass for a commit or a burst. */
 export function listTrendTotals(tracker: TotalsSource | undefined): readonly LagTotal[] {
   const totals = tracker?.listTotals() ?? []
-  const resetMs = tracker?.jumps.findLast(it => it.cause !== 'deletion')?.toMs
+  // The offsets also jump when records are deleted, but that is no reset.
+  const lastReset = tracker?.jumps.findLast(it => it.cause !== 'deletion')
+  const resetMs = lastReset?.toMs
   if (resetMs === undefined) return totals
   const lastIndexBeforeReset = totals.findLastIndex(it => it.atMs < resetMs)
-  // A reset that is later than all totals was made before the clock went back, so it is ignored.
+  // A reset that is later than all totals is ignored: the system clock has been set back since it was made.
   const isResetWithinTotals = lastIndexBeforeReset !== -1 && lastIndexBeforeReset !== totals.length - 1
   return isResetWithinTotals ? totals.slice(lastIndexBeforeReset + 1) : totals
 }
 
 type ListedTrend = Pick<ListedGroup, 'trend' | 'trendPerSecond' | 'secondsToCatchUp'>
 
-/** Returns the mutable cache entry of a sample. Thousands of groups are listed every few seconds, but most are sampled less often. */
-const getCachedVerdict = oncePer((_sample: LagTotal): { verdict?: TrendVerdict } => ({}))
+/** A cache, because thousands of groups are listed every few seconds, but most are sampled less often. */
+const verdictsBySample = new WeakMap<LagTotal, TrendVerdict>()
 
 /** The trend for the list of groups: that of the group's diagnosis, or else that of its latest sample. */
 export function toListedTrend(
@@ -136,7 +142,7 @@ export function toListedTrend(
 export function judgeLatestSample(tracker: TotalsSource | undefined): TrendVerdict {
   const latest = tracker?.latest
   if (latest === undefined) return unknownTrend
-  const cache = getCachedVerdict(latest)
-  cache.verdict ??= judgeTrend(latest, listTrendTotals(tracker))
-  return cache.verdict
+  const verdict = verdictsBySample.get(latest) ?? judgeTrend(latest, listTrendTotals(tracker))
+  verdictsBySample.set(latest, verdict)
+  return verdict
 }

@@ -3,7 +3,7 @@
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
 import { isNotReady, isRebalancing } from './progress.ts'
 import type { PartitionState } from './partition-state.ts'
-import type { GroupContext, JudgedContext } from './group-context.ts'
+import type { GroupContext, ContextWithTrend } from './group-context.ts'
 import { overdueAfterMs, overdueForIntervalMs, minStallThresholdMs } from './stalled-partitions.ts'
 import type { Draft } from '../finding.ts'
 import { nameOrCount, distinct } from '../wording.ts'
@@ -43,30 +43,34 @@ const isCommitOverdue = ({ partitions, unassigned }: GroupContext): boolean =>
 export function mayBeBetweenCommits(context: GroupContext): boolean {
   const { clientActivity, detail, progress } = context
   const mayBeStandalone = hasNeverHadMembers(context) || progress.commits > 0
-  return clientActivity === undefined && mayBeStandalone && !isShareGroup(detail.summary) && !isCommitOverdue(context)
+  const areClientsUnobserved = clientActivity === undefined
+  return areClientsUnobserved && mayBeStandalone && !isShareGroup(detail.summary) && !isCommitOverdue(context)
 }
 
 /** Clusters are full of abandoned groups, so a group is only reported if its topics still receive records. */
-export function checkStopped(context: JudgedContext): Draft[] {
+export function checkStopped(context: ContextWithTrend): Draft[] {
   const { partitions, members, unassigned } = context
+  if (members.length > 0 || commitsWithoutMembers(context) || mayBeBetweenCommits(context)) return []
   // A group that never had a member may belong to an application that commits rarely.
   const limitMs = hasNeverHadMembers(context) ? overdueAfterMs(unassigned) : minStallThresholdMs
-  if (members.length > 0 || commitsWithoutMembers(context) || mayBeBetweenCommits(context)) return []
   const stalled = partitions.filter(it => it.stalledMs >= limitMs)
-  if (!isProducedTo(context, stalled)) return []
-  const isArriving = context.trend === 'growing' || context.produceRate !== 0
-  return [
-    groupDraft(context, {
-      id: 'group-stopped',
-      level: 'hint',
-      role: 'symptom',
-      sentence: `${context.name} ${context.hasStandaloneConsumer ? 'has stopped committing' : 'has no consumers'}, but records ${isArriving ? 'keep arriving' : 'have arrived recently'}.`,
-      evidence: describeBacklog(context),
-      cure: context.hasStandaloneConsumer
-        ? 'Its consumer is still connected. Check whether the job is blocked, or its checkpoints are failing.'
-        : 'Start its consumers, or delete the group if it is no longer needed.',
-    }),
-  ]
+  return isProducedTo(context, stalled) ? [describeStopped(context)] : []
+}
+
+function describeStopped(context: ContextWithTrend): Draft {
+  const { hasStandaloneConsumer, name, produceRate, trend } = context
+  const consumerText = hasStandaloneConsumer ? 'has stopped committing' : 'has no consumers'
+  const areRecordsArriving = trend === 'growing' || produceRate !== 0
+  return groupDraft(context, {
+    id: 'group-stopped',
+    level: 'hint',
+    role: 'symptom',
+    sentence: `${name} ${consumerText}, but records ${areRecordsArriving ? 'keep arriving' : 'have arrived recently'}.`,
+    evidence: describeBacklog(context),
+    cure: hasStandaloneConsumer
+      ? 'Its consumer is still connected. Check whether the job is blocked, or its checkpoints are failing.'
+      : 'Start its consumers, or delete the group if it is no longer needed.',
+  })
 }
 
 /** The partitions of a share group that no member is assigned. */

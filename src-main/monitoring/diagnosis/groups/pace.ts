@@ -1,4 +1,7 @@
-// Words the verdict (the page's headline) of a group without findings, and reports a group that stays behind or is never ready.
+// Chooses the verdict (the page's headline) for a group without findings, such as "The group is catching up." A list of rules is
+// tried in order, and the first that applies wins.
+// Two of these states become findings if they last: a group that stays behind, and a streams group that is never ready. Their
+// checks are at the end of the file.
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
 import { formatSlowRate, plural } from '../../../shared/text/numbers.ts'
 import type { Verdict } from '../../../contract/views/findings.ts'
@@ -6,17 +9,18 @@ import { secondsToCatchUp } from '../../../contract/lag.ts'
 import { commitJitterFactor, judgeKeepingUp, rareCommitIntervalMs } from './keeping-up.ts'
 import { commitsWithoutMembers, checkUnassigned, mayBeBetweenCommits } from './missing-consumers.ts'
 import { describeBacklog, describeUnknownLag, hasUnknownLag } from './lag-text.ts'
+import { findLastCommitMs, findLongestStallMs } from './partition-state.ts'
 import { isNotReady, isRebalancing } from './progress.ts'
-import type { JudgedContext, GroupContext } from './group-context.ts'
+import type { ContextWithTrend, GroupContext } from './group-context.ts'
 import { fetchStatus, minStallThresholdMs } from './stalled-partitions.ts'
 import { type Draft, plainVerdict } from '../finding.ts'
 import { asSentence, formatSeconds, joinSentences } from '../wording.ts'
 import { describeLag, groupDraft, formatWaiting, formatRecordRate } from './group-draft.ts'
 import { explainSlowness } from './slowness.ts'
 
-type Rule = (context: JudgedContext) => Verdict | undefined
+type Rule = (context: ContextWithTrend) => Verdict | undefined
 
-/** Each rule returns a verdict, or undefined if it doesn't apply. The first verdict is used. */
+/** Each rule returns a verdict, or undefined if it doesn't apply. */
 const rules: readonly Rule[] = [
   judgeNotReady,
   judgeUnreadableEndOffsets,
@@ -31,69 +35,26 @@ const rules: readonly Rule[] = [
 ]
 
 /** The verdict for a group without findings. */
-export function verdictWithoutFindings(context: JudgedContext): Verdict {
+export function verdictWithoutFindings(context: ContextWithTrend): Verdict {
   for (const rule of rules) {
     const verdict = rule(context)
     if (verdict !== undefined) return verdict
   }
   const slowness = explainSlowness(context)
   if (slowness !== undefined) return plainVerdict('info', slowness.sentence, slowness.evidence)
-  return plainVerdict('info', `The lag is ${describeLag(context)}.`, explainMissingPace(context))
+  return plainVerdict('info', `The lag is ${describeLag(context)}.`, explainUnknownTrend(context))
 }
 
-function explainMissingPace({ consumeRate, partitions, trend }: JudgedContext): string {
+function explainUnknownTrend({ consumeRate, partitions, trend }: ContextWithTrend): string {
   if (hasUnknownLag(partitions)) return describeUnknownLag(partitions)
   if (consumeRate === null) return 'The consume rate is not known yet.'
   return trend === 'keeping-up' ? 'These records have only just arrived.' : 'Its trend is not known yet.'
-}
-
-/** Only reports a group that has been lagging for a while, since every group lags after a burst. */
-export function checkLag(context: JudgedContext): Draft[] {
-  const sinceMs = context.partitions.reduce((first, it) => Math.min(first, it.progress?.backlogSinceMs ?? first), context.nowMs)
-  if (context.nowMs - sinceMs < minStallThresholdMs) return []
-  if (judgeNoConsumers(context) !== undefined || judgeKeepingUpWithTrend(context) !== undefined) return []
-  const slowness = explainSlowness(context)
-  if (slowness === undefined) return []
-  return [
-    groupDraft(context, {
-      id: 'group-behind',
-      role: 'symptom',
-      level: 'risk',
-      harmless: 'This is harmless during a temporary peak.',
-      sinceMs,
-      ...slowness,
-    }),
-  ]
 }
 
 const notReadyReason = 'It gets no tasks while a source topic or an internal topic is missing, or partition counts do not match.'
 
 function judgeNotReady({ detail }: GroupContext): Verdict | undefined {
   return isNotReady(detail.summary.state) ? plainVerdict('info', 'The group is not ready.', notReadyReason) : undefined
-}
-
-/**
- * Reports a streams group that stays in the state NotReady. Only its members are told why. If the brokers observe their requests,
- * a finding about that cause replaces this one.
- */
-export function checkNotReady(context: GroupContext): Draft[] {
-  const { detail, name, nowMs, progress } = context
-  const waitedMs = nowMs - progress.settledSinceMs
-  // The wait is measured in the samples, which may be older or newer than the description. It counts only if they agree.
-  const isNotReadyInBoth = isNotReady(detail.summary.state) && isNotReady(progress.state ?? '')
-  if (!isNotReadyInBoth || waitedMs < minStallThresholdMs) return []
-  return [
-    groupDraft(context, {
-      id: 'group-not-ready',
-      role: 'symptom',
-      level: 'risk',
-      harmless: 'This is harmless if its topics are about to be created.',
-      sentence: `${name} has not been ready for ${formatSeconds(waitedMs)}.`,
-      evidence: notReadyReason,
-      cure: "Look for missing topics in the group's Topology tab. The application's log has the exact cause.",
-      sinceMs: progress.settledSinceMs,
-    }),
-  ]
 }
 
 function judgeUnreadableEndOffsets({ partitions }: GroupContext): Verdict | undefined {
@@ -108,15 +69,15 @@ const consumingProtocolTypes = ['', 'consumer', 'streams']
 
 function judgeNoOffsets({ detail: { summary }, partitions, members }: GroupContext): Verdict | undefined {
   if (hasCommittedOffsets(partitions)) return undefined
-  const connectedText =
-    members.length === 0 ? '' : `${plural(members.length, 'member')} ${members.length === 1 ? 'is' : 'are'} connected`
-  const connectedSentence = connectedText && `${connectedText}.`
+  const hasMembers = members.length > 0
+  const connectedText = `${plural(members.length, 'member')} ${members.length === 1 ? 'is' : 'are'} connected`
+  const connectedSentence = hasMembers ? `${connectedText}.` : ''
   if (isShareGroup(summary)) return plainVerdict('muted', 'The share group has no offsets yet.', connectedSentence)
   if (!consumingProtocolTypes.includes(summary.protocolType))
     return describeNonConsumerGroup(summary.protocolType, connectedSentence)
   if (partitions.length > 0 && partitions.every(it => it.endOffset === null))
     return plainVerdict('muted', 'The lag is unknown.', 'Its topics could not be read. This user may lack Describe on them.')
-  return plainVerdict('muted', 'No offset has been committed yet.', connectedText && `${connectedText}, and the lag is unknown.`)
+  return plainVerdict('muted', 'No offset has been committed yet.', hasMembers ? `${connectedText}, and the lag is unknown.` : '')
 }
 
 function describeNonConsumerGroup(protocolType: string, connectedSentence: string): Verdict {
@@ -127,10 +88,10 @@ function describeNonConsumerGroup(protocolType: string, connectedSentence: strin
 
 function judgeNoConsumers(context: GroupContext): Verdict | undefined {
   if (context.members.length > 0 || context.hasStandaloneConsumer || commitsWithoutMembers(context)) return undefined
-  // Only a second commit can tell a reset from an application that commits without joining.
-  const lastCommitMs = context.partitions.reduce((last, it) => Math.max(last, it.progress?.lastCommitMs ?? 0), 0)
   const backlog = describeBacklog(context)
-  if (context.nowMs - lastCommitMs < minStallThresholdMs && !isShareGroup(context.detail.summary))
+  // One commit may be an offset reset, or an application that commits without joining. Only a second one would tell.
+  const hasJustCommitted = context.nowMs - findLastCommitMs(context.partitions) < minStallThresholdMs
+  if (hasJustCommitted && !isShareGroup(context.detail.summary))
     return plainVerdict('info', 'The group has no members, but its offsets have just changed.', backlog)
   const tone = context.waitingRecords === 0 ? 'muted' : 'info'
   return mayBeBetweenCommits(context)
@@ -139,7 +100,7 @@ function judgeNoConsumers(context: GroupContext): Verdict | undefined {
 }
 
 /** Withholds a good verdict if the lag is creeping up over the whole window, although each single commit looks fine. */
-function judgeKeepingUpWithTrend(context: JudgedContext): Verdict | undefined {
+function judgeKeepingUpWithTrend(context: ContextWithTrend): Verdict | undefined {
   const verdict = judgeKeepingUp(context)
   if (verdict?.tone !== 'good' || context.trend !== 'growing') return verdict
   const rate = formatSlowRate(context.trendPerSecond ?? 0)
@@ -179,14 +140,14 @@ function judgeStandaloneConsumer(context: GroupContext): Verdict | undefined {
   return plainVerdict('info', 'The group has no members, but its offsets are advancing.', rest)
 }
 
-/** A pause in commits that is too short for an alarm. */
+/** Mentions a pause in commits that is longer than usual, but too short for a finding. */
 function judgeCommitPause(context: GroupContext): Verdict | undefined {
   const { nowMs, partitions, members, produceRate } = context
-  const longestStallMs = partitions.reduce((most, it) => Math.max(most, it.stalledMs), 0)
-  const lastCommitMs = partitions.reduce((last, it) => Math.max(last, it.progress?.lastCommitMs ?? 0), 0)
-  const pauseMs = Math.min(longestStallMs, nowMs - lastCommitMs)
+  // Only the time in which records were waiting, and no partition was committed, counts as a pause.
+  const pauseMs = Math.min(findLongestStallMs(partitions), nowMs - findLastCommitMs(partitions))
   const commitIntervalMs = members.reduce((most, it) => Math.max(most, it.commitIntervalMs ?? 0), 0)
-  if (pauseMs < Math.max(rareCommitIntervalMs, commitJitterFactor * commitIntervalMs)) return undefined
+  const normalPauseMs = Math.max(rareCommitIntervalMs, commitJitterFactor * commitIntervalMs)
+  if (pauseMs < normalPauseMs) return undefined
   if (isShareGroup(context.detail.summary))
     return plainVerdict(
       'info',
@@ -211,7 +172,7 @@ function explainMissingCommits(context: GroupContext): string {
     : 'Either its members commit rarely, or they are blocked.'
 }
 
-function judgeCatchingUp(context: JudgedContext): Verdict | undefined {
+function judgeCatchingUp(context: ContextWithTrend): Verdict | undefined {
   const seconds = secondsToCatchUp(context.detail.summary.lag, context.trendPerSecond)
   if (context.trend !== 'shrinking' || seconds === null) return undefined
   return plainVerdict(
@@ -219,4 +180,49 @@ function judgeCatchingUp(context: JudgedContext): Verdict | undefined {
     'The group is catching up.',
     `Its lag of ${describeLag(context)} will be gone in about ${formatSeconds(seconds * 1_000)}.`,
   )
+}
+
+/** Only reports a group that has been lagging for a while, since every group lags after a burst. */
+export function checkLag(context: ContextWithTrend): Draft[] {
+  const { nowMs, partitions } = context
+  const backlogSinceMs = partitions.reduce((first, it) => Math.min(first, it.progress?.backlogSinceMs ?? nowMs), nowMs)
+  if (nowMs - backlogSinceMs < minStallThresholdMs) return []
+  const hasOtherExplanation = judgeNoConsumers(context) !== undefined || judgeKeepingUpWithTrend(context) !== undefined
+  if (hasOtherExplanation) return []
+  const slowness = explainSlowness(context)
+  if (slowness === undefined) return []
+  return [
+    groupDraft(context, {
+      id: 'group-behind',
+      role: 'symptom',
+      level: 'risk',
+      harmless: 'This is harmless during a temporary peak.',
+      sinceMs: backlogSinceMs,
+      ...slowness,
+    }),
+  ]
+}
+
+/**
+ * Reports a streams group that stays in the state NotReady. Only its members are told why. If the brokers observe their requests,
+ * a finding about that cause replaces this one.
+ */
+export function checkNotReady(context: GroupContext): Draft[] {
+  const { detail, name, nowMs, progress } = context
+  const waitedMs = nowMs - progress.inStateSinceMs
+  // The wait comes from the sampled history, which may be older or newer than the group's description. Both must show this state.
+  const isNotReadyInBoth = isNotReady(detail.summary.state) && isNotReady(progress.state ?? '')
+  if (!isNotReadyInBoth || waitedMs < minStallThresholdMs) return []
+  return [
+    groupDraft(context, {
+      id: 'group-not-ready',
+      role: 'symptom',
+      level: 'risk',
+      harmless: 'This is harmless if its topics are about to be created.',
+      sentence: `${name} has not been ready for ${formatSeconds(waitedMs)}.`,
+      evidence: notReadyReason,
+      cure: "Look for missing topics in the group's Topology tab. The application's log has the exact cause.",
+      sinceMs: progress.inStateSinceMs,
+    }),
+  ]
 }

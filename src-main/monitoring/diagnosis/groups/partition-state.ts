@@ -28,23 +28,19 @@ export function buildPartitionState(
   input: GroupInput,
   groupProgress: GroupProgress,
   activity: MemberActivity | undefined,
-  findHeld: PartitionIndex<HeldPartition>,
+  findOpenTransactions: PartitionIndex<HeldPartition>,
 ): PartitionState {
   const { asOfMs } = input.detail
   const progress = findProgress(partition, input, groupProgress)
-
   // Before the first commit, the lag counts from the first record that the member received.
   const firstDelivery = partition.committed === null ? activity?.position(partition)?.firstDelivery : undefined
   const nextOffset = partition.committed ?? firstDelivery?.offset ?? 0
   const lag = firstDelivery ? Math.max(0, (partition.endOffset ?? 0) - nextOffset) : clampLag(partition)
-  const hasRecords = lag > 0 && (firstDelivery ? true : checkForRecords(partition, nextOffset, input))
-  // A single unchecked offset may be a transaction marker, which some libraries never commit.
-  const hasWorkToDo = hasRecords ?? lag > 1
+  const lagContent = lag > 0 && firstDelivery ? 'records' : classifyLag(partition, nextOffset, lag, input)
 
   const waitingSinceMs = progress?.waitingSinceMs ?? firstDelivery?.atMs ?? asOfMs
   const stalledSinceMs = Math.max(waitingSinceMs, findConsumableSinceMs(partition, input, activity))
-  // A consumer that is known to use read_uncommitted is not blocked by transactions.
-  const mayAwaitTransaction = lag !== 0 && activity?.position(partition)?.isReadCommitted !== false
+  const mayAwaitTransaction = lag !== 0 && !isKnownToReadUncommitted(partition, activity)
   // The fields are copied one by one, because `...partition` would take several times as long as the rest of the diagnosis.
   return {
     topic: partition.topic,
@@ -58,10 +54,10 @@ export function buildPartitionState(
     metadata: partition.metadata,
     name: partitionName(partition.topic, partition.partition),
     nextOffset,
-    waitingRecords: hasRecords === false ? 0 : lag,
-    stalledMs: hasWorkToDo ? Math.max(0, asOfMs - stalledSinceMs) : 0,
+    waitingRecords: lagContent === 'no-records' ? 0 : lag,
+    stalledMs: lagContent === 'records' ? Math.max(0, asOfMs - stalledSinceMs) : 0,
     progress,
-    openTransaction: mayAwaitTransaction ? findTransactionAhead(findHeld(partition), nextOffset, input) : undefined,
+    openTransaction: mayAwaitTransaction ? findTransactionAhead(findOpenTransactions(partition), nextOffset, input) : undefined,
   }
 }
 
@@ -77,9 +73,25 @@ function findProgress(
   return wasWaitingAtFirstSample ? withEarlierProgress(sampled, partition, detail, clientActivity) : sampled
 }
 
-/** False if only transaction markers and aborted records follow the offset. Undefined if that has not been checked. */
-const checkForRecords = ({ topic, partition }: GroupPartition, offset: number, input: GroupInput): boolean | undefined =>
-  input.hasRecordsFrom?.({ topic, partition, offset })
+/**
+ * Tells whether a lag includes records to consume, or only transaction markers and aborted records. If that has not been checked,
+ * a lag of one may be a marker, which some libraries never commit. A higher one is assumed to include records.
+ */
+function classifyLag(
+  { topic, partition }: GroupPartition,
+  offset: number,
+  lag: number,
+  input: GroupInput,
+): 'records' | 'no-records' | 'maybe-marker' {
+  if (lag <= 0) return 'no-records'
+  const hasRecords = input.hasRecordsFrom?.({ topic, partition, offset })
+  if (hasRecords === undefined) return lag > 1 ? 'records' : 'maybe-marker'
+  return hasRecords ? 'records' : 'no-records'
+}
+
+/** A consumer with read_uncommitted is not blocked by transactions. */
+const isKnownToReadUncommitted = (partition: GroupPartition, activity: MemberActivity | undefined): boolean =>
+  activity?.position(partition)?.isReadCommitted === false
 
 /** A member can consume only once it has been assigned the partition, has restored its Streams state, and the computer is awake. */
 function findConsumableSinceMs(partition: GroupPartition, input: GroupInput, activity: MemberActivity | undefined): number {
@@ -108,3 +120,10 @@ export function findHighestLag(partitions: readonly PartitionState[]): Partition
   if (partitions.length === 0) return undefined
   return partitions.reduce((most, it) => (it.waitingRecords > most.waitingRecords ? it : most))
 }
+
+/** When a commit last advanced any of these partitions, or 0 if none was seen. */
+export const findLastCommitMs = (partitions: readonly PartitionState[]): number =>
+  partitions.reduce((last, it) => Math.max(last, it.progress?.lastCommitMs ?? 0), 0)
+
+export const findLongestStallMs = (partitions: readonly PartitionState[]): number =>
+  partitions.reduce((most, it) => Math.max(most, it.stalledMs), 0)

@@ -1,12 +1,12 @@
 // Stores the commit history of each partition of a group as rows of numbers, because a group may have 100,000 partitions.
-// A "wait" runs from the first sample in which a partition has lag at its committed offset, until the next commit.
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { PartitionRows } from '../../../sampling/groups/partition-rows.ts'
 
 /** How the committed offset of one partition has moved. */
 export interface PartitionProgress {
+  /** The committed offset. */
   offset: number
-  /** The offset plus the lag. */
+  /** The end offset: the committed offset plus the lag. */
   end: number
   isEndKnown: boolean
   /** When records began waiting at the current offset; null if there is no lag. */
@@ -15,7 +15,7 @@ export interface PartitionProgress {
   endAtWaitStart: number
   /** True if the waiting offset is known to be a record rather than a transaction marker. */
   isRecordConfirmed: boolean
-  /** True if the group was found to be unable to consume from this offset. */
+  /** True if something else has kept the group from consuming at this offset, such as an open transaction. */
   wasBlocked: boolean
   /** How long records waited for each of the last commits. */
   waits: readonly Wait[]
@@ -23,13 +23,16 @@ export interface PartitionProgress {
   lastCommitMs: number | null
   /** When the end offset last grew. */
   producedMs: number | null
-  /** Since when each commit has left records behind that were already waiting at the previous commit; null if the last one did not. */
+  /**
+   * Since when the group has had a backlog; null if it has none. A commit leaves a backlog if it does not reach `endAtWaitStart`,
+   * so that some records have to wait for more than one commit.
+   */
   backlogSinceMs: number | null
   /** The time of the last commit that left such a backlog. */
   lastBacklogCommitMs: number | null
 }
 
-/** The time for which records waited for one commit. */
+/** The time for which records waited for one commit: from the first sample with lag at an offset, until the commit. */
 export interface Wait {
   readonly fromMs: number
   readonly untilMs: number
@@ -50,7 +53,12 @@ const column = {
 } as const
 type Column = (typeof column)[keyof typeof column]
 const columnCount = Object.keys(column).length
-const flag = { isEndKnown: 1, isRecordConfirmed: 2, wasBlocked: 4 } as const
+
+/** The three booleans share the column `flags`, with one bit each. */
+const flag = { isEndKnown: 0b001, isRecordConfirmed: 0b010, wasBlocked: 0b100 } as const
+
+const packFlags = ({ isEndKnown, isRecordConfirmed, wasBlocked }: PartitionProgress): number =>
+  (isEndKnown ? flag.isEndKnown : 0) | (isRecordConfirmed ? flag.isRecordConfirmed : 0) | (wasBlocked ? flag.wasBlocked : 0)
 
 /** The progress of a group's partitions, stored compactly. Reading one returns a copy. */
 export class ProgressRows {
@@ -79,7 +87,6 @@ export class ProgressRows {
 
   write(row: number, progress: PartitionProgress): void {
     const rows = this.#rows
-    const { isEndKnown, isRecordConfirmed, wasBlocked, waits } = progress
     rows.set(row, column.offset, progress.offset)
     rows.set(row, column.end, progress.end)
     rows.set(row, column.waitingSinceMs, progress.waitingSinceMs)
@@ -88,12 +95,8 @@ export class ProgressRows {
     rows.set(row, column.producedMs, progress.producedMs)
     rows.set(row, column.backlogSinceMs, progress.backlogSinceMs)
     rows.set(row, column.lastBacklogCommitMs, progress.lastBacklogCommitMs)
-    rows.set(
-      row,
-      column.flags,
-      (isEndKnown ? flag.isEndKnown : 0) | (isRecordConfirmed ? flag.isRecordConfirmed : 0) | (wasBlocked ? flag.wasBlocked : 0),
-    )
-    if (waits.length > 0) this.#waits[row] = waits
+    rows.set(row, column.flags, packFlags(progress))
+    if (progress.waits.length > 0) this.#waits[row] = progress.waits
   }
 
   #read(row: number): PartitionProgress {

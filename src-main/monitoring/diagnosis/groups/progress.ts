@@ -1,7 +1,6 @@
 // Tracks how a group's committed offsets move from sample to sample, to tell how long records wait and how often it commits.
-// A "wait" runs from the first sample in which a partition has lag at its committed offset, until the next commit.
-// Example: samples at 0 s, 1 s and 5 s show offset 10 without lag, offset 10 with lag, and offset 30. That records a wait of 4 s.
-// All waits start again after a gap in sampling, an offset reset or a change of the group's state, and during a rebalance.
+// Example: samples at 0 s, 1 s and 5 s show offset 10 without lag, offset 10 with lag, and offset 30. So records waited 4 s for
+// that commit. Waiting times start again after a gap in sampling, an offset reset or a change of state, and during a rebalance.
 import { comparePartitions, type TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { closeSamplesMs } from '../../../sampling/offset-history.ts'
 import { noWaits, type PartitionProgress, ProgressRows, type Wait } from './progress-rows.ts'
@@ -34,6 +33,21 @@ interface Totals {
   readonly end: number
 }
 
+/** The interval between two samples. */
+interface Step {
+  readonly atMs: number
+  readonly previousMs: number
+  readonly wasQueued: boolean
+}
+
+interface SampleSummary {
+  readonly totals: Totals
+  /** True if any offset has advanced since the previous sample. */
+  readonly hasCommitted: boolean
+  /** True if this sample and the previous one have the same partitions, all with known end offsets. Only then do they give rates. */
+  readonly isComparable: boolean
+}
+
 /** A longer interval between two samples is a gap, unless sampling is always that slow. */
 const gapMinMs = 10_000
 const waitsMax = 8
@@ -60,9 +74,9 @@ export class GroupProgress {
   startedMs: number | undefined
   /** Since when the group has been sampled without a gap, at the same coordinator. */
   watchedSinceMs = 0
-  /** Like `watchedSinceMs`, but also restarts when the group's state changes or its offsets are reset. */
-  settledSinceMs = 0
-  /** The number of samples since `settledSinceMs` in which an offset advanced. */
+  /** Since when the group has been in its current state, such as Stable, without a gap in sampling or an offset reset. */
+  inStateSinceMs = 0
+  /** The number of samples since `inStateSinceMs` in which an offset advanced. */
   commits = 0
 
   get lastMs(): number | undefined {
@@ -86,17 +100,29 @@ export class GroupProgress {
     const sortedPartitions = isSorted ? partitions : partitions.toSorted(comparePartitions)
     const previousRows = this.#rows
     this.#rows = new ProgressRows(partitionIds ?? sortedPartitions)
+    const summary = this.#fillRows(sortedPartitions, previousRows, step, isInterrupted)
+    if (summary.hasCommitted) this.commits += 1
+    this.#addTotals(summary)
+  }
 
-    const totals = { atMs, committed: 0, end: 0 }
+  /** Writes the new progress of each partition. It sums them up in the same pass, because there may be 100,000 partitions. */
+  #fillRows(
+    partitions: readonly SampledPartition[],
+    previousRows: ProgressRows,
+    step: Step,
+    isInterrupted: boolean,
+  ): SampleSummary {
+    const totals = { atMs: step.atMs, committed: 0, end: 0 }
     let hasCommitted = false
-    // Rates can be computed only between totals that cover the same partitions, all with known end offsets.
-    let areTotalsComparable = !isInterrupted && previousRows.size === partitions.length
-    for (const [row, partition] of sortedPartitions.entries()) {
+    let isComparable = !isInterrupted && previousRows.size === partitions.length
+    for (const [row, partition] of partitions.entries()) {
       // The partition has usually been in the same row before, so the search starts there.
       const previous = previousRows.find(partition, row)
       const isContinuous = previous !== undefined && !isInterrupted && partition.offset >= previous.offset
-      if (isContinuous && partition.offset > previous.offset) hasCommitted = true
-      if (!isContinuous || !previous.isEndKnown || partition.lag === null) areTotalsComparable = false
+      const hasAdvanced = isContinuous && partition.offset > previous.offset
+      const areBothEndsKnown = isContinuous && previous.isEndKnown && partition.lag !== null
+      hasCommitted ||= hasAdvanced
+      isComparable &&= areBothEndsKnown
 
       const progress = isContinuous ? previous : restartProgress(partition, previous)
       advance(progress, partition, step)
@@ -104,8 +130,7 @@ export class GroupProgress {
       totals.committed += progress.offset
       totals.end += progress.end
     }
-    if (hasCommitted) this.commits += 1
-    this.#addTotals(totals, hasCommitted, areTotalsComparable)
+    return { totals, hasCommitted, isComparable }
   }
 
   /** Restarts the partition's wait, because the group could not have consumed from it until now. */
@@ -134,25 +159,35 @@ export class GroupProgress {
   #beginSample(sample: Omit<OffsetSample, 'partitions'>): boolean {
     const previousSample = this.#lastSample
     const stepMs = sample.atMs - (previousSample?.atMs ?? Number.NEGATIVE_INFINITY)
-    const isLate = sample.wasQueued !== true && stepMs > Math.max(gapMinMs, 3 * this.#stepMs)
-    const isGap = previousSample?.coordinatorId !== sample.coordinatorId || stepMs < 0 || isLate
+    const isGap = this.#isGapBefore(sample, stepMs)
     this.#lastSample = sample
     this.#stepMs = stepMs
     if (isGap) this.watchedSinceMs = sample.atMs
-    const isSettled = !isGap && sample.isReset !== true && previousSample.state === sample.state
-    if (isSettled) return isRebalancing(sample.state)
-    this.settledSinceMs = sample.atMs
-    this.commits = 0
-    return true
+    const startsNewState = isGap || sample.isReset === true || previousSample?.state !== sample.state
+    if (startsNewState) {
+      this.inStateSinceMs = sample.atMs
+      this.commits = 0
+    }
+    return startsNewState || isRebalancing(sample.state)
+  }
+
+  /** Whether something may have gone unobserved since the last sample. That is also true of the first sample. */
+  #isGapBefore({ coordinatorId, wasQueued }: Omit<OffsetSample, 'partitions'>, stepMs: number): boolean {
+    const hasNewCoordinator = this.#lastSample?.coordinatorId !== coordinatorId
+    const hasClockGoneBack = stepMs < 0
+    const isLate = wasQueued !== true && stepMs > Math.max(gapMinMs, 3 * this.#stepMs)
+    return hasNewCoordinator || hasClockGoneBack || isLate
   }
 
   /** Keeps the totals at each commit. The list starts again if they are not comparable, or if idle time would lower the rates. */
-  #addTotals(totals: Totals, hasCommitted: boolean, isComparable: boolean): void {
+  #addTotals({ totals, hasCommitted, isComparable }: SampleSummary): void {
     const { atMs } = totals
-    const isIdle = !hasCommitted && totals.committed === totals.end && atMs - (this.#totals.at(-1)?.atMs ?? atMs) > gapMinMs
+    const measureAgeMs = (earlier: Totals | undefined) => atMs - (earlier?.atMs ?? atMs)
+    const hasNoLag = totals.committed === totals.end
+    const isIdle = !hasCommitted && hasNoLag && measureAgeMs(this.#totals.at(-1)) > gapMinMs
     if (!isComparable || isIdle) this.#totals = [totals]
     else if (hasCommitted) this.#totals.push(totals)
-    while (this.#totals.length > 3 && atMs - (this.#totals[0]?.atMs ?? atMs) > ratesOverMs) this.#totals.shift()
+    while (this.#totals.length > 3 && measureAgeMs(this.#totals[0]) > ratesOverMs) this.#totals.shift()
   }
 }
 
@@ -172,13 +207,6 @@ const restartProgress = ({ offset }: SampledPartition, previous: PartitionProgre
   lastBacklogCommitMs: null,
 })
 
-/** The interval between two samples. */
-interface Step {
-  readonly atMs: number
-  readonly previousMs: number
-  readonly wasQueued: boolean
-}
-
 /** Updates `progress` in place with the partition's offsets in a new sample. */
 function advance(progress: PartitionProgress, { offset, lag }: SampledPartition, step: Step): void {
   const { atMs } = step
@@ -192,25 +220,29 @@ function advance(progress: PartitionProgress, { offset, lag }: SampledPartition,
   }
   if (offset > progress.offset) noteCommit(progress, offset, step)
   // A lag of one may have been only a transaction marker, so the wait starts again when more arrives.
-  const mayHaveBeenMarker = !progress.isRecordConfirmed && progress.end === offset + 1 && end > progress.end
-  if (end > progress.end) progress.producedMs = atMs
+  const mayHaveBeenMarker = !progress.isRecordConfirmed && progress.end === offset + 1
+  const hasEndGrown = end > progress.end
+  if (hasEndGrown) progress.producedMs = atMs
   progress.offset = offset
   progress.end = end
-  if (end === offset) {
+
+  const isCaughtUp = end === offset
+  const startsWaiting = progress.waitingSinceMs === null || (mayHaveBeenMarker && hasEndGrown)
+  if (isCaughtUp) {
     progress.waitingSinceMs = null
     progress.backlogSinceMs = null
-  } else if (progress.waitingSinceMs === null || mayHaveBeenMarker) {
+  } else if (startsWaiting) {
     progress.waitingSinceMs = atMs
     progress.endAtWaitStart = end
   }
 }
 
 /** Updates `progress` in place for a commit: records the wait that it ends, and whether it has left a backlog. */
-function noteCommit(progress: PartitionProgress, offset: number, { atMs, previousMs, wasQueued }: Step): void {
-  // Between distant samples, the commit may have come at any time. Only the part of the wait that samples have shown counts.
-  const isDistant = wasQueued && atMs - previousMs > closeSamplesMs
-  const wait = { fromMs: progress.waitingSinceMs ?? atMs, untilMs: isDistant ? previousMs : atMs }
-  if (!isDistant || wait.untilMs > wait.fromMs) progress.waits = progress.waits.slice(-(waitsMax - 1)).concat(wait)
+function noteCommit(progress: PartitionProgress, offset: number, step: Step): void {
+  const { atMs } = step
+  const wait = measureWait(progress, step)
+  if (wait !== undefined) progress.waits = progress.waits.slice(-(waitsMax - 1)).concat(wait)
+  // A group that keeps up commits all the records that were there when the wait began.
   const leavesBacklog = progress.waitingSinceMs !== null && offset + fewRecords < progress.endAtWaitStart
   progress.backlogSinceMs = leavesBacklog ? (progress.backlogSinceMs ?? atMs) : null
   if (leavesBacklog) progress.lastBacklogCommitMs = atMs
@@ -218,4 +250,13 @@ function noteCommit(progress: PartitionProgress, offset: number, { atMs, previou
   progress.waitingSinceMs = null
   progress.isRecordConfirmed = false
   progress.wasBlocked = false
+}
+
+/** Returns how long records waited for the commit that this step shows, or undefined if the samples don't tell. */
+function measureWait({ waitingSinceMs }: PartitionProgress, { atMs, previousMs, wasQueued }: Step): Wait | undefined {
+  const fromMs = waitingSinceMs ?? atMs
+  const areSamplesFarApart = wasQueued && atMs - previousMs > closeSamplesMs
+  if (!areSamplesFarApart) return { fromMs, untilMs: atMs }
+  // The commit may have come at any time between the two samples, so only the wait up to the earlier one is certain.
+  return previousMs > fromMs ? { fromMs, untilMs: previousMs } : undefined
 }

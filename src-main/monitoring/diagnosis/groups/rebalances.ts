@@ -1,7 +1,7 @@
 // Reports rebalances that keep interrupting a group, or that one member is delaying. Each check returns drafts of findings.
 // Example: an instance crashes and restarts every minute, while the others keep running. That gives "billing keeps rebalancing."
 import type { Rebalance } from './group-input.ts'
-import type { GroupContext } from './group-context.ts'
+import type { GroupContext, MemberContext } from './group-context.ts'
 import { minStallThresholdMs } from './stalled-partitions.ts'
 import type { Draft } from '../finding.ts'
 import { formatSeconds, nameOrCount, distinct } from '../wording.ts'
@@ -50,32 +50,35 @@ interface Stay {
 
 /** Finds short memberships that follow each other without overlap. */
 function findShortStays(rebalances: readonly Rebalance[]): Stay[] {
-  const joinedMs = new Map<string, number>()
+  const joinedMsByMember = new Map<string, number>()
   const stays: Stay[] = []
-  for (const { atMs, joined, left, membersAfter } of rebalances) {
-    // No member is interrupted if none remains, as when each test of a suite starts its own consumer.
-    const hasNoRemainingMember = membersAfter !== null && membersAfter <= joined.length
-    for (const { memberId, clientId } of hasNoRemainingMember ? [] : left) {
-      const fromMs = joinedMs.get(memberId)
-      const followsLastStay = fromMs !== undefined && fromMs >= (stays.at(-1)?.untilMs ?? 0)
-      if (followsLastStay && atMs - fromMs <= shortStayMs) stays.push({ clientId, fromMs, untilMs: atMs })
+  for (const rebalance of rebalances) {
+    const { atMs, joined, left } = rebalance
+    const disruptiveLeavers = interruptsOtherMembers(rebalance) ? left : []
+    for (const { memberId, clientId } of disruptiveLeavers) {
+      const joinedMs = joinedMsByMember.get(memberId)
+      if (joinedMs === undefined) continue
+      const followsLastStay = joinedMs >= (stays.at(-1)?.untilMs ?? 0)
+      const isShort = atMs - joinedMs <= shortStayMs
+      if (followsLastStay && isShort) stays.push({ clientId, fromMs: joinedMs, untilMs: atMs })
     }
-    for (const { memberId } of joined) joinedMs.set(memberId, atMs)
+    for (const { memberId } of joined) joinedMsByMember.set(memberId, atMs)
   }
   return stays
 }
 
+/** False if no earlier member remains in the group, as when each test of a suite starts its own consumer. */
+const interruptsOtherMembers = ({ joined, membersAfter }: Rebalance): boolean =>
+  membersAfter === null || membersAfter > joined.length
+
 /** In the classic protocol, consumption stops until every member has rejoined. */
 export function checkDelayedRebalance(context: GroupContext): Draft[] {
   const { detail, nowMs, progress, members } = context
-  const waitedMs = nowMs - progress.settledSinceMs
-  // The detail can be newer than the last sample, and then `settledSinceMs` is the start of the previous state.
+  const waitedMs = nowMs - progress.inStateSinceMs
+  // The group's description can be newer than the last sample, whose wait would then be that of the previous state. So both must agree.
   const isWaiting = detail.summary.state === 'PreparingRebalance' && progress.state === 'PreparingRebalance'
   if (!isWaiting || waitedMs < minStallThresholdMs) return []
-  // These members are sending heartbeats, but have not sent their JoinGroup.
-  const lateMembers = members.filter(
-    ({ activity }) => activity?.member.joiningSinceMs === null && activity.member.counts.heartbeats.lastMs > 0,
-  )
+  const lateMembers = members.filter(isAliveButNotRejoining)
   const lateNames = lateMembers.map(it => it.name)
   const awaitedMembers = lateMembers.length === 0 ? 'a member' : nameOrCount(lateNames, 'member')
   return [
@@ -90,8 +93,15 @@ export function checkDelayedRebalance(context: GroupContext): Draft[] {
           ? 'A member has not rejoined: it is busy with records, or it has exited without leaving the group.'
           : 'A member rejoins only when it polls. Partitions that move are not consumed meanwhile.',
       cure: 'Find out what keeps the member from polling.',
-      sinceMs: progress.settledSinceMs,
+      sinceMs: progress.inStateSinceMs,
       members: lateMembers,
     }),
   ]
+}
+
+function isAliveButNotRejoining({ activity }: MemberContext): boolean {
+  if (activity === undefined) return false
+  const hasSentJoinGroup = activity.member.joiningSinceMs !== null
+  const hasSentHeartbeats = activity.member.counts.heartbeats.lastMs > 0
+  return hasSentHeartbeats && !hasSentJoinGroup
 }

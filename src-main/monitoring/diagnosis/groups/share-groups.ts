@@ -1,7 +1,7 @@
 // Checks a share group for records that keep being redelivered, block their partition, or lose their locks. Each check returns
 // drafts of findings. As in KIP-932, the records in flight lie between the start offset and the end offset of a share partition.
-// Example: one member holds the record at the start offset, and all later ones are done. Once `recordLocksMax` records are in
-// flight, no more can be delivered, which gives "One record is blocking orders-0".
+// Example: one member holds the record at the start offset, and all later ones are done. Once the limit of records in flight is
+// reached, no more can be delivered, which gives "One record is blocking orders-0".
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import type { PartitionInFlight, RecordRun } from '../../../../broker-core/kafka/model/records-in-flight.ts'
@@ -16,7 +16,7 @@ import { Harm } from '../harm.ts'
 import { formatSeconds, joinSentences } from '../wording.ts'
 import { groupDraft, formatPosition } from './group-draft.ts'
 
-/** A busy partition is always at its in-flight limit, but its start offset advances. */
+/** A record counts as blocking after this time. A partition that is merely busy is at its limit too, but its start offset advances. */
 const blockedMinMs = 5_000
 /** If a larger fraction of the records is unfinished, the members are merely busy. */
 const unfinishedFractionMax = 0.1
@@ -46,36 +46,6 @@ export const recordAt = ({ topic, partition }: PartitionInFlight, offset: number
   offset,
 })
 const sum = (numbers: readonly number[]): number => numbers.reduce((all, it) => all + it, 0)
-
-function checkRedeliveries(context: GroupContext, { partitions }: ShareGroupActivity): Draft[] {
-  const redelivered = partitions
-    .filter(isRedelivered)
-    .flatMap(inFlight => {
-      const run = inFlight.mostDelivered
-      // A record that is being archived will not be delivered again.
-      return run === undefined || run.state === 'archiving' ? [] : { inFlight, run }
-    })
-    .sort((one, other) => other.run.deliveryCount - one.run.deliveryCount)
-  const [mostRedelivered] = redelivered
-  if (mostRedelivered === undefined) return []
-  const { inFlight, run } = mostRedelivered
-  const isSingleRecord = redelivered.length === 1 && countRunRecords(run) === 1
-  // While the record is acquired, its current delivery is counted but has not failed yet.
-  const failuresLeft = inFlight.deliveryCountLimit - run.deliveryCount + (run.state === 'acquired' ? 1 : 0)
-  const outlookText = failuresLeft <= 1 ? 'The next failure drops' : `${failuresLeft} more failures drop`
-  return [
-    groupDraft(context, {
-      id: 'record-comes-back',
-      level: 'risk',
-      harmless: 'This is harmless if the failure is temporary.',
-      sentence: `${isSingleRecord ? 'One record keeps' : 'Records keep'} being redelivered to ${context.name}.`,
-      evidence: `${formatPosition(recordAt(inFlight, run.firstOffset))} was delivered ${run.deliveryCount} times, and never accepted. ${outlookText} it.`,
-      cure: `Check the record. If no member can ever process it, reject it at its first delivery.`,
-      members: context.members.filter(({ member }) => member.memberId === run.lock?.memberId),
-      records: redelivered.map(it => recordAt(it.inFlight, it.run.firstOffset)),
-    }),
-  ]
-}
 
 const isUnfinished = ({ state }: RecordRun): boolean => state !== 'acknowledged' && state !== 'archived'
 
@@ -119,7 +89,7 @@ function checkInFlightLimit(context: GroupContext, { partitions }: ShareGroupAct
 }
 
 /**
- * Reports members whose locks expire. A rejected acknowledgement (`refused`) counts only together with an expired lock, because
+ * Reports members whose locks expire. A rejected acknowledgement counts only together with an expired lock, because
  * acknowledgements are also rejected after a leader change, which is not the member's fault.
  */
 function checkLocks(context: GroupContext, { lostLocks, partitions }: ShareGroupActivity): Draft[] {
@@ -128,17 +98,19 @@ function checkLocks(context: GroupContext, { lostLocks, partitions }: ShareGroup
   return context.members.flatMap(consumer => {
     const memberLosses = byMember.get(consumer.member.memberId) ?? []
     const expiredCount = sum(memberLosses.map(it => it.expired))
-    const isLate = memberLosses.some(it => it.expired > 0 && it.refused > 0)
-    if (!isLate && expiredCount < expiredLocksMin) return []
+    const acknowledgesTooLate = memberLosses.some(
+      ({ expired, refused: rejectedAcknowledgements }) => expired > 0 && rejectedAcknowledgements > 0,
+    )
+    if (!acknowledgesTooLate && expiredCount < expiredLocksMin) return []
     return groupDraft(context, {
-      id: isLate ? 'acknowledged-too-late' : 'locks-run-out',
+      id: acknowledgesTooLate ? 'acknowledged-too-late' : 'locks-run-out',
       of: consumer.member.memberId,
-      harm: Harm.fromState('records-rejected', isLate ? memberLosses : []),
+      harm: Harm.fromState('records-rejected', acknowledgesTooLate ? memberLosses : []),
       harmless: 'This is harmless if the member was restarted.',
-      sentence: isLate ? `${consumer.name} acknowledges too late.` : `The locks of ${consumer.name} keep expiring.`,
+      sentence: acknowledgesTooLate ? `${consumer.name} acknowledges too late.` : `The locks of ${consumer.name} keep expiring.`,
       evidence: joinSentences(
         `It held ${plural(expiredCount, 'record')} for longer than the lock duration of ${lockDuration}.`,
-        isLate
+        acknowledgesTooLate
           ? 'Its later acknowledgements were rejected, so its work did not count.'
           : 'Each time counts as a failed delivery.',
       ),
@@ -146,4 +118,36 @@ function checkLocks(context: GroupContext, { lostLocks, partitions }: ShareGroup
       members: [consumer],
     })
   })
+}
+
+function checkRedeliveries(context: GroupContext, { partitions }: ShareGroupActivity): Draft[] {
+  const redelivered = partitions
+    .filter(isRedelivered)
+    .flatMap(inFlight => {
+      // The range of offsets in this partition that has been delivered most often.
+      const range = inFlight.mostDelivered
+      // A record that is being archived will not be delivered again.
+      return range === undefined || range.state === 'archiving' ? [] : { inFlight, range }
+    })
+    .sort((one, other) => other.range.deliveryCount - one.range.deliveryCount)
+  const [mostRedelivered] = redelivered
+  if (mostRedelivered === undefined) return []
+  const { inFlight, range } = mostRedelivered
+  const isSingleRecord = redelivered.length === 1 && countRunRecords(range) === 1
+  // While the record is acquired, its current delivery is counted but has not failed yet.
+  const failedDeliveries = range.state === 'acquired' ? range.deliveryCount - 1 : range.deliveryCount
+  const failuresLeft = inFlight.deliveryCountLimit - failedDeliveries
+  const outlookText = failuresLeft <= 1 ? 'The next failure drops' : `${failuresLeft} more failures drop`
+  return [
+    groupDraft(context, {
+      id: 'record-comes-back',
+      level: 'risk',
+      harmless: 'This is harmless if the failure is temporary.',
+      sentence: `${isSingleRecord ? 'One record keeps' : 'Records keep'} being redelivered to ${context.name}.`,
+      evidence: `${formatPosition(recordAt(inFlight, range.firstOffset))} was delivered ${range.deliveryCount} times, and never accepted. ${outlookText} it.`,
+      cure: `Check the record. If no member can ever process it, reject it at its first delivery.`,
+      members: context.members.filter(({ member }) => member.memberId === range.lock?.memberId),
+      records: redelivered.map(it => recordAt(it.inFlight, it.range.firstOffset)),
+    }),
+  ]
 }

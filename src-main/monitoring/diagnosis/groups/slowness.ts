@@ -4,20 +4,24 @@ import { isShareGroup, consumerNames } from '../../../shared/wording/member-name
 import { formatRate, formatSlowRate, plural } from '../../../shared/text/numbers.ts'
 import { isClearlyFaster, isWorkingOffBurst, mayBeCatchingUp } from './lag-trend.ts'
 import { findHighestLag, type PartitionState, sumWaitingRecords } from './partition-state.ts'
-import type { JudgedContext, GroupContext } from './group-context.ts'
+import type { ContextWithTrend, GroupContext } from './group-context.ts'
 import { describeLag, type GroupDraft, formatRecordRate } from './group-draft.ts'
 
 /** A partition with at least this share of its member's lag is named instead of the member. */
 const dominantPartitionShare = 0.9
 
 /** Whether one of `count` members or partitions has most of the lag: 90% of it among two, 67% among three, and 50% among more. */
-const hasMostOfLag = (share: number, count: number): boolean => count > 1 && share >= Math.max(0.5, Math.min(0.9, 2 / count))
+function hasMostOfLag(share: number, count: number): boolean {
+  const twiceFairShare = 2 / count
+  return count > 1 && share >= Math.max(0.5, Math.min(0.9, twiceFairShare))
+}
+
 const percent = (share: number): string => `${Math.round(share * 100)}%`
 
 type Slowness = Pick<GroupDraft, 'sentence' | 'evidence' | 'cure' | 'members'>
 
 /** Returns undefined if the group is catching up, or may be. */
-export function explainSlowness(context: JudgedContext): Slowness | undefined {
+export function explainSlowness(context: ContextWithTrend): Slowness | undefined {
   const { members } = context
   const groupPace = describePace(context)
   const mostLagging = findHighestLag(context.partitions)
@@ -30,27 +34,26 @@ export function explainSlowness(context: JudgedContext): Slowness | undefined {
 }
 
 /** Undefined unless the group is known not to be catching up. */
-function describePace(context: JudgedContext): Pick<Slowness, 'sentence' | 'evidence'> | undefined {
+function describePace(context: ContextWithTrend): Pick<Slowness, 'sentence' | 'evidence'> | undefined {
   const { consumeRate, name, produceRate, trend, trendPerSecond } = context
   if (consumeRate === null || produceRate === null) return undefined
   const lag = describeLag(context)
-  const tooSlowText = isClearlyFaster(produceRate, consumeRate)
-    ? `It consumes ${formatRate(consumeRate).replace('/s', '')} of ${formatRecordRate(produceRate)}, with a lag of ${lag}.`
-    : undefined
-  const sentence = `${name} is not catching up.`
+  const totals = context.totals ?? []
+  const isConsumingSlower = isClearlyFaster(produceRate, consumeRate)
+  const slowerText = `It consumes ${formatRate(consumeRate).replace('/s', '')} of ${formatRecordRate(produceRate)}, with a lag of ${lag}.`
   const sameRateText = `It consumes only as fast as records arrive, ${formatRecordRate(consumeRate)}, with a lag of ${lag}.`
   switch (trend) {
     case 'growing':
       return {
         sentence: `${name} is falling behind.`,
-        evidence: tooSlowText ?? `Its lag of ${lag} is growing by ${formatSlowRate(trendPerSecond ?? 0)}.`,
+        evidence: isConsumingSlower ? slowerText : `Its lag of ${lag} is growing by ${formatSlowRate(trendPerSecond ?? 0)}.`,
       }
     case 'steady':
-      return isWorkingOffBurst(context.totals ?? [], consumeRate, produceRate) ? undefined : { sentence, evidence: sameRateText }
+      if (isWorkingOffBurst(totals, consumeRate, produceRate)) return undefined
+      return { sentence: `${name} is not catching up.`, evidence: sameRateText }
     case 'unknown':
-      return mayBeCatchingUp(context.totals ?? [], consumeRate, produceRate)
-        ? undefined
-        : { sentence, evidence: tooSlowText ?? sameRateText }
+      if (mayBeCatchingUp(totals, consumeRate, produceRate)) return undefined
+      return { sentence: `${name} is not catching up.`, evidence: isConsumingSlower ? slowerText : sameRateText }
     case 'caught-up':
     case 'keeping-up':
     case 'shrinking':

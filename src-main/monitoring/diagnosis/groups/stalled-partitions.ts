@@ -1,7 +1,7 @@
 // Finds the partitions of a group that are stalled: records are waiting, but the committed offset has not advanced for too long.
 // Example: a member that usually commits every 5 s and has left records waiting for 15 s is stalled on that partition.
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
-import { plural } from '../../../shared/text/numbers.ts'
+import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import type { PartitionPosition } from '../../../contract/views/findings.ts'
 import { identifyLibrary } from '../libraries.ts'
 import { findHighestLag, sortByHighestLag, type PartitionState } from './partition-state.ts'
@@ -47,18 +47,20 @@ export function findStalledPartitions(context: GroupContext, member: MemberConte
   const limitMs = hasStoppedFetching ? idleOverdueAfterMs(member) : overdueAfterMs(member)
   const isWorkingOffBacklog = context.nowMs - findLastBacklogCommitMs(member) < limitMs
   const isOverdue = (partition: PartitionState): boolean => {
+    // A consumer that waits for an open transaction is not at fault.
+    if (isHeldByTransaction(partition)) return false
+    // Seeking back to the same records is evidence enough, whatever the member's commit interval.
     if (keepsRefetching(member, partition)) return partition.stalledMs >= minStallThresholdMs
     // A member that keeps fetching without ever committing has a finding of its own.
     if (partition.committed === null && !hasStoppedFetching) return false
-    return partition.stalledMs >= limitMs && !isWorkingOffBacklog
+    // A consumer may process a backlog one partition at a time, so progress in one partition excuses the others.
+    if (isWorkingOffBacklog) return false
+    return partition.stalledMs >= limitMs
   }
-  return sortByHighestLag(member.partitions.filter(it => !isHeldByTransaction(it) && isOverdue(it)))
+  return sortByHighestLag(member.partitions.filter(isOverdue))
 }
 
-/**
- * When the member last committed a part of a backlog, in any partition. A consumer may process a backlog one partition at a time,
- * so such a commit excuses its other partitions too.
- */
+/** When the member last committed a part of a backlog, in any of its partitions. */
 const findLastBacklogCommitMs = ({ partitions }: MemberContext): number =>
   partitions.reduce((last, it) => Math.max(last, it.progress?.lastBacklogCommitMs ?? 0), 0)
 
@@ -67,15 +69,18 @@ function keepsRefetching({ activity }: MemberContext, partition: PartitionState)
   return position?.offset === partition.nextOffset && position.deliveries >= refetchesMin
 }
 
-/** A consumer that waits for an open transaction is not at fault. */
 const isHeldByTransaction = (partition: PartitionState): boolean => partition.openTransaction !== undefined
 
 /** Ongoing fetches don't prove progress: some clients prefetch thousands of records while the application is blocked. */
 export function fetchStatus({ nowMs }: GroupContext, { partitions, activity }: MemberContext): 'active' | 'stopped' | 'unknown' {
   if (activity === undefined) return 'unknown'
-  const requestedMs = partitions.reduce((last, it) => Math.max(last, activity.position(it)?.requestedMs ?? last), -Infinity)
-  if (requestedMs === -Infinity) return 'unknown'
-  return nowMs - requestedMs < minStallThresholdMs ? 'active' : 'stopped'
+  let lastFetchMs: number | undefined
+  for (const partition of partitions) {
+    const fetchedMs = activity.position(partition)?.requestedMs
+    if (fetchedMs !== undefined) lastFetchMs = Math.max(lastFetchMs ?? fetchedMs, fetchedMs)
+  }
+  if (lastFetchMs === undefined) return 'unknown'
+  return nowMs - lastFetchMs < minStallThresholdMs ? 'active' : 'stopped'
 }
 
 /** Only some libraries send max.poll.interval.ms as their rebalance timeout. */
@@ -121,12 +126,12 @@ export function describeStuckMembers(context: GroupContext, stuckMembers: readon
   ]
 }
 
-/** Formatting is slow. `formatList` shows only the first entries and counts the rest, so the rest are left empty. */
-const formatPositions = (records: readonly PartitionPosition[]): string =>
-  formatList(
-    records.map((it, index) => (index < formattedPositionsMax ? formatPosition(it) : '')),
-    formattedPositionsMax - 1,
-  )
+/** For example "a, b, c and 7 more". Only the positions that are shown are formatted, because there may be thousands. */
+function formatPositions(records: readonly PartitionPosition[]): string {
+  if (records.length <= formattedPositionsMax) return formatList(records.map(formatPosition), formattedPositionsMax)
+  const shown = records.slice(0, formattedPositionsMax - 1).map(formatPosition)
+  return `${shown.join(', ')} and ${formatCount(records.length - shown.length)} more`
+}
 
 function describeLiveness(context: GroupContext, consumer: MemberContext): string {
   if (consumer.activity === undefined) return 'The consumer may be blocked, or may have exited without leaving the group.'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { FindingLevel } from '../../../../src-main/contract/views/findings.ts'
-import { SteadyHints } from '../../../../src-main/monitoring/diagnosis/collectors/connection-findings.ts'
+import { SteadyHints } from '../../../../src-main/monitoring/diagnosis/collectors/steady-hints.ts'
 import { found } from './cluster/situations.ts'
 
 const of = (level: FindingLevel) => found(level, level, { kind: 'cluster' })
@@ -14,6 +14,6 @@ it('holds a hint whose rate dips below its threshold, drops it later, and holds 
     [33, []],
     [34, []],
   ] as const
-  const seen = looks.map(([seconds, levels]) => hints.of(levels.map(of), seconds * 1_000).map(it => it.id))
+  const seen = looks.map(([seconds, levels]) => hints.update(levels.map(of), seconds * 1_000).map(it => it.id))
   expect(seen).toEqual([['risk', 'hint'], ['hint'], ['hint'], ['hint'], []])
 })
