@@ -20,34 +20,39 @@ export function parseJson(text: string, formatNumber: (token: string) => string 
 
 /** Formats a number like Java's `double`, as in the text of an Avro schema: `2.5` for `2.50`, `1.0E10` for `1e10`. */
 function formatAsDouble(token: string): string {
-  if (/^-?\d+$/.test(token)) return token
+  const isIntegerLiteral = /^-?\d+$/.test(token)
+  if (isIntegerLiteral) return token
   const value = Number(token)
   const magnitude = Math.abs(value)
-  if (value === 0 || (magnitude >= 1e-3 && magnitude < 1e7)) return Number.isInteger(value) ? `${value}.0` : String(value)
+  const isWrittenWithoutExponent = value === 0 || (magnitude >= 1e-3 && magnitude < 1e7)
+  if (isWrittenWithoutExponent) return Number.isInteger(value) ? `${value}.0` : String(value)
   const [digits = '', exponent = ''] = value.toExponential().split('e')
   return `${digits.includes('.') ? digits : `${digits}.0`}E${exponent.replace('+', '')}`
 }
 
 const numberParts = /^(?<sign>-?)(?<whole>\d+)(?:\.(?<fraction>\d+))?(?:[eE](?<exponent>[+-]?\d+))?$/
-/** `BigDecimal` writes a number with a lower power of ten in scientific notation. */
-const plainPowerMin = -6
+/** `BigDecimal` writes a number with a lower exponent in scientific notation: 0.000001, but 1E-7. */
+const plainExponentMin = -6
 
 /** Formats a number like Java's `BigDecimal`, as in the text of a JSON schema: `2.50` as it is, `1E+10` for `1e10`. */
 export function formatAsDecimal(token: string): string {
   const { sign = '', whole = '', fraction = '', exponent = '0' } = numberParts.exec(token)?.groups ?? {}
   const digits = `${whole}${fraction}`.replace(/^0+(?=\d)/, '')
-  // The value is `digits` × 10^-`scale`. `power` is its exponent in scientific notation. Zero has no sign.
+  const isZero = !/[1-9]/.test(digits)
   const scale = fraction.length - Number(exponent)
-  const minus = /[1-9]/.test(digits) ? sign : ''
-  const power = digits.length - 1 - scale
-  if (scale === 0) return `${minus}${digits}`
-  if (scale > 0 && power >= plainPowerMin) {
+  return `${isZero ? '' : sign}${formatScaledDigits(digits, scale)}`
+}
+
+/** Follows `BigDecimal.toString`. The value is `digits` × 10^-`scale`, so the digits 250 with a scale of 2 are 2.50. */
+function formatScaledDigits(digits: string, scale: number): string {
+  if (scale === 0) return digits
+  const exponent = digits.length - 1 - scale
+  if (scale > 0 && exponent >= plainExponentMin) {
     const padded = digits.padStart(scale + 1, '0')
-    return `${minus}${padded.slice(0, -scale)}.${padded.slice(-scale)}`
+    return `${padded.slice(0, -scale)}.${padded.slice(-scale)}`
   }
   const mantissa = digits.length > 1 ? `${digits[0]}.${digits.slice(1)}` : digits
-  if (power === 0) return `${minus}${mantissa}`
-  return `${minus}${mantissa}E${power > 0 ? '+' : ''}${power}`
+  return exponent === 0 ? mantissa : `${mantissa}E${exponent > 0 ? '+' : ''}${exponent}`
 }
 
 /** The text of a parsed number, and undefined for everything else. */
@@ -68,8 +73,8 @@ export function writeJson(value: unknown, isSorted = false): string {
 }
 
 /**
- * Writes the text of a JSON schema as Confluent's registry stores it: without spaces and needless escapes. Members keep their order,
- * which they would lose in an object if their names are numbers.
+ * Writes the text of a JSON schema as Confluent's registry stores it: without spaces and needless escapes. It works on the text
+ * rather than on parsed objects, because JavaScript would reorder members whose names are numbers.
  */
 export const formatStoredJson = (json: string): string => minifyJson(json, Number.POSITIVE_INFINITY, formatStoredToken)
 
@@ -78,13 +83,21 @@ function formatStoredToken(token: string): string {
   return /^-?\d/.test(token) ? formatAsDecimal(token) : token
 }
 
-/** Java writes the hex digits of escaped control characters in upper case. Two-character escapes such as `\n` stay. */
-const quoteString = (value: string): string =>
-  JSON.stringify(value).replace(/\\(?:u00[01][a-f]|.)/g, code => (code.length === 2 ? code : `\\u${code.slice(2).toUpperCase()}`))
+/** Matches every escape, so that the second backslash of `\\u001f` is not mistaken for the start of one. */
+const escapePattern = /\\(?:u(?<controlHex>00[01][a-f])|.)/g
 
-/** Removes comments, which Avro's own parser allows. Strings are matched too, so that a `//` inside one is kept. */
+/** Java writes the hex digits of escaped control characters in upper case: `\u001F`. */
+const quoteString = (value: string): string =>
+  JSON.stringify(value).replace(escapePattern, (escape, controlHex: string | undefined) =>
+    controlHex === undefined ? escape : `\\u${controlHex.toUpperCase()}`,
+  )
+
+/** Matches a string, a block comment or a line comment. Matching strings keeps a `//` inside one from starting a comment. */
+const stringOrComment = /(?<quoted>"(?:[^"\\]|\\.)*")|\/\*[^]*?\*\/|\/\/[^\n]*/g
+
+/** Replaces each comment, which Avro's own parser allows, with a space. */
 export const stripComments = (json: string): string =>
-  json.replace(/("(?:[^"\\]|\\.)*")|\/\*[^]*?\*\/|\/\/[^\n]*/g, (_all, quoted: string | undefined) => quoted ?? ' ')
+  json.replace(stringOrComment, (_match, quoted: string | undefined) => quoted ?? ' ')
 
 /** Sorts the members of all objects. */
 export function withSortedNames(value: unknown): unknown {

@@ -1,5 +1,5 @@
 // A fast path that prints binary Avro as compact JSON. It compiles a schema into one `Print` function per type, and each of them
-// writes UTF-8 straight into the output. The result equals that of the general decoder (`avroReader`), which joins strings.
+// writes UTF-8 straight into the output. The result equals that of the full decoder (`avroReader`), which joins strings.
 // Example: for a record with the field `id: long`, the byte 0x54 is printed as {"id":42}.
 import { avroReader } from '../decoders/avro/avro.ts'
 import { AvroCursor } from '../decoders/avro/avro-cursor.ts'
@@ -30,7 +30,10 @@ function compile(type: AvroType): Print {
   if (type.kind === 'array') return compileArray(type)
   if (type.kind === 'union' && hasNoNamedBranch(type)) {
     const branchPrinters = type.branches.map(compile)
-    return (output, cursor) => (branchPrinters[cursor.index(branchPrinters.length, 'branch')] as Print)(output, cursor)
+    return (output, cursor) => {
+      const printBranch = branchPrinters[cursor.index(branchPrinters.length, 'branch')] as Print
+      printBranch(output, cursor)
+    }
   }
   if (type.kind === 'enum') {
     const symbolJsons = type.symbols.map(symbol => Buffer.from(JSON.stringify(symbol)))
@@ -51,7 +54,10 @@ const printString: Print = (output, cursor) => {
   const from = cursor.sized()
   output.addString(cursor.bytes, from, cursor.at)
 }
-const printDouble: Print = (output, cursor) => output.addNumber(cursor.bytes.readDoubleLE(cursor.skip(8)))
+const printDouble: Print = (output, cursor) => {
+  const from = cursor.skip(8)
+  output.addNumber(cursor.bytes.readDoubleLE(from))
+}
 
 const printInteger: Print = (output, cursor) => {
   const value = cursor.long()
@@ -66,11 +72,13 @@ function hasNoNamedBranch(type: AvroUnion): boolean {
 }
 
 function compileRecord(type: AvroRecord): Print {
+  // The JSON before each value: `"id":` for the first field, and `,"note":` for a later one.
   const fieldPrefixes = type.fields.map(({ name }, index) => Buffer.from(`${index === 0 ? '' : ','}${JSON.stringify(name)}:`))
   let fieldPrinters: Print[] | undefined
   const print: Print = (output, cursor) => {
     // Compiled on first use, because a record may be recursive.
     fieldPrinters ??= type.fields.map(field => compile(field.type))
+    // `enter` and `leave` enforce the limit on nesting.
     cursor.enter()
     output.addByte(openBrace)
     for (let index = 0; index < fieldPrinters.length; index += 1) {
@@ -92,9 +100,10 @@ function compileArray({ items }: AvroArray): Print {
     output.addByte(openBracket)
     const start = output.length
     // Avro writes an array as blocks that start with their element count. A count of 0 ends it.
-    for (let count = cursor.block(); count > 0; count = cursor.block())
-      for (; count > 0; count -= 1) {
-        if (output.length > start) output.addByte(comma)
+    for (let blockCount = cursor.block(); blockCount > 0; blockCount = cursor.block())
+      for (let index = 0; index < blockCount; index += 1) {
+        const isFirstElement = output.length === start
+        if (!isFirstElement) output.addByte(comma)
         print(output, cursor)
       }
     output.addByte(closeBracket)

@@ -1,10 +1,13 @@
 import { numberText } from '../decoders/value-text.ts'
 import { backslash, quote } from '../json/json-bytes.ts'
 
-/** Far below the size limits of the general decoders, so that they too would accept every value that fits here. */
+/** Far below the size limits of the full decoders, so that they too would accept every value that fits here. */
 const capacityBytes = 65_536
-const zero = 0x30
+const digitZero = 0x30
 const point = 0x2e
+
+/** Drops the fraction, and lets V8 use integer arithmetic. */
+const toInt32 = (value: number): number => value | 0
 
 /** Builds compact JSON as UTF-8, which is several times faster than joining strings. Throws RangeError when it is full. */
 export class JsonOutput {
@@ -31,7 +34,7 @@ export class JsonOutput {
     this.length = start + this.#bytes.write(json, start)
   }
 
-  /** Adds a range of UTF-8 as a string. */
+  /** Adds a range of UTF-8 as a quoted JSON string. */
   addString(source: Uint8Array, from: number, to: number): void {
     const bytes = this.#bytes
     const start = this.#reserve(to - from + 2)
@@ -56,20 +59,25 @@ export class JsonOutput {
     const hundredths = Math.round(value * 100)
     const isAmount = value > 0 && value < 1e7 && hundredths / 100 === value
     if (!isAmount) return this.addJson(numberText(value))
-    // `| 0` truncates to an integer. For example, 1950 hundredths are written as 19.5, and 1905 as 19.05.
-    const fraction = (hundredths | 0) % 100
-    this.#addDigits(((hundredths | 0) / 100) | 0)
+    this.#addHundredths(toInt32(hundredths))
+  }
+
+  /** Writes 1950 as 19.5, and 1905 as 19.05. */
+  #addHundredths(hundredths: number): void {
+    const fraction = hundredths % 100
+    this.#addDigits(toInt32(hundredths / 100))
     this.addByte(point)
-    if (fraction % 10 === 0) this.#addDigits((fraction / 10) | 0)
+    const hasTrailingZero = fraction % 10 === 0
+    if (hasTrailingZero) this.#addDigits(toInt32(fraction / 10))
     else this.#addDigits(fraction, 2)
   }
 
   #addInteger(value: number): void {
-    if (value < 1e9) return this.#addDigits(value | 0)
+    if (value < 1e9) return this.#addDigits(toInt32(value))
     // Two halves, because `#addDigits` uses 32-bit arithmetic.
-    const low = value % 1e9
-    this.#addDigits(((value - low) / 1e9) | 0)
-    this.#addDigits(low | 0, 9)
+    const lastNineDigits = value % 1e9
+    this.#addDigits(toInt32((value - lastNineDigits) / 1e9))
+    this.#addDigits(toInt32(lastNineDigits), 9)
   }
 
   /** Adds an integer below 2^31, padded with leading zeros to `countMin` digits. */
@@ -77,8 +85,12 @@ export class JsonOutput {
     let count = 1
     for (let power = 10; power <= value; power *= 10) count += 1
     const start = this.#reserve(Math.max(count, countMin))
-    for (let at = this.length - 1, rest = value; at >= start; at -= 1, rest = (rest / 10) | 0)
-      this.#bytes[at] = zero + (rest % 10)
+    // Writes the digits from right to left.
+    let rest = value
+    for (let at = this.length - 1; at >= start; at -= 1) {
+      this.#bytes[at] = digitZero + (rest % 10)
+      rest = toInt32(rest / 10)
+    }
   }
 
   /** Extends the output by `count` bytes, and returns the position of the first. */

@@ -10,7 +10,7 @@ let sharedOutput: JsonOutput | undefined
 
 /**
  * Returns a fast way to turn Avro or Protobuf values into compact JSON. The layout has their schema type, and the position at
- * which the payload starts after the schema id. The function returns the same text as the general decoder, or undefined for a
+ * which the payload starts after the schema id. The function returns the same text as the full decoder, or undefined for a
  * large or damaged value, which the caller then passes to that decoder.
  */
 export function createLayoutPrinter(layout: SharedLayout): (bytes: Uint8Array) => string | undefined {
@@ -24,7 +24,7 @@ export function createLayoutPrinter(layout: SharedLayout): (bytes: Uint8Array) =
       print ??= layout.format === 'avro' ? compileAvroPrinter(layout.type) : compileProtobufPrinter(layout.type)
       return print(output, bytes, layout.start) ? output.toText() : undefined
     } catch {
-      // The general decoder reports what is wrong, and where.
+      // The full decoder reports what is wrong, and where.
       return undefined
     }
   }

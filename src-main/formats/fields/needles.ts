@@ -1,21 +1,33 @@
-// A needle is a text that a search looks for. Each needle has one bit, so a set of needles is a number (a mask).
-// Example: after add('paid') and add('42'), findIn('status: PAID') is 0b01. selectInIntegers() is 0b10, because only "42" can be
-// part of an integer. A scan of binary records uses such masks to decide which fields it must turn into text.
+// The texts that a search looks for ("needles", as in a haystack). Each needle has one bit, so a set of needles is a bit mask.
+// A scan of binary records uses these masks to decide which fields it must turn into text: an integer field matters only if
+// some needle consists of digits. Example: after add('paid') and add('42'), findIn('status: PAID') is 0b01, and
+// selectPossibleInIntegers() is 0b10.
 import { escapeRegExp } from '../../shared/query/query-text.ts'
 
+/** A set of needles, with one bit for each. */
+export type NeedleMask = number
+
+/** A mask must fit into a small integer. */
 const needlesMax = 30
 
-/** What follows the backslash when a control character is escaped in JSON. */
-const escapeBodies = Array.from({ length: 0x20 }, (_, code) => JSON.stringify(String.fromCharCode(code)).slice(2, -1))
+/** How JSON escapes each control character, without the backslash: `n` for a line break, `u0001` for the character 1. */
+const escapeBodies = Array.from({ length: 0x20 }, (_, code) => JSON.stringify(String.fromCharCode(code)).replace(/["\\]/g, ''))
+
+interface Needle {
+  /** In lower case. */
+  readonly text: string
+  /** Matches the text in any letter case. Numbers and times have no letters, so they need no pattern. */
+  readonly pattern: RegExp | undefined
+}
 
 /**
  * A needle has no white space, quotes, backslashes, commas or brackets, so in decoded JSON it lies within one name or value.
  * Letter case is ignored. For a case-sensitive search, that only lets more records through to the exact check.
  */
 export class Needles {
-  readonly #needles: { readonly text: string; readonly pattern: RegExp | undefined }[] = []
+  readonly #needles: Needle[] = []
 
-  get all(): number {
+  get all(): NeedleMask {
     return (1 << this.#needles.length) - 1
   }
 
@@ -23,69 +35,81 @@ export class Needles {
    * Returns the needle's bit, or 0 if it cannot be used: there are too many needles, or it contains U+FFFD. That character stands
    * for invalid UTF-8 in decoded text, so it cannot be found in the bytes.
    */
-  add(searchText: string): number {
+  add(searchText: string): NeedleMask {
     const text = searchText.toLowerCase()
     const existingIndex = this.#needles.findIndex(needle => needle.text === text)
     if (existingIndex >= 0) return 1 << existingIndex
     if (this.#needles.length === needlesMax || text.includes('\uFFFD')) return 0
-    // Numbers and times have no letter case, so they need no pattern.
-    const pattern = /^[\d.:+-]*$/.test(text) ? undefined : new RegExp(escapeRegExp(searchText), 'iu')
+    const isNumberOrTime = /^[\d.:+-]*$/.test(text)
+    const pattern = isNumberOrTime ? undefined : new RegExp(escapeRegExp(searchText), 'iu')
     this.#needles.push({ text, pattern })
     return 1 << (this.#needles.length - 1)
   }
 
   /** Returns the mask of those candidates that the text contains. */
-  findIn(decodedText: string, candidates = this.all): number {
+  findIn(decodedText: string, candidates = this.all): NeedleMask {
     let foundNeedles = 0
-    for (let remaining = candidates; remaining !== 0; remaining &= remaining - 1) {
-      // Takes the lowest bit that is set. The loop then clears that bit.
-      const index = 31 - Math.clz32(remaining & -remaining)
-      const { text, pattern } = this.#needles[index]!
-      const isFound =
-        pattern === undefined ? decodedText.includes(text) : pattern.test(decodedText) || decodedText.toLowerCase().includes(text)
-      if (isFound) foundNeedles |= 1 << index
+    for (let remaining = candidates; remaining !== 0; remaining = clearLowestBit(remaining)) {
+      const index = findLowestBitIndex(remaining)
+      if (containsNeedle(decodedText, this.#needles[index]!)) foundNeedles |= 1 << index
     }
     return foundNeedles
   }
 
-  /** A name from a schema is shown with escapes and without. */
-  findInName(name: string): number {
+  /** Searches a name from a schema, both as it is and with JSON escapes, because it is displayed in both forms. */
+  findInName(name: string): NeedleMask {
     return this.findIn(name) | this.findIn(JSON.stringify(name))
   }
 
   /** The needles whose text, in lower case, matches a pattern. */
-  select(pattern: RegExp): number {
-    return this.#collect(text => pattern.test(text))
+  select(pattern: RegExp): NeedleMask {
+    return this.#selectWhere(text => pattern.test(text))
   }
 
   /**
-   * The needles that may start inside the escape of a control character. For example, "note" matches a line break + "ote":
-   * `\note`.
+   * The needles that may start inside the escape of a control character. For example, a line break followed by "ote" is displayed
+   * as `\note`, which contains the needle "note".
    */
-  selectInEscapes(): number {
-    const overlaps = (text: string, tail: string) => tail.startsWith(text) || text.startsWith(tail)
-    const startsInside = (text: string, body: string) => Array.from(body).some((_, at) => overlaps(text, body.slice(at)))
-    return this.#collect(text => escapeBodies.some(body => startsInside(text, body)))
+  selectPossibleInEscapes(): NeedleMask {
+    return this.#selectWhere(text => escapeBodies.some(body => canStartInside(text, body)))
   }
 
   /** The needles that could occur in the text of an integer. */
-  selectInIntegers(): number {
+  selectPossibleInIntegers(): NeedleMask {
     return this.select(/^-?\d*$/)
   }
 
-  selectInFloats(): number {
+  /** The needles that could occur in text like `-1.5e+21`, `NaN` or `-Infinity`. */
+  selectPossibleInFloats(): NeedleMask {
     return this.select(/^[\d.e+-]+$/) | this.findIn('NaN -Infinity')
   }
 
-  selectInTimes(): number {
+  /** The needles that could occur in text like `2024-05-01T12:00:00Z` or `1.5s`. */
+  selectPossibleInTimes(): NeedleMask {
     return this.select(/^[\d.:tzs-]+$/)
   }
 
-  selectInHex(): number {
+  /** The needles that could occur in text like `0x1f`. */
+  selectPossibleInHex(): NeedleMask {
     return this.select(/^0?x?[\da-f]*$/)
   }
 
-  #collect(test: (text: string) => boolean): number {
+  #selectWhere(test: (text: string) => boolean): NeedleMask {
     return this.#needles.reduce((mask, { text }, index) => (test(text) ? mask | (1 << index) : mask), 0)
   }
+}
+
+const findLowestBitIndex = (mask: NeedleMask): number => 31 - Math.clz32(mask & -mask)
+const clearLowestBit = (mask: NeedleMask): NeedleMask => mask & (mask - 1)
+
+function containsNeedle(decodedText: string, { text, pattern }: Needle): boolean {
+  if (pattern === undefined) return decodedText.includes(text)
+  // Regular expressions and `toLowerCase` disagree about the case of a few characters, so either may match.
+  return pattern.test(decodedText) || decodedText.toLowerCase().includes(text)
+}
+
+/** Whether a match of the needle can begin at some character of the escape. The match may continue after the escape. */
+function canStartInside(needleText: string, escapeBody: string): boolean {
+  const suffixes = Array.from(escapeBody, (_, at) => escapeBody.slice(at))
+  return suffixes.some(suffix => suffix.startsWith(needleText) || needleText.startsWith(suffix))
 }

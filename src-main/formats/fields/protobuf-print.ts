@@ -1,5 +1,5 @@
 // A fast path that prints a Protobuf message as compact JSON, writing UTF-8 straight into the output. It goes through the
-// schema's fields by ascending number, the order in which serializers write them. Any other message goes to the plain decoder
+// schema's fields by ascending number, the order in which serializers write them. Any other message goes to the full decoder
 // (`ProtobufReader.message`), which gives the same text more slowly.
 // Example: for `message Order { int32 id = 1; string note = 2; }`, the bytes 08 2a are printed as {"id":42,"note":""}.
 import type { FieldType, MessageType } from '../decoders/protobuf/proto-types.ts'
@@ -12,13 +12,13 @@ import type { JsonOutput } from './json-output.ts'
 
 interface PrintedField {
   readonly field: FieldType
-  /** The tag that precedes the field in the bytes. Infinity, which matches no tag, if only the plain decoder can read the field. */
+  /** The tag that precedes the field in the bytes. Infinity, which matches no tag, if only the full decoder can read the field. */
   readonly tag: number
   /** The JSON before the value, such as `"id":`. */
-  readonly name: Uint8Array
+  readonly prefixJson: Uint8Array
   /** The JSON for when the field is absent, such as `"id":0`. Undefined if an absent field is left out. */
-  readonly implied: Uint8Array | undefined
-  /** The JSON of the enum numbers that have occurred. */
+  readonly absentJson: Uint8Array | undefined
+  /** For an enum field, caches the JSON of each number that has occurred. */
   readonly enumTexts: (Uint8Array | undefined)[]
 }
 
@@ -26,13 +26,14 @@ interface PrintedField {
 const cachedEnumsMax = 128
 /** A tag has the field number above three bits for the wire type. */
 const wireTypeCount = 8
-const noTag = -1
+/** What `readTag` returns at the end of the message. */
+const endOfMessage = -1
 const groupWireType = 3
 const fieldNumberMax = 2 ** 29 - 1
-/** Null for a type that only the plain decoder can print. */
+/** Null for a type that only the full decoder can print. */
 const fieldsByType = new WeakMap<MessageType, readonly PrintedField[] | null>()
 
-/** Prints messages whose fields are known, unpacked and in order, and leaves the others to the plain decoder. Throws for a damaged value. */
+/** Prints messages whose fields are known, unpacked and in order, and leaves the others to the full decoder. Throws for a damaged value. */
 export function compileProtobufPrinter(type: MessageType): (output: JsonOutput, bytes: Uint8Array, from: number) => boolean {
   return (output, bytes, from) => {
     const reader = new ProtobufReader(bytes)
@@ -42,7 +43,7 @@ export function compileProtobufPrinter(type: MessageType): (output: JsonOutput, 
   }
 }
 
-function listFields(type: MessageType): readonly PrintedField[] | null {
+function prepareFields(type: MessageType): readonly PrintedField[] | null {
   const hasDuplicateNumbers = new Set(type.fields.map(({ number }) => number)).size < type.fields.length
   if (isWellKnown(type) || hasDuplicateNumbers) return null
   return type.byNumber.map(field => {
@@ -53,8 +54,8 @@ function listFields(type: MessageType): readonly PrintedField[] | null {
     return {
       field,
       tag: isSupported ? field.number * wireTypeCount + field.wireType : Number.POSITIVE_INFINITY,
-      name: Buffer.from(`${field.key}:`),
-      implied: field.implied === undefined ? undefined : Buffer.from(`${field.key}:${field.implied}`),
+      prefixJson: Buffer.from(`${field.key}:`),
+      absentJson: field.implied === undefined ? undefined : Buffer.from(`${field.key}:${field.implied}`),
       enumTexts: [],
     }
   })
@@ -63,14 +64,14 @@ function listFields(type: MessageType): readonly PrintedField[] | null {
 function printMessage(output: JsonOutput, reader: ProtobufReader, type: MessageType, to: number, depth: number): void {
   let fields = fieldsByType.get(type)
   if (fields === undefined) {
-    fields = listFields(type)
+    fields = prepareFields(type)
     fieldsByType.set(type, fields)
   }
   const messageStart = reader.at
   const outputStart = output.length
   const isPrinted = fields !== null && depth < walkDepthMax && printInOrder(output, reader, fields, to, depth)
   if (isPrinted) return
-  // Discards the partial output, and lets the plain decoder read the message again.
+  // Discards the partial output, and lets the full decoder read the message again.
   reader.at = messageStart
   output.length = outputStart
   output.addJson(reader.message(type, to, depth))
@@ -91,10 +92,11 @@ function printInOrder(
   for (let index = 0; index < fields.length; index += 1) {
     const printedField = fields[index] as PrintedField
     const isPresent = tag === printedField.tag
-    const text = isPresent ? printedField.name : printedField.implied
-    if (text === undefined) continue
-    if (output.length > start) output.addByte(comma)
-    output.addBytes(text)
+    const json = isPresent ? printedField.prefixJson : printedField.absentJson
+    if (json === undefined) continue
+    const isFirstMember = output.length === start
+    if (!isFirstMember) output.addByte(comma)
+    output.addBytes(json)
     if (!isPresent) continue
     const { oneof, isRepeated } = printedField.field
     if (oneof !== undefined) {
@@ -102,21 +104,36 @@ function printInOrder(
       if (seenOneofs.includes(oneof)) return false
       seenOneofs.push(oneof)
     }
-    // In a repeated field, a bracket comes before the first value, and a comma before each further one.
-    let separator = openBracket
-    do {
-      if (isRepeated) output.addByte(separator)
-      separator = comma
+    if (isRepeated) tag = printRepeated(output, reader, printedField, to, depth)
+    else {
       printValue(output, reader, printedField, depth)
       tag = readTag(reader, to)
-    } while (printedField.field.isRepeated && tag === printedField.tag)
-    if (isRepeated) output.addByte(closeBracket)
+    }
   }
   output.addByte(closeBrace)
-  return tag === noTag && reader.at === to
+  // A tag that is left over belongs to a field that is unknown, packed or out of order.
+  return tag === endOfMessage && reader.at === to
 }
 
-const readTag = (reader: ProtobufReader, to: number): number | bigint => (reader.at < to ? reader.unsigned() : noTag)
+/** Prints the consecutive values of a repeated field as an array, and returns the tag after them. */
+function printRepeated(
+  output: JsonOutput,
+  reader: ProtobufReader,
+  field: PrintedField,
+  to: number,
+  depth: number,
+): number | bigint {
+  output.addByte(openBracket)
+  for (;;) {
+    printValue(output, reader, field, depth)
+    const nextTag = readTag(reader, to)
+    const hasMoreValues = nextTag === field.tag
+    output.addByte(hasMoreValues ? comma : closeBracket)
+    if (!hasMoreValues) return nextTag
+  }
+}
+
+const readTag = (reader: ProtobufReader, to: number): number | bigint => (reader.at < to ? reader.unsigned() : endOfMessage)
 
 function printValue(
   output: JsonOutput,
@@ -124,29 +141,43 @@ function printValue(
   { field: { type }, enumTexts }: PrintedField,
   depth: number,
 ): void {
-  if (type === 'string') {
-    // `end` reads the length prefix, and returns the position after the value.
-    const to = reader.end()
-    output.addString(reader.bytes, reader.at, to)
-    reader.at = to
-  } else if (type === 'double') output.addNumber(readDouble(reader.bytes, reader.take(8)))
+  if (type === 'string') printString(output, reader)
+  else if (type === 'double') output.addNumber(readDouble(reader.bytes, reader.take(8)))
   else if (typeof type === 'string') printScalar(output, reader, type)
-  else if (type.kind === 'message') printMessage(output, reader, type, reader.end(), depth + 1)
-  else if (type.kind === 'enum') {
-    const number = reader.unsigned()
-    if (typeof number === 'number' && number < cachedEnumsMax) {
-      enumTexts[number] ??= Buffer.from(enumText(type, number))
-      output.addBytes(enumTexts[number])
-    } else output.addJson(enumText(type, Number(BigInt.asIntN(32, BigInt(number)))))
-  }
+  else if (type.kind === 'message') printMessage(output, reader, type, readLengthPrefix(reader), depth + 1)
+  else if (type.kind === 'enum') printEnum(output, reader.unsigned(), type, enumTexts)
 }
 
-/** Prints integers that are not negative directly. All other scalars are read again by the plain decoder. */
+/** Moves the reader to the content of a length-delimited value, and returns the position after that content. */
+const readLengthPrefix = (reader: ProtobufReader): number => reader.end()
+
+function printString(output: JsonOutput, reader: ProtobufReader): void {
+  const to = readLengthPrefix(reader)
+  output.addString(reader.bytes, reader.at, to)
+  reader.at = to
+}
+
+type EnumType = Extract<FieldType['type'], { readonly kind: 'enum' }>
+
+function printEnum(output: JsonOutput, varint: number | bigint, type: EnumType, cache: PrintedField['enumTexts']): void {
+  if (typeof varint === 'number' && varint < cachedEnumsMax) {
+    cache[varint] ??= Buffer.from(enumText(type, varint))
+    output.addBytes(cache[varint])
+    return
+  }
+  // An enum is an int32, and a negative one is written as a 64-bit varint.
+  output.addJson(enumText(type, Number(BigInt.asIntN(32, BigInt(varint)))))
+}
+
+/** Prints integers that are not negative directly. All other scalars are left to the full decoder. */
 function printScalar(output: JsonOutput, reader: ProtobufReader, type: Extract<FieldType['type'], string>): void {
-  const { at } = reader
-  const isLong = type === 'int64' || type === 'uint64'
-  const value = isLong || type === 'int32' || type === 'uint32' ? reader.unsigned() : undefined
-  if (typeof value === 'number' && (isLong || value < 2 ** 31)) return output.addNumber(value)
-  reader.at = at
+  const start = reader.at
+  const is64Bit = type === 'int64' || type === 'uint64'
+  if (is64Bit || type === 'int32' || type === 'uint32') {
+    // `unsigned` returns a bigint for a varint that is too large for a number, as that of a negative integer is.
+    const value = reader.unsigned()
+    if (typeof value === 'number' && (is64Bit || value < 2 ** 31)) return output.addNumber(value)
+    reader.at = start
+  }
   output.addJson(readScalarJson(type, reader))
 }

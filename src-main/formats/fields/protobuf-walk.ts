@@ -1,8 +1,9 @@
-// Searches Protobuf bytes without decoding them, for the values at a query's field paths and for its search words (needles).
+// Searches a Protobuf message without decoding it. It follows the plan that was compiled from the schema and the query, and:
+// 1. skips the fields that the query does not need,
+// 2. adds the values at the query's field paths to the scan, including the defaults of absent fields,
+// 3. notes the search words ("needles") that the JSON would contain although the bytes don't, as in a field name or a number.
 // Example: for `message Order { int64 id = 1; string note = 2; }` and the path `id`, it reads field 1 and skips field 2.
-// The walk reports only those needles that the decoded JSON may contain although the bytes don't, as in field names or numbers.
-// It gives up on a damaged or unusual message, and on one whose JSON might be too long. The caller then uses the plain decoder,
-// which builds the whole JSON text.
+// It gives up on a damaged or unusual message, and on one whose JSON might be too long. The caller then uses the full decoder.
 import type { MessageType } from '../decoders/protobuf/proto-types.ts'
 import { ProtobufBytes } from '../decoders/protobuf/protobuf-bytes.ts'
 import { ProtobufReader } from '../decoders/protobuf/protobuf-reader.ts'
@@ -14,19 +15,19 @@ import {
   afterVarint,
   type FieldScan,
   type FieldWalk,
-  hasControls,
-  indentChars,
-  memberChars,
+  hasControlCharacters,
+  indentCharsMax,
+  memberCharsMax,
   readDouble,
   giveUpPosition,
   walkDepthMax,
 } from './field-scan.ts'
 import type { Needles } from './needles.ts'
+import { ProtobufCompiler } from './protobuf-compile.ts'
 import {
   type FieldPlan,
   type MessagePlan,
   cannotSkip,
-  ProtobufCompiler,
   skipsFixed32,
   skipsFixed64,
   skipsUnescapedString,
@@ -45,7 +46,7 @@ const tagMin = 1 << wireTypeBits
 const typeUrlTag = (1 << wireTypeBits) | lengthDelimitedWire
 const anyValueTag = (2 << wireTypeBits) | lengthDelimitedWire
 
-/** Groups, missing types and messages that arrive in several parts are left to the plain decoder. */
+/** Groups, missing types and messages that arrive in several parts are left to the full decoder. */
 export function compileProtobufWalk(type: MessageType, paths: PathTree, needles: Needles): FieldWalk {
   const root = new ProtobufCompiler(needles).compile(type, paths)
   return (scan, from) => walkMessage(scan, root, from, scan.to, 0)
@@ -55,61 +56,77 @@ export function compileProtobufWalk(type: MessageType, paths: PathTree, needles:
 function walkMessage(scan: FieldScan, plan: MessagePlan, from: number, to: number, depth: number): boolean {
   plan.ensureCompiled()
   if (depth > walkDepthMax || !plan.isSupported) return false
-  const { fieldsBySmallNumber } = plan
   let seenFieldBits = 0
   let highestNumber = 0
-  // An upper bound for the JSON that doesn't come from the bytes, such as names and default values.
-  let charsMax = plan.charsMax
-  // The range of the fields that the plain decoder must read.
-  let decodedFrom = to
-  let decodedTo = to
+  // An upper bound for the length of the JSON's names, numbers and default values.
+  let textCharsMax = plan.textCharsMax
+  // The bytes that contain all fields with `needsFullDecoder`. The range is empty until the first one is found.
+  let fullDecoderFrom = to
+  let fullDecoderTo = to
   for (let at = from; at < to; ) {
     at = skipFields(scan, plan, at, to, depth)
     if (at === to) break
     const tag = scan.readShortVarint(at)
-    if (tag < tagMin || tag === giveUpPosition) return false
+    if (!isValidTag(tag)) return false
     const number = tag >> wireTypeBits
     const wireType = tag & wireTypeMask
-    const valueAt = scan.at
+    const valueAt = scan.varintEnd
     const end = skipValue(scan, wireType, valueAt)
     if (end > to) return false
-    const field = number < fieldsBySmallNumber.length ? fieldsBySmallNumber[number] : plan.fieldsByLargeNumber.get(number)
+    const field = findField(plan, number)
     if (field !== undefined && acceptsWireType(field, wireType)) {
-      // A field that occurs twice is merged or replaced, which only the plain decoder does.
-      const mayBeDuplicate = (seenFieldBits & field.seenBit) !== 0 || (field.requiresAscendingNumbers && number <= highestNumber)
-      if (mayBeDuplicate) return false
+      if (mayBeDuplicate(field, seenFieldBits, highestNumber)) return false
       if (!field.isSkipped && !walkField(scan, field, wireType, valueAt, end, depth)) return false
       seenFieldBits |= field.seenBit
       if (number > highestNumber) highestNumber = number
-      if (field.needsPlainDecoder) {
-        decodedFrom = Math.min(decodedFrom, at)
-        decodedTo = end
+      if (field.needsFullDecoder) {
+        fullDecoderFrom = Math.min(fullDecoderFrom, at)
+        fullDecoderTo = end
       }
-    } else {
-      // A field with the wrong wire type is shown like an unknown one, except in a map entry or if its type is not defined.
-      if (field !== undefined && (plan.isMapEntry || field.hasUndefinedType)) return false
-      scan.foundNeedles |= plan.unknownFieldNeedles
-    }
-    charsMax += (field?.charsMax ?? memberChars) + depth * indentChars
+    } else if (isShownAsUnknownField(plan, field)) scan.foundNeedles |= plan.unknownFieldNeedles
+    else return false
+    textCharsMax += (field?.textCharsMax ?? memberCharsMax) + depth * indentCharsMax
     at = end
   }
-  if (charsMax > scan.charsLeft) return false
-  scan.charsLeft -= charsMax
+  if (textCharsMax > scan.textCharsLeft) return false
+  scan.textCharsLeft -= textCharsMax
   if (plan.isAny && !walkAny(scan, plan, from, to, depth)) return false
-  if (plan.decodedPath !== undefined) scan.emit(plan.decodedPath, decodeMessage(scan, plan, decodedFrom, decodedTo))
-  scan.foundNeedles |= plan.certainNeedles
-  if (plan.defaults.length > 0) reportAbsentFields(scan, plan, seenFieldBits)
-  if (plan.wholePath !== undefined || plan.possibleNeedles !== 0) visitWholeMessage(scan, plan, from, to)
+  if (plan.fullDecoderPath !== undefined)
+    scan.addValue(plan.fullDecoderPath, decodeMessage(scan, plan, fullDecoderFrom, fullDecoderTo))
+  finishMessage(scan, plan, from, to, seenFieldBits)
   return true
+}
+
+const isValidTag = (tag: number): boolean => tag >= tagMin && tag !== giveUpPosition
+
+const findField = ({ fieldsBySmallNumber, fieldsByLargeNumber }: MessagePlan, number: number): FieldPlan | undefined =>
+  number < fieldsBySmallNumber.length ? fieldsBySmallNumber[number] : fieldsByLargeNumber.get(number)
+
+/** A second occurrence of a field replaces the first or is merged into it, which only the full decoder does. */
+function mayBeDuplicate(plan: FieldPlan, seenFieldBits: number, highestSeenNumber: number): boolean {
+  if ((seenFieldBits & plan.seenBit) !== 0) return true
+  // The mask has too few bits for a large message. Its other fields cannot be duplicates as long as the numbers ascend.
+  return plan.requiresAscendingNumbers && plan.field.number <= highestSeenNumber
+}
+
+/** For a field that is not in the schema, or has the wrong wire type. The latter is left to the full decoder in two rare cases. */
+const isShownAsUnknownField = (message: MessagePlan, field: FieldPlan | undefined): boolean =>
+  field === undefined || !(message.isMapEntry || field.hasUndefinedType)
+
+/** Adds what concerns the message as a whole, once all its fields have been walked. */
+function finishMessage(scan: FieldScan, plan: MessagePlan, from: number, to: number, seenFieldBits: number): void {
+  scan.foundNeedles |= plan.needlesAlwaysShown
+  if (plan.defaults.length > 0) reportAbsentFields(scan, plan, seenFieldBits)
+  if (plan.wholeMessagePath !== undefined || plan.needlesToCheck !== 0) visitWholeMessage(scan, plan, from, to)
 }
 
 const acceptsWireType = (field: FieldPlan, wireType: number): boolean =>
   wireType === field.wireType || (wireType === lengthDelimitedWire && field.isPackable)
 
-/** Skips the fields that no path or needle concerns, which most are. Stops before the first other one, and before anything unusual. */
+/** Skips consecutive fields that the query does not need. Returns the position of the first field that needs a closer look. */
 function skipFields(
   scan: FieldScan,
-  { skipModesByTag, skippedFieldCharsMax }: MessagePlan,
+  { skipModesByTag, skippedFieldTextCharsMax }: MessagePlan,
   from: number,
   to: number,
   depth: number,
@@ -132,68 +149,70 @@ function skipFields(
       if (!isOneByteLength) break
       end = valueAt + 1 + length
     }
-    if (end > to || (mode === skipsUnescapedString && hasControls(bytes, valueAt + 1, end))) break
+    if (end > to || (mode === skipsUnescapedString && hasControlCharacters(bytes, valueAt + 1, end))) break
     at = end
   }
-  scan.charsLeft -= count * (skippedFieldCharsMax + depth * indentChars)
+  scan.textCharsLeft -= count * (skippedFieldTextCharsMax + depth * indentCharsMax)
   return at
 }
 
-/** Returns true if all fields could be skipped. Leaves `scan.at` unchanged, so that the caller can fall back to `walkMessage`. */
+/** Returns true if all fields could be skipped. Otherwise the caller falls back to `walkMessage`. */
 function trySkipMessage(scan: FieldScan, plan: MessagePlan, from: number, to: number, depth: number): boolean {
   if (!plan.isSkippable || depth > walkDepthMax || skipFields(scan, plan, from, to, depth) !== to) return false
-  scan.foundNeedles |= plan.certainNeedles
-  scan.charsLeft -= plan.charsMax
-  return scan.charsLeft >= 0
+  scan.foundNeedles |= plan.needlesAlwaysShown
+  scan.textCharsLeft -= plan.textCharsMax
+  return scan.textCharsLeft >= 0
 }
 
 /** The JSON shows an absent field with its default value. */
 function reportAbsentFields(scan: FieldScan, { defaults }: MessagePlan, seenFieldBits: number): void {
   for (let index = 0; index < defaults.length; index += 1) {
-    const { seenBit, text, path, certainNeedles } = defaults[index]!
+    const { seenBit, text, path, needlesAlwaysShown } = defaults[index]!
     if ((seenFieldBits & seenBit) !== 0) continue
-    scan.foundNeedles |= certainNeedles
-    if (path !== undefined) scan.emit(path, text)
+    scan.foundNeedles |= needlesAlwaysShown
+    if (path !== undefined) scan.addValue(path, text)
   }
 }
 
 /** Decodes the message for a path that needs all of it, and for the needles that the JSON of a well-known type may contain. */
 function visitWholeMessage(scan: FieldScan, plan: MessagePlan, from: number, to: number): void {
-  if (plan.wholePath !== undefined) scan.emit(plan.wholePath, decodeMessage(scan, plan, from, to))
-  const needles = plan.possibleNeedles & ~scan.foundNeedles
-  if (needles !== 0) scan.search(decodeMessage(scan, plan, from, to), needles)
+  if (plan.wholeMessagePath !== undefined) scan.addValue(plan.wholeMessagePath, decodeMessage(scan, plan, from, to))
+  const needles = plan.needlesToCheck & ~scan.foundNeedles
+  if (needles !== 0) scan.searchText(decodeMessage(scan, plan, from, to), needles)
 }
 
 /** Returns the position after the value, or `giveUpPosition`, which is beyond the end of any message. */
 function skipValue(scan: FieldScan, wireType: number, from: number): number {
   if (wireType === lengthDelimitedWire) {
     const length = scan.readShortVarint(from)
-    return length === giveUpPosition ? giveUpPosition : scan.at + length
+    return length === giveUpPosition ? giveUpPosition : scan.varintEnd + length
   }
   if (wireType === varintWire) return scan.skipVarint(from)
   if (wireType === fixed64Wire) return from + 8
   return wireType === fixed32Wire ? from + 4 : giveUpPosition
 }
 
-/** Must be called directly after `skipValue`, which leaves `scan.at` at the start of a length-delimited value's content. */
 function walkField(scan: FieldScan, field: FieldPlan, wireType: number, from: number, to: number, depth: number): boolean {
-  scan.foundNeedles |= field.certainNeedles
+  scan.foundNeedles |= field.needlesAlwaysShown
+  // For a length-delimited value: the caller has just read the length with `skipValue`, so the content starts after that varint.
+  const contentFrom = scan.varintEnd
   const { message } = field
   if (message !== undefined)
-    return trySkipMessage(scan, message, scan.at, to, depth + 1) || walkMessage(scan, message, scan.at, to, depth + 1)
+    return trySkipMessage(scan, message, contentFrom, to, depth + 1) || walkMessage(scan, message, contentFrom, to, depth + 1)
   if (field.hasUndefinedType) return false
-  if (wireType !== field.wireType) return walkPacked(scan, field, scan.at, to, depth)
-  if (field.path !== undefined || field.possibleNeedles !== 0) visitScalar(scan, field, from, to)
+  const isPacked = wireType !== field.wireType
+  if (isPacked) return walkPacked(scan, field, contentFrom, to, depth)
+  if (field.path !== undefined || field.needlesToCheck !== 0) visitScalar(scan, field, from, to)
   return true
 }
 
 function walkPacked(scan: FieldScan, field: FieldPlan, from: number, to: number, depth: number): boolean {
-  const charsMax = field.charsMax + depth * indentChars
+  const textCharsMax = field.textCharsMax + depth * indentCharsMax
   for (let at = from; at < to; ) {
     const end = skipValue(scan, field.wireType, at)
-    if (end > to || charsMax > scan.charsLeft) return false
-    scan.charsLeft -= charsMax
-    if (field.path !== undefined || field.possibleNeedles !== 0) visitScalar(scan, field, at, end)
+    if (end > to || textCharsMax > scan.textCharsLeft) return false
+    scan.textCharsLeft -= textCharsMax
+    if (field.path !== undefined || field.needlesToCheck !== 0) visitScalar(scan, field, at, end)
     at = end
   }
   return true
@@ -203,18 +222,18 @@ function walkPacked(scan: FieldScan, field: FieldPlan, from: number, to: number,
 function visitScalar(scan: FieldScan, field: FieldPlan, from: number, to: number): void {
   // The text and the needles of enum numbers that take one byte are precomputed.
   const symbol = field.symbols.length > 0 && to - from === 1 ? field.symbols[scan.bytes[from] as number] : undefined
-  if (field.path !== undefined) scan.emit(field.path, symbol?.text ?? readToken(scan, field, from, to))
+  if (field.path !== undefined) scan.addValue(field.path, symbol?.text ?? readToken(scan, field, from, to))
   if (symbol !== undefined) {
-    scan.foundNeedles |= symbol.certainNeedles
+    scan.foundNeedles |= symbol.needlesAlwaysShown
     return
   }
-  const needles = field.possibleNeedles & ~scan.foundNeedles
+  const needles = field.needlesToCheck & ~scan.foundNeedles
   if (needles === 0) return
   if (field.isString) scan.searchEscapes(scan.skipVarint(from), to, needles)
-  else scan.search(readToken(scan, field, from, to), needles)
+  else scan.searchText(readToken(scan, field, from, to), needles)
 }
 
-/** Reads the most common scalars itself, and leaves the others to the plain decoder. */
+/** Reads the most common scalars itself, and leaves the others to the full decoder. */
 function readToken(scan: FieldScan, { field, isString, isPlainInteger }: FieldPlan, from: number, to: number): JsonToken {
   const { type } = field
   if (isString) return scan.readString(scan.skipVarint(from), to)
@@ -228,17 +247,19 @@ function readToken(scan: FieldScan, { field, isString, isPlainInteger }: FieldPl
   return type.kind === 'enum' ? enumText(type, Number(BigInt.asIntN(32, BigInt(reader.unsigned())))) : 'null'
 }
 
-/** Walks the message inside an `Any`, whose own fields are known to be valid. Needles may be in it, even if no path leads there. */
+/** Searches the message inside a `google.protobuf.Any` for needles. The caller has already validated the fields of the `Any` itself. */
 function walkAny(scan: FieldScan, plan: MessagePlan, from: number, to: number, depth: number): boolean {
   let inner: MessagePlan | undefined
   let innerFrom = to
   let innerTo = to
   for (let at = from; at < to; ) {
     const tag = scan.readShortVarint(at)
-    at = skipValue(scan, tag & wireTypeMask, scan.at)
-    if (tag === typeUrlTag) inner = plan.findPlanOfTypeUrl?.(scan.readString(scan.at, at))
+    at = skipValue(scan, tag & wireTypeMask, scan.varintEnd)
+    // Both fields are length-delimited, so their content starts after the length that `skipValue` has read.
+    const contentFrom = scan.varintEnd
+    if (tag === typeUrlTag) inner = plan.findPlanOfTypeUrl?.(scan.readString(contentFrom, at))
     else if (tag === anyValueTag) {
-      innerFrom = scan.at
+      innerFrom = contentFrom
       innerTo = at
     }
   }

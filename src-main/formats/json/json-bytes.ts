@@ -38,13 +38,17 @@ const isPlain = Uint8Array.from({ length: 256 }, (_, byte) => (byte >= space && 
 const ascii = new TextDecoder('latin1')
 const utf8 = new TextDecoder('utf-8')
 
+/** Set whenever `afterSpace` skips white space. It lets `isCompactJson` validate and check for spaces in a single pass. */
+let hasSkippedSpace = false
+
 /** Returns the JSON text of a range. With `parsesNumbers`, a short number is returned as a number instead. */
 export const readField = (bytes: Uint8Array, from: number, to: number, parsesNumbers: boolean): string | number =>
   (parsesNumbers ? parseShortNumber(bytes, from, to) : undefined) ?? decodeRange(bytes, from, to)
 
-/** Finds the next quote, backslash or control character. Reading past the end of the array would make this loop twice as slow. */
+/** Returns the position of the next quote, backslash or control character, or the length of the array if there is none. */
 export function plainEnd(bytes: Uint8Array, from: number): number {
   let at = from
+  // The lookup alone would also stop at the end, but reading past the array makes this loop twice as slow.
   while (at < bytes.length && isPlain[bytes[at] as number] === 1) at += 1
   return at
 }
@@ -93,11 +97,16 @@ export function hasBytes(bytes: Uint8Array, from: number, to: number, wanted: Ui
 export function readShortestNumber(bytes: Uint8Array, from: number, to: number): number | undefined {
   const number = bytes[from] === quote ? undefined : parseShortNumber(bytes, from, to)
   if (number === undefined) return undefined
-  // JavaScript writes smaller numbers with an exponent. Of those, only the single digit 0 is written in the same way.
-  if (Math.abs(number) < 1e-6) return to - from === 1 ? 0 : undefined
-  // JavaScript writes no trailing zero after a point.
-  if (bytes[to - 1] === digit0) for (let at = from; at < to; at += 1) if (bytes[at] === point) return undefined
-  return number
+  const isSingleDigit = to - from === 1
+  // JavaScript writes 0.0000001 as `1e-7`, and both `-0` and `0.0` as `0`.
+  if (Math.abs(number) < 1e-6) return isSingleDigit ? 0 : undefined
+  return hasTrailingZeroInFraction(bytes, from, to) ? undefined : number
+}
+
+function hasTrailingZeroInFraction(bytes: Uint8Array, from: number, to: number): boolean {
+  if (bytes[to - 1] !== digit0) return false
+  for (let at = from; at < to; at += 1) if (bytes[at] === point) return true
+  return false
 }
 
 const digitsMax = 15
@@ -111,14 +120,14 @@ function parseShortNumber(bytes: Uint8Array, from: number, to: number): number |
   const isNegative = bytes[from] === minus
   if (to - from > digitsMax) return undefined
   let digits = 0
-  let pointAt = to - 1
+  let fractionDigitCount = 0
   for (let at = isNegative ? from + 1 : from; at < to; at += 1) {
     const byte = bytes[at] as number
     if (isDigit(byte)) digits = digits * 10 + byte - digit0
-    else if (byte === point) pointAt = at
+    else if (byte === point) fractionDigitCount = to - at - 1
     else return undefined
   }
-  const value = digits / (powersOfTen[to - 1 - pointAt] as number)
+  const value = digits / (powersOfTen[fractionDigitCount] as number)
   return isNegative ? -value : value
 }
 
@@ -130,9 +139,6 @@ function decodeRange(bytes: Uint8Array, from: number, to: number): string {
   for (let at = from; at < to; at += 1) text += String.fromCharCode(bytes[at] as number)
   return text
 }
-
-/** Set by `afterSpace` when it skips anything. `isCompactJson` resets and reads it. */
-let hasSkippedSpace = false
 
 export function afterSpace(bytes: Uint8Array, from: number): number {
   // Most JSON has no spaces, so this single comparison is usually enough.
@@ -180,51 +186,46 @@ const isHex = (byte: number | undefined): boolean =>
   byte !== undefined && (isDigit(byte) || (byte >= upperA && byte <= upperF) || (byte >= lowerA && byte <= lowerF))
 const isDigit = (byte: number | undefined): boolean => byte !== undefined && byte >= digit0 && byte <= digit9
 
-/** The stack of `afterValue`: 1 for each open object, and 0 for each open array. */
-const isObjectAtDepth = new Uint8Array(depthMax)
+/** The closing bracket of each open object or array. All calls of `afterValue` share it, which is safe because none is nested. */
+const closerAtDepth = new Uint8Array(depthMax)
 
-/**
- * Skips any value, however nested. The kinds of the open brackets are kept in a stack of fixed size. Not re-entrant, and never called that way.
- */
+/** Skips any value that is nested at most `depthMax` levels deep. Each pass of the loop skips an opening bracket or a complete value. */
 export function afterValue(bytes: Uint8Array, from: number): number {
   let at = from
   let depth = 0
-  for (;;) {
+  while (at !== failed) {
     const byte = bytes[at]
     if (byte === openBrace || byte === openBracket) {
       if (depth === depthMax) return failed
-      isObjectAtDepth[depth] = byte === openBrace ? 1 : 0
+      const closer = byte === openBrace ? closeBrace : closeBracket
+      closerAtDepth[depth] = closer
+      depth += 1
       at = afterSpace(bytes, at + 1)
-      const isEmpty = bytes[at] === (byte === openBrace ? closeBrace : closeBracket)
+      const isEmpty = bytes[at] === closer
       if (!isEmpty) {
-        depth += 1
-        if (byte === openBracket) continue
-        at = afterName(bytes, at)
-        if (at === failed) return failed
+        at = afterNameIfInObject(bytes, at, depth)
         continue
       }
-      at += 1
     } else {
       at = afterScalar(bytes, at)
       if (at === failed) return failed
     }
-    // After a value, the object or array around it may end, too.
-    for (;;) {
-      if (depth === 0) return at
+    // The objects and arrays around this position may end here.
+    while (depth > 0) {
       at = afterSpace(bytes, at)
-      const inObject = isObjectAtDepth[depth - 1] === 1
-      if (bytes[at] === comma) {
-        at = afterSpace(bytes, at + 1)
-        if (inObject) at = afterName(bytes, at)
-        if (at === failed) return failed
-        break
-      }
-      if (bytes[at] !== (inObject ? closeBrace : closeBracket)) return failed
+      if (bytes[at] !== closerAtDepth[depth - 1]) break
       at += 1
       depth -= 1
     }
+    if (depth === 0) return at
+    if (bytes[at] !== comma) return failed
+    at = afterNameIfInObject(bytes, afterSpace(bytes, at + 1), depth)
   }
+  return failed
 }
+
+const afterNameIfInObject = (bytes: Uint8Array, at: number, depth: number): number =>
+  closerAtDepth[depth - 1] === closeBrace ? afterName(bytes, at) : at
 
 /** Skips a member's name and its colon. */
 function afterName(bytes: Uint8Array, from: number): number {

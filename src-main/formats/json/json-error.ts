@@ -40,15 +40,18 @@ export function findJsonError(bytes: Uint8Array, { allowsLines = false } = {}): 
 }
 
 function findSyntaxError(bytes: Uint8Array, allowsLines: boolean): JsonError | undefined {
-  for (let at = afterSpace(bytes, startOfText(bytes)); ; ) {
+  let at = afterSpace(bytes, startOfText(bytes))
+  for (;;) {
     const end = skipValue(bytes, at)
-    if (typeof end !== 'number') return end
+    if (isError(end)) return end
     at = afterSpace(bytes, end)
     if (at === bytes.length) return undefined
-    if (!allowsLines || !bytes.subarray(end, at).includes(lineFeed)) return { kind: 'trailing', at, expected: 'the end' }
+    const startsNewLine = allowsLines && bytes.subarray(end, at).includes(lineFeed)
+    if (!startsNewLine) return { kind: 'trailing', at, expected: 'the end' }
   }
 }
 
+const isError = (result: number | JsonError): result is JsonError => typeof result !== 'number'
 const syntaxError = (expected: string, at: number): JsonError => ({ kind: 'syntax', at, expected })
 
 /** Returns the position after a value. Doesn't recurse, so that deep nesting cannot overflow the call stack. */
@@ -58,11 +61,11 @@ function skipValue(bytes: Uint8Array, from: number): number | JsonError {
   let at = from
   for (;;) {
     const valueAt = closers.at(-1) === closeBrace ? skipName(bytes, at) : at
-    if (typeof valueAt !== 'number') return valueAt
+    if (isError(valueAt)) return valueAt
     const closer = findCloser(bytes[valueAt])
     if (closer === undefined) {
       const end = skipScalar(bytes, valueAt)
-      if (typeof end !== 'number') return end
+      if (isError(end)) return end
       at = end
     } else {
       closers.push(closer)
@@ -90,22 +93,31 @@ function findCloser(opener: number | undefined): number | undefined {
 /** Returns the position of the member's value. */
 function skipName(bytes: Uint8Array, from: number): number | JsonError {
   const end = bytes[from] === quote ? skipScalar(bytes, from) : syntaxError('a field name in double quotes', from)
-  if (typeof end !== 'number') return end
+  if (isError(end)) return end
   const at = afterSpace(bytes, end)
   return bytes[at] === colon ? afterSpace(bytes, at + 1) : syntaxError('a colon', at)
 }
 
+const escapeBytesMax = 6
 const validEscape = /^\\(?:["\\/bfnrt]|u[\da-fA-F]{4})/
 
 function skipScalar(bytes: Uint8Array, from: number): number | JsonError {
   const end = afterScalar(bytes, from)
-  if (end >= 0) return end
-  if (bytes[from] !== quote) return syntaxError('a value', from)
-  // The string is invalid. Goes from one escape to the next to find out where.
-  for (let at = plainEnd(bytes, from + 1); ; at = plainEnd(bytes, at + 2)) {
-    if (bytes[at] !== backslash) return syntaxError('a closing quote', at)
-    if (!validEscape.test(String.fromCharCode(...bytes.subarray(at, at + 6)))) return syntaxError('a valid escape', at)
+  const isValid = end >= 0
+  if (isValid) return end
+  return bytes[from] === quote ? findErrorInString(bytes, from) : syntaxError('a value', from)
+}
+
+/** Locates the error in a string that is known to be invalid, by going from one escape to the next. `from` is the opening quote. */
+function findErrorInString(bytes: Uint8Array, from: number): JsonError {
+  let at = plainEnd(bytes, from + 1)
+  while (bytes[at] === backslash) {
+    const escape = String.fromCharCode(...bytes.subarray(at, at + escapeBytesMax))
+    if (!validEscape.test(escape)) return syntaxError('a valid escape', at)
+    // Skips the backslash and the character after it. The hex digits of a `\u` escape are ordinary characters.
+    at = plainEnd(bytes, at + 2)
   }
+  return syntaxError('a closing quote', at)
 }
 
 function findInvalidUtf8(bytes: Uint8Array): number {
@@ -143,6 +155,7 @@ export function describeJsonError(bytes: Uint8Array, { at, expected }: JsonError
 }
 
 const wordCharsMax = 20
+/** Matches a word like `NaN` or `\x`, or else one printable ASCII character. */
 const wordOrSymbol = /^(?:\\?[\w+.-]+|[!-~])/
 
 function describeFound(bytes: Uint8Array, at: number): string {

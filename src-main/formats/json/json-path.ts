@@ -1,17 +1,17 @@
 // Extracts the values at field paths from JSON text without parsing it, and compares such values with an operand.
 // Example: in {"id":1.50,"tags":["a","b"]}, the path `id` gives ['1.50'], and every element of `tags` gives ['"a"', '"b"'].
-// The `collect…` functions append to `valuesByPath`, which has one list per path. The private ones return the end of the value.
+// The `collect…` functions append to `valuesByPath`, which has one list per path. Most return the end of the value.
 import { everyElement, everyMember, type PathStep } from '../../shared/fields/field-path.ts'
 import { forEachChild, isJson, parseString, skipWhitespace, valueEnd } from '../../shared/json/json-scanner.ts'
 
-/** The JSON text of a value. A number stands for the text that `String` makes of it. */
+/** The JSON text of a value. A JSON number may also be given as a number, if `String(number)` restores its exact text. */
 export type JsonToken = string | number
 
 /** Several paths merged into a trie, so that one scan finds all of them. */
 export interface PathTree {
   /** The indexes of the paths that end at this node. */
   readonly ends: number[]
-  /** An index and the name with the same digits are one step, as in JavaScript. */
+  /** By member name or wildcard. An array index is stored as a string, so `a.0` and `a[0]` are the same path. */
   readonly children: Map<Exclude<PathStep, number>, PathTree>
 }
 
@@ -53,20 +53,24 @@ export const namesOnlyMembers = ({ ends, children }: PathTree): boolean => ends.
 export const selectsEveryElement = ({ ends, children }: PathTree): boolean =>
   ends.length === 0 && children.size === 1 && children.has(everyElement)
 
-/** How a path continues into a value, by the first character of the value. */
-const collectors: Readonly<Record<string, typeof collectMembers | undefined>> = {
-  '{': collectMembers,
-  '[': collectElements,
-  '"': collectEmbedded,
-}
-
-/** Returns the position after the value that starts at `from`. */
+/** Collects the value that starts at `from` for the paths that end here, and follows the others into it. Returns its end. */
 function collectValues(text: string, from: number, { ends, children }: PathTree, valuesByPath: readonly JsonToken[][]): number {
-  const first = children.size === 0 ? undefined : text[from]
-  const collect = first === undefined ? undefined : collectors[first]
-  const to = collect?.(text, from, children, valuesByPath) ?? valueEnd(text, from)
+  const to = children.size === 0 ? valueEnd(text, from) : collectInside(text, from, children, valuesByPath)
   for (const index of ends) valuesByPath[index]?.push(text.slice(from, to))
   return to
+}
+
+function collectInside(text: string, from: number, children: PathTree['children'], valuesByPath: readonly JsonToken[][]): number {
+  switch (text[from]) {
+    case '{':
+      return collectMembers(text, from, children, valuesByPath)
+    case '[':
+      return collectElements(text, from, children, valuesByPath)
+    case '"':
+      return collectEmbedded(text, from, children, valuesByPath)
+    default:
+      return valueEnd(text, from)
+  }
 }
 
 function collectElements(
@@ -80,8 +84,11 @@ function collectElements(
   const end = forEachChild(text, from, (index, valueFrom) => {
     const child = children.get(String(index))
     length += 1
-    const to = child && collectValues(text, valueFrom, child, valuesByPath)
-    return wildcard ? collectValues(text, valueFrom, wildcard, valuesByPath) : (to ?? valueEnd(text, valueFrom))
+    // Both a path with this index and one with a wildcard may lead to the element. Either finds its end.
+    let elementEnd: number | undefined
+    if (child !== undefined) elementEnd = collectValues(text, valueFrom, child, valuesByPath)
+    if (wildcard !== undefined) elementEnd = collectValues(text, valueFrom, wildcard, valuesByPath)
+    return elementEnd ?? valueEnd(text, valueFrom)
   })
   // A path like `tags.length` gives the number of elements.
   for (const index of children.get('length')?.ends ?? []) valuesByPath[index]?.push(String(length))

@@ -1,19 +1,14 @@
 // Checks whether one JSON schema, the reader, accepts every value that another one, the writer, allows. In the messages, the reader is
-// "now" and the writer is "before". Each node of a schema is first reduced to a `Shape`, and then the shapes are compared.
+// "now" and the writer is "before". Each node of a schema is first reduced to a `Shape`: it allows everything or nothing,
+// combines other nodes (all of them, or any of them), or is `simple`, with only keywords of its own. Then the shapes are compared.
 import { isDeepStrictEqual } from 'node:util'
 import type { Problem } from '../problem.ts'
+import { findLimitProblems } from './limit-compatibility.ts'
 import type { JsonMembers, JsonNode, JsonSchema } from './json-schema.ts'
 import { type Compare, ObjectComparison } from './object-compatibility.ts'
+import { type Shape, Shapes } from './schema-shapes.ts'
 
-/** What a schema requires of a value: all of several schemas, any one of several, or only its own keywords (`plain`). */
-type Shape =
-  | { readonly kind: 'everything' }
-  | { readonly kind: 'nothing' }
-  | { readonly kind: 'all'; readonly parts: readonly JsonNode[] }
-  | { readonly kind: 'any'; readonly parts: readonly JsonNode[] }
-  | { readonly kind: 'plain'; readonly type: string | undefined; readonly keywords: JsonMembers }
-
-type Plain = Extract<Shape, { readonly kind: 'plain' }>
+type SimpleShape = Extract<Shape, { readonly kind: 'simple' }>
 
 /** Bounds the comparison, which could otherwise take very long for schemas with many references. */
 const stepsMax = 100_000
@@ -29,7 +24,7 @@ export const findJsonProblems = (reader: JsonSchema, writer: JsonSchema, isLenie
 class Comparison {
   readonly #readerShapes: Shapes
   readonly #writerShapes: Shapes
-  /** Caches results, including pairs that are still being compared, because a schema may be recursive. */
+  /** The problems of each pair of nodes, by reader and then by writer. */
   readonly #known = new Map<JsonNode, Map<JsonNode, readonly Problem[]>>()
   readonly #isLenient: boolean
   #steps = 0
@@ -45,61 +40,61 @@ class Comparison {
     this.#known.set(reader, problemsByWriter)
     const known = problemsByWriter.get(writer)
     if (known !== undefined) return known
+    // A recursive schema leads back to this pair. It counts as compatible there, which ends the recursion.
     problemsByWriter.set(writer, [])
     this.#steps += 1
     if (this.#steps > stepsMax) throw new Error('the two schemas are too complex to be compared')
-    const problems = this.#compareShapes(this.#readerShapes.of(reader), this.#writerShapes.of(writer), [reader, writer], path)
+    const problems = this.#compareShapes(reader, writer, path)
     problemsByWriter.set(writer, problems)
     return problems
   }
 
-  #compareShapes(reader: Shape, writer: Shape, nodes: readonly [JsonNode, JsonNode], path: string): readonly Problem[] {
-    const [readerNode, writerNode] = nodes
+  #compareShapes(readerNode: JsonNode, writerNode: JsonNode, path: string): readonly Problem[] {
+    const reader = this.#readerShapes.get(readerNode)
+    const writer = this.#writerShapes.get(writerNode)
     if (reader.kind === 'everything' || writer.kind === 'nothing') return []
     if (reader.kind === 'nothing') return [{ rule: 'TYPE_NARROWED', path, text: 'nothing is allowed here any more' }]
     if (reader.kind === 'all') return reader.parts.flatMap(part => this.findProblems(part, writerNode, path))
     if (writer.kind === 'any') return this.#compareChoices(readerNode, writer.parts, path)
-    const isAcceptedByPart =
-      (writer.kind === 'all' && writer.parts.some(part => this.findProblems(readerNode, part, path).length === 0)) ||
-      (reader.kind === 'any' && reader.parts.some(part => this.findProblems(part, writerNode, path).length === 0))
-    if (isAcceptedByPart) return []
+    // A value of an `all` satisfies each of its parts, so it is enough that the reader accepts one part.
+    if (writer.kind === 'all' && writer.parts.some(part => this.#accepts(readerNode, part, path))) return []
+    if (reader.kind === 'any' && reader.parts.some(part => this.#accepts(part, writerNode, path))) return []
     if (reader.kind === 'any')
       return [{ rule: 'COMBINED_TYPE_SUBSCHEMAS_CHANGED', path, text: 'none of the choices allows all that was allowed before' }]
     if (writer.kind === 'everything') return [{ rule: 'TYPE_NARROWED', path, text: 'everything was allowed here before' }]
-    if (writer.kind === 'plain') return this.#comparePlain(reader, writer, path)
-    // The reader accepts none of the writer's parts, so the problems of the first one are reported.
+    if (writer.kind === 'simple') return this.#compareSimple(reader, writer, path)
+    // The writer is an `all`, and the reader accepts none of its parts, so the problems of the first one are reported.
     return this.findProblems(readerNode, writer.parts[0] ?? true, path)
   }
 
+  #accepts(reader: JsonNode, writer: JsonNode, path: string): boolean {
+    return this.findProblems(reader, writer, path).length === 0
+  }
+
   #compareChoices(reader: JsonNode, choices: readonly JsonNode[], path: string): readonly Problem[] {
-    const lostCount = choices.filter(choice => this.findProblems(reader, choice, path).length > 0).length
+    const lostCount = choices.filter(choice => !this.#accepts(reader, choice, path)).length
     if (lostCount === 0) return []
     return [
       { rule: 'SUM_TYPE_NARROWED', path, text: `${lostCount} of ${choices.length} choices are no longer allowed as they were` },
     ]
   }
 
-  #comparePlain(reader: Plain, writer: Plain, path: string): readonly Problem[] {
+  #compareSimple(reader: SimpleShape, writer: SimpleShape, path: string): readonly Problem[] {
     const now = reader.keywords
     const before = writer.keywords
-    const values = listAllowedValues(before)
-    const problems = [...valueProblems(listAllowedValues(now), values, path), ...this.#compareNot(now, before, path)]
-    const readerType = reader.type
-    if (readerType === undefined) return problems
-    // A list of values implies their types.
-    const writerTypes = writer.type === undefined && values !== undefined ? [...new Set(values.map(typeOfValue))] : [writer.type]
-    const isAccepted = (type: string | undefined) => type === readerType || (readerType === 'number' && type === 'integer')
-    const rejectedType = writerTypes.find(it => !isAccepted(it))
-    const allowedAnyType = writerTypes.includes(undefined)
-    if (rejectedType !== undefined || allowedAnyType) {
-      const rule = rejectedType === 'number' ? 'TYPE_NARROWED' : 'TYPE_CHANGED'
-      return [...problems, { rule, path, text: typeText(readerType, rejectedType) }]
-    }
-    return [...problems, ...limitProblems(now, before, path), ...this.#compareChildren(readerType, now, before, path)]
+    const problems = [
+      ...findEnumProblems(listAllowedValues(now), listAllowedValues(before), path),
+      ...this.#compareNot(now, before, path),
+    ]
+    if (reader.type === undefined) return problems
+    const typeProblem = findTypeProblem(reader.type, writer, path)
+    if (typeProblem !== undefined) return [...problems, typeProblem]
+    return [...problems, ...findLimitProblems(now, before, path), ...this.#compareChildren(reader.type, now, before, path)]
   }
 
   #compareNot(now: JsonMembers, before: JsonMembers, path: string): readonly Problem[] {
-    const [excluded, excludedBefore] = [now['not'], before['not']] as (JsonNode | undefined)[]
+    const excluded = now['not'] as JsonNode | undefined
+    const excludedBefore = before['not'] as JsonNode | undefined
     if (excluded === undefined) return []
     // Compares in the other direction: everything that is excluded now must have been excluded before.
     const reversed = new Comparison(this.#writerShapes.schema, this.#readerShapes.schema, this.#isLenient)
@@ -110,12 +105,25 @@ class Comparison {
   #compareChildren(type: string, now: JsonMembers, before: JsonMembers, path: string): readonly Problem[] {
     const compare = (reader: JsonNode, writer: JsonNode, at: string) => this.findProblems(reader, writer, at)
     if (type === 'object') return new ObjectComparison(now, before, path, compare).problems(this.#isLenient)
-    return type === 'array' ? itemProblems(now, before, path, compare) : []
+    return type === 'array' ? findItemProblems(now, before, path, compare) : []
   }
 }
 
-const typeText = (type: string, before: string | undefined): string =>
-  before === undefined ? `only ${type} is allowed now` : `${type} is required, but was ${before}`
+function findTypeProblem(readerType: string, writer: SimpleShape, path: string): Problem | undefined {
+  const writerTypes = listAllowedTypes(writer)
+  if (writerTypes === 'any') return { rule: 'TYPE_CHANGED', path, text: `only ${readerType} is allowed now` }
+  const isAccepted = (type: string) => type === readerType || (readerType === 'number' && type === 'integer')
+  const rejectedType = writerTypes.find(type => !isAccepted(type))
+  if (rejectedType === undefined) return undefined
+  const rule = rejectedType === 'number' ? 'TYPE_NARROWED' : 'TYPE_CHANGED'
+  return { rule, path, text: `${readerType} is required, but was ${rejectedType}` }
+}
+
+/** A schema without a type allows any, unless it lists its values. */
+function listAllowedTypes({ type, keywords }: SimpleShape): readonly string[] | 'any' {
+  if (type !== undefined) return [type]
+  return listAllowedValues(keywords)?.map(typeOfValue) ?? 'any'
+}
 
 const typeOfValue = (value: unknown): string => {
   if (value === null) return 'null'
@@ -129,7 +137,7 @@ function listAllowedValues(keywords: JsonMembers): readonly unknown[] | undefine
   return 'const' in keywords ? [keywords['const']] : undefined
 }
 
-function valueProblems(
+function findEnumProblems(
   now: readonly unknown[] | undefined,
   before: readonly unknown[] | undefined,
   path: string,
@@ -144,148 +152,33 @@ function valueProblems(
 }
 
 /** Compares tuple items by position first, then the remaining items. */
-function itemProblems(now: JsonMembers, before: JsonMembers, path: string, compare: Compare): readonly Problem[] {
-  const reader = itemsOf(now)
-  const writer = itemsOf(before)
+function findItemProblems(now: JsonMembers, before: JsonMembers, path: string, compare: Compare): readonly Problem[] {
+  const reader = readItems(now)
+  const writer = readItems(before)
   const count = Math.max(reader.tuple.length, writer.tuple.length)
   const positional = Array.from({ length: count }, (_, index) =>
     compare(reader.tuple[index] ?? reader.others, writer.tuple[index] ?? writer.others, `${path}/items/${index}`),
   )
-  // Validators ignore `additionalItems` unless `items` is a list, but Confluent's registry compares it anyway.
-  const [additionalNow, additionalBefore] = [now, before].map(keywords =>
-    Array.isArray(keywords['items']) ? true : (keywords['additionalItems'] ?? true),
-  )
   return [
     ...positional.flat(),
     ...compare(reader.others, writer.others, `${path}/items`),
-    ...compare(additionalNow as JsonNode, additionalBefore as JsonNode, `${path}/additionalItems`),
+    ...compare(readStrayAdditionalItems(now), readStrayAdditionalItems(before), `${path}/additionalItems`),
   ]
 }
 
+/** Validators ignore `additionalItems` unless `items` is a list, but Confluent's registry compares it even then. */
+const readStrayAdditionalItems = (keywords: JsonMembers): JsonNode =>
+  Array.isArray(keywords['items']) ? true : ((keywords['additionalItems'] ?? true) as JsonNode)
+
+/** The schemas of an array's items. As everywhere in JSON Schema, `true` allows everything. */
 interface Items {
   readonly tuple: readonly JsonNode[]
   readonly others: JsonNode
 }
 
-function itemsOf(keywords: JsonMembers): Items {
+/** Since draft 2020-12, a tuple is written as `prefixItems` and `items`. Earlier drafts use `items` and `additionalItems`. */
+function readItems(keywords: JsonMembers): Items {
   const { items, prefixItems, additionalItems } = keywords as Readonly<Record<string, JsonNode | undefined>>
   if (Array.isArray(prefixItems)) return { tuple: prefixItems, others: items ?? true }
   return Array.isArray(items) ? { tuple: items, others: additionalItems ?? true } : { tuple: [], others: items ?? true }
-}
-
-/** Lowering one of these limits excludes values. */
-const upperLimits = ['maxLength', 'maxItems', 'maxContains', 'maxProperties', 'maximum', 'exclusiveMaximum']
-/** Raising one of these limits excludes values. For counts, zero means no limit. */
-const lowerLimits = ['minLength', 'minItems', 'minContains', 'minProperties', 'minimum', 'exclusiveMinimum']
-
-/** Finds limits, patterns and flags that exclude more than before. */
-function limitProblems(now: JsonMembers, before: JsonMembers, path: string): readonly Problem[] {
-  const names = [...upperLimits, ...lowerLimits, 'multipleOf', 'pattern', 'uniqueItems'].filter(name => now[name] !== undefined)
-  return names.flatMap(name => {
-    const change = classifyChange(name, now[name], before[name])
-    if (change === undefined) return []
-    const rule = `${name.replace(/[A-Z]/g, letter => `_${letter}`).toUpperCase()}_${change}`
-    const was = before[name] === undefined ? 'there was none before' : `it was ${JSON.stringify(before[name])}`
-    return [{ rule, path: `${path}/${name}`, text: `${name} is ${JSON.stringify(now[name])}; ${was}` }]
-  })
-}
-
-/** Returns the end of the rule's name if the keyword excludes more values than before, and otherwise undefined. */
-function classifyChange(name: string, now: unknown, before: unknown): string | undefined {
-  // Old drafts also have boolean limits.
-  if (typeof now === 'boolean') return now && before !== true ? 'ADDED' : undefined
-  if (name === 'pattern' && before === undefined) return 'ADDED'
-  if (name === 'pattern') return before === now ? undefined : 'CHANGED'
-  if (typeof now !== 'number') return undefined
-  const isMinimumCountOfZero = now === 0 && /^min[A-Z]/.test(name)
-  if (typeof before !== 'number') return isMinimumCountOfZero ? undefined : 'ADDED'
-  if (name === 'multipleOf') return isMultiple(before, now) ? undefined : 'CHANGED'
-  if (upperLimits.includes(name)) return now < before ? 'DECREASED' : undefined
-  return now > before ? 'INCREASED' : undefined
-}
-
-/** Tolerates rounding errors: 0.3 is a multiple of 0.1. */
-function isMultiple(value: number, step: number): boolean {
-  const times = value / step
-  return Math.abs(times - Math.round(times)) < 1e-9
-}
-
-const combiningKeywords = new Set(['allOf', 'anyOf', 'oneOf', '$ref', '$dynamicRef', '$recursiveRef'])
-
-/** Infers the type from keywords that only apply to one type. Confluent's registry does the same for schemas without a type. */
-const keywordsByType: readonly (readonly [type: string, keywords: readonly string[]])[] = [
-  [
-    'object',
-    [
-      'properties',
-      'required',
-      'additionalProperties',
-      'patternProperties',
-      'minProperties',
-      'maxProperties',
-      'dependencies',
-      'dependentRequired',
-      'dependentSchemas',
-      'propertyNames',
-    ],
-  ],
-  [
-    'array',
-    ['items', 'prefixItems', 'additionalItems', 'minItems', 'maxItems', 'uniqueItems', 'contains', 'minContains', 'maxContains'],
-  ],
-  ['string', ['minLength', 'maxLength', 'pattern']],
-  ['number', ['minimum', 'maximum', 'exclusiveMinimum', 'exclusiveMaximum', 'multipleOf']],
-]
-const genericKeywords = ['type', 'enum', 'const', 'not']
-const constrainingKeywords = new Set([...genericKeywords, ...keywordsByType.flatMap(([, keywords]) => keywords)])
-
-/** Caches the shapes of a schema's nodes, so that repeated comparisons are recognized. */
-class Shapes {
-  readonly schema: JsonSchema
-  readonly #known = new WeakMap<object, Shape>()
-
-  constructor(schema: JsonSchema) {
-    this.schema = schema
-  }
-
-  of(node: JsonNode): Shape {
-    if (typeof node === 'boolean') return { kind: node ? 'everything' : 'nothing' }
-    const known = this.#known.get(node)
-    if (known !== undefined) return known
-    // A schema that only refers to itself allows everything.
-    this.#known.set(node, { kind: 'everything' })
-    const shape = this.#shapeOf(node)
-    this.#known.set(node, shape)
-    return shape
-  }
-
-  #shapeOf(node: JsonMembers): Shape {
-    const names = Object.keys(node).filter(name => constrainingKeywords.has(name) || combiningKeywords.has(name))
-    const [first = ''] = names
-    if (names.length === 0) return { kind: 'everything' }
-    if (names.length === 1 && isChoice(first)) return { kind: 'any', parts: nodesIn(node, first) }
-    const constraints = names.filter(name => constrainingKeywords.has(name))
-    if (constraints.length === names.length) return plainShape(node)
-    const parts = [
-      ...(constraints.length === 0 ? [] : [Object.fromEntries(constraints.map(name => [name, node[name]]))]),
-      ...(names.some(isReference) ? [this.schema.resolve(node)] : []),
-      ...names.filter(isChoice).map(name => ({ [name]: node[name] })),
-      ...nodesIn(node, 'allOf'),
-    ]
-    return parts.length === 1 ? this.of(parts[0] as JsonNode) : { kind: 'all', parts }
-  }
-}
-
-const isChoice = (name: string): boolean => name === 'anyOf' || name === 'oneOf'
-const isReference = (name: string): boolean => name.startsWith('$')
-const nodesIn = (node: JsonMembers, name: string): readonly JsonNode[] => (node[name] ?? []) as readonly JsonNode[]
-
-function plainShape(keywords: JsonMembers): Shape {
-  const { type } = keywords
-  if (Array.isArray(type)) {
-    if (type.length === 1) return plainShape({ ...keywords, type: type[0] as unknown })
-    return { kind: 'any', parts: type.map(one => ({ ...keywords, type: one as unknown })) }
-  }
-  const inferred = keywordsByType.find(([, typeKeywords]) => typeKeywords.some(name => keywords[name] !== undefined))?.[0]
-  return { kind: 'plain', type: typeof type === 'string' ? type : inferred, keywords }
 }

@@ -40,7 +40,7 @@ function describeMessages(
   { messages }: ProtoFile | ProtoMessage,
   entryMessages: readonly object[],
 ): readonly object[] {
-  // This array has a hole at the index of each entry message.
+  // `compiledIndex` is a declared message's position in that order. The entry messages fill the positions that are left.
   const declaredByIndex: object[] = []
   for (const message of messages) declaredByIndex[message.compiledIndex] = describeMessage(schema, message)
   const unusedEntries = [...entryMessages]
@@ -52,20 +52,13 @@ function describeMessage(schema: ProtoSchema, message: ProtoMessage): object {
   const { file } = schema.own
   // The same fields as in `message.fields`, in the same order, but with type names resolved to their definitions.
   const resolvedFields = schema.types.messageOf(schema.own, message).fields
-  const isProto3Optional = ({ label }: ProtoField) => file.syntax === 'proto3' && label === 'optional'
-  const declaredOneofs = [...new Set(message.fields.flatMap(field => field.oneof ?? []))]
-  // protoc wraps a proto3 field `optional string note` in a synthetic oneof `_note`, which is listed after the declared oneofs.
-  const oneofs = [...declaredOneofs, ...message.fields.filter(isProto3Optional).map(field => `_${field.name}`)]
-  const fieldDescriptors = message.fields.map((field, index) => {
-    const oneof = field.oneof ?? (isProto3Optional(field) ? `_${field.name}` : undefined)
-    return {
-      ...describeField(file, field, (resolvedFields[index] as FieldType).type, message),
-      ...(oneof === undefined ? {} : { oneof_index: oneofs.indexOf(oneof) }),
-      ...(isProto3Optional(field) ? { proto3_optional: true } : {}),
-    }
-  })
+  const oneofs = listOneofNames(file, message)
+  const fieldDescriptors = message.fields.map((field, index) => ({
+    ...describeField(file, field, (resolvedFields[index] as FieldType).type, message),
+    ...describeOneofMembership(file, field, oneofs),
+  }))
   const entryMessages = message.fields.flatMap((field, index) =>
-    field.keyType === undefined ? [] : [describeMapEntry(field, resolvedFields[index] as FieldType)],
+    isMapField(field) ? [describeMapEntry(field, resolvedFields[index] as FieldType)] : [],
   )
   return {
     name: lastName(message.fullName),
@@ -77,13 +70,32 @@ function describeMessage(schema: ProtoSchema, message: ProtoMessage): object {
   }
 }
 
+const isMapField = (field: ProtoField): boolean => field.keyType !== undefined
+
+const isProto3Optional = (file: ProtoFile, field: ProtoField): boolean => file.syntax === 'proto3' && field.label === 'optional'
+
+/** protoc wraps a proto3 field `optional string note` in a synthetic oneof `_note`. */
+const nameSyntheticOneof = (field: ProtoField): string => `_${field.name}`
+
+/** The synthetic oneofs are listed after the declared ones. */
+function listOneofNames(file: ProtoFile, { fields }: ProtoMessage): string[] {
+  const declaredOneofs = new Set(fields.flatMap(field => field.oneof ?? []))
+  return [...declaredOneofs, ...fields.filter(field => isProto3Optional(file, field)).map(nameSyntheticOneof)]
+}
+
+function describeOneofMembership(file: ProtoFile, field: ProtoField, oneofNames: readonly string[]): object {
+  if (isProto3Optional(file, field))
+    return { oneof_index: oneofNames.indexOf(field.oneof ?? nameSyntheticOneof(field)), proto3_optional: true }
+  return field.oneof === undefined ? {} : { oneof_index: oneofNames.indexOf(field.oneof) }
+}
+
 const describeVisibility = (visibility: Visibility | undefined): object =>
   visibility === undefined ? {} : { visibility: `VISIBILITY_${visibility.toUpperCase()}` }
 
 /** For an extension field, `type` is only the name as written, and there is no enclosing `message`. */
 function describeField(file: ProtoFile, field: ProtoField, type: FieldType['type'] | string, message?: ProtoMessage): object {
   const packed = field.options.get('packed')
-  const isMap = field.keyType !== undefined
+  const isMap = isMapField(field)
   const label = isMap ? 'repeated' : (field.label ?? 'optional')
   return {
     name: field.name,

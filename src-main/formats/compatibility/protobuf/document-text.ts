@@ -17,9 +17,8 @@ import type {
 
 export function formatDocument(document: ProtoDocument): string {
   const { syntax, imports } = document
-  // `syntax` is a keyword with its value: ['syntax', 'proto3'] or ['edition', '2023'].
   const headLines = [
-    ...(syntax === undefined ? [] : [`${syntax[0]} = "${syntax[1]}";`]),
+    ...(syntax === undefined ? [] : [formatSyntax(syntax)]),
     ...(document.package === undefined ? [] : [`package ${document.package};`]),
   ]
   const sections = [
@@ -34,6 +33,9 @@ export function formatDocument(document: ProtoDocument): string {
   const text = [...headLines, ...bodyLines].join('\n')
   return text === '' ? '' : `${text}\n`
 }
+
+/** Gives `syntax = "proto3";` or `edition = "2023";`. */
+const formatSyntax = ([keyword, version]: NonNullable<ProtoDocument['syntax']>): string => `${keyword} = "${version}";`
 
 /** `kind` is a modifier such as `public`, or empty for a plain import. */
 const formatImport = ({ kind, path }: ProtoDocument['imports'][number]): string =>
@@ -124,7 +126,8 @@ const formatReserved = (reserved: readonly Reserved[]): string => `reserved ${re
 function formatRange(range: Reserved): string {
   if (typeof range === 'string') return JSON.stringify(range)
   if (typeof range === 'number') return String(range)
-  return `${range[0]} to ${range[1] >= numberMax ? 'max' : range[1]}`
+  const [from, to] = range
+  return `${from} to ${to >= numberMax ? 'max' : to}`
 }
 
 const formatOption = ({ name, value }: ProtoOption): string =>

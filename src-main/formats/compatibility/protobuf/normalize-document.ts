@@ -1,9 +1,12 @@
+// Normalizes a parsed .proto file, as a schema registry does before it compares schemas. Imports, fields, enum values and options are
+// sorted, type names are fully qualified, and numbers get one spelling. Files that differ only in these respects become equal.
 import { importKinds } from '../../decoders/protobuf/proto-document.ts'
 import type {
   DocumentEnum,
   DocumentExtend,
   DocumentField,
   DocumentMessage,
+  DocumentOneof,
   OptionValue,
   ProtoDocument,
   ProtoOption,
@@ -13,21 +16,21 @@ import type {
 /** Returns the full name of a type, as seen from a scope. */
 export type ResolveType = (name: string, scope: string) => string
 
-/** Normalizes a file, so that files which differ only in declaration order or in the spelling of names and numbers become equal. */
 export function normalizeDocument(document: ProtoDocument, resolve: ResolveType): ProtoDocument {
   const scope = document.package ?? ''
   const normalizer = new Normalizer(resolve)
   const listImportPaths = (kind: string) =>
     [...new Set(document.imports.filter(it => it.kind === kind).map(it => it.path))].sort()
+  const [_keyword, syntaxVersion] = document.syntax ?? []
   return {
     ...document,
-    // `syntax` is a keyword with its value, such as ['syntax', 'proto3']. proto2 is the default, so it is left out.
-    syntax: document.syntax?.[1] === 'proto2' ? undefined : document.syntax,
+    // proto2 is the default, so it is left out.
+    syntax: syntaxVersion === 'proto2' ? undefined : document.syntax,
     imports: importKinds.flatMap(kind => listImportPaths(kind).map(path => ({ kind, path }))),
     options: normalizeOptions(document.options),
-    messages: document.messages.map(message => normalizer.message(message, scope)),
+    messages: document.messages.map(message => normalizer.normalizeMessage(message, scope)),
     enums: document.enums.map(normalizeEnum),
-    extends: normalizer.extends(document.extends, scope),
+    extends: normalizer.mergeExtends(document.extends, scope),
     services: document.services.map(service => ({
       ...service,
       options: normalizeOptions(service.options),
@@ -48,50 +51,55 @@ class Normalizer {
   }
 
   /** Messages keep their order, because serializers refer to them by index. */
-  message(message: DocumentMessage, outerScope: string): DocumentMessage {
+  normalizeMessage(message: DocumentMessage, outerScope: string): DocumentMessage {
     const scope = outerScope === '' ? message.name : `${outerScope}.${message.name}`
     const oneofs = message.oneofs
       .filter(oneof => oneof.fields.length > 0)
-      .map(oneof => ({ ...oneof, options: normalizeOptions(oneof.options), fields: this.#fields(oneof.fields, scope) }))
+      .map(oneof => ({ ...oneof, options: normalizeOptions(oneof.options), fields: this.#normalizeFields(oneof.fields, scope) }))
     return {
       ...message,
       reserved: normalizeReserved(message.reserved),
       options: normalizeOptions(message.options),
-      fields: this.#fields(message.fields, scope),
-      oneofs: oneofs.sort((a, b) => (a.fields[0]?.number ?? 0) - (b.fields[0]?.number ?? 0)),
-      extensions: message.extensions
-        .flatMap(({ numbers, options }) =>
-          numbers.map(it => ({ numbers: normalizeRanges([it]), options: normalizeOptions(options) })),
-        )
-        .sort((a, b) => getRangeStart(a.numbers[0] ?? 0) - getRangeStart(b.numbers[0] ?? 0)),
-      extends: this.extends(message.extends, scope),
-      messages: message.messages.map(it => this.message(it, scope)),
+      fields: this.#normalizeFields(message.fields, scope),
+      oneofs: oneofs.sort((a, b) => getFirstFieldNumber(a) - getFirstFieldNumber(b)),
+      extensions: normalizeExtensionRanges(message.extensions),
+      extends: this.mergeExtends(message.extends, scope),
+      messages: message.messages.map(it => this.normalizeMessage(it, scope)),
       enums: message.enums.map(normalizeEnum),
     }
   }
 
-  /** Merges the `extend` blocks that extend the same message, their extendee. */
-  extends(blocks: readonly DocumentExtend[], scope: string): readonly DocumentExtend[] {
+  /** Merges the `extend` blocks that have the same extendee, which is the message that they extend. */
+  mergeExtends(blocks: readonly DocumentExtend[], scope: string): readonly DocumentExtend[] {
     const fieldsByExtendee = new Map<string, DocumentField[]>()
     for (const block of blocks) {
       const extendee = this.#resolve(block.of, scope)
       fieldsByExtendee.set(extendee, [...(fieldsByExtendee.get(extendee) ?? []), ...block.fields])
     }
-    return [...fieldsByExtendee].map(([extendee, fields]) => ({ of: extendee, fields: this.#fields(fields, scope) }))
+    return [...fieldsByExtendee].map(([extendee, fields]) => ({ of: extendee, fields: this.#normalizeFields(fields, scope) }))
   }
 
   /** Only a proto2 group has a `body`. It declares its own type, which needs no resolving. */
-  #fields(fields: readonly DocumentField[], scope: string): readonly DocumentField[] {
+  #normalizeFields(fields: readonly DocumentField[], scope: string): readonly DocumentField[] {
     return fields
       .map(field => ({
         ...field,
         type: field.body === undefined ? this.#resolve(field.type, scope) : field.type,
         options: normalizeOptions(field.options),
-        ...(field.body === undefined ? {} : { body: this.message(field.body, scope) }),
+        ...(field.body === undefined ? {} : { body: this.normalizeMessage(field.body, scope) }),
       }))
       .sort((a, b) => a.number - b.number)
   }
 }
+
+const getFirstFieldNumber = ({ fields }: DocumentOneof): number => fields[0]?.number ?? 0
+
+/** Gives each range of an `extensions` statement a statement of its own, and sorts them. */
+const normalizeExtensionRanges = (statements: DocumentMessage['extensions']): DocumentMessage['extensions'] =>
+  statements
+    .flatMap(({ numbers, options }) => numbers.map(range => ({ range, options })))
+    .sort((a, b) => getRangeStart(a.range) - getRangeStart(b.range))
+    .map(({ range, options }) => ({ numbers: [collapseRange(range)], options: normalizeOptions(options) }))
 
 const normalizeEnum = ({ options, reserved, values, ...rest }: DocumentEnum): DocumentEnum => ({
   ...rest,
@@ -102,15 +110,20 @@ const normalizeEnum = ({ options, reserved, values, ...rest }: DocumentEnum): Do
     .sort((a, b) => a.number - b.number || (a.name < b.name ? -1 : 1)),
 })
 
-/** Gives each reserved number, range or name a statement of its own. */
+/** Gives each reserved number, range or name a statement of its own, and sorts numbers before names. */
 const normalizeReserved = (statements: readonly (readonly Reserved[])[]): Reserved[][] =>
-  normalizeRanges(statements.flat()).map(range => [range])
-
-/** Collapses ranges of one number, and sorts numbers before names. */
-const normalizeRanges = (reserved: readonly Reserved[]): readonly Reserved[] =>
-  reserved
-    .map(it => (Array.isArray(it) && it[0] === it[1] ? (it[0] as number) : it))
+  statements
+    .flat()
+    .map(collapseRange)
     .sort((a, b) => getRangeStart(a) - getRangeStart(b) || (String(a) < String(b) ? -1 : 1))
+    .map(range => [range])
+
+/** Turns `5 to 5` into `5`. */
+function collapseRange(range: Reserved): Reserved {
+  if (typeof range !== 'object') return range
+  const [from, to] = range
+  return from === to ? from : range
+}
 
 const int32Max = 2_147_483_647
 
@@ -121,11 +134,11 @@ function getRangeStart(range: Reserved): number {
 }
 
 /** Options sort by extension name: `shop.hint` for `(shop.hint).text`. */
-const sortKey = (name: string): string => /^\((?<extension>[^)]*)\)/.exec(name)?.groups?.['extension'] ?? name
+const getSortKey = (name: string): string => /^\((?<extension>[^)]*)\)/.exec(name)?.groups?.['extension'] ?? name
 
 function compareOptions(a: ProtoOption, b: ProtoOption): number {
-  if (sortKey(a.name) === sortKey(b.name)) return 0
-  return sortKey(a.name) < sortKey(b.name) ? -1 : 1
+  if (getSortKey(a.name) === getSortKey(b.name)) return 0
+  return getSortKey(a.name) < getSortKey(b.name) ? -1 : 1
 }
 
 const normalizeOptions = (options: readonly ProtoOption[]): readonly ProtoOption[] =>

@@ -1,0 +1,94 @@
+// Reduces each node of a JSON schema to one of five shapes, so that the compatibility check need not handle every mix of keywords.
+// Example: { type: 'string', anyOf: [a, b] } becomes `all` of { type: 'string' } and { anyOf: [a, b] }.
+import type { JsonMembers, JsonNode, JsonSchema } from './json-schema.ts'
+
+/** What a schema requires of a value: all of several schemas, any one of several, or only its own keywords (`simple`). */
+export type Shape =
+  | { readonly kind: 'everything' }
+  | { readonly kind: 'nothing' }
+  | { readonly kind: 'all'; readonly parts: readonly JsonNode[] }
+  | { readonly kind: 'any'; readonly parts: readonly JsonNode[] }
+  | { readonly kind: 'simple'; readonly type: string | undefined; readonly keywords: JsonMembers }
+
+const combiningKeywords = new Set(['allOf', 'anyOf', 'oneOf', '$ref', '$dynamicRef', '$recursiveRef'])
+
+/** Infers the type from keywords that only apply to one type. Confluent's registry does the same for schemas without a type. */
+const keywordsByType: readonly (readonly [type: string, keywords: readonly string[]])[] = [
+  [
+    'object',
+    [
+      'properties',
+      'required',
+      'additionalProperties',
+      'patternProperties',
+      'minProperties',
+      'maxProperties',
+      'dependencies',
+      'dependentRequired',
+      'dependentSchemas',
+      'propertyNames',
+    ],
+  ],
+  [
+    'array',
+    ['items', 'prefixItems', 'additionalItems', 'minItems', 'maxItems', 'uniqueItems', 'contains', 'minContains', 'maxContains'],
+  ],
+  ['string', ['minLength', 'maxLength', 'pattern']],
+  ['number', ['minimum', 'maximum', 'exclusiveMinimum', 'exclusiveMaximum', 'multipleOf']],
+]
+const genericKeywords = ['type', 'enum', 'const', 'not']
+const constrainingKeywords = new Set([...genericKeywords, ...keywordsByType.flatMap(([, keywords]) => keywords)])
+
+/** Caches the shapes. Their parts are then the same objects each time, by which the comparison recognizes pairs that it has seen. */
+export class Shapes {
+  readonly schema: JsonSchema
+  readonly #known = new WeakMap<object, Shape>()
+
+  constructor(schema: JsonSchema) {
+    this.schema = schema
+  }
+
+  get(node: JsonNode): Shape {
+    if (typeof node === 'boolean') return { kind: node ? 'everything' : 'nothing' }
+    const known = this.#known.get(node)
+    if (known !== undefined) return known
+    // A schema that only refers to itself allows everything.
+    this.#known.set(node, { kind: 'everything' })
+    const shape = this.#reduce(node)
+    this.#known.set(node, shape)
+    return shape
+  }
+
+  #reduce(node: JsonMembers): Shape {
+    const names = Object.keys(node).filter(name => constrainingKeywords.has(name) || combiningKeywords.has(name))
+    const [firstName] = names
+    if (firstName === undefined) return { kind: 'everything' }
+    if (names.length === 1 && isChoice(firstName)) return { kind: 'any', parts: listSubschemas(node, firstName) }
+    const constraints = names.filter(name => constrainingKeywords.has(name))
+    if (constraints.length === names.length) return toShapeOfOwnKeywords(node)
+    // A value must satisfy the node's own constraints, its reference, each of its choices, and every part of `allOf`.
+    const ownConstraints = Object.fromEntries(constraints.map(name => [name, node[name]]))
+    const parts = [
+      ...(constraints.length === 0 ? [] : [ownConstraints]),
+      ...(names.some(isReference) ? [this.schema.resolve(node)] : []),
+      ...names.filter(isChoice).map(name => ({ [name]: node[name] })),
+      ...listSubschemas(node, 'allOf'),
+    ]
+    return parts.length === 1 ? this.get(parts[0] as JsonNode) : { kind: 'all', parts }
+  }
+}
+
+const isChoice = (name: string): boolean => name === 'anyOf' || name === 'oneOf'
+const isReference = (name: string): boolean => name.startsWith('$')
+const listSubschemas = (node: JsonMembers, name: string): readonly JsonNode[] => (node[name] ?? []) as readonly JsonNode[]
+
+/** For a node that combines no others. A list of types is a choice between copies of the node with one type each. */
+function toShapeOfOwnKeywords(keywords: JsonMembers): Shape {
+  const { type } = keywords
+  if (Array.isArray(type)) {
+    if (type.length === 1) return toShapeOfOwnKeywords({ ...keywords, type: type[0] as unknown })
+    return { kind: 'any', parts: type.map(one => ({ ...keywords, type: one as unknown })) }
+  }
+  const [inferredType] = keywordsByType.find(([, typeKeywords]) => typeKeywords.some(name => keywords[name] !== undefined)) ?? []
+  return { kind: 'simple', type: typeof type === 'string' ? type : inferredType, keywords }
+}

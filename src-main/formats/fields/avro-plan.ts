@@ -1,0 +1,203 @@
+// Compiles an Avro schema and a query into a tree of plans, which tell `avro-walk.ts` what to do with each value of a record.
+// A query has field paths, whose values it needs, and search words ("needles"), which it looks for in the decoded JSON.
+// Example: for {id: long, note: string} and the path `id`, the plan of `id` gets a `wantedPath`, and that of `note` is skippable.
+// Plans are plain data rather than generated functions, because a schema from a registry must never become code.
+import { everyElement } from '../../shared/fields/field-path.ts'
+import type { NumberLogical } from '../decoders/avro/avro-logical.ts'
+import { type AvroRecord, type AvroType, type AvroUnion, branchName } from '../decoders/avro/avro-type.ts'
+import { createBranchNaming } from '../decoders/avro/avro-union.ts'
+import { namesOnlyMembers, type PathTree, selectsEveryElement } from '../json/json-path.ts'
+import { CompiledTypes, memberCharsMax, giveUpPosition } from './field-scan.ts'
+import type { NeedleMask, Needles } from './needles.ts'
+
+type Encoding = 'fixed-size' | 'varint' | 'length-prefixed' | 'enum' | 'record' | 'union' | 'array' | 'map'
+
+const containerKinds: ReadonlySet<AvroType['kind']> = new Set(['record', 'union', 'array', 'map'])
+
+/** What to do with a value of one type at one position in the field paths. All plans have the same shape, which keeps the walk fast. */
+export class ValuePlan {
+  readonly type: AvroType
+  readonly isScalar: boolean
+  encoding: Encoding = 'fixed-size'
+  /** Only for the encoding `fixed-size`. */
+  sizeBytes = 0
+  /** A record's fields, a union's branches, an array's element, or a map's value. */
+  children: ValuePlan[] = []
+  /** Only for the encoding `map`. */
+  mapKey: ValuePlan | undefined = undefined
+  /** Set if the paths need this value as a whole. */
+  wantedPath: PathTree | undefined = undefined
+  /** The needles in the names and constants that the value always shows, such as a record's field names. */
+  needlesAlwaysShown: NeedleMask = 0
+  /** The needles in the name of each enum symbol or union branch. */
+  needlesShownByIndex: NeedleMask[] = []
+  /** The needles that may or may not be in the value's text, such as "42" for a long. */
+  needlesToCheck: NeedleMask = 0
+  /** Whether no path or needle concerns this scalar, or union of scalars. Strings are still checked for escapes. */
+  isSkippable = false
+  isString = false
+  isDouble = false
+  logical: NumberLogical | undefined = undefined
+  /** The JSON of each enum symbol. */
+  symbols: readonly string[] = []
+  /** An upper bound for the text of a record's fields, or of one element. The walk gives up if the text would be too long. */
+  textCharsMax = 0
+
+  constructor(type: AvroType) {
+    this.type = type
+    this.isScalar = !containerKinds.has(type.kind)
+  }
+}
+
+export class AvroCompiler {
+  readonly #needles: Needles
+  readonly #escapeNeedles: number
+  readonly #plans = new CompiledTypes<AvroType, ValuePlan>()
+
+  constructor(needles: Needles) {
+    this.#needles = needles
+    this.#escapeNeedles = needles.selectPossibleInEscapes()
+  }
+
+  /** `path` holds the field paths that lead to this value or into it, and is undefined if there are none. */
+  compile(type: AvroType, path: PathTree | undefined): ValuePlan {
+    const cachedPlan = this.#plans.get(type, path)
+    if (cachedPlan !== undefined) return cachedPlan
+    const plan = new ValuePlan(type)
+    this.#plans.set(type, path, plan)
+    if (type.kind === 'record') this.#compileRecord(plan, type, path)
+    else if (type.kind === 'union') this.#compileUnion(plan, type, path)
+    else if (type.kind === 'array') this.#compileArray(plan, type.items, path)
+    else if (type.kind === 'map') this.#compileMap(plan, type.values, path)
+    else {
+      plan.wantedPath = path
+      this.#compileScalar(plan)
+    }
+    plan.isSkippable = path === undefined && isSkippable(plan)
+    return plan
+  }
+
+  #compileArray(plan: ValuePlan, elementType: AvroType, path: PathTree | undefined): void {
+    // Either the path continues into each element, or it needs the array as a whole.
+    const entersElements = path !== undefined && selectsEveryElement(path)
+    plan.encoding = 'array'
+    plan.wantedPath = entersElements ? undefined : path
+    plan.textCharsMax = estimateTextChars(elementType)
+    plan.children = [this.compile(elementType, entersElements ? path.children.get(everyElement) : undefined)]
+  }
+
+  /** The walk does not follow paths into a map, so they need the map as a whole. */
+  #compileMap(plan: ValuePlan, valueType: AvroType, path: PathTree | undefined): void {
+    plan.encoding = 'map'
+    plan.wantedPath = path
+    plan.textCharsMax = estimateTextChars(valueType)
+    plan.children = [this.compile(valueType, undefined)]
+    plan.mapKey = this.compile(mapKeyType, undefined)
+  }
+
+  #compileRecord(plan: ValuePlan, { fields }: AvroRecord, path: PathTree | undefined): void {
+    const pathIntoFields = path !== undefined && namesOnlyMembers(path) ? path : undefined
+    // Of two fields with the same name, the last one counts.
+    const lastFieldByName = new Map(fields.map(field => [field.name, field]))
+    plan.encoding = 'record'
+    plan.wantedPath = pathIntoFields === undefined ? path : undefined
+    for (const field of fields) {
+      plan.needlesAlwaysShown |= this.#needles.findInName(field.name)
+      plan.textCharsMax += JSON.stringify(field.name).length + estimateTextChars(field.type)
+      const isLastOfName = lastFieldByName.get(field.name) === field
+      const fieldPath = isLastOfName ? pathIntoFields?.children.get(field.name) : undefined
+      plan.children.push(this.compile(field.type, fieldPath))
+    }
+  }
+
+  #compileUnion(plan: ValuePlan, type: AvroUnion, path: PathTree | undefined): void {
+    const { predict } = createBranchNaming(type)
+    // For each branch, whether the JSON shows its type name: 'never', 'always' or 'sometimes'.
+    const namings = type.branches.map((_, index) => predict(index))
+    const entersBranches = path !== undefined && namings.every(naming => canFollowIntoBranch(path, naming))
+    plan.encoding = 'union'
+    plan.wantedPath = entersBranches ? undefined : path
+    for (const [index, branch] of type.branches.entries()) {
+      const name = namings[index] === 'never' ? undefined : branchName(branch)
+      plan.needlesShownByIndex.push(name === undefined ? 0 : this.#needles.findInName(name))
+      // A branch that is shown with its name, as in `{"long": 5}`, adds that name to the path.
+      const branchPath = name === undefined ? path : path?.children.get(name)
+      plan.children.push(this.compile(branch, entersBranches ? branchPath : undefined))
+    }
+  }
+
+  #compileScalar(plan: ValuePlan): void {
+    const { type } = plan
+    const needles = this.#needles
+    switch (type.kind) {
+      case 'null':
+        plan.needlesAlwaysShown = needles.findIn('null')
+        return
+      case 'boolean':
+        plan.sizeBytes = 1
+        plan.needlesToCheck = needles.findIn('true false')
+        return
+      case 'float':
+      case 'double':
+        plan.isDouble = type.kind === 'double'
+        plan.sizeBytes = plan.isDouble ? 8 : 4
+        plan.needlesToCheck = needles.selectPossibleInFloats()
+        return
+      case 'int':
+      case 'long':
+        plan.encoding = 'varint'
+        plan.logical = type.logical
+        plan.needlesToCheck = type.logical === undefined ? needles.selectPossibleInIntegers() : needles.selectPossibleInTimes()
+        return
+      case 'string':
+        plan.encoding = 'length-prefixed'
+        plan.isString = true
+        plan.needlesToCheck = this.#escapeNeedles
+        return
+      case 'bytes':
+      case 'fixed':
+        plan.encoding = type.kind === 'bytes' ? 'length-prefixed' : 'fixed-size'
+        // The limit keeps positions within the range of small integers.
+        plan.sizeBytes = type.kind === 'bytes' ? 0 : Math.min(type.sizeBytes, giveUpPosition)
+        plan.needlesToCheck =
+          needles.selectPossibleInHex() | (type.logical === undefined ? 0 : needles.select(decimalUuidOrDuration))
+        return
+      case 'enum':
+        plan.encoding = 'enum'
+        plan.symbols = type.symbols.map(symbol => JSON.stringify(symbol))
+        plan.needlesShownByIndex = type.symbols.map(symbol => needles.findInName(symbol))
+        return
+      default:
+    }
+  }
+}
+
+/** A path can be followed only if the schema alone tells whether it must go through the branch's name. */
+const canFollowIntoBranch = (path: PathTree, naming: 'never' | 'always' | 'sometimes'): boolean =>
+  naming === 'never' || (naming === 'always' && namesOnlyMembers(path))
+
+function isSkippable(plan: ValuePlan): boolean {
+  const showsNeedles = plan.needlesAlwaysShown !== 0 || plan.needlesShownByIndex.some(mask => mask !== 0)
+  // A string needs no decoding for its check, because its bytes are its text.
+  const mustBeDecoded = plan.needlesToCheck !== 0 && !plan.isString
+  if (showsNeedles || mustBeDecoded) return false
+  if (plan.encoding === 'union') return plan.children.every(branch => branch.isSkippable && branch.isScalar)
+  return plan.isScalar
+}
+
+const mapKeyType: AvroType = { kind: 'string', attributes: {} }
+/** Matches the needles that could occur in the text of a decimal, a UUID or a duration. */
+const decimalUuidOrDuration = /^[\da-fpymths.+-]+$/
+
+/** An upper bound for the JSON that a value adds by itself. The content of strings and bytes, and nested values, are counted elsewhere. */
+function estimateTextChars(type: AvroType): number {
+  const findMax = (counts: readonly number[]) => counts.reduce((a, b) => Math.max(a, b), 0)
+  // A branch may be shown with its name, inside a pair of braces.
+  if (type.kind === 'union')
+    return findMax(type.branches.map(it => JSON.stringify(branchName(it)).length + 2 + estimateTextChars(it)))
+  if (type.kind === 'enum') return memberCharsMax + findMax(type.symbols.map(symbol => JSON.stringify(symbol).length))
+  if ((type.kind !== 'bytes' && type.kind !== 'fixed') || type.logical === undefined) return memberCharsMax
+  const { logicalType, scale } = type.attributes
+  const fractionDigitsMax = logicalType === 'big-decimal' ? 1_000 : Math.max(0, Number(scale) || 0)
+  return memberCharsMax + fractionDigitsMax
+}
