@@ -11,12 +11,16 @@ import type { GroupDetail, GroupMember, GroupPartition, LagHistory, LagItem, Lag
 const reselectAfterMs = 60_000
 
 /** Returns the indexes of the highest lags, in ascending order. */
-function selectHighest(lags: readonly (number | null)[]): number[] {
-  // An unknown lag ranks between the lags 0 and 1.
-  const unknownLag = 0.5
-  // A negative lag is an offset past the log end, and counts by its size. Adding 1 keeps `takeHighest` from dropping a lag of 0.
-  const rank = (index: number) => 1 + Math.abs(lags[index] ?? unknownLag)
-  return takeHighest(lags.keys(), abridgedPartitionsMax, rank).sort((a, b) => a - b)
+function selectIndexesOfHighestLags(lags: readonly (number | null)[]): number[] {
+  return takeHighest(lags.keys(), abridgedPartitionsMax, index => scoreLag(lags[index] ?? null)).sort((a, b) => a - b)
+}
+
+/** Scores start at 1, because `takeHighest` drops a score of 0, and a partition without lag should still be listed if there is room. */
+function scoreLag(lag: number | null): number {
+  // An unknown lag is more interesting than no lag, and less so than a lag of 1.
+  if (lag === null) return 1.5
+  // A negative lag means that the committed offset is past the log end, which is as notable as a lag of that size.
+  return 1 + Math.abs(lag)
 }
 
 /** Keeps the partitions with the highest lag, and the one with the oldest record. The totals still cover all partitions. */
@@ -25,7 +29,7 @@ export function abridgeDetail(detail: GroupDetail): GroupDetail {
   const [withOldestRecord] = takeHighest(partitions, 1, it => it.lagMs ?? 0)
   // An infinite lag ensures that this partition is selected.
   const lags = partitions.map(it => (it === withOldestRecord ? Number.POSITIVE_INFINITY : it.lag))
-  const listedPartitions = selectHighest(lags).map(at => partitions[at] as GroupPartition)
+  const listedPartitions = selectIndexesOfHighestLags(lags).map(at => partitions[at] as GroupPartition)
   const listedByTopic = new Map<string, Set<number>>()
   for (const { topic, partition } of listedPartitions) {
     const numbers = listedByTopic.get(topic) ?? new Set<number>()
@@ -47,6 +51,7 @@ export function abridgeDetail(detail: GroupDetail): GroupDetail {
   }
 }
 
+/** Returns a function that looks up a member's total lag. A total is not exact if the lag of some partition is unknown. */
 function sumLagsByMember(partitions: readonly GroupPartition[]): (memberId: string) => Lag {
   const sums = new Map<string | null, { records: number; isExact: boolean }>()
   for (const partition of partitions) {
@@ -69,6 +74,7 @@ function abridgeMember(member: GroupMember, listedByTopic: ReadonlyMap<string, R
 
 /** Keeps what the diagnosis says about the listed partitions. */
 export function abridgeDiagnosis(diagnosis: GroupDiagnosis, listedPartitions: readonly TopicPartition[]): GroupDiagnosis {
+  // `topicLags` is left out. `standing` is the API's name for the stalled partitions.
   const { topicLags: _topicLags, keepingUp, held, standing: stalled, members, ...otherFields } = diagnosis
   const names = new Set(listedPartitions.map(it => partitionName(it.topic, it.partition)))
   const topics = new Set(listedPartitions.map(it => it.topic))
@@ -80,7 +86,7 @@ export function abridgeDiagnosis(diagnosis: GroupDiagnosis, listedPartitions: re
     standing: stalled.filter(isListed),
     members: members.map(member => ({
       ...member,
-      // `standing` lists the member's stalled partitions. One of them and their count are enough.
+      // Of the member's stalled partitions, the page needs only one example and their count.
       standing: takeHighest(member.standing, 1, it => it.sinceMs),
       stalledPartitions: member.standing.length,
     })),
@@ -95,20 +101,19 @@ export async function* abridgeLagItems(
   items: AsyncIterable<LagItem>,
   readHistory: () => LagHistory | undefined,
 ): AsyncGenerator<LagItem, void> {
+  // Undefined while the group is small enough to be shown whole.
   let selection: Selection | undefined
-  for await (const item of items) {
-    const isOutdated = item.kind === 'sample' && selection !== undefined && omitsHighestLag(selection, item.sample)
-    const reloadedHistory = isOutdated ? readHistory() : undefined
-    const history = item.kind === 'history' ? item.history : reloadedHistory
-    if (history !== undefined) {
-      selection = selectForHistory(history)
-      yield { kind: 'history', history: selection === undefined ? history : abridgeHistory(history, selection) }
-    } else if (item.kind === 'sample' && selection !== undefined) {
-      yield { kind: 'sample', sample: abridgeSample(item.sample, selection) }
-    } else {
-      yield item
-    }
+  function startOver(history: LagHistory): LagItem {
+    selection = selectForHistory(history)
+    return { kind: 'history', history: selection === undefined ? history : abridgeHistory(history, selection) }
   }
+  function abridge(item: LagItem): LagItem {
+    if (item.kind === 'history') return startOver(item.history)
+    if (item.kind !== 'sample' || selection === undefined) return item
+    const newHistory = isSelectionOutdated(selection, item.sample) ? readHistory() : undefined
+    return newHistory === undefined ? { kind: 'sample', sample: abridgeSample(item.sample, selection) } : startOver(newHistory)
+  }
+  for await (const item of items) yield abridge(item)
 }
 
 /** The partitions that the chart shows, as indexes into a sample's `lags`, and the time of the sample that they were selected from. */
@@ -121,10 +126,11 @@ interface Selection {
 function selectForHistory({ partitions, samples }: LagHistory): Selection | undefined {
   if (partitions.length <= wholePartitionsMax) return undefined
   const latest = samples.at(-1)
-  return { indexes: selectHighest(latest?.lags ?? []), atMs: latest?.atMs ?? 0 }
+  return { indexes: selectIndexesOfHighestLags(latest?.lags ?? []), atMs: latest?.atMs ?? 0 }
 }
 
-function omitsHighestLag({ indexes, atMs }: Selection, sample: LagSample): boolean {
+/** True if the last selection is old enough to be replaced, and none of its partitions has the sample's highest lag. */
+function isSelectionOutdated({ indexes, atMs }: Selection, sample: LagSample): boolean {
   if (Math.abs(sample.atMs - atMs) < reselectAfterMs) return false
   const [highestIndex] = takeHighest(sample.lags.keys(), 1, at => sample.lags[at] ?? 0)
   return highestIndex !== undefined && !indexes.some(at => sample.lags[at] === sample.lags[highestIndex])

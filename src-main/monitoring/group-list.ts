@@ -19,7 +19,7 @@ const groupsPerPart = 500
 /** A banner names at most this many of the groups that could not be read. */
 const namedErrorsMax = 5
 /** How long `listGroupSummaries` waits for the sampler to read every group once. */
-const firstTurnWaitMs = 5_000
+const firstSamplesWaitMs = 5_000
 
 interface Sources {
   readonly monitor: Pick<ConnectionMonitor, 'client' | 'sampler'>
@@ -29,7 +29,7 @@ interface Sources {
 /** Lists all groups at once. In a large cluster, those that have not been read after a few seconds have an unknown lag. */
 export async function listGroupSummaries(sources: Sources): Promise<GroupList> {
   const { client, sampler } = sources.monitor
-  await sampler.untilRead(firstTurnWaitMs)
+  await sampler.untilRead(firstSamplesWaitMs)
   const sample = sampler.now.value
   const pauseIfDue = createTimeSlicer(client.env)
   const groups: ListedGroup[] = []
@@ -54,6 +54,7 @@ export async function* watchGroups(sources: Sources, signal: AbortSignal): Async
     const commonFields = { asOfMs, lag, missing: listMissing(sample, namedErrorsMax) }
     const pauseIfDue = createTimeSlicer(client.env)
     const removed = changes.replaceGroups(groups)
+    // The changes of one poll are sent in parts. `isWhole` marks the last part.
     let changed: GroupChange[] = []
     for (const change of changes.takeChanged()) {
       changed.push(change)
@@ -92,10 +93,11 @@ interface RowInputs {
   readonly revision: number
   readonly diagnosis: GroupDiagnosis | undefined
   readonly finding: GroupFinding | null
+  /** False until the group has been diagnosed. */
   readonly isChecked: boolean
 }
 
-/** What the subscriber has received of one group. */
+/** What the subscriber has received of one group. The mutable fields are undefined until its row is first sent. */
 interface SentRow {
   readonly group: ListedSampledGroup
   inputs: RowInputs | undefined
@@ -109,6 +111,7 @@ class GroupChanges {
   readonly #sources: Sources
   #groups: readonly ListedSampledGroup[] = []
   #sentRows: readonly SentRow[] = []
+  /** The diagnosis of the cluster at the time of the last update. */
   #diagnosis: Sources['findings']['latest']['value']
 
   constructor(sources: Sources) {
@@ -123,6 +126,7 @@ class GroupChanges {
     this.#sentRows = groups.map(group => {
       const sentRow = previousRows.get(group.group)
       previousRows.delete(group.group)
+      // A row is only kept for the same object. If the sampler has replaced it, the row is sent in full again.
       return sentRow?.group === group ? sentRow : { group, inputs: undefined, topics: undefined, json: undefined }
     })
     return [...previousRows.keys()]
@@ -141,20 +145,18 @@ class GroupChanges {
     this.#diagnosis = this.#sources.findings.latest.value
     return this.#sentRows.filter(({ group, inputs }) => {
       if (inputs?.revision !== group.revision) return true
-      return isDiagnosisNew && !isSameDiagnosis(inputs, this.#readInputs(group))
+      return isDiagnosisNew && !haveSameDiagnosis(inputs, this.#readInputs(group))
     })
   }
 
   #readInputs(group: ListedSampledGroup): RowInputs {
-    const { monitor, findings } = this.#sources
-    const diagnosis = findings.latest.value
-    // In a small cluster, a group is diagnosed within a second of being read. It counts as checked right away, so that the UI does not flicker.
-    const isCheckedPromptly = !monitor.sampler.budget.isLimited && diagnosis?.uncheckedGroups === undefined
+    const { findings } = this.#sources
+    const clusterDiagnosis = findings.latest.value
     return {
       revision: group.revision,
       diagnosis: findings.lastOfGroup(group.group),
-      finding: (diagnosis && getWorstByGroup(diagnosis).get(group.group)) ?? null,
-      isChecked: diagnosis !== undefined && (isCheckedPromptly ? isRead(monitor, group) : findings.isChecked(group)),
+      finding: (clusterDiagnosis && getWorstByGroup(clusterDiagnosis).get(group.group)) ?? null,
+      isChecked: countsAsDiagnosed(this.#sources, group),
     }
   }
 
@@ -166,8 +168,7 @@ class GroupChanges {
     const inputs = this.#readInputs(sentRow.group)
     const row = Object.assign(toListedGroup(this.#sources, sentRow.group, inputs.isChecked), { finding: inputs.finding })
     const { isLimited } = this.#sources.monitor.sampler.budget
-    // Each sample changes `asOfMs`, which alone is no reason to send the row again.
-    const json = isLimited ? undefined : JSON.stringify({ ...row, asOfMs: row.asOfMs === null, topics: undefined })
+    const json = isLimited ? undefined : toComparableJson(row)
     const hasSameTopics = row.topics === sentRow.topics
     const isUnchanged = hasSameTopics && json !== undefined && json === sentRow.json
     Object.assign(sentRow, { inputs, topics: row.topics, json })
@@ -178,10 +179,23 @@ class GroupChanges {
   }
 }
 
-const isRead = ({ sampler }: Sources['monitor'], { group }: ListedSampledGroup): boolean =>
+/** Leaves out the topics, which are compared separately, and the time of the sample, which alone is no reason to send the row again. */
+function toComparableJson({ topics: _topics, asOfMs, ...otherFields }: ListedGroup): string {
+  return JSON.stringify({ ...otherFields, isSampled: asOfMs !== null })
+}
+
+function countsAsDiagnosed({ monitor, findings }: Sources, group: ListedSampledGroup): boolean {
+  const clusterDiagnosis = findings.latest.value
+  if (clusterDiagnosis === undefined) return false
+  // In a small cluster, a group is diagnosed within a second of being sampled. Showing it as unchecked meanwhile would only flicker.
+  const isDiagnosedPromptly = !monitor.sampler.budget.isLimited && clusterDiagnosis.uncheckedGroups === undefined
+  return isDiagnosedPromptly ? hasBeenSampled(monitor, group) : findings.isChecked(group)
+}
+
+const hasBeenSampled = ({ sampler }: Sources['monitor'], { group }: ListedSampledGroup): boolean =>
   (sampler.group(group)?.now.asOfMs ?? null) !== null
 
-const isSameDiagnosis = (a: RowInputs, b: RowInputs): boolean =>
+const haveSameDiagnosis = (a: RowInputs, b: RowInputs): boolean =>
   a.diagnosis === b.diagnosis &&
   a.isChecked === b.isChecked &&
   a.finding?.level === b.finding?.level &&

@@ -1,7 +1,10 @@
+// Describes a consumer group with thousands of partitions from the background sampler's last sample, because requesting all its
+// offsets at each refresh of the page would be too expensive. Only the partitions with the highest lag are listed.
 import { oncePer } from '../base/once.ts'
 import { createTimeSlicer } from '../base/scheduling/time-slicer.ts'
 import { wholePartitionsMax } from '../contract/limits.ts'
 import type { GroupDetail } from '../contract/views/groups.ts'
+import type { ListedSampledGroup } from '../sampling/cluster-sample.ts'
 import type { ConnectionMonitor } from '../sampling/connection-monitor.ts'
 import type { GroupLag, GroupLagTracker } from '../sampling/groups/group-lag.ts'
 import type { DescribedGroup } from '../sampling/polling/probe.ts'
@@ -9,21 +12,45 @@ import { summarizeGroup } from '../admin/groups/group-views.ts'
 import { abridgeDetail } from './abridged-group.ts'
 import { buildSampledDetail } from './diagnosis/collectors/sampled-detail.ts'
 
-/** An ordinary group is read by the next poll. */
+/** Long enough for the next poll, which reads a group of ordinary size. */
 const firstSampleWithinMs = 1_200
 
 /** Waits briefly for the first sample of a group in a large cluster, which shows how many partitions it has. */
 export async function waitForFirstSample({ client, sampler }: ConnectionMonitor, group: string): Promise<void> {
   const { clock } = client.env
   const endMs = clock.monotonicMs() + firstSampleWithinMs
-  while (isUnread({ sampler }, group) && clock.monotonicMs() < endMs) await sampler.nextRound(endMs - clock.monotonicMs())
+  while (isAwaitingFirstSample({ sampler }, group) && clock.monotonicMs() < endMs)
+    await sampler.nextRound(endMs - clock.monotonicMs())
 }
 
 /** Whether the group is still waiting for its first sample. That only happens in a large cluster, which is sampled piece by piece. */
-const isUnread = ({ sampler }: Pick<ConnectionMonitor, 'sampler'>, group: string): boolean =>
+const isAwaitingFirstSample = ({ sampler }: Pick<ConnectionMonitor, 'sampler'>, group: string): boolean =>
   sampler.budget.isLimited && sampler.now.value.failure === null && sampler.group(group)?.now.asOfMs === null
 
 const isLarge = ({ lags, uncommitted }: GroupLag): boolean => lags.partitions.length + uncommitted.length > wholePartitionsMax
+
+/** Describes a group from its last sample, if it is too large to be requested at each refresh, or if its size is still unknown. */
+export async function describeLargeGroup(monitor: ConnectionMonitor, group: string): Promise<GroupDetail | undefined> {
+  const { sampler } = monitor
+  const listedGroup = sampler.listed(group)
+  const tracker = sampler.group(group)
+  if (listedGroup === undefined || tracker === undefined) return undefined
+  if (!isLarge(tracker.now) && !isAwaitingFirstSample(monitor, group)) return undefined
+  const description = listedGroup.state === 'Empty' ? undefined : sampler.description(group)
+  const pendingDetail = getOrBuildDetail(monitor, listedGroup, tracker, description)
+  const memberCount = listedGroup.state === 'Empty' ? 0 : (description?.members.length ?? null)
+  const summary = summarizeGroup(listedGroup, tracker, memberCount)
+  const detail = await pendingDetail
+  const staleReason = tracker.now.isStale ? 'the coordinator is not responding' : null
+  const problem = sampler.now.value.failure?.message ?? listedGroup.error ?? staleReason
+  return {
+    ...detail,
+    summary: { ...summary, topics: detail.summary.topics },
+    // The sampled detail has 0 where a log start offset was never requested. Report null there instead.
+    partitions: detail.partitions.map(it => ({ ...it, startOffset: sampler.topic(it.topic)?.start(it.partition) ?? null })),
+    missing: problem === null ? [] : [`current offsets (${problem})`],
+  }
+}
 
 interface CachedDetail {
   readonly lag: GroupLag
@@ -34,31 +61,18 @@ interface CachedDetail {
 /** Returns the cache of one group's last detail. A large group is sampled rarely, while its page is refreshed often. */
 const getCache = oncePer((_tracker: GroupLagTracker): { last?: CachedDetail } => ({}))
 
-/** Describes a group from its last sample, if it is too large to be requested at each refresh, or if its size is still unknown. */
-export async function describeLargeGroup(monitor: ConnectionMonitor, group: string): Promise<GroupDetail | undefined> {
-  const { sampler } = monitor
-  const listedGroup = sampler.listed(group)
-  const tracker = sampler.group(group)
-  if (listedGroup === undefined || tracker === undefined) return undefined
-  if (!isLarge(tracker.now) && !isUnread(monitor, group)) return undefined
-  const description = listedGroup.state === 'Empty' ? undefined : sampler.description(group)
+/** Rebuilds the detail only if the sampler has new offsets or new members, in which case it has replaced the objects compared here. */
+function getOrBuildDetail(
+  monitor: ConnectionMonitor,
+  group: ListedSampledGroup,
+  tracker: GroupLagTracker,
+  description: DescribedGroup | undefined,
+): Promise<GroupDetail> {
   const cache = getCache(tracker)
-  // Rebuild the detail only if the sampler has new offsets or new members.
-  if (cache.last?.lag !== tracker.now || cache.last.description !== description) {
-    const pauseIfDue = createTimeSlicer(monitor.client.env)
-    const fullDetail = buildSampledDetail(monitor, listedGroup, tracker, description?.members ?? [])
-    cache.last = { lag: tracker.now, description, detail: pauseIfDue().then(() => abridgeDetail(fullDetail)) }
-  }
-  const memberCount = listedGroup.state === 'Empty' ? 0 : (description?.members.length ?? null)
-  const summary = summarizeGroup(listedGroup, tracker, memberCount)
-  const detail = await cache.last.detail
-  const staleReason = tracker.now.isStale ? 'the coordinator is not responding' : null
-  const problem = sampler.now.value.failure?.message ?? listedGroup.error ?? staleReason
-  return {
-    ...detail,
-    summary: { ...summary, topics: detail.summary.topics },
-    // The sampled detail has 0 where a log start offset was never requested. Report null there instead.
-    partitions: detail.partitions.map(it => ({ ...it, startOffset: sampler.topic(it.topic)?.start(it.partition) ?? null })),
-    missing: problem === null ? [] : [`current offsets (${problem})`],
-  }
+  if (cache.last?.lag === tracker.now && cache.last.description === description) return cache.last.detail
+  const pauseIfDue = createTimeSlicer(monitor.client.env)
+  const fullDetail = buildSampledDetail(monitor, group, tracker, description?.members ?? [])
+  // Both steps are slow for a large group, so the event loop may run between them.
+  cache.last = { lag: tracker.now, description, detail: pauseIfDue().then(() => abridgeDetail(fullDetail)) }
+  return cache.last.detail
 }

@@ -1,7 +1,7 @@
 // Builds the application map: which applications produce to and consume from which topics. An application is a consumer group, or
 // a client without a group. A "use" is one edge of the map, such as "billing reads orders at 40 records/s with a lag of 12".
 // Consumer groups are known from their committed offsets. Producers and other consumers are only known for the local cluster,
-// whose brokers observe the traffic. A row of that traffic names its client by a key, which stands for all connections with one identity.
+// whose brokers observe the traffic. There, a client is identified by a key that is shared by all its connections.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { ObservedClient } from '../../../broker-core/traffic/clients.ts'
 import { perRecentSecond, recentMs } from '../../../broker-core/traffic/tally.ts'
@@ -39,25 +39,21 @@ export function buildApplicationMap({
   traffic,
 }: MapSources): Pick<ApplicationMap, 'applications' | 'uses'> {
   const builder = new MapBuilder(topics)
-  for (const { group, topic, total, perSecond } of groupProgress) {
-    const use = builder.use(builder.group(group), 'reads', topic)
-    use.total = total
+  for (const { group, topic, total: totalLag, perSecond } of groupProgress) {
+    const use = builder.getOrAddUse(builder.getOrAddGroup(group), 'reads', topic)
+    use.total = totalLag
     use.perSecond = perSecond
   }
-  if (traffic === undefined) return builder.result()
+  if (traffic === undefined) return builder.build()
   const clients = new Map([...traffic.all.clients, ...traffic.recent.clients].map(client => [client.key, client]))
   const progressByGroup = groupedBy(groupProgress, it => it.group)
-  const indexedTraffic = {
-    ...traffic,
-    clients,
-    progressByGroup,
-    model: modelClients(traffic, group => progressByGroup.has(group)),
-  }
-  for (const client of clients.keys())
-    for (const { groupId } of indexedTraffic.model.listGroups(client)) builder.group(groupId).clients.add(client)
+  const model = modelClients(traffic, group => progressByGroup.has(group))
+  const indexedTraffic = { ...traffic, clients, progressByGroup, model }
+  for (const clientKey of clients.keys())
+    for (const { groupId } of model.listGroups(clientKey)) builder.getOrAddGroup(groupId).clients.add(clientKey)
   addConsumers(builder, indexedTraffic)
   addProducers(builder, indexedTraffic, createdMs)
-  return builder.result()
+  return builder.build()
 }
 
 interface IndexedTraffic extends ObservedTraffic {
@@ -84,6 +80,7 @@ export function modelClients({ all, recent }: ObservedTraffic, hasOffsets: (grou
       ...allEvidence.members.filter(it => streamsThreadKeys.has(it.client) && !runningMemberKeys.has(it.client)),
     ],
     commits: recentEvidence.commits.filter(it => hasOffsets(it.groupId)),
+    // These would be the OffsetFetch requests.
     lookups: [],
     fetchers: allEvidence.fetchers,
   })
@@ -92,9 +89,11 @@ export function modelClients({ all, recent }: ObservedTraffic, hasOffsets: (grou
 /** Returns the groups for which a client may be consuming a topic. */
 function listConsumingGroups({ model, progressByGroup }: IndexedTraffic, client: string, topic: string): string[] {
   const consumes = ({ groupId, evidence, topics }: GroupLink) => {
-    // A sibling is a restore or global consumer of Kafka Streams. It reads topics that its group does not subscribe to.
-    if (evidence === 'sibling') return true
+    // The restore and global consumers of Kafka Streams read topics that their group does not subscribe to.
+    const isStreamsHelperClient = evidence === 'sibling'
+    if (isStreamsHelperClient) return true
     if (topics !== null) return topics.has(topic)
+    // The subscription is unknown, so the committed offsets decide.
     return progressByGroup.get(groupId)?.some(it => it.topic === topic) ?? false
   }
   const links = model.listGroups(client).filter(consumes)
@@ -110,15 +109,15 @@ function addConsumers(builder: MapBuilder, traffic: IndexedTraffic): void {
   const fetchRates = new Map<Use, number>()
   const ambiguousUses = new Set<Use>()
   for (const { client: key, topic, counts, positions, shareGroup } of recent.consumed) {
-    // A consumer that has left its group, or the topic, may keep its connections.
+    // A consumer that has stopped consuming the topic may stay connected, so only a recent Fetch request counts.
     const hasStoppedFetching = positions.every(({ requestedMs }) => recent.asOfMs - requestedMs >= recentMs)
     if (shareGroup === undefined && hasStoppedFetching) continue
     const client = clients.get(key)
     if (client === undefined || isOurOwn(client)) continue
     const groupIds = shareGroup === undefined ? listConsumingGroups(traffic, key, topic) : [shareGroup]
-    const groups = groupIds.map(group => builder.group(group))
-    for (const application of groups.length === 0 ? [builder.client(client)] : groups) {
-      const use = builder.use(application, 'reads', topic)
+    const groups = groupIds.map(group => builder.getOrAddGroup(group))
+    for (const application of groups.length === 0 ? [builder.getOrAddClient(client)] : groups) {
+      const use = builder.getOrAddUse(application, 'reads', topic)
       fetchRates.set(use, (fetchRates.get(use) ?? 0) + perRecentSecond(counts.offsets, recent.asOfMs))
       if (groups.length > 1) ambiguousUses.add(use)
     }
@@ -132,12 +131,18 @@ function addProducers(
   createdMs: MapSources['createdMs'],
 ): void {
   const recentRecords = new Map(recent.produced.map(it => [`${it.topic} ${it.client}`, it.counts.records]))
-  for (const { client: key, topic, lastMs } of all.produced.toSorted((one, other) => one.lastMs - other.lastMs)) {
+  // Several producers can share a use. The most recently active one comes last, so that it sets `idleSinceMs`.
+  const oldestFirst = all.produced.toSorted((one, other) => one.lastMs - other.lastMs)
+  for (const { client: key, topic, lastMs } of oldestFirst) {
     const client = clients.get(key)
     const isFromDeletedTopic = lastMs < (createdMs?.get(topic) ?? 0)
     if (client === undefined || isFromDeletedTopic) continue
     const group = model.findGroupOfProducer(key)
-    const use = builder.use(group === undefined ? builder.client(client) : builder.group(group), 'writes', topic)
+    const use = builder.getOrAddUse(
+      group === undefined ? builder.getOrAddClient(client) : builder.getOrAddGroup(group),
+      'writes',
+      topic,
+    )
     const records = recentRecords.get(`${topic} ${key}`)
     use.perSecond = (use.perSecond ?? 0) + (records === undefined ? 0 : perRecentSecond(records, recent.asOfMs))
     use.idleSinceMs = use.perSecond > 0 ? null : lastMs
@@ -147,7 +152,7 @@ function addProducers(
 type Use = { -readonly [Name in Exclude<keyof TopicUse, 'lag'>]: TopicUse[Name] }
 type ApplicationDraft = Omit<Application, 'clients'> & { readonly clients: Set<string> }
 
-/** Collects the map. `group`, `client` and `use` return the mutable entry for their arguments, and create it on first access. */
+/** Collects the map. The entries that it returns are mutable, and the callers fill them in. */
 class MapBuilder {
   readonly #topics: ReadonlySet<string>
   readonly #applications = new Map<string, ApplicationDraft>()
@@ -157,24 +162,24 @@ class MapBuilder {
     this.#topics = topics
   }
 
-  group(group: string): ApplicationDraft {
-    return this.#application('group', group)
+  getOrAddGroup(group: string): ApplicationDraft {
+    return this.#getOrAddApplication('group', group)
   }
 
-  client(client: ObservedClient): ApplicationDraft {
-    const application = this.#application('client', clientName(client))
+  getOrAddClient(client: ObservedClient): ApplicationDraft {
+    const application = this.#getOrAddApplication('client', clientName(client))
     application.clients.add(client.key)
     return application
   }
 
-  use({ id: application }: ApplicationDraft, does: Use['does'], topic: string): Use {
+  getOrAddUse({ id: application }: ApplicationDraft, does: Use['does'], topic: string): Use {
     const key = `${topic} ${does} ${application}`
     const use = this.#uses.get(key) ?? { application, topic, does, perSecond: null, total: null, idleSinceMs: null }
     this.#uses.set(key, use)
     return use
   }
 
-  result(): Pick<ApplicationMap, 'applications' | 'uses'> {
+  build(): Pick<ApplicationMap, 'applications' | 'uses'> {
     const uses = sortByKey(this.#uses)
       .filter(use => this.#topics.has(use.topic))
       .map(use => ({ ...use, lag: use.total && knownRecords(use.total) }))
@@ -183,7 +188,7 @@ class MapBuilder {
     return { applications: applications.map(it => ({ ...it, clients: [...it.clients].sort() })), uses }
   }
 
-  #application(kind: 'group' | 'client', name: string): ApplicationDraft {
+  #getOrAddApplication(kind: 'group' | 'client', name: string): ApplicationDraft {
     const id = `${kind} ${name}`
     const isGroup = kind === 'group'
     const application = this.#applications.get(id) ?? { id, name, isGroup, clients: new Set() }

@@ -1,5 +1,6 @@
 // Works out which clients belong to which consumer group, from the requests that the brokers have observed. A group and its
-// clients form an application. A client is named by its key, which stands for all connections with one identity (client id, host and so on).
+// clients form an application. A client is named by its key, which stands for all connections with one identity (client id, host
+// and so on).
 // Example: "shop-StreamThread-1-consumer" has joined the group shop, so it gets a link with the evidence `member`.
 // "shop-StreamThread-1-producer" never joins, but gets a `sibling` link to shop, because its id names the same Streams instance.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
@@ -41,7 +42,7 @@ export interface ApplicationEvidence {
   readonly commits: readonly (GroupRequest & { readonly memberId: string; readonly isTransactional?: boolean })[]
   /** OffsetFetch requests. */
   readonly lookups: readonly GroupRequest[]
-  /** The keys of the clients that fetch records. The others only reset or monitor a group's offsets. */
+  /** The keys of the clients that fetch records. A client that commits or looks up offsets without fetching is an admin tool. */
   readonly fetchers: ReadonlySet<string>
 }
 
@@ -80,12 +81,16 @@ export class ApplicationModel {
   /** The group whose output a client produces. Undefined if there are several, or if unrelated producers may share its id. */
   findGroupOfProducer(client: string): string | undefined {
     if (hasDefaultClientId(this.#clientIds.get(client) ?? '')) return undefined
+    // Having requested a group's offsets is too weak as evidence.
     const links = this.listGroups(client).filter(it => it.evidence !== 'lookup')
     const groupId = links[0]?.groupId
     return links.every(it => it.groupId === groupId) ? groupId : undefined
   }
 
-  /** Producers with the same `key` share their configuration: the threads of a Streams application, or the numbered producers of a process. */
+  /**
+   * Returns an identity that is the same for producers that share their configuration, and a name to display for them. Those are the
+   * threads of one Streams application, or the clients `producer-1`, `producer-2` and so on of one process.
+   */
   identifyProducer({ key, clientId, host, user, software }: ObservedClient): { readonly key: string; readonly name: string } {
     const isStreamsClient = this.listGroups(key).some(it => it.evidence === 'sibling')
     const group = isStreamsClient ? this.findGroupOfProducer(key) : undefined
@@ -124,6 +129,7 @@ function toLinks(requests: readonly GroupRequest[], evidence: GroupEvidence): Gr
   return [...distinct.values()].map(({ client, groupId }) => ({ client, groupId, evidence, topics: null }))
 }
 
+/** A client may have joined a group several times. It gets one link, with the topics of all those memberships. */
 function linkMembers(members: ApplicationEvidence['members']): GroupLink[] {
   return [...groupedBy(members, toKey).values()].map(memberships => {
     const { client, groupId } = memberships[0] as GroupRequest

@@ -46,8 +46,10 @@ function listUncommittedFetches(
   const model = modelApplications(activity)
   return activity.consumed.flatMap(({ client: key, topic, positions }) => {
     const client = clients.get(key)
-    // Kafka Streams leaves its restore consumers connected after they have read a changelog.
-    if (client === undefined || isOurOwn(client) || parseStreamsClientId(client.clientId)?.role === 'restore-consumer') return []
+    if (client === undefined || isOurOwn(client)) return []
+    // Kafka Streams leaves its restore consumers connected after they have read a changelog, so their lag means nothing.
+    if (parseStreamsClientId(client.clientId)?.role === 'restore-consumer') return []
+    // A member whose subscription is unknown may consume any topic.
     const membership = memberships.get(key)?.find(it => it.topics?.includes(topic) ?? true)
     const name = membership?.groupId ?? findGroupInClientId(client.clientId) ?? clientName(client)
     const possibleGroups = [name, ...model.listGroups(key).map(it => it.groupId)]

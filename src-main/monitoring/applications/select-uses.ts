@@ -27,8 +27,9 @@ interface UseSelection {
 const sharePerGroup = 0.1
 
 /**
- * Builds the part of the map that matches the search. Beyond `usesMax`, the groups with the highest lag are kept. The clients that the local
- * brokers observe have a limit of their own, and are always included.
+ * Builds the part of the map that matches the search. Groups that are known only from their offsets can be very many, so they are
+ * filtered before the map is built, and beyond `usesMax` only those with the highest lag are kept. Clients and groups whose traffic the
+ * local brokers observe are already limited in number, so they are only filtered afterwards.
  */
 export function selectUses(
   sources: SelectionSources,
@@ -36,18 +37,17 @@ export function selectUses(
 ): Pick<ApplicationMap, 'applications' | 'uses' | 'whole'> {
   const searchText = search.trim().toLowerCase()
   const matches = (name: string) => searchText === '' || name.toLowerCase().includes(searchText)
-  const observedGroups = listObservedGroups(sources.traffic)
+  const groupsWithTraffic = listGroupsWithTraffic(sources.traffic)
   const consumerGroups = sources.groups
     .map(({ group, topics }) => ({ group, topics: topics.filter(topic => sources.topics.has(topic)) }))
     .filter(it => it.topics.length > 0)
-  const unobservedGroups = consumerGroups.filter(it => !observedGroups.has(it.group))
-  const matchingGroups = filterGroups(unobservedGroups, matches)
+  const groupsWithoutTraffic = consumerGroups.filter(it => !groupsWithTraffic.has(it.group))
+  const matchingGroups = filterGroups(groupsWithoutTraffic, matches)
   const chosenGroups = keepHighestLags(matchingGroups, usesMax, sources.findLag)
-  const map = buildApplicationMap({ ...sources, groupProgress: listChosenProgress(sources, chosenGroups, observedGroups) })
+  const map = buildApplicationMap({ ...sources, groupProgress: listChosenProgress(sources, chosenGroups, groupsWithTraffic) })
   const omittedUses = countUses(matchingGroups) - countUses(chosenGroups)
   const isWholeMap = searchText === '' && omittedUses === 0
   if (isWholeMap) return map
-  // The observed clients and groups have not been filtered yet.
   return { ...filterMap(map, matches), whole: { ...countAll(map, consumerGroups), omittedUses } }
 }
 
@@ -60,15 +60,18 @@ function filterGroups(groups: readonly GroupTopics[], matches: (name: string) =>
     .filter(it => it.topics.length > 0)
 }
 
-/** Lists the progress of the chosen groups in their chosen topics, and of the observed groups in all topics. */
+/** Lists the progress of the chosen groups in their chosen topics, and of the groups with observed traffic in all topics. */
 function listChosenProgress(
   sources: SelectionSources,
   chosenGroups: readonly GroupTopics[],
-  observedGroups: ReadonlySet<string>,
+  groupsWithTraffic: ReadonlySet<string>,
 ): GroupTopicProgress[] {
   const topicsByGroup = new Map(chosenGroups.map(it => [it.group, new Set(it.topics)]))
-  const progress = sources.listProgress(new Set([...observedGroups, ...topicsByGroup.keys()]))
-  return progress.filter(it => topicsByGroup.get(it.group)?.has(it.topic) ?? true)
+  const progress = sources.listProgress(new Set([...groupsWithTraffic, ...topicsByGroup.keys()]))
+  return progress.filter(({ group, topic }) => {
+    const chosenTopics = topicsByGroup.get(group)
+    return chosenTopics === undefined || chosenTopics.has(topic)
+  })
 }
 
 /** Keeps the uses whose topic or application matches, and the applications that still have one. */
@@ -82,7 +85,7 @@ function filterMap(map: MapContent, matches: (name: string) => boolean): MapCont
   }
 }
 
-function listObservedGroups(traffic: ObservedTraffic | undefined): ReadonlySet<string> {
+function listGroupsWithTraffic(traffic: ObservedTraffic | undefined): ReadonlySet<string> {
   if (traffic === undefined) return new Set()
   // The offsets have not been read yet, so every group that a client has committed to counts.
   const hasOffsets = () => true
@@ -94,6 +97,7 @@ const countUses = (groups: readonly GroupTopics[]): number => groups.reduce((sum
 function keepHighestLags(groups: readonly GroupTopics[], usesMax: number, findLag: SelectionSources['findLag']) {
   if (countUses(groups) <= usesMax) return groups
   const highestLagFirst = groups.map(it => ({ ...it, lag: findLag(it.group) })).sort((one, other) => other.lag - one.lag)
+  // With fewer than ten groups, each gets an equal share instead.
   const perGroupMax = Math.ceil(usesMax * Math.max(sharePerGroup, 1 / groups.length))
   const chosenGroups: GroupTopics[] = []
   let usesLeft = usesMax

@@ -22,7 +22,7 @@ export function observeStreamsApplication(activity: ClientActivity, group: strin
     .map(it => ({ ...it, streamsId: parseStreamsClientId(it.clientId) }))
   // Several applications may have been given the same `client.id`. Only clients that are linked to no other group are used.
   const exclusiveClients = clients.filter(it => model.findGroupOfProducer(it.key) === group)
-  const currentMembers = activity.members.filter(it => it.groupId === group && it.end === null)
+  const currentMembers = activity.members.filter(it => it.groupId === group && isStillMember(it))
   const threads = currentMembers.flatMap(member => {
     const consumer = clients.find(it => it.key === member.client)
     if (consumer?.streamsId?.role !== 'consumer') return []
@@ -38,6 +38,8 @@ export function observeStreamsApplication(activity: ClientActivity, group: strin
 }
 
 type StreamsClient = ObservedClient & { readonly streamsId: ReturnType<typeof parseStreamsClientId> }
+
+const isStillMember = (member: ObservedMember): boolean => member.end === null
 
 const isSameThread = (one: StreamsClient, other: StreamsClient): boolean =>
   one.host === other.host &&
@@ -65,15 +67,15 @@ function isObservedFromStart(
   const hasEvictedActivity = activity.forgotten !== 0
   if (hasEvictedActivity) return false
   const firstWriteMs = Math.min(...produced.map(it => it.counts.records.firstMs))
-  // A new producer requests its id first, whereas one that merely reconnects may still have older records to send.
+  // A new producer sends InitProducerId before its first record. Without that request, it may only have reconnected.
   return producers.some(({ apis }) => apis.some(it => it.api === 'InitProducerId' && it.count.firstMs <= firstWriteMs))
 }
 
 /** Returns the time of the member's last rebalance. Only what has happened since then describes its current tasks. */
 function findRebalancedMs({ members }: ClientActivity, member: ObservedMember): number {
-  const isRunningAlongside = (other: ObservedMember) => other !== member && other.end === null && other.lastMs > member.firstMs
+  const isRunningAlongside = (other: ObservedMember) => other !== member && isStillMember(other) && other.lastMs > member.firstMs
   const sharesClientId = members.some(other => other.client === member.client && isRunningAlongside(other))
-  // Instances with the same `client.id` cannot be told apart, so none of their activity may be used.
+  // Instances with the same `client.id` cannot be told apart. An infinite time makes all their activity count as outdated.
   if (sharesClientId) return Number.POSITIVE_INFINITY
   return Math.max(member.firstMs, member.counts.joins.lastMs)
 }
@@ -81,6 +83,7 @@ function findRebalancedMs({ members }: ClientActivity, member: ObservedMember): 
 function observeThread(activity: ClientActivity, member: ObservedMember, producers: readonly ObservedClient[]): ObservedThread {
   const produced = activity.produced.filter(it => producers.some(({ key }) => key === it.client))
   const inputs = activity.consumed.filter(it => it.client === member.client && it.counts.deliveries.total > 0)
+  // The topology compares when each input and each output began, which only works if no early output was missed.
   const knowsFirstInputs = isObservedFromStart(activity, producers, produced)
   return {
     memberId: member.memberId,
@@ -104,7 +107,8 @@ function listKeys(rows: readonly ProducedTopic[]): ObservedKey[] {
   const distinct = new Map(rows.flatMap(it => it.sample.keys).map(it => [`${it.partition} ${it.text}`, it]))
   return [...distinct.values()].slice(0, keysPerTopicMax).map(({ text, partition }) => {
     const withoutEllipsis = text.replace(/…$/, '')
-    const hex = /^0x(?<digits>[\da-f]+)$/.exec(withoutEllipsis)?.groups?.digits ?? Buffer.from(withoutEllipsis).toString('hex')
+    const hexDigits = /^0x(?<digits>[\da-f]+)$/.exec(withoutEllipsis)?.groups?.digits
+    const hex = hexDigits ?? Buffer.from(withoutEllipsis).toString('hex')
     return { hex, isTruncated: withoutEllipsis !== text, partition }
   })
 }

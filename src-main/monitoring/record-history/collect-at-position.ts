@@ -48,12 +48,12 @@ interface Target {
   readonly readObserved: ReadObserved
 }
 
-/** What the steps of one collection share. */
-interface Collection {
+/** What the steps share. */
+interface CollectionContext {
   readonly request: Request
-  /** Their signal aborts at the deadline. */
+  /** The caller's sources, with a signal that also aborts at the deadline. */
   readonly sources: EvidenceSources
-  readonly at: PartitionPosition
+  readonly recordPosition: PartitionPosition
   readonly options: { readonly signal: AbortSignal; readonly timeoutMs: number }
   /** The steps add a sentence for each thing that they could not check. */
   readonly notes: string[]
@@ -65,64 +65,75 @@ interface Collection {
 export const deadlineMs = 8_000
 /** Short, because a partition without a leader must still get a history. */
 const requestTimeoutMs = 3_000
+/** A search needs a filter, and this one matches every record. */
 const anyRecord = { kind: 'query', text: 'offset>=0' } as const
 
 /**
  * Reads the log, then the committed offsets, and then the observed requests, so that the requests include every append and
  * commit that was read.
  */
-export async function collectAtPosition(request: Request, given: EvidenceSources, target: Target): Promise<PositionEvidence> {
+export async function collectAtPosition(
+  request: Request,
+  callerSources: EvidenceSources,
+  target: Target,
+): Promise<PositionEvidence> {
   const { position, match, readObserved } = target
-  const collection = startCollection(request, given, position)
-  const { sources, at, options, notes, noteFailure } = collection
-  const { readRow, hasRecord } = createRowReader(collection, match)
+  const context = createContext(request, callerSources, position)
+  const { sources, recordPosition, options, notes, noteFailure } = context
+  const { readRow, hasRecord } = createRowReader(context, match)
 
-  const log = await readLogState(sources.client, at, hasRecord, options).catch(noteFailure('the partition'))
+  const log = await readLogState(sources.client, recordPosition, hasRecord, options).catch(noteFailure('the partition'))
   const [{ row, deadLetters }, commits, findings] = await Promise.all([
-    readRowAndDeadLetters(collection, log, readRow),
-    readCommits(sources, at, notes).catch(noteFailure('the groups')),
-    readFindings(collection),
+    readRowAndDeadLetters(context, log, readRow),
+    readCommits(sources, recordPosition, notes).catch(noteFailure('the groups')),
+    readFindings(context),
   ])
-  const identicalRecords = await readIdenticalRecords(collection, row)
-  const observed = await readObserved(at)
+  const identicalRecords = await readIdenticalRecords(context, row)
+  const observed = await readObserved(recordPosition)
 
-  const lostEpochs = log === null ? [] : await findLostEpochs(collection, position.leaderEpoch, log, observed)
+  const lostEpochs = log === null ? [] : await findLostEpochs(context, position.leaderEpoch, log, observed)
   const isCompacted = log?.content === 'compacted'
-  const newerOffset = isCompacted ? await findNewerOffset(collection).catch(noteFailure('the newer records')) : null
+  const newerOffset = isCompacted ? await findNewerOffset(context).catch(noteFailure('the newer records')) : null
+  // Whether the partition has transactions only matters for dating when a non-transactional record became visible, which needs the
+  // brokers' requests. In all other cases the request is saved, and transactions are assumed.
   const checksTransactions = sources.traffic?.source === 'requests' && log?.content === 'record'
-  const isDeleted = log !== null && at.offset < log.startOffset
+  const isDeleted = log !== null && recordPosition.offset < log.startOffset
   return {
     position,
     row,
     log,
-    mayHaveTransactions: checksTransactions ? await mayHaveTransactions(sources.client, at, options) : true,
+    mayHaveTransactions: checksTransactions ? await mayHaveTransactions(sources.client, recordPosition, options) : true,
     lostEpochs,
     observed,
-    groups: await listGroupStates(sources, at, { commits, observed, findings }, notes),
-    retention: isDeleted ? await readRetentionEvents(collection) : [],
+    groups: await listGroupStates(sources, recordPosition, { commits, observed, findings }, notes),
+    retention: isDeleted ? await readRetentionEvents(context) : [],
     newerOffset,
     deadLetters: deadLetters?.copies ?? [],
     identicalRecords,
-    findings: selectTopicFindings(findings, at.topic),
+    findings: selectTopicFindings(findings, recordPosition.topic),
     notes: [...new Set(notes), ...(deadLetters?.notes ?? [])],
     asOfMs: sources.nowMs(),
   }
 }
 
-function startCollection(request: Request, given: EvidenceSources, { partition, offset }: Target['position']): Collection {
-  const signal = abortAfter(given.client.env.timers, deadlineMs, given.signal)
+function createContext(
+  request: Request,
+  callerSources: EvidenceSources,
+  { partition, offset }: Target['position'],
+): CollectionContext {
+  const signal = abortAfter(callerSources.client.env.timers, deadlineMs, callerSources.signal)
   const notes: string[] = []
   const noteFailure = (subject: string) => (error: unknown) => {
     // The caller's cancellation ends the history, whereas the deadline only leaves a gap.
-    given.signal.throwIfAborted()
+    callerSources.signal.throwIfAborted()
     const reason = signal.aborted ? `the cluster did not respond within ${deadlineMs / 1_000} s` : reasonOf(error)
     notes.push(toSentence(`${subject} could not be read: ${reason}`))
     return null
   }
   return {
     request,
-    sources: { ...given, signal },
-    at: { topic: request.topic, partition, offset },
+    sources: { ...callerSources, signal },
+    recordPosition: { topic: request.topic, partition, offset },
     options: { signal, timeoutMs: requestTimeoutMs },
     notes,
     noteFailure,
@@ -130,7 +141,10 @@ function startCollection(request: Request, given: EvidenceSources, { partition, 
 }
 
 /** Searches for the record at most once, and not at all if it is the `match` of an earlier search. */
-function createRowReader({ request, sources, at: { partition, offset } }: Collection, match: RecordRow | null) {
+function createRowReader(
+  { request, sources, recordPosition: { partition, offset } }: CollectionContext,
+  match: RecordRow | null,
+) {
   const ranges = [{ partition, fromOffset: offset, toOffset: offset + 1 }]
   const search = once(() => findNewest(request, sources, { filter: anyRecord, partitions: [partition], ranges, hitsMax: 1 }))
   const readRow = async (): Promise<RecordRow | null> => match ?? (await search()).rows[0] ?? null
@@ -145,19 +159,23 @@ function createRowReader({ request, sources, at: { partition, offset } }: Collec
 
 /** The search for dead-letter records starts at the record's timestamp, so it has to wait for the row. */
 async function readRowAndDeadLetters(
-  { sources, at, noteFailure }: Collection,
+  { sources, recordPosition, noteFailure }: CollectionContext,
   log: LogAtOffset | null,
   readRow: () => Promise<RecordRow | null>,
 ): Promise<{ readonly row: RecordRow | null; readonly deadLetters: DeadLetterSearch | null }> {
+  // The log state has a leader epoch only if a batch holds the offset.
   const hasBatch = log !== null && log.leaderEpoch !== null
   const row = hasBatch ? await readRow().catch(noteFailure('the record')) : null
   if (row === null || sources.findDeadLetters === undefined) return { row, deadLetters: null }
-  const search = sources.findDeadLetters({ ...at, timestampMs: row.timestampMs }, sources.signal)
+  const search = sources.findDeadLetters({ ...recordPosition, timestampMs: row.timestampMs }, sources.signal)
   return { row, deadLetters: await search.catch(noteFailure('the dead-letter topics')) }
 }
 
-/** Findings about clients need their requests. A diagnosis that is slow must not delay the history. */
-async function readFindings({ sources, notes }: Collection): Promise<readonly Finding[]> {
+/**
+ * Returns the diagnosis's findings, which are only of use together with observed requests. Gives up soon, so as not to delay the
+ * history.
+ */
+async function readFindings({ sources, notes }: CollectionContext): Promise<readonly Finding[]> {
   const { client, traffic, listFindings } = sources
   if (traffic === undefined || listFindings === undefined) return []
   const findings = await resultWithin(client.env.timers, diagnosisTimeoutMs, listFindings())
@@ -165,9 +183,12 @@ async function readFindings({ sources, notes }: Collection): Promise<readonly Fi
   return findings ?? []
 }
 
-/** Identical records only serve to correct a headline that says "delivered once", and such a headline needs the observed requests. */
-async function readIdenticalRecords(collection: Collection, row: RecordRow | null): Promise<readonly IdenticalRecord[]> {
-  const { request, sources, notes, noteFailure } = collection
+/**
+ * Looks for duplicates of the record, which explain why a user sees it twice although it was delivered once. Without observed requests,
+ * deliveries are not counted, so the search is skipped.
+ */
+async function readIdenticalRecords(context: CollectionContext, row: RecordRow | null): Promise<readonly IdenticalRecord[]> {
+  const { request, sources, notes, noteFailure } = context
   if (row === null || sources.traffic === undefined) return []
   const search = await findIdenticalRecords(request, sources, row).catch(noteFailure('the records nearby'))
   if (search?.isComplete === false) notes.push('Not all records nearby were checked for duplicates.')
@@ -176,35 +197,43 @@ async function readIdenticalRecords(collection: Collection, row: RecordRow | nul
 
 /** Returns the earlier leader epochs whose record at this offset was truncated. `givenEpoch` is the one that the caller named. */
 async function findLostEpochs(
-  { sources: { client }, at, options, noteFailure }: Collection,
+  { sources: { client }, recordPosition, options, noteFailure }: CollectionContext,
   givenEpoch: number | null,
   log: LogAtOffset,
   { brokers }: RecordEvidence['observed'],
 ): Promise<number[]> {
   const appendedEpochs = brokers.flatMap(broker => broker.appends.map(run => run.source.leaderEpoch))
-  const currentEpoch = client.cluster().topics.get(at.topic)?.partitions[at.partition]?.leaderEpoch ?? -1
+  const currentEpoch = client.cluster().topics.get(recordPosition.topic)?.partitions[recordPosition.partition]?.leaderEpoch ?? -1
   const onFailure = noteFailure('the leader epochs, which show whether a record was lost,')
   const lostEpochs: number[] = []
   for (const epoch of new Set([...appendedEpochs, givenEpoch ?? -1])) {
     const isEarlierEpoch = epoch >= 0 && epoch < currentEpoch
     if (!isEarlierEpoch || epoch === log.leaderEpoch) continue
-    const wasTruncated = await wasTruncatedAt(client, at, epoch, options).catch(onFailure)
+    const wasTruncated = await wasTruncatedAt(client, recordPosition, epoch, options).catch(onFailure)
     if (wasTruncated) lostEpochs.push(epoch)
   }
   return lostEpochs
 }
 
 /** Returns the offset of the record that has replaced a compacted one, if the caller gave its key. */
-async function findNewerOffset({ request, sources, at }: Collection): Promise<number | null> {
+async function findNewerOffset({ request, sources, recordPosition }: CollectionContext): Promise<number | null> {
   const key = request.record.kind === 'filter' ? undefined : request.record.key
   if (key === undefined) return null
-  const search = { filter: { kind: 'key', text: key }, partitions: [at.partition], hitsMax: 1 } satisfies NewestMatchQuery
+  const search = {
+    filter: { kind: 'key', text: key },
+    partitions: [recordPosition.partition],
+    hitsMax: 1,
+  } satisfies NewestMatchQuery
   const { rows } = await findMatchesUpToNow(request, sources, search)
-  return rows.find(it => it.offset > at.offset && it.transaction === null)?.offset ?? null
+  return rows.find(it => it.offset > recordPosition.offset && it.transaction === null)?.offset ?? null
 }
 
-async function readRetentionEvents({ sources, at: { topic, partition } }: Collection): Promise<RecordEvidence['retention']> {
+async function readRetentionEvents({
+  sources,
+  recordPosition: { topic, partition },
+}: CollectionContext): Promise<RecordEvidence['retention']> {
   const { timeline, nowMs } = sources
+  // The request is parsed to fill in its defaults. The timeline already belongs to one connection, and ignores that field.
   const request = { connection: 'any', topic, partition, kinds: ['retention'], fromMs: 0, toMs: nowMs(), max: 5_000, steps: 1 }
   const window = await timeline?.window(timelineCalls['timeline.window'].input.parse(request))
   // An incomplete list could lack the event that deleted the record.

@@ -10,17 +10,18 @@ import { plural } from '../../shared/text/numbers.ts'
 import { collectAtPosition, deadlineMs, type EvidenceSources, type ReadObserved } from './collect-at-position.ts'
 import { findMatchesUpToNow, type NewestMatchQuery } from './find-newest.ts'
 import type { LogStart, RecordEvidence } from './record-evidence.ts'
-import { findRejection } from './record-outcome.ts'
+import { findRejection } from './find-rejection.ts'
 
 type Request = ParsedOf<'records.explain'>
 
 /** The part of the evidence that does not depend on whether the record is found. */
-type Basis = Pick<RecordEvidence, 'topic' | 'key' | 'createdMs' | 'source' | 'sampledSinceMs'>
+type CommonEvidence = Pick<RecordEvidence, 'topic' | 'key' | 'createdMs' | 'source' | 'sampledSinceMs'>
 
 const matchesMax = 21
 const logStartsTimeoutMs = 1_000
 const unobserved = { brokers: [], sinceMs: null, knowsAllMembers: false }
 
+/** The rest of the evidence if a search finds no record. */
 const withoutRecord = {
   position: null,
   row: null,
@@ -43,16 +44,16 @@ export async function collectEvidence(request: Request, sources: EvidenceSources
     const replicas = position === null ? [] : (partitions[position.partition]?.replicas ?? [])
     return (await sources.traffic?.history({ topic, topicId, position }, replicas)) ?? unobserved
   }
-  const basis = collectBasis(request, sources)
+  const common = collectCommonEvidence(request, sources)
   if (record.kind !== 'offset') {
     const filter = record.kind === 'key' ? ({ kind: 'key', text: record.key } as const) : record.filter
-    return await collectBySearch(request, sources, { basis, filter, partitionCount: partitions.length, readObserved })
+    return await collectBySearch(request, sources, { common, filter, partitionCount: partitions.length, readObserved })
   }
   if (record.partition >= partitions.length)
     throw notFound(`${topic} has no partition ${record.partition}: it has ${plural(partitions.length, 'partition')}`)
   const position = { partition: record.partition, offset: record.offset, leaderEpoch: record.leaderEpoch ?? null }
   const atPosition = await collectAtPosition(request, sources, { position, match: null, readObserved })
-  return { ...basis, matches: null, ...atPosition }
+  return { ...common, matches: null, ...atPosition }
 }
 
 async function fetchTopic(client: KafkaClient, topic: string, signal: AbortSignal): Promise<TopicMetadata> {
@@ -62,7 +63,7 @@ async function fetchTopic(client: KafkaClient, topic: string, signal: AbortSigna
   return await client.topic(topic, options)
 }
 
-function collectBasis({ topic, record }: Request, { sampler, traffic }: EvidenceSources): Basis {
+function collectCommonEvidence({ topic, record }: Request, { sampler, traffic }: EvidenceSources): CommonEvidence {
   const creation = sampler?.events.items.findLast(it => it.kind === 'topic-created' && it.topic === topic)
   return {
     topic,
@@ -74,30 +75,34 @@ function collectBasis({ topic, record }: Request, { sampler, traffic }: Evidence
 }
 
 interface SearchInput {
-  readonly basis: Basis
+  readonly common: CommonEvidence
   readonly filter: NewestMatchQuery['filter']
   readonly partitionCount: number
   readonly readObserved: ReadObserved
 }
 
-/** Collects the evidence for the newest match, unless a broker has since rejected a record with that key: then the user means that one. */
+/**
+ * Collects the evidence for the newest match. If a broker has since rejected a newer record with the same key, the user probably means
+ * that one, and the evidence has no position.
+ */
 async function collectBySearch(request: Request, sources: EvidenceSources, input: SearchInput): Promise<RecordEvidence> {
-  const { basis, filter, partitionCount, readObserved } = input
+  const { common, filter, partitionCount, readObserved } = input
   const observed = await readObserved(null)
   const { rows, hints, ...search } = await findMatchesUpToNow(request, sources, { filter, hitsMax: matchesMax })
   const row = findLastAppended(rows)
   const matches = { ...search, others: rows.filter(it => it !== row) }
-  const searchEvidence = { key: basis.key, row, matches, observed }
-  // The log start offsets explain a missing record, and show whether a rejected one may have been retried and then deleted.
+  const searchEvidence = { key: common.key, row, matches, observed }
+  // Reading the log start offsets takes more requests, so it is done only to explain a missing record, or to confirm a rejection:
+  // with them, `findRejection` also rules out that a retry succeeded and was deleted since.
   const needsLogStarts = row === null || findRejection(searchEvidence) !== undefined
   const logStarts = needsLogStarts ? await readLogStarts(sources, request.topic, partitionCount) : []
   if (row === null || findRejection({ ...searchEvidence, logStarts }) !== undefined) {
     const allMatches = { ...search, others: rows }
-    return { ...basis, ...withoutRecord, logStarts, asOfMs: sources.nowMs(), observed, matches: allMatches, notes: hints }
+    return { ...common, ...withoutRecord, logStarts, asOfMs: sources.nowMs(), observed, matches: allMatches, notes: hints }
   }
   const position = { partition: row.partition, offset: row.offset, leaderEpoch: row.batch?.leaderEpoch ?? null }
   const atPosition = await collectAtPosition(request, sources, { position, match: row, readObserved })
-  return { ...basis, matches, ...atPosition, notes: [...hints, ...atPosition.notes] }
+  return { ...common, matches, ...atPosition, notes: [...hints, ...atPosition.notes] }
 }
 
 /** The search orders by timestamp, but within a partition the newest record is the one with the highest offset. */
@@ -117,6 +122,7 @@ async function readLogStarts(sources: EvidenceSources, topic: string, partitionC
   const starts: PartitionPosition[] = ranges
     .filter(it => it.startOffset > 0)
     .map(it => ({ topic, partition: it.partition, offset: it.startOffset }))
+  // A lookup of the timestamp 0 returns the timestamp of each partition's first record, or -1 if it is empty.
   const queries = starts.map(({ partition }) => ({ topic, partition, at: { timestampMs: 0 } }))
   const firstRecords = await listOffsets(client, queries, options).catch(() => [])
   return starts.map((start, index) => {

@@ -34,7 +34,7 @@ export async function listGroupStates(
   const diagnoser = new LimitedDiagnoser(sources)
   const collection = { sources, recordPosition, commits, findings, diagnoser }
   const states = await Promise.all([...groupIds].sort().map(group => readGroupState(collection, group)))
-  // The rates and stalls of the groups that are before the record come from the samples, so the sampler should read those groups first.
+  // Rates and stalls come from the background sampler. `show` makes it prioritize the groups that have not reached the record yet.
   const groupsBeforeRecord = states.filter(
     it => typeof it.committedOffset === 'number' && it.committedOffset <= recordPosition.offset,
   )
@@ -81,6 +81,7 @@ async function readGroupState(
   const tracker = sampler?.group(group)
   const isOffsetKnown = committedOffset !== undefined
   const isBeforeRecord = isOffsetKnown && (committedOffset === null || committedOffset <= recordPosition.offset)
+  // Only a group that has not passed the record can be stuck before it.
   const diagnosis = isBeforeRecord ? await diagnoser.diagnose(group) : null
   const stall = diagnosis && findStall(diagnosis, recordPosition, committedOffset ?? null)
   const readOptions = { signal, timeoutMs: readTimeoutMs }
@@ -110,6 +111,7 @@ function estimatePartitionRate(sampler: CommitSources['sampler'], group: string,
 function addObservedConsumers(commits: PartitionCommits | null, observed: ObservedHistory): ReadonlySet<string> {
   const consumers = commits?.consumers ?? new Set<string>()
   for (const { groupId, topics, ownerships } of observed.brokers.flatMap(it => it.members)) {
+    // Brokers remember the members of deleted groups too. A complete list of groups rules those out.
     const mayExist = commits?.isComplete !== true || commits.groups.has(groupId)
     const consumesTopic = (topics?.length ?? 0) > 0 || ownerships.length > 0
     if (mayExist && consumesTopic) consumers.add(groupId)
@@ -125,7 +127,10 @@ function findCommittedOffset(commits: PartitionCommits | null, group: string): P
   return isPastEnd ? { committedOffset: undefined, pastEnd: { committedOffset, endOffset } } : { committedOffset }
 }
 
-/** Finds a stall at the record or before it. Without a committed offset, the diagnosis names the first offset that the group received. */
+/**
+ * Finds out whether the group is stuck at the record or before it. The diagnosis shows that in two ways: it lists the partition as stalled
+ * (`standing`), or it has a finding that names the record which the group does not get past.
+ */
 function findStall(
   diagnosis: GroupDiagnosis,
   recordPosition: PartitionPosition,
@@ -133,6 +138,7 @@ function findStall(
 ): Omit<DiagnosedStall, 'earlier'> | null {
   const isUpToRecord = (position: PartitionPosition) =>
     isSamePartition(position, recordPosition) && position.offset <= recordPosition.offset
+  // Without a committed offset, any position that the diagnosis names counts.
   const isNextToConsume = (position: PartitionPosition) =>
     isUpToRecord(position) && (committedOffset === null || position.offset === committedOffset)
   const stalledPosition = diagnosis.standing.find(isNextToConsume)
@@ -140,7 +146,8 @@ function findStall(
   const findingPosition = finding && listNamedRecords(finding).find(isNextToConsume)
   const position = stalledPosition ?? findingPosition
   if (position === undefined) return null
-  // Only a finding about the group dates the stall: a consumer can begin to refetch a record before it has committed the earlier ones.
+  // A finding about a client dates from when it began to refetch the record. The offset may have moved after that, so only the time of a
+  // finding about the group is used.
   const findingSinceMs = finding?.about.kind === 'group' ? finding.sinceMs : null
   return { offset: position.offset, sinceMs: stalledPosition?.sinceMs ?? findingSinceMs, fix: finding?.cure ?? null }
 }

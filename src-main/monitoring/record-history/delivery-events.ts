@@ -1,8 +1,8 @@
-// Words the events of a history that are about Fetch responses.
+// Creates the events of a record's history that are about Fetch responses, such as "Delivered to billing-1."
 import { formatCount, plural } from '../../shared/text/numbers.ts'
 import type { HistoryEvent } from '../../contract/views/record-history.ts'
 import { clientName } from '../diagnosis/libraries.ts'
-import type { FetchConnection, SentRecord } from './partition-traffic.ts'
+import type { FetchConnection, RecordResponse } from './partition-traffic.ts'
 import { attributeToClient, createEvent } from './record-evidence.ts'
 
 const eventsOfKindMax = 50
@@ -23,9 +23,9 @@ type Certainty = 'delivered' | 'filtered' | 'unconfirmed' | 'unattributed'
 
 export function describeDelivery(
   certainty: Certainty,
-  response: SentRecord & { readonly memberId?: string | null },
+  response: RecordResponse & { readonly memberId?: string | null },
 ): HistoryEvent {
-  const { fetcher, memberId = null, time, hadRecord } = response
+  const { fetcher, memberId = null, time, isKnownToContainRecord } = response
   const name = clientName(fetcher.client)
   const details = { ...attributeToClient(fetcher.client), memberId, time }
   if (certainty === 'delivered') return createEvent('delivered', `Delivered to ${name}.`, details)
@@ -35,11 +35,13 @@ export function describeDelivery(
     unattributed: `Sent to ${name}, which may or may not have been a consumer of this group.`,
     unconfirmed: `Sent to ${name}, which has not confirmed the response by fetching again.`,
   }
-  const text = hadRecord ? doubts[certainty] : `A response to ${name} covered its offset, but may not have contained it.`
+  const text = isKnownToContainRecord
+    ? doubts[certainty]
+    : `A response to ${name} covered its offset, but may not have contained it.`
   return createEvent('possibly-delivered', text, details)
 }
 
-/** `circumstance` begins the sentence. */
+/** For example, the `circumstance` "Without a known group" gives "Without a known group, kcat began to fetch at offset 40." */
 export const describeStart = ({ client, firstOffset, firstMs }: FetchConnection, circumstance: string): HistoryEvent =>
   createEvent('started', `${circumstance}, ${clientName(client)} began to fetch at offset ${formatCount(firstOffset)}.`, {
     ...attributeToClient(client),

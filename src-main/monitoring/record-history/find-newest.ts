@@ -28,28 +28,29 @@ interface Matches {
   readonly hints: readonly string[]
 }
 
-/** After the newest match, the search for older ones must not delay the history. */
+/** Once the newest match is found, the search for older ones continues only this long. */
 const otherMatchesMs = 200
 const timeoutMs = 1_000
 const noMatches: Matches = { rows: [], hasMore: false, coverage: fullCoverage, hints: [] }
 
-/** Returns the newest matches, and the offsets that the search has selected. */
+/** Returns the newest matches, and the offset range that the search was to cover in each partition. */
 export async function findNewest(
   request: Request,
   { scan, nowMs, signal }: SearchSources,
   search: NewestMatchQuery,
 ): Promise<Matches & { readonly ranges: readonly OffsetRange[] }> {
-  const reading = { isolation: 'read-uncommitted', start: { kind: 'newest' }, batchFacts: true }
+  const scanOptions = { isolation: 'read-uncommitted', start: { kind: 'newest' }, batchFacts: true }
   const rows: RecordRow[] = []
   let coverage = fullCoverage
   let ranges: readonly OffsetRange[] = []
-  let untilMs = Number.POSITIVE_INFINITY
-  for await (const item of scan(searchCalls['records.scan'].input.parse({ ...request, ...reading, ...search }), signal)) {
+  let deadlineMs = Number.POSITIVE_INFINITY
+  for await (const item of scan(searchCalls['records.scan'].input.parse({ ...request, ...scanOptions, ...search }), signal)) {
     // A search that was cancelled must not pass for one that found nothing.
     signal.throwIfAborted()
     if (item.kind === 'hits') rows.push(...item.rows.filter(it => it.damage === undefined))
     else {
-      // The limit on hits is no gap once something was found.
+      // The other items report the progress, or the end of the search.
+      // Once something was found, stopping at a limit does not count as a gap, because the newest match is all that is needed.
       coverage = { gaps: item.coverage.gaps.filter(it => it.reason !== 'limit' || rows.length === 0) }
       ranges = item.partitions
     }
@@ -57,31 +58,32 @@ export async function findNewest(
       if (item.reason === 'filter-failed' && rows.length === 0) throw refused(item.message ?? 'the filter failed')
       return { rows, hasMore: item.reason === 'hits-reached', coverage, hints: listHintMessages(item.explanation), ranges }
     }
-    if (rows.length > 0) untilMs = Math.min(untilMs, nowMs() + otherMatchesMs)
-    if (nowMs() >= untilMs) break
+    if (rows.length > 0) deadlineMs = Math.min(deadlineMs, nowMs() + otherMatchesMs)
+    if (nowMs() >= deadlineMs) break
   }
   signal.throwIfAborted()
   return { rows, hasMore: true, coverage, hints: [], ranges }
 }
 
 /**
- * A search ends at the offsets that the partitions had when it began. Meanwhile, compaction can replace the newest match by a
+ * A search currentEnds at the offsets that the partitions had when it began. Meanwhile, compaction can replace the newest match by a
  * record after them, so a second search reads what has been appended since.
  */
 export async function findMatchesUpToNow(request: Request, sources: SearchSources, search: NewestMatchQuery): Promise<Matches> {
   const { topic } = request
   const { client, signal } = sources
   const options = { signal, timeoutMs }
-  const { ranges: searched, ...first } = await findNewest(request, sources, search)
-  const queries = searched.map(({ partition }) => ({ topic, partition, at: 'latest' as const }))
-  const ends = await listOffsets(client, queries, options)
-  const failures = ends
+  const { ranges: searchedRanges, ...first } = await findNewest(request, sources, search)
+  const queries = searchedRanges.map(({ partition }) => ({ topic, partition, at: 'latest' as const }))
+  const currentEnds = await listOffsets(client, queries, options)
+  const failures = currentEnds
     .filter(it => it.error !== 'NONE')
     .map(it => createGap('unreachable', { partitions: [it.partition], detail: it.error }))
-  const ranges = searched
-    .map(({ partition, toOffset }, index) => ({ partition, fromOffset: toOffset, toOffset: ends[index]?.offset ?? -1 }))
+  const ranges = searchedRanges
+    .map(({ partition, toOffset }, index) => ({ partition, fromOffset: toOffset, toOffset: currentEnds[index]?.offset ?? -1 }))
     .filter(it => it.fromOffset < it.toOffset)
   const mayHaveGrown = ranges.length > 0 || failures.length > 0
+  // Without compaction, the first result is still valid for the time at which the search began.
   if (!mayHaveGrown || !(await mayBeCompacted(client, topic, options))) return first
   const second = ranges.length === 0 ? noMatches : await findNewest(request, sources, { ...search, ranges })
   const rows = [...second.rows, ...first.rows]

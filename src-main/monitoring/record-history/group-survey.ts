@@ -13,15 +13,15 @@ export interface SurveyedGroup extends LocatedGroup {
   readonly state: string
 }
 
-/** A new survey trusts a sample of up to this age that a group consumes only other topics. */
+/** A group is not queried if the background sampler saw it consume only other topics at most this long ago. */
 const recentSampleMs = 5_000
 /** Up to this many groups, a survey is so cheap that each refresh starts a new one. */
 const cheapSurveyGroups = 500
-/** A survey of 15,000 groups transfers about 3 MB, and is reused for five minutes. */
+/** The larger a survey, the longer it is reused. One of 15,000 groups transfers about 3 MB, and is reused for five minutes. */
 const reuseMsPerGroup = 20
 const surveysMax = 8
 
-/** The recent surveys by partition name. They end with their sampler, which lives as long as its cluster is the same and in use. */
+/** The recent surveys of each connection, by partition name. They are dropped together with the connection's sampler. */
 const surveysBySampler = new WeakMap<ClusterSampler, Map<string, GroupSurvey>>()
 
 export class GroupSurvey {

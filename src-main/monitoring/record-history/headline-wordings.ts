@@ -1,12 +1,13 @@
 // The headline, tone and fix for each outcome, and for the causes that explain an outcome better. Only harm that the brokers have seen is
 // a warning. Where a correct application would look the same, the tone is `info`, and a fix is conditional.
 import type { GroupOutcome, HistoryHeadline, RecordOutcome } from '../../contract/views/record-history.ts'
-import type { InterruptionCause } from './interruptions.ts'
+import type { InterruptionCause } from './interruption-causes.ts'
 
 export interface Wording {
   readonly tone: HistoryHeadline['tone']
+  /** The first sentence of the headline. */
   readonly main: string
-  /** Follows the summary. */
+  /** Shown after the summary of what happened. */
   readonly consequence?: string | undefined
   readonly fix?: string | undefined
   /** A line of configuration to copy. */
@@ -18,6 +19,7 @@ const endTransaction =
 const replay = 'If the group needs the record, replay from its offset.'
 export const earliestResetSetting = 'auto.offset.reset=earliest'
 
+/** For what has happened to the record itself. */
 export const recordWordings: Readonly<Record<Exclude<RecordOutcome, 'visible'>, Wording>> = {
   'open-transaction': { tone: 'warn', main: 'In an open transaction.', fix: endTransaction },
   'behind-transaction': { tone: 'warn', main: 'Behind an open transaction.', fix: endTransaction },
@@ -48,6 +50,7 @@ export const recordWordings: Readonly<Record<Exclude<RecordOutcome, 'visible'>, 
   unknown: { tone: 'warn', main: 'Unknown.' },
 }
 
+/** These replace a record's default wording when more is known about the cause, or when no group consumes it. */
 export const recordCauseWordings = {
   'no-match': {
     tone: 'warn',
@@ -93,7 +96,7 @@ export const recordCauseWordings = {
   },
 } as const satisfies Record<string, Wording>
 
-/** The most troubled outcome comes first. */
+/** For what has happened to the record in one group. The order matters: groups are sorted by it, the most severe outcome first. */
 export const groupWordings: Readonly<Record<GroupOutcome, Wording>> = {
   'deleted-unread': {
     tone: 'bad',
@@ -135,6 +138,7 @@ export const groupWordings: Readonly<Record<GroupOutcome, Wording>> = {
   delivered: { tone: 'good', main: 'Delivered.' },
 }
 
+/** These replace a group's default wording when more is known about the cause. */
 export const groupCauseWordings = {
   'past-end': {
     tone: 'warn',
@@ -184,8 +188,9 @@ const prefetched =
 const checkExit =
   'Check the application’s log for why it stopped. If it failed on this record or a nearby one, handle or skip that record.'
 const commitNext = 'Commit the offset of the next record to consume: the offset of the processed record plus 1.'
-const oneShort = 'Either it commits the last offset instead of offset + 1, or it stopped before it had processed this record.'
-const ifOneShort = 'If its log shows that it processed the record, commit the offset of each processed record plus 1.'
+const commitIsOneShort =
+  'Either it commits the last offset instead of offset + 1, or it stopped before it had processed this record.'
+const fixIfCommitIsOneShort = 'If its log shows that it processed the record, commit the offset of each processed record plus 1.'
 
 /** Most of these headlines (`main`) apply only once the record has been fetched again. */
 export const interruptionWordings: Readonly<Record<InterruptionCause, Wording>> = {
@@ -227,7 +232,7 @@ export const interruptionWordings: Readonly<Record<InterruptionCause, Wording>> 
     consequence: processedAgain,
     fix: 'Check the application’s log for why it stopped, and close the consumer when it exits. A crash can always repeat records, so make the processing idempotent.',
   },
-  'last-record-uncommitted': { tone: 'warn', main: repeated, consequence: oneShort, fix: ifOneShort },
+  'last-record-uncommitted': { tone: 'warn', main: repeated, consequence: commitIsOneShort, fix: fixIfCommitIsOneShort },
   'exit-without-commit': {
     tone: 'warn',
     main: repeated,
@@ -282,7 +287,7 @@ export const interruptionWordings: Readonly<Record<InterruptionCause, Wording>> 
     consequence: 'The record was processed twice only if the application had already reached it.',
     fix: 'If it had, commit when partitions are revoked.',
   },
-  'last-record-at-clean-exit': { tone: 'info', main: fetchedAgain, consequence: oneShort, fix: ifOneShort },
+  'last-record-at-clean-exit': { tone: 'info', main: fetchedAgain, consequence: commitIsOneShort, fix: fixIfCommitIsOneShort },
   'first-prefetched': {
     tone: 'info',
     main: fetchedAgain,

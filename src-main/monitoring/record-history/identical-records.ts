@@ -8,6 +8,8 @@ import type { IdenticalRecord } from './record-evidence.ts'
 const recordsMax = 1_000
 const bytesMax = 1_000_000
 const hitsMax = 100
+/** The producer id in the batches of a producer without idempotence. */
+const noProducerId = -1
 
 interface IdenticalRecords {
   readonly records: readonly IdenticalRecord[]
@@ -22,11 +24,12 @@ export async function findIdenticalRecords(
   row: RecordRow,
 ): Promise<IdenticalRecords> {
   const { partition, offset, key, timestampMs } = row
+  // Transactional producers are idempotent, so their retries write no duplicates.
   if (row.transaction !== null) return { records: [], isComplete: true }
   const recordsWithinBytes = Math.floor(bytesMax / Math.max(1, row.sizeBytes))
   const distance = Math.max(1, Math.min(recordsMax, recordsWithinBytes))
   const ranges = [{ partition, fromOffset: Math.max(0, offset - distance), toOffset: offset + distance + 1 }]
-  // Records without a key often have equal values by design, so they also need the same timestamp.
+  // Without a complete key to search for, the search goes by timestamp. Keyless records often have equal values by design anyway.
   const filter: NewestMatchQuery['filter'] =
     key === null || key.truncated ? { kind: 'query', text: `timestamp=${timestampMs}` } : { kind: 'key', text: key.text }
   const { rows, hasMore } = await findNewest(request, sources, { filter, partitions: [partition], ranges, hitsMax })
@@ -46,5 +49,6 @@ const hasSameText = (one: Preview | null, other: Preview | null): boolean => one
 
 const describeCopy = ({ offset, timestampMs, batch }: RecordRow, row: RecordRow): IdenticalRecord => ({
   offset,
-  isLikeRetry: timestampMs === row.timestampMs && batch?.producerId === -1 && batch.baseOffset !== row.batch?.baseOffset,
+  isLikeRetry:
+    timestampMs === row.timestampMs && batch?.producerId === noProducerId && batch.baseOffset !== row.batch?.baseOffset,
 })

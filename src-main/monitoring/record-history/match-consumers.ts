@@ -1,20 +1,25 @@
 // Ties Fetch connections to groups. A Fetch request names no group, and most applications share their library's default client id.
-// The evidence is a start: a consumer is assigned the partition and looks up its committed offset, and right afterwards a connection of the
-// same client begins to fetch at that offset. For example, a member of `billing` is told offset 40 at 12:00:00.0, and a connection fetches
-// from offset 40 at 12:00:00.1. That connection is a candidate for the member. If several consumers start together, they share candidates.
+// But a consumer starts in a recognizable way: it looks up its committed offset, and right afterwards a connection of the same client
+// begins to fetch there. For example, a member of `billing` is told offset 40, and 100 ms later a connection fetches from offset 40.
+// The steps are:
+// 1. List the moments at which consumers started.
+// 2. For each start, find the connections that fit its time and offset. These are its candidates.
+// 3. Consumers that started together have the same candidates. Decide those cases where possible, and drop the others.
+// 4. Match the remaining connections by their client id, if only one group uses it.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { Author } from '../../../broker-core/traffic/record-history/authors.ts'
 import type { Ownership } from '../../../broker-core/traffic/members.ts'
 import type { ApplicationModel } from '../applications/application-model.ts'
 import { hasDefaultClientId } from '../applications/client-ids.ts'
-import type { FetchConnection, OffsetFetch, MemberAtBroker, PartitionTraffic } from './partition-traffic.ts'
+import { noCommittedOffset } from './commit-series.ts'
+import type { FetchConnection, OffsetFetch, ObservedGroupMember, PartitionTraffic } from './partition-traffic.ts'
 
 /** A moment at which a consumer of a group was about to fetch the partition. */
 interface ConsumerStart {
   readonly groupId: string
   readonly client: Author
   /** Null for a consumer that assigns partitions itself, and if it could be any of several members. */
-  readonly member: MemberAtBroker | null
+  readonly member: ObservedGroupMember | null
   readonly atMs: number
   /** When it gave up the partition or started anew; Infinity if it has not. */
   readonly untilMs: number
@@ -27,9 +32,9 @@ export interface GroupConsumer extends ConsumerStart {
   readonly candidateConnections: readonly FetchConnection[]
 }
 
-/** Enough to look up an offset, connect to the leader and fetch. A later start needs other evidence. */
+/** How long a consumer may take from its start to its first Fetch request. */
 const firstFetchWithinMs = 3_000
-/** Some libraries close their connection to the leader when a rebalance begins. */
+/** Some libraries close their Fetch connection when a rebalance begins, up to this long before they give up the partition. */
 const rebalanceMs = 5_000
 
 /** Returns the consumers whose connections are known, oldest first. */
@@ -50,7 +55,7 @@ const byTime = (one: ConsumerStart, other: ConsumerStart): number => one.atMs - 
  * A consumer keeps its connection to the coordinator when it rejoins under a new member id. Connection ids are unique only
  * within one incarnation of a broker.
  */
-export const isSameProcess = (one: MemberAtBroker | OffsetFetch, other: MemberAtBroker | OffsetFetch): boolean =>
+export const isSameProcess = (one: ObservedGroupMember | OffsetFetch, other: ObservedGroupMember | OffsetFetch): boolean =>
   one.connectionId === other.connectionId && one.brokerIncarnation === other.brokerIncarnation && one.groupId === other.groupId
 
 export const isOpenAt = ({ connection, firstMs }: FetchConnection, atMs: number): boolean =>
@@ -63,6 +68,7 @@ function listMemberStarts({ members, offsetFetches }: PartitionTraffic, nowMs: n
     member.ownerships.flatMap(ownership => {
       const { groupId, client } = member
       const memberOffsetFetches = findOffsetFetches(member, ownership, offsetFetchesByGroup.get(groupId) ?? [])
+      // For a partition that is still assigned, `untilMs` is an estimate in the future.
       const endMs = ownership.untilMs > nowMs ? Infinity : ownership.untilMs
       const moments = memberOffsetFetches.length > 0 ? memberOffsetFetches : [{ atMs: ownership.sinceMs, offset: undefined }]
       return moments.map(({ atMs, offset }, index) => {
@@ -78,7 +84,7 @@ function listMemberStarts({ members, offsetFetches }: PartitionTraffic, nowMs: n
  * assignment counts.
  */
 function findOffsetFetches(
-  member: MemberAtBroker,
+  member: ObservedGroupMember,
   { sinceMs, untilMs }: Ownership,
   offsetFetches: readonly OffsetFetch[],
 ): readonly OffsetFetch[] {
@@ -115,20 +121,27 @@ function findCandidates(starts: readonly ConsumerStart[], fetchers: readonly Fet
       previousOfSameProcess?.candidateConnections.some(
         it => it.brokerIncarnation === brokerIncarnation && isOpenAt(it, firstMs),
       ) === true
-    const candidateConnections = fetchers.filter(it => beginsAt(it, start) && !isAlreadyConnected(it))
+    const candidateConnections = fetchers.filter(it => fitsStart(it, start) && !isAlreadyConnected(it))
     if (candidateConnections.length > 0) consumers.push({ ...start, candidateConnections })
   }
   return consumers
 }
 
-function beginsAt(fetcher: FetchConnection, { client, atMs, untilMs, committedOffset = -1 }: ConsumerStart): boolean {
+function fitsStart(
+  fetcher: FetchConnection,
+  { client, atMs, untilMs, committedOffset = noCommittedOffset }: ConsumerStart,
+): boolean {
   const isInTime = fetcher.firstMs >= atMs && fetcher.firstMs <= Math.min(untilMs, atMs + firstFetchWithinMs)
-  const isAtOffset = committedOffset < 0 || fetcher.firstOffset === committedOffset
-  return isInTime && isAtOffset && fetcher.client.key === client.key && !isClosedBefore(fetcher, untilMs)
+  // Without a known committed offset, the consumer may start anywhere.
+  const isAtOffset = committedOffset <= noCommittedOffset || fetcher.firstOffset === committedOffset
+  return isInTime && isAtOffset && fetcher.client.key === client.key && !isClosedLongBefore(fetcher, untilMs)
 }
 
-/** A connection that closed long before its consumer stopped belongs to another client, such as a script. */
-const isClosedBefore = ({ connection: { closedMs } }: FetchConnection, untilMs: number): boolean =>
+/**
+ * A connection that closed long before the consumer stopped cannot be the consumer's. It may be that of a script with the same
+ * client id.
+ */
+const isClosedLongBefore = ({ connection: { closedMs } }: FetchConnection, untilMs: number): boolean =>
   closedMs !== null && closedMs + rebalanceMs < untilMs
 
 /** If a consumer has only one candidate, removes that connection from the candidates of the others. Repeats until nothing changes. */
@@ -144,14 +157,17 @@ function narrowCandidates(consumers: readonly GroupConsumer[]): readonly GroupCo
   return hasChanged ? narrowCandidates(narrowed) : consumers
 }
 
-/** The consumers that share a candidate with one consumer, including that one. */
-interface Contest {
-  readonly rivals: readonly GroupConsumer[]
-  /** How many different candidates the rivals have. */
+/** A consumer and all others that have one of its candidates too. */
+interface CandidateOverlap {
+  readonly competingConsumers: readonly GroupConsumer[]
+  /** How many different candidates these consumers have in total. */
   readonly connectionCount: number
 }
 
-/** Decides about consumers that have candidates in common. A consumer whose connection remains doubtful is left out. */
+/**
+ * Keeps a consumer in two cases: all contested connections belong to its group, so it does not matter which member has which. Or exactly
+ * one of them does, and the consumer keeps all as candidates. In any other case the consumer is dropped.
+ */
 function resolveSharedCandidates(consumers: readonly GroupConsumer[], applications: ApplicationModel): GroupConsumer[] {
   const claims = groupedBy(
     consumers.flatMap(consumer => consumer.candidateConnections.map(fetcher => ({ consumer, fetcher }))),
@@ -159,34 +175,41 @@ function resolveSharedCandidates(consumers: readonly GroupConsumer[], applicatio
   )
   const listClaimants = (fetcher: FetchConnection) => claims.get(fetcher)?.map(it => it.consumer) ?? []
   return consumers.flatMap(consumer => {
-    const rivals = [...new Set(consumer.candidateConnections.flatMap(listClaimants))]
-    const contest = { rivals, connectionCount: new Set(rivals.flatMap(it => it.candidateConnections)).size }
-    if (areAllConnectionsOfGroup(consumer, contest, applications)) {
+    const competingConsumers = [...new Set(consumer.candidateConnections.flatMap(listClaimants))]
+    const overlap = {
+      competingConsumers,
+      connectionCount: new Set(competingConsumers.flatMap(it => it.candidateConnections)).size,
+    }
+    if (areAllConnectionsOfGroup(consumer, overlap, applications)) {
       // Each connection goes to the consumer that started last.
       const ownConnections = consumer.candidateConnections.filter(it => listClaimants(it).at(-1) === consumer)
       return ownConnections.map(it => ({ ...consumer, candidateConnections: [it] }))
     }
-    return isOneConnectionOfGroup(consumer, contest) ? [consumer] : []
+    return isOneConnectionOfGroup(consumer, overlap) ? [consumer] : []
   })
 }
 
-/** True if only the consumer's group claims the connections, and there is no extra one that could be a stranger's. */
+/** True if only the consumer's group claims the connections, and there is no extra one that could belong to an unrelated client. */
 function areAllConnectionsOfGroup(
   { client, groupId }: GroupConsumer,
-  { rivals, connectionCount }: Contest,
+  { competingConsumers, connectionCount }: CandidateOverlap,
   applications: ApplicationModel,
 ): boolean {
-  if (rivals.some(it => it.groupId !== groupId)) return false
+  if (competingConsumers.some(it => it.groupId !== groupId)) return false
   const areExtraConnectionsItsOwn = opensSpareConnections(client) && hasExclusiveClientId(client, applications)
-  return connectionCount <= rivals.length || areExtraConnectionsItsOwn
+  return connectionCount <= competingConsumers.length || areExtraConnectionsItsOwn
 }
 
 /** True if exactly one of the connections is that of the consumer's group, although it is unknown which. */
-function isOneConnectionOfGroup({ client, groupId }: GroupConsumer, { rivals, connectionCount }: Contest): boolean {
-  const isOnlyRivalOfGroup = rivals.filter(it => it.groupId === groupId).length === 1
-  // With fewer connections than rivals, any of them may be paused. Spare connections could hide that.
-  const hasConnectionForEach = connectionCount >= rivals.length && !opensSpareConnections(client)
-  return isOnlyRivalOfGroup && hasConnectionForEach
+function isOneConnectionOfGroup(
+  { client, groupId }: GroupConsumer,
+  { competingConsumers, connectionCount }: CandidateOverlap,
+): boolean {
+  const isOnlyOneOfItsGroup = competingConsumers.filter(it => it.groupId === groupId).length === 1
+  // With fewer connections than consumers, some consumer is not fetching, and it may be this one. For a client that opens spare
+  // connections, the count proves nothing.
+  const hasConnectionForEach = connectionCount >= competingConsumers.length && !opensSpareConnections(client)
+  return isOnlyOneOfItsGroup && hasConnectionForEach
 }
 
 /** Other libraries fetch on one connection to each broker. Ours opens another while a Fetch request is waiting. */
@@ -203,9 +226,10 @@ const hasExclusiveClientId = ({ key, clientId }: Author, applications: Applicati
 function matchByClientId(fetcher: FetchConnection, traffic: PartitionTraffic): GroupConsumer | undefined {
   const { client, firstMs } = fetcher
   if (!hasExclusiveClientId(client, traffic.applications)) return undefined
+  // A member whose subscription is unknown (`topics` is null) may consume the topic too.
   const subscribers = traffic.members.filter(it => it.client.key === client.key && it.topics?.length !== 0)
   const presentMembers = subscribers.filter(it => it.firstMs <= firstMs && (it.untilMs ?? Infinity) >= firstMs)
-  const member = presentMembers.findLast(it => !isClosedBefore(fetcher, it.untilMs ?? Infinity))
+  const member = presentMembers.findLast(it => !isClosedLongBefore(fetcher, it.untilMs ?? Infinity))
   const isConcurrentConnection = (other: FetchConnection) =>
     other !== fetcher &&
     other.client.key === client.key &&

@@ -4,20 +4,21 @@ import { formatCount } from '../../shared/text/numbers.ts'
 import type { ConsumerHistory } from '../../contract/views/record-history.ts'
 import { clientName } from '../diagnosis/libraries.ts'
 import { formatTimes } from '../diagnosis/wording.ts'
-import { listConsumers, mayFetchForGroup, type ObservedRecord } from './attribute-deliveries.ts'
+import { mayFetchForGroup } from './attribute-deliveries.ts'
+import { listConsumers, type ObservedRecord } from './observed-record.ts'
 import { byTime, describeDelivery, describeStart, limitEvents } from './delivery-events.ts'
-import { type FetchConnection, isDroppedByClient, mayBeDroppedByClient, type SentRecord } from './partition-traffic.ts'
+import { type FetchConnection, isDroppedByClient, mayBeDroppedByClient, type RecordResponse } from './partition-traffic.ts'
 
 /** Lists the clients that fetched the partition for none of the listed groups. Skips the responses that are listed under those groups. */
-export function listOtherConsumers(record: ObservedRecord, listedResponses: ReadonlySet<SentRecord>): ConsumerHistory[] {
+export function listOtherConsumers(record: ObservedRecord, listedResponses: ReadonlySet<RecordResponse>): ConsumerHistory[] {
   const responses = record.traffic.responses.filter(it => !listedResponses.has(it))
-  const sentByClient = groupedBy(responses, it => it.fetcher.client.key)
+  const responsesByClient = groupedBy(responses, it => it.fetcher.client.key)
   const nonReceiversByClient = groupedBy(
-    listUngrouped(record).filter(it => !sentByClient.has(it.client.key)),
+    listUngrouped(record).filter(it => !responsesByClient.has(it.client.key)),
     it => it.client.key,
   )
   return [
-    ...[...sentByClient.values()].flatMap(it => describeReceiver(record, it)),
+    ...[...responsesByClient.values()].flatMap(it => describeReceiver(record, it)),
     ...[...nonReceiversByClient.values()].flatMap(it => describeLateStart(record, it)),
   ]
 }
@@ -35,42 +36,50 @@ function listUngrouped(record: ObservedRecord): FetchConnection[] {
  * application's group.
  */
 function describeClient({ traffic }: ObservedRecord, { client }: FetchConnection): string {
-  // Such a consumer is a `sibling` of the group's members.
+  // The application model links such a consumer to the group as a `sibling`.
   const application = traffic.applications.listGroups(client.key).find(it => it.evidence === 'sibling')?.groupId
   return `${clientName(client)}, ${application === undefined ? 'without a known group' : `a part of ${application}`},`
 }
 
-function describeReceiver(record: ObservedRecord, responses: readonly SentRecord[]): ConsumerHistory[] {
-  const { fate } = record
+function describeReceiver(record: ObservedRecord, responses: readonly RecordResponse[]): ConsumerHistory[] {
+  const { status } = record
   const fetcher = responses[0]?.fetcher
   if (fetcher === undefined) return []
-  const isCertain = (response: SentRecord) => response.hadRecord && response.hasArrived && !mayBeDroppedByClient(fate, response)
-  const undropped = responses.filter(it => !isDroppedByClient(fate, it))
+  const isCertain = (response: RecordResponse) =>
+    response.isKnownToContainRecord && response.isKnownToHaveArrived && !mayBeDroppedByClient(status, response)
+  const visibleResponses = responses.filter(it => !isDroppedByClient(status, it))
   const events = responses.map(response => {
-    if (isDroppedByClient(fate, response)) return describeDelivery('filtered', response)
+    if (isDroppedByClient(status, response)) return describeDelivery('filtered', response)
     return describeDelivery(isCertain(response) ? 'delivered' : 'unconfirmed', response)
   })
-  const fetchedText = undropped.every(it => it.hadRecord) ? 'fetched it' : 'may have fetched it'
-  const action = undropped.length > 0 ? `${fetchedText} ${formatTimes(undropped.length)}` : 'uses read_committed, which hides it'
+  const fetchedText = visibleResponses.every(it => it.isKnownToContainRecord) ? 'fetched it' : 'may have fetched it'
+  const action =
+    visibleResponses.length > 0 ? `${fetchedText} ${formatTimes(visibleResponses.length)}` : 'uses read_committed, which hides it'
   const history = {
     clientKey: fetcher.client.key,
     clientId: fetcher.client.clientId,
-    outcome: undropped.length > 0 ? 'delivered' : 'filtered',
-    tone: undropped.length > 0 ? 'info' : 'muted',
+    outcome: visibleResponses.length > 0 ? 'delivered' : 'filtered',
+    tone: visibleResponses.length > 0 ? 'info' : 'muted',
     summary: `${describeClient(record, fetcher)} ${action}.`,
-    deliveries: { atLeast: undropped.filter(isCertain).length, atMost: fate.isFullyObserved ? undropped.length : null },
+    deliveries: {
+      atLeast: visibleResponses.filter(isCertain).length,
+      atMost: status.isFullyObserved ? visibleResponses.length : null,
+    },
     events: limitEvents(events.sort(byTime)),
   } as const
   return [history]
 }
 
-/** The consumer has missed the record if its latest connection began after it. An earlier one may have ended before it was produced. */
+/**
+ * Describes a client that was never sent the record, if its latest connections began after the record's offset. A connection that began
+ * before it proves nothing, because it may have closed before the record was produced.
+ */
 function describeLateStart(record: ObservedRecord, fetchers: readonly FetchConnection[]): ConsumerHistory[] {
-  const { fate, offset } = record
+  const { status, offset } = record
   const byStart = fetchers.toSorted((one, other) => one.firstMs - other.firstMs)
-  const lastBeforeRecord = byStart.findLastIndex(it => it.firstOffset <= offset)
-  const lateFetcher = byStart[lastBeforeRecord + 1]
-  if (lateFetcher === undefined || !fate.isFullyObserved || fate.outcome !== 'visible') return []
+  const lastIndexBeforeRecord = byStart.findLastIndex(it => it.firstOffset <= offset)
+  const lateFetcher = byStart[lastIndexBeforeRecord + 1]
+  if (lateFetcher === undefined || !status.isFullyObserved || status.outcome !== 'visible') return []
   const history = {
     clientKey: lateFetcher.client.key,
     clientId: lateFetcher.client.clientId,

@@ -23,7 +23,10 @@ export interface CommitSources {
 export interface PartitionCommits {
   /** The offset of each group that was read: null if the partition has none, and undefined if the request failed. */
   readonly offsets: ReadonlyMap<string, number | null | undefined>
-  /** The groups that have committed offsets in the topic, or are assigned to it. The caller may add groups, which the next refresh then reads too. */
+  /**
+   * The groups that have committed offsets in the topic, or are assigned to it. The caller may add groups, which the next refresh
+   * then reads too.
+   */
   readonly consumers: Set<string>
   /** All groups of the cluster, by id. */
   readonly groups: ReadonlyMap<string, SurveyedGroup>
@@ -76,7 +79,7 @@ function hasSampledAllGroups(sampler: ClusterSampler | undefined): boolean {
   return sample !== undefined && sample.asOfMs > 0 && (sample.progress?.unreadGroups ?? 0) === 0
 }
 
-/** Queries the groups that consume the topic or may do so, and records in the survey what they have responded. */
+/** Queries the groups that consume the topic or may do so, and records the results in the survey. */
 async function readOffsets(
   { client, signal, sampler }: CommitSources,
   survey: GroupSurvey,
@@ -85,7 +88,8 @@ async function readOffsets(
   const groups = survey.listGroupsToQuery()
   const partitions = client.cluster().topics.get(at.topic)?.partitions ?? []
   const wholeTopic = partitions.map(({ partition }) => ({ topic: at.topic, partition }))
-  // A group may have offsets only in other partitions. Unless the sampler knows all groups, only a query for those reveals it.
+  // A group also consumes the topic if it has offsets only in its other partitions. Unless the sampler already knows every group's
+  // topics, finding such groups takes a query for all partitions.
   const needsWholeTopic = survey.hasUncheckedGroups && partitions.length > 1 && !hasSampledAllGroups(sampler)
   const isAffordable = groups.length * partitions.length <= wholeTopicOffsetsMax
   if (needsWholeTopic && !isAffordable) survey.mayLackOtherPartitions = true
@@ -123,7 +127,10 @@ function describeGaps(survey: GroupSurvey, sampler: ClusterSampler | undefined, 
 /** Any received byte shows that a response is still arriving, and restarts the timeout. */
 const progressBytesMin = 1
 
-/** Abandons a request once nothing is arriving any more. The request's own timeout would close the connection, which others share. */
+/**
+ * Returns a client whose requests fail once no bytes have arrived for `responseTimeoutMs`. The client's own request timeout is not used
+ * for this, because it would close the connection, which other features share.
+ */
 function withResponseTimeout(client: KafkaClient): KafkaClient {
   let receivedBytes = 0
   const onBytes: OnBytes = (count, direction) => {

@@ -1,3 +1,5 @@
+// The data that is collected about one record before its history is built: the state of the log, the groups' offsets, and the requests
+// that the brokers have observed. The helpers at the end create the events of a history.
 import type { HistoryBasis, HistoryEvent, RecordHistory } from '../../contract/views/record-history.ts'
 import type { TimelineEvent } from '../../contract/views/timeline.ts'
 import type { Finding, PartitionPosition } from '../../contract/views/findings.ts'
@@ -9,9 +11,9 @@ export interface RecordEvidence extends Pick<RecordHistory, 'asOfMs' | 'topic' |
   readonly source: HistoryBasis['source']
   /** When the app began to sample the cluster; null without the app. */
   readonly sampledSinceMs: number | null
-  /** The key that the caller gave. */
+  /** The record's key, if the request named one. */
   readonly key: string | null
-  /** `leaderEpoch` is the one that the caller gave. Null if nothing matches. */
+  /** The record's partition and offset, with the leader epoch from the request or the search. Null if the search found nothing. */
   readonly position: RecordHistory['position']
   /** Null without a position, or if the partition could not be read. */
   readonly log: LogAtOffset | null
@@ -19,9 +21,9 @@ export interface RecordEvidence extends Pick<RecordHistory, 'asOfMs' | 'topic' |
   readonly mayHaveTransactions: boolean
   /** The leader epochs that had a record at this offset which the log no longer has. */
   readonly lostEpochs: readonly number[]
-  /** Must have been read after `groups`, which must have been read after `log`. */
+  /** The requests that the brokers or the proxy have seen. They are read last, so that they include all that led to `log` and `groups`. */
   readonly observed: ObservedHistory
-  /** When the topic was last seen being created, or 0. Evidence that knows only its name may be about an earlier topic. */
+  /** When the topic was created, or 0 if that was not seen. Older evidence may be about a deleted topic with the same name. */
   readonly createdMs: number
   readonly groups: readonly GroupState[]
   /** The retention events of the partition, oldest first. */
@@ -58,8 +60,13 @@ export interface LogAtOffset {
   readonly highWatermark: number
   readonly leaderId: number
   /**
-   * What the offset holds. `ended`: a record whose transaction has ended, with an unknown result. `outside`: the offset is before the
-   * start of the log, or not below its high watermark.
+   * What the offset holds:
+   * - `record`: a record outside a transaction.
+   * - `committed`, `aborted`, `open`: a record whose transaction is in that state. With `ended`, it is either committed or aborted.
+   * - `marker`: a transaction marker.
+   * - `compacted`, `missing`: no record, because of compaction or for an unknown reason.
+   * - `damaged`: a batch that cannot be read.
+   * - `outside`: the offset is before the start of the log, or not below its high watermark.
    */
   readonly content:
     | 'record'
@@ -76,7 +83,7 @@ export interface LogAtOffset {
   readonly leaderEpoch: number | null
 }
 
-/** The records from a committed offset up to the explained one. Markers and compacted offsets are not records. */
+/** What lies between a group's committed offset and the record: no records (markers and gaps don't count), only aborted ones, or others. */
 export type EarlierRecords = 'none' | 'aborted' | 'other'
 
 export interface DiagnosedStall {

@@ -3,16 +3,17 @@
 // appended offset 7, and the log now has a record of epoch 4 there, the first record was lost.
 import type { Append } from '../../../broker-core/traffic/record-history/authors.ts'
 import { findSpan, type Period } from '../../../broker-core/traffic/record-history/offset-runs.ts'
-import type { TimelineEvent } from '../../contract/views/timeline.ts'
 import type { RejectedBatch } from '../../../broker-core/traffic/record-history/rejections.ts'
 import { isFailedRead } from '../../contract/coverage.ts'
 import { formatCount } from '../../shared/text/numbers.ts'
 import type { HistoryEvent, RecordOutcome } from '../../contract/views/record-history.ts'
 import { clientName } from '../diagnosis/libraries.ts'
+import { describeUnexplainedDeletion, explainDeletion, findDeletedByMs } from './explain-deletion.ts'
+import { findRejection, listRejections } from './find-rejection.ts'
 import { attributeToClient, createEvent, type LogAtOffset, type RecordEvidence } from './record-evidence.ts'
 
 /** What has happened to the record itself. The outcomes of groups build on it. */
-export interface RecordFate {
+export interface RecordStatus {
   readonly outcome: RecordOutcome
   readonly events: readonly HistoryEvent[]
   readonly leaderEpoch: number | null
@@ -24,12 +25,14 @@ export interface RecordFate {
   readonly deletedByMs: number | null
 }
 
+/** `isTimed` is false if the request may have been a retry that the leader deduplicated. The append then happened before `time`. */
 type TimedAppend = Append & { readonly time: Period }
 
 const rejectionsShown = 5
+const acksAll = -1
 const unobserved = { leaderEpoch: null, acks: null, isFullyObserved: false, deletedByMs: null }
 
-export function judgeRecord(evidence: RecordEvidence): RecordFate {
+export function judgeRecord(evidence: RecordEvidence): RecordStatus {
   const { position, log, lostEpochs } = evidence
   if (position === null) return judgeMissing(evidence)
   const { offset } = position
@@ -42,10 +45,10 @@ export function judgeRecord(evidence: RecordEvidence): RecordFate {
   const outcome = isLost ? 'lost' : findOutcome(log, offset, leaderEpoch)
   const earlierLosses = lostEpochs.filter(it => it !== leaderEpoch).map(epoch => describeEarlierLoss(epoch, appends))
   const events = [...earlierLosses, ...describeAppend(append, outcome), ...describeOutcome(evidence, outcome, append)]
-  const fate = { outcome, events, leaderEpoch, acks: append?.acks ?? null, isFullyObserved, deletedByMs: null }
-  if (outcome !== 'deleted') return fate
-  const deletion = explainDeletion(evidence, offset, isFullyObserved ? append : undefined)
-  return { ...fate, events: [...events, deletion], deletedByMs: deletion.time?.toMs ?? findDeletedByMs(evidence, offset) }
+  const status = { outcome, events, leaderEpoch, acks: append?.acks ?? null, isFullyObserved, deletedByMs: null }
+  if (outcome !== 'deleted') return status
+  const deletion = isFullyObserved ? explainDeletion(evidence, offset, append.time) : describeUnexplainedDeletion(evidence)
+  return { ...status, events: [...events, deletion], deletedByMs: deletion.time?.toMs ?? findDeletedByMs(evidence, offset) }
 }
 
 /** For a record whose epoch neither the caller nor the log gives. Prefers the newest append that was not truncated. */
@@ -80,8 +83,8 @@ function findOutcome(log: LogAtOffset | null, offset: number, leaderEpoch: numbe
   if (log.content === 'open') return 'open-transaction'
   // Its transaction has ended, but whether with a commit or an abort is unknown.
   if (log.content === 'ended') return offset > log.lastStableOffset ? 'behind-transaction' : 'unknown'
-  if (log.content !== 'record' && log.content !== 'committed') return log.content
-  // The transaction that begins at the last stable offset is the record's own, and its marker is not replicated yet.
+  if (log.content === 'aborted' || log.content === 'marker' || log.content === 'compacted') return log.content
+  // What remains is a plain or committed record. If it is exactly at the last stable offset, its own commit marker is not replicated yet.
   if (offset === log.lastStableOffset) return 'unknown'
   return offset > log.lastStableOffset ? 'behind-transaction' : 'visible'
 }
@@ -109,8 +112,8 @@ function describeOutcome(evidence: RecordEvidence, outcome: RecordOutcome, appen
   switch (outcome) {
     case 'visible': {
       if (log?.content === 'committed') return [createEvent('visible', 'Its transaction was committed.', transactions)]
-      // An earlier transaction may have kept it from read_committed consumers for longer.
-      const wasVisibleWhenAcknowledged = append?.acks === -1 && append.isTimed && !evidence.mayHaveTransactions
+      // With acks=all, the record became visible when it was acknowledged, unless an earlier open transaction held it back.
+      const wasVisibleWhenAcknowledged = append?.acks === acksAll && append.isTimed && !evidence.mayHaveTransactions
       const time = wasVisibleWhenAcknowledged ? append.time : null
       return [createEvent('visible', 'All in-sync replicas had it, so consumers could fetch it.', { time })]
     }
@@ -134,92 +137,8 @@ function describeOutcome(evidence: RecordEvidence, outcome: RecordOutcome, appen
   }
 }
 
-/** The earliest time at which a Fetch response reported a log start offset past the record, or the present if none did. */
-function findDeletedByMs({ observed, asOfMs, source }: RecordEvidence, offset: number): number {
-  if (source !== 'requests') return asOfMs
-  const fetchers = observed.brokers.flatMap(it => it.deliveries).map(run => run.source.fetcher)
-  return fetchers.filter(it => it.startOffset > offset).reduce((least, it) => Math.min(least, it.startOffsetMs), asOfMs)
-}
-
-/** Tells retention from DeleteRecords. That needs all requests since the `append`, because each later deletion covers the offset again. */
-function explainDeletion(evidence: RecordEvidence, offset: number, append: TimedAppend | undefined): HistoryEvent {
-  if (append === undefined) return describeUnexplainedDeletion(evidence)
-  const deletedByMs = findDeletedByMs(evidence, offset)
-  const request = findFirstDeleteRequest(evidence, offset, append)
-  const expiries = listRetentionEvents(evidence, offset, append)
-  if (request === undefined) return describeRetention(evidence, expiries, { fromMs: append.time.fromMs, toMs: deletedByMs })
-  const mayHaveExpiredFirst = deletedByMs < request.time.fromMs || expiries.some(it => it.atMs < request.time.fromMs)
-  if (request.client === null || mayHaveExpiredFirst) return describeUnexplainedDeletion(evidence)
-  const text = `${clientName(request.client)} deleted it with DeleteRecords. ${describeLogStart(evidence)}`
-  return createEvent('deleted', text, { ...attributeToClient(request.client), time: request.time, cause: 'delete-records' })
-}
-
-const describeLogStart = ({ log }: RecordEvidence): string =>
-  `The partition now starts at offset ${formatCount(log?.startOffset)}.`
-
-function describeUnexplainedDeletion(evidence: RecordEvidence): HistoryEvent {
-  const text = `Deleted by retention or by DeleteRecords. ${describeLogStart(evidence)}`
-  return createEvent('deleted', text, { link: { kind: 'topic-config', topic: evidence.topic } })
-}
-
-/** The record was deleted within `bounds`. The retention events narrow that down: not before the first, and not after the leader's. */
-function describeRetention(evidence: RecordEvidence, expiries: readonly TimelineEvent[], bounds: Period): HistoryEvent {
-  const { topic, log } = evidence
-  const firstExpiry = expiries[0]
-  const expiryAtLeader = expiries.find(it => !isSummary(it) && it.brokerId === log?.leaderId)
-  const toMs = Math.min(bounds.toMs, expiryAtLeader?.atMs ?? Infinity)
-  const notBeforeMs = Math.max(bounds.fromMs, firstExpiry?.atMs ?? 0)
-  const time = { fromMs: Math.min(toMs, notBeforeMs), toMs }
-  const reason = firstExpiry === undefined || isSummary(firstExpiry) ? null : firstExpiry.reason
-  const text = `Retention deleted it${reason ? `: ${reason}` : ''}. ${describeLogStart(evidence)}`
-  return createEvent('deleted', text, { time, cause: 'retention', link: { kind: 'topic-config', topic } })
-}
-
-/** A retention event that summarizes several deletions has no offset. */
-const isSummary = ({ offset }: TimelineEvent): boolean => offset === null
-
-function findFirstDeleteRequest({ observed }: RecordEvidence, offset: number, append: TimedAppend) {
-  const runs = observed.brokers.flatMap(it => it.deletions)
-  const requests = runs.flatMap(run => {
-    const span = findSpan(run, offset)
-    return span === undefined ? [] : { client: run.source, time: span.time }
-  })
-  // A request for the high watermark whose result is unknown has no client. It covers all offsets, even those of later records.
-  const relevant = requests.filter(it => it.client !== null || it.time.toMs >= append.time.fromMs)
-  return relevant.sort((one, other) => one.time.fromMs - other.time.fromMs)[0]
-}
-
-/** The events that may have deleted the record, including all summaries since it was appended. */
-function listRetentionEvents({ retention }: RecordEvidence, offset: number, append: TimedAppend): TimelineEvent[] {
-  return retention.filter(it => (it.untilMs ?? it.atMs) >= append.time.fromMs && (it.offset ?? Infinity) > offset)
-}
-
-/**
- * Returns the rejected batch that had the newest record with the given key. Returns undefined if the log has that record or a newer
- * one, or if such a record may have been deleted from it.
- */
-export function findRejection(
-  evidence: Pick<RecordEvidence, 'key' | 'row' | 'matches' | 'observed' | 'logStarts'>,
-): RejectedBatch | undefined {
-  const { key, row, matches, observed, logStarts = [] } = evidence
-  if (key === null || matches === null || matches.coverage.gaps.some(it => it.reason !== 'limit')) return undefined
-  const newestInLogMs = row?.timestampMs ?? -Infinity
-  const isNewer = (batch: RejectedBatch) => (batch.keys.get(key) ?? -Infinity) > newestInLogMs
-  const rejection = listRejections(observed).findLast(isNewer)
-  if (rejection === undefined || rejection.partition === row?.partition) return rejection
-  // A retry may have succeeded and been deleted since, unless the log still begins with an older record.
-  if (logStarts === null) return undefined
-  const start = logStarts.find(it => it.partition === rejection.partition)
-  if (start === undefined) return rejection
-  const beginsWithOlderRecord = (start.timestampMs ?? Infinity) < (rejection.keys.get(key) ?? 0)
-  return beginsWithOlderRecord ? rejection : undefined
-}
-
-const listRejections = ({ brokers }: RecordEvidence['observed']): RejectedBatch[] =>
-  brokers.flatMap(it => it.rejections).sort((one, other) => one.atMs - other.atMs)
-
 /** For a record that has no known partition and offset, for example because a search by key found nothing. */
-function judgeMissing(evidence: RecordEvidence): RecordFate {
+function judgeMissing(evidence: RecordEvidence): RecordStatus {
   const describe = ({ client, error, atMs, partition }: RejectedBatch, what: string) =>
     createEvent('rejected', `${evidence.topic}-${partition} rejected ${what} from ${clientName(client)} with ${error}.`, {
       ...attributeToClient(client),

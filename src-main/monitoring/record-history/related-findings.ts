@@ -1,4 +1,4 @@
-// Which of the doctor's findings belong in a record's history.
+// Selects the findings of the doctor, the app's diagnosis of the cluster, that belong in a record's history.
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import type { Finding, PartitionPosition } from '../../contract/views/findings.ts'
 
@@ -11,7 +11,7 @@ export const listNamedRecords = ({ about }: Finding): readonly PartitionPosition
 export const namesRecord = (finding: Finding, at: PartitionPosition): boolean =>
   listNamedRecords(finding).some(it => isSamePartition(it, at) && it.offset === at.offset)
 
-/** A finding that names no topic, such as a rejected join, may concern any. */
+/** Hints are left out. A finding about groups that names no topic, such as a rejected join, may concern any topic. */
 const mayConcern = ({ level, topics, groups }: Finding, topic: string): boolean =>
   level !== 'hint' && (topics.length === 0 ? groups.length > 0 : topics.includes(topic))
 

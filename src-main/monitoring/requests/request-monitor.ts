@@ -1,3 +1,5 @@
+// Feeds the Requests page, which lists the Kafka requests that the local brokers or a proxy handle, and the clients that send them.
+// `RequestMonitor` polls the brokers for both. `RequestBuffer` keeps the listed requests, so that their fields can be decoded on demand.
 import type { ObservedClient } from '../../../broker-core/traffic/clients.ts'
 import type { ClientActivity } from '../../../broker-core/traffic/client-activity.ts'
 import { pauseUnlessAborted } from '../../base/scheduling/time.ts'
@@ -55,21 +57,24 @@ export class RequestMonitor {
     buffer: RequestBuffer,
     signal: AbortSignal,
   ): AsyncIterable<RequestsUpdate> {
+    // Clients that were selected explicitly are shown even if they are Brokerbench's own.
     const showsOwnRequests = includesOwn || clients !== null
     const watcherId = ++this.#lastWatcherId
     try {
-      for (let isFirst = true; !signal.aborted; isFirst = false) {
-        const results = [...(await this.#traffic.query<'recorded'>({ name: 'recorded', args: [watcherId, clients] }))]
+      for (let isFirstPoll = true; !signal.aborted; isFirstPoll = false) {
+        const resultByBroker = await this.#traffic.query<'recorded'>({ name: 'recorded', args: [watcherId, clients] })
+        const results = [...resultByBroker]
         const requests = results.flatMap(([brokerId, result]) =>
           result.requests
             .filter(it => showsOwnRequests || !isOurOwn(it))
             .map(it => buffer.add(this.#nextRequestId(), brokerId, it)),
         )
         const dropped = results.reduce((sum, [, result]) => sum + result.dropped, 0)
-        // A broker that starts recording after the first poll had stopped in between, for example because it restarted.
-        const interrupted = isFirst ? [] : results.filter(([, result]) => result.isFirst).map(([brokerId]) => brokerId)
+        const brokersJustStarted = results.filter(([, result]) => result.isFirst).map(([brokerId]) => brokerId)
+        // If a broker only now starts recording, its earlier recording was interrupted, for example by a restart.
+        const interrupted = isFirstPoll ? [] : brokersJustStarted
         const hasUpdate = requests.length > 0 || dropped > 0 || interrupted.length > 0
-        if (isFirst || hasUpdate) yield { requests, dropped, interrupted }
+        if (isFirstPoll || hasUpdate) yield { requests, dropped, interrupted }
         await pauseUnlessAborted(this.#timers, dropped > 0 ? heavyTrafficEveryMs : requestsEveryMs, signal)
       }
     } finally {
@@ -112,8 +117,9 @@ function toClientViews(now: ClientActivity, before: ClientActivity | undefined):
 
 /** Connected clients come first. */
 function compareClients(one: ObservedClientView, other: ObservedClientView): number {
-  const byConnection = Math.sign(other.connections) - Math.sign(one.connections)
-  if (byConnection !== 0) return byConnection
+  const isOneConnected = one.connections > 0
+  const isOtherConnected = other.connections > 0
+  if (isOneConnected !== isOtherConnected) return isOneConnected ? -1 : 1
   return one.key < other.key ? -1 : 1
 }
 
@@ -151,6 +157,7 @@ export class RequestBuffer {
     }
   }
 
+  /** Decodes the request and its response. Returns null if they have been evicted from the buffer. */
   fields(id: number): RequestFields | null {
     const recorded = this.#nonRoutine.get(id) ?? this.#routine.get(id)
     if (recorded === undefined) return null

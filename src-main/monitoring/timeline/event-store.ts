@@ -6,7 +6,7 @@ import { dayOfFile, type DayFiles } from './day-files.ts'
 import { formatEventLine, formatPositionLine, parseEventLine, type ReadPosition, type StoredEvent } from './event-lines.ts'
 
 const daysKept = 14
-/** The size limit of a day's file. Near it, only combined events are added, and beyond it only warnings and errors. */
+/** The size limit of a day's file. Beyond it, only warnings and errors are written. */
 export const dayBytesMax = 2_097_152
 /** Bounds memory while events cannot be written. The day's oldest events are then dropped. */
 const eventsInMemoryMax = 20_000
@@ -20,7 +20,10 @@ const rewriteAfterMs = 60_000
 const retryAfterMs = 30_000
 /** The number of combined or ongoing events whose last write is remembered. */
 const lastWritesMax = 1_000
-/** The share of `dayBytesMax` that a file may use: 20% at the start of its day, rising evenly to 90% at the end. */
+/**
+ * The share of `dayBytesMax` that a file may use before the timeline saves space by combining all instant events: 20% at the start
+ * of its day, rising evenly to 90% at the end. That way a busy morning leaves room for the evening.
+ */
 const allowedShare = { atStart: 0.2, growthPerDay: 0.7 }
 
 interface Day {
@@ -40,11 +43,11 @@ interface LastWrite {
 }
 
 /**
- * The events of one connection: 14 days with one file each. An event is in the files of all days that it touches. Reading a day
- * therefore needs no other file, except that an event may have ended later.
+ * The events of one connection for the last 14 days. An event that lasts several days is written to each day's file, so that a day can be
+ * read on its own. If it was still ongoing at midnight, only a later file has its end.
  */
 export class EventStore {
-  /** By the name of their span, such as `gone 2`. */
+  /** By their `span`, a name such as `gone 2` by which an event is found again when it ends. */
   readonly ongoingEvents = new Map<string, TimelineEvent>()
   readonly #files: DayFiles
   readonly #nowMs: () => number
@@ -112,6 +115,7 @@ export class EventStore {
       visitedIds.add(event.id)
       visit(event)
     }
+    // Newest day first, so that an event of several days is visited in its latest state.
     for (const dayName of this.#listDays().reverse()) {
       if (dayName < dayOfFile(fromMs) || dayName > dayOfFile(toMs)) continue
       const { events } = await this.#loadDay(dayName)
@@ -125,6 +129,7 @@ export class EventStore {
     }
   }
 
+  /** The time of the oldest stored event, or null if there is none. */
   async oldestMs(): Promise<number | null> {
     for (const dayName of this.#listDays()) {
       if (this.#oldest?.day === dayName) return this.#oldest.atMs
@@ -176,6 +181,7 @@ export class EventStore {
     return isWritten
   }
 
+  /** A new event is due at once. A changed one is due if it has ended, if its count has doubled, or after `rewriteAfterMs`. */
   #isDue(stored: StoredEvent | undefined, nowMs: number): boolean {
     const lastWrite = stored && this.#lastWrites.get(stored.event.id)
     if (stored === undefined || lastWrite === undefined) return true
@@ -185,7 +191,8 @@ export class EventStore {
 
   /** Remembers how an event that may still change was written. The map stays ordered by the time of the last write. */
   #rememberWrite({ id, count, isOpen }: TimelineEvent, atMs: number): void {
-    if (count === 1 && !isOpen) return
+    const mayStillChange = count !== 1 || isOpen
+    if (!mayStillChange) return
     this.#lastWrites.delete(id)
     this.#lastWrites.set(id, { atMs, count, isOpen })
     if (this.#lastWrites.size <= lastWritesMax) return
@@ -211,8 +218,8 @@ export class EventStore {
   #resume(newestDay: string): void {
     const day = this.#getOrCreateDay(newestDay)
     for (const line of parseLines(this.#files.readNow(newestDay))) {
-      if ('cluster' in line) this.#position = line
-      else day.events.set(line.event.id, line)
+      if ('event' in line) day.events.set(line.event.id, line)
+      else this.#position = line
     }
     day.isLoaded = true
     for (const { event, span } of day.events.values()) {

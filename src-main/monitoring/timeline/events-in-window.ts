@@ -5,29 +5,32 @@ import type { ParsedOf } from '../../contract/contract.ts'
 import type { TimelineEvent, TimelineKind, TimelineWindow } from '../../contract/views/timeline.ts'
 import { eventTopicsMax } from './reported-event.ts'
 
-/** Turns a sentence about many topics or partitions into one about a single topic. `kept` is the part that both have in common. */
+/** Turns a sentence about many topics or partitions into one about a single topic. The pattern captures the words that stay. */
 interface Rewording {
   readonly pattern: RegExp
-  readonly reword: (topic: string, kept: string) => string
+  readonly reword: (topic: string, keptText: string) => string
 }
 
 const rewordings: readonly Rewording[] = [
-  { pattern: /^[\d,]+ topics? (?<kept>created|deleted)$/, reword: (topic, kept) => `Topic ${topic} was ${kept}` },
-  { pattern: /^[\d,]+ topics? (?<kept>with more partitions)$/, reword: (topic, kept) => `Topic ${topic}, ${kept}` },
-  { pattern: /^(?<kept>.+ for) [\d,]+ partitions?$/, reword: (topic, kept) => `${kept} partitions of ${topic}` },
+  { pattern: /^[\d,]+ topics? (?<keptText>created|deleted)$/, reword: (topic, keptText) => `Topic ${topic} was ${keptText}` },
+  { pattern: /^[\d,]+ topics? (?<keptText>with more partitions)$/, reword: (topic, keptText) => `Topic ${topic}, ${keptText}` },
+  { pattern: /^(?<keptText>.+ for) [\d,]+ partitions?$/, reword: (topic, keptText) => `${keptText} partitions of ${topic}` },
   {
-    pattern: /^(?<kept>Broker \d+ leads) [\d,]+ more partitions?$/,
-    reword: (topic, kept) => `${kept} more partitions of ${topic}`,
+    pattern: /^(?<keptText>Broker \d+ leads) [\d,]+ more partitions?$/,
+    reword: (topic, keptText) => `${keptText} more partitions of ${topic}`,
   },
-  { pattern: /^(?<kept>Broker \d+ recovered) [\d,]+ logs?$/, reword: (topic, kept) => `${kept} logs of ${topic}` },
-  { pattern: /^Copying [\d,]+ partitions? (?<kept>.+)$/, reword: (topic, kept) => `Copying partitions of ${topic} ${kept}` },
-  { pattern: /^[\d,]+ (?<kept>.+)$/, reword: (topic, kept) => `${topic}: ${kept}` },
+  { pattern: /^(?<keptText>Broker \d+ recovered) [\d,]+ logs?$/, reword: (topic, keptText) => `${keptText} logs of ${topic}` },
+  {
+    pattern: /^Copying [\d,]+ partitions? (?<keptText>.+)$/,
+    reword: (topic, keptText) => `Copying partitions of ${topic} ${keptText}`,
+  },
+  { pattern: /^[\d,]+ (?<keptText>.+)$/, reword: (topic, keptText) => `${topic}: ${keptText}` },
 ]
 
 function rewordText(text: string, topic: string): string {
   for (const { pattern, reword } of rewordings) {
-    const kept = pattern.exec(text)?.groups?.kept
-    if (kept !== undefined) return reword(topic, kept)
+    const keptText = pattern.exec(text)?.groups?.keptText
+    if (keptText !== undefined) return reword(topic, keptText)
   }
   return text
 }
@@ -68,7 +71,7 @@ export function createEventPredicate(filter: EventFilter): (event: TimelineEvent
  * Builds a predicate for the events that might match the filter although they don't name its topic or group. An event that combines
  * many others lists only its first topics, and has a group only if all of them share one.
  */
-function createUncertainPredicate(filter: EventFilter): (event: TimelineEvent) => boolean {
+function createPossibleMatchPredicate(filter: EventFilter): (event: TimelineEvent) => boolean {
   if (filter.topic === null && filter.group === null) return () => false
   const matchesOtherCriteria = createEventPredicate({ ...filter, topic: null, group: null })
   const mayHaveTopic = ({ topics }: TimelineEvent) => filter.topic === null || topics.length >= eventTopicsMax
@@ -94,13 +97,20 @@ export function windowCollector(request: EventWindowRequest): {
   const matches = createEventPredicate(request)
   const counts: Partial<Record<TimelineKind, number[]>> = {}
   const stepMs = Math.max(1, toMs - fromMs) / steps
-  const mayMatch = createUncertainPredicate(request)
+  const mayMatch = createPossibleMatchPredicate(request)
   let total = 0
+  // The events that may match although they don't name the filter's topic or group.
   let uncertain = 0
   let newestEvents: TimelineEvent[] = []
   const keepNewest = () => {
     newestEvents.sort((a, b) => a.atMs - b.atMs || a.id - b.id)
     newestEvents = max === 0 ? [] : newestEvents.slice(-max)
+  }
+  const countInChart = ({ kind, atMs }: TimelineEvent) => {
+    const countsOfKind = counts[kind] ?? Array.from({ length: steps }, () => 0)
+    counts[kind] = countsOfKind
+    const step = Math.min(steps - 1, Math.floor((atMs - fromMs) / stepMs))
+    countsOfKind[step] = (countsOfKind[step] ?? 0) + 1
   }
   return {
     add(event) {
@@ -113,11 +123,7 @@ export function windowCollector(request: EventWindowRequest): {
       total += 1
       newestEvents.push(event)
       if (newestEvents.length > max * 2 + trimSlack) keepNewest()
-      if (event.atMs < fromMs) return
-      const countsOfKind = counts[event.kind] ?? Array.from({ length: steps }, () => 0)
-      counts[event.kind] = countsOfKind
-      const step = Math.min(steps - 1, Math.floor((event.atMs - fromMs) / stepMs))
-      countsOfKind[step] = (countsOfKind[step] ?? 0) + 1
+      if (event.atMs >= fromMs) countInChart(event)
     },
     result() {
       keepNewest()

@@ -3,7 +3,15 @@ import { toBrokerNotice } from '../../local-cluster/brokers/broker-notice.ts'
 import type { HostEvent } from '../../local-cluster/host-events.ts'
 import type { TimelineKind } from '../../contract/views/timeline.ts'
 import { rebalanceReport } from './group-events.ts'
-import { newEvent, type EventEnd, type ReportedEvent, type NewEvent, timesText } from './reported-event.ts'
+import {
+  newEvent,
+  type EventEnd,
+  type ReportedEvent,
+  type NewEvent,
+  timesText,
+  neverCombined,
+  type TimelineReport,
+} from './reported-event.ts'
 import { bytesText, durationText } from '../../shared/text/amounts.ts'
 import { refusalReason } from '../../local-cluster/security/secured-properties.ts'
 
@@ -31,16 +39,16 @@ const authenticationFailed = ({ client, clientId, listener, reason, user }: Host
 export const faultSpanPrefix = 'fault '
 
 /** A fault is one event, from its beginning to its end. */
-function fromFault({ fields: { id, sentence, broker, hasEnded, hits, isAccess }, atMs }: HostEvent): ReportedEvent | EventEnd {
+function fromFault({ fields: { id, sentence, broker, hasEnded, hits, isAccess }, atMs }: HostEvent): TimelineReport {
   const span = `${faultSpanPrefix}${id}`
-  if (hasEnded === true) return { finished: span, atMs, ending: hits === undefined ? '' : ` (${plural(Number(hits), 'hit')})` }
+  if (hasEnded === true) return { endedSpan: span, atMs, ending: hits === undefined ? '' : ` (${plural(Number(hits), 'hit')})` }
   const about = { atMs, isOpen: true, level: 'warning', brokerId: broker === undefined ? null : Number(broker) } as const
   const event = newEvent(
     'broker',
     `Fault: ${String(sentence).replace(/\.$/, '')}`,
     isAccess === true ? { ...about, isAccess } : about,
   )
-  return { event, similar: { key: '', text: () => '' }, span }
+  return { event, similar: neverCombined, span }
 }
 
 function fromReplacement({ fields, atMs }: HostEvent): ReportedEvent {
@@ -56,7 +64,7 @@ export const clusterOffSpan = 'cluster off'
 const downSpan = (brokerId: number): string => `down ${brokerId}`
 
 /** Converts the local brokers' log events and state changes to timeline events. */
-export function createBrokerEventReader(): (event: HostEvent) => (ReportedEvent | EventEnd)[] {
+export function createBrokerEventReader(): (event: HostEvent) => TimelineReport[] {
   const lives = trackBrokerStates()
   const controllers = trackController()
   const isNew = deduplicateReplicaWork()
@@ -129,7 +137,7 @@ function trackController(): (event: HostEvent) => ReportedEvent[] {
 }
 
 /** Reports when each broker went down, why, and when it came back. */
-function trackBrokerStates(): (event: HostEvent) => (ReportedEvent | EventEnd)[] {
+function trackBrokerStates(): (event: HostEvent) => TimelineReport[] {
   const stopping = new Map<number, { readonly sinceMs: number; said?: 'begins' | 'has stopped' }>()
   return ({ event, brokerId, atMs, fields }) => {
     const stop = stopping.get(brokerId)
@@ -141,8 +149,8 @@ function trackBrokerStates(): (event: HostEvent) => (ReportedEvent | EventEnd)[]
     if (state === 'stopping') stopping.set(brokerId, { sinceMs: atMs })
     if (state === 'running')
       return [
-        { finished: clusterOffSpan, atMs },
-        { finished: downSpan(brokerId), atMs, ending: ' and started again' },
+        { endedSpan: clusterOffSpan, atMs },
+        { endedSpan: downSpan(brokerId), atMs, ending: ' and started again' },
       ]
     const down = (how: string, about: Partial<NewEvent>): ReportedEvent[] => {
       stopping.delete(brokerId)
@@ -261,7 +269,7 @@ function fromLastingTransaction({ fields, atMs }: HostEvent): ReportedEvent {
     transactionalId,
     ...aboutTopics(fields),
   })
-  return { event, similar: { key: '', text: () => '' }, span: spanOf(transactionalId) }
+  return { event, similar: neverCombined, span: spanOf(transactionalId) }
 }
 
 const aboutTopics = (fields: HostEvent['fields']): { readonly topic: string | null; readonly topics: readonly string[] } => {
@@ -292,8 +300,8 @@ function fromEndedTransaction({ fields, atMs }: HostEvent): EventEnd {
   })
   const text = (count: number) => `${plural(count, 'unusual transaction')} of ${transactionalId}`
   const ending = `, then ${end}${reason === null ? '' : `: ${reason}`}`
-  const otherwise = { event, similar: { key: `transaction ${transactionalId} ${why}`, text } }
-  return { finished: spanOf(transactionalId), atMs, ending, level: event.level, otherwise }
+  const fallbackReport = { event, similar: { key: `transaction ${transactionalId} ${why}`, text } }
+  return { endedSpan: spanOf(transactionalId), atMs, ending, level: event.level, fallbackReport }
 }
 
 /** Reports ordinary short transactions as one event whose count grows. */

@@ -5,7 +5,15 @@ import type { ConfigRecord, MetadataRecord } from '../../../broker-core/broker/c
 import type { StoredMetadataRecord } from '../../log-files/metadata/metadata-history.ts'
 import { isSecretName, resourceText, summarizeRecord } from '../../log-files/metadata/record-descriptions.ts'
 import { partitionReports, stateAfter, type ChangedPartition, type LoggedPartition } from './from-partition-change.ts'
-import { newEvent, type EventEnd, type ReportedEvent, type NewEvent, settingChange, settingText } from './reported-event.ts'
+import {
+  newEvent,
+  type ReportedEvent,
+  type NewEvent,
+  settingChange,
+  settingText,
+  neverCombined,
+  type TimelineReport,
+} from './reported-event.ts'
 
 /** The number of configs listed in the text about a new topic. */
 const settingsShownMax = 4
@@ -48,7 +56,7 @@ export class MetadataReader {
     for (const [name, level] of start.features) this.#features.set(name, level)
   }
 
-  read(records: readonly StoredMetadataRecord[]): (ReportedEvent | EventEnd)[] {
+  read(records: readonly StoredMetadataRecord[]): TimelineReport[] {
     const found = records.flatMap(({ atMs, record }) => [...this.#grown(atMs), ...this.#take(record, atMs)])
     return [...found, ...this.#grown(Number.POSITIVE_INFINITY)].sort((a, b) => timeOf(a) - timeOf(b))
   }
@@ -72,7 +80,7 @@ export class MetadataReader {
     return found
   }
 
-  #take(record: MetadataRecord, atMs: number): (ReportedEvent | EventEnd)[] {
+  #take(record: MetadataRecord, atMs: number): TimelineReport[] {
     switch (record.type) {
       case 'TopicRecord':
         this.#topics.set(record.topicId, { name: record.name, partitions: [] })
@@ -187,7 +195,7 @@ export class MetadataReader {
   }
 
   /** Undefined if the record is not about a broker. */
-  #broker(record: MetadataRecord, atMs: number): (ReportedEvent | EventEnd)[] | undefined {
+  #broker(record: MetadataRecord, atMs: number): TimelineReport[] | undefined {
     switch (record.type) {
       case 'RegisterBrokerRecord': {
         const isNew = !this.#brokers.has(record.brokerId)
@@ -208,23 +216,23 @@ export class MetadataReader {
     }
   }
 
-  #registration(brokerId: number, fenced: number, shuttingDown: number, atMs: number): (ReportedEvent | EventEnd)[] {
+  #registration(brokerId: number, fenced: number, shuttingDown: number, atMs: number): TimelineReport[] {
     const broker = this.#brokers.get(brokerId)
     if (broker === undefined) return []
     if (shuttingDown > 0) broker.shuttingDown = true
     const wasFenced = broker.fenced
     if (fenced !== 0) broker.fenced = fenced > 0
-    if (fenced < 0 && wasFenced) return [{ finished: fencedSpan(brokerId), atMs }]
+    if (fenced < 0 && wasFenced) return [{ endedSpan: fencedSpan(brokerId), atMs }]
     if (fenced <= 0 || wasFenced || broker.shuttingDown) return []
     const text = `Broker ${brokerId} was fenced`
     const about = { atMs, brokerId, level: 'warning', reason: 'it sent no heartbeats', isOpen: true } as const
-    return [{ event: newEvent('broker', text, about), similar: { key: '', text: () => '' }, span: fencedSpan(brokerId) }]
+    return [{ event: newEvent('broker', text, about), similar: neverCombined, span: fencedSpan(brokerId) }]
   }
 }
 
 export const fencedSpan = (brokerId: number): string => `fenced ${brokerId}`
 
-const timeOf = (it: ReportedEvent | EventEnd): number => ('event' in it ? it.event.atMs : it.atMs)
+const timeOf = (it: TimelineReport): number => ('event' in it ? it.event.atMs : it.atMs)
 
 function brokerEvent(brokerId: number, what: string, atMs: number): ReportedEvent {
   const event = newEvent('broker', `Broker ${brokerId} ${what}`, { atMs, brokerId })

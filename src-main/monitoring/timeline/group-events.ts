@@ -20,15 +20,16 @@ export async function* watchRebalances(
   group: string,
   signal: AbortSignal,
 ): AsyncGenerator<readonly RebalanceEvent[], void> {
-  // `items` are the rebalances that the sampler still has, and `pushed` counts all that it has ever detected.
-  const { items, pushed } = rebalances
-  const hasDropped = pushed > items.length
-  // The sampler may have dropped some rebalances with the same timestamp as its oldest one, so the timeline supplies that millisecond.
-  const sampledFromMs = hasDropped ? (items[0]?.atMs ?? 0) + 1 : startedAtMs
+  const { items: keptRebalances, pushed: detectedCount } = rebalances
+  const hasDropped = detectedCount > keptRebalances.length
+  // From this time on, the sampler has every rebalance. If it has dropped some, they may include others from the same millisecond as its
+  // oldest one, so it is complete only from the next.
+  const sampledFromMs = hasDropped ? (keptRebalances[0]?.atMs ?? 0) + 1 : startedAtMs
   const storedRebalances = await loadStoredRebalances(timeline, group, sampledFromMs)
-  const sampledRebalances = items.filter(it => it.group === group && (it.atMs >= sampledFromMs || !hasDropped))
+  const sampledRebalances = keptRebalances.filter(it => it.group === group && (it.atMs >= sampledFromMs || !hasDropped))
   yield [...storedRebalances.filter(it => it.atMs < sampledFromMs), ...sampledRebalances]
-  for await (const event of rebalances.read(AbortSignal.any([signal, stopped]), pushed)) if (event.group === group) yield [event]
+  for await (const event of rebalances.read(AbortSignal.any([signal, stopped]), detectedCount))
+    if (event.group === group) yield [event]
 }
 
 /** The timeline stores rebalances without members and partitions. */
@@ -53,6 +54,7 @@ function toRebalanceEvent({ id, text, reason, atMs, untilMs, sinceMs, count }: T
     state: null,
     epoch: null,
     epochBefore: null,
+    // For several combined rebalances, the text says more than any one reason: "Group billing rebalanced 5 times".
     reason: count > 1 ? text : (reason ?? text),
     unsettledMs: untilMs === null ? null : untilMs - atMs,
     membersBefore: members?.before ?? null,
@@ -64,7 +66,7 @@ function toRebalanceEvent({ id, text, reason, atMs, untilMs, sinceMs, count }: T
   }
 }
 
-/** Reports an offset reset as a `configuration` event with a group, because the list of event kinds is a public API. */
+/** Reports an offset reset as a `configuration` event with a group, because a new event kind would change the public API. */
 export function fromReset({ group, atMs, sinceMs, isRequested, topics, partitions, back, forward }: NoticedReset): ReportedEvent {
   const moves = [
     ...(back > 0 ? [`${plural(back, 'offset')} back`] : []),
@@ -125,7 +127,7 @@ function parseMemberCounts(text: string): { readonly before: number; readonly af
 /** Reports a rebalance that the sampler detected by comparing a group's members. */
 export function fromRebalance(rebalance: NoticedRebalance): ReportedEvent {
   const { group, atMs, sinceMs, unsettledMs, reason, epoch, epochBefore, membersBefore, membersAfter } = rebalance
-  // The sentence already has the numbers of members.
+  // Removes the member counts from the reason, because the event's text has them too.
   const cause = reason.replace(/ \(\d+ → \d+ members\)$/, '')
   // Each rebalance increments the group epoch. Classic groups do not report theirs.
   const times = epoch === null || epochBefore === null ? 1 : Math.max(1, epoch - epochBefore)

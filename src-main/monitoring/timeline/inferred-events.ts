@@ -3,7 +3,7 @@
 // An inferred event happened between its `sinceMs` and `atMs`. Its `similar` field says how a burst of such events is combined into one.
 import { plural } from '../../shared/text/numbers.ts'
 import type { ClusterMetadata, PartitionMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
-import { newEvent, type ReportedEvent, type NewEvent } from './reported-event.ts'
+import { newEvent, type ReportedEvent } from './reported-event.ts'
 import type { TransactionDescription } from '../../../broker-core/client/admin/transactions.ts'
 import { describeQuorum, type QuorumDescription } from '../../../broker-core/client/admin/cluster.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -57,46 +57,47 @@ const outcomeByState = new Map([
  * producer id or a higher epoch reveals a new producer that has not begun a transaction yet.
  */
 export function inferTransactionActivity(before: SeenTransaction, after: SeenTransaction): ReportedEvent[] {
-  const { transactionalId, state, startTimestampMs, partitions } = after
-  const outcome = outcomeByState.get(state)
-  if (outcome !== undefined && startTimestampMs > before.startTimestampMs) {
-    const topics = [...new Set(partitions.map(it => it.topic))]
-    const eventFields = { atMs: startTimestampMs, transactionalId, topic: topics.length === 1 ? (topics[0] ?? null) : null }
-    const describeMany = (count: number) => `${transactionalId} ${outcome} at least ${plural(count, 'transaction')}`
-    return [
-      createActivityReport(
-        `Transaction of ${transactionalId} ${outcome}`,
-        eventFields,
-        `${outcome} ${transactionalId}`,
-        describeMany,
-      ),
-    ]
-  }
+  const outcome = outcomeByState.get(after.state)
+  if (outcome !== undefined && after.startTimestampMs > before.startTimestampMs)
+    return [reportCompletedTransaction(after, outcome)]
   const isSameProducer = after.producerId === before.producerId && after.producerEpoch <= before.producerEpoch
-  if (isSameProducer) return []
-  if (state !== 'Empty') return []
+  return !isSameProducer && after.state === 'Empty' ? [reportNewProducer(before, after)] : []
+}
+
+function reportCompletedTransaction(
+  { transactionalId, startTimestampMs, partitions }: SeenTransaction,
+  outcome: string,
+): ReportedEvent {
+  const topics = [...new Set(partitions.map(it => it.topic))]
+  const topic = topics.length === 1 ? (topics[0] ?? null) : null
+  return {
+    event: newEvent('transaction', `Transaction of ${transactionalId} ${outcome}`, {
+      atMs: startTimestampMs,
+      transactionalId,
+      topic,
+    }),
+    similar: {
+      key: `passed ${outcome} ${transactionalId}`,
+      text: count => `${transactionalId} ${outcome} at least ${plural(count, 'transaction')}`,
+    },
+  }
+}
+
+function reportNewProducer(before: SeenTransaction, after: SeenTransaction): ReportedEvent {
+  const { transactionalId } = after
   const reason =
     after.producerId === before.producerId
       ? `the producer epoch increased from ${before.producerEpoch} to ${after.producerEpoch}`
       : `the producer id changed from ${before.producerId} to ${after.producerId}`
   const eventFields = { atMs: after.seenMs, sinceMs: before.seenMs, transactionalId, reason }
-  const describeMany = (count: number) => `New producers of ${transactionalId}, seen ${plural(count, 'time')}`
-  return [
-    createActivityReport(
-      `A new producer of ${transactionalId} started`,
-      eventFields,
-      `producer ${transactionalId}`,
-      describeMany,
-    ),
-  ]
+  return {
+    event: newEvent('transaction', `A new producer of ${transactionalId} started`, eventFields),
+    similar: {
+      key: `passed producer ${transactionalId}`,
+      text: count => `New producers of ${transactionalId}, seen ${plural(count, 'time')}`,
+    },
+  }
 }
-
-const createActivityReport = (
-  text: string,
-  eventFields: Pick<NewEvent, 'atMs'> & Partial<NewEvent>,
-  key: string,
-  describeMany: (count: number) => string,
-): ReportedEvent => ({ event: newEvent('transaction', text, eventFields), similar: { key: `passed ${key}`, text: describeMany } })
 
 export interface ClusterSnapshot {
   readonly asOfMs: number
@@ -108,8 +109,9 @@ export function detectMissedElections(before: ClusterSnapshot, after: ClusterSna
   const reports: ReportedEvent[] = []
   for (const topic of after.cluster.topics.values()) {
     const previousTopic = before.cluster.topics.get(topic.name)
-    if (previousTopic === undefined || previousTopic.topicId !== topic.topicId || previousTopic.partitions === topic.partitions)
-      continue
+    const isNewTopic = previousTopic === undefined || previousTopic.topicId !== topic.topicId
+    // The client keeps the same array while a topic's partitions are unchanged.
+    if (isNewTopic || previousTopic.partitions === topic.partitions) continue
     for (const current of topic.partitions) {
       const previous = previousTopic.partitions[current.partition]
       if (previous === undefined || !hadOtherLeader(previous, current)) continue
@@ -119,7 +121,10 @@ export function detectMissedElections(before: ClusterSnapshot, after: ClusterSna
   return reports
 }
 
-/** Two elections mean a leader in between. Some versions of Kafka also raise the epoch for each replica that falls out of sync. */
+/**
+ * One election is a visible change of the leader, so two or more mean that there was another leader in between. Some versions of Kafka
+ * also raise the epoch for each replica that falls out of sync, and those increments are no elections.
+ */
 function hadOtherLeader(previous: PartitionMetadata, current: PartitionMetadata): boolean {
   if (previous.leaderEpoch < 0 || previous.leaderId < 0 || current.leaderId < 0) return false
   const replicasLeavingIsr = previous.isr.filter(id => id !== previous.leaderId && !current.isr.includes(id)).length

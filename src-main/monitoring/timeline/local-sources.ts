@@ -6,7 +6,7 @@ import { brokerDirectory } from '../../local-cluster/cluster-shape.ts'
 import { clusterOffSpan, createBrokerEventReader, faultSpanPrefix } from './from-broker-events.ts'
 import { fencedSpan } from './from-metadata.ts'
 import { type MetadataTail, tailMetadataLog } from './metadata-tail.ts'
-import { type EventEnd, newEvent, type ReportedEvent } from './reported-event.ts'
+import { type EventEnd, newEvent, type ReportedEvent, type TimelineReport, isEventEnd } from './reported-event.ts'
 import type { Timeline } from './timeline.ts'
 
 /** How long after its start the cluster counts as settled. Unhealthy partitions get more time to catch up. */
@@ -29,12 +29,13 @@ export function reportShutdown(timeline: Timeline, nowMs: () => number): void {
   timeline.add(...endAllFaults(timeline, nowMs()), reportClusterOff(nowMs()))
 }
 
-/** Reports whether the app's previous run has crashed, and ends the faults that it left. */
+/** Reports a crash of the app's previous run, if there was one, and ends the events of the faults that the user had injected in it. */
 function concludePreviousRun(timeline: Timeline, host: ClusterHost, nowMs: () => number): void {
   const hasReadLogBefore = timeline.position !== undefined
   // A clean exit leaves an ongoing event that says that the cluster is off.
   const hasCrashed = hasReadLogBefore && !timeline.isOngoing(clusterOffSpan)
   if (hasCrashed) {
+    // The first log event of this run dates the restart best.
     const restartedMs = host.log.events.items[0]?.atMs ?? host.view.value.brokers[0]?.startedAtMs ?? 0
     timeline.add(reportStartAfterCrash(restartedMs))
   }
@@ -46,14 +47,15 @@ function createMetadataPoll(timeline: Timeline, host: ClusterHost, nowMs: () => 
   let tail: MetadataTail | undefined
   return () => {
     const { clusterId } = host.shape
-    const storedPosition = timeline.position
-    tail ??= tailMetadataLog(listVoterLogs(host), storedPosition?.cluster === clusterId ? storedPosition.offset : 0)
+    // A stored position is useless if the cluster has been replaced since.
+    const resumeOffset = timeline.position?.cluster === clusterId ? timeline.position.offset : 0
+    tail ??= tailMetadataLog(listVoterLogs(host), resumeOffset)
     try {
       settleTracker.resetIfClusterIsDown()
       const { hasSettled } = settleTracker
       const logged = tail.read()
       if (logged !== undefined) {
-        const isPartOfRestart = (it: ReportedEvent | EventEnd) => !hasSettled && 'event' in it && it.isRoutineInRestart === true
+        const isPartOfRestart = (it: TimelineReport) => !hasSettled && !isEventEnd(it) && it.isRoutineInRestart === true
         const reports = logged.reports.filter(it => !isFencingOfStoppedBroker(it, host) && !isPartOfRestart(it))
         timeline.addLogged(reports, { cluster: clusterId, offset: logged.offset })
       }
@@ -115,7 +117,7 @@ const endAllFaults = (timeline: Timeline, atMs: number): EventEnd[] =>
   timeline
     .listOngoingSpans()
     .filter(span => span.startsWith(faultSpanPrefix))
-    .map(span => ({ finished: span, atMs }))
+    .map(span => ({ endedSpan: span, atMs }))
 
 /** Reports that the app was closed, and all brokers with it. */
 function reportClusterOff(atMs: number): ReportedEvent {
@@ -134,14 +136,17 @@ function reportStartAfterCrash(atMs: number): ReportedEvent {
 /** How repeated restarts are combined into one event. An ongoing event is never combined, so it needs no key. */
 const similarRestarts = { key: '', text: (count: number) => `The cluster started again ${count} times` }
 
+/** Every local broker is also a KRaft voter, and has a copy of the metadata log. Broker ids start at 1. */
 const listVoterLogs = ({ shape }: ClusterHost): string[] =>
   shape.ports.map((_, index) => join(brokerDirectory(shape.dataDirectory, index + 1), '__cluster_metadata-0'))
 
 /** A broker that is not running gets fenced too. That needs no event, because its stop was reported with the reason. */
-function isFencingOfStoppedBroker(report: ReportedEvent | EventEnd, host: ClusterHost): boolean {
-  if (!('event' in report) || report.span === undefined) return false
+function isFencingOfStoppedBroker(report: TimelineReport, host: ClusterHost): boolean {
+  if (isEventEnd(report) || report.span === undefined) return false
   const { brokerId, atMs } = report.event
   if (brokerId === null || report.span !== fencedSpan(brokerId)) return false
   const broker = host.view.value.brokers.find(it => it.brokerId === brokerId)
-  return broker?.state !== 'running' || (broker.startedAtMs ?? 0) > atMs
+  if (broker?.state !== 'running') return true
+  const hasRestartedSince = (broker.startedAtMs ?? 0) > atMs
+  return hasRestartedSince
 }

@@ -1,9 +1,12 @@
+// Follows the KRaft metadata log on disk, and turns its new records into timeline events. Each voter has a copy of the log, and only
+// records on a majority of the copies are committed. Each read therefore first chooses a copy that is not ahead of the majority, and then
+// reads the records after the last offset that was reported.
 import { baseOffsetsIn, segmentFileName } from '../../../broker-core/kafka/model/file-names.ts'
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { findRecordIndex, type MetadataHistory, openMetadataHistory } from '../../log-files/metadata/metadata-history.ts'
 import { MetadataReader } from './from-metadata.ts'
-import { type EventEnd, type ReportedEvent, reportSkipped } from './reported-event.ts'
+import { type ReportedEvent, reportSkipped, type TimelineReport } from './reported-event.ts'
 
 /** The largest number of changes between two reads that are reported one by one. Earlier ones are skipped. */
 const recordsMax = 20_000
@@ -19,7 +22,7 @@ interface LogEnd {
 
 interface LoggedReports {
   /** Timeline events, and the ends of ongoing ones. */
-  readonly reports: readonly (ReportedEvent | EventEnd)[]
+  readonly reports: readonly TimelineReport[]
   /** Where the next read begins. */
   readonly offset: number
 }
@@ -31,10 +34,7 @@ export interface MetadataTail {
   readonly unhealthyPartitions: (atMs: number) => readonly ReportedEvent[] | undefined
 }
 
-/**
- * Tails the metadata log. Each voter has a copy, and only records on a majority are committed, so a copy is only read while a majority
- * has at least as much.
- */
+/** `directories` has the log directory of each voter. */
 export function tailMetadataLog(directories: readonly string[], fromOffset: number): MetadataTail {
   const chooseCopy = createCopyChooser(directories)
   let offset = fromOffset
@@ -62,13 +62,14 @@ export function tailMetadataLog(directories: readonly string[], fromOffset: numb
       const directory = chooseCopy(openCopy?.directory)
       if (directory === undefined) return undefined
       const history = readCopy(directory)
-      const isOffsetBeforeHistory = history.start.offset > offset
-      if (reader === undefined || isOffsetBeforeHistory) {
-        // Replay the records that were already reported, on top of the metadata before the first of them.
+      const firstNewIndex = findRecordIndex(history.records, offset)
+      const hasMissedRecords = history.start.offset > offset
+      if (reader === undefined || hasMissedRecords) {
+        // A new reader starts from the metadata before the first record. It replays those that were already reported, to catch up.
         reader = new MetadataReader(history.start)
-        reader.read(history.records.slice(0, findRecordIndex(history.records, offset)))
+        reader.read(history.records.slice(0, firstNewIndex))
       }
-      const newRecords = history.records.slice(findRecordIndex(history.records, offset))
+      const newRecords = history.records.slice(firstNewIndex)
       const skipReports = reportSkippedRecords(history, offset, newRecords[0]?.atMs)
       offset = history.endOffset
       return newRecords.length === 0 ? undefined : { reports: [...skipReports, ...reader.read(newRecords)], offset }

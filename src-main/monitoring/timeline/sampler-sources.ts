@@ -1,29 +1,26 @@
-// Produces the timeline events of a remote cluster. The sampler, which polls metadata and offsets, supplies leader, ISR, broker and topic
-// changes and rebalances. Configs, transactions and the controller quorum are polled here.
-// Events reach the timeline as reports. A report's `similar` says how a burst of such events is combined into one. Its `span` names an
-// ongoing event: "broker 2 is gone" opens the span `gone 2`, and `{ finished: 'gone 2' }` ends it when the broker is back.
+// Produces the timeline events of a remote cluster. The sampler, which polls metadata and offsets in the background, supplies the changes
+// of leaders, ISRs, brokers and topics, and the rebalances. Configs, transactions and the controller quorum have polls of their own.
 import { toSentence } from '../../contract/coverage.ts'
 import { formatDuration, plural } from '../../shared/text/numbers.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ClusterSampler } from '../../sampling/cluster-sampler.ts'
+import { createConfigPoll, topicsPerConfigPoll } from './config-poll.ts'
+import { fromClusterChange } from './from-cluster-change.ts'
 import { detectMissedElections, type ClusterSnapshot, createQuorumPoll } from './inferred-events.ts'
 import { fromRebalance } from './group-events.ts'
 import type { Timeline } from './timeline.ts'
-import type { ClusterEvent, ClusterEventKind } from '../../contract/views/cluster.ts'
-import type { TimelineKind } from '../../contract/views/timeline.ts'
-import { newEvent, type EventEnd, type ReportedEvent, type NewEvent, reportSkipped, settingChange } from './reported-event.ts'
-import { describeConfigs, type ConfigResource, type DescribedConfigs } from '../../../broker-core/client/admin/configs.ts'
-import type { ClusterMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
+import { reportSkipped, type TimelineReport } from './reported-event.ts'
 import { reasonOf } from '../../base/failures.ts'
 import { TransactionPoll } from './transaction-poll.ts'
 
 const configsEveryMs = 30_000
 const quorumEveryMs = 10_000
-/** Topics and transactional ids are polled a few at a time. A turn is one pass over all of them. The UI mentions a longer turn. */
-const longTurnMs = 120_000
+/** Topics and transactional ids are polled a few at a time. If one cycle through all of them takes longer than this, the UI says so. */
+const slowCycleMs = 120_000
 
 /** A remote cluster and its sampler. */
 export interface SampledCluster {
+  /** The client for background requests. */
   readonly polling: KafkaClient
   readonly sampler: ClusterSampler
 }
@@ -68,22 +65,25 @@ export function startSamplerSources(timeline: Timeline, cluster: SampledCluster,
       if (isClusterResponding) for (const poll of polls) poll.runIfDue(nowMs(), timeline)
     },
     listGaps: () => [
-      ...describeTurn('topic’s configs are', Math.ceil(latestSample.value.cluster.topics.size / topicsAtOnce) * configsEveryMs),
-      ...describeTurn('transactional id is', transactions.turnMs),
+      ...describeSlowCycle(
+        'topic’s configs are',
+        Math.ceil(latestSample.value.cluster.topics.size / topicsPerConfigPoll) * configsEveryMs,
+      ),
+      ...describeSlowCycle('transactional id is', transactions.turnMs),
       ...polls.flatMap(poll => poll.listGaps()),
     ],
   }
 }
 
-const describeTurn = (subject: string, turnMs: number): string[] =>
-  turnMs > longTurnMs ? [`Each ${subject} checked about every ${formatDuration(turnMs)}.`] : []
+const describeSlowCycle = (subject: string, cycleMs: number): string[] =>
+  cycleMs > slowCycleMs ? [`Each ${subject} checked about every ${formatDuration(cycleMs)}.`] : []
 
 /** Adds the sampler's events to the timeline. The sampler keeps only the newest, so a gap in their ids means that some were missed. */
 async function followFeed<Item extends { readonly id: number; readonly atMs: number }>(
   timeline: Timeline,
   items: AsyncIterable<Item>,
   noun: string,
-  toReports: (item: Item) => readonly (ReportedEvent | EventEnd)[],
+  toReports: (item: Item) => readonly TimelineReport[],
 ): Promise<void> {
   let lastId = 0
   for await (const item of items) {
@@ -105,11 +105,7 @@ async function followElections(timeline: Timeline, { now: latestSample, stopped 
 }
 
 /** Runs the work at most once per interval, and never concurrently. `listGaps` describes a failure until a later run succeeds. */
-function createPoll(
-  subject: string,
-  intervalMs: () => number,
-  work: (atMs: number) => Promise<readonly (ReportedEvent | EventEnd)[]>,
-) {
+function createPoll(subject: string, intervalMs: () => number, work: (atMs: number) => Promise<readonly TimelineReport[]>) {
   let isRunning = false
   let lastMs = Number.NEGATIVE_INFINITY
   let gaps: readonly string[] = []
@@ -131,153 +127,4 @@ function createPoll(
       void run(nowMs, timeline)
     },
   }
-}
-
-const kindAndLevelByChange: Readonly<Record<ClusterEventKind, readonly [TimelineKind, NewEvent['level']]>> = {
-  'leader-elected': ['election', 'info'],
-  'leader-lost': ['election', 'error'],
-  'isr-shrunk': ['in-sync', 'warning'],
-  'isr-grown': ['in-sync', 'info'],
-  'replicas-changed': ['replicas', 'info'],
-  'broker-gone': ['broker', 'warning'],
-  'broker-came': ['broker', 'info'],
-  'controller-changed': ['cluster', 'info'],
-  'topic-created': ['topic', 'info'],
-  'topic-deleted': ['topic', 'info'],
-  'partitions-added': ['topic', 'info'],
-  unreachable: ['cluster', 'error'],
-  reachable: ['cluster', 'info'],
-}
-
-const unreachableSpan = 'unreachable'
-const goneSpan = ({ brokerId }: ClusterEvent): string => `gone ${brokerId}`
-
-/** Converts a change that the sampler detected between two polls. The sampler cannot know the cause. */
-function fromClusterChange(change: ClusterEvent): (ReportedEvent | EventEnd)[] {
-  const { atMs, sinceMs, reason, topic, partition, brokerId, count } = change
-  if (change.kind === 'reachable') return [{ finished: unreachableSpan, atMs }]
-  const [kind, level] = kindAndLevelByChange[change.kind]
-  // Use the past tense, because the event stays on the timeline after it has ended.
-  const text = capitalize(change.text).replace('cannot be reached', 'could not be reached')
-  const event = newEvent(kind, text, { atMs, sinceMs, level, reason, topic, partition, brokerId, count })
-  const similar = { key: `${change.kind} ${brokerId} ${reason}`, text: (changes: number) => describeMany(change, changes) }
-  const report = { event, similar }
-  if (change.kind === 'unreachable') return [{ ...report, span: unreachableSpan }]
-  if (change.kind === 'broker-gone') return [{ ...report, span: goneSpan(change) }]
-  if (change.kind !== 'broker-came') return [report]
-  // `ending` is appended to the text of the open span. If there is no such span, the `otherwise` report is added instead.
-  return [{ finished: goneSpan(change), atMs, ending: ' and came back', otherwise: report }]
-}
-
-/** A sentence begins with a capital letter, unless it begins with the name of a partition. */
-const capitalize = (text: string): string =>
-  /^(broker|topic|the) /.test(text) ? `${text.charAt(0).toUpperCase()}${text.slice(1)}` : text
-
-/** The text of an event that combines `count` changes like this one. */
-function describeMany({ kind, brokerId }: ClusterEvent, count: number): string {
-  const partitions = plural(count, 'partition')
-  switch (kind) {
-    case 'leader-elected':
-      return `Broker ${brokerId} leads ${plural(count, 'more partition')}`
-    case 'leader-lost':
-      return `${partitions} without a leader`
-    case 'isr-shrunk':
-      return `Broker ${brokerId} fell out of sync for ${partitions}`
-    case 'isr-grown':
-      return `Broker ${brokerId} is in sync again for ${partitions}`
-    case 'replicas-changed':
-      return `${partitions} reassigned`
-    case 'topic-created':
-      return `${plural(count, 'topic')} created`
-    case 'topic-deleted':
-      return `${plural(count, 'topic')} deleted`
-    case 'partitions-added':
-      return `${plural(count, 'topic')} with more partitions`
-    case 'controller-changed':
-      return `The controller moved ${count} times`
-    default:
-      return `${count} broker changes`
-  }
-}
-
-/** The number of topics whose configs are read per poll, which transfers about 4.5 kB/s. If there are more, they take turns. */
-const topicsAtOnce = 100
-
-/** Dynamically set configs, by name. Sensitive ones have a null value. */
-type Settings = ReadonlyMap<string, string | null>
-
-const dynamicSources: ReadonlySet<string> = new Set(['topic', 'broker', 'brokersDefault'])
-
-/** The key under which the settings of the cluster-wide broker defaults are remembered, next to those of the topics. */
-const brokerDefaultsKey = 'broker '
-/** In DescribeConfigs, an empty broker name stands for the cluster-wide defaults. */
-const brokerDefaults: ConfigResource = { type: 'broker', name: '' }
-
-/** Returns a function that polls topic and broker configs and reports what has changed. */
-export function createConfigPoll(
-  client: KafkaClient,
-): (cluster: ClusterMetadata, atMs: number, signal: AbortSignal) => Promise<ReportedEvent[]> {
-  const lastSettings = new Map<string, { readonly settings: Settings; readonly atMs: number }>()
-  const takeNextTopics = createTopicRotation()
-
-  return async (cluster, atMs, signal) => {
-    const topics = [...cluster.topics.values()].map(({ name, topicId }) => ({ key: `${topicId} ${name}`, name }))
-    const existingKeys = new Set([brokerDefaultsKey, ...topics.map(it => it.key)])
-    for (const key of lastSettings.keys()) if (!existingKeys.has(key)) lastSettings.delete(key)
-    const topicsToRequest = takeNextTopics(topics)
-    const resources: ConfigResource[] = [brokerDefaults, ...topicsToRequest.map(({ name }) => ({ type: 'topic' as const, name }))]
-    const described = await describeConfigs(client, resources, { signal, timeoutMs: 5_000, synonyms: false })
-    // Brokers list denied resources last, so results are matched by name.
-    const keyByTopic = new Map(topicsToRequest.map(({ name, key }) => [name, key]))
-    return described.flatMap(result => {
-      const { resource, error } = result
-      if (error !== 'NONE') return []
-      const key = resource.type === 'broker' ? brokerDefaultsKey : (keyByTopic.get(resource.name) ?? '')
-      const before = lastSettings.get(key)
-      const after = toSettings(result)
-      lastSettings.set(key, { settings: after, atMs })
-      return before === undefined ? [] : reportChanges(resource, before.settings, after, { sinceMs: before.atMs, atMs })
-    })
-  }
-}
-
-interface KeyedTopic {
-  /** Includes the topic id, because a recreated topic is a different topic. */
-  readonly key: string
-  readonly name: string
-}
-
-/** Returns a function that picks the next `topicsAtOnce` topics, and starts over once all have been picked. */
-function createTopicRotation(): (topics: readonly KeyedTopic[]) => KeyedTopic[] {
-  // An index would skip some topics, because their order in the metadata changes.
-  const pickedKeys = new Set<string>()
-  return topics => {
-    const startsOver = topics.length <= topicsAtOnce || topics.every(it => pickedKeys.has(it.key))
-    if (startsOver) pickedKeys.clear()
-    const nextTopics = topics.filter(it => !pickedKeys.has(it.key)).slice(0, topicsAtOnce)
-    for (const { key } of nextTopics) pickedKeys.add(key)
-    return nextTopics
-  }
-}
-
-const toSettings = ({ configs }: DescribedConfigs): Settings =>
-  new Map(configs.filter(it => dynamicSources.has(it.source)).map(it => [it.name, it.isSensitive ? null : it.value]))
-
-interface Times {
-  readonly sinceMs: number
-  readonly atMs: number
-}
-
-function reportChanges({ type, name }: ConfigResource, before: Settings, after: Settings, times: Times): ReportedEvent[] {
-  const subject = type === 'topic' ? `Topic ${name}` : 'Broker (default)'
-  const names = new Set([...before.keys(), ...after.keys()])
-  return [...names]
-    .filter(it => before.get(it) !== after.get(it) || before.has(it) !== after.has(it))
-    .map(config => {
-      // `settingChange` takes null for a removed config. A sensitive config has no visible value, and is passed as ''.
-      const value = after.has(config) ? (after.get(config) ?? '') : null
-      const text = `${subject}: ${settingChange(config, before.get(config) ?? undefined, value)}`
-      const event = newEvent('configuration', text, { ...times, topic: type === 'topic' ? name : null })
-      return { event, similar: { key: `config ${subject}`, text: count => `${subject}: ${plural(count, 'setting')} changed` } }
-    })
 }

@@ -1,6 +1,6 @@
 import { plural } from '../../shared/text/numbers.ts'
 import type { TimelineEvent, TimelineKind } from '../../contract/views/timeline.ts'
-import { eventTopicsMax, type ReportedEvent, type NewEvent, type Similar } from './reported-event.ts'
+import { eventTopicsMax, type ReportedEvent, type NewEvent, type CombineRule } from './reported-event.ts'
 
 /** Up to this many similar events within a minute stay separate. */
 const similarMax = 4
@@ -103,11 +103,11 @@ function momentsIn(reports: readonly ReportedEvent[]): ReportedEvent[][] {
 }
 
 interface Group {
-  readonly similar: Similar
+  readonly similar: CombineRule
   readonly reports: ReportedEvent[]
 }
 
-function groupsOf(reports: readonly ReportedEvent[], similarOf: (report: ReportedEvent) => Similar): Group[] {
+function groupsOf(reports: readonly ReportedEvent[], similarOf: (report: ReportedEvent) => CombineRule): Group[] {
   const groups = new Map<string, Group>()
   for (const report of reports) {
     const similar = similarOf(report)
@@ -146,7 +146,7 @@ const manyOfKinds: Readonly<Partial<Record<TimelineKind, string>>> = {
 }
 
 /** The key includes the level, so that problems don't get lost among routine events. */
-const ofKind = ({ kind, level, isAccess }: NewEvent): Similar => ({
+const ofKind = ({ kind, level, isAccess }: NewEvent): CombineRule => ({
   key: `all ${isAccess ? 'access' : kind} ${level}`,
   text: count => (isAccess ? plural(count, 'refusal') : plural(count, namesOfKinds[kind], manyOfKinds[kind])),
 })

@@ -12,15 +12,15 @@ import {
 } from './events-in-window.ts'
 import type { ReadPosition } from './event-lines.ts'
 import type { EventStore } from './event-store.ts'
-import type { EventEnd, ReportedEvent } from './reported-event.ts'
+import { type EventEnd, type ReportedEvent, type TimelineReport, isEventEnd } from './reported-event.ts'
 import { createEventCombiner } from './similar-events.ts'
 
 /** Reported events are buffered for this long, so that simultaneous ones can be combined. */
-const gatherMs = 300
+const bufferMs = 300
 /** The buffer is processed immediately when it exceeds this size. */
 const bufferedReportsMax = 5_000
-/** A reader that falls further behind misses events. */
-const followedMax = 5_000
+/** The number of updates that are kept for followers. One that falls further behind misses events. */
+const followerBacklogMax = 5_000
 /** Beyond this many ongoing events, the oldest is ended. */
 const spansMax = 500
 
@@ -34,10 +34,10 @@ export interface TimelineView {
 }
 
 export interface Timeline extends Omit<TimelineView, 'listGaps'> {
-  /** Adds reported events. They are processed within `gatherMs`. */
-  add(...reported: readonly (ReportedEvent | EventEnd)[]): void
+  /** Adds reported events. They are processed within `bufferMs`. */
+  add(...reported: readonly TimelineReport[]): void
   /** Adds what was read from the metadata log up to `position`. Both are stored together, so that nothing is read twice. */
-  addLogged(reported: readonly (ReportedEvent | EventEnd)[], position: ReadPosition): void
+  addLogged(reported: readonly TimelineReport[], position: ReadPosition): void
   /** How far the metadata log has been read; undefined before the first read. */
   readonly position: ReadPosition | undefined
   /** Whether an event with this span name is ongoing. */
@@ -57,9 +57,9 @@ export interface TimelineOptions {
 }
 
 export function openTimeline({ store, nowMs, after: runAfter }: TimelineOptions): Timeline {
-  const changes = feed<readonly TimelineEvent[]>(followedMax)
+  const changes = feed<readonly TimelineEvent[]>(followerBacklogMax)
   const combiner = createEventCombiner(event => ({ id: store.nextId(), ...event }))
-  let bufferedReports: (ReportedEvent | EventEnd)[] = []
+  let bufferedReports: TimelineReport[] = []
 
   /** Combines and stores the buffered reports, and passes the resulting events to the followers. */
   function processBuffer(): void {
@@ -77,8 +77,8 @@ export function openTimeline({ store, nowMs, after: runAfter }: TimelineOptions)
     store.flush()
     if (changedEvents.length > 0) changes.push(changedEvents)
   }
-  function add(...reported: readonly (ReportedEvent | EventEnd)[]): void {
-    if (bufferedReports.length === 0 && reported.length > 0) runAfter(gatherMs, processBuffer)
+  function add(...reported: readonly TimelineReport[]): void {
+    if (bufferedReports.length === 0 && reported.length > 0) runAfter(bufferMs, processBuffer)
     bufferedReports.push(...reported)
     if (bufferedReports.length > bufferedReportsMax) processBuffer()
   }
@@ -86,8 +86,8 @@ export function openTimeline({ store, nowMs, after: runAfter }: TimelineOptions)
   return {
     add,
     addLogged(reported, position) {
+      // Empties the buffer first, so that the second call writes exactly these reports together with their position.
       processBuffer()
-      // The earlier reports are out of the way, so these reports and their position are written by the same flush.
       bufferedReports = [...reported]
       store.position = position
       processBuffer()
@@ -98,7 +98,7 @@ export function openTimeline({ store, nowMs, after: runAfter }: TimelineOptions)
     isOngoing: span => store.ongoingEvents.has(span),
     listOngoingSpans: () => [
       ...store.ongoingEvents.keys(),
-      ...bufferedReports.flatMap(it => ('span' in it ? (it.span ?? []) : [])),
+      ...bufferedReports.flatMap(it => (isEventEnd(it) || it.span === undefined ? [] : [it.span])),
     ],
     async window(request) {
       processBuffer()
@@ -121,8 +121,6 @@ export function openTimeline({ store, nowMs, after: runAfter }: TimelineOptions)
   }
 }
 
-const isEventEnd = (report: ReportedEvent | EventEnd): report is EventEnd => 'finished' in report
-
 /** Stores an ongoing event, and returns the events that have changed. */
 function beginSpan(store: EventStore, { event, span }: ReportedEvent, nowMs: () => number): TimelineEvent[] {
   // After a restart, a source may report an ongoing event again.
@@ -133,7 +131,7 @@ function beginSpan(store: EventStore, { event, span }: ReportedEvent, nowMs: () 
   return [...evictedEvents, openEvent]
 }
 
-function finishSpan(store: EventStore, { finished: spanName, atMs, ending = '', level }: EventEnd): TimelineEvent[] {
+function finishSpan(store: EventStore, { endedSpan: spanName, atMs, ending = '', level }: EventEnd): TimelineEvent[] {
   const event = store.ongoingEvents.get(spanName)
   if (event === undefined) return []
   const text = `${event.text}${ending}`
@@ -144,14 +142,14 @@ function finishSpan(store: EventStore, { finished: spanName, atMs, ending = '', 
 
 function finishOldestSpan(store: EventStore, atMs: number): TimelineEvent[] {
   const [oldest] = store.ongoingEvents.keys()
-  return oldest === undefined ? [] : finishSpan(store, { finished: oldest, atMs, ending: ' (its end is unknown)' })
+  return oldest === undefined ? [] : finishSpan(store, { endedSpan: oldest, atMs, ending: ' (its end is unknown)' })
 }
 
 /**
  * Returns the instant event in a report, or undefined if the report starts or ends a span. The end of a span that is not ongoing
- * becomes its fallback event (`otherwise`), if it has one.
+ * becomes its fallback event (`fallbackReport`), if it has one.
  */
-function findInstantEvent(reported: ReportedEvent | EventEnd, spans: ReadonlyMap<string, unknown>): ReportedEvent | undefined {
-  if ('event' in reported) return reported.span === undefined ? reported : undefined
-  return spans.has(reported.finished) ? undefined : reported.otherwise
+function findInstantEvent(reported: TimelineReport, spans: ReadonlyMap<string, unknown>): ReportedEvent | undefined {
+  if (!isEventEnd(reported)) return reported.span === undefined ? reported : undefined
+  return spans.has(reported.endedSpan) ? undefined : reported.fallbackReport
 }

@@ -41,17 +41,13 @@ export interface Timelines {
 }
 
 export function createTimelines(options: TimelinesOptions): Timelines {
-  const { hostOf, metadataLogOf, nowMs } = options
+  const { hostOf, nowMs } = options
   const views = new Map<string, TimelineView>()
   /** The timelines that still collect events. An opened directory has none. */
   const collectingTimelines = new Map<string, Timeline>()
   return {
     begin(connection, cluster) {
-      const metadataLog = metadataLogOf(connection)
-      const { timeline, view } =
-        metadataLog === undefined
-          ? startCollecting(connection, cluster, options)
-          : { timeline: undefined, view: createDirectoryTimeline(metadataLog, nowMs) }
+      const { timeline, view } = openForConnection(connection, cluster, options)
       views.set(connection, view)
       if (timeline !== undefined) collectingTimelines.set(connection, timeline)
       cluster.sampler.stopped.addEventListener('abort', () => {
@@ -64,10 +60,23 @@ export function createTimelines(options: TimelinesOptions): Timelines {
     },
     of: connection => views.get(connection),
     close() {
-      for (const [connection, timeline] of collectingTimelines)
-        if (hostOf(connection) !== undefined) reportShutdown(timeline, nowMs)
+      for (const [connection, timeline] of collectingTimelines) {
+        const isLocalCluster = hostOf(connection) !== undefined
+        if (isLocalCluster) reportShutdown(timeline, nowMs)
+      }
     },
   }
+}
+
+/** An opened directory has only a view, because nothing is collected for it. */
+function openForConnection(
+  connection: string,
+  cluster: SampledCluster,
+  options: TimelinesOptions,
+): { readonly timeline?: Timeline; readonly view: TimelineView } {
+  const metadataLog = options.metadataLogOf(connection)
+  if (metadataLog === undefined) return startCollecting(connection, cluster, options)
+  return { view: createDirectoryTimeline(metadataLog, options.nowMs) }
 }
 
 /** Stores what the sources of a cluster report, until its sampler stops. */

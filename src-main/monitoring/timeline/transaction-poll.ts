@@ -11,11 +11,18 @@ import {
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { durationText } from '../../shared/text/amounts.ts'
 import { inferTransactionActivity, type SeenTransaction } from './inferred-events.ts'
-import { type EventEnd, eventTopicsMax, newEvent, type ReportedEvent } from './reported-event.ts'
+import {
+  type EventEnd,
+  eventTopicsMax,
+  newEvent,
+  type ReportedEvent,
+  neverCombined,
+  type TimelineReport,
+} from './reported-event.ts'
 
 /** Transactions that are open for longer are reported. */
 const longTransactionMs = 30_000
-const usualIntervalMs = 15_000
+const intervalMsMin = 15_000
 /** Each poll describes this many ids in turn, besides the transactions that may be long. */
 const idsPerPoll = 50
 /** The average load to stay within. A large poll is followed by a longer pause. */
@@ -24,7 +31,7 @@ const bytesPerSecond = 1_200
 const entryBytes = { listed: 25, described: 45, partition: 10 }
 
 /** The name by which an ongoing event is found again when it ends. */
-const toSpanId = (transactionalId: string): string => `transaction ${transactionalId}`
+const toSpanName = (transactionalId: string): string => `transaction ${transactionalId}`
 
 interface OpenTransactionChanges {
   /** Open in both of the last two polls, and not reported yet. Only a description has their start time. */
@@ -36,7 +43,7 @@ interface OpenTransactionChanges {
 /** If an id runs several transactions within one turn, only the newest is reported. */
 export class TransactionPoll {
   /** The pause before the next poll. */
-  intervalMs = usualIntervalMs
+  intervalMs = intervalMsMin
   readonly #client: KafkaClient
   /** The ids that were open in the last poll. */
   #openTransactions = new Map<string, ListedTransaction>()
@@ -50,7 +57,7 @@ export class TransactionPoll {
   /** The extra pause that the listing of all ids causes once per turn. */
   #fullListingPauseMs = 0
   /** The pause after a poll that does not list all ids. */
-  #ordinaryIntervalMs = usualIntervalMs
+  #intervalWithinTurnMs = intervalMsMin
 
   constructor(client: KafkaClient) {
     this.#client = client
@@ -58,10 +65,10 @@ export class TransactionPoll {
 
   /** How long it takes until every id has been described. */
   get turnMs(): number {
-    return Math.max(1, Math.ceil(this.#idCount / idsPerPoll)) * this.#ordinaryIntervalMs + this.#fullListingPauseMs
+    return Math.max(1, Math.ceil(this.#idCount / idsPerPoll)) * this.#intervalWithinTurnMs + this.#fullListingPauseMs
   }
 
-  async run(atMs: number, signal: AbortSignal): Promise<(ReportedEvent | EventEnd)[]> {
+  async run(atMs: number, signal: AbortSignal): Promise<TimelineReport[]> {
     const options = { signal, timeoutMs: 5_000 }
     const startsTurn = this.#remainingInTurn.length === 0
     const onlyLong = { states: ['Ongoing'], openMs: longTransactionMs }
@@ -78,10 +85,10 @@ export class TransactionPoll {
     const endedIds = new Set(endedLong.map(it => it.transactionalId))
     for (const id of endedIds) this.#reportedAsLong.delete(id)
     const longReports = possiblyLong.flatMap(it => this.#reportIfLong(it, described.get(it.transactionalId), atMs))
-    const endReports = [...endedIds].map(id => toEnd(id, described.get(id), atMs))
+    const endReports = [...endedIds].map(id => reportEnd(id, described.get(id), atMs))
     const activityReports = nextInTurn.flatMap(({ transactionalId: id }) => {
       const activity = this.#recordActivity(described.get(id), atMs)
-      // The activity would repeat what `endReports` says.
+      // The description is always remembered. But the end of a long transaction is already in `endReports`, and is not reported twice.
       return endedIds.has(id) ? [] : activity
     })
     return [...longReports, ...endReports, ...activityReports]
@@ -114,17 +121,20 @@ export class TransactionPoll {
       (sum, it) => sum + entryBytes.described + 2 * it.transactionalId.length + entryBytes.partition * it.partitions.length,
       0,
     )
-    const toIntervalMs = (bytes: number) => Math.max(usualIntervalMs, (1_000 * bytes) / bytesPerSecond)
+    const toIntervalMs = (bytes: number) => Math.max(intervalMsMin, (1_000 * bytes) / bytesPerSecond)
     this.intervalMs = toIntervalMs(listedBytes + describedBytes)
-    this.#ordinaryIntervalMs = startsTurn ? toIntervalMs(describedBytes) : this.intervalMs
-    if (startsTurn) this.#fullListingPauseMs = this.intervalMs - this.#ordinaryIntervalMs
+    // The other two durations only serve to estimate `turnMs`.
+    if (startsTurn) {
+      this.#intervalWithinTurnMs = toIntervalMs(describedBytes)
+      this.#fullListingPauseMs = this.intervalMs - this.#intervalWithinTurnMs
+    } else this.#intervalWithinTurnMs = this.intervalMs
   }
 
   #reportIfLong(listed: ListedTransaction, description: TransactionDescription | undefined, atMs: number): ReportedEvent[] {
     if (description === undefined || description.startTimestampMs < 0 || atMs - description.startTimestampMs < longTransactionMs)
       return []
     this.#reportedAsLong.set(listed.transactionalId, listed)
-    return [toLongTransaction(description)]
+    return [reportLongTransaction(description)]
   }
 
   /** Remembers the description, and reports what the id has done since the previous one. */
@@ -139,13 +149,18 @@ export class TransactionPoll {
 
 const endings: Readonly<Record<string, string>> = { CompleteCommit: ', then committed', CompleteAbort: ', then aborted' }
 
-function toEnd(transactionalId: string, description: TransactionDescription | undefined, atMs: number): EventEnd {
+function reportEnd(transactionalId: string, description: TransactionDescription | undefined, atMs: number): EventEnd {
   // The ending continues the event's sentence: "Transaction of app-1 open for more than 30 s, then committed".
   const ending = endings[description?.state ?? ''] ?? ''
-  return { finished: toSpanId(transactionalId), atMs, ending, level: description?.state === 'CompleteAbort' ? 'warning' : 'info' }
+  return {
+    endedSpan: toSpanName(transactionalId),
+    atMs,
+    ending,
+    level: description?.state === 'CompleteAbort' ? 'warning' : 'info',
+  }
 }
 
-function toLongTransaction({ transactionalId, startTimestampMs, partitions }: TransactionDescription): ReportedEvent {
+function reportLongTransaction({ transactionalId, startTimestampMs, partitions }: TransactionDescription): ReportedEvent {
   const topics = [...new Set(partitions.map(it => it.topic))].slice(0, eventTopicsMax)
   const event = newEvent(
     'transaction',
@@ -158,6 +173,5 @@ function toLongTransaction({ transactionalId, startTimestampMs, partitions }: Tr
       topics: topics.length > 1 ? topics : [],
     },
   )
-  // An ongoing event is never combined with similar ones, so `similar` is empty.
-  return { event, similar: { key: '', text: () => '' }, span: toSpanId(transactionalId) }
+  return { event, similar: neverCombined, span: toSpanName(transactionalId) }
 }

@@ -104,7 +104,7 @@ describe('broker log events', () => {
   it.each(cases)('%s', (_name, events, right) => {
     const read = createBrokerEventReader()
     const texts = events.flatMap(read).map(it => {
-      if (!('event' in it)) return `end of ${it.finished}${events.length > 3 ? (it.ending ?? '') : ''}`
+      if (!('event' in it)) return `end of ${it.endedSpan}${events.length > 3 ? (it.ending ?? '') : ''}`
       return it.event.reason === null ? it.event.text : `${it.event.text} | ${it.event.reason}`
     })
     expect(texts).toEqual(right.map(text => expect.stringMatching(new RegExp(`^${text.replaceAll(/[|().→]/g, '\\$&')}`))))
@@ -118,10 +118,10 @@ describe('broker log events', () => {
     const why = { why: 'timed-out', lastedMs: 61_000, timeoutMs: 60_000 }
     const [ended] = read(event('transaction.ended', { transactionalId: 'pay', isCommitted: false, ...why, topics: 'orders' }))
     expect(ended).toMatchObject({
-      finished: 'transaction pay',
+      endedSpan: 'transaction pay',
       ending: ', then aborted: its producer did not end it within 1 min',
       level: 'warning',
-      otherwise: { event: { text: 'Transaction of pay aborted after 1 min 1 s', topic: 'orders' } },
+      fallbackReport: { event: { text: 'Transaction of pay aborted after 1 min 1 s', topic: 'orders' } },
     })
   })
 

@@ -83,7 +83,7 @@ function reported(...records: readonly MetadataRecord[]): string[] {
   return reader
     .read(logged(records))
     .map(it =>
-      'event' in it ? `${it.event.text}${it.event.reason === null ? '' : ` | ${it.event.reason}`}` : `end of ${it.finished}`,
+      'event' in it ? `${it.event.text}${it.event.reason === null ? '' : ` | ${it.event.reason}`}` : `end of ${it.endedSpan}`,
     )
 }
 

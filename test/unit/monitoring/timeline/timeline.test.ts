@@ -48,7 +48,7 @@ describe('a timeline', () => {
       [1, '10 elections', 10, false],
       [2, 'Broker 2 was stopped', 1, true],
     ])
-    timeline.add(happeningAt(noon, 1), { finished: 'down 2', atMs: noon, ending: ' and started again' })
+    timeline.add(happeningAt(noon, 1), { endedSpan: 'down 2', atMs: noon, ending: ' and started again' })
     due()
     expect(await next()).toEqual([
       [1, '11 elections', 11, false],
@@ -59,7 +59,7 @@ describe('a timeline', () => {
 
   it('lets the end of an event raise its level', async () => {
     const { timeline } = open()
-    timeline.add(down, { finished: 'down 2', atMs: noon, level: 'warning' })
+    timeline.add(down, { endedSpan: 'down 2', atMs: noon, level: 'warning' })
     expect((await timeline.window(everything)).events).toMatchObject([{ isOpen: false, level: 'warning' }])
   })
 
@@ -71,9 +71,9 @@ describe('a timeline', () => {
     second.timeline.add(down)
     expect(await second.texts()).toEqual(['Broker 2 was stopped …'])
     second.timeline.add(
-      { finished: 'down 2', atMs: noon },
-      { finished: 'down 2', atMs: noon },
-      { finished: 'unknown', atMs: noon },
+      { endedSpan: 'down 2', atMs: noon },
+      { endedSpan: 'down 2', atMs: noon },
+      { endedSpan: 'unknown', atMs: noon },
     )
     expect(await second.texts()).toEqual(['Broker 2 was stopped'])
   })

@@ -1,0 +1,142 @@
+// Chooses the headline of a record's history. It is about the record itself if consumers cannot fetch it, as when it was aborted or
+// deleted.
+// Otherwise it is about the group with the worstGroup outcome.
+import { isFailedRead, toSentence } from '../../contract/coverage.ts'
+import { formatList } from '../../shared/text/lists.ts'
+import { formatCount, plural } from '../../shared/text/numbers.ts'
+import type { ConsumerHistory, HistoryHeadline } from '../../contract/views/record-history.ts'
+import { joinSentences } from '../diagnosis/wording.ts'
+import type { JudgedGroup } from './group-outcome.ts'
+import { withFinding } from './group-wording.ts'
+import { groupWordings, recordCauseWordings, recordWordings, type Wording } from './headline-wordings.ts'
+import type { RecordEvidence } from './record-evidence.ts'
+import type { RecordStatus } from './record-outcome.ts'
+
+const acksAll = -1
+
+interface Conclusions {
+  readonly evidence: RecordEvidence
+  readonly status: RecordStatus
+  /** The worst outcome first. */
+  readonly judgedGroups: readonly JudgedGroup[]
+  /** The consumers that none of the groups accounts for. */
+  readonly consumers: readonly ConsumerHistory[]
+  /** Describes a dead-letter record whose headers name none of the groups. */
+  readonly ungroupedDeadLetterText: string | undefined
+}
+
+export function chooseHeadline(conclusions: Conclusions): HistoryHeadline {
+  const { evidence, status, judgedGroups, ungroupedDeadLetterText } = conclusions
+  const worstGroup = judgedGroups[0]?.history
+  if (ungroupedDeadLetterText !== undefined && worstGroup?.tone !== 'bad')
+    return toHeadline(groupWordings['dead-lettered'], ungroupedDeadLetterText)
+  // If the record was deleted before a group consumed it, the headline is about that group rather than about the deletion.
+  if (status.outcome !== 'visible' && worstGroup?.outcome !== 'deleted-unread')
+    return toHeadline(chooseRecordWording(status.outcome, conclusions), summarizeRecordOutcome(evidence, status))
+  const headline = chooseConsumerHeadline(conclusions)
+  const isReassuring = headline.tone !== 'bad' && headline.tone !== 'warn'
+  return isReassuring && evidence.identicalRecords.length > 0 ? describeIdenticalRecords(evidence, headline) : headline
+}
+
+function toHeadline(
+  { tone, main, consequence, fix, setting }: Wording,
+  summary: string,
+  group: string | null = null,
+): HistoryHeadline {
+  const rest = joinSentences(summary, consequence)
+  return { tone, main, rest, group, fix: fix === undefined ? null : { text: fix, setting: setting ?? null } }
+}
+
+const hasCertainlyMissedRecord = ({ history }: JudgedGroup): boolean => history.deliveries.atMost === 0
+
+function chooseRecordWording(outcome: keyof typeof recordWordings, { evidence, status, judgedGroups }: Conclusions): Wording {
+  const wording = recordWordings[outcome]
+  // Deletion and compaction are routine once every group has moved on.
+  const isCleanedUp = outcome === 'deleted' || outcome === 'compacted'
+  if (isCleanedUp && !judgedGroups.some(hasCertainlyMissedRecord)) return { tone: 'info', main: wording.main }
+  const hasCompleteSearchFoundNothing = evidence.position === null && evidence.matches?.coverage.gaps.length === 0
+  if (outcome === 'not-found' && hasCompleteSearchFoundNothing) return recordCauseWordings['no-match']
+  const receivers = judgedGroups.filter(it => it.history.deliveries.atLeast > 0).map(it => it.history.group)
+  if (outcome === 'aborted' && receivers.length > 0)
+    return { ...wording, consequence: `${formatList(receivers)} received it with read_uncommitted.` }
+  return outcome === 'lost' ? chooseLossWording(evidence, status) : wording
+}
+
+function chooseLossWording(evidence: RecordEvidence, status: RecordStatus): Wording {
+  const wording = recordWordings.lost
+  if (status.acks === acksAll) return recordCauseWordings['lost-despite-acks']
+  if (status.acks !== null) return wording
+  // No acknowledgement was seen. If all producers use acks=all, the record was lost before it was acknowledged, which is harmless.
+  const acks = evidence.observed.brokers.flatMap(it => it.acks)
+  return acks.length > 0 && acks.every(it => it === acksAll) ? recordCauseWordings.unacknowledged : wording
+}
+
+function chooseConsumerHeadline({ evidence, judgedGroups, consumers }: Conclusions): HistoryHeadline {
+  const [worstGroup] = judgedGroups
+  if (worstGroup?.history.tone === 'good' && judgedGroups.length > 1)
+    return toHeadline(groupWordings.delivered, `All ${plural(judgedGroups.length, 'group')} received and committed it.`)
+  if (worstGroup !== undefined) return toHeadline(worstGroup.wording, worstGroup.history.summary, worstGroup.history.group)
+  const consumer = consumers.find(it => it.outcome === 'started-after') ?? consumers[0]
+  if (consumer !== undefined) return toHeadline(chooseUngroupedWording(consumer), consumer.summary)
+  // A group whose consumers cannot join does not exist, so it appears only in the findings of the diagnosis.
+  const obstacle = evidence.findings.find(it => it.level === 'problem' && it.groups.length > 0 && it.about.kind !== 'group')
+  return toHeadline(withFinding(recordCauseWordings['no-consumer'], obstacle), `No group is known to consume ${evidence.topic}.`)
+}
+
+function chooseUngroupedWording({ outcome, events }: ConsumerHistory): Wording {
+  if (outcome === 'started-after') return recordCauseWordings['no-group-started-after']
+  return recordCauseWordings[events.length > 1 ? 'no-group-repeated' : 'no-group']
+}
+
+/** If the log has copies of the record, the user sees it twice although each copy is delivered once. The headline then says so. */
+function describeIdenticalRecords(
+  { identicalRecords, findings }: RecordEvidence,
+  { rest, group }: HistoryHeadline,
+): HistoryHeadline {
+  const offsets = identicalRecords.map(it => it.offset).sort((one, other) => one - other)
+  const where = `${offsets.length === 1 ? 'offset' : 'offsets'} ${formatList(offsets.map(it => formatCount(it)))}`
+  const summary = `The partition has the same key and value at ${where}.`
+  if (!identicalRecords.some(it => it.isLikeRetry))
+    return toHeadline({ ...recordCauseWordings.copied, consequence: rest }, summary, group)
+  // Without a finding that confirms the retry, the application may just have sent equal records within a millisecond.
+  const tone = findings.some(it => it.id === 'duplicates-written') ? 'warn' : 'info'
+  return toHeadline({ ...recordCauseWordings['retried-send'], tone }, summary)
+}
+
+function describeNoMatch(evidence: RecordEvidence): string {
+  const { topic, matches } = evidence
+  const logStarts = evidence.logStarts ?? []
+  const failed = matches?.coverage.gaps.find(isFailedRead)
+  if (failed !== undefined) return toSentence(failed.message)
+  const result =
+    matches?.coverage.gaps.length === 0 ? `No record in ${topic} matches.` : 'Nothing matches, but the search is incomplete.'
+  const first = logStarts[0]
+  if (first === undefined) return result
+  const others =
+    logStarts.length > 1 ? `, and records were deleted from ${plural(logStarts.length - 1, 'other partition')} too` : ''
+  return `${result} It may have been deleted: ${topic}-${first.partition} now starts at offset ${formatCount(first.offset)}${others}.`
+}
+
+function summarizeRecordOutcome(evidence: RecordEvidence, { outcome, events }: RecordStatus): string {
+  if (outcome === 'marker') return 'Applications never receive it.'
+  if (outcome === 'open-transaction' || outcome === 'behind-transaction')
+    return 'Consumers with read_committed cannot receive it yet.'
+  if (outcome === 'aborted') return 'Consumers with read_committed never receive it.'
+  if (outcome === 'not-found' || outcome === 'unknown') return explainMissingRecord(evidence, events)
+  return events.at(-1)?.text ?? ''
+}
+
+function explainMissingRecord(evidence: RecordEvidence, events: RecordStatus['events']): string {
+  const { topic, position, log } = evidence
+  if (position === null) return describeNoMatch(evidence)
+  if (log === null) return 'The partition could not be read.'
+  if (log.content === 'damaged') return 'The log is damaged at this offset.'
+  // A committed transaction stays at the last stable offset until its marker is replicated.
+  const isAwaitingMarker = log.content === 'committed' && position.offset === log.lastStableOffset
+  if (log.content === 'ended' || isAwaitingMarker) return 'Its transaction has just ended.'
+  if (log.content === 'missing') return 'The log has no record at this offset, for an unknown reason.'
+  const isWithinLog = log.content !== 'outside'
+  if (isWithinLog) return `The record at this offset is from leader epoch ${log.leaderEpoch}.`
+  if (events.some(it => it.kind === 'produced')) return 'A leader has accepted it, but consumers cannot fetch it yet.'
+  return `The high watermark of ${topic}-${position.partition} is ${formatCount(log.highWatermark)}.`
+}

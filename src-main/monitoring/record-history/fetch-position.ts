@@ -1,0 +1,86 @@
+// Works out where a group's consumers are fetching relative to the record, and the reasons why they may have missed it: they started
+// after it, jumped over it after OFFSET_OUT_OF_RANGE, resumed at the end after a rebalance, or are not authorized.
+import { errorName } from '../../../broker-core/kafka/model/kafka-errors.ts'
+import { type CommitSeries, findFirstSeriesPastMs, noCommittedOffset } from './commit-series.ts'
+import { listConsumers, type ObservedRecord } from './observed-record.ts'
+import type { FetchConnection } from './partition-traffic.ts'
+
+/** What the group's connections have requested. */
+export interface FetchPosition {
+  /** The connection that began after the record, when the group had no committed offset. */
+  readonly connectionStartedAfterRecord: FetchConnection | undefined
+  /** The offset that the group is fetching now, if that is after the record. */
+  readonly fetchOffsetPastRecord: number | null
+  /** Where the group's consumer was when it got OFFSET_OUT_OF_RANGE, if it then went on after the record. */
+  readonly outOfRangeOffset: number | null
+  /** True if a running consumer looked up its offset again after a rebalance, and the group still had none. */
+  readonly hasResumedWithoutOffset: boolean
+  /** True if the leader denies its Fetch requests. */
+  readonly isDenied: boolean
+}
+
+export function findFetchPosition(
+  record: ObservedRecord,
+  groupId: string,
+  commitSeries: readonly CommitSeries[],
+  { mayBeDelivered }: { readonly mayBeDelivered: boolean },
+): FetchPosition {
+  const { offset } = record
+  const consumers = listConsumers(record, groupId)
+  const latestConsumer = consumers.at(-1)
+  const openConnections = latestConsumer?.candidateConnections.filter(it => it.connection.closedMs === null) ?? []
+  const isAhead = openConnections.length > 0 && openConnections.every(it => it.fetchOffset > offset)
+  const firstCommitPastMs = findFirstSeriesPastMs(commitSeries, offset)
+  return {
+    connectionStartedAfterRecord: mayBeDelivered
+      ? undefined
+      : findConnectionStartedAfterRecord(record, groupId, firstCommitPastMs),
+    fetchOffsetPastRecord: isAhead ? Math.min(...openConnections.map(it => it.fetchOffset)) : null,
+    outOfRangeOffset: findOutOfRangeOffset(record, groupId),
+    hasResumedWithoutOffset: hasResumedWithoutOffset(record, groupId, firstCommitPastMs),
+    isDenied: openConnections.length > 0 && openConnections.every(isDenied),
+  }
+}
+
+function findOutOfRangeOffset(record: ObservedRecord, groupId: string): number | null {
+  const { offset, status } = record
+  // If the record was deleted, the deletion is why the group missed it, and the jump only followed.
+  if (status.deletedByMs !== null) return null
+  const connections = listConsumers(record, groupId).flatMap(it => it.candidateConnections)
+  // Each jump goes from the offset that was out of range to the one that the consumer requested next. A negative offset is unknown.
+  const jumps = connections.flatMap(it => it.outOfRange ?? [])
+  return jumps.find(({ from, to }) => from >= 0 && from <= offset && offset < to)?.from ?? null
+}
+
+/** Whether OffsetFetch returned no offset after a consumer had started before the record, and before the group committed past it. */
+function hasResumedWithoutOffset(record: ObservedRecord, groupId: string, firstCommitPastMs: number): boolean {
+  const { offset, traffic } = record
+  const startedBeforeRecord = listConsumers(record, groupId).find(({ candidateConnections }) =>
+    candidateConnections.every(it => it.firstOffset <= offset),
+  )
+  const startedMs = startedBeforeRecord?.candidateConnections[0]?.firstMs ?? Infinity
+  const emptyOffsetFetches = traffic.offsetFetches.filter(it => it.groupId === groupId && it.offset <= noCommittedOffset)
+  return emptyOffsetFetches.some(it => it.atMs > startedMs && it.atMs <= firstCommitPastMs)
+}
+
+const isDenied = ({ errorCode }: FetchConnection): boolean => errorName(errorCode) === 'TOPIC_AUTHORIZATION_FAILED'
+
+/**
+ * Finds the connection that began after the record because the group had no committed offset. That can happen more than once: until its
+ * first commit, and after its offsets have expired or been deleted.
+ */
+function findConnectionStartedAfterRecord(
+  record: ObservedRecord,
+  groupId: string,
+  firstCommitPastMs: number,
+): FetchConnection | undefined {
+  const { offset, evidence } = record
+  // Before `sinceMs`, the first fetch may have gone to a broker whose requests are missing.
+  const sinceMs = evidence.observed.sinceMs ?? Infinity
+  const consumers = listConsumers(record, groupId)
+  // Only the consumers after the last one that started before the record can have missed it.
+  const lastEarlierIndex = consumers.findLastIndex(it => it.candidateConnections.some(fetcher => fetcher.firstOffset <= offset))
+  const laterConsumers = consumers.slice(lastEarlierIndex + 1)
+  return laterConsumers.find(it => it.committedOffset === noCommittedOffset && it.atMs >= sinceMs && it.atMs <= firstCommitPastMs)
+    ?.candidateConnections[0]
+}

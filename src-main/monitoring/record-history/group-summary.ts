@@ -1,0 +1,87 @@
+// Writes the one or two sentences that say what a group did with the record, such as "billing received it once, and has committed it."
+import { formatList } from '../../shared/text/lists.ts'
+import { formatCount } from '../../shared/text/numbers.ts'
+import type { GroupOutcome } from '../../contract/views/record-history.ts'
+import { formatSeconds, formatTimes, joinSentences } from '../diagnosis/wording.ts'
+import { canJudgeByCommit, type GroupContext } from './group-context.ts'
+import type { GroupObservation } from './observe-group.ts'
+import { isInLog } from './record-outcome.ts'
+
+/** Returns the summary without its subject, which is the group's name. */
+export function summarize(outcome: GroupOutcome, context: GroupContext, etaMs: number | null): string {
+  const { record, state, observation } = context
+  const { pastEnd, stall } = state
+  const isUndelivered = observation.deliveries.atMost === 0
+  switch (outcome) {
+    case 'delivered':
+    case 'redelivered':
+      return summarizeDelivery(context)
+    case 'dead-lettered':
+      return 'sent it to a dead-letter topic.'
+    case 'committed':
+      if (observation.fetchCount > 0) return summarizeDelivery(context)
+      return observation.possibleReceivers.length === 0
+        ? 'has committed past it, but whether it was delivered is unknown.'
+        : `has committed past it. ${describeReceivers(observation)}`
+    case 'pending':
+      return observation.fetchCount > 0 ? summarizeDelivery(context) : summarizeWait(context, etaMs)
+    case 'stuck-on':
+      return `is stuck on this record${observation.fetchCount > 1 ? `, and has fetched it ${formatTimes(observation.fetchCount)}` : ''}.`
+    case 'stuck-before':
+      return `is stuck before it, at offset ${formatCount(stall?.offset)}.`
+    case 'started-after':
+      return `had no committed offset, and started after it, at offset ${formatCount(observation.connectionStartedAfterRecord?.firstOffset)}.`
+    case 'reset-past':
+      return `was moved past it by an offset reset${isUndelivered ? ', and never received it' : ''}.`
+    case 'deleted-unread':
+      return isUndelivered ? 'had not received it when it was deleted.' : 'had not committed it when it was deleted.'
+    case 'skipped':
+      return joinSentences(
+        context.isCommittedPast
+          ? 'is past it, but never received it.'
+          : `never received it, and is now fetching from offset ${formatCount(observation.fetchOffsetPastRecord)}.`,
+        observation.outOfRangeOffset !== null &&
+          `It was at offset ${formatCount(observation.outOfRangeOffset)}, which was out of range, and resumed after this record.`,
+      )
+    case 'filtered':
+      return record.status.outcome === 'marker'
+        ? 'skips transaction markers.'
+        : 'uses read_committed, which hides aborted records.'
+    case 'unknown':
+      return joinSentences(
+        isUndelivered ? 'never received it.' : 'may or may not have received it.',
+        pastEnd !== undefined &&
+          `Its committed offset is ${formatCount(pastEnd.committedOffset)}, but the partition ends at ${formatCount(pastEnd.endOffset)}.`,
+      )
+  }
+}
+
+const describeReceivers = ({ possibleReceivers }: GroupObservation): string =>
+  `${formatList(possibleReceivers)} fetched it, possibly for this group.`
+
+function summarizeDelivery(context: GroupContext): string {
+  const { observation, isCommittedPast } = context
+  const { fetchCount, deliveries } = observation
+  const verb = fetchCount === 1 && deliveries.atLeast === 1 ? 'received' : 'fetched'
+  const isExact = deliveries.atMost !== null && !observation.mayHaveMoreDeliveries
+  const count = `${verb} it ${isExact ? '' : 'at least '}${formatTimes(fetchCount)}`
+  if (!canJudgeByCommit(context)) return `${count}.`
+  // If the group restarted at the end of the partition, its offset is past the record although no consumer has committed the record.
+  if (observation.interruptions.some(it => it.cause === 'restart-at-end')) return `${count}.`
+  return isCommittedPast ? `${count}, and has committed it.` : `${count}, but has not committed it.`
+}
+
+function summarizeWait({ record, state, observation }: GroupContext, etaMs: number | null): string {
+  const { committedOffset = null, hasMembers } = state
+  const verb = observation.deliveries.atMost === 0 ? 'received' : 'committed'
+  return joinSentences(
+    `has not ${verb} it${isInLog(record.status.outcome) ? ' yet' : ''}.`,
+    committedOffset === null
+      ? 'It has no committed offset in this partition.'
+      : `It is at offset ${formatCount(committedOffset)}.`,
+    !hasMembers && 'It has no members.',
+    !hasMembers && committedOffset === null && 'If it restarts at the latest offset, it will skip the record.',
+    observation.possibleReceivers.length > 0 && describeReceivers(observation),
+    etaMs !== null && `At its current rate, it needs about ${formatSeconds(etaMs)}.`,
+  )
+}

@@ -1,0 +1,29 @@
+// Prepares a record's evidence for the questions about its groups: merges the brokers' traffic, and matches connections to consumers.
+import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
+import { type GroupConsumer, matchConsumers } from './match-consumers.ts'
+import { type FetchConnection, mergeTraffic, type PartitionTraffic } from './partition-traffic.ts'
+import type { RecordEvidence } from './record-evidence.ts'
+import type { RecordStatus } from './record-outcome.ts'
+
+/** The evidence about a record, with the traffic of its partition and the connections that belong to each group. */
+export interface ObservedRecord {
+  readonly evidence: RecordEvidence
+  readonly status: RecordStatus
+  readonly offset: number
+  readonly traffic: PartitionTraffic
+  /** The consumers whose connections are known, by group id. */
+  readonly consumers: ReadonlyMap<string, readonly GroupConsumer[]>
+  /** The connections that may belong to one of those consumers. */
+  readonly matchedConnections: ReadonlySet<FetchConnection>
+}
+
+export function observeRecord(evidence: RecordEvidence, status: RecordStatus): ObservedRecord {
+  const offset = evidence.position?.offset ?? 0
+  const traffic = mergeTraffic(evidence, status, offset)
+  const consumers = matchConsumers(traffic, evidence.asOfMs)
+  const matchedConnections = new Set(consumers.flatMap(it => it.candidateConnections))
+  return { evidence, status, offset, traffic, consumers: groupedBy(consumers, it => it.groupId), matchedConnections }
+}
+
+export const listConsumers = (record: ObservedRecord, groupId: string): readonly GroupConsumer[] =>
+  record.consumers.get(groupId) ?? []

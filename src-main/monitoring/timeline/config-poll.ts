@@ -1,0 +1,88 @@
+// Polls the configs of a remote cluster's topics and the cluster-wide broker defaults, and reports each change as a timeline event.
+import { plural } from '../../shared/text/numbers.ts'
+import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import { newEvent, type ReportedEvent, settingChange } from './reported-event.ts'
+import { describeConfigs, type ConfigResource, type DescribedConfigs } from '../../../broker-core/client/admin/configs.ts'
+import type { ClusterMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
+
+/** The number of topics whose configs are read per poll, which transfers about 4.5 kB/s. If there are more, they take turns. */
+export const topicsPerConfigPoll = 100
+
+/** Dynamically set configs, by name. Sensitive ones have a null value. */
+type Settings = ReadonlyMap<string, string | null>
+
+const dynamicSources: ReadonlySet<string> = new Set(['topic', 'broker', 'brokersDefault'])
+
+/** The key under which the settings of the cluster-wide broker defaults are remembered, next to those of the topics. */
+const brokerDefaultsKey = 'broker '
+/** In DescribeConfigs, an empty broker name stands for the cluster-wide defaults. */
+const brokerDefaults: ConfigResource = { type: 'broker', name: '' }
+
+/** Returns a function that polls topic and broker configs and reports what has changed. */
+export function createConfigPoll(
+  client: KafkaClient,
+): (cluster: ClusterMetadata, atMs: number, signal: AbortSignal) => Promise<ReportedEvent[]> {
+  const lastSettings = new Map<string, { readonly settings: Settings; readonly atMs: number }>()
+  const takeNextTopics = createTopicRotation()
+
+  return async (cluster, atMs, signal) => {
+    const topics = [...cluster.topics.values()].map(({ name, topicId }) => ({ key: `${topicId} ${name}`, name }))
+    const existingKeys = new Set([brokerDefaultsKey, ...topics.map(it => it.key)])
+    for (const key of lastSettings.keys()) if (!existingKeys.has(key)) lastSettings.delete(key)
+    const topicsToRequest = takeNextTopics(topics)
+    const resources: ConfigResource[] = [brokerDefaults, ...topicsToRequest.map(({ name }) => ({ type: 'topic' as const, name }))]
+    const described = await describeConfigs(client, resources, { signal, timeoutMs: 5_000, synonyms: false })
+    // Brokers list denied resources last, so results are matched by name.
+    const keyByTopic = new Map(topicsToRequest.map(({ name, key }) => [name, key]))
+    return described.flatMap(result => {
+      const { resource, error } = result
+      if (error !== 'NONE') return []
+      const key = resource.type === 'broker' ? brokerDefaultsKey : (keyByTopic.get(resource.name) ?? '')
+      const before = lastSettings.get(key)
+      const after = toSettings(result)
+      lastSettings.set(key, { settings: after, atMs })
+      return before === undefined ? [] : reportChanges(resource, before.settings, after, { sinceMs: before.atMs, atMs })
+    })
+  }
+}
+
+interface KeyedTopic {
+  /** Includes the topic id, because a recreated topic is a different topic. */
+  readonly key: string
+  readonly name: string
+}
+
+/** Returns a function that picks the next `topicsPerConfigPoll` topics, and starts over once all have been picked. */
+function createTopicRotation(): (topics: readonly KeyedTopic[]) => KeyedTopic[] {
+  // An index would skip some topics, because their order in the metadata changes.
+  const pickedKeys = new Set<string>()
+  return topics => {
+    const startsOver = topics.length <= topicsPerConfigPoll || topics.every(it => pickedKeys.has(it.key))
+    if (startsOver) pickedKeys.clear()
+    const nextTopics = topics.filter(it => !pickedKeys.has(it.key)).slice(0, topicsPerConfigPoll)
+    for (const { key } of nextTopics) pickedKeys.add(key)
+    return nextTopics
+  }
+}
+
+const toSettings = ({ configs }: DescribedConfigs): Settings =>
+  new Map(configs.filter(it => dynamicSources.has(it.source)).map(it => [it.name, it.isSensitive ? null : it.value]))
+
+interface Times {
+  readonly sinceMs: number
+  readonly atMs: number
+}
+
+function reportChanges({ type, name }: ConfigResource, before: Settings, after: Settings, times: Times): ReportedEvent[] {
+  const subject = type === 'topic' ? `Topic ${name}` : 'Broker (default)'
+  const names = new Set([...before.keys(), ...after.keys()])
+  return [...names]
+    .filter(it => before.get(it) !== after.get(it) || before.has(it) !== after.has(it))
+    .map(config => {
+      // `settingChange` takes null for a removed config. A sensitive config has no visible value, and is passed as ''.
+      const value = after.has(config) ? (after.get(config) ?? '') : null
+      const text = `${subject}: ${settingChange(config, before.get(config) ?? undefined, value)}`
+      const event = newEvent('configuration', text, { ...times, topic: type === 'topic' ? name : null })
+      return { event, similar: { key: `config ${subject}`, text: count => `${subject}: ${plural(count, 'setting')} changed` } }
+    })
+}

@@ -1,0 +1,72 @@
+// Converts the changes that the sampler detects between two polls of a remote cluster's metadata into timeline events.
+// Two of them have a duration: an unreachable cluster and a missing broker. Each begins a named `span`, which the opposite change ends.
+import { plural } from '../../shared/text/numbers.ts'
+import type { ClusterEvent, ClusterEventKind } from '../../contract/views/cluster.ts'
+import type { TimelineKind } from '../../contract/views/timeline.ts'
+import { newEvent, type NewEvent, type TimelineReport } from './reported-event.ts'
+
+const kindAndLevelByChange: Readonly<Record<ClusterEventKind, readonly [TimelineKind, NewEvent['level']]>> = {
+  'leader-elected': ['election', 'info'],
+  'leader-lost': ['election', 'error'],
+  'isr-shrunk': ['in-sync', 'warning'],
+  'isr-grown': ['in-sync', 'info'],
+  'replicas-changed': ['replicas', 'info'],
+  'broker-gone': ['broker', 'warning'],
+  'broker-came': ['broker', 'info'],
+  'controller-changed': ['cluster', 'info'],
+  'topic-created': ['topic', 'info'],
+  'topic-deleted': ['topic', 'info'],
+  'partitions-added': ['topic', 'info'],
+  unreachable: ['cluster', 'error'],
+  reachable: ['cluster', 'info'],
+}
+
+const unreachableSpan = 'unreachable'
+const goneSpan = ({ brokerId }: ClusterEvent): string => `gone ${brokerId}`
+
+export function fromClusterChange(change: ClusterEvent): TimelineReport[] {
+  const { atMs, sinceMs, reason, topic, partition, brokerId, count } = change
+  if (change.kind === 'reachable') return [{ endedSpan: unreachableSpan, atMs }]
+  const [kind, level] = kindAndLevelByChange[change.kind]
+  // Use the past tense, because the event stays on the timeline after it has ended.
+  const text = capitalize(change.text).replace('cannot be reached', 'could not be reached')
+  const event = newEvent(kind, text, { atMs, sinceMs, level, reason, topic, partition, brokerId, count })
+  const similar = { key: `${change.kind} ${brokerId} ${reason}`, text: (changes: number) => describeMany(change, changes) }
+  const report = { event, similar }
+  if (change.kind === 'unreachable') return [{ ...report, span: unreachableSpan }]
+  if (change.kind === 'broker-gone') return [{ ...report, span: goneSpan(change) }]
+  if (change.kind !== 'broker-came') return [report]
+  // A broker that was gone continues that event's sentence. A broker that is new gets an event of its own.
+  return [{ endedSpan: goneSpan(change), atMs, ending: ' and came back', fallbackReport: report }]
+}
+
+/** A sentence begins with a capital letter, unless it begins with the name of a partition. */
+const capitalize = (text: string): string =>
+  /^(broker|topic|the) /.test(text) ? `${text.charAt(0).toUpperCase()}${text.slice(1)}` : text
+
+/** The text of an event that combines `count` changes like this one. */
+function describeMany({ kind, brokerId }: ClusterEvent, count: number): string {
+  const partitions = plural(count, 'partition')
+  switch (kind) {
+    case 'leader-elected':
+      return `Broker ${brokerId} leads ${plural(count, 'more partition')}`
+    case 'leader-lost':
+      return `${partitions} without a leader`
+    case 'isr-shrunk':
+      return `Broker ${brokerId} fell out of sync for ${partitions}`
+    case 'isr-grown':
+      return `Broker ${brokerId} is in sync again for ${partitions}`
+    case 'replicas-changed':
+      return `${partitions} reassigned`
+    case 'topic-created':
+      return `${plural(count, 'topic')} created`
+    case 'topic-deleted':
+      return `${plural(count, 'topic')} deleted`
+    case 'partitions-added':
+      return `${plural(count, 'topic')} with more partitions`
+    case 'controller-changed':
+      return `The controller moved ${count} times`
+    default:
+      return `${count} broker changes`
+  }
+}
