@@ -28,9 +28,9 @@ interface KeyState {
   /** Its values in the first topic, oldest first. Null is a tombstone. */
   readonly values: (string | null)[]
   /** Its latest record in the second topic. */
-  target?: { readonly partition: number; readonly value: string | null }
+  latestInSecond?: { readonly partition: number; readonly value: string | null }
   /** The key is in several partitions of one topic, so none of its records is the latest. */
-  isSpread: boolean
+  spansPartitions: boolean
 }
 
 const offsetsMax = 100_000
@@ -42,41 +42,56 @@ const offsetsMax = 100_000
 export async function checkLatestValues(topics: LinkedTopics, options: LatestValuesOptions): Promise<ComparisonHint[]> {
   const { first, second } = topics
   const allRanges = first.resolved.ranges
-  const ranges = countOffsets(allRanges) <= offsetsMax ? allRanges : takeOffsets(allRanges, 'newest', offsetsMax)
+  const isFirstTooLarge = countOffsets(allRanges) > offsetsMax
+  const ranges = isFirstTooLarge ? takeOffsets(allRanges, 'newest', offsetsMax) : allRanges
   const hashPart = createPartHasher(topics)
-  const keys = new Map<string | null, KeyState>()
-  const isFirstIntact = await rereadRecords(first, ranges, (partition, record) => {
-    const key = hashPart('first', 'key', record)
-    if (key === null) return
-    const state = keys.get(key) ?? { partition, offset: 0, values: [], isSpread: false }
-    keys.set(key, state)
-    if (state.partition !== partition) state.isSpread = true
-    state.offset = record.offset
-    state.values.push(hashPart('first', 'value', record))
-  })
+  const keys: KeysByHash = new Map()
+
+  const isFirstIntact = await rereadRecords(first, ranges, collectFirstValues(keys, hashPart))
   if (!isFirstIntact || keys.size === 0) return []
-  const isSecondIntact = await rereadRecords(second, second.resolved.ranges, (partition, record) => {
-    const state = keys.get(hashPart('second', 'key', record))
-    if (state === undefined) return
-    if (state.target !== undefined && state.target.partition !== partition) state.isSpread = true
-    state.target = { partition, value: hashPart('second', 'value', record) }
-  })
+  const isSecondIntact = await rereadRecords(second, second.resolved.ranges, collectSecondValues(keys, hashPart))
+
   const states = [...keys.values()]
-  const checkedStates = states.filter(({ isSpread, partition, offset }) => !isSpread && options.isSelected(partition, offset))
-  const hasCommonKey = states.some(({ target }) => target !== undefined)
+  const checkedStates = states.filter(
+    ({ spansPartitions, partition, offset }) => !spansPartitions && options.isSelected(partition, offset),
+  )
+  const hasCommonKey = states.some(({ latestInSecond }) => latestInSecond !== undefined)
   if (!isSecondIntact || checkedStates.length === 0 || !hasCommonKey) return []
-  const scope = ranges === allRanges ? '' : ` from the newest ${plural(countOffsets(ranges), 'offset')}`
+  const scopeText = isFirstTooLarge ? ` from the newest ${plural(countOffsets(ranges), 'offset')}` : ''
   const isTruncated = second.resolved.ranges.some(({ fromOffset }) => fromOffset > 0)
-  return [describeKeys(checkedStates, { scope, isTruncated, isSettled: options.isSettled })]
+  return [describeKeys(checkedStates, { scopeText, isTruncated, isSettled: options.isSettled })]
+}
+
+type KeysByHash = Map<string | null, KeyState>
+/** Returns null for a null key or value. */
+type HashPart = (side: keyof LinkedTopics, part: PayloadPart, record: LogRecord) => string | null
+
+/** Returns a record handler that adds each key of the first topic to `keys`, with all its values. */
+const collectFirstValues = (keys: KeysByHash, hashPart: HashPart) => (partition: number, record: LogRecord) => {
+  const key = hashPart('first', 'key', record)
+  if (key === null) return
+  const state = keys.get(key) ?? { partition, offset: 0, values: [], spansPartitions: false }
+  keys.set(key, state)
+  if (state.partition !== partition) state.spansPartitions = true
+  state.offset = record.offset
+  state.values.push(hashPart('first', 'value', record))
+}
+
+/** Returns a record handler that notes the latest value in the second topic for each of the `keys`. */
+const collectSecondValues = (keys: KeysByHash, hashPart: HashPart) => (partition: number, record: LogRecord) => {
+  const state = keys.get(hashPart('second', 'key', record))
+  if (state === undefined) return
+  if (state.latestInSecond !== undefined && state.latestInSecond.partition !== partition) state.spansPartitions = true
+  state.latestInSecond = { partition, value: hashPart('second', 'value', record) }
 }
 
 /**
  * Returns a function that hashes a key or value. One with a schema id is decoded first, because the id may differ between the topics.
  * It is not decoded if the comparison matches records by these very bytes (`linksBy`).
  */
-function createPartHasher(topics: LinkedTopics) {
+function createPartHasher(topics: LinkedTopics): HashPart {
   const hash = new LinkHash()
-  return (side: keyof LinkedTopics, part: PayloadPart, record: LogRecord): string | null => {
+  return (side, part, record) => {
     const { decoding, linksBy } = topics[side]
     const bytes = record[part]
     if (bytes === null) return null
@@ -88,20 +103,22 @@ function createPartHasher(topics: LinkedTopics) {
   }
 }
 
-function judgeKey({ values, target }: KeyState): 'current' | 'absent' | 'stale' | 'different' {
+function judgeKey({ values, latestInSecond }: KeyState): 'current' | 'absent' | 'stale' | 'different' {
   // An absent key matches a tombstone, because compaction eventually removes tombstones too.
-  if ((target?.value ?? null) === values.at(-1)) return 'current'
-  if (target === undefined) return 'absent'
-  return values.includes(target.value) ? 'stale' : 'different'
+  if ((latestInSecond?.value ?? null) === values.at(-1)) return 'current'
+  if (latestInSecond === undefined) return 'absent'
+  return values.includes(latestInSecond.value) ? 'stale' : 'different'
 }
 
 interface HintContext {
-  readonly scope: string
+  /** Says which part of the first topic was checked. Empty if all of it was. */
+  readonly scopeText: string
+  /** Whether the oldest records of the second topic have been deleted. */
   readonly isTruncated: boolean
   readonly isSettled: boolean
 }
 
-function describeKeys(states: readonly KeyState[], { scope, isTruncated, isSettled }: HintContext): ComparisonHint {
+function describeKeys(states: readonly KeyState[], { scopeText, isTruncated, isSettled }: HintContext): ComparisonHint {
   const byOutcome = groupedBy(states, judgeKey)
   const current = byOutcome.get('current') ?? []
   const absent = byOutcome.get('absent') ?? []
@@ -119,7 +136,7 @@ function describeKeys(states: readonly KeyState[], { scope, isTruncated, isSettl
     describe(different, 'with a different or undecodable value'),
   ].flat()
   const sentences = [
-    `The second topic is compacted, so the latest values of ${plural(states.length, 'key')}${scope} were checked: ${clauses.join(', ')}.`,
+    `The second topic is compacted, so the latest values of ${plural(states.length, 'key')}${scopeText} were checked: ${clauses.join(', ')}.`,
     absent.length > 0 && isTruncated && 'Retention may have deleted the absent keys.',
     current.length < states.length && !isSettled && 'Their latest records may still be in flight.',
   ]

@@ -4,15 +4,18 @@
 // Example: the keys a, b, c in the first topic and a, a, c in the second → a is duplicated, and b is missing.
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { ComparedRecord, Comparison } from '../../contract/views/comparison.ts'
+import type { LogRecord } from '../../formats/log-record.ts'
 import { readIntactRecord } from '../reading/one-record.ts'
 import { createFieldReader } from '../search/record-field.ts'
 import { RecordFields } from '../search/record-fields.ts'
 import { countOffsets } from '../search/record-selection.ts'
 import { findHints, suggestLink } from './comparison-hints.ts'
 import { concludeComparison } from './conclude-comparison.ts'
-import { judgeLinks, ComparisonTally, type LinkEvidence } from './judge-links.ts'
+import { judgeLinks, type LinkEvidence } from './judge-links.ts'
+import { ComparisonTally } from './comparison-tally.ts'
 import { LinkHash, toLinkText } from './link-hash.ts'
-import { LinkTable, PositionEncoder } from './link-table.ts'
+import { LinkTable } from './link-table.ts'
+import { PositionEncoder } from './position-encoder.ts'
 import { findDeletedUntilMs, type LinkedTopic, type LinkReading, readLinks } from './linked-topic.ts'
 import { type ResolvedTopics, resolveTopics, tooManyRecords } from './resolve-topics.ts'
 import { type ReadLinks, readSelectedRecords, type SelectedRecords } from './selected-records.ts'
@@ -37,8 +40,8 @@ interface Side {
   /** Records up to this time may have been deleted from the topic. -Infinity if none were. */
   readonly deletedUntilMs: number
   /**
-   * By partition: the last position with a timestamp up to the other topic's `deletedUntilMs`. The counterparts of all records up to that
-   * position may have been deleted, whatever their own timestamps are.
+   * By partition: the last record that is so old that retention may have removed its counterpart from the other topic. The same is assumed
+   * for all records before it, because timestamps need not ascend.
    */
   readonly lastUnverifiablePositions: number[]
 }
@@ -47,12 +50,15 @@ interface ComparisonRun {
   readonly topics: ResolvedTopics
   readonly first: Side
   readonly second: Side
-  /** Holds the link of the record that is being read. */
+  /** The hash of the current record's link. One object is reused for all records. */
   readonly hash: LinkHash
+  /** Reads a topic. For each record, it sets `hash` and then calls the given function. */
   readonly read: ReadLinks
   /** Undefined if the whole first topic is compared. */
   readonly selected: SelectedRecords | undefined
   readonly table: LinkTable
+  /** Counts the differences. */
+  readonly tally: ComparisonTally
 }
 
 const defaultRecordsMax = 20_000_000
@@ -67,41 +73,28 @@ const judgedEntriesPerMs = 200
  */
 export async function compareTopics(context: CompareContext): Promise<Comparison> {
   const { request, recordsMax = defaultRecordsMax } = context
-  const topics = await resolveTopics(context, recordsMax)
-  const [first, second] = await Promise.all([openSide(topics.first), openSide(topics.second)])
-  const hash = new LinkHash()
-  const read = createReader(context, topics, hash)
-  const selected = topics.selected && (await readSelectedRecords(topics.selected, topics.first, read, hash))
-  const offsetCount = countOffsets(topics.first.resolved.ranges)
-  const table = new LinkTable(Math.min(offsetCount, recordsMax), selected?.summary.records ?? offsetCount)
-  const run = { topics, first, second, hash, read, selected, table }
-  const tally = new ComparisonTally(request.listMax)
-
-  const firstReading = await indexFirstTopic(run, recordsMax)
-  // A record is only known to be extra if every record of the first topic is in the table.
-  const countsExtra = selected === undefined && hasEveryRecord(firstReading)
-  const { reading: secondReading, hasAnyMatch } = await matchSecondTopic(run, countsExtra ? tally : undefined)
-
-  context.busy?.(table.count / judgedEntriesPerMs)
-  const doubts = findDoubts(run, firstReading, secondReading)
   const { isSettled } = request
-  const paired = judgeLinks({ table, first: first.positions, second: second.positions, ...doubts, isSettled }, tally)
+  const run = await prepareRun(context, recordsMax)
+  const { topics, first, second, selected, table, tally } = run
 
-  const comparedReading = selected ?? firstReading
-  const { records, oldestInFlightMs } = await readListedRecords(tally.listed, topics)
-  const figures = {
-    first: comparedReading.summary,
-    second: secondReading.summary,
-    counts: { ...tally.counts, extra: countsExtra ? tally.counts.extra : null },
-    paired,
-    records,
-  }
-  const result = concludeComparison(figures, {
-    delays: table.takeDelays(),
-    hints: comparedReading.hints,
-    comparesContent: request.comparesContent,
-    ranges: { first: topics.first.resolved.ranges, second: topics.second.resolved.ranges },
-    inFlightAgeMs: Date.now() - oldestInFlightMs,
+  // Step 1: put the links of the first topic into the table.
+  const firstReading = await indexFirstTopic(run, recordsMax)
+
+  // Step 2: look up the links of the second topic. One that is not found is only "extra" if the table has the whole first topic.
+  const countsExtra = selected === undefined && hasEveryRecord(firstReading)
+  const { reading: secondReading, hasAnyMatch } = await matchSecondTopic(run, { countsExtra })
+
+  // Step 3: judge each link.
+  context.busy?.(table.count / judgedEntriesPerMs)
+  const uncertainty = createUncertaintyTests(run, firstReading, secondReading)
+  const pairedCount = judgeLinks({ table, first: first.positions, second: second.positions, ...uncertainty, isSettled }, tally)
+
+  // Step 4: build the result, and add hints if it is surprising.
+  const result = await buildResult(run, request, {
+    firstReading: selected ?? firstReading,
+    secondReading,
+    pairedCount,
+    countsExtra,
   })
   const hints = await findHints(topics, result, {
     hasAnyMatch,
@@ -110,6 +103,18 @@ export async function compareTopics(context: CompareContext): Promise<Comparison
     isSettled,
   })
   return hints.length === 0 ? result : { ...result, hints }
+}
+
+/** Looks up the offsets of both topics, finds the records that the user has selected, and allocates the table. */
+async function prepareRun(context: CompareContext, recordsMax: number): Promise<ComparisonRun> {
+  const topics = await resolveTopics(context, recordsMax)
+  const [first, second] = await Promise.all([openSide(topics.first), openSide(topics.second)])
+  const hash = new LinkHash()
+  const read = createReader(context, topics, hash)
+  const selected = topics.selected && (await readSelectedRecords(topics.selected, topics.first, read, hash))
+  const offsetCount = countOffsets(topics.first.resolved.ranges)
+  const table = new LinkTable(Math.min(offsetCount, recordsMax), selected?.summary.records ?? offsetCount)
+  return { topics, first, second, hash, read, selected, table, tally: new ComparisonTally(context.request.listMax) }
 }
 
 async function openSide(topic: LinkedTopic): Promise<Side> {
@@ -137,10 +142,10 @@ function indexFirstTopic(run: ComparisonRun, recordsMax: number): Promise<LinkRe
   })
 }
 
-/** Assigns the records of the second topic to those in the table, and counts the others in `extras`. */
+/** Assigns the records of the second topic to those in the table, and counts the others if `countsExtra` is set. */
 async function matchSecondTopic(
-  { topics, first, second, hash, read, table }: ComparisonRun,
-  extras: ComparisonTally | undefined,
+  { topics, first, second, hash, read, table, tally }: ComparisonRun,
+  { countsExtra }: { readonly countsExtra: boolean },
 ): Promise<{ readonly reading: LinkReading; readonly hasAnyMatch: boolean }> {
   let hasAnyMatch = false
   const reading = await read(topics.second, (partition, { offset, timestampMs }, lacksSchema) => {
@@ -148,14 +153,15 @@ async function matchSecondTopic(
     if (timestampMs <= first.deletedUntilMs) second.lastUnverifiablePositions[partition] = position
     const hasSource = table.assign(hash, position, timestampMs)
     hasAnyMatch ||= hasSource
+    // A record is not extra if its link could not be decoded, or if its source may have been deleted.
     const isExtra = !hasSource && !lacksSchema && timestampMs > first.deletedUntilMs
-    if (isExtra) extras?.add('extra', second.positions, position)
+    if (isExtra && countsExtra) tally.add('extra', second.positions, position)
   })
   return { reading, hasAnyMatch }
 }
 
 /** Decides for which records an absent counterpart proves nothing. Sources are in the first topic, and targets in the second. */
-function findDoubts(
+function createUncertaintyTests(
   { first, second, table }: ComparisonRun,
   firstReading: LinkReading,
   secondReading: LinkReading,
@@ -196,23 +202,63 @@ function createReader({ onProgress }: CompareContext, topics: ResolvedTopics, ha
   }
 }
 
-/** The table has only hashes, so the listed records are fetched again. */
-async function readListedRecords(listed: ComparisonTally['listed'], topics: ResolvedTopics) {
+interface Judgement {
+  /** Covers only the selected records. */
+  readonly firstReading: LinkReading
+  readonly secondReading: LinkReading
+  /** The number of records whose counterpart is certain. */
+  readonly pairedCount: number
+  readonly countsExtra: boolean
+}
+
+async function buildResult(
+  { topics, table, tally }: ComparisonRun,
+  { comparesContent }: CompareContext['request'],
+  { firstReading, secondReading, pairedCount, countsExtra }: Judgement,
+): Promise<Comparison> {
+  const { records, oldestInFlightMs } = await readExampleRecords(tally.listed, topics)
+  const totals = {
+    first: firstReading.summary,
+    second: secondReading.summary,
+    counts: { ...tally.counts, extra: countsExtra ? tally.counts.extra : null },
+    paired: pairedCount,
+    records,
+  }
+  return concludeComparison(totals, {
+    delays: table.takeDelays(),
+    hints: firstReading.hints,
+    comparesContent,
+    ranges: { first: topics.first.resolved.ranges, second: topics.second.resolved.ranges },
+    inFlightAgeMs: Date.now() - oldestInFlightMs,
+  })
+}
+
+/**
+ * The result lists some examples of each difference with their links. The table has only hashes, so these records are fetched again.
+ * Also returns the oldest timestamp among the examples that are in flight.
+ */
+async function readExampleRecords(examples: ComparisonTally['listed'], topics: ResolvedTopics) {
   const records: ComparedRecord[] = []
   let oldestInFlightMs = Infinity
-  for (const item of listed.toSorted((a, b) => a.partition - b.partition || a.offset - b.offset)) {
-    const { client, decoding, field, selection, signal } = item.kind === 'extra' ? topics.second : topics.first
-    const { partition, offset } = item
-    const link = await readIntactRecord(client, { topic: selection.topic, partition, offset }, signal)
-      .then(async ({ record }) => {
-        if (item.kind === 'inFlight' && record.timestampMs > 0) oldestInFlightMs = Math.min(oldestInFlightMs, record.timestampMs)
-        await decoding.prepare([record])
-        if (field === 'key') return record.key && decoding.preview('key', record.key, record).text
-        return toLinkText(createFieldReader(field, new RecordFields(decoding))(partition, record))
+  for (const example of examples.toSorted((a, b) => a.partition - b.partition || a.offset - b.offset)) {
+    const { kind, partition, offset } = example
+    const topic = kind === 'extra' ? topics.second : topics.first
+    const link = await readIntactRecord(topic.client, { topic: topic.selection.topic, partition, offset }, topic.signal)
+      .then(({ record }) => {
+        if (kind === 'inFlight' && record.timestampMs > 0) oldestInFlightMs = Math.min(oldestInFlightMs, record.timestampMs)
+        return decodeLink(topic, partition, record)
       })
+      // A record that can no longer be read is listed without its link.
       .catch(() => null)
-    signal.throwIfAborted()
-    records.push({ ...item, link })
+    topic.signal.throwIfAborted()
+    records.push({ ...example, link })
   }
   return { records, oldestInFlightMs }
+}
+
+async function decodeLink({ decoding, field }: LinkedTopic, partition: number, record: LogRecord): Promise<string | null> {
+  await decoding.prepare([record])
+  if (field === 'key') return record.key && decoding.preview('key', record.key, record).text
+  const readField = createFieldReader(field, new RecordFields(decoding))
+  return toLinkText(readField(partition, record))
 }

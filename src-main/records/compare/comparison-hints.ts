@@ -17,12 +17,13 @@ interface HintEvidence extends LatestValuesOptions {
 
 const sides = ['first', 'second'] as const
 
-/** Explains a finished comparison. It reads records only if nothing links, or if compaction has left some unverified. */
+/** Explains a finished comparison. Records are read again only if none matched, or if compaction has left some unverified. */
 export async function findHints(topics: LinkedTopics, result: Comparison, evidence: HintEvidence): Promise<ComparisonHint[]> {
   const isUnlinked = !evidence.hasAnyMatch && result.first.records > 0 && result.second.records > 0
   const hints = isUnlinked ? await suggestLink(topics) : listMissingRegistries(result)
   if (!evidence.isSecondCompacted || result.counts.unverified === 0) return hints
-  return [...hints, ...(await catchFailure(topics, 'The latest values of the keys', () => checkLatestValues(topics, evidence)))]
+  const compactionHints = await catchFailure(topics, 'The latest values of the keys', () => checkLatestValues(topics, evidence))
+  return [...hints, ...compactionHints]
 }
 
 function listMissingRegistries(result: Comparison): ComparisonHint[] {
@@ -31,25 +32,28 @@ function listMissingRegistries(result: Comparison): ComparisonHint[] {
     .map(side => ({ kind: 'registry', side, message: `Some schemas of the ${side} topic are missing.` }))
 }
 
-/** Tries other links on a sample of both topics, and names the registry that is missing. */
+/** Tries other links on a sample of both topics, and reports schemas that are missing. */
 export function suggestLink(topics: LinkedTopics): Promise<ComparisonHint[]> {
   return catchFailure(topics, 'Other links', async () => {
     const first = readSampleLinks(await sampleRecords(topics.first), topics.first.decoding)
     const second = readSampleLinks(await sampleRecords(topics.second), topics.second.decoding)
-    const registryHints = sides.flatMap((side): ComparisonHint[] => {
-      const { records, undecoded } = side === 'first' ? first : second
-      const message = `In the ${side} topic, ${formatCount(undecoded)} of ${plural(records, 'sampled record')} could not be decoded, because a schema is missing or does not fit.`
-      return undecoded === 0 ? [] : [{ kind: 'registry', side, message }]
-    })
+    const registryHints = [...describeUndecoded('first', first), ...describeUndecoded('second', second)]
     const linkHint = describeBestLink(topics, first, second)
+    const hasFoundLink = linkHint.kind === 'link'
     // If schemas are missing, the fields could not be read, so it means nothing that no link was found.
-    const foundNoLink = linkHint.kind === 'note'
-    return foundNoLink && registryHints.length > 0 ? registryHints : [linkHint, ...registryHints]
+    if (!hasFoundLink && registryHints.length > 0) return registryHints
+    return [linkHint, ...registryHints]
   })
 }
 
+function describeUndecoded(side: keyof LinkedTopics, { records, undecoded }: SampleLinks): ComparisonHint[] {
+  const message = `In the ${side} topic, ${formatCount(undecoded)} of ${plural(records, 'sampled record')} could not be decoded, because a schema is missing or does not fit.`
+  return undecoded === 0 ? [] : [{ kind: 'registry', side, message }]
+}
+
 function describeBestLink(topics: LinkedTopics, first: SampleLinks, second: SampleLinks): ComparisonHint {
-  const isReencoded = topics.first.linksBy !== 'field' && areKeysReencoded(first, second)
+  const comparesRawBytes = topics.first.linksBy !== 'field'
+  const isReencoded = comparesRawBytes && areKeysReencoded(first, second)
   const cause = isReencoded ? ': the keys are equal when decoded, but their bytes differ, as with new schema ids' : ''
   const sample = `In a sample of ${formatCount(first.records)} and ${plural(second.records, 'record')}`
   const intro = `No records are linked${cause}. ${sample}`

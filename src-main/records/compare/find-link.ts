@@ -1,6 +1,6 @@
 // Guesses how the records of two topics can be matched, from a sample of each. A "link" is a field whose value identifies a record in
 // both topics. Every key, value, header and JSON field of the first sample is tried against every one of the second.
-// Example: the values of `value.id` in the first topic appear as `value.orderId` in the second → { link: 'value.id', toLink: 'value.orderId' }.
+// Example: `value.id` in the first topic equals `value.orderId` in the second → { link: 'value.id', toLink: 'value.orderId' }.
 import { formatField } from '../../shared/fields/record-field.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import { hasPlausibleId } from '../../formats/decoders/schemas/find-decoders.ts'
@@ -25,7 +25,9 @@ export interface SampleLinks {
 }
 
 export interface FoundLink {
+  /** The field in the first topic. */
   readonly link: string
+  /** The field in the second topic. */
   readonly toLink: string
   /** The sampled records of the first topic that have exactly one counterpart in the other sample. */
   readonly matched: number
@@ -82,7 +84,7 @@ export function findLink(first: SampleLinks, second: SampleLinks): FoundLink | u
   return best !== undefined && isConvincing(best.matched, first, second) ? best : undefined
 }
 
-/** Whether the keys link only when decoded. */
+/** Whether the keys are equal when decoded, although their bytes differ. That happens if the topics use different schema ids. */
 export function areKeysReencoded(first: SampleLinks, second: SampleLinks): boolean {
   const matched = countShared(first.byField.get('key')!, second.byField.get('key')!)
   return isConvincing(matched, first, second) && countShared(first.keyBytes, second.keyBytes) === 0
@@ -108,9 +110,9 @@ function listFields(records: readonly LogRecord[], decoding: Decoding): string[]
   }
   function addMembers(root: PayloadPart, steps: readonly string[], value: unknown): void {
     if (fields.size === fieldsMax || Array.isArray(value) || value === null) return
-    if (typeof value !== 'object') add(formatField({ root, steps }))
-    else if (steps.length < depthMax)
-      for (const [name, member] of Object.entries(value)) addMembers(root, [...steps, name], member)
+    if (typeof value !== 'object') return add(formatField({ root, steps }))
+    if (steps.length >= depthMax) return
+    for (const [name, member] of Object.entries(value)) addMembers(root, [...steps, name], member)
   }
   for (const record of records) {
     for (const { name } of record.headers) add(formatField({ root: 'header', name }))

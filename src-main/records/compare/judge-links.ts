@@ -1,8 +1,13 @@
 // Classifies the records of two compared topics as missing, duplicated, out of order, in flight or unverified.
 // Sources are the records of the first topic, and targets those of the second. They are matched by a link, such as their key.
 // Example: sources a, b, c, d and targets a, c → b is missing, because the later c has arrived, while d may still be in flight.
-import type { ComparedRecord, ComparisonKind } from '../../contract/views/comparison.ts'
-import { entryFlags, type LinkTable, noEntry, noPosition, type PositionEncoder } from './link-table.ts'
+// There are three passes over the table:
+// 1. `markPairs` finds the sources whose target is known.
+// 2. `judgeOrder` checks the order of those, and notes how far each partition has arrived in the second topic.
+// 3. `judgeUnpaired` uses that progress to judge the links with too few or too many targets.
+import { entryFlags, type LinkTable, noEntry } from './link-table.ts'
+import { noPosition, type PositionEncoder } from './position-encoder.ts'
+import type { ComparisonTally } from './comparison-tally.ts'
 
 export interface LinkEvidence {
   /** One entry per source. The entries of a link form a chain, and its nth target is stored in the nth entry. */
@@ -18,26 +23,7 @@ export interface LinkEvidence {
   readonly isSettled: boolean
 }
 
-/** Counts records by their kind, and keeps the first few. */
-export class ComparisonTally {
-  readonly counts = { missing: 0, duplicated: 0, outOfOrder: 0, extra: 0, inFlight: 0, unverified: 0 }
-  readonly listed: Omit<ComparedRecord, 'link'>[] = []
-  readonly #listMax: number
-  readonly #listedCounts = { ...this.counts }
-
-  constructor(listMax: number) {
-    this.#listMax = listMax
-  }
-
-  add(kind: ComparisonKind, topic: PositionEncoder, position: number, link?: LinkState, count = 1): void {
-    this.counts[kind] += count
-    if (this.#listedCounts[kind] >= this.#listMax) return
-    this.#listedCounts[kind] += 1
-    const occurrences = link === undefined ? null : { first: link.sourceCount, second: link.targetCount }
-    this.listed.push({ kind, ...topic.locate(position), occurrences })
-  }
-}
-
+/** A summary of all records that have one link. */
 interface LinkState {
   /** The first entry of the link's chain. */
   readonly head: number
@@ -48,7 +34,9 @@ interface LinkState {
   lastSelectedSource: number
   /** The link is in several partitions of one topic, so its records have no order. */
   spansPartitions: boolean
+  /** The first topic may have had further records with this link, which were deleted or unreadable. */
   mayLackSource: boolean
+  /** The second topic may have had further records with this link. */
   mayLackTarget: boolean
 }
 
@@ -68,15 +56,18 @@ function markPairs(evidence: LinkEvidence): number {
     if (!table.has(head, entryFlags.head)) continue
     const link = inspectLink(evidence, head)
     if (!doTargetsProveArrival(link)) continue
-    const isPaired = isOneToOne(link)
-    const flags = entryFlags.provesArrival | (isPaired ? entryFlags.paired : 0)
-    for (let entry = head; entry !== noEntry; entry = table.next[entry]!) table.flags[entry]! |= flags
-    if (isPaired) pairedCount += link.selectedCount
+    table.flagChain(head, entryFlags.provesArrival)
+    if (!isOneToOne(link)) continue
+    table.flagChain(head, entryFlags.paired)
+    pairedCount += link.selectedCount
   }
   return pairedCount
 }
 
-/** Whether the nth target is the copy of the nth source or of a later one. A duplicate or an unknown source would shift the targets. */
+/**
+ * Whether n targets prove that the copying has got at least as far as the nth source. They don't if one of them may be a duplicate or the
+ * copy of an unknown source, or if the records have no order.
+ */
 const doTargetsProveArrival = (link: LinkState): boolean =>
   !link.spansPartitions && !link.mayLackSource && link.targetCount <= link.sourceCount
 
@@ -84,20 +75,7 @@ const doTargetsProveArrival = (link: LinkState): boolean =>
 const isOneToOne = (link: LinkState): boolean =>
   link.targetCount === link.sourceCount && (link.sourceCount === 1 || !link.mayLackTarget)
 
-/** Counts the links that have fewer or more targets than sources. */
-function judgeUnpaired(evidence: LinkEvidence, arrivals: ArrivalsByPartition, tally: ComparisonTally): void {
-  const { table } = evidence
-  for (let head = 1; head <= table.count; head += 1) {
-    if (!table.has(head, entryFlags.head) || table.has(head, entryFlags.paired)) continue
-    const link = inspectLink(evidence, head)
-    const surplus = link.targetCount - link.sourceCount
-    if (link.selectedCount === 0) continue
-    if (surplus < 0) judgeShortfall(evidence, link, arrivals, tally)
-    if (surplus > 0)
-      tally.add(link.mayLackSource ? 'unverified' : 'duplicated', evidence.first, link.lastSelectedSource, link, surplus)
-  }
-}
-
+/** Walks the chain of a link, and summarizes its records. */
 function inspectLink({ table, first, second, mayLackSource, mayLackTarget }: LinkEvidence, head: number): LinkState {
   const link: LinkState = {
     head,
@@ -115,7 +93,7 @@ function inspectLink({ table, first, second, mayLackSource, mayLackTarget }: Lin
     const target = table.targetPositions[entry]!
     link.sourceCount += 1
     link.mayLackTarget ||= mayLackTarget(source)
-    link.spansPartitions ||= entry !== head && first.findPartition(source) !== first.findPartition(table.sourcePositions[head]!)
+    if (entry !== head) link.spansPartitions ||= !isSamePartition(first, source, table.sourcePositions[head]!)
     if (table.has(entry, entryFlags.selected)) {
       link.selectedCount += 1
       link.lastSelectedSource = source
@@ -123,28 +101,36 @@ function inspectLink({ table, first, second, mayLackSource, mayLackTarget }: Lin
     if (target === noPosition) continue
     link.targetCount += 1
     link.mayLackSource ||= mayLackSource(target)
-    link.spansPartitions ||= entry !== head && second.findPartition(target) !== second.findPartition(table.targetPositions[head]!)
+    if (entry !== head) link.spansPartitions ||= !isSamePartition(second, target, table.targetPositions[head]!)
   }
   return link
 }
 
+const isSamePartition = (encoder: PositionEncoder, position: number, otherPosition: number): boolean =>
+  encoder.findPartition(position) === encoder.findPartition(otherPosition)
+
 /** How the records of one source partition have arrived in the second topic. It must be given the sources from last to first. */
 class PartitionArrivals {
-  /** Every target partition has received this source or a later one, so no earlier source can still be in flight. */
+  /**
+   * The position of the last source that can no longer be in flight. Each target partition receives records in order, so this is the
+   * latest source that has arrived in the slowest target partition.
+   */
   overtakenUntil = noPosition
-  /** By target partition: the earliest target of the sources that `checkOrder` has seen. */
+  readonly #reachedPartitions = new Set<number>()
+  /** By target partition: the earliest target of the later sources. */
   readonly #earliestTargets = new Map<number, number>()
 
   noteArrival(source: number, targetPartition: number): void {
-    const hasLaterArrival = this.#earliestTargets.has(targetPartition)
-    if (hasLaterArrival) return
+    // Going backwards, the first source that is seen in a target partition is the latest to have arrived there.
+    if (this.#reachedPartitions.has(targetPartition)) return
+    this.#reachedPartitions.add(targetPartition)
     this.overtakenUntil = source
-    this.#earliestTargets.set(targetPartition, Infinity)
   }
 
-  /** Returns false if a later source has arrived before this target. Call it after `noteArrival`. */
+  /** Returns false if a later source has arrived before this target. */
   checkOrder(target: number, targetPartition: number): boolean {
-    const isInOrder = target < this.#earliestTargets.get(targetPartition)!
+    const earliestTarget = this.#earliestTargets.get(targetPartition)
+    const isInOrder = earliestTarget === undefined || target < earliestTarget
     if (isInOrder) this.#earliestTargets.set(targetPartition, target)
     return isInOrder
   }
@@ -171,13 +157,31 @@ function judgeOrder({ table, first, second }: LinkEvidence, tally: ComparisonTal
   return arrivals
 }
 
+/** Counts the links that have fewer or more targets than sources. */
+function judgeUnpaired(evidence: LinkEvidence, arrivals: ArrivalsByPartition, tally: ComparisonTally): void {
+  const { table } = evidence
+  for (let head = 1; head <= table.count; head += 1) {
+    if (!table.has(head, entryFlags.head) || table.has(head, entryFlags.paired)) continue
+    const link = inspectLink(evidence, head)
+    const surplus = link.targetCount - link.sourceCount
+    if (link.selectedCount === 0) continue
+    if (surplus < 0) judgeShortfall(evidence, link, arrivals, tally)
+    if (surplus > 0) {
+      // What looks like a duplicate may be the copy of a source that was deleted.
+      const kind = link.mayLackSource ? 'unverified' : 'duplicated'
+      tally.add(kind, evidence.first, link.lastSelectedSource, link, surplus)
+    }
+  }
+}
+
 /** Judges a link with fewer targets than sources. It is unknown which of its records are absent, so the last ones are reported. */
 function judgeShortfall(evidence: LinkEvidence, link: LinkState, arrivals: ArrivalsByPartition, tally: ComparisonTally): void {
   const absentCount = link.sourceCount - link.targetCount
   const lostCount = Math.max(0, absentCount - countPossiblyInFlight(evidence, link, arrivals))
-  // If only some sources are selected, the absent ones may all be unselected.
+  // If the user compares only some sources of the link, and some targets exist, the absent ones may all be outside the selection.
   const mayLackOnlyUnselected = link.selectedCount < link.sourceCount && link.targetCount > 0
-  if (mayLackOnlyUnselected && (lostCount > 0 || link.spansPartitions))
+  const mayHaveLostRecords = lostCount > 0 || link.spansPartitions
+  if (mayLackOnlyUnselected && mayHaveLostRecords)
     tally.add('unverified', evidence.first, link.lastSelectedSource, link, Math.min(absentCount, link.selectedCount))
   else tallyAbsentSources(evidence, link, lostCount, tally)
 }

@@ -1,44 +1,10 @@
-// Matches the records of two topics by their link: the value that identifies a record in both, such as its key.
-import type { OffsetRange } from '../../contract/views/search.ts'
+// A hash table that matches the records of two topics by their link: the value that identifies a record in both, such as its key.
+// First `add` creates an entry for each record of the first topic. Entries with the same link form a chain, which starts at its head.
+// Then `assign` takes the records of the second topic, and stores the nth record with a link in the nth entry of that link's chain.
+// There can be millions of entries, so an entry is just an index into typed arrays, and needs about 32 bytes.
+import { DelaySample } from './delay-sample.ts'
 import type { LinkHash } from './link-hash.ts'
-
-/** Numbers the offsets of all partitions consecutively from 1, so that the position of a record fits in 32 bits. */
-export class PositionEncoder {
-  readonly #ranges: readonly OffsetRange[]
-  /** The position of the first offset of each range. */
-  readonly #starts: number[] = []
-  /** By partition: the number to add to an offset to get its position. */
-  readonly #shifts: number[] = []
-
-  constructor(ranges: readonly OffsetRange[]) {
-    this.#ranges = ranges
-    let start = 1
-    for (const { partition, fromOffset, toOffset } of ranges) {
-      this.#starts.push(start)
-      this.#shifts[partition] = start - fromOffset
-      start += toOffset - fromOffset
-    }
-  }
-
-  toPosition(partition: number, offset: number): number {
-    return offset + this.#shifts[partition]!
-  }
-
-  findPartition(position: number): number {
-    let low = 0
-    for (let high = this.#starts.length - 1; low < high; ) {
-      const middle = (low + high + 1) >> 1
-      if (this.#starts[middle]! <= position) low = middle
-      else high = middle - 1
-    }
-    return this.#ranges[low]!.partition
-  }
-
-  locate(position: number): { partition: number; offset: number } {
-    const partition = this.findPartition(position)
-    return { partition, offset: position - this.#shifts[partition]! }
-  }
-}
+import { noPosition } from './position-encoder.ts'
 
 /** The bits of `LinkTable.flags`. The caller sets `paired` and `provesArrival`, after all records have been assigned. */
 export const entryFlags = {
@@ -51,16 +17,9 @@ export const entryFlags = {
   /** If a record is assigned, it is the copy of this one or of a later one. */
   provesArrival: 8,
 } as const
-/** Entries are numbered from 1, so a new array is full of this. */
+/** Entries are numbered from 1, so a zero-filled array refers to no entry. */
 export const noEntry = 0
-/** Positions start at 1 too. */
-export const noPosition = 0
-const delaySamplesMax = 1_000_000
 
-/**
- * Has an entry of about 32 bytes for each record of the first topic, numbered from 1. Entries with the same link form a chain, which
- * starts at its head. The nth record of the second topic with a link is assigned to the nth entry of that chain.
- */
 export class LinkTable {
   count = 0
   linkCount = 0
@@ -71,15 +30,16 @@ export class LinkTable {
   readonly sourcePositions: Uint32Array
   /** The position in the second topic, or `noPosition`. */
   readonly targetPositions: Uint32Array
-  /** Of a head: the entry that was last added or assigned. Once the chain is used up, the negated number of further records. */
+  /**
+   * For each head: the entry of its chain that was last added or assigned. When the second topic has more records with the link than the
+   * chain has entries, the cursor is no longer needed. To save memory, it then holds the number of surplus records, as a negative number.
+   */
   readonly #cursors: Int32Array
   /** The low and the high half of the hash of each head. */
   readonly #hashes: Int32Array
   /** The heads, by open addressing with linear probing. */
   readonly #slots: Int32Array
-  /** For one entry in `#sampleInterval`: its timestamp, and after the assignment the delay between the topics. NaN if unknown. */
-  readonly #sampledTimesMs: Float64Array
-  readonly #sampleInterval: number
+  readonly #delays: DelaySample
 
   /** Memory that is never written costs nothing, so `capacity` may be far above the `expected` number of records. */
   constructor(capacity: number, expected: number) {
@@ -90,9 +50,9 @@ export class LinkTable {
     this.targetPositions = new Uint32Array(size)
     this.#cursors = new Int32Array(size)
     this.#hashes = new Int32Array(2 * size)
+    // A power of two, so that a mask maps a hash to a slot. At most two thirds of the slots are used.
     this.#slots = new Int32Array(2 ** Math.ceil(Math.log2(1.5 * size)))
-    this.#sampleInterval = Math.ceil(Math.max(1, expected) / delaySamplesMax)
-    this.#sampledTimesMs = new Float64Array(Math.ceil(size / this.#sampleInterval))
+    this.#delays = new DelaySample(size, expected)
   }
 
   /** Takes the records of each partition in order. Returns false if the table is full. */
@@ -105,8 +65,7 @@ export class LinkTable {
     else this.#appendToChain(this.#slots[slot]!, entry)
     this.flags[entry] = (isNewLink ? entryFlags.head : 0) | (isSelected ? entryFlags.selected : 0)
     this.sourcePositions[entry] = position
-    if (entry % this.#sampleInterval === 0)
-      this.#sampledTimesMs[entry / this.#sampleInterval] = timestampMs < 0 ? Number.NaN : timestampMs
+    this.#delays.noteSourceTime(entry, timestampMs)
     return true
   }
 
@@ -114,19 +73,20 @@ export class LinkTable {
   assign(hash: LinkHash, position: number, timestampMs: number): boolean {
     const head = this.#slots[this.#findSlot(hash)]!
     if (head === noEntry) return false
-    const cursor = this.#cursors[head]!
-    const entry = this.#findUnassigned(head, cursor)
+    const entry = this.#findUnassigned(head)
     if (entry === noEntry) {
-      // The cursor now counts the surplus records: -1, -2 and so on.
-      this.#cursors[head] = Math.min(cursor, 0) - 1
+      this.#addSurplus(head)
       return true
     }
     this.#cursors[head] = entry
     this.targetPositions[entry] = position
-    const sample = entry / this.#sampleInterval
-    if (entry % this.#sampleInterval === 0)
-      this.#sampledTimesMs[sample] = timestampMs < 0 ? Number.NaN : timestampMs - this.#sampledTimesMs[sample]!
+    this.#delays.noteTargetTime(entry, timestampMs)
     return true
+  }
+
+  /** Sets one of `entryFlags` on all entries of a chain. */
+  flagChain(head: number, flag: number): void {
+    for (let entry = head; entry !== noEntry; entry = this.next[entry]!) this.flags[entry]! |= flag
   }
 
   has(entry: number, flag: number): boolean {
@@ -140,13 +100,14 @@ export class LinkTable {
 
   /** Returns the sampled delays of the entries that are selected and paired, in ascending order. Call it once, at the end. */
   takeDelays(): Float64Array {
-    let count = 0
-    for (let entry = this.#sampleInterval; entry <= this.count; entry += this.#sampleInterval) {
-      const delayMs = this.#sampledTimesMs[entry / this.#sampleInterval]!
-      if (this.has(entry, entryFlags.paired) && this.has(entry, entryFlags.selected) && !Number.isNaN(delayMs))
-        this.#sampledTimesMs[count++] = delayMs
-    }
-    return this.#sampledTimesMs.subarray(0, count).sort()
+    return this.#delays.takeSorted(
+      this.count,
+      entry => this.has(entry, entryFlags.paired) && this.has(entry, entryFlags.selected),
+    )
+  }
+
+  #addSurplus(head: number): void {
+    this.#cursors[head] = -(this.countSurplus(head) + 1)
   }
 
   #startChain(slot: number, head: number, { low, high }: LinkHash): void {
@@ -164,12 +125,14 @@ export class LinkTable {
   }
 
   /** Returns the first entry of a chain that has no counterpart yet, or `noEntry` if the chain is used up. */
-  #findUnassigned(head: number, cursor: number): number {
+  #findUnassigned(head: number): number {
     if (this.targetPositions[head] === noPosition) return head
-    const isUsedUp = cursor < 0
-    return isUsedUp ? noEntry : this.next[cursor]!
+    if (this.countSurplus(head) > 0) return noEntry
+    const lastAssigned = this.#cursors[head]!
+    return this.next[lastAssigned]!
   }
 
+  /** Returns the slot with the head of this link, or else the empty slot in which it belongs. */
   #findSlot({ low, high }: LinkHash): number {
     const mask = this.#slots.length - 1
     for (let slot = low & mask; ; slot = (slot + 1) & mask) {

@@ -1,3 +1,5 @@
+// Reads one of two compared topics. For each record, it hashes the link: the key, field or content that identifies the record in both.
+// It also finds out whether compaction or retention has removed records, since an absent record then proves nothing.
 import { listHintMessages } from '../../shared/query/explanation.ts'
 import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
 import { isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
@@ -11,6 +13,7 @@ import type { Decoding } from '../../formats/decoders/decoding.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import { readMatches } from '../search/read-matches.ts'
 import { listFieldParts } from '../search/record-field.ts'
+import type { RecordSearch } from '../search/record-search.ts'
 import {
   countOffsets,
   createSearch,
@@ -24,6 +27,7 @@ import { createFieldHasher, hashContentLink, hashKeyLink, type LinkHash } from '
 export interface LinkedTopic extends SelectionSource {
   readonly decoding: Decoding
   readonly selection: RecordSelection
+  /** The offset ranges of the selection, and a function that reads them. */
   readonly resolved: ResolvedSelection
   readonly field: string
   readonly linksBy: 'content' | 'key' | 'field'
@@ -53,49 +57,70 @@ export async function readLinks(topic: LinkedTopic, listener: LinkListener): Pro
   const { selection, resolved, field, linksBy } = topic
   const fields = linksBy === 'field' ? [parseField(field)] : []
   const search = createSearch(selection, topic, fields.flatMap(listFieldParts), fields)
+  const counts: LinkCounts = { records: 0, withoutLink: 0, undecodable: 0, firstDecodeProblem: undefined }
+  const onMatch = createRecordHandler(topic, search, listener, counts)
+  // Compaction is detected by counting offsets. Reading `cleanup.policy` would need a permission, and would not show whether any
+  // record has in fact been removed.
+  let storedOffsetCount = 0
+  const readAndCountOffsets: ResolvedSelection['read'] = (ranges, onChunk) =>
+    resolved.read(ranges, chunk => {
+      storedOffsetCount += countStoredOffsets(chunk)
+      return onChunk(chunk)
+    })
+  await readMatches({ ranges: resolved.ranges, read: readAndCountOffsets }, search, { onMatch, onProgress: listener.onProgress })
+
+  const failure = search.failure()
+  if (failure !== null) throw badInput(failure)
+  const hints = listHintMessages(search.explain().explanation)
+  if (isLinkFieldAbsent(counts)) {
+    const problem = hints[0] ?? `No record has the field ${field}. Choose another link field.`
+    throw badInput([`${selection.topic}: ${problem}`, ...(await listener.suggestLink())].join(' '))
+  }
+  return { summary: summarize(topic, search, counts), hints, hasAbsentOffsets: storedOffsetCount < countOffsets(resolved.ranges) }
+}
+
+interface LinkCounts {
+  records: number
+  withoutLink: number
+  undecodable: number
+  firstDecodeProblem: string | undefined
+}
+
+/** Returns a function that hashes a record's link and passes the record to the listener. It also updates `counts`. */
+function createRecordHandler(
+  { field, linksBy }: LinkedTopic,
+  { filter }: RecordSearch,
+  listener: LinkListener,
+  counts: LinkCounts,
+) {
   const hashBytes = linksBy === 'key' ? hashKeyLink : hashContentLink
-  const hashLink = linksBy === 'field' ? createFieldHasher(field, search.filter.reader) : hashBytes
-  const counts = { records: 0, withoutLink: 0, undecodable: 0 }
-  let firstDecodeProblem: string | undefined
-  let offsetsFound = 0
-  function onMatch(partition: number, record: LogRecord): void {
+  const hashLink = linksBy === 'field' ? createFieldHasher(field, filter.reader) : hashBytes
+  return (partition: number, record: LogRecord): void => {
     counts.records += 1
     try {
       const hasLink = hashLink(partition, record, listener.hash)
-      if (hasLink) listener.onLink(partition, record, search.filter.lacksSchema(record))
+      if (hasLink) listener.onLink(partition, record, filter.lacksSchema(record))
       else counts.withoutLink += 1
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error
       counts.undecodable += 1
-      firstDecodeProblem ??= `partition ${partition}, offset ${record.offset}: ${error.message.slice(0, 300)}`
+      counts.firstDecodeProblem ??= `partition ${partition}, offset ${record.offset}: ${error.message.slice(0, 300)}`
     }
   }
-  const readAndCountOffsets: ResolvedSelection['read'] = (ranges, onChunk) =>
-    resolved.read(ranges, chunk => {
-      offsetsFound += countStoredOffsets(chunk)
-      return onChunk(chunk)
-    })
-  await readMatches({ ranges: resolved.ranges, read: readAndCountOffsets }, search, { onMatch, onProgress: listener.onProgress })
-  const failure = search.failure()
-  if (failure !== null) throw badInput(failure)
-  const hints = listHintMessages(search.explain().explanation)
-  const hasNoLinks = counts.withoutLink > 0 && counts.withoutLink + counts.undecodable === counts.records
-  if (hasNoLinks) {
-    const problem = hints[0] ?? `No record has the field ${field}. Choose another link field.`
-    throw badInput([`${selection.topic}: ${problem}`, ...(await listener.suggestLink())].join(' '))
-  }
+}
+
+/** Whether some records could be decoded, and none of them has the link. */
+const isLinkFieldAbsent = ({ records, withoutLink, undecodable }: LinkCounts): boolean =>
+  withoutLink > 0 && withoutLink + undecodable === records
+
+/** The summary's `coverage` lists the records that could not be read or decoded. */
+function summarize({ selection, resolved }: LinkedTopic, search: RecordSearch, linkCounts: LinkCounts): ComparedTopic {
+  const { firstDecodeProblem, ...counts } = linkCounts
   const undecodableGaps =
     firstDecodeProblem === undefined
       ? []
       : [createGap('undecodable', { records: counts.undecodable, detail: firstDecodeProblem })]
-  const summary: ComparedTopic = {
-    topic: selection.topic,
-    ...counts,
-    coverage: resolved.coverage(search.gaps(), undecodableGaps),
-  }
-  // Compaction is detected by counting offsets. Reading `cleanup.policy` would need a permission, and would not show whether any
-  // record has in fact been removed.
-  return { summary, hints, hasAbsentOffsets: offsetsFound < countOffsets(resolved.ranges) }
+  return { topic: selection.topic, ...counts, coverage: resolved.coverage(search.gaps(), undecodableGaps) }
 }
 
 /** Counts the offsets of a chunk that still have a record, including transaction markers and aborted records. */
@@ -117,10 +142,10 @@ export const deletionMarginMs = 60_000
 /** Returns the time up to which retention or DeleteRecords may have removed records, or -Infinity if every log starts at offset 0. */
 export async function findDeletedUntilMs({ client, signal, selection: { topic }, resolved }: LinkedTopic): Promise<number> {
   const truncatedRanges = resolved.ranges.filter(({ fromOffset }) => fromOffset > 0)
+  if (truncatedRanges.length === 0) return -Infinity
   // Timestamp 0 finds the oldest remaining record. Without a timestamp for it, records of any age may have been removed.
   const queries = truncatedRanges.map(({ partition }) => ({ topic, partition, at: { timestampMs: 0 } }))
-  const oldestRecords = queries.length === 0 ? [] : await listOffsets(client, queries, { signal })
+  const oldestRecords = await listOffsets(client, queries, { signal })
   const times = oldestRecords.map(({ error, timestampMs }) => (error === 'NONE' && timestampMs > 0 ? timestampMs : Infinity))
-  // The maximum of no times is -Infinity.
   return Math.max(...times) + deletionMarginMs
 }

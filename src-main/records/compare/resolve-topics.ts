@@ -34,11 +34,14 @@ export async function resolveTopics(
   const { link, to } = request
   if (request.connection === to.connection && request.topic === to.topic)
     throw badInput(`cannot compare ${to.topic} with itself: name another topic or another cluster`)
+  // Records are matched by the field `link` in the first topic, and by `toLink` in the second.
   const toLink = to.link ?? link
   const linksBy = chooseLinkKind([link, toLink], request)
   async function resolve(source: TopicSource, field: string, selection: RecordSelection): Promise<LinkedTopic> {
     // Timestamps need not ascend, so the end time does not limit the offsets that are read. The search still filters by it.
-    const bounds = typeof selection.newest === 'number' ? selection : { ...selection, untilMs: null }
+    // The exception is a request for the newest N records, which are counted back from the end time.
+    const selectsNewest = typeof selection.newest === 'number'
+    const bounds = selectsNewest ? selection : { ...selection, untilMs: null }
     const resolved = await resolveSelection(bounds, { ...source, signal })
     if (countOffsets(resolved.ranges) > offsetsMax)
       throw badInput(`cannot compare ${selection.topic}: it has more than ${formatCount(offsetsMax)} offsets`)
@@ -56,10 +59,12 @@ export async function resolveTopics(
     )
   // With a filter or an end time, the offsets don't tell how many records are selected.
   const isCountKnown = request.filter === null && request.untilMs === null
-  if (isCountKnown && (topics.selected ?? topics.first).resolved.recordsAbout > recordsMax) throw tooManyRecords(recordsMax)
+  const estimatedCount = (topics.selected ?? topics.first).resolved.recordsAbout
+  if (isCountKnown && estimatedCount > recordsMax) throw tooManyRecords(recordsMax)
   return topics
 }
 
+/** A link is what identifies a record in both topics: its whole content, its key, or another field. */
 function chooseLinkKind(linkFields: readonly string[], { comparesContent }: CompareRequest): LinkedTopic['linksBy'] {
   const areKeys = linkFields.every(field => formatField(parseField(field)) === 'key')
   if (comparesContent) return 'content'
@@ -79,7 +84,7 @@ function isSameTopic({ first, second }: LinkedTopics): boolean {
   const { topic } = first.selection
   const firstCluster = first.client.cluster()
   const secondCluster = second.client.cluster()
-  if (topic !== second.selection.topic || firstCluster.clusterId === null || firstCluster.clusterId !== secondCluster.clusterId)
-    return false
+  const hasSameClusterId = firstCluster.clusterId !== null && firstCluster.clusterId === secondCluster.clusterId
+  if (!hasSameClusterId || topic !== second.selection.topic) return false
   return firstCluster.topics.get(topic)?.topicId === secondCluster.topics.get(topic)?.topicId
 }

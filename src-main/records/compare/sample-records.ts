@@ -1,3 +1,4 @@
+// Reads parts of two compared topics again after the comparison, for the hints that explain its result.
 import type { OffsetRange } from '../../contract/views/search.ts'
 import { DecodeError } from '../../formats/decoders/decoder.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
@@ -5,6 +6,37 @@ import { keyAndValue } from '../reading/missing-schemas.ts'
 import { readMatches } from '../search/read-matches.ts'
 import { createSearch } from '../search/record-selection.ts'
 import type { LinkedTopic } from './linked-topic.ts'
+
+const offsetsPerEnd = 1_000
+const sampleBytesMax = 8_000_000
+
+/**
+ * Samples both ends of a topic, to find records that the other compared topic has too. One end is not enough: retention may have removed
+ * the oldest records from the other topic, and the newest may not have arrived there yet.
+ */
+export async function sampleRecords(topic: LinkedTopic): Promise<LogRecord[]> {
+  const oldestRanges = takeOffsets(topic.resolved.ranges, 'oldest', offsetsPerEnd)
+  // In a short partition, both ends would overlap, so the newest range starts no earlier than where the oldest ends.
+  const newestRanges = takeOffsets(topic.resolved.ranges, 'newest', offsetsPerEnd).map((range, index) => ({
+    ...range,
+    fromOffset: Math.max(range.fromOffset, oldestRanges[index]!.toOffset),
+  }))
+  const records: LogRecord[] = []
+  let bytesLeft = sampleBytesMax
+  // The bytes are copied, so that the sample does not keep whole fetch responses in memory.
+  function copyAndCount(bytes: Uint8Array | null): Uint8Array | null {
+    bytesLeft -= bytes?.length ?? 0
+    return bytes && new Uint8Array(bytes)
+  }
+  await rereadRecords(topic, [...oldestRanges, ...newestRanges], (_, record) => {
+    if (bytesLeft <= 0) return
+    const { offset, timestampMs, timestampType, transaction, control } = record
+    const headers = record.headers.map(({ name, value }) => ({ name, value: copyAndCount(value) }))
+    const payload = { key: copyAndCount(record.key), value: copyAndCount(record.value), headers }
+    records.push({ offset, timestampMs, timestampType, transaction, control, ...payload })
+  })
+  return records
+}
 
 /** Reads parts of a topic again, with the schemas of keys and values. Returns false if a record was unreadable. */
 export async function rereadRecords(
@@ -27,36 +59,6 @@ export function takeOffsets(ranges: readonly OffsetRange[], end: 'oldest' | 'new
       ? { ...range, toOffset: Math.min(range.toOffset, range.fromOffset + offsetsPerRange) }
       : { ...range, fromOffset: Math.max(range.fromOffset, range.toOffset - offsetsPerRange) },
   )
-}
-
-const offsetsPerEnd = 1_000
-const sampleBytesMax = 8_000_000
-
-/**
- * Samples both ends of a topic, to find records that the other compared topic has too. One end is not enough: retention may have removed
- * the oldest records from the other topic, and the newest may not have arrived there yet.
- */
-export async function sampleRecords(topic: LinkedTopic): Promise<LogRecord[]> {
-  const oldestRanges = takeOffsets(topic.resolved.ranges, 'oldest', offsetsPerEnd)
-  // In a short partition, both ends would overlap.
-  const newestRanges = takeOffsets(topic.resolved.ranges, 'newest', offsetsPerEnd).map((range, index) => ({
-    ...range,
-    fromOffset: Math.max(range.fromOffset, oldestRanges[index]!.toOffset),
-  }))
-  const records: LogRecord[] = []
-  let bytesLeft = sampleBytesMax
-  function copyAndCount(bytes: Uint8Array | null): Uint8Array | null {
-    bytesLeft -= bytes?.length ?? 0
-    return bytes && new Uint8Array(bytes)
-  }
-  await rereadRecords(topic, [...oldestRanges, ...newestRanges], (_, record) => {
-    if (bytesLeft <= 0) return
-    const { offset, timestampMs, timestampType, transaction, control } = record
-    const headers = record.headers.map(({ name, value }) => ({ name, value: copyAndCount(value) }))
-    const payload = { key: copyAndCount(record.key), value: copyAndCount(record.value), headers }
-    records.push({ offset, timestampMs, timestampType, transaction, control, ...payload })
-  })
-  return records
 }
 
 /** Returns undefined if the bytes cannot be decoded. */

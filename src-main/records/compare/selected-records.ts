@@ -3,7 +3,7 @@
 import { refused } from '../../base/failures.ts'
 import { countOffsets } from '../search/record-selection.ts'
 import { LinkHash } from './link-hash.ts'
-import { PositionEncoder } from './link-table.ts'
+import { PositionEncoder } from './position-encoder.ts'
 import type { LinkedTopic, LinkListener, LinkReading } from './linked-topic.ts'
 
 export type ReadLinks = (topic: LinkedTopic, onLink: LinkListener['onLink']) => Promise<LinkReading>
@@ -16,48 +16,61 @@ export interface SelectedRecords extends LinkReading {
 }
 
 /**
- * About this many unselected links are compared too. If a later record has reached the second topic, an absent selected record
- * is missing rather than still in flight.
+ * About this many unselected links are compared too. They show how far the copying has got: if a later record has reached the second
+ * topic, an absent selected record is missing rather than still in flight.
  */
 const sampledLinkCount = 100_000
-/** The bitmap of links is indexed by the top bits of a 32-bit half of the link's hash. */
-const linkIndexBits = 27
-const linkIndexShift = 32 - linkIndexBits
-const allBitsSet = 0xff
 
-function setBit(bits: Uint8Array, index: number): void {
-  bits[index >>> 3]! |= 1 << (index & 7)
-}
+/** Links are remembered by the first 27 bits of their hash. If an unselected link has the same bits, it only costs some memory. */
+const hashPrefixBits = 27
+const getHashPrefix = (link: LinkHash): number => link.high >>> (32 - hashPrefixBits)
 
-const hasBit = (bits: Uint8Array, index: number): boolean => (bits[index >>> 3]! & (1 << (index & 7))) !== 0
-
-/**
- * Reads the selected records and marks them in two bitmaps: one of their positions, and one of their links. An unselected link that
- * maps to a marked bit does no harm, except that its records take up memory.
- * `read` updates `currentLink` for each record.
- */
+/** Reads the selected records, and remembers their positions and links. `read` updates `currentLink` for each record. */
 export async function readSelectedRecords(
   selected: LinkedTopic,
-  { resolved }: LinkedTopic,
+  { resolved: wholeTopic }: LinkedTopic,
   read: ReadLinks,
   currentLink: LinkHash,
 ): Promise<SelectedRecords> {
-  const readablePartitions = new Set(resolved.ranges.map(({ partition }) => partition))
+  const readablePartitions = new Set(wholeTopic.ranges.map(({ partition }) => partition))
   if (selected.resolved.ranges.some(({ partition }) => !readablePartitions.has(partition)))
-    throw refused(`${selected.selection.topic} ${resolved.unreadable}`)
-  const encoder = new PositionEncoder(resolved.ranges)
-  const offsetCount = countOffsets(resolved.ranges)
-  const positionBits = new Uint8Array(Math.floor(offsetCount / 8) + 1)
-  const linkBits = new Uint8Array(2 ** linkIndexBits / 8)
-  // Hashes are evenly spread, so setting a share of the bits lets the same share of all links pass.
-  linkBits.fill(allBitsSet, 0, (linkBits.length * sampledLinkCount) / Math.max(1, offsetCount))
+    throw refused(`${selected.selection.topic} ${wholeTopic.unreadable}`)
+  const encoder = new PositionEncoder(wholeTopic.ranges)
+  const offsetCount = countOffsets(wholeTopic.ranges)
+  // Positions start at 1.
+  const selectedPositions = new BitSet(offsetCount + 1)
+  const neededHashPrefixes = new BitSet(2 ** hashPrefixBits)
+  // Hashes are evenly spread, so a share of all prefixes is a random sample of the same share of all links.
+  neededHashPrefixes.addShare(sampledLinkCount, Math.max(1, offsetCount))
   const reading = await read(selected, (partition, { offset }) => {
-    setBit(positionBits, encoder.toPosition(partition, offset))
-    setBit(linkBits, currentLink.high >>> linkIndexShift)
+    selectedPositions.add(encoder.toPosition(partition, offset))
+    neededHashPrefixes.add(getHashPrefix(currentLink))
   })
   return {
     ...reading,
-    has: position => hasBit(positionBits, position),
-    isLinkNeeded: link => hasBit(linkBits, link.high >>> linkIndexShift),
+    has: position => selectedPositions.has(position),
+    isLinkNeeded: link => neededHashPrefixes.has(getHashPrefix(link)),
+  }
+}
+
+/** A set of integers from 0 to `size - 1`, with one bit for each. */
+class BitSet {
+  readonly #bytes: Uint8Array
+
+  constructor(size: number) {
+    this.#bytes = new Uint8Array(Math.ceil(size / 8))
+  }
+
+  add(value: number): void {
+    this.#bytes[value >>> 3]! |= 1 << (value & 7)
+  }
+
+  /** Adds the lowest `numerator / denominator` of all possible values. */
+  addShare(numerator: number, denominator: number): void {
+    this.#bytes.fill(0xff, 0, (this.#bytes.length * numerator) / denominator)
+  }
+
+  has(value: number): boolean {
+    return (this.#bytes[value >>> 3]! & (1 << (value & 7))) !== 0
   }
 }

@@ -23,6 +23,7 @@ export function listChangedFields(before: LogRecord, now: LogRecord, decoding: D
   const allPaths = [...listLeafPaths(oldJson.value), ...listLeafPaths(newJson.value)]
   const distinctPaths = new Map(allPaths.map(path => [JSON.stringify(path), path]))
   const paths = [...distinctPaths.values()].slice(0, comparedFieldsMax)
+  // The values are taken from the JSON text, because `JSON.parse` would round long numbers.
   const tree = buildPathTree(paths)
   const oldTextsByPath = findExactValues(oldJson.text, tree, paths.length)
   const newTextsByPath = findExactValues(newJson.text, tree, paths.length)
@@ -64,6 +65,7 @@ function* listLeafPaths(value: object, path: readonly string[] = []): Generator<
   }
 }
 
+/** Returns null if the JSON does not have the field. */
 const formatFirstValue = (jsonTexts: readonly string[] | undefined): string | null =>
   jsonTexts?.[0] === undefined ? null : minifyJson(jsonTexts[0])
 

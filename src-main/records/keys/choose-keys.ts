@@ -4,7 +4,7 @@ import type { ParsedOf } from '../../contract/contract.ts'
 import type { KeyState } from '../../contract/views/keys.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import { recordFilter } from '../search/record-filter.ts'
-import { getKeyState } from './key-table.ts'
+import { getKeyState } from './key-changes.ts'
 import { toKeyRecord } from './key-filter.ts'
 import type { TopicKeys } from './read-keys.ts'
 
@@ -17,10 +17,9 @@ export interface FilteredKeys {
   readonly counts: Readonly<Record<KeyState, number>>
 }
 
-/** The number of keys from which their format is learned. */
 const keysSampled = 1_000
 
-/** The scan stores keys as raw bytes. This shows a sample of them to the decoding, which detects their format and loads their schemas. */
+/** The scan stores keys as raw bytes. This detects their format from a sample, and loads their schemas. */
 export async function prepareKeys({ table }: TopicKeys, decoding: Decoding): Promise<void> {
   const toRecord = (id: number) => ({ ...toKeyRecord(table.key(id)), timestampMs: table.timestampsMs[id]! })
   await decoding.prepare(Array.from({ length: Math.min(table.count, keysSampled) }, (_, id) => toRecord(id)))
@@ -44,7 +43,7 @@ export function filterKeys(keys: TopicKeys, allIds: Uint32Array, filter: KeysFil
   return { ids: ids.subarray(0, count), counts }
 }
 
-/** Returns a predicate that matches text like a search does, but only against the key prefix that the table stores. */
+/** Returns a predicate that matches text like a search does, but only against the key. Of a very long key, the table has only the start. */
 function createTextTest(
   { table }: TopicKeys,
   { find, caseSensitive = false }: KeysFilter,
@@ -75,6 +74,7 @@ export function sortKeys(ids: Uint32Array, keys: TopicKeys, { sort, descending }
   ids.sort((a, b) => sign * (values[a]! - values[b]!))
 }
 
+/** Returns the number to sort by for each key, indexed by key id. */
 function getSortColumn(sort: Exclude<KeysSorting['sort'], 'key'>, ids: Uint32Array, { table, changes }: TopicKeys) {
   if (sort === 'time') return table.timestampsMs
   if (sort === 'versions') return table.versions

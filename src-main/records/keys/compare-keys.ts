@@ -1,3 +1,6 @@
+// Comparators for sorting the keys of a topic. `compareText` and `compareBytes` compare two whole keys. Sorting a million keys with them
+// is slow, so `prefixOrder` first packs a few bytes of each key into numbers, and the full comparison is only needed where those are equal.
+
 /**
  * Compares a range of `a` with a range of `b`. It takes bounds instead of subarrays, because sorting a million keys would otherwise
  * allocate an object per comparison.
@@ -11,6 +14,7 @@ export const compareText: CompareBytes = (a, aFrom, aTo, b, bFrom, bTo) => {
   const bAt = bFrom + commonLength
   const aDigits = countDigits(a, aAt, aTo)
   const bDigits = countDigits(b, bAt, bTo)
+  // In `a19` and `a1x`, the keys differ within a number that they both started.
   const isInNumber = commonLength > 0 && isDigit(a[aAt - 1]!)
   const areBothNumbers = isInNumber || (aDigits > 0 && bDigits > 0)
   // Of two numbers, the one with more digits is larger.
@@ -65,11 +69,11 @@ export function prefixOrder(table: KeyPrefixes, ids: Uint32Array, isText: boolea
   const firstNumbers = new Float64Array(table.count)
   const secondNumbers = new Float64Array(table.count)
   const commonLength = measurePrefixOfAll(table, ids, isText)
-  const start = new Uint8Array(commonLength + comparedBytes)
+  const prefix = new Uint8Array(commonLength + comparedBytes)
   for (const id of ids) {
-    table.readSortablePrefix(id, start, isText)
-    firstNumbers[id] = readNumber(start, commonLength)
-    secondNumbers[id] = readNumber(start, commonLength + numberBytes)
+    table.readSortablePrefix(id, prefix, isText)
+    firstNumbers[id] = readNumber(prefix, commonLength)
+    secondNumbers[id] = readNumber(prefix, commonLength + numberBytes)
   }
   return (a, b) => firstNumbers[a]! - firstNumbers[b]! || secondNumbers[a]! - secondNumbers[b]!
 }
@@ -82,40 +86,38 @@ function readNumber(bytes: Uint8Array, from: number): number {
 
 /** Returns the length of the prefix that all keys share. */
 function measurePrefixOfAll(table: KeyPrefixes, ids: Uint32Array, isText: boolean): number {
-  const first = new Uint8Array(commonBytesMax)
-  // This view shrinks to the length that the keys so far have in common.
-  let other = new Uint8Array(commonBytesMax)
-  if (ids.length > 0) table.readSortablePrefix(ids[0]!, first, isText)
+  const firstKey = new Uint8Array(commonBytesMax)
+  // This buffer shrinks to the length that the keys so far have in common, so that less of each further key is read.
+  let currentKey = new Uint8Array(commonBytesMax)
+  if (ids.length > 0) table.readSortablePrefix(ids[0]!, firstKey, isText)
   for (const id of ids) {
-    table.readSortablePrefix(id, other, isText)
-    let same = 0
-    while (same < other.length && other[same] === first[same]) same++
-    if (same < other.length) other = other.subarray(0, same)
+    table.readSortablePrefix(id, currentKey, isText)
+    const commonLength = measureCommonPrefix(firstKey, 0, firstKey.length, currentKey, 0, currentKey.length)
+    if (commonLength < currentKey.length) currentKey = currentKey.subarray(0, commonLength)
   }
-  return other.length
+  return currentKey.length
 }
 
 /**
- * Copies a key's prefix, padded with zeros. In text, each run of digits is preceded by its length, so that byte order equals natural
- * order.
+ * Copies the start of a key to `out`, padded with zeros. In text, each run of digits is preceded by its length, so that byte order equals
+ * natural order: `a9` becomes `a19`, which sorts before `a210` for `a10`.
  */
 export function encodeSortablePrefix(bytes: Uint8Array, from: number, to: number, out: Uint8Array, isText: boolean): void {
-  let at = from
-  let length = 0
-  let isInNumber = false
-  while (at < to && length < out.length) {
+  let outAt = 0
+  for (let at = from; at < to && outAt < out.length; at++) {
     const byte = bytes[at]!
-    const isDigitByte = byte >= digit0 && byte <= digit9
-    if (isText && isDigitByte && !isInNumber) {
-      const digits = countDigits(bytes, at, to)
-      // The length byte stays within the digit range, so that numbers still sort before letters.
-      out[length++] = digit0 + Math.min(digits, 9)
-      // The length byte `9` means nine or more digits, and is followed by the real length.
-      if (digits >= 9) out[length++] = Math.min(digits, 255)
-    }
-    isInNumber = isDigitByte
-    if (length < out.length) out[length++] = byte
-    at++
+    const startsNumber = isText && isDigit(byte) && (at === from || !isDigit(bytes[at - 1]!))
+    if (startsNumber) outAt = writeDigitCount(countDigits(bytes, at, to), out, outAt)
+    if (outAt < out.length) out[outAt++] = byte
   }
-  out.fill(0, length)
+  out.fill(0, outAt)
+}
+
+/** Writes the count as a digit, so that numbers still sort before letters. Returns the position after it. */
+function writeDigitCount(digitCount: number, out: Uint8Array, at: number): number {
+  out[at] = digit0 + Math.min(digitCount, 9)
+  if (digitCount < 9) return at + 1
+  // `9` means nine or more digits, and is followed by a byte with the real count.
+  out[at + 1] = Math.min(digitCount, 255)
+  return at + 2
 }

@@ -1,3 +1,4 @@
+// Applies the user's search filter to the records of a topic while they are scanned for the key list.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
 import { parseQuery } from '../../shared/query/parse-query.ts'
@@ -11,8 +12,9 @@ import { RecordSearch } from '../search/record-search.ts'
 
 /** Applies a filter to records while the keys of a topic are being scanned. */
 export interface KeyFilter {
-  /** Whether the filter depends only on the key. If so, keys that don't match need not be stored. */
-  readonly dependsOnlyOnKey: boolean
+  /** Whether a key need not be stored if its record does not match. That requires a filter that tests only the key. */
+  readonly canSkipOtherKeys: boolean
+  /** Counts the records on which the filter fails, and explains the result. */
   readonly counting: CountingFilter
   /** Returns the offsets of the matching records. */
   findMatches(chunk: FetchedChunk): Promise<ReadonlySet<number>>
@@ -20,6 +22,7 @@ export interface KeyFilter {
 
 interface KeyFilterOptions {
   readonly isolation: Isolation
+  /** Allows skipping the keys that a query does not match. They are then not counted either. */
   readonly skipsOtherKeys?: boolean | undefined
 }
 
@@ -33,8 +36,9 @@ export function createKeyFilter(
   const counting = new CountingFilter(filter, decoding, [])
   const range = { start: { kind: 'oldest' }, untilMs: null, isolation } as const
   const search = new RecordSearch({ filter: counting, range, clock: env.clock, compression: env.compression })
+  const isSkippingAllowed = filter.kind !== 'query' || skipsOtherKeys === true
   return {
-    dependsOnlyOnKey: testsOnlyKey(filter) && (filter.kind !== 'query' || skipsOtherKeys === true),
+    canSkipOtherKeys: testsOnlyKey(filter) && isSkippingAllowed,
     counting,
     async findMatches(chunk) {
       const offsets = new Set<number>()
@@ -51,7 +55,8 @@ export function createKeyFilter(
 function testsOnlyKey(filter: Filter): boolean {
   if (filter.kind === 'query')
     return listTerms(parseQuery(filter.text).root).every(({ term }) => term.kind === 'condition' && term.field.root === 'key')
-  return filter.kind === 'exactKey' || ((filter.kind === 'text' || filter.kind === 'regex') && filter.in === 'key')
+  if (filter.kind === 'text' || filter.kind === 'regex') return filter.in === 'key'
+  return filter.kind === 'exactKey'
 }
 
 /** Creates a record that has only a key, for filters and decoders that need nothing else. */

@@ -9,7 +9,8 @@ import { recordRow } from '../messages/record-row.ts'
 import { rowColumns, type RowColumns } from '../messages/row-columns.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import { listChangedFields } from './changed-fields.ts'
-import { getKeyState } from './key-table.ts'
+import { getKeyState } from './key-changes.ts'
+import { noKeyId } from './key-table.ts'
 import { toKeyRecord } from './key-filter.ts'
 import type { TopicKeys } from './read-keys.ts'
 import { comparePartitionOffsets, type PartitionOffset, TopicReader } from '../reading/topic-reader.ts'
@@ -45,7 +46,7 @@ export function createKeyRows({ client, topic, keys, decoding, signal }: RowsSou
       const records = await readRecords(positions.flatMap(({ now, before }) => (before === undefined ? [now] : [now, before])))
       await Promise.all([decoding.prepare(records.values()), decoding.loadUsualFormats()])
       const columns = rowColumns({ fields, batchFacts: false }, decoding)
-      const findRecord = (at: PartitionOffset | undefined) => (at === undefined ? undefined : records.get(positionName(at)))
+      const findRecord = (at: PartitionOffset | undefined) => (at === undefined ? undefined : records.get(toPositionId(at)))
       return ids.map((id, index) => {
         const { now, before } = positions[index]!
         return buildKeyRow(id, { now: findRecord(now), before: findRecord(before) }, { keys, decoding, columns })
@@ -75,10 +76,10 @@ function buildKeyRow(
   { now, before }: KeyVersions<LogRecord | undefined>,
   { keys, decoding, columns }: RowContext,
 ): KeyRow {
-  const { table, changes, found: scannedRanges } = keys
+  const { table, changes, keyRanges } = keys
   const partition = table.partitions[id]!
   const toRow = (record: LogRecord) => recordRow(partition, record, decoding, columns)
-  const existsIn = (otherPartition: number) => table.findInPartition(otherPartition, id) >= 0
+  const existsIn = (otherPartition: number) => table.findInPartition(otherPartition, id) !== noKeyId
   const changedFields = now === undefined || before === undefined ? undefined : listChangedFields(before, now, decoding)
   // If the record has been deleted since the scan, the row shows what the table knows about it.
   const placeholder = { ...toKeyRecord(table.key(id)), offset: table.offsets[id]!, timestampMs: table.timestampsMs[id]! }
@@ -88,16 +89,16 @@ function buildKeyRow(
     versions: table.versions[id]!,
     before: before === undefined ? null : toRow(before),
     ...(changedFields === undefined ? {} : { changes: changedFields }),
-    otherPartitions: scannedRanges.partitions.filter(other => other !== partition && existsIn(other)),
+    otherPartitions: keyRanges.partitions.filter(other => other !== partition && existsIn(other)),
     isGone: now === undefined,
   }
 }
 
-/** Returns a function that gets the records at some positions, keyed by `positionName`. It fetches only those that are not cached. */
+/** Returns a function that gets the records at some positions, keyed by `toPositionId`. It fetches only those that are not cached. */
 function createCachedReader(reader: TopicReader, signal: AbortSignal) {
   const cachedRecords = new Map<string, LogRecord>()
   return async (positions: readonly PartitionOffset[]): Promise<ReadonlyMap<string, LogRecord>> => {
-    const missing = positions.filter(it => !cachedRecords.has(positionName(it)))
+    const missing = positions.filter(it => !cachedRecords.has(toPositionId(it)))
     const fetched = await fetchRecords(reader, missing, signal)
     const records = new Map([...cachedRecords, ...fetched])
     for (const [name, record] of fetched) {
@@ -116,13 +117,13 @@ function copyRecord(record: LogRecord): LogRecord {
 }
 
 /** Fetches run concurrently, because latency dominates with a remote cluster. */
-const readsAtOnce = 16
-/** Brokers still return a larger batch in full if it is the first one. */
+const concurrentReads = 16
+/** The size limit of each fetch. It can be small, because brokers always return the first batch in full. */
 const readBytes = 65_536
 
-const positionName = ({ partition, offset }: PartitionOffset): string => `${partition} ${offset}`
+const toPositionId = ({ partition, offset }: PartitionOffset): string => `${partition} ${offset}`
 
-/** Fetches individual records from across a topic, keyed by `positionName`. Deleted records are absent from the result. */
+/** Fetches individual records from across a topic, keyed by `toPositionId`. Deleted records are absent from the result. */
 async function fetchRecords(
   reader: TopicReader,
   positions: readonly PartitionOffset[],
@@ -131,12 +132,12 @@ async function fetchRecords(
   const recordsByPosition = new Map<string, LogRecord>()
   async function readSlice(slice: readonly PartitionOffset[]): Promise<void> {
     for await (const [position, record] of reader.recordsAt(slice, { bytesMax: readBytes, signal }))
-      if (record !== undefined) recordsByPosition.set(positionName(position), record)
+      if (record !== undefined) recordsByPosition.set(toPositionId(position), record)
   }
   // Sorted first, so that records of the same batch end up in the same slice and share a fetch.
   const sorted = positions.toSorted(comparePartitionOffsets)
-  const sliceSize = Math.ceil(sorted.length / readsAtOnce)
-  const slices = Array.from({ length: readsAtOnce }, (_, index) => sorted.slice(index * sliceSize, (index + 1) * sliceSize))
+  const sliceSize = Math.ceil(sorted.length / concurrentReads)
+  const slices = Array.from({ length: concurrentReads }, (_, index) => sorted.slice(index * sliceSize, (index + 1) * sliceSize))
   await Promise.all(slices.map(readSlice))
   return recordsByPosition
 }

@@ -1,6 +1,7 @@
+// The in-memory table behind a topic's key list. It has to hold a million keys, so it uses typed arrays instead of a Map of objects.
 import { createHash } from 'node:crypto'
 import { type CompareBytes, encodeSortablePrefix } from './compare-keys.ts'
-import type { KeyState } from '../../contract/views/keys.ts'
+import { hashBytes } from './hash-bytes.ts'
 
 export interface KeyTableLimits {
   readonly keysMax: number
@@ -8,20 +9,21 @@ export interface KeyTableLimits {
   readonly keyBytesMax: number
 }
 
+/** Returned instead of an id if a key is not in the table. */
+export const noKeyId = -1
+
 /** For a longer key, the table stores a prefix and a hash of the whole key. */
 const storedBytesMax = 1_024
 /** The size of that hash, a SHA-256. */
 const wholeHashBytes = 32
+const prefixBytes = storedBytesMax - wholeHashBytes
 /** The bytes of the keys are stored back to back in chunks of this size. No key spans two chunks. */
 const chunkBytes = 1_048_576
 /** As in Kafka's record format. */
 const nullKeyLength = -1
+const emptySlot = 0
 /** A common multiplier for spreading small integers over 32 bits. */
 const goldenRatio32 = 0x9e3779b1
-const fnvOffsetBasis = 0x811c9dc5
-const fnvPrime = 0x01000193
-/** From the finalizer of MurmurHash3. */
-const murmurMixer = 0x85ebca6b
 
 /**
  * A hash table with the position of the newest record of every key in every partition. Each key needs 45 bytes plus its own length. It
@@ -39,12 +41,12 @@ export class KeyTable {
   readonly isDeleted: Uint8Array
   /** Whether the newest record matches the filter. */
   readonly isMatch: Uint8Array
-  /** -1 for a null key. */
+  /** The full length of each key, or `nullKeyLength`. */
   readonly keyLengths: Int32Array
   /** Where the key's bytes start, counted across all chunks. */
   readonly #keyAt: Uint32Array
   readonly #hashes: Int32Array
-  /** Each slot holds a key id plus one, or 0 if it is empty. */
+  /** Each slot holds a key id plus one, so that a zero-filled slot is empty. Their number is a power of two. */
   readonly #slots: Int32Array
   readonly #chunks: Uint8Array[] = []
   readonly #limits: KeyTableLimits
@@ -77,7 +79,7 @@ export class KeyTable {
     return this.#count
   }
 
-  /** Returns the id of a key, adding it if it is new, or -1 if the table is full. A `length` of -1 means the null key. */
+  /** Returns the id of a key, adding it if it is new, or `noKeyId` if the table is full. `length` may be `nullKeyLength`. */
   findOrAdd(partition: number, bytes: Uint8Array, at: number, length: number): number {
     if (length > storedBytesMax) return this.#findOrAdd(partition, shortenKey(bytes, at, length), 0, length)
     return this.#findOrAdd(partition, bytes, at, length)
@@ -85,34 +87,34 @@ export class KeyTable {
 
   /** Like `findOrAdd`, but never adds the key. */
   has(partition: number, bytes: Uint8Array, at: number, length: number): boolean {
-    if (length > storedBytesMax) return this.#find(partition, shortenKey(bytes, at, length), 0, length) >= 0
-    return this.#find(partition, bytes, at, length) >= 0
+    if (length > storedBytesMax) return this.#find(partition, shortenKey(bytes, at, length), 0, length) !== noKeyId
+    return this.#find(partition, bytes, at, length) !== noKeyId
   }
 
-  /** Returns the id of a key, or -1 if it isn't in the table. */
+  /** Returns the id of a key, or `noKeyId` if it isn't in the table. */
   find(partition: number, key: Uint8Array | null): number {
     if (key === null) return this.#find(partition, noBytes, 0, nullKeyLength)
     const storedKey = key.length > storedBytesMax ? shortenKey(key, 0, key.length) : key
     return this.#find(partition, storedKey, 0, key.length)
   }
 
-  /** Returns the id of the same key in another partition, or -1. */
+  /** Returns the id of the same key in another partition, or `noKeyId`. */
   findInPartition(partition: number, id: number): number {
-    return this.#find(partition, this.#findChunk(id), this.#keyAt[id]! % chunkBytes, this.keyLengths[id]!)
+    return this.#find(partition, this.#findChunk(id), this.#findStartInChunk(id), this.keyLengths[id]!)
   }
 
   /** Returns the stored bytes of a key, or null. For a key longer than `storedBytesMax`, this is only its prefix. */
   key(id: number): Uint8Array | null {
     const length = this.keyLengths[id]!
     if (length < 0) return null
-    const at = this.#keyAt[id]! % chunkBytes
-    return this.#findChunk(id).subarray(at, at + (length > storedBytesMax ? storedBytesMax - wholeHashBytes : length))
+    const at = this.#findStartInChunk(id)
+    return this.#findChunk(id).subarray(at, at + (length > storedBytesMax ? prefixBytes : length))
   }
 
   /** Copies the start of a key to `out`, in a form that lets a sort compare most keys quickly. A null key yields zeros. */
   readSortablePrefix(id: number, out: Uint8Array, isText: boolean): void {
-    const from = this.#keyAt[id]! % chunkBytes
-    const length = Math.min(Math.max(this.keyLengths[id]!, 0), storedBytesMax)
+    const from = this.#findStartInChunk(id)
+    const length = toStoredLength(this.keyLengths[id]!)
     encodeSortablePrefix(this.#findChunk(id), from, from + length, out, isText)
   }
 
@@ -120,21 +122,22 @@ export class KeyTable {
   compareKeys(a: number, b: number, compare: CompareBytes): number {
     const aLength = this.keyLengths[a]!
     const bLength = this.keyLengths[b]!
-    if (aLength < 0 || bLength < 0) return Number(bLength < 0) - Number(aLength < 0)
-    const aFrom = this.#keyAt[a]! % chunkBytes
-    const bFrom = this.#keyAt[b]! % chunkBytes
-    const aTo = aFrom + Math.min(aLength, storedBytesMax)
-    const bTo = bFrom + Math.min(bLength, storedBytesMax)
+    if (aLength < 0) return bLength < 0 ? 0 : -1
+    if (bLength < 0) return 1
+    const aFrom = this.#findStartInChunk(a)
+    const bFrom = this.#findStartInChunk(b)
+    const aTo = aFrom + toStoredLength(aLength)
+    const bTo = bFrom + toStoredLength(bLength)
     return compare(this.#findChunk(a), aFrom, aTo, this.#findChunk(b), bFrom, bTo)
   }
 
   #findOrAdd(partition: number, bytes: Uint8Array, at: number, length: number): number {
     const existingId = this.#find(partition, bytes, at, length)
-    if (existingId >= 0) return existingId
-    const storedLength = Math.min(Math.max(length, 0), storedBytesMax)
-    if (this.#count === this.#limits.keysMax) return -1
+    if (existingId !== noKeyId) return existingId
+    const storedLength = toStoredLength(length)
+    if (this.#count === this.#limits.keysMax) return noKeyId
     const hasRoom = this.#makeRoom(storedLength)
-    if (!hasRoom) return -1
+    if (!hasRoom) return noKeyId
     const id = this.#count++
     this.#slots[this.#freeSlot] = id + 1
     this.#hashes[id] = this.#missingKeyHash
@@ -160,25 +163,32 @@ export class KeyTable {
     return this.#chunks[Math.floor(this.#keyAt[id]! / chunkBytes)]!
   }
 
+  #findStartInChunk(id: number): number {
+    return this.#keyAt[id]! % chunkBytes
+  }
+
   /** If the key is missing, remembers its hash and the free slot for a following insert. */
   #find(partition: number, bytes: Uint8Array, at: number, length: number): number {
-    const end = at + Math.min(Math.max(length, 0), storedBytesMax)
-    const hash = hashBytes(bytes, at, end, this.#seed ^ Math.imul(partition + 1, goldenRatio32) ^ length)
+    const end = at + toStoredLength(length)
+    // The same key in another partition is another entry, so the partition is mixed into the hash.
+    const keySeed = this.#seed ^ Math.imul(partition + 1, goldenRatio32) ^ length
+    const hash = hashBytes(bytes, at, end, keySeed)
     const mask = this.#slots.length - 1
     let slot = hash & mask
-    for (let id = this.#slots[slot]! - 1; id >= 0; id = this.#slots[slot]! - 1) {
+    while (this.#slots[slot] !== emptySlot) {
+      const id = this.#slots[slot]! - 1
       const isCandidate = this.#hashes[id] === hash && this.partitions[id] === partition && this.keyLengths[id] === length
       if (isCandidate && this.#hasBytes(id, bytes, at, end)) return id
       slot = (slot + 1) & mask
     }
     this.#missingKeyHash = hash
     this.#freeSlot = slot
-    return -1
+    return noKeyId
   }
 
   #hasBytes(id: number, bytes: Uint8Array, from: number, to: number): boolean {
     const chunk = this.#findChunk(id)
-    let chunkAt = this.#keyAt[id]! % chunkBytes
+    let chunkAt = this.#findStartInChunk(id)
     for (let at = from; at < to; at++) if (bytes[at] !== chunk[chunkAt++]) return false
     return true
   }
@@ -186,68 +196,13 @@ export class KeyTable {
 
 const noBytes = new Uint8Array(0)
 
+const toStoredLength = (keyLength: number): number => Math.min(Math.max(keyLength, 0), storedBytesMax)
+
+/** Returns what is stored for a long key: its prefix, followed by the hash of the whole key. */
 function shortenKey(bytes: Uint8Array, at: number, length: number): Uint8Array {
+  const key = bytes.subarray(at, at + length)
   const storedKey = new Uint8Array(storedBytesMax)
-  storedKey.set(bytes.subarray(at, at + storedBytesMax - wholeHashBytes))
-  storedKey.set(
-    createHash('sha256')
-      .update(bytes.subarray(at, at + length))
-      .digest(),
-    storedBytesMax - wholeHashBytes,
-  )
+  storedKey.set(key.subarray(0, prefixBytes))
+  storedKey.set(createHash('sha256').update(key).digest(), prefixBytes)
   return storedKey
-}
-
-/** Seeded FNV-1a, with a final mixing step that spreads the result over all bits. */
-function hashBytes(bytes: Uint8Array, from: number, to: number, seed: number): number {
-  let hash = seed ^ fnvOffsetBasis
-  for (let at = from; at < to; at++) hash = Math.imul(hash ^ bytes[at]!, fnvPrime)
-  hash = Math.imul(hash ^ (hash >>> 16), murmurMixer)
-  return hash ^ (hash >>> 13)
-}
-
-/** The state of each key of a table at an earlier point in time. Needs 17 more bytes per key. */
-export class KeyChanges {
-  /** The earlier offset of each key, or -1 if it had no record yet. */
-  readonly offsets: Float64Array
-  readonly #wasDeleted: Uint8Array
-  readonly #valueHashesBefore: Int32Array
-  readonly #valueHashes: Int32Array
-  readonly #seed: number
-
-  constructor(keysMax: number, seed: number) {
-    this.offsets = new Float64Array(keysMax).fill(-1)
-    this.#wasDeleted = new Uint8Array(keysMax)
-    this.#valueHashesBefore = new Int32Array(keysMax)
-    this.#valueHashes = new Int32Array(keysMax)
-    this.#seed = seed
-  }
-
-  /**
-   * Tracks the newest record of a key. `isBefore` is true for a record up to the earlier point in time. `bytes`, `at` and `length` locate
-   * its value, and `length` is -1 for a tombstone.
-   */
-  note(id: number, offset: number, isBefore: boolean, bytes: Uint8Array, at: number, length: number): void {
-    const valueHash = length < 0 ? 0 : hashBytes(bytes, at, at + length, this.#seed ^ length)
-    this.#valueHashes[id] = valueHash
-    if (!isBefore) return
-    this.#valueHashesBefore[id] = valueHash
-    this.offsets[id] = offset
-    this.#wasDeleted[id] = length < 0 ? 1 : 0
-  }
-
-  /** A key that was rewritten with the same value counts as unchanged. */
-  getState(id: number, isDeleted: boolean): KeyState {
-    const hadValue = this.offsets[id]! >= 0 && this.#wasDeleted[id] === 0
-    if (isDeleted) return hadValue ? 'removed' : 'deleted'
-    if (!hadValue) return 'added'
-    return this.#valueHashes[id] === this.#valueHashesBefore[id] ? 'present' : 'changed'
-  }
-}
-
-/** Returns the state of a key. Without an earlier point in time to compare with, it is either present or deleted. */
-export function getKeyState(table: KeyTable, changes: KeyChanges | undefined, id: number): KeyState {
-  const isDeleted = table.isDeleted[id] === 1
-  if (changes !== undefined) return changes.getState(id, isDeleted)
-  return isDeleted ? 'deleted' : 'present'
 }

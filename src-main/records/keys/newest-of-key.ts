@@ -29,7 +29,7 @@ export async function createNewestOfKeyFilter(
   const { client, topic, partitions, isolation, signal, seed, decoding } = request
   const { at, since } = request.keys
   const keys = await openKeys({ client, request: { topic, partitions, isolation, at, since }, filter: undefined, signal, seed })
-  if (keys.found.unreadable !== null) throw refused(keys.found.unreadable, 'Wait until the partition has a leader.')
+  if (keys.keyRanges.unreadable !== null) throw refused(keys.keyRanges.unreadable, 'Wait until the partition has a leader.')
   await keys.read(() => request.onProgress(keys))
   if (keys.counts.leftOut > 0)
     throw refused(

@@ -3,22 +3,18 @@
 // changed or removed between the two.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { isDamaged, type AnswerBatch, type FetchedBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
-import type { FetchedChunk, ReadRange } from '../../../broker-core/client/reading/read-ranges.ts'
+import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
 import { CompressionError } from '../../../broker-core/kafka/env/codec.ts'
 import { batchIsControl, batchIsLogAppendTime } from '../../../broker-core/kafka/records/batch-header.ts'
 import { CorruptRecords, openRecords, type RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
 import { recordsOfBatch, createDamageCount, type DamageCount } from '../reading/batch-records.ts'
 import { TopicReader } from '../reading/topic-reader.ts'
-import { KeyChanges, KeyTable } from './key-table.ts'
+import { KeyTable, noKeyId } from './key-table.ts'
+import { KeyChanges } from './key-changes.ts'
 import type { KeyFilter } from './key-filter.ts'
-import type { KnownTopic } from '../../../broker-core/client/reading/read-partition.ts'
 import { type Coverage, createGap } from '../../contract/coverage.ts'
 import { plural } from '../../shared/text/numbers.ts'
-import type { ParsedOf } from '../../contract/contract.ts'
-import type { Moment } from '../../contract/views/keys.ts'
-import type { SessionPartition } from '../../contract/views/records.ts'
-import { unreadableNote } from '../reading/start-offsets.ts'
-import { findOffsetsAtTime } from '../reading/offset-lookups.ts'
+import { type KeyRanges, type KeysRequest, resolveKeyRanges } from './key-ranges.ts'
 
 /** A million keys of 30 bytes need 75 MB, or 92 MB when two points in time are compared. */
 export const keysMax = 1_000_000
@@ -43,10 +39,11 @@ export interface TopicKeys {
   /** Undefined unless two points in time are compared. */
   readonly changes: KeyChanges | undefined
   /** The offset ranges that are scanned. */
-  readonly found: KeyRanges
+  readonly keyRanges: KeyRanges
   readonly counts: KeyCounts
   /** Scans the topic once, calling `onChunk` after each fetched chunk. */
   read(onChunk: () => void | Promise<void>): Promise<void>
+  /** Lists what is missing from the table, and why. */
   readonly coverage: () => Coverage
 }
 
@@ -59,6 +56,7 @@ interface KeyCounts {
   readonly damaged: DamageCount
 }
 
+/** Looks up the offsets to scan, and allocates an empty table. `read` then fills it. */
 export async function openKeys(options: KeyScanOptions): Promise<TopicKeys> {
   const { client, request, signal, seed, filter } = options
   const reader = new TopicReader(client, request)
@@ -71,12 +69,13 @@ export async function openKeys(options: KeyScanOptions): Promise<TopicKeys> {
   return {
     table,
     changes,
-    found: keyRanges,
+    keyRanges,
     counts,
     async read(onChunk) {
       const handleChunk = async (chunk: FetchedChunk) => {
         await scanChunk(chunk, scan)
         await onChunk()
+        // Continue reading.
         return true
       }
       await reader.readRanges({ ranges: keyRanges.ranges, signal, onChunk: handleChunk })
@@ -156,12 +155,12 @@ function createRecordHandler(batch: FetchedBatch, cursor: RecordCursor, chunk: F
     if (cursor.keyLength < 0) counts.withoutKey += 1
     const timestampMs = isAppendTime ? maxTimestampMs : baseTimestampMs + cursor.timestampDelta
     const isMatch = matches?.has(offset) ?? true
-    const canSkip = !isMatch && filter?.dependsOnlyOnKey === true
+    const canSkip = !isMatch && filter?.canSkipOtherKeys === true
     // A key that is already stored is updated anyway. A query such as `key = a` also matches a value that contains the text "key = a",
     // so an earlier record with this key may have matched although this one does not.
     if (canSkip && !table.has(partition, bytes, cursor.keyAt, cursor.keyLength)) return
     const id = table.findOrAdd(partition, bytes, cursor.keyAt, cursor.keyLength)
-    const isTableFull = id < 0
+    const isTableFull = id === noKeyId
     if (isTableFull) {
       counts.leftOut += 1
       return
@@ -180,86 +179,4 @@ function createRecordHandler(batch: FetchedBatch, cursor: RecordCursor, chunk: F
 function noteDamage(batch: AnswerBatch, { partition, from }: FetchedChunk, { options, counts }: KeyScan): void {
   for (const records of recordsOfBatch(batch, { compression: options.client.env.compression, from }))
     for (const record of records) if (record.damage !== undefined) counts.damaged.add(partition, record)
-}
-
-/** The part of a `keys.read` request that determines which offsets are read. */
-type KeysRequest = Pick<ParsedOf<'keys.read'>, 'topic' | 'partitions' | 'isolation' | 'at' | 'since'>
-
-interface KeyRanges {
-  /** All readable partitions, including empty ones. */
-  readonly partitions: readonly number[]
-  readonly ranges: readonly ReadRange[]
-  /** For each partition, the first offset after the earlier point in time, if one is given. */
-  readonly sinceOffsets: ReadonlyMap<number, number> | undefined
-  readonly offsetsTotal: number
-  /** The number of offsets before the log start offsets. */
-  readonly offsetsDeleted: number
-  /** Identifies the topic that was scanned. */
-  readonly known: KnownTopic
-  /** A note that names the partitions that are currently unreadable. */
-  readonly unreadable: string | null
-}
-
-/** Resolves the requested points in time to offset ranges. */
-async function resolveKeyRanges(reader: TopicReader, source: Omit<OffsetLookup, 'bounds'>): Promise<KeyRanges> {
-  const { request, signal } = source
-  const start = await reader.resolveStart({ partitions: request.partitions, start: { kind: 'oldest' }, signal })
-  const bounds = start.partitions.filter(({ partition }) => !start.unreadable.has(partition))
-  const lookup = { ...source, bounds }
-  const [requestedEnds, requestedSince] = await Promise.all([
-    firstOffsetsAfter(request.at, lookup),
-    request.since === null ? undefined : firstOffsetsAfter(request.since, lookup),
-  ])
-  for (const [index, { partition }] of bounds.entries()) reader.endAt(partition, requestedEnds[index] ?? Infinity)
-  const endOffsets = clampToLogs(requestedEnds, bounds)
-  const sinceOffsets = requestedSince && clampToLogs(requestedSince, bounds)
-  const ranges = bounds.map(({ partition, startOffset: from }, index): ReadRange => {
-    // The reader advances `next` and `done` as it fetches the range.
-    return { partition, from, to: endOffsets[index] ?? from, next: from, done: from }
-  })
-  return {
-    partitions: bounds.map(({ partition }) => partition),
-    ranges: ranges.filter(({ from, to }) => from < to),
-    sinceOffsets: sinceOffsets && new Map(bounds.map(({ partition }, index) => [partition, sinceOffsets[index] ?? 0])),
-    offsetsTotal: ranges.reduce((sum, { from, to }) => sum + to - from, 0),
-    offsetsDeleted: bounds.reduce((sum, { startOffset }) => sum + startOffset, 0),
-    known: reader.known,
-    unreadable: unreadableNote(start.unreadable),
-  }
-}
-
-interface OffsetLookup {
-  readonly client: KafkaClient
-  readonly request: KeysRequest
-  /** The start and end offset of each readable partition. */
-  readonly bounds: readonly SessionPartition[]
-  readonly signal: AbortSignal
-}
-
-const clampToLogs = (offsets: readonly (number | undefined)[], bounds: readonly SessionPartition[]): number[] =>
-  bounds.map(({ startOffset, endOffset }, index) => Math.min(endOffset, Math.max(startOffset, offsets[index] ?? endOffset)))
-
-/**
- * Returns the first offset after a point in time, for each partition in `lookup.bounds`. An entry is missing or infinite if nothing was
- * produced to that partition later.
- */
-async function firstOffsetsAfter(moment: Moment, lookup: OffsetLookup): Promise<readonly (number | undefined)[]> {
-  const { bounds } = lookup
-  switch (moment.kind) {
-    case 'now':
-      return []
-    case 'offset':
-      return bounds.map(() => moment.offset + 1)
-    case 'offsets': {
-      const offsets = new Map(moment.offsets.map(({ partition, offset }) => [partition, offset + 1]))
-      return bounds.map(({ partition }) => offsets.get(partition))
-    }
-    case 'time':
-      return await findOffsetsAtTime(
-        lookup,
-        lookup.request,
-        bounds.map(it => it.partition),
-        moment.timestampMs,
-      )
-  }
 }

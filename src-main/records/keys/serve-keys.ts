@@ -41,6 +41,7 @@ interface KeyTablesEnv {
 }
 
 export function createKeyTables({ nowMs, busy }: KeyTablesEnv): KeyTables {
+  /** For each open table, by its id: the function that serves its pages. */
   const pageServers = new Map<string, KeyTables['page']>()
   const scanIntoTable = async (tableRequest: KeyTableRequest, emit: (progress: KeysProgress) => void) => {
     const { client, request, decoding, signal, seed } = tableRequest
@@ -67,6 +68,7 @@ export function createKeyTables({ nowMs, busy }: KeyTablesEnv): KeyTables {
         report({ isDone: false })
       })
       report({ isDone: true })
+      // Keep the table open until the caller cancels.
       await waitForAbort(signal)
     } finally {
       pageServers.delete(tableId)
@@ -90,8 +92,9 @@ const waitForAbort = (signal: AbortSignal): Promise<void> =>
     signal.addEventListener('abort', () => resolve(), { once: true })
   })
 
+/** Returns a function that takes a snapshot of the scan's counters. */
 function createProgressReader(keys: TopicKeys, filter: KeyFilter | undefined, asOfMs: number) {
-  const { table, found: keyRanges, counts } = keys
+  const { table, keyRanges, counts } = keys
   const startMs = performance.now()
   return (isDone: boolean): Omit<KeysProgress, 'table'> => {
     const { records, withoutKey, leftOut, bytes } = counts
@@ -106,7 +109,7 @@ function createProgressReader(keys: TopicKeys, filter: KeyFilter | undefined, as
       bytes,
       undecodable: filter?.counting.undecodable ?? 0,
       firstProblem: filter?.counting.firstProblem ?? null,
-      ...(filter?.counting.explain({ isDone, hasTimeRange: false }) ?? { explanation: noExplanation }),
+      ...(filter === undefined ? { explanation: noExplanation } : filter.counting.explain({ isDone, hasTimeRange: false })),
       offsetsDone: keyRanges.ranges.reduce((sum, { from, done }) => sum + done - from, 0),
       offsetsTotal: keyRanges.offsetsTotal,
       offsetsDeleted: keyRanges.offsetsDeleted,
@@ -160,6 +163,7 @@ function createKeyOrder(table: KeyTable, decoding: Decoding): () => Uint32Array 
     isText ??= !hasBinaryKeys(table, decoding)
     const compare = isText ? compareText : compareBytes
     const compareIds = (a: number, b: number) => table.compareKeys(a, b, compare) || table.partitions[a]! - table.partitions[b]!
+    // Ids are consecutive, so the new keys are those from `sortedIds.length` on.
     const newIds = Uint32Array.from({ length: table.count - sortedIds.length }, (_, index) => sortedIds.length + index)
     // Comparing the first bytes is fast, and decides most pairs.
     const comparePrefixes = prefixOrder(table, newIds, isText)

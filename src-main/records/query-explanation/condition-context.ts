@@ -6,6 +6,7 @@ import { SampledValues } from './sampled-values.ts'
 import type { Correction, TermDiagnosis } from './term-diagnosis.ts'
 import type { WatchedTerm } from './watched-term.ts'
 
+/** What the caller knows about a condition. */
 export interface ConditionCase {
   /** Its `source` locates it in the query text. For `total>=100`, `source.subject` is `total>=`. */
   readonly condition: Condition
@@ -17,10 +18,11 @@ export interface ConditionCase {
   readonly isFieldRepeated: boolean
   /** The fields of the records, each with the JSON of one value. */
   readonly fields: ReadonlyMap<string, string>
-  /** `sampled record` or `scanned record`, depending on what is known. */
+  /** For messages: `scanned record` if the observations hold for all records, and otherwise `sampled record`. */
   readonly recordNoun: string
 }
 
+/** Adds the derived values that most rules need. */
 export interface ConditionContext extends ConditionCase {
   readonly field: string
   /** The whole condition as the user typed it, such as `total>=100`. */
@@ -34,15 +36,17 @@ export interface ConditionContext extends ConditionCase {
 /** Recognizes one mistake. Returns undefined if the condition does not have it. */
 export type ConditionRule = (context: ConditionContext) => TermDiagnosis | undefined
 
-/** Whether the condition is one operand of a group, as in `status:(NEW OR PAID)`. */
+/** Whether the condition is one operand of a group, as in `status:(NEW OR PAID)`. Its text then starts with its operand. */
 export const isInGroup = ({ source }: Condition): boolean => source.from === source.operandFrom
 
 /** Whether the condition excludes values, as `status!=NEW` does. */
 export const excludesValues = ({ test }: Condition): boolean => test.kind === 'none'
 
+// A correction replaces the characters `from` to `to` of the query with `text`. Its `label` is what the user is shown.
+
 /**
- * Replaces the condition with `field:operand`, or with its negation if it excludes values. Within a group, only the operand can be
- * replaced, so the group must already have the operator `:`. A correction's `label` is what the user is shown.
+ * Replaces the condition with `field:operand`, or with `-field:operand` if it excludes values. Within a group, only the operand can be
+ * replaced, so the group must already have the operator `:`.
  */
 export function rewriteCondition(
   { condition, field }: ConditionContext,
@@ -66,12 +70,13 @@ export function replaceValue(
   replacement: string,
 ): Correction | undefined {
   const valueIndex = operand.lastIndexOf(value)
-  const isQuoted = /["']/.test(operand.charAt(valueIndex - 1))
-  if (valueIndex === -1 || (isQuoted && /["'\\]/.test(replacement))) return undefined
-  const text =
-    operand.slice(0, valueIndex) +
-    (isQuoted ? replacement : formatOperand(replacement)) +
-    operand.slice(valueIndex + value.length)
+  if (valueIndex === -1) return undefined
+  const textBefore = operand.slice(0, valueIndex)
+  const textAfter = operand.slice(valueIndex + value.length)
+  const isQuoted = /["']$/.test(textBefore)
+  const needsEscaping = /["'\\]/.test(replacement)
+  if (isQuoted && needsEscaping) return undefined
+  const text = textBefore + (isQuoted ? replacement : formatOperand(replacement)) + textAfter
   return { from: source.operandFrom, to: source.to, text, label: source.subject + text }
 }
 

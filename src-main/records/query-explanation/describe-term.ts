@@ -32,7 +32,7 @@ function describeTest(test: ValueTest, settings: QuerySettings): string {
     case 'absent':
       return 'has no value'
     case 'match':
-      return describePieces(test.pieces)
+      return describePattern(test.pieces)
     case 'like':
       return `matches ${test.pieces.map(formatLikePiece).join('*')}`
     case 'regex':
@@ -40,7 +40,7 @@ function describeTest(test: ValueTest, settings: QuerySettings): string {
     case 'compare':
       return describeComparison(test, settings)
     case 'all': {
-      // A range is a list of bounds. "Has a value" goes without saying if there is any other test.
+      // A range: all its bounds must hold. "Has a value" goes without saying if there is any other test.
       const bounds = test.tests.length > 1 ? test.tests.filter(it => it.kind !== 'exists') : test.tests
       return bounds.map(it => describeTest(it, settings)).join(' and ')
     }
@@ -67,31 +67,36 @@ function negateDescription(description: string): string {
 }
 
 /** The pieces are the texts between the wildcards, so `a*` has the pieces `a` and an empty one. */
-function describePieces(pieces: readonly string[]): string {
-  const first = pieces[0] ?? ''
-  const second = pieces[1] ?? ''
-  if (pieces.length === 1) return `is ${isDate(first) ? 'on ' : ''}${formatOperand(first)}`
-  if (pieces.length === 2 && second === '') return `starts with ${formatOperand(first)}`
-  if (pieces.length === 2 && first === '') return `ends with ${formatOperand(second)}`
-  if (pieces.length === 3 && first === '' && pieces[2] === '') return `contains ${formatOperand(second)}`
+function describePattern(pieces: readonly string[]): string {
+  const [first = '', second = '', third = ''] = pieces
+  const wildcardCount = pieces.length - 1
+  if (wildcardCount === 0) return `is ${isDate(first) ? 'on ' : ''}${formatOperand(first)}`
+  if (wildcardCount === 1 && second === '') return `starts with ${formatOperand(first)}`
+  if (wildcardCount === 1 && first === '') return `ends with ${formatOperand(second)}`
+  if (wildcardCount === 2 && first === '' && third === '') return `contains ${formatOperand(second)}`
   return `matches ${pieces.join('*')}`
 }
 
 function describeComparison({ operator, operand }: Extract<ValueTest, { kind: 'compare' }>, settings: QuerySettings): string {
   if (operator === '=') return `= ${formatOperand(operand)}`
-  if (decimalOf(operand) !== undefined) return `${operator} ${operand}`
+  const isNumber = decimalOf(operand) !== undefined
+  if (isNumber) return `${operator} ${operand}`
   const timeMs = parseBound(operator, operand, settings)
-  return `${operator} ${timeMs === undefined ? `“${operand}” as text` : formatLocalTime(timeMs, settings.timeZone)}`
+  if (timeMs === undefined) return `${operator} “${operand}” as text`
+  return `${operator} ${formatLocalTime(timeMs, settings.timeZone)}`
 }
 
-/**
- * Turns `is A`, `is B` into `is A or B`. For `status:A,B`, the parser adds a last test for the single value "A,B", which is left out here.
- */
+/** Turns `is A`, `is B` into `is A or B`. */
 function describeList(descriptions: readonly string[]): string {
   const verb = equalityVerb.exec(descriptions[0] ?? '')?.[0]
   if (verb === undefined || !descriptions.every(it => it.startsWith(verb))) return descriptions.join(' or ')
   const items = descriptions.map(it => it.slice(verb.length))
+  return verb + withoutWholeList(items).join(' or ')
+}
+
+/** For `status:A,B`, the parser adds a last alternative with the single value "A,B". The user need not be told about it. */
+function withoutWholeList(items: readonly string[]): readonly string[] {
   const leadingItems = items.slice(0, -1)
   const endsWithWholeList = leadingItems.length > 1 && items.at(-1) === formatOperand(leadingItems.join(','))
-  return verb + (endsWithWholeList ? leadingItems : items).join(' or ')
+  return endsWithWholeList ? leadingItems : items
 }

@@ -1,22 +1,33 @@
 // Finds mistakes in what a search condition compares its field with, as in `total>limit`, `total>$100` and `level>=WARN`.
-import { type Condition, listBasicTests } from '../../shared/query/query-node.ts'
+import { type Condition, listBasicTests, type ValueTest } from '../../shared/query/query-node.ts'
 import { normalizeField } from '../../shared/query/query-text.ts'
 import { decimalOf } from '../search/exact-compare.ts'
 import { parseBound } from '../search/value-test.ts'
-import { type ConditionRule, excludesValues, replaceValue, rewriteCondition } from './condition-context.ts'
+import { type ConditionContext, type ConditionRule, excludesValues, replaceValue, rewriteCondition } from './condition-context.ts'
+import type { SampledValues } from './sampled-values.ts'
+import type { TermDiagnosis } from './term-diagnosis.ts'
+
+type RangeBound = Extract<ValueTest, { kind: 'compare' }>
 
 /** Returns the tests with <, <=, > or >=. */
-const listRangeBounds = ({ test }: Condition) =>
+const listRangeBounds = ({ test }: Condition): RangeBound[] =>
   listBasicTests(test).flatMap(it => (it.kind === 'compare' && it.operator !== '=' ? [it] : []))
 
 /** In `total>limit`, the operand names another field, but is compared as text. */
-export const checkFieldOperand: ConditionRule = ({ condition, watched, fields, operand, values }) => {
+export const checkFieldOperand: ConditionRule = context => {
+  const { condition, fields, operand } = context
   const [test] = listBasicTests(condition.test)
-  const isField = /^[\p{L}_.]/u.test(operand) && fields.has(normalizeField(operand))
-  const hasMatchedAsValue = watched.hasMatched && listRangeBounds(condition).length === 0 && !excludesValues(condition)
-  const isValue = values.texts.includes(operand) || hasMatchedAsValue
-  if (test?.kind !== 'compare' || !isField || isValue) return undefined
+  const isFieldName = startsLikeFieldName.test(operand) && fields.has(normalizeField(operand))
+  if (test?.kind !== 'compare' || !isFieldName || isOperandKnownValue(context)) return undefined
   return { summary: `${operand} was read as text, not as a field. To compare two fields, use js:.`, isSuspicious: true }
+}
+
+const startsLikeFieldName = /^[\p{L}_.]/u
+
+/** Whether some record has the operand as its value: either a sampled one, or one that has matched a test for equality. */
+function isOperandKnownValue({ condition, watched, operand, values }: ConditionContext): boolean {
+  const testsEquality = listRangeBounds(condition).length === 0 && !excludesValues(condition)
+  return values.texts.includes(operand) || (testsEquality && watched.hasMatched)
 }
 
 const yearAndMonth = /^\d{4}-\d\d$/
@@ -27,23 +38,32 @@ const startsWithNumber = (text: string): boolean => /^-?\d/.test(text)
 
 /** A bound never matches if it is of another kind than the field's values: number, time or text. */
 export const checkBoundType: ConditionRule = context => {
-  const { condition, watched, query, field, values } = context
+  const { condition, watched } = context
+  // An exclusion matches precisely because its bound does not, so its matches prove nothing.
   if (watched.hasMatched && !excludesValues(condition)) return undefined
-  for (const { operator, operand } of listRangeBounds(condition)) {
-    const isTime = parseBound(operator, operand, query.settings) !== undefined
-    const isNumber = decimalOf(operand) !== undefined
-    if (values.kind === 'time' && !isTime && !yearAndMonth.test(operand)) {
-      const summary = `${field} holds times, but “${operand}” cannot be read as a time. Write 2026-01-31 14:03, -15m or "1 hour ago".`
-      return { summary, isSuspicious: true }
-    }
-    if (values.kind === 'number' && !isNumber && !isTime) {
-      const number = decoratedNumber.exec(operand)?.groups?.number
-      const correction = number === undefined ? undefined : replaceValue(context, operand, number)
-      return { summary: `${field} holds numbers, but “${operand}” is not a number.`, correction, isSuspicious: true }
-    }
-    if (values.kind === 'text' && (isNumber || isTime) && !values.texts.some(startsWithNumber))
-      return { summary: `${field} holds neither numbers nor times.`, detail: values.describe(), isSuspicious: true }
+  for (const bound of listRangeBounds(condition)) {
+    const diagnosis = diagnoseBoundType(context, bound)
+    if (diagnosis !== undefined) return diagnosis
   }
+  return undefined
+}
+
+function diagnoseBoundType(context: ConditionContext, { operator, operand }: RangeBound): TermDiagnosis | undefined {
+  const { query, field, values } = context
+  const isTime = parseBound(operator, operand, query.settings) !== undefined
+  const isNumber = decimalOf(operand) !== undefined
+  const isText = !isTime && !isNumber
+  if (values.kind === 'time' && !isTime && !yearAndMonth.test(operand)) {
+    const summary = `${field} holds times, but “${operand}” cannot be read as a time. Write 2026-01-31 14:03, -15m or "1 hour ago".`
+    return { summary, isSuspicious: true }
+  }
+  if (values.kind === 'number' && isText) {
+    const number = decoratedNumber.exec(operand)?.groups?.number
+    const correction = number === undefined ? undefined : replaceValue(context, operand, number)
+    return { summary: `${field} holds numbers, but “${operand}” is not a number.`, correction, isSuspicious: true }
+  }
+  if (values.kind === 'text' && !isText && !values.texts.some(startsWithNumber))
+    return { summary: `${field} holds neither numbers nor times.`, detail: values.describe(), isSuspicious: true }
   return undefined
 }
 
@@ -57,14 +77,16 @@ export const checkAlphabeticalOrder: ConditionRule = context => {
     ({ operator, operand }) => decimalOf(operand) === undefined && parseBound(operator, operand, query.settings) === undefined,
   )
   if (values.kind !== 'text' || textBounds.length === 0) return undefined
-  const isEnumValue = (operand: string) =>
-    values.isEnum && values.texts.some(text => text.toLowerCase() === operand.toLowerCase())
-  const isMisleading = (operand: string) =>
-    isEnumValue(operand) || values.texts.some(text => differsFromNaturalOrder(text, operand))
-  if (!textBounds.some(({ operand }) => isMisleading(operand))) return undefined
+  if (!textBounds.some(({ operand }) => isAlphabeticalOrderMisleading(values, operand))) return undefined
   const levels = listLevelsInBounds(values.texts, textBounds)
   const correction = levels.length === 0 ? undefined : rewriteCondition(context, levels.join(','))
   return { summary: `${typedCondition} compares text alphabetically.`, correction, isSuspicious: true }
+}
+
+/** That is the case for the values of an enum, which have an order of their own, and for texts that contain numbers. */
+function isAlphabeticalOrderMisleading({ isEnum, texts }: SampledValues, operand: string): boolean {
+  const isEnumValue = isEnum && texts.some(text => text.toLowerCase() === operand.toLowerCase())
+  return isEnumValue || texts.some(text => differsFromNaturalOrder(text, operand))
 }
 
 /** For example, `v10` comes before `v9` alphabetically. */
@@ -76,7 +98,7 @@ function differsFromNaturalOrder(text: string, operand: string): boolean {
 }
 
 /** Returns the log levels whose severity is within the bounds. Empty unless all texts and bounds are log levels. */
-function listLevelsInBounds(texts: readonly string[], bounds: ReturnType<typeof listRangeBounds>): string[] {
+function listLevelsInBounds(texts: readonly string[], bounds: readonly RangeBound[]): string[] {
   const rank = (text: string) => severities.indexOf(text.toLowerCase())
   const areLevels = [...texts, ...bounds.map(it => it.operand)].every(text => rank(text) >= 0)
   if (!areLevels) return []

@@ -1,12 +1,13 @@
 // Explains an empty search result whose terms were probably meant as alternatives. Neighbouring terms must all match here, while Lucene
 // joins them with OR. Example: `status:NEW status:PAID` → suggests `(status:NEW OR status:PAID)`.
-// A condition's `source` locates it in the query text. In `status:NEW`, its `subject` is `status:`, and its operand `NEW` starts at `operandFrom`.
+// A condition's `source` locates it in the query text. In `status:NEW`, `subject` is `status:`, and `NEW` starts at `operandFrom`.
 import type { Condition } from '../../shared/query/query-node.ts'
 import { formatField } from '../../shared/fields/record-field.ts'
+import { isInGroup } from './condition-context.ts'
 import { flattenQuery } from './query-terms.ts'
 import type { WatchedQuery } from './query-watch.ts'
 import { SampledValues } from './sampled-values.ts'
-import type { TermDiagnosis } from './term-diagnosis.ts'
+import type { Correction, TermDiagnosis } from './term-diagnosis.ts'
 
 const implicitAndNote = 'Terms next to each other must all match.'
 
@@ -35,18 +36,23 @@ function suggestOrForConditions({ text: query }: WatchedQuery, first: Condition,
   const field = formatField(first.field)
   if (field !== formatField(second.field) || !namesValues(first) || !namesValues(second)) return undefined
   if (!spaceOrAnd.test(query.slice(first.source.to, second.source.from))) return undefined
-  // Within a group such as `status:(NEW, PAID)`, a condition's text is only its operand.
-  const isInGroup = first.source.from === first.source.operandFrom
-  const summary = `No record has both values in ${field}. ${implicitAndNote}`
-  const { from } = first.source
-  if (isInGroup) {
-    const to = query.indexOf(')', second.source.to)
-    const operands = query.slice(from, to).match(quotedOrBareOperand) ?? []
-    const text = operands.filter(operand => !/^(?:AND|OR)$/i.test(operand)).join(' OR ')
-    return { summary, correction: { from, to, text, label: `${first.source.subject}(${text})` }, isSuspicious: true }
-  }
-  const text = `(${[first, second].map(({ source }) => query.slice(source.from, source.to)).join(' OR ')})`
-  return { summary, correction: { from, to: second.source.to, text, label: text }, isSuspicious: true }
+  const correction = isInGroup(first) ? joinGroupWithOr(query, first, second) : joinConditionsWithOr(query, first, second)
+  return { summary: `No record has both values in ${field}. ${implicitAndNote}`, correction, isSuspicious: true }
+}
+
+/** `status:(NEW, PAID, SENT)` → `status:(NEW OR PAID OR SENT)` */
+function joinGroupWithOr(query: string, first: Condition, second: Condition): Correction {
+  const { from, subject } = first.source
+  const groupEnd = query.indexOf(')', second.source.to)
+  const operands = query.slice(from, groupEnd).match(quotedOrBareOperand) ?? []
+  const text = operands.filter(operand => !/^(?:AND|OR)$/i.test(operand)).join(' OR ')
+  return { from, to: groupEnd, text, label: `${subject}(${text})` }
+}
+
+/** `status:NEW status:PAID` → `(status:NEW OR status:PAID)` */
+function joinConditionsWithOr(query: string, { source: first }: Condition, { source: second }: Condition): Correction {
+  const text = `(${query.slice(first.from, first.to)} OR ${query.slice(second.from, second.to)})`
+  return { from: first.from, to: second.to, text, label: text }
 }
 
 /** Plain words that are separated by a space, a comma or a lowercase `or`. */
@@ -55,21 +61,22 @@ const followingWords = /^(?:,?(?: or)? [\p{L}\p{N}_.-]+(?=$|[\s,)]))+/u
 const operatorLikeWord = /^[A-Z]{2,3}$/
 
 /** Suggests OR for words after a condition that are further values of its field, as in `status:400 401 404`. */
-function suggestOrForValues(query: WatchedQuery, condition: Condition, index: number): TermDiagnosis | undefined {
+function suggestOrForValues(query: WatchedQuery, condition: Condition, termIndex: number): TermDiagnosis | undefined {
   const { source, field, test } = condition
   const isRange = test.kind === 'all'
   if (!source.subject.trim().endsWith(':') || isRange) return undefined
-  const values = new SampledValues(query.terms[index]?.values ?? new Map(), field, query.settings)
+  const values = new SampledValues(query.terms[termIndex]?.values ?? new Map(), field, query.settings)
   const followingText = followingWords.exec(query.text.slice(source.to))?.[0] ?? ''
-  const items = followingText.split(/[\s,]+/).filter(word => word !== '' && word !== 'or')
-  const isSampledValue = (item: string) => values.someMatch({ kind: 'match', pieces: [item] })
-  const [firstItem] = items
-  if (firstItem === undefined || !isSampledValue(firstItem)) return undefined
-  if (items.some(item => operatorLikeWord.test(item) && !isSampledValue(item))) return undefined
+  const words = followingText.split(/[\s,]+/).filter(word => word !== '' && word !== 'or')
+  const isSampledValue = (word: string) => values.someMatch({ kind: 'match', pieces: [word] })
+  const [firstWord] = words
+  if (firstWord === undefined || !isSampledValue(firstWord)) return undefined
+  // A word such as OR is an operator, unless the field has it as a value.
+  if (words.some(word => operatorLikeWord.test(word) && !isSampledValue(word))) return undefined
   const operand = query.text.slice(source.operandFrom, source.to).replace(/,$/, '')
-  const text = `(${[operand, ...items].join(' OR ')})`
+  const text = `(${[operand, ...words].join(' OR ')})`
   const correction = { from: source.operandFrom, to: source.to + followingText.length, text, label: source.subject + text }
-  return { summary: `“${firstItem}” was searched in the whole record. ${implicitAndNote}`, correction, isSuspicious: true }
+  return { summary: `“${firstWord}” was searched in the whole record. ${implicitAndNote}`, correction, isSuspicious: true }
 }
 
 /** Suggests OR for a query of plain words that all occur, but never in the same record. */

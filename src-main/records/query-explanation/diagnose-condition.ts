@@ -1,5 +1,6 @@
 // Explains why one condition of a search query probably did not do what the user intended, and suggests a correction.
 // Example: `status:PIAD` matches nothing, but sampled records have PAID → "No sampled record has PIAD in status." with `status:PAID`.
+// Each rule recognizes one mistake, from the query text, the scan's observations (`watched`) and the field's sampled `values`.
 import { formatField } from '../../shared/fields/record-field.ts'
 import {
   type ConditionCase,
@@ -72,11 +73,11 @@ const checkSplitList: ConditionRule = context => {
   return { summary: `The space after ${typedCondition} ends the list.`, correction, isSuspicious: true }
 }
 
-/** A test for the absence of a field that no record has was probably meant as text. */
+/** Text such as `result is null` is parsed as a test for an absent field. If no record has that field, it was probably meant as text. */
 const checkUnknownAbsentField: ConditionRule = context => {
   const { condition, watched, field, typedCondition } = context
-  const isPath = 'steps' in condition.field && condition.field.steps.length > 0
-  if (condition.test.kind !== 'absent' || !isPath) return undefined
+  const isJsonField = 'steps' in condition.field && condition.field.steps.length > 0
+  if (condition.test.kind !== 'absent' || !isJsonField) return undefined
   const doesFieldOccur = watched.values.size > 0
   if (doesFieldOccur || !watched.hasMatched) return undefined
   const correction = replaceCondition(context, JSON.stringify(typedCondition))
@@ -116,6 +117,7 @@ const nullOperand = /^(?:null|undefined)$/i
 const checkNullAsAbsence: ConditionRule = context => {
   const { condition, watched, field, operand } = context
   if (!nullOperand.test(operand) || excludesValues(condition) || !skipsRecordsWithoutField(context)) return undefined
+  // In jq and JavaScript, `== null` is also true for a missing field. With another operator, only an empty result suggests that.
   const meansAbsence = condition.source.subject.includes('==') || !watched.hasMatched
   return meansAbsence ? describeSkippedRecords(context, replaceCondition(context, `${field} IS NULL`)) : undefined
 }
@@ -128,7 +130,7 @@ const checkScriptInequality: ConditionRule = context => {
   return describeSkippedRecords(context, replaceCondition(context, `-${field}:${operand}`))
 }
 
-/** Every record has matched the condition, so it filters nothing. */
+/** Notes a condition that every record has matched, so that it filters nothing. */
 const checkAllMatch: ConditionRule = ({ watched, typedCondition, values, recordNoun }) =>
   watched.hasMismatched
     ? undefined

@@ -1,7 +1,7 @@
 // Finds the value that the user probably meant, when a search condition names one that no sampled record has.
 // Examples: `status:PIAD` → `status:PAID`; `name:Ad%` → `name:Ad*`; `city:New York` → `city:"New York"`.
 import { parseQuery } from '../../shared/query/parse-query.ts'
-import { type BasicTest, listBasicTests } from '../../shared/query/query-node.ts'
+import { type BasicTest, type Condition, listBasicTests } from '../../shared/query/query-node.ts'
 import { formatOperand } from '../../shared/query/query-text.ts'
 import { parseBound } from '../search/value-test.ts'
 import {
@@ -15,12 +15,23 @@ import {
 import type { SampledValues } from './sampled-values.ts'
 import type { Correction, TermDiagnosis } from './term-diagnosis.ts'
 
-/** Whether `field:operand` would match a sampled value. */
-function wouldMatch({ values }: ConditionContext, operand: string): boolean {
-  const { root } = parseQuery(`field:${operand}`)
-  // A regular expression could backtrack for a long time, so it is never tried.
-  const isSafe = root?.kind === 'condition' && listBasicTests(root.test).every(test => test.kind !== 'regex')
-  return isSafe && values.someMatch(root.test)
+/**
+ * Finds a value in the condition that no sampled record has, and corrects it. It also checks a list or an exclusion that has matches,
+ * because one misspelt value in those would go unnoticed.
+ */
+export const checkMisspeltValues: ConditionRule = context => {
+  const { condition, watched } = context
+  const tests = listBasicTests(condition.test)
+  if (tests.length === 1 && watched.hasMatched && !excludesValues(condition)) return undefined
+  for (const test of tests) {
+    const value = findWholeValue(test)
+    // For the list `A,B`, the parser also adds a test for the single value "A,B", which is not expected to match.
+    if (value === undefined || value.includes(',') || context.values.someMatch(test)) continue
+    const diagnosis =
+      tests.length === 1 ? diagnoseOnlyValue(context, value) : suggestValue(context, value, fixSpelling(context, value))
+    if (diagnosis !== undefined) return diagnosis
+  }
+  return undefined
 }
 
 /** Returns the value that a test requires, unless the test is a pattern or a range. `pieces` are the texts between wildcards. */
@@ -29,23 +40,20 @@ function findWholeValue(test: BasicTest): string | undefined {
   return test.kind === 'match' && test.pieces.length === 1 ? test.pieces[0] : undefined
 }
 
-/** One misspelt value of a list or an exclusion goes unnoticed, because the term still matches. */
-export const checkMisspeltValues: ConditionRule = context => {
-  const { condition, watched, field, values, recordNoun } = context
-  const tests = listBasicTests(condition.test)
-  const isExclusion = excludesValues(condition)
-  const isSingleValue = tests.length === 1
-  if (isSingleValue && watched.hasMatched && !isExclusion) return undefined
-  for (const test of tests) {
-    const value = findWholeValue(test)
-    if (value === undefined || value.includes(',') || values.someMatch(test)) continue
-    const summary = `No ${recordNoun} has ${formatOperand(value)} in ${field}.`
-    const quotingCorrection = isSingleValue ? quoteWithNextWords(context, value) : undefined
-    const correction = quotingCorrection ?? fixSpelling(context, value)
-    if (correction !== undefined) return { summary, correction, isSuspicious: true }
-    if (isExclusion && isSingleValue) return diagnoseUnmatchedValue(context, value)
-  }
-  return undefined
+function diagnoseOnlyValue(context: ConditionContext, value: string): TermDiagnosis | undefined {
+  const correction = quoteWithNextWords(context, value) ?? fixSpelling(context, value)
+  if (correction !== undefined) return suggestValue(context, value, correction)
+  // For other conditions, `checkNoMatch` does this. An exclusion of an unknown value does have matches, so that rule skips it.
+  return excludesValues(context.condition) ? diagnoseUnmatchedValue(context, value) : undefined
+}
+
+function suggestValue(
+  { recordNoun, field }: ConditionContext,
+  value: string,
+  correction: Correction | undefined,
+): TermDiagnosis | undefined {
+  if (correction === undefined) return undefined
+  return { summary: `No ${recordNoun} has ${formatOperand(value)} in ${field}.`, correction, isSuspicious: true }
 }
 
 /** Replaces a value with a similar one from the sample, unless the query already has that one. */
@@ -61,22 +69,33 @@ function quoteWithNextWords(context: ConditionContext, value: string): Correctio
   const { condition, query, values, operand } = context
   const { operandFrom } = condition.source
   const remainingQuery = query.text.slice(operandFrom).toLowerCase()
-  // Look for a sampled value that has a space where the typed value ends, and with which the query continues.
-  const fullValue = values.texts.find(text => text.startsWith(' ', value.length) && remainingQuery.startsWith(text.toLowerCase()))
+  const hasSpaceAfterValue = (text: string) => text[value.length] === ' '
+  const fullValue = values.texts.find(text => hasSpaceAfterValue(text) && remainingQuery.startsWith(text.toLowerCase()))
   if (fullValue === undefined || operand !== value) return undefined
   return rewriteCondition(context, formatOperand(fullValue), operandFrom + fullValue.length)
 }
 
-/** Tries the other things that an operand may stand for: a pattern, a list, a day, or a part of the value. */
+/** Tries the other things that an operand may stand for: a comparison, a pattern, a list, or a part of the value. */
 function diagnoseUnmatchedValue(context: ConditionContext, value: string): TermDiagnosis | undefined {
   const { field, operand, recordNoun } = context
   const summary = `No ${recordNoun} has ${formatOperand(value)} as the whole value of ${field}.`
   const suggest = (correction: Correction | undefined): TermDiagnosis => ({ summary, correction, isSuspicious: true })
-  if (isOperatorReversed(context)) return suggest(replaceCondition(context, `${field}${operand.charAt(0)}=${operand.slice(1)}`))
+  if (isOperatorReversed(context)) {
+    const operator = `${operand.charAt(0)}=`
+    return suggest(replaceCondition(context, field + operator + operand.slice(1)))
+  }
   const matchingOperand = listOtherOperands(context, value).find(other => wouldMatch(context, other))
   if (matchingOperand !== undefined) return suggest(rewriteCondition(context, matchingOperand))
   if (isWordInProse(context, value)) return suggest(rewriteCondition(context, `*${formatOperand(value)}*`))
   return undefined
+}
+
+/** Whether `field:operand` would match a sampled value. */
+function wouldMatch({ values }: ConditionContext, operand: string): boolean {
+  const { root } = parseQuery(`field:${operand}`)
+  // A regular expression could backtrack for a long time, so it is never tried.
+  const isSafe = root?.kind === 'condition' && listBasicTests(root.test).every(test => test.kind !== 'regex')
+  return isSafe && values.someMatch(root.test)
 }
 
 /** `total=>5` was meant as `total>=5`, but is parsed as `=` with the operand `>5`. */
@@ -99,6 +118,7 @@ function listOtherOperands(context: ConditionContext, value: string): string[] {
   const pieces = value.split(foreignWildcards).map(piece => (piece === '' ? '' : formatOperand(piece)))
   const listItems = value.replaceAll(valueDecoration, '').split(/\|+/).map(formatOperand)
   const operands = [pieces.join('*'), listItems.join(',')]
+  // The operand itself may match once the operator is `:`, which allows wildcards, lists and days.
   if (!/["'\s]/.test(context.operand)) operands.push(context.operand)
   if (isPartOfSampledValue(context, value)) operands.push(`*${formatOperand(value)}*`)
   return operands.filter(operand => operand !== '' && operand !== '*')
@@ -127,14 +147,19 @@ const recentRanges = ['-1h', '-1d', '-7d', '-30d', '-365d']
 export const checkNoMatch: ConditionRule = context => {
   const { condition, watched, typedCondition, values, recordNoun, query } = context
   if (watched.hasMatched) return undefined
-  const [test, ...otherTests] = listBasicTests(condition.test)
-  const isSingleTest = test !== undefined && otherTests.length === 0 && !excludesValues(condition)
-  const value = isSingleTest ? findWholeValue(test) : undefined
+  const value = findRequiredValue(condition)
   const looserDiagnosis = value === undefined ? widenPattern(context) : diagnoseUnmatchedValue(context, value)
   if (looserDiagnosis !== undefined) return looserDiagnosis
   const caseNote = query.settings.caseSensitive ? ' Match case is on.' : ''
   const summary = `${typedCondition} matches no ${recordNoun}.${caseNote}`
   return { summary, detail: values.describe(), correction: widenTime(context), isSuspicious: false }
+}
+
+/** Returns `PAID` for `status:PAID`. Undefined for a list, a pattern, a range or an exclusion. */
+function findRequiredValue(condition: Condition): string | undefined {
+  const [test, ...otherTests] = listBasicTests(condition.test)
+  if (test === undefined || otherTests.length > 0 || excludesValues(condition)) return undefined
+  return findWholeValue(test)
 }
 
 /** Corrects `message:timeout*` if the word is not at the start, and slashes that are escaped as in Lucene. */
@@ -158,7 +183,8 @@ function widenTime(context: ConditionContext): Correction | undefined {
   const { condition, field, values, query, isNegated } = context
   const { test } = condition
   if (isNegated || test.kind !== 'compare' || !test.operator.startsWith('>')) return undefined
-  if (parseBound(test.operator, test.operand, query.settings) === undefined) return undefined
+  const isTimeBound = parseBound(test.operator, test.operand, query.settings) !== undefined
+  if (!isTimeBound) return undefined
   const operand = recentRanges.find(range => values.someMatch({ ...test, operand: range }))
   return operand === undefined ? undefined : replaceCondition(context, `${field}${test.operator}${operand}`)
 }

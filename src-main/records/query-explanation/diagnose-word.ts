@@ -8,13 +8,13 @@ import type { WatchedTerm } from './watched-term.ts'
 
 export interface WordCase {
   readonly word: string
-  /** Whether it is next to another word. */
-  readonly isInText: boolean
+  readonly hasNeighbourWord: boolean
+  /** What the scan has observed about the word. */
   readonly watched: WatchedTerm
   readonly query: WatchedQuery
   /** The fields of the records, each with the JSON of one value. */
   readonly fields: ReadonlyMap<string, string>
-  /** `sampled record` or `scanned record`, depending on what is known. */
+  /** For messages: `scanned record` if the observations hold for all records, and otherwise `sampled record`. */
   readonly recordNoun: string
 }
 
@@ -74,7 +74,8 @@ function diagnoseAllMatch(wordCase: WordCase): TermDiagnosis {
   const summary = `Every ${recordNoun} contains the text “${word}”`
   // Words are searched in field names too, so a word that is part of one matches every record.
   const field = fields.has(word) ? word : [...fields.keys()].find(name => name.toLowerCase().includes(word.toLowerCase()))
-  if (field === undefined || wordCase.isInText) return { summary: `${summary}.`, isSuspicious: false }
+  // Next to other words, it is probably a part of a sentence, and was not meant as a field.
+  if (field === undefined || wordCase.hasNeighbourWord) return { summary: `${summary}.`, isSuspicious: false }
   const condition = toTruthTest(wordCase)
   const correction = condition === undefined ? undefined : replaceWord(wordCase, condition)
   return { summary: `${summary}, which is in the name of the field ${field}.`, correction, isSuspicious: true }

@@ -1,12 +1,15 @@
-// Finds text in a search query that was probably written in another language (SQL, ksqlDB, jq, Lucene or JavaScript), and that our parser
-// has read as plain words or as a value. Such a piece of the query is an "excerpt". `translateQuery` rewrites the query if it can.
-// Example: `SELECT * FROM orders WHERE total > 100;` has excerpts such as `SELECT *`, and is translated to `total > 100`.
+// Finds the parts of a search query that were probably written in another language (SQL, ksqlDB, jq, Lucene or JavaScript), and that our
+// parser has read as plain words or as a value. Each token is checked by itself first, and then together with its neighbours.
+// Example: in `SELECT * FROM orders WHERE total > 100;`, it finds excerpts such as `SELECT *` and `100;`.
 import { parseQuery } from '../../shared/query/parse-query.ts'
-import { formatOperand } from '../../shared/query/query-text.ts'
 
 export interface ForeignSyntax {
   readonly excerpt: string
-  /** `operator` is a lowercase AND, OR or NOT, and `pair` a field and a value without a colon. */
+  /**
+   * - `code`: a keyword, operator or call of another language
+   * - `operator`: a lowercase AND, OR or NOT
+   * - `pair`: a field and a value without a colon, such as `status PAID`
+   */
   readonly kind: 'code' | 'operator' | 'pair'
   /** If set, the excerpt is only suspicious if the records have this field. */
   readonly field?: string
@@ -47,8 +50,8 @@ interface TokenizedQuery {
 export function findForeignSyntax(text: string): ForeignSyntax[] {
   const { tokens } = parseQuery(text)
   const field = fieldAndValue.exec(text)?.groups?.field
-  if (field !== undefined && tokens.every(token => token.kind === 'word') && !logicWord.test(field))
-    return [{ excerpt: text, kind: 'pair', field }]
+  const hasOnlyWords = tokens.every(token => token.kind === 'word')
+  if (field !== undefined && hasOnlyWords && !logicWord.test(field)) return [{ excerpt: text, kind: 'pair', field }]
   const excerpts = tokens.flatMap((_token, index) => checkToken({ text, tokens }, index) ?? [])
   return excerpts.slice(0, excerptsMax)
 }
@@ -66,7 +69,8 @@ function checkToken(query: TokenizedQuery, index: number): ForeignSyntax | undef
       // Lucene's `_exists_:name` is three tokens: the field, the colon and the name.
       return tokenText === '_exists_' ? asCode(sliceTokens(query, index, index + 2)) : undefined
     case 'value':
-      // The start of a foreign operand, as in `name =~ x` or `total:{1 TO 5}`. The excerpt includes the field, its operator and the next token.
+      // The start of a foreign operand, as in `name =~ x` or `total:{1 TO 5}`.
+      // The excerpt includes the field, its operator and the next token.
       if (tokenText === '~' || tokenText === '{') return asCode(sliceTokens(query, index - 2, index + 1))
       return codeValue.test(tokenText) ? asCode(tokenText) : undefined
     case 'word':
@@ -89,84 +93,14 @@ function checkWordInContext(query: TokenizedQuery, index: number): ForeignSyntax
   const word = sliceTokens(query, index)
   const withNext = sliceTokens(query, index, index + 1)
   const withNeighbours = sliceTokens(query, index - 1, index + 1)
+  // A token of the kind `operator` is what follows the field of a condition, such as `:` or `>`.
   const hasCondition = tokens.some(token => token.kind === 'operator')
-  const startsStatement = index === 0 && leadingWord.test(word) && (hasCondition || /\bvalue\b/.test(text))
+  const refersToRecord = hasCondition || /\bvalue\b/.test(text)
+  const startsStatement = index === 0 && leadingWord.test(word) && refersToRecord
   if (operatorWord.test(word) || sqlWord.test(word) || startsStatement) return asCode(withNeighbours)
   if (hasCondition && sqlClause.test(withNext)) return asCode(withNext)
   if (logicWord.test(word) && index < tokens.length - 1) return { excerpt: withNext, kind: 'operator' }
   if (infixWord.test(word) && tokens[index - 1]?.kind === 'word')
     return { ...asCode(withNeighbours), field: sliceTokens(query, index - 1) }
   return undefined
-}
-
-// These patterns match calls such as `name.includes("a")`, `.name | contains("a")` and `name contains "a"`.
-const pathPattern = String.raw`(?<path>[\p{L}\p{N}_.@[\]]+)`
-const quotedTextPattern = String.raw`(?<quote>["'])(?<text>[^"'\\]+)\k<quote>`
-const methodPattern = '(?<method>contains|includes|startswith|endswith)'
-const textMethods = [
-  new RegExp(String.raw`${pathPattern}(?:\.|\s*\|\s*)${methodPattern}\(${quotedTextPattern}\)`, 'giu'),
-  new RegExp(String.raw`${pathPattern}\s+${methodPattern}\s+${quotedTextPattern}`, 'giu'),
-]
-
-/** A replacer for `textMethods`. Its last argument holds the named groups. */
-function toWildcardCondition(...match: unknown[]): string {
-  const groups = match.at(-1) as Record<'path' | 'method' | 'text', string>
-  const before = /^starts/i.test(groups.method) ? '' : '*'
-  const after = /^ends/i.test(groups.method) ? '' : '*'
-  return `${groups.path}:${before}${formatOperand(groups.text)}${after}`
-}
-
-/** Applied in this order. */
-const rewrites: readonly ((query: string) => string)[] = [
-  // Remove `SELECT … WHERE` or `return` from the start.
-  query => query.replace(/^(?:select\s.*?\s)?where\s+|^return\s+/is, ''),
-  // Remove `EMIT CHANGES;` from the end.
-  query => query.replace(/(?:\s+emit changes)?\s*;?$/i, ''),
-  // jq: `select(a)` → `a`
-  query => query.replace(/^(?:\.\s*\|\s*)?select\((?<condition>.*)\)$/s, '$<condition>'),
-  // ksqlDB: `a->b` → `a.b`
-  query => query.replaceAll(/(?<=\w)->(?=\w)/g, '.'),
-  // `record.value` → `value`, and jq's `tags[]?` → `tags[]`
-  query => query.replaceAll(/\brecord\.(?=key|value|headers|partition|offset)|(?<=\])\?/g, ''),
-  // `has("a")` and `_exists_:a` → `a:*`
-  query => query.replaceAll(/\bhas\("?(?<jq>[\w.]+)"?\)|\b_exists_:(?<lucene>[\w.]+)/g, '$<jq>$<lucene>:*'),
-  // jq: `a | test("b")` → `a:/b/`
-  query => query.replaceAll(/\s*\|\s*test\("(?<pattern>[^"/\\]+)"\)/g, ':/$<pattern>/'),
-  // `a =~ /b/` → `a:/b/`
-  query => query.replaceAll(/\s*=~\s*(?=\/)/g, ':'),
-  // `a ~ b` → `a:*"b"*`
-  query =>
-    query.replaceAll(
-      /(?<=\w)\s*~\s*(?:"(?<double>[^"\\]+)"|'(?<single>[^']+)'|(?<bare>\p{L}[\w.@-]*))/gu,
-      ':*"$<double>$<single>$<bare>"*',
-    ),
-  // `a.startsWith("b")` → `a:b*`
-  query => textMethods.reduce((result, pattern) => result.replaceAll(pattern, toWildcardCondition), query),
-  // `a and b` → `a AND b`
-  query => uppercaseWords(query, /^(?:is|and|or|not)$/),
-]
-
-function uppercaseWords(query: string, pattern: RegExp): string {
-  return parseQuery(query)
-    .tokens.filter(({ kind, from, to }) => kind === 'word' && pattern.test(query.slice(from, to)))
-    .reduce((result, { from, to }) => result.slice(0, from) + result.slice(from, to).toUpperCase() + result.slice(to), query)
-}
-
-/** Such as `value.total` and `headers["id"]`. */
-const recordAccess = /(?<![\w.])(?:value|key|headers)[.[]/
-const sqlOrJqKeyword = /\b(?:AND|OR|NOT|and|or|not|select|has)\b/
-const singlePipe = /[^|]\|[^|]/
-const singleEquals = /[^=!<>]=[^=>]/
-
-const isJavaScript = (query: string): boolean =>
-  recordAccess.test(query) && ![sqlOrJqKeyword, singlePipe, singleEquals].some(pattern => pattern.test(query))
-
-/** Returns the query in our language, or undefined if some of it would still be misread. */
-export function translateQuery(query: string): string | undefined {
-  const translated = rewrites.reduce((result, rewrite) => rewrite(result), query)
-  // Two plain words always look like a `pair`, so that kind does not count as foreign here.
-  const isUnderstood = parseQuery(translated).error === null && findForeignSyntax(translated).every(it => it.kind === 'pair')
-  if (isUnderstood && translated !== query) return translated
-  const expression = query.replace(/^return\s+/, '').replace(/;$/, '')
-  return isJavaScript(expression) ? `js: ${expression}` : undefined
 }

@@ -1,17 +1,18 @@
+// Turns the syntax tree of a search query into a flat list of terms, which is how the query's explanation shows it.
 import type { Condition, QueryNode } from '../../shared/query/query-node.ts'
 
 /** The smallest part of a query for which the share of matching records is shown. */
 export type Term =
-  /** `isInText` is true if the word is next to another word. */
-  | { readonly kind: 'word'; readonly word: string; readonly isInText: boolean }
+  | { readonly kind: 'word'; readonly word: string; readonly hasNeighbourWord: boolean }
   | Extract<QueryNode, { kind: 'regex' | 'poison' }>
   | Condition
 
 export interface ListedTerm {
   readonly term: Term
   readonly isNegated: boolean
-  /** The operators and parentheses around the term, such as `and not (`. */
+  /** The operators and parentheses before the term, such as `and not (`. */
   readonly before: string
+  /** The closing parentheses after the term. */
   readonly after: string
 }
 
@@ -27,7 +28,7 @@ export function flattenQuery(node: QueryNode, isNegated = false): ListedTerm[] {
     }
     case 'words':
       return node.words.map((word, index) => ({
-        term: { kind: 'word', word, isInText: node.words.length > 1 },
+        term: { kind: 'word', word, hasNeighbourWord: node.words.length > 1 },
         isNegated,
         before: index === 0 ? '' : 'and',
         after: '',
@@ -36,14 +37,18 @@ export function flattenQuery(node: QueryNode, isNegated = false): ListedTerm[] {
     case 'or':
       return node.children.flatMap((child, index) => {
         const terms = flattenQuery(child, isNegated)
-        const childOperator = child.kind === 'words' ? 'and' : child.kind
-        const needsParentheses = terms.length > 1 && childOperator !== 'not' && childOperator !== node.kind
-        const childTerms = needsParentheses ? parenthesize(terms) : terms
+        const childTerms = terms.length > 1 && needsParentheses(child, node.kind) ? parenthesize(terms) : terms
         return index === 0 ? childTerms : prependOperator(node.kind, childTerms)
       })
     default:
       return [{ term: node, isNegated, before: '', after: '' }]
   }
+}
+
+/** A group needs parentheses if its operator differs from its parent's. A negation already has its own. */
+function needsParentheses(child: QueryNode, parentOperator: 'and' | 'or'): boolean {
+  const operator = child.kind === 'words' ? 'and' : child.kind
+  return operator !== 'not' && operator !== parentOperator
 }
 
 const prependOperator = (operator: string, terms: readonly ListedTerm[]): ListedTerm[] =>

@@ -10,7 +10,7 @@ import { findForeignSyntax, type ForeignSyntax } from './foreign-syntax.ts'
 import { ThinningSampler } from './thinning-sampler.ts'
 import { WatchedTerm } from './watched-term.ts'
 
-/** A rare match may be missing from the sample, so this many are also checked for text that looks like another language. */
+/** The sample may miss a rare match, so the first matches are also searched for the `excerpts` of each query. */
 const checkedMatchesMax = 1_000
 
 /** Collects which terms of one query have matched during a scan. */
@@ -21,26 +21,30 @@ export class WatchedQuery {
   /** From left to right. */
   readonly terms: WatchedTerm[] = []
   /** The pieces of the query that look like another language, such as `lower(status)`. If a record contains one, it was meant as text. */
-  readonly excerpts: readonly { readonly syntax: ForeignSyntax; readonly asText: WatchedTerm }[]
+  readonly excerpts: readonly { readonly syntax: ForeignSyntax; readonly textSearch: WatchedTerm }[]
 
   constructor(text: string, root: QueryNode, settings: QuerySettings, compilePhrase: (phrase: string) => RecordFilter) {
     this.text = text
     this.root = root
     this.settings = settings
-    this.excerpts = findForeignSyntax(text).map(syntax => ({ syntax, asText: new WatchedTerm(compilePhrase(syntax.excerpt)) }))
+    this.excerpts = findForeignSyntax(text).map(syntax => ({
+      syntax,
+      textSearch: new WatchedTerm(compilePhrase(syntax.excerpt)),
+    }))
   }
 
-  /** Call it for each term from left to right, and use the result instead of `filter`. */
+  /** Adds the next term. Returns a filter that works like the given one, and also notes its results. */
   track(filter: RecordFilter, read?: JsonReader): RecordFilter {
     const term = new WatchedTerm(filter, read)
     this.terms.push(term)
     return term.filter
   }
 
+  /** Notes which of the `excerpts` the record contains. */
   checkExcerpts(partition: number, record: LogRecord): void {
     // Only whether an excerpt occurs is of interest, not how often.
     const weight = 0
-    for (const { asText } of this.excerpts) if (!asText.hasMatched) asText.sample(partition, record, weight)
+    for (const { textSearch } of this.excerpts) if (!textSearch.hasMatched) textSearch.sample(partition, record, weight)
   }
 }
 
@@ -51,10 +55,13 @@ export class QueryWatch {
   matchCount = 0
   /** The number of records that the sample stands for. */
   representedCount = 0
-  /** Samples the records that pass the check of their raw bytes. They are often few, and would be missed by a common sampler. */
+  /** Candidates are the records that are not ruled out by their raw bytes. They are often few, so they have a sampler of their own. */
   readonly #candidateSampler = new ThinningSampler()
   readonly #ruledOutSampler = new ThinningSampler()
-  /** The reserved records that have not been decoded yet, by offset and partition. A weight is how many records one stands for. */
+  /**
+   * A ruled-out record is sampled in two steps: it is reserved while only its bytes are known, and sampled once it has been decoded.
+   * This map holds the reserved records by offset and then by partition, each with the number of records that it stands for.
+   */
   readonly #reservedWeights = new Map<number, Map<number, number>>()
 
   get recordCount(): number {

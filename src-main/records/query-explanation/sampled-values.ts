@@ -22,14 +22,16 @@ export class SampledValues {
   /** Without null, the most frequent first. */
   readonly texts: readonly string[]
   readonly kind: 'none' | 'number' | 'time' | 'text'
+  /** Whether the field seems to have a small, fixed set of values. */
   readonly isEnum: boolean
   readonly #tokens: readonly JsonToken[]
   readonly #field: RecordField
   readonly #settings: QuerySettings
 
+  /** `counts` says how often each value occurred. */
   constructor(counts: ReadonlyMap<JsonToken, number>, field: RecordField, settings: QuerySettings) {
     const total = [...counts.values()].reduce((sum, count) => sum + count, 0)
-    this.#tokens = [...counts].sort((a, b) => b[1] - a[1]).map(([token]) => token)
+    this.#tokens = [...counts].sort(([, countA], [, countB]) => countB - countA).map(([token]) => token)
     this.#field = field
     this.#settings = settings
     this.texts = this.#tokens.filter(token => token !== 'null').map(toText)
@@ -45,11 +47,15 @@ export class SampledValues {
 
   /** Finds the value that differs only in case, or by a typing mistake. Digits must be equal: ORD-2 is not a misspelt ORD-1. */
   findSimilar(typed: string): string | undefined {
-    const lowercase = typed.toLowerCase()
-    const isPlain = typed.length <= exampleCharsMax && /^[\p{L}\p{N} _.-]+$/u.test(typed)
-    const equalIgnoringCase = this.texts.find(text => text.toLowerCase() === lowercase)
+    const equalIgnoringCase = this.texts.find(text => text.toLowerCase() === typed.toLowerCase())
     if (equalIgnoringCase !== undefined) return equalIgnoringCase
-    if (!this.isEnum || !isPlain) return undefined
+    // If a field has many values, the sample lacks most of them, so an unknown value is no sign of a mistake.
+    const isShortPlainText = typed.length <= exampleCharsMax && /^[\p{L}\p{N} _.-]+$/u.test(typed)
+    return this.isEnum && isShortPlainText ? this.#findClosestSpelling(typed) : undefined
+  }
+
+  #findClosestSpelling(typed: string): string | undefined {
+    const lowercase = typed.toLowerCase()
     // A longer form of a value counts too, such as WARNING for WARN.
     const isShortFormOfTyped = (text: string) => text.length > 2 && lowercase.startsWith(text.toLowerCase())
     const distanceMax = Math.round(typoShareMax * typed.length)

@@ -2,7 +2,8 @@
 // Example: `status PAID` → "“status” was searched as a word, not as a field. Did you mean status:PAID?"
 import { normalizeField } from '../../shared/query/query-text.ts'
 import type { QueryHint } from '../../contract/views/search.ts'
-import { type ForeignSyntax, translateQuery } from './foreign-syntax.ts'
+import type { ForeignSyntax } from './foreign-syntax.ts'
+import { translateQuery } from './translate-query.ts'
 import { flattenQuery } from './query-terms.ts'
 import type { WatchedQuery } from './query-watch.ts'
 
@@ -10,19 +11,8 @@ const generalAdvice = 'Write conditions such as status:PAID total>100, or JavaSc
 
 /** Returns a hint about text that looks like another language, unless the records show that it was meant as text. */
 export function findSyntaxHint(query: WatchedQuery, fields: ReadonlyMap<string, string>): QueryHint | undefined {
-  const { excerpts, text, terms, root } = query
-  const matchedWords = flattenQuery(root).flatMap(({ term }, index) =>
-    term.kind === 'word' && terms[index]?.hasMatched === true ? term.word : [],
-  )
-  // A `pair` is a field and a value without a colon. Its first word is only pointless if every record contains it.
-  const isFirstTermInAllRecords = terms[0]?.hasMismatched === false
-  const suspects = excerpts
-    // An excerpt that occurs in a record was meant as text.
-    .filter(({ syntax, asText }) => !asText.hasMatched && !matchedWords.includes(syntax.excerpt))
-    .map(({ syntax }) => syntax)
-    // An excerpt that seems to name a field is only suspicious if the records have that field.
-    .filter(({ field }) => field === undefined || fields.has(normalizeField(field)))
-    .filter(({ kind }) => kind !== 'pair' || isFirstTermInAllRecords)
+  const { text } = query
+  const suspects = listExcerptsNotFoundAsText(query).filter(syntax => fitsRecords(syntax, query, fields))
   const syntax = suspects.find(it => it.kind === 'code') ?? suspects[0]
   if (syntax === undefined) return undefined
   const summary = describeSyntax(syntax)
@@ -30,6 +20,24 @@ export function findSyntaxHint(query: WatchedQuery, fields: ReadonlyMap<string, 
   const fix = corrected === undefined ? null : { label: corrected, query: text, corrected }
   const advice = fix === null ? generalAdvice : `Did you mean ${fix.label}?`
   return { kind: 'syntax', subject: syntax.excerpt, summary, message: `${summary} ${advice}`, fix }
+}
+
+/** An excerpt that occurs in a record was meant as text. */
+function listExcerptsNotFoundAsText({ excerpts, terms, root }: WatchedQuery): ForeignSyntax[] {
+  const matchedWords = flattenQuery(root).flatMap(({ term }, index) =>
+    term.kind === 'word' && terms[index]?.hasMatched === true ? [term.word] : [],
+  )
+  return excerpts
+    .filter(({ syntax, textSearch }) => !textSearch.hasMatched && !matchedWords.includes(syntax.excerpt))
+    .map(({ syntax }) => syntax)
+}
+
+/** An excerpt that seems to name a field is only suspicious if the records have that field. */
+function fitsRecords({ kind, field }: ForeignSyntax, { terms }: WatchedQuery, fields: ReadonlyMap<string, string>): boolean {
+  if (field !== undefined && !fields.has(normalizeField(field))) return false
+  // A `pair` is two words such as `status PAID`. If some record lacks the first word, it does filter, and may be meant as a word.
+  const isFirstWordInAllRecords = terms[0]?.hasMismatched === false
+  return kind !== 'pair' || isFirstWordInAllRecords
 }
 
 function describeSyntax({ kind, excerpt }: ForeignSyntax): string {

@@ -10,13 +10,14 @@ import { listElements, toText } from '../search/value-test.ts'
 
 const valuesMax = 300
 const valueCharsMax = 1_000
+/** Limits the values that are taken from one record, and the elements that are taken from one array. */
 const elementsMax = 20
 
 /** Collects the matches and mismatches of one query term, both in the scan itself and in the sample. */
 export class WatchedTerm {
   /** The term's filter, which also notes its results. */
   readonly filter: RecordFilter
-  /** The matches in the scan itself. A lower bound, unless this is the only term. */
+  /** The matches in the scan itself. Unless this is the only term, it is a lower bound, because other terms skip records. */
   scanMatches = 0
   hasMatched = false
   hasMismatched = false
@@ -66,6 +67,7 @@ export class WatchedTerm {
     else this.hasMismatched = true
   }
 
+  /** Takes the JSON of each value that the field has in one record. */
   #addValues(tokens: readonly JsonToken[]): void {
     if (tokens.length === 0) this.lacksField = true
     for (const token of tokens.slice(0, elementsMax)) {

@@ -1,3 +1,5 @@
+// Turns a fetched record batch into `LogRecord` objects. Records that cannot be read are not an error: a placeholder record stands for
+// them, so that the caller can report them and continue.
 import { type AnswerBatch, type FetchedBatch, isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
 import type { DamagedBatch } from '../../../broker-core/client/reading/damaged-batch.ts'
 import { CompressionError, type Compression } from '../../../broker-core/kafka/env/codec.ts'
@@ -21,7 +23,7 @@ export interface BatchReadOptions {
   /** The number of records per yielded group. Default: `recordsAtOnceMax`. */
   readonly atOnce?: number
   /** Called once per batch. The returned predicate runs with the cursor on each record, and only accepted records are materialized. */
-  readonly select?: (cursor: RecordCursor, batch: BatchFacts) => (offset: number, timestampMs: number) => boolean
+  readonly select?: (cursor: RecordCursor, batch: BatchInfo) => (offset: number, timestampMs: number) => boolean
 }
 
 /**
@@ -29,17 +31,20 @@ export interface BatchReadOptions {
  * missing records.
  */
 export function* recordsOfBatch(batch: AnswerBatch, options: BatchReadOptions): Generator<LogRecord[]> {
-  if (isDamaged(batch)) return yield [createDamagePlaceholder(batch)]
-  let next = Math.max(options.from, batch.header.baseOffset)
+  if (isDamaged(batch)) {
+    yield [createDamagePlaceholder(batch)]
+    return
+  }
+  // The first offset that has not been yielded. If reading fails, the damage starts there.
+  let nextOffset = Math.max(options.from, batch.header.baseOffset)
   try {
-    // `next` is the first offset that has not been yielded. If reading fails, the damage starts there.
     const readGroup = openBatch(batch, options)
-    for (let records = readGroup(next); records.length > 0; records = readGroup(next)) {
-      next = (records.at(-1) as LogRecord).offset + 1
+    for (let records = readGroup(nextOffset); records.length > 0; records = readGroup(nextOffset)) {
+      nextOffset = (records.at(-1) as LogRecord).offset + 1
       yield records
     }
   } catch (error) {
-    yield [createDamagePlaceholder(toDamagedBatch(batch, next, error))]
+    yield [createDamagePlaceholder(toDamagedBatch(batch, nextOffset, error))]
   }
 }
 
@@ -73,7 +78,7 @@ const readBatchOrigin = ({ header, bytes }: FetchedBatch): BatchOrigin => ({
 })
 
 /** What all records of a batch have in common. */
-export interface BatchFacts {
+export interface BatchInfo {
   readonly timestampType: 'append' | 'create'
   readonly transaction: LogRecord['transaction']
   readonly isControl: boolean
@@ -88,8 +93,9 @@ function openBatch(
   const { header, bytes, outcome } = batch
   const isControl = batchIsControl(bytes, 0)
   const isAppendTime = batchIsLogAppendTime(bytes, 0)
+  // Only the records of an aborted or open transaction are marked. Committed ones look like any others.
   const transaction = !isControl && (outcome === 'aborted' || outcome === 'open') ? outcome : null
-  const batchInfo: BatchFacts = {
+  const batchInfo: BatchInfo = {
     timestampType: isAppendTime ? 'append' : 'create',
     transaction,
     isControl,
@@ -112,7 +118,7 @@ function openBatch(
 
 const noHeaders: LogRecord['headers'] = []
 
-function readLogRecord(cursor: RecordCursor, offset: number, timestampMs: number, batchInfo: BatchFacts): LogRecord {
+function readLogRecord(cursor: RecordCursor, offset: number, timestampMs: number, batchInfo: BatchInfo): LogRecord {
   const key = cursor.key()
   return {
     offset,

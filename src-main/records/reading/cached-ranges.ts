@@ -26,17 +26,17 @@ export function findCachedRanges(client: KafkaClient, topic: string): CachedRang
   return reader?.topic === topic ? reader : undefined
 }
 
-/** One call of `read`. */
+/** What the steps of one `CachedRanges.read` call share. */
 interface CachedReading {
   readonly reading: RangeReading
-  /** The id of the cached log of each partition that uses the cache. */
+  /** By partition: the id under which the cache stores its batches. A partition that does not use the cache is absent. */
   readonly logIds: ReadonlyMap<number, number>
   readonly fetchRanges: FetchRanges
 }
 
 interface CachedPass {
   /** False if `onChunk` has ended the reading. */
-  readonly continues: boolean
+  readonly shouldContinue: boolean
   /** The parts that must be fetched. */
   readonly missingRanges: readonly ReadRange[]
 }
@@ -60,18 +60,19 @@ class CachedRanges {
 
   /**
    * Has the same effect as `fetchRanges`. The cache may hold batches after the last stable offset, so it is used only for partitions whose
-   * ranges already end where the isolation level allows (`isBounded`).
+   * ranges already end where the isolation level allows (`isEndStable`).
    */
-  async read(reading: RangeReading, isBounded: (partition: number) => boolean, fetchRanges: FetchRanges): Promise<void> {
+  async read(reading: RangeReading, isEndStable: (partition: number) => boolean, fetchRanges: FetchRanges): Promise<void> {
     const partitions = reading.ranges.filter(isUnfinished).map(it => it.partition)
-    const logIds = await this.#logs.verify(partitions.filter(isBounded), reading)
+    const logIds = await this.#logs.verify(partitions.filter(isEndStable), reading)
     if (logIds.size === 0) return await fetchRanges(reading)
     const context = { reading, logIds, fetchRanges }
+    // Alternate between the cache and the broker, since a range may have several cached parts with holes between them.
     while (reading.ranges.some(isUnfinished)) {
       const cachedPass = await this.#readCached(context)
-      if (!cachedPass.continues) return
-      const continues = await this.#fetchMissing(context, cachedPass.missingRanges)
-      if (!continues) return
+      if (!cachedPass.shouldContinue) return
+      const shouldContinue = await this.#fetchMissing(context, cachedPass.missingRanges)
+      if (!shouldContinue) return
     }
   }
 
@@ -81,19 +82,20 @@ class CachedRanges {
     let ranges = reading.ranges.filter(isUnfinished)
     let pendingLookup = this.#lookUp(ranges, logIds)
     while (ranges.length > 0) {
-      const step = applyLookup(ranges, await orCancelled(pendingLookup, reading.signal))
-      missingRanges.push(...step.missingRanges)
-      ranges = step.stillCachedRanges
+      const split = splitByCacheResult(ranges, await orCancelled(pendingLookup, reading.signal))
+      missingRanges.push(...split.missingRanges)
+      ranges = split.stillCachedRanges
       // The main process prepares the next batches while these are searched.
       pendingLookup = this.#lookUp(ranges, logIds)
+      // Avoid an unhandled rejection if the reading ends before the lookup is awaited.
       pendingLookup.catch(() => undefined)
-      for (const { range, chunk, endOffset } of step.cachedChunks) {
-        const continues = await reading.onChunk(chunk)
-        if (!continues) return { continues, missingRanges }
+      for (const { range, chunk, endOffset } of split.cachedChunks) {
+        const shouldContinue = await reading.onChunk(chunk)
+        if (!shouldContinue) return { shouldContinue, missingRanges }
         range.done = endOffset
       }
     }
-    return { continues: true, missingRanges }
+    return { shouldContinue: true, missingRanges }
   }
 
   #lookUp(ranges: readonly ReadRange[], logIds: CachedReading['logIds']): Promise<CacheResult[]> {
@@ -101,21 +103,21 @@ class CachedRanges {
     return requests.length === 0 ? Promise.resolve([]) : this.#cache.call('read', requests)
   }
 
-  /** Returns false if `onChunk` ended the reading. */
+  /** Fetches the ranges, and writes each chunk to the cache before passing it on. Returns false if `onChunk` ended the reading. */
   async #fetchMissing({ reading, logIds, fetchRanges }: CachedReading, missingRanges: readonly ReadRange[]): Promise<boolean> {
-    const state = { continues: true, lastWrite: Promise.resolve() }
+    const state = { shouldContinue: true, lastWrite: Promise.resolve() }
     const onChunk = async (chunk: FetchedChunk): Promise<boolean> => {
       const logId = logIds.get(chunk.partition)
-      const span = logId === undefined ? undefined : toSpan(chunk)
+      const span = logId === undefined ? undefined : toCacheableSpan(chunk)
       if (logId !== undefined && span !== undefined) {
         // At most one write is in flight, so that messages to a busy main process don't pile up.
         await orCancelled(state.lastWrite, reading.signal)
         state.lastWrite = this.#cache.call('write', logId, span)
         state.lastWrite.catch(() => undefined)
       }
-      const continues = await reading.onChunk(chunk)
-      state.continues &&= continues
-      return continues
+      const shouldContinue = await reading.onChunk(chunk)
+      state.shouldContinue &&= shouldContinue
+      return shouldContinue
     }
     try {
       await fetchRanges({ ...reading, ranges: missingRanges, onChunk })
@@ -126,30 +128,31 @@ class CachedRanges {
       await fetchRanges({ ...reading, ranges: reading.ranges.filter(it => !failedPartitions.has(it.partition)) })
       throw error
     }
-    return state.continues
+    return state.shouldContinue
   }
 }
 
-interface LookupStep {
+interface SplitRanges {
   readonly cachedChunks: { readonly range: ReadRange; readonly chunk: FetchedChunk; readonly endOffset: number }[]
   readonly missingRanges: ReadRange[]
-  /** The ranges of which the cache may have more. */
+  /** The ranges that must be looked up again, because the cache may have more of them. */
   readonly stillCachedRanges: ReadRange[]
 }
 
-/** Sorts the ranges by the cache's result for each. It advances their `next` offsets at once, so that the next lookup can start. */
-function applyLookup(ranges: readonly ReadRange[], results: readonly CacheResult[]): LookupStep {
-  const step: LookupStep = { cachedChunks: [], missingRanges: [], stillCachedRanges: [] }
+/** Splits the ranges into cached and missing parts. It advances their `next` offsets at once, so that the next lookup can start. */
+function splitByCacheResult(ranges: readonly ReadRange[], results: readonly CacheResult[]): SplitRanges {
+  const split: SplitRanges = { cachedChunks: [], missingRanges: [], stillCachedRanges: [] }
   for (const [index, range] of ranges.entries()) {
     const { spans, missingTo } = results[index] as CacheResult
     if (spans.length > 0) {
-      const chunk = advance(range, spans)
-      step.cachedChunks.push({ range, chunk, endOffset: range.next })
+      const chunk = takeSpans(range, spans)
+      split.cachedChunks.push({ range, chunk, endOffset: range.next })
     }
-    if (missingTo !== undefined) step.missingRanges.push(limitRange(range, missingTo))
-    else if (isUnfinished(range)) step.stillCachedRanges.push(range)
+    // If the cache lacks the next offset, `missingTo` is where that hole ends.
+    if (missingTo !== undefined) split.missingRanges.push(limitRange(range, missingTo))
+    else if (isUnfinished(range)) split.stillCachedRanges.push(range)
   }
-  return step
+  return split
 }
 
 /** Returns a view of the range that ends earlier, and shares its progress. */
@@ -171,7 +174,7 @@ const limitRange = (range: ReadRange, to: number): ReadRange => ({
 })
 
 /** Sets `range.next` to the end of the spans, and returns their batches as a chunk for which no bytes were fetched. */
-function advance(range: ReadRange, spans: readonly CachedBatchSpan[]): FetchedChunk {
+function takeSpans(range: ReadRange, spans: readonly CachedBatchSpan[]): FetchedChunk {
   const { partition, next: from, to } = range
   const batches: FetchedBatch[] = []
   for (const span of spans) {
@@ -190,9 +193,12 @@ const isFinal = (batch: AnswerBatch): batch is FetchedBatch =>
   !isDamaged(batch) && batch.outcome !== 'open' && batch.outcome !== 'unknown'
 
 /** Returns the batches before the first one that may look different when it is fetched again. */
-function toSpan({ from, batches }: FetchedChunk): CachedBatchSpan | undefined {
-  const firstNonFinalIndex = batches.findIndex(batch => !isFinal(batch))
-  const finalBatches = batches.slice(0, firstNonFinalIndex === -1 ? undefined : firstNonFinalIndex).filter(isFinal)
+function toCacheableSpan({ from, batches }: FetchedChunk): CachedBatchSpan | undefined {
+  const finalBatches: FetchedBatch[] = []
+  for (const batch of batches) {
+    if (!isFinal(batch)) break
+    finalBatches.push(batch)
+  }
   const lastBatch = finalBatches.at(-1)
   if (lastBatch === undefined) return undefined
   return {

@@ -10,13 +10,14 @@ export const keyAndValue: readonly PayloadPart[] = ['key', 'value']
 export class MissingSchemas {
   readonly #decoding: Pick<Decoding, 'prepare' | 'findSchemaProblem'>
   #isAnyMissing = false
-  #records = 0
+  #recordCount = 0
   #firstProblem: string | undefined
 
   constructor(decoding: Pick<Decoding, 'prepare' | 'findSchemaProblem'>) {
     this.#decoding = decoding
   }
 
+  /** Loads the schemas that these records name. Call it before `check`. */
   async load(records: readonly LogRecord[]): Promise<void> {
     const hasAllSchemas = await this.#decoding.prepare(records.filter(({ damage }) => damage === undefined))
     if (!hasAllSchemas) this.#isAnyMissing = true
@@ -25,7 +26,7 @@ export class MissingSchemas {
   /** Counts a loaded record if one of these parts lacks its schema, and returns the reason. */
   check(record: LogRecord, parts: readonly PayloadPart[]): string | undefined {
     const problem = this.findProblem(record, parts)
-    if (problem !== undefined) this.#records += 1
+    if (problem !== undefined) this.#recordCount += 1
     this.#firstProblem ??= problem
     return problem
   }
@@ -40,7 +41,10 @@ export class MissingSchemas {
     return undefined
   }
 
+  /** Reports the counted records as a reason why a result may be incomplete. */
   gaps(): Gap[] {
-    return this.#firstProblem === undefined ? [] : [createGap('schema', { records: this.#records, detail: this.#firstProblem })]
+    return this.#firstProblem === undefined
+      ? []
+      : [createGap('schema', { records: this.#recordCount, detail: this.#firstProblem })]
   }
 }

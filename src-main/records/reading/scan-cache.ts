@@ -2,8 +2,8 @@
 // A topic is cached only while its page is open in the UI. Each partition is cached as a log of spans: runs of adjacent batches.
 // Example: the spans 0–500 and 800–900 are cached → a read from 0 returns the first, and a read from 500 returns `missingTo: 800`.
 import type { TransactionOutcome } from '../../../broker-core/client/reading/fetched-batch.ts'
-import { batchBaseOffset, batchHeaderBytes, batchLastOffset } from '../../../broker-core/kafka/records/batch-header.ts'
-import { batchStarts } from '../../../broker-core/kafka/records/batch-iterator.ts'
+import { batchHeaderBytes } from '../../../broker-core/kafka/records/batch-header.ts'
+import { splitUncached } from './split-spans.ts'
 
 /** Adjacent intact batches whose transactions have ended. The log has no other records from `from` to `to` (exclusive). */
 export interface CachedBatchSpan {
@@ -34,9 +34,11 @@ export interface CacheRead {
   readonly to: number
 }
 
-/** Either spans that start at the requested offset, or the end of what must be fetched. Neither, if the response was full. */
+/** If it has neither spans nor `missingTo`, the response has reached its size limit, and the caller must ask again. */
 export interface CacheResult {
+  /** Adjacent spans that start at the requested offset. */
   readonly spans: readonly CachedBatchSpan[]
+  /** Set if the requested offset is not cached. The caller must fetch the offsets up to this one. */
   readonly missingTo?: number
 }
 
@@ -89,12 +91,13 @@ interface CachedTopic {
 }
 
 const cacheBytesMax = 268_435_456
-/** Spans are kept small, so that a small range is served without copying much more than it needs. */
-const spanBytesMax = 262_144
 /** The limits of one call of `read`: for each partition, and in total. */
 const partitionReadBytesMax = 1_048_576
 const readBytesMax = 4_194_304
-/** A search and its statistics may both overflow the cache before either needs a batch again. */
+/**
+ * A scan "overflows" if its batches don't all fit into the cache. An entry may be evicted after this many such scans have not used it.
+ * Two would be too few: a search and its statistics may both overflow before either needs the entry again.
+ */
 const overflowsUntilEviction = 3
 
 const bytesPerOutcome = 8
@@ -106,7 +109,7 @@ const estimateBytes = ({ bytes, outcomes }: CachedBatchSpan): number =>
 
 /**
  * Keeps the batches that the scans of open pages have fetched. It lives in the main process, so that workers can share it and can be
- * killed. `cached-ranges.ts` checks it against the broker.
+ * killed. A scan checks the cached batches against the broker before it uses them.
  *
  * A full cache rejects new batches, because evicting the least recently used would drop exactly what the next scan needs first. A batch
  * is replaced only after several scans have overflowed the cache without using it.
@@ -129,7 +132,7 @@ export class ScanCache {
     return this.#bytes
   }
 
-  /** Caches the owner's scans until the returned function is called. */
+  /** Call this when a topic's page is opened. Its scans are cached until the returned function is called. */
   hold(owner: CacheOwner): () => void {
     const key = toKey(owner)
     const { connection } = owner
@@ -160,7 +163,7 @@ export class ScanCache {
     }
   }
 
-  /** Returns undefined unless a page holds the topic and it can be cached. */
+  /** Returns undefined unless the topic's page is open and the topic can be cached. */
   lease(owner: CacheOwner): CacheLease | undefined {
     const topic = this.#topics.get(toKey(owner))
     if (topic?.isEnabled !== true) return undefined
@@ -198,6 +201,7 @@ export class ScanCache {
     this.#discard(topic, cachedLog)
     this.#lastId += 1
     const log = { ...version, id: this.#lastId, entries: [] }
+    // If caching is disabled, the log is not registered, so that reads with its id miss and writes are ignored.
     if (topic.isEnabled) {
       topic.byPartition.set(log.partition, log)
       topic.byId.set(log.id, log)
@@ -209,26 +213,35 @@ export class ScanCache {
     let totalBytes = 0
     return requests.map(({ id, from, to }) => {
       const entries = topic.byId.get(id)?.entries ?? []
-      let index = findEntry(entries, from)
-      const cachedFrom = entries[index]?.span.from ?? to
+      const cachedFrom = entries[findEntry(entries, from)]?.span.from ?? to
       if (cachedFrom > from) return { spans: [], missingTo: Math.min(cachedFrom, to) }
-      const spans: CachedBatchSpan[] = []
-      const totalBytesLimit = Math.min(readBytesMax, totalBytes + partitionReadBytesMax)
-      for (let nextOffset = from; nextOffset < to && totalBytes < totalBytesLimit; index += 1) {
-        const entry = entries[index]
-        if (entry === undefined || entry.span.from > nextOffset) break
-        this.#markUsed(entry)
-        spans.push(entry.span)
-        totalBytes += entry.span.bytes.length
-        nextOffset = entry.span.to
-      }
+      const bytesMax = Math.min(readBytesMax - totalBytes, partitionReadBytesMax)
+      const spans = this.#readAdjacentSpans(entries, { from, to }, bytesMax)
+      for (const { bytes } of spans) totalBytes += bytes.length
       return { spans }
     })
   }
 
+  /** Returns the spans from an offset on, up to the first hole. The last one may exceed `bytesMax`. */
+  #readAdjacentSpans(entries: readonly Entry[], { from, to }: Omit<CacheRead, 'id'>, bytesMax: number): CachedBatchSpan[] {
+    const spans: CachedBatchSpan[] = []
+    let sizeBytes = 0
+    let nextOffset = from
+    for (let index = findEntry(entries, from); nextOffset < to && sizeBytes < bytesMax; index += 1) {
+      const entry = entries[index]
+      if (entry === undefined || entry.span.from > nextOffset) break
+      this.#markUsed(entry)
+      spans.push(entry.span)
+      sizeBytes += entry.span.bytes.length
+      nextOffset = entry.span.to
+    }
+    return spans
+  }
+
   #write(log: CachedLog | undefined, fetchedSpan: CachedBatchSpan, makeRoom: (bytes: number) => boolean): void {
     if (log === undefined) return
-    for (const { span, lastBatchAt } of splitUncached(fetchedSpan, log.entries)) {
+    const newSpans = splitUncached(fetchedSpan, (from, to) => overlapsEntry(log.entries, from, to))
+    for (const { span, lastBatchAt } of newSpans) {
       if (!makeRoom(estimateBytes(span))) return
       // Copied, because a view would keep the whole message in memory.
       const bytes = new Uint8Array(span.bytes)
@@ -251,8 +264,8 @@ export class ScanCache {
   }
 
   /**
-   * Lists the entries that may be evicted, as a stack. Of the oldest entries, the one that was used last is on top, because a
-   * repeated scan would need it last.
+   * Lists the entries that may be evicted, with the first to evict at the end. Those that have been unused for the most overflows go
+   * first. Among equals, the one that was used last goes first, because a repeated scan would need it last.
    */
   #listEvictable(): Entry[] {
     return [...this.#entries]
@@ -313,42 +326,7 @@ function findEntry(entries: readonly Entry[], offset: number): number {
   return low
 }
 
-/** A span that is being built. `from` and `to` are offsets, and the fields that end in `At` are byte positions. */
-interface SpanInProgress {
-  readonly from: number
-  readonly startAt: number
-  readonly outcomes: TransactionOutcome[]
-  to: number
-  lastBatchAt: number
-  endAt: number
-}
-
-/** Cuts the batches that are not cached yet into spans of a limited size. */
-function splitUncached({ from, bytes, outcomes }: CachedBatchSpan, entries: readonly Entry[]) {
-  const batchPositions = [...batchStarts(bytes)]
-  const pieces: SpanInProgress[] = []
-  let nextOffset = Math.min(from, batchBaseOffset(bytes, 0))
-  for (const [index, at] of batchPositions.entries()) {
-    // A batch covers the offsets from the end of the previous one, including any that have no record.
-    const batchFrom = nextOffset
-    nextOffset = batchLastOffset(bytes, at) + 1
-    const entry = entries[findEntry(entries, batchFrom)]
-    const isCached = entry !== undefined && entry.span.from < nextOffset
-    if (isCached) continue
-    const endAt = batchPositions[index + 1] ?? bytes.length
-    let piece = pieces.at(-1)
-    // Start a new span after a batch that was skipped, or if the current span would become too large.
-    if (piece?.endAt !== at || endAt - piece.startAt > spanBytesMax) {
-      piece = { from: batchFrom, to: nextOffset, startAt: at, lastBatchAt: at, endAt, outcomes: [] }
-      pieces.push(piece)
-    }
-    piece.to = nextOffset
-    piece.lastBatchAt = at
-    piece.endAt = endAt
-    piece.outcomes.push(outcomes[index] as TransactionOutcome)
-  }
-  return pieces.map(piece => ({
-    span: { from: piece.from, to: piece.to, bytes: bytes.subarray(piece.startAt, piece.endAt), outcomes: piece.outcomes },
-    lastBatchAt: piece.lastBatchAt - piece.startAt,
-  }))
+function overlapsEntry(entries: readonly Entry[], from: number, to: number): boolean {
+  const entry = entries[findEntry(entries, from)]
+  return entry !== undefined && entry.span.from < to
 }

@@ -21,46 +21,54 @@ const countOffsets = ({ startOffset, endOffset }: SessionPartition): number => e
 /** Reads a few records at the start, at the end and in between, from the largest partitions. Rejects if the topic cannot be read. */
 export async function readSpreadSample(client: KafkaClient, topic: string): Promise<SpreadSample> {
   const signal = AbortSignal.timeout(timeoutMs)
+  const logs = await listNonEmptyLogs(client, topic, signal)
+  const [largestLog, ...smallerLogs] = logs.toSorted((a, b) => countOffsets(b) - countOffsets(a))
+  if (largestLog === undefined) return { windows: [], isProvisional: true }
+  const reader = new TopicReader(client, { topic, isolation: 'read-uncommitted' })
+
+  // Read the largest partition first. Its cost shows how many partitions fit into the budget.
+  const largestLogWindows = await readWindows(reader, largestLog, signal)
+  // The sum starts at 1, so that it can be divided by.
+  const bytesPerPartition = largestLogWindows.reduce((sum, { bytes }) => sum + bytes, 1)
+  const affordableCount = Math.min(partitionsMax, Math.floor(bytesMax / bytesPerPartition))
+  const furtherLogs = smallerLogs.slice(0, Math.max(0, affordableCount - 1))
+  const furtherWindows = await Promise.all(furtherLogs.map(log => readWindows(reader, log, signal).catch(() => [])))
+
+  const windowsByPartition = [largestLogWindows, ...furtherWindows]
+  const hasFewRecords = logs.reduce((sum, log) => sum + countOffsets(log), 0) < windowCount * windowRecordsMax
+  const isCheapToRepeat = bytesPerPartition < bytesMax
+  return {
+    // The nth window of the sample combines the nth windows of all partitions.
+    windows: largestLogWindows.map((_, index) => windowsByPartition.flatMap(windows => windows[index]?.records ?? [])),
+    isProvisional: hasFewRecords && isCheapToRepeat,
+  }
+}
+
+/** Returns the start and end offsets of the readable partitions that have records. */
+async function listNonEmptyLogs(client: KafkaClient, topic: string, signal: AbortSignal): Promise<SessionPartition[]> {
   const metadata = await client.topic(topic, { signal })
   const partitionsWithLeader = metadata.partitions.flatMap((it, index) => (it.leaderId < 0 ? [] : [index]))
   const partitions = partitionsWithLeader.slice(0, lookedUpPartitionsMax)
   if (partitions.length === 0) throw new Error('no partition has a leader')
-  const start = await resolveStart(client, {
+  const offsets = await resolveStart(client, {
     topic,
     partitions,
     isolation: 'read-uncommitted',
     start: { kind: 'newest' },
     signal,
   })
-  const logs = start.partitions.filter(it => countOffsets(it) > 0 && !start.unreadable.has(it.partition))
-  const [largestLog, ...smallerLogs] = logs.toSorted((a, b) => countOffsets(b) - countOffsets(a))
-  if (largestLog === undefined) return { windows: [], isProvisional: true }
-  const reader = new TopicReader(client, { topic, isolation: 'read-uncommitted' })
-  const readWindows = (log: SessionPartition) =>
-    Promise.all(
-      planWindows(log).map(async ({ from, to }) => {
-        if (from === to) return { records: [], bytes: 0 }
-        const { records, bytes } = await reader.sample(log.partition, from, {
-          bytesMax: windowBytesMax,
-          recordsMax: to - from,
-          signal,
-        })
-        return { records: records.filter(it => it.offset < to), bytes }
-      }),
-    )
-  const largestLogWindows = await readWindows(largestLog)
-  // The sum starts at 1, so that it can be divided by.
-  const bytesPerPartition = largestLogWindows.reduce((sum, { bytes }) => sum + bytes, 1)
-  const affordableCount = Math.min(partitionsMax, Math.floor(bytesMax / bytesPerPartition))
-  const furtherLogs = smallerLogs.slice(0, Math.max(0, affordableCount - 1))
-  const furtherWindows = await Promise.all(furtherLogs.map(log => readWindows(log).catch(() => [])))
-  const windowsByPartition = [largestLogWindows, ...furtherWindows]
-  const offsetCount = logs.reduce((sum, log) => sum + countOffsets(log), 0)
-  return {
-    // The nth window of the sample combines the nth windows of all partitions.
-    windows: largestLogWindows.map((_, index) => windowsByPartition.flatMap(windows => windows[index]?.records ?? [])),
-    isProvisional: offsetCount < windowCount * windowRecordsMax && bytesPerPartition < bytesMax,
-  }
+  return offsets.partitions.filter(it => countOffsets(it) > 0 && !offsets.unreadable.has(it.partition))
+}
+
+function readWindows(reader: TopicReader, log: SessionPartition, signal: AbortSignal) {
+  return Promise.all(
+    planWindows(log).map(async ({ from, to }) => {
+      if (from === to) return { records: [], bytes: 0 }
+      const limits = { bytesMax: windowBytesMax, recordsMax: to - from, signal }
+      const { records, bytes } = await reader.sample(log.partition, from, limits)
+      return { records: records.filter(it => it.offset < to), bytes }
+    }),
+  )
 }
 
 /** The windows don't overlap, and cover a small partition completely. */

@@ -19,11 +19,11 @@ const timeoutMs = 2_000
 
 export interface TopicFormats {
   readonly get: (topic: string) => TopicFormat
-  /** The topic will be sampled again. Decodings that exist keep their format. */
+  /** Makes the next `get` sample the topic again. Formats that were returned earlier don't change. */
   forget(topic: string): void
 }
 
-/** Remembers the formats of a client's topics, so that one record is shown like the page that it is on. */
+/** Remembers the formats of a client's topics, so that a record that is opened by itself is decoded as it is in the record list. */
 export function createTopicFormats(client: KafkaClient): TopicFormats {
   const formatsByTopic = new Map<string, { readonly id: string | undefined; readonly format: TopicFormat }>()
   return {
@@ -42,11 +42,14 @@ export function createTopicFormats(client: KafkaClient): TopicFormats {
   }
 }
 
-/** Creates a format that samples the topic on demand. `client` is not called before that. */
-export const openTopicFormat = (client: () => KafkaClient, topic: string): TopicFormat =>
-  createTopicFormat(() => readFormatSample(client(), topic), {
-    read: () => readSpreadSample(client(), topic),
-    nowMs: () => client().env.clock.monotonicMs(),
+/**
+ * Creates a format that samples the topic on demand, and does not call `getClient` before that. The oldest records decide how records are
+ * decoded. A second sample from across the topic shows which format is usual, so that deviating records can be marked.
+ */
+export const openTopicFormat = (getClient: () => KafkaClient, topic: string): TopicFormat =>
+  createTopicFormat(() => readFormatSample(getClient(), topic), {
+    read: () => readSpreadSample(getClient(), topic),
+    nowMs: () => getClient().env.clock.monotonicMs(),
   })
 
 /** Reads the oldest records of the first partitions, which are the same for every view. */

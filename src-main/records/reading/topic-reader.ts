@@ -14,7 +14,7 @@ import {
 import { zeroUuid } from '../../../broker-core/kafka/base/bytes/uuid.ts'
 import { type Coverage, createGap, type Gap, toCoverage } from '../../contract/coverage.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
-import { isDataRecord, recordsAtOnceMax, recordsOfBatch } from './batch-records.ts'
+import { type BatchReadOptions, isDataRecord, recordsAtOnceMax, recordsOfBatch } from './batch-records.ts'
 import { findCachedRanges } from './cached-ranges.ts'
 import { kafkaSource } from './kafka-source.ts'
 import { PartitionGaps, toReadGap } from './partition-gaps.ts'
@@ -53,9 +53,9 @@ interface LookupOptions extends FetchLimits {
 export const comparePartitionOffsets = (a: PartitionOffset, b: PartitionOffset): number =>
   a.partition - b.partition || a.offset - b.offset
 
-/** One instance serves one result. Pages, scans, live views, samples and lookups all use it; `test/tidy` checks that for scans and live views. */
+/** Create one reader for each result, such as a page, a scan or a live view, because it collects the gaps of that result. */
 export class TopicReader implements PartitionSource {
-  /** The id of the topic, so that reads notice if it is recreated. */
+  /** Holds the topic's id once it is known, so that reads notice if it is recreated. */
   readonly known: KnownTopic
   readonly #client: KafkaClient
   readonly #topic: string
@@ -65,7 +65,7 @@ export class TopicReader implements PartitionSource {
   /** The partitions whose start and end offsets could not be listed. A successful fetch does not close these gaps. */
   readonly #failedLookups = new Map<number, Gap>()
   /** Notes that reading stops before the end of a partition, so that late records of a time range may be missed. */
-  readonly #timeLimits: Gap[] = []
+  readonly #earlyStops: Gap[] = []
   /** Where each log started when this reader first saw it. Records that were deleted earlier are no gap. */
   readonly #logStarts = new Map<number, number>()
 
@@ -80,7 +80,7 @@ export class TopicReader implements PartitionSource {
 
   /** Combines what could not be read so far with the caller's own gaps, such as records that it could not decode. */
   coverage(...callerGaps: (readonly Gap[])[]): Coverage {
-    return toCoverage([...this.#failedLookups.values()], this.#gaps.list(), this.#timeLimits, ...callerGaps)
+    return toCoverage([...this.#failedLookups.values()], this.#gaps.list(), this.#earlyStops, ...callerGaps)
   }
 
   /** Finds the offsets at which reading starts and ends. Throws if that fails for every partition. */
@@ -91,14 +91,21 @@ export class TopicReader implements PartitionSource {
     if (metadata.topicId !== zeroUuid) this.known.id ??= metadata.topicId
     const partitions = resolvePartitions(request.partitions, metadata.partitions.length)
     const start = await resolveStart(this.#client, { ...request, topic, partitions, isolation: this.#isolation })
+    this.#noteStartOffsets(start)
+    return start
+  }
+
+  #noteStartOffsets(start: StartOffsets): void {
     for (const [partition, code] of start.unreadable)
       this.#failedLookups.set(partition, toReadGap(new KafkaClientError(code), [partition]))
     for (const { partition, startOffset } of start.partitions)
       if (!start.unreadable.has(partition)) this.#logStarts.set(partition, startOffset)
+    // Open transactions hold these offsets back.
     for (const heldOffsets of start.held) this.#gaps.noteHeld(heldOffsets.partition, heldOffsets)
+    // A time range ends at these offsets.
     for (const [partition, offset] of start.timeEnds) this.endAt(partition, offset)
-    if (start.cutNote !== null) this.#timeLimits.push(createGap('limit', { detail: start.cutNote }))
-    return start
+    const earlyStopNote = start.cutNote
+    if (earlyStopNote !== null) this.#earlyStops.push(createGap('limit', { detail: earlyStopNote }))
   }
 
   /** Declares that the caller does not need a partition's records from this offset on. */
@@ -106,7 +113,7 @@ export class TopicReader implements PartitionSource {
     this.#gaps.expectUntil(partition, offset)
   }
 
-  /** For a caller that knows the offsets to read without the lookup. */
+  /** Stops reporting that a partition's offsets could not be listed, for a caller that can read it without them. */
   ignoreFailedLookup(partition: number): void {
     this.#failedLookups.delete(partition)
   }
@@ -184,6 +191,7 @@ export class TopicReader implements PartitionSource {
     const { compression } = this.#client.env
     // A stack, with the next position on top.
     const pendingPositions = positions.toSorted(comparePartitionOffsets).reverse()
+    const takeNext = () => pendingPositions.pop() as Position
     // Whether the next position to yield is in this partition, and before this offset.
     const isNextBefore = (partition: number, endOffset: number): boolean => {
       const next = pendingPositions.at(-1)
@@ -192,18 +200,17 @@ export class TopicReader implements PartitionSource {
     while (pendingPositions.length > 0) {
       const { partition, offset } = pendingPositions.at(-1) as Position
       const { batches, nextOffset } = await this.readBatches(partition, offset, limits)
-      // Each record settles the positions up to its offset. Those before it have no record.
-      for (const batch of batches)
-        for (const records of recordsOfBatch(batch, { compression, from: offset, atOnce }))
-          for (const record of records)
-            while (isNextBefore(partition, record.offset + 1)) {
-              const position = pendingPositions.pop() as Position
-              yield [position, position.offset === record.offset ? record : undefined]
-            }
+      for (const records of readRecordGroups(batches, { compression, from: offset, atOnce })) {
+        for (const record of records) {
+          // Records come in order, so a pending position before this record has none.
+          while (isNextBefore(partition, record.offset)) yield [takeNext(), undefined]
+          while (isNextBefore(partition, record.offset + 1)) yield [takeNext(), record]
+        }
+      }
       // The remaining positions within the fetched range have no record either.
       const isPastLogEnd = nextOffset <= offset
       const searchedUntilOffset = isPastLogEnd && stopsAtLogEnd ? Number.POSITIVE_INFINITY : Math.max(nextOffset, offset + 1)
-      while (isNextBefore(partition, searchedUntilOffset)) yield [pendingPositions.pop() as Position, undefined]
+      while (isNextBefore(partition, searchedUntilOffset)) yield [takeNext(), undefined]
     }
   }
 
@@ -239,4 +246,8 @@ export class TopicReader implements PartitionSource {
       onError,
     )
   }
+}
+
+function* readRecordGroups(batches: PartitionAnswer['batches'], options: BatchReadOptions): Generator<LogRecord[]> {
+  for (const batch of batches) yield* recordsOfBatch(batch, options)
 }

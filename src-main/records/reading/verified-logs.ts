@@ -14,15 +14,17 @@ import type { CacheAccess, LogVersion, OpenedLog } from './scan-cache.ts'
 
 export type RemoteCache = Pick<RpcClient<CacheAccess>, 'call' | 'notify'>
 
+/** A cached log that must be compared with the leader's. */
 interface LogCheck extends LogVersion {
   readonly leaderId: number
+  /** The log's id in the cache. */
   readonly id: number
   /** The header and size of the log's last cached batch. */
   readonly newest: NonNullable<OpenedLog['newest']>
 }
 
-/** Whether the topic's `cleanup.policy` allows caching. Only plain `delete` does. */
-type Policy = 'delete' | 'uncacheable' | 'unknown'
+/** Only a topic whose `cleanup.policy` is plain `delete` is cacheable. `unknown` means that reading the config failed this time. */
+type Cacheability = 'cacheable' | 'uncacheable' | 'unknown'
 
 const policyTimeoutMs = 3_000
 const checkBytesMax = 8_388_608
@@ -31,14 +33,14 @@ const emptyResponsesMax = 8
 
 /**
  * Decides, once per scan and partition, whether the cached batches are still those of the broker. The topic must not be compacted, and must
- * have the same id and leader epoch. The newest cached batch is then fetched again. That proves the permission to read, reports the start of
- * the log, and detects a cluster that was restored with the same ids.
+ * have the same id and leader epoch. The newest cached batch is then fetched again. That proves the permission to read, reports the
+ * start of the log, and detects a cluster that was restored with the same ids.
  */
 export class VerifiedLogs {
   readonly #client: KafkaClient
   readonly #topic: string
   readonly #cache: RemoteCache
-  readonly #policy: Promise<Policy>
+  readonly #cacheability: Promise<Cacheability>
   /** The partitions whose check has begun. `verifiedLogId` stays undefined until the cached log may be used. */
   readonly #checkedPartitions = new Map<number, { readonly leaderEpoch: number; readonly verifiedLogId: number | undefined }>()
 
@@ -47,16 +49,17 @@ export class VerifiedLogs {
     this.#topic = topic
     this.#cache = cache
     // Requested at the same time as the scan's offsets.
-    this.#policy = readPolicy(client, topic)
+    this.#cacheability = readCacheability(client, topic)
   }
 
   /** Returns the ids of the cached logs that may be read and written, by partition. */
   async verify(partitions: readonly number[], reading: Pick<RangeReading, 'known' | 'signal'>): Promise<Map<number, number>> {
     const { known: knownTopic, signal } = reading
-    const policy = await orCancelled(this.#policy, signal)
-    if (policy === 'uncacheable') this.#cache.notify('disable')
-    if (policy !== 'delete') return new Map()
+    const cacheability = await orCancelled(this.#cacheability, signal)
+    if (cacheability === 'uncacheable') this.#cache.notify('disable')
+    if (cacheability !== 'cacheable') return new Map()
     const { topicId, partitions: leaders } = await this.#client.topic(this.#topic, { signal })
+    // Without a topic id, a recreated topic would go unnoticed. With another id, the topic has been recreated.
     if (topicId === zeroUuid || isOtherTopic(knownTopic, topicId)) return new Map()
     const versions = partitions.flatMap(partition => {
       const leader = leaders[partition]
@@ -87,10 +90,12 @@ export class VerifiedLogs {
     await Promise.all([...byLeader].map(([leaderId, leaderChecks]) => this.#checkLeader(leaderId, leaderChecks, signal)))
   }
 
+  /** Fetches the newest cached batch of each log from one leader. That may take several requests. */
   async #checkLeader(leaderId: number, checks: readonly LogCheck[], signal: CancelSignal): Promise<void> {
     const pendingChecks = new Map(checks.map(it => [it.partition, it]))
+    let emptyResponses = 0
     try {
-      for (let emptyResponses = 0; pendingChecks.size > 0 && emptyResponses < emptyResponsesMax; ) {
+      while (pendingChecks.size > 0 && emptyResponses < emptyResponsesMax) {
         const countBefore = pendingChecks.size
         for (const fetched of await this.#fetchNewest(leaderId, [...pendingChecks.values()], signal)) {
           const check = pendingChecks.get(fetched.partition)
@@ -138,10 +143,10 @@ export class VerifiedLogs {
 }
 
 /** Compaction rewrites batches without any sign that a client could check, so a topic that may be compacted is not cached. */
-async function readPolicy(client: KafkaClient, topic: string): Promise<Policy> {
+async function readCacheability(client: KafkaClient, topic: string): Promise<Cacheability> {
   const options = { names: ['cleanup.policy'], timeoutMs: policyTimeoutMs }
   const [topicConfigs] = await describeConfigs(client, [{ type: 'topic', name: topic }], options).catch(() => [])
   if (topicConfigs?.error === 'TOPIC_AUTHORIZATION_FAILED') return 'uncacheable'
   if (topicConfigs?.error !== 'NONE') return 'unknown'
-  return topicConfigs.configs.find(it => it.name === 'cleanup.policy')?.value === 'delete' ? 'delete' : 'uncacheable'
+  return topicConfigs.configs.find(it => it.name === 'cleanup.policy')?.value === 'delete' ? 'cacheable' : 'uncacheable'
 }

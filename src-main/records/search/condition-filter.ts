@@ -2,16 +2,16 @@
 // and those that contain "status:PAID". The filter's `screen` is a quick check of the raw bytes, which every possible match must pass.
 import { type Condition, listBasicTests } from '../../shared/query/query-node.ts'
 import type { RecordField } from '../../shared/fields/record-field.ts'
-import { isJson, minifyJson, parseString } from '../../shared/json/json-scanner.ts'
 import { DecodeError } from '../../formats/decoders/decoder.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import type { JsonToken } from '../../formats/json/json-path.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import { allOf, anyOf, type RecordFilter } from './combine-filters.ts'
-import { compileKeyReadings, type KeyReadings, listNamedValues } from './key-readings.ts'
+import { compileKeyMatcher, type KeyMatcher, listNamedValues } from './key-matcher.ts'
 import { everyScreen, fieldScreen, type Screen } from './raw-screen.ts'
-import { createConditionReader, listFieldParts, notJson } from './record-field.ts'
+import { createConditionReader, isNotJson, listFieldParts } from './record-field.ts'
 import type { RecordFields } from './record-fields.ts'
+import { createShownFormsReader } from './shown-forms.ts'
 import { listWordFilters, textScreen } from './text-filter.ts'
 import { compileValueTest, needsDigits, type QuerySettings } from './value-test.ts'
 
@@ -30,20 +30,20 @@ interface CompiledCondition {
 export function compileCondition(condition: Condition, context: ConditionSettings): CompiledCondition {
   // `literals` has the ways to spell the condition as text.
   const literalFilter = anyOf(condition.literals.map(words => allOf(compileWords(words, context))))
-  const keyReadings = compileNamedKeys(condition, context)
-  const filter = anyOf([compileFieldTest(condition, context, keyReadings), literalFilter])
-  // Widening makes the screen also pass the binary encodings of the named keys.
-  const operandScreen = keyReadings.widen(createOperandScreen(condition, context))
+  const keyMatcher = compileNamedKeys(condition, context)
+  const filter = anyOf([compileFieldTest(condition, context, keyMatcher), literalFilter])
+  // The screen must also pass the binary encodings of those keys.
+  const operandScreen = keyMatcher.widen(createOperandScreen(condition, context))
   const screen = everyScreen([operandScreen, filter.screen])
   return { filter: { ...filter, screen }, literalFilter }
 }
 
 /** Matches the keys that a condition names, however they are encoded: `key:42` finds text and integer keys. */
-function compileNamedKeys({ field, test }: Condition, { decoding, caseSensitive }: ConditionSettings): KeyReadings {
+function compileNamedKeys({ field, test }: Condition, { decoding, caseSensitive }: ConditionSettings): KeyMatcher {
   const namedKeys = isWholeKey(field) ? listNamedValues(test) : []
   // A comparison with `=` is always case sensitive.
   const isExact = listBasicTests(test).every(it => it.kind === 'compare')
-  return compileKeyReadings(namedKeys, decoding, caseSensitive || isExact)
+  return compileKeyMatcher(namedKeys, decoding, caseSensitive || isExact)
 }
 
 /** A piece between wildcards that is spelled the same in the bytes of a record. */
@@ -57,16 +57,18 @@ const verbatimWord = /^(?!today|yesterday)[a-z][\w-]+$/i
  */
 function createOperandScreen({ field, test, literals }: Condition, { caseSensitive }: ConditionSettings): Screen | undefined {
   const pieces = listRequiredTexts(test)
-  const verbatimPattern = pieces.length > 1 ? verbatimPiece : verbatimWord
-  const isInLiterals = (piece: string) => literals.every(words => words.length === 1 && words[0]?.includes(piece))
-  const word = pieces.find(piece => verbatimPattern.test(piece) && isInLiterals(piece))
+  const hasWildcards = pieces.length > 1
+  const verbatimPattern = hasWildcards ? verbatimPiece : verbatimWord
+  const isInEverySpelling = (piece: string) => literals.every(words => words.length === 1 && words[0]?.includes(piece))
+  const word = pieces.find(piece => verbatimPattern.test(piece) && isInEverySpelling(piece))
   if (word === undefined) return undefined
-  const isInBytes = field.root === 'key' || field.root === 'value' || field.root === 'header'
+  const isInRecordBytes = field.root === 'key' || field.root === 'value' || field.root === 'header'
   // The length of an array, and the value of a header that has none, are not spelled out.
   const isComputed = /^null$/i.test(word) || ('steps' in field && field.steps.at(-1) === 'length')
-  return isInBytes && !isComputed ? textScreen(word, { in: 'any', caseSensitive }) : undefined
+  return isInRecordBytes && !isComputed ? textScreen(word, { in: 'any', caseSensitive }) : undefined
 }
 
+/** Returns the texts that a matching value must contain: `a` and `b` for `a*b`. */
 function listRequiredTexts(test: Condition['test']): readonly string[] {
   if (test.kind === 'match') return test.pieces
   return test.kind === 'compare' && test.operator === '=' ? [test.operand] : []
@@ -82,10 +84,9 @@ export function compileWords(
 
 const isWholeKey = (field: RecordField): boolean => field.root === 'key' && field.steps.length === 0
 
-function compileFieldTest(condition: Condition, context: ConditionSettings, keyReadings: KeyReadings): RecordFilter {
+function compileFieldTest(condition: Condition, context: ConditionSettings, keyMatcher: KeyMatcher): RecordFilter {
   const { field, test } = condition
   const read = createConditionReader(field, context.fields)
-  const memberName = 'steps' in field ? field.steps.findLast(step => typeof step === 'string') : undefined
   const passes = compileValueTest(test, field, context)
   const doValuesPass = combineValueTests(test, passes)
   const listShownForms = createShownFormsReader(condition, context.decoding)
@@ -94,11 +95,12 @@ function compileFieldTest(condition: Condition, context: ConditionSettings, keyR
     screen: createFieldScreen(condition, passes),
     parts: listFieldParts(field),
     matches(partition, record) {
-      const hasNamedKey = keyReadings.matches(record.key)
+      // `key:42` accepts the key 42 in any encoding, and `key!=42` rejects it.
+      const hasNamedKey = keyMatcher.matches(record.key)
       if (hasNamedKey) return !isExclusion
       const values = read(partition, record)
       // Plain text has no fields, but broken JSON may hide a match.
-      if (values === notJson && isJsonWithName(field.root === 'key' ? record.key : record.value, memberName))
+      if (isNotJson(values) && mayHaveFieldInBrokenJson(record, field))
         throw new DecodeError(`the ${field.root} is not valid JSON`)
       return doValuesPass(listShownForms === undefined ? values : listShownForms(values, record))
     },
@@ -122,43 +124,14 @@ function createFieldScreen({ field, test }: Condition, passes: Passes): Screen |
   return fieldScreen(field, passesScreen, { needsDigits: needsDigits(test) })
 }
 
-type ShownFormsReader = (values: readonly JsonToken[], record: LogRecord) => readonly string[]
-
-/** A whole key, value or header is compared in the forms in which it is shown. Undefined for other fields. */
-function createShownFormsReader({ field, test }: Condition, decoding: Decoding): ShownFormsReader | undefined {
-  if (field.root === 'header') return toShownTexts
-  if (field.root === 'value' && field.steps.length === 0) return values => toShownTexts(values).flatMap(withOtherForms)
-  if (!isWholeKey(field)) return undefined
-  const isOrderComparison = test.kind === 'compare' && /[<>]/.test(test.operator)
-  return (values, record) => {
-    const shownTexts = toShownTexts(values)
-    const streamsForms = record.key === null ? undefined : decoding.listKeyForms(record.key, record)
-    if (streamsForms === undefined) return shownTexts.flatMap(withOtherForms)
-    // A key of Kafka Streams, such as a windowed one, matches by its inner key and by its row's text. It is ordered by the inner key alone.
-    const [innerKey] = streamsForms
-    const texts = isOrderComparison ? [JSON.stringify(innerKey)] : [...streamsForms.map(it => JSON.stringify(it)), ...shownTexts]
-    return texts.flatMap(withOtherForms)
-  }
+/** Whether the key or value starts like a JSON object, and contains the last name of the field's path. */
+function mayHaveFieldInBrokenJson(record: LogRecord, field: RecordField): boolean {
+  const bytes = field.root === 'key' ? record.key : record.value
+  if (bytes === null) return false
+  const startsLikeObject = /^\s*\{\s*"/.test(String.fromCharCode(...bytes.subarray(0, 16)))
+  if (!startsLikeObject) return false
+  const lastName = 'steps' in field ? field.steps.findLast(isName) : undefined
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).includes(`${lastName ?? ''}"`)
 }
 
-const toShownTexts = (values: readonly JsonToken[]): string[] => values.map(value => removeByteOrderMark(String(value)))
-
-/** Whether the bytes start like a JSON object, and contain the name of a member. */
-function isJsonWithName(bytes: Uint8Array | null, name = ''): boolean {
-  if (bytes === null || !/^\s*\{\s*"/.test(String.fromCharCode(...bytes.subarray(0, 16)))) return false
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).includes(`${name}"`)
-}
-
-/** Rows and the inspector don't show a byte order mark, so nobody would type it. */
-const removeByteOrderMark = (value: string): string => (value.startsWith('"\uFEFF') ? `"${value.slice(2)}` : value)
-
-/**
- * Takes a key or value as a JSON string, and adds the forms that a user would type instead. Kafka Connect and Avro keys are shown in
- * quotes, so `"A-1"` also matches as `A-1`. Rows show JSON without its spaces, so `{ "a": 1 }` also matches as `{"a":1}`.
- */
-function withOtherForms(value: string): readonly string[] {
-  const text = /^"(?:\\"|[{[])/.test(value) ? parseString(value) : undefined
-  if (text === undefined) return [value]
-  if (text.startsWith('"')) return parseString(text) === undefined ? [value] : [value, text]
-  return /\s/.test(text) && isJson(text) ? [value, JSON.stringify(minifyJson(text))] : [value]
-}
+const isName = (step: unknown): step is string => typeof step === 'string'

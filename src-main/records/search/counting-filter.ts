@@ -18,7 +18,7 @@ import { hasRegex } from '../../shared/query/query-node.ts'
 
 const problemCharsMax = 300
 
-/** Applies a filter, and counts the records about which it could not decide. */
+/** Applies a filter, and counts the records that it could not be applied to. */
 export class CountingFilter {
   /** The number of records on which the decoder or the user's expression failed. They don't match. */
   undecodable = 0
@@ -37,6 +37,7 @@ export class CountingFilter {
   readonly hasRegex: boolean
   /** Whether a query contains `is:poison`, which compares records with the topic's usual formats. */
   readonly hasPoisonTerm: boolean
+  /** Whether the filter is not combined with any other. */
   readonly #isOnlyQuery: boolean
   readonly #decoding: Decoding
   /** Resolves when the topic's usual formats have been loaded. */
@@ -59,9 +60,10 @@ export class CountingFilter {
     this.reader = new RecordFields(decoding)
     this.fieldWatch = new FieldWatch(this.reader)
     for (const field of watchedFields) this.fieldWatch.add(field)
-    const queries = new QueryWatch()
-    this.#filter = filter === null ? undefined : compileFilter(filter, this.reader, { fields: this.fieldWatch, queries })
-    this.queryWatch = queries.queries.length === 0 ? undefined : queries
+    // Compiling the filter registers its fields and queries with the two watches.
+    const queryWatch = new QueryWatch()
+    this.#filter = filter === null ? undefined : compileFilter(filter, this.reader, { fieldWatch: this.fieldWatch, queryWatch })
+    this.queryWatch = queryWatch.queries.length === 0 ? undefined : queryWatch
     const subfilters = filter?.kind === 'all' ? filter.filters : [filter]
     this.#isOnlyQuery = subfilters.length === 1
     this.hasRegex = subfilters.some(subfilter => subfilter?.kind === 'query' && hasRegex(parseQuery(subfilter.text).root))
@@ -93,11 +95,13 @@ export class CountingFilter {
   matches(partition: number, record: LogRecord): boolean {
     try {
       this.fieldWatch.observe(partition, record)
+      // Some records are decoded only as a sample for the explanation. They are already known not to match.
       const isOnlySample = this.queryWatch?.sampleIfReserved(partition, record) ?? false
       if (isOnlySample) return false
       this.queryWatch?.observeCandidate(partition, record)
       const isMatch = this.#filter?.matches(partition, record) ?? true
       if (isMatch) this.queryWatch?.noteMatch(partition, record)
+      // Count the record if it lacks a schema that the caller needs for a match, or that the filter needed to rule it out.
       this.#schemas.check(record, isMatch ? this.matchParts : this.#filterParts)
       return isMatch
     } catch (error) {
@@ -131,12 +135,16 @@ export class CountingFilter {
       fields: this.fieldWatch.sampledFields,
     }
     const { terms, hints } = explainQueries({ ...sources, ...stage, fieldHints })
-    const hasOnlyHeaderFields = [...this.fieldWatch.sampledFields.keys()].every(name => name.startsWith('header.'))
-    const wereNoPayloadsDecoded = this.gaps().length > 0 && hasOnlyHeaderFields
-    // Undecoded records lack every field and value, and `gaps` has the real reason.
-    const relevantHints = wereNoPayloadsDecoded ? hints.filter(({ kind }) => kind !== 'missing' && kind !== 'term') : hints
+    // Undecoded records lack every field and value, so hints about those would mislead. `gaps` has the real reason.
+    const relevantHints = this.#hasDecodedNothing() ? hints.filter(({ kind }) => kind !== 'missing' && kind !== 'term') : hints
     const explanation = { terms, hints: relevantHints }
     return { explanation, ...(fieldHints.length > 0 && { fieldHints }) }
+  }
+
+  /** Whether some records could not be decoded, and no field of any key or value has been seen. */
+  #hasDecodedNothing(): boolean {
+    const hasOnlyHeaderFields = [...this.fieldWatch.sampledFields.keys()].every(name => name.startsWith('header.'))
+    return this.gaps().length > 0 && hasOnlyHeaderFields
   }
 
   /** Lists the records that could not be searched, by reason. */

@@ -1,10 +1,13 @@
 import { CorruptRecords, RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
 import type { BatchOrigin, LogHeader, LogRecord } from '../../formats/log-record.ts'
-import type { BatchFacts } from '../reading/batch-records.ts'
+import type { BatchInfo } from '../reading/batch-records.ts'
 
 const noHeaders: readonly LogHeader[] = []
 
-/** The record at a cursor. One object serves a whole batch, and creates the parts that are used. It must not be kept. */
+/**
+ * Presents the record at a batch's cursor as a `LogRecord`, so that a scan need not allocate an object for each record. The key, value and
+ * headers are only read on access. The scan moves the cursor and sets `offset` and `timestampMs`, so a caller must not keep this object.
+ */
 export class CursorRecord implements LogRecord {
   offset = 0
   timestampMs = 0
@@ -12,9 +15,9 @@ export class CursorRecord implements LogRecord {
   readonly cursor: RecordCursor
   readonly transaction: LogRecord['transaction']
   readonly batch: BatchOrigin
-  readonly #timestampType: BatchFacts['timestampType']
+  readonly #timestampType: BatchInfo['timestampType']
 
-  constructor(cursor: RecordCursor, { transaction, origin, timestampType }: BatchFacts) {
+  constructor(cursor: RecordCursor, { transaction, origin, timestampType }: BatchInfo) {
     this.cursor = cursor
     this.transaction = transaction
     this.batch = origin
@@ -38,9 +41,12 @@ export class CursorRecord implements LogRecord {
   }
 }
 
-/** Checks the records of a new cursor. Those of a malformed batch are reported as damaged, so none of them may be counted. */
-export function isWellFormed({ bytes, end, recordCount }: RecordCursor): boolean {
-  const cursor = new RecordCursor(bytes, end, bytes.length, recordCount)
+/**
+ * Whether all records of a batch can be parsed. A malformed batch is reported as damaged, so none of its records may be passed on first.
+ * The given cursor must not have been moved yet: its `end` is then the position of the first record.
+ */
+export function isWellFormed({ bytes, end: firstRecordAt, recordCount }: RecordCursor): boolean {
+  const cursor = new RecordCursor(bytes, firstRecordAt, bytes.length, recordCount)
   try {
     while (cursor.next()) if (cursor.headerCount > 0) cursor.checkHeaders()
     return true

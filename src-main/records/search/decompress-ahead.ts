@@ -2,9 +2,9 @@ import { type AnswerBatch, isDamaged } from '../../../broker-core/client/reading
 import type { Compression } from '../../../broker-core/kafka/env/codec.ts'
 import { batchCompression, batchHeaderBytes } from '../../../broker-core/kafka/records/batch-header.ts'
 
-/** Together these bound the memory of one reader. A batch that expands beyond `blockBytesMax` is decompressed when it is needed. */
+/** Together these bound the memory of one reader. A batch that expands beyond `decompressedBytesMax` is decompressed when it is needed. */
 const batchesAhead = 4
-const blockBytesMax = 4_194_304
+const decompressedBytesMax = 4_194_304
 /** For a smaller batch, the call to another thread costs more than it saves. */
 const batchBytesMin = 8_192
 
@@ -12,9 +12,11 @@ const batchBytesMin = 8_192
 export class DecompressAhead {
   readonly #batches: readonly AnswerBatch[]
   readonly #compression: Compression
-  /** One entry for each batch from `#nextIndex` on. Undefined for a batch that is not decompressed in the background. */
-  readonly #pending: (Promise<Uint8Array | undefined> | undefined)[] = []
+  /** The batches that are being decompressed in the background, by index. A result of undefined means that it did not work. */
+  readonly #resultsByIndex = new Map<number, Promise<Uint8Array | undefined>>()
   #nextIndex = 0
+  /** The first batch is never decompressed in the background, because it is needed at once. */
+  #nextIndexToStart = 1
 
   constructor(batches: readonly AnswerBatch[], compression: Compression) {
     this.#batches = batches
@@ -26,23 +28,30 @@ export class DecompressAhead {
    * they just return that result. Otherwise they are the normal codecs, which also report any error.
    */
   takeNext(): Promise<Compression> | Compression {
-    // The first batch is needed at once, and a short search may need no other.
-    if (this.#nextIndex === 0) this.#pending.push(undefined)
-    const firstUnstarted = this.#nextIndex + this.#pending.length
+    const index = this.#nextIndex
     this.#nextIndex += 1
-    const end = Math.min(this.#batches.length, this.#nextIndex + batchesAhead)
-    for (let index = firstUnstarted; index < end; index += 1) this.#pending.push(this.#start(this.#batches[index] as AnswerBatch))
+    this.#startUpTo(index + batchesAhead)
     const normalCodecs = this.#compression
-    const decompressing = this.#pending.shift()
-    if (decompressing === undefined) return normalCodecs
-    return decompressing.then(decompressedBytes =>
+    const pendingResult = this.#resultsByIndex.get(index)
+    this.#resultsByIndex.delete(index)
+    if (pendingResult === undefined) return normalCodecs
+    return pendingResult.then(decompressedBytes =>
       decompressedBytes === undefined ? normalCodecs : { ...normalCodecs, decompress: () => decompressedBytes },
     )
   }
 
-  #start(batch: AnswerBatch): Promise<Uint8Array | undefined> | undefined {
+  #startUpTo(lastIndex: number): void {
+    while (this.#nextIndexToStart <= lastIndex && this.#nextIndexToStart < this.#batches.length) {
+      const pendingResult = this.#tryInBackground(this.#batches[this.#nextIndexToStart] as AnswerBatch)
+      if (pendingResult !== undefined) this.#resultsByIndex.set(this.#nextIndexToStart, pendingResult)
+      this.#nextIndexToStart += 1
+    }
+  }
+
+  /** Returns undefined if the batch is not suited for that. */
+  #tryInBackground(batch: AnswerBatch): Promise<Uint8Array | undefined> | undefined {
     if (isDamaged(batch) || batch.bytes.length < batchBytesMin) return undefined
     const codec = batchCompression(batch.bytes, 0)
-    return codec && this.#compression.tryInBackground?.(codec, batch.bytes.subarray(batchHeaderBytes), blockBytesMax)
+    return codec && this.#compression.tryInBackground?.(codec, batch.bytes.subarray(batchHeaderBytes), decompressedBytesMax)
   }
 }

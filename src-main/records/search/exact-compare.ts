@@ -48,7 +48,9 @@ function createTimeComparison({
   const parseOptions = { timeZone, nowMs: null }
   const operandTime = parseTime(operand, parseOptions)
   if ('problem' in operandTime) {
-    if (operandTime.isUnclear === true && operator !== '=' && operator !== '!=') throw badInput(`operand: ${operandTime.problem}`)
+    // An ambiguous date such as 01/02/2026 can still be tested for equality as text, but it cannot be ordered.
+    const isOrdering = operator !== '=' && operator !== '!='
+    if (operandTime.isUnclear === true && isOrdering) throw badInput(`operand: ${operandTime.problem}`)
     return undefined
   }
   return value => {
@@ -58,10 +60,13 @@ function createTimeComparison({
   }
 }
 
-/** Applies an operator to the result of a comparison, which is negative if the value is less than the operand. */
+/** Applies an operator to an `order`, which is negative if the value is less than the operand: `a < b` is `order < 0`. */
 const matchesOrder = (order: number, operator: PathOperator): boolean => matchesOperand(order, operator, '0')
 
-/** Like `matchesOperand`, but orders a numeric string, such as a price, as a number, and also matches multiline text as a single line. */
+/**
+ * Compares a parsed value with the operand. `matchesOperand` does the basic comparison. In addition, a numeric string such as a price is
+ * ordered as a number, and `contains` also searches multiline text as a single line.
+ */
 function matchesValue(value: unknown, operator: PathOperator, operand: string): boolean {
   if (typeof value !== 'string' || operator === '=' || operator === '!=' || operator === 'exists')
     return matchesOperand(value, operator, operand)
@@ -74,7 +79,8 @@ function matchesValue(value: unknown, operator: PathOperator, operand: string): 
 export function losesDigits(text: string): boolean {
   const match = decimalPattern.exec(text)
   if (match === null) return false
-  const significantDigits = `${match[2]}${match[3] ?? ''}`.replace(/^0+/, '')
+  const [, _sign, whole, fraction = ''] = match
+  const significantDigits = `${whole}${fraction}`.replace(/^0+/, '')
   return significantDigits.length > exactDigitsMax
 }
 
@@ -82,16 +88,18 @@ export function losesDigits(text: string): boolean {
 function matchesToken(token: string, operator: PathOperator, operand: string): boolean {
   if (operator === 'exists') return true
   const isNested = token.startsWith('{') || token.startsWith('[')
-  // An object or array whose minified text is the operand is compared as if it were the operand.
+  // An object or array that differs from the operand only in white space counts as equal to it.
   if (isNested && minifyJson(token) === operand) return matchesOperand(operand, operator, operand)
-  if (operator === 'contains' && !token.startsWith('"'))
-    return (
-      token.includes(operand) ||
-      (isNested && [minifyJson(token), JSON.stringify(JSON.parse(token))].some(it => it.includes(operand)))
-    )
+  const isString = token.startsWith('"')
+  if (operator === 'contains' && !isString)
+    return token.includes(operand) || (isNested && containsWhenReformatted(token, operand))
   const order = decimalOrder(token, operand)
   return order === undefined ? matchesValue(JSON.parse(token), operator, operand) : matchesOrder(order, operator)
 }
+
+/** The user may have copied the operand from a view that shows JSON without its spaces, or without unnecessary escapes. */
+const containsWhenReformatted = (json: string, operand: string): boolean =>
+  [minifyJson(json), JSON.stringify(JSON.parse(json))].some(text => text.includes(operand))
 
 /** Compares two decimal numbers: negative, zero or positive. Undefined when one of them cannot be compared exactly. */
 export function decimalOrder(left: string, right: string): number | undefined {
@@ -113,9 +121,12 @@ export interface Decimal {
 
 /** Without an exponent or trailing zeros. */
 export function formatExactDecimal({ digits, scale }: Decimal): string {
+  const sign = digits < 0n ? '-' : ''
   const text = String(digits < 0n ? -digits : digits).padStart(scale + 1, '0')
-  const fraction = text.slice(text.length - scale).replace(/0+$/, '')
-  return `${digits < 0n ? '-' : ''}${text.slice(0, text.length - scale)}${fraction === '' ? '' : '.'}${fraction}`
+  const pointAt = text.length - scale
+  const whole = text.slice(0, pointAt)
+  const fraction = text.slice(pointAt).replace(/0+$/, '')
+  return fraction === '' ? `${sign}${whole}` : `${sign}${whole}.${fraction}`
 }
 
 /** Returns undefined if the text is not a number, or has an extreme exponent. */

@@ -23,6 +23,7 @@ const arithmetic: ReadonlySet<string> = new Set(['+', '-', '*', '/', '%', '**', 
  * that cannot be parsed stays as it is.
  */
 export function makeExact(expression: string): string {
+  // The line break ends a trailing `//` comment.
   const source = `(${expression}\n)`
   let program: AstNode
   try {
@@ -38,8 +39,9 @@ function rewriteNode(node: AstNode, source: string): string {
   const rewrite = (part: AstNode) => rewriteNode(part, source)
   if (type === 'Literal') return rewriteLiteral(node)
   if (type === 'BinaryExpression' && left !== undefined && right !== undefined) {
-    if ((operator === '===' || operator === '!==') && !isNonNumericLiteral(left) && !isNonNumericLiteral(right))
-      return `${operator === '!==' ? '!' : ''}${helpers}.same(${rewrite(left)}, ${rewrite(right)})`
+    const mayCompareNumbers = !isNonNumericLiteral(left) && !isNonNumericLiteral(right)
+    if (operator === '===' && mayCompareNumbers) return `${helpers}.same(${rewrite(left)}, ${rewrite(right)})`
+    if (operator === '!==' && mayCompareNumbers) return `!${helpers}.same(${rewrite(left)}, ${rewrite(right)})`
     if (arithmetic.has(operator)) return rewriteArithmetic(operator, left, right, rewrite)
   }
   if (type === 'AssignmentExpression' && left?.type === 'Identifier' && right !== undefined) {
@@ -47,11 +49,15 @@ function rewriteNode(node: AstNode, source: string): string {
     const binaryOperator = operator.slice(0, -1)
     if (arithmetic.has(binaryOperator)) return `${rewrite(left)} = ${rewriteArithmetic(binaryOperator, left, right, rewrite)}`
   }
+  // Unary plus throws for a BigInt.
   if (type === 'UnaryExpression' && operator === '+' && argument !== undefined) return `Number(${rewrite(argument)})`
   return rewriteChildren(node, source)
 }
 
-/** Inlines a fast path for variables that hold plain numbers, which makes loops in a filter a hundred times faster. */
+/**
+ * `a + b` becomes `__exact.of("+", a, b)`. If the operands are just variables and small integers, a fast path for plain numbers is inlined,
+ * which makes loops in a filter a hundred times faster: `i + 1` becomes `(typeof i === 'number' ? i + 1 : __exact.of("+", i, 1))`.
+ */
 function rewriteArithmetic(operator: string, left: AstNode, right: AstNode, rewrite: (part: AstNode) => string): string {
   const helperCall = `${helpers}.of(${JSON.stringify(operator)}, ${rewrite(left)}, ${rewrite(right)})`
   const operands = [left, right]
@@ -114,18 +120,23 @@ export const exactHelpers = String.raw`
     if (![left, right].every(value => isBig(value) || Number.isInteger(value))) return run(Number(left), Number(right))
     const x = BigInt(left)
     const y = BigInt(right)
-    const isWhole = operator === '/' ? y !== 0n && x % y === 0n : (operator !== '%' || y !== 0n) && (operator !== '**' || y >= 0n)
+    let isWhole = true
+    if (operator === '/') isWhole = y !== 0n && x % y === 0n
+    if (operator === '%') isWhole = y !== 0n
+    if (operator === '**') isWhole = y >= 0n
     return isWhole ? settled(run(x, y)) : run(Number(left), Number(right))
   }
   const ${helpers} = {
-    // Replaces ===.
+    // Replaces ===. A BigInt also equals a number or a string with the same value.
     same: (a, b) => a === b || ((isBig(a) || isBig(b)) && canMix(a) && canMix(b) && a == b),
     // Replaces an arithmetic operator.
-    of: (operator, a, b) =>
-      isBig(a) === isBig(b) || (operator === '+' && (typeof a === 'string' || typeof b === 'string'))
-        ? operations[operator](a, b)
-        : mixed(operator, a, b),
+    of: (operator, a, b) => {
+      if (isBig(a) === isBig(b)) return operations[operator](a, b)
+      const isConcatenation = operator === '+' && (typeof a === 'string' || typeof b === 'string')
+      return isConcatenation ? operations[operator](a, b) : mixed(operator, a, b)
+    },
   }
+  // JSON.stringify and the Math functions would throw for a BigInt.
   BigInt.prototype.toJSON = function () { return String(this) }
   for (const name of Object.getOwnPropertyNames(Math)) {
     const original = Math[name]

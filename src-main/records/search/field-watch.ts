@@ -33,9 +33,9 @@ export class FieldWatch {
   readonly #missingFields = new Set<WatchedField>()
   /** The built-in fields in the query, such as `size`. The user may have meant a field of the value with the same name. */
   readonly #builtInNames = new Set<string>()
-  /** The fields of the first records, each with the JSON of one value. That is empty for headers and long values. */
+  /** The fields of the first records, each with the JSON of one value as an example. Headers and long values have '' instead. */
   readonly sampledFields = new Map<string, string>()
-  /** One for each field. */
+  /** The hints about ambiguous operands, by field. */
   readonly #ambiguities = new Map<string, FieldHint>()
   #sampledCount = 0
   #needsNames = false
@@ -49,11 +49,13 @@ export class FieldWatch {
    * field, because a query such as `urn:order:7` was then probably not meant as a condition.
    */
   add(field: RecordField, literal?: RecordFilter): void {
-    const isPath = 'steps' in field && field.steps.length > 0
-    if (field.root !== 'header' && !isPath) {
+    const isJsonField = 'steps' in field && field.steps.length > 0
+    const isBuiltIn = field.root !== 'header' && !isJsonField
+    if (isBuiltIn) {
       this.#builtInNames.add(formatField(field))
       return
     }
+    // Only a query's condition has a `literal`. Its reader also finds flattened names such as "http.status".
     const read = literal === undefined ? createJsonReader(field, this.#fields) : createConditionReader(field, this.#fields)
     const acceptsAnyValue = () => true
     const screen = fieldScreen(field, acceptsAnyValue, { needsDigits: false })
@@ -84,10 +86,9 @@ export class FieldWatch {
 
   /** Extends a filter's screen, so that it also passes the first records, and those that may have a field that is still missing. */
   widen(screen: Screen | undefined): Screen | undefined {
-    // A `position` screen is a test that does not look at the bytes. Here it makes the screen depend on the state of this watch.
-    const firstRecordsScreen: Screen = { kind: 'position', test: () => this.#sampledCount < firstRecords && !this.isSettled }
+    const firstRecordsScreen = passWhile(() => this.#sampledCount < firstRecords && !this.isSettled)
     const candidateScreens = [...this.#missingFields].map(watched =>
-      everyScreen([{ kind: 'position', test: () => this.#missingFields.has(watched) }, watched.screen]),
+      everyScreen([passWhile(() => this.#missingFields.has(watched)), watched.screen]),
     )
     return anyScreen([firstRecordsScreen, screen, ...candidateScreens])
   }
@@ -132,6 +133,9 @@ export class FieldWatch {
   }
 }
 
+/** Returns a screen that ignores the record, and passes while the condition holds. Only the kind `position` takes an arbitrary test. */
+const passWhile = (condition: () => boolean): Screen => ({ kind: 'position', test: condition })
+
 function unlessUndecodable<Result>(read: () => Result): Result | undefined {
   try {
     return read()
@@ -155,25 +159,34 @@ const withoutSyntax = (field: string): string => field.toLowerCase().replaceAll(
 
 /** Translates the names that ksqlDB, Lenses and kafbat UI have for the record's own fields, such as `ROWKEY` and `_offset`. */
 function findRecordField(name: string): string | undefined {
-  // `ROWTIME` → `timestamp`, `ROWKEY` → `key`, `_offset` → `offset`, `valueAsText` → `value`, `timestampMs` → `timestamp`
   const plainName = name
     .toLowerCase()
+    // `ROWTIME` and `time` → `timestamp`
     .replace(/^(?:row)?time$/, 'timestamp')
+    // `ROWKEY` → `key`, `_offset` → `offset`, `valueAsText` → `value`, `timestampMs` → `timestamp`
     .replaceAll(/^row|^[_@]|(?:astext|ms)$/g, '')
   return ['key', 'value', ...metadataFields].find(it => it === plainName)
 }
 
-/** Prefers the same letters in another notation, then the same name elsewhere in the record, then a similar spelling. */
+/** Returns the known field that the user most likely meant. */
 function findNearestField(field: string, knownFields: readonly string[]): string | undefined {
   const name = lastName(field)
-  const listWithLastName = (wantedName: string | undefined) =>
-    knownFields.filter(it => wantedName !== undefined && withoutSyntax(lastName(it)) === withoutSyntax(wantedName))
-  const pickNearest = (candidates: readonly string[]) => closestName(field, candidates) ?? candidates[0]
-  return (
-    knownFields.find(it => withoutSyntax(it) === withoutSyntax(field)) ??
-    pickNearest(listWithLastName(name)) ??
-    findRecordField(name) ??
-    closestName(field, knownFields) ??
-    pickNearest(listWithLastName(closestName(name, knownFields.map(lastName))))
-  )
+  // `orderId` → `order_id`
+  const inOtherNotation = knownFields.find(it => withoutSyntax(it) === withoutSyntax(field))
+  if (inOtherNotation !== undefined) return inOtherNotation
+  // `city` → `address.city`
+  const atOtherPath = findByLastName(name, field, knownFields)
+  if (atOtherPath !== undefined) return atOtherPath
+  // `ROWKEY` → `key`, or `stauts` → `status`
+  const similarField = findRecordField(name) ?? closestName(field, knownFields)
+  if (similarField !== undefined) return similarField
+  // `ctiy` → `address.city`
+  const similarName = closestName(name, knownFields.map(lastName))
+  return similarName === undefined ? undefined : findByLastName(similarName, field, knownFields)
+}
+
+/** If several known fields end in this name, returns the one that is most like the typed field. */
+function findByLastName(name: string, typedField: string, knownFields: readonly string[]): string | undefined {
+  const candidates = knownFields.filter(it => withoutSyntax(lastName(it)) === withoutSyntax(name))
+  return closestName(typedField, candidates) ?? candidates[0]
 }

@@ -34,12 +34,14 @@ export function compileExpression(expression: string, reader: RecordFields): Mat
   const { usesKey, usesHeaders, valueFields } = analyzeExpression(expression)
   const source = wrapExpression(expression, valueFields ?? [])
   const evaluate = new Script(source, { filename: 'filter' }).runInContext(context) as Evaluate
-  // The field reader returns the values of each path by its slot.
+  // `addPath` registers a field with the reader, and returns the slot from which its values are taken after each `read`.
   const slots = (valueFields ?? []).map(name => reader.value.addPath([name]))
   const readToken = (slot: number) => toExactToken(reader.value.getValues(slot)[0])
-  const usesValue = valueFields === null || valueFields.length > 0
+  const mayUseWholeValue = valueFields === null
+  const usesValue = mayUseWholeValue || valueFields.length > 0
   return (partition, record) => {
     const { key, value, headers } = record
+    // If the fields cannot be read from the bytes, the whole value is decoded instead.
     const canPickFields = slots.length > 0 && reader.value.read(record) && reader.value.isObject
     const fields = canPickFields ? slots.map(readToken) : undefined
     // Parts that the expression does not use are not decoded.
@@ -63,6 +65,7 @@ const longNumberMin = 1e15
 const toExactToken = (token: JsonToken | undefined) =>
   typeof token === 'number' && Math.abs(token) >= longNumberMin ? String(token) : token
 
+/** The function in the VM context that parses its arguments and runs the user's expression. */
 type Evaluate = (
   key: string | undefined,
   value: string | undefined,
@@ -96,10 +99,13 @@ const formatHeaders = (record: LogRecord, decoding: Decoding): string =>
 const wrapExpression = (expression: string, fields: readonly string[]): string => String.raw`'use strict';
 (() => {
   const parse = JSON.parse
+  // A random prefix that no string in a record has.
   const mark = '\u0000${randomBytes(12).toString('hex')}:'
   // Long integers pass through JSON.parse as marked strings, and then become BigInts.
   const parseExactly = text => {
+    // Throws for invalid JSON, which the replacement below could otherwise make valid.
     parse(text)
+    // Strings are matched too, so that the digits within them are skipped.
     const marked = text.replace(
       /"(?:[^"\\]|\\.)*"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/gs,
       token => (/^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token)) ? JSON.stringify(mark + token) : token),
@@ -155,7 +161,7 @@ interface ExpressionUsage {
 const fieldsMax = 8
 
 export function analyzeExpression(expression: string): ExpressionUsage {
-  // An identifier may be written with escapes.
+  // An identifier may be written with Unicode escapes, which the patterns below would miss.
   if (/\\u/i.test(expression)) return { usesKey: true, usesHeaders: true, valueFields: null }
   return {
     usesKey: /(?<![\w$])key(?![\w$])/.test(expression),

@@ -1,70 +1,70 @@
-// Finds a search text (the "needle") in the raw bytes of a batch's records (the "block"), so that most records need not be decoded.
+// Finds a search text (the "needle") in the raw bytes of a batch, so that most records need not be decoded.
 // A search may report a position that is no match, but must never skip one. The real filter decides afterwards.
-// An exact search uses `indexOf`. To ignore case, the block is converted to Latin-1 text in "pieces" and searched with a pattern:
-// the needle `Paid` becomes /[pP][aA][iI][dD]/.
+// An exact search uses `indexOf`. To ignore case, the batch is converted to Latin-1 text, one segment at a time, and searched with a
+// regular expression: the needle `Paid` becomes /[pP][aA][iI][dD]/.
 import type { Part } from '../../formats/decoders/decoding.ts'
 import { escapeRegExp } from '../../shared/query/query-text.ts'
 
 export interface Needle {
-  /** Every matching record contains these bytes, unless one of its `decodedParts` isn't plain text. */
+  /** Every matching record contains these bytes, unless one of its `decodedParts` only reveals them when decoded. */
   readonly bytes: Uint8Array
   readonly caseSensitive: boolean
   /** The parts whose decoded text may match although their bytes do not. */
   readonly decodedParts: readonly Part[]
   /** The bytes are a name in JSON, so they cannot be part of a hex dump or a number. */
-  readonly isName?: boolean
+  readonly isJsonName?: boolean
   /** Only the record's headers need to be searched. */
   readonly isInHeaders?: boolean
   /** Finds keys that match when they are decoded in another way, such as the integer 42 for the text `42`. */
-  readonly isKey?: (key: Uint8Array | null) => boolean
+  readonly matchesKey?: (key: Uint8Array | null) => boolean
 }
 
 /** Small enough to fit in the CPU cache together with its string copy. */
-const pieceBytes = 16_384
+const segmentBytes = 16_384
 
-/** Pieces overlap by this much, so that all short needles can use the same ones. */
+/** Segments overlap by this much, so that all short needles can use the same ones. */
 const overlapBytes = 128
-/** Pieces beyond this number are converted again by each search, which bounds the memory. */
-const sharedPiecesMax = 256
+/** Segments beyond this number are converted again by each search, which bounds the memory. */
+const cachedSegmentsMax = 256
 
-/** The pieces of one block as text. Its searches share them, because converting costs as much as searching. */
-export type Pieces = (string | undefined)[]
+/** The segments of one batch that have been converted to text. All searches share them, because converting costs as much as searching. */
+export type SegmentCache = (string | undefined)[]
 
 /** Returns the first position at or after `from` that may contain the needle, or Infinity. */
 type ByteSearch = (from: number) => number
 
 const notFound = Number.POSITIVE_INFINITY
 
-/** Returns a function that prepares the search in a block. Unless the needle is case sensitive, the case of ASCII letters is ignored. */
+/** Returns a function that prepares the search in a batch. Unless the needle is case sensitive, the case of ASCII letters is ignored. */
 export function needleSearch({
   bytes,
   caseSensitive,
-}: Pick<Needle, 'bytes' | 'caseSensitive'>): (block: Uint8Array, pieces?: Pieces) => ByteSearch {
+}: Pick<Needle, 'bytes' | 'caseSensitive'>): (batchBytes: Uint8Array, segments?: SegmentCache) => ByteSearch {
   const needleBytes = Buffer.from(bytes)
   const text = needleBytes.toString('latin1')
   const caselessLetters = caseSensitive ? '' : text.replaceAll(/[^a-z]/gi, '').toLowerCase()
   const pattern = caselessLetters === '' ? undefined : toCaselessPattern(needleBytes)
   const lookalikes = asciiLookalikes.filter(({ letter }) => caselessLetters.includes(letter))
   // A condition such as `total>850` is searched as text too. Its part `>850` is rare and has no letters, so one exact search for that
-  // part rules out most blocks.
+  // part rules out most batches.
   const rareFragment = /[<>=!][^a-z]{2,}/i.exec(text)?.[0]
-  return (block, pieces = []) => {
-    const buffer = Buffer.from(block.buffer, block.byteOffset, block.length)
+  return (batchBytes, segments = []) => {
+    const buffer = Buffer.from(batchBytes.buffer, batchBytes.byteOffset, batchBytes.length)
     if (rareFragment !== undefined && !buffer.includes(rareFragment, 0, 'latin1')) return () => notFound
     const needleSearcher =
-      pattern === undefined ? exactSearch(buffer, needleBytes) : patternSearch(buffer, pattern, needleBytes.length, pieces)
+      pattern === undefined ? exactSearch(buffer, needleBytes) : patternSearch(buffer, pattern, needleBytes.length, segments)
     // A lookalike may stand for a letter of the needle, so its position counts as a possible match.
     const searches = [needleSearcher, ...lookalikes.map(it => exactSearch(buffer, it.bytes))].map(memoize)
-    if (searches.length === 1) return needleSearcher
+    if (lookalikes.length === 0) return needleSearcher
     return from => searches.reduce((earliest, search) => Math.min(earliest, search(from)), notFound)
   }
 }
 
 /** For ASCII text that is in most records. A regular expression is then faster than `indexOf`, which costs much for each call. */
-export function frequentSearch(bytes: Buffer): (block: Uint8Array, pieces?: Pieces) => ByteSearch {
+export function frequentTextSearch(bytes: Buffer): (batchBytes: Uint8Array, segments?: SegmentCache) => ByteSearch {
   const pattern = new RegExp(escapeRegExp(bytes.toString('latin1')), 'g')
-  return (block, pieces = []) =>
-    patternSearch(Buffer.from(block.buffer, block.byteOffset, block.length), pattern, bytes.length, pieces)
+  return (batchBytes, segments = []) =>
+    patternSearch(Buffer.from(batchBytes.buffer, batchBytes.byteOffset, batchBytes.length), pattern, bytes.length, segments)
 }
 
 /** Non-ASCII characters that equal an ASCII letter when case is ignored: K (Kelvin), İ and ſ. */
@@ -74,7 +74,7 @@ const asciiLookalikes = [
   { letter: 's', bytes: Buffer.of(0xc5, 0xbf) },
 ]
 
-/** Reuses the last result, so that each part of the block is searched once. `from` must never decrease. */
+/** Reuses the last result, so that each part of the batch is searched once. `from` must never decrease. */
 function memoize(search: ByteSearch): ByteSearch {
   let foundAt = -1
   return from => {
@@ -100,25 +100,26 @@ function toCaselessPattern(needleBytes: Buffer): RegExp {
 }
 
 /**
- * Searches Latin-1 text, which has one character for each byte, with a regular expression: twice as fast as a loop over the bytes. The pieces
- * overlap, so that a needle across the end of one is found.
+ * Searches Latin-1 text, which has one character for each byte, with a regular expression: twice as fast as a loop over the bytes.
+ * The segments overlap, so that a needle across the end of one is found.
  */
-function patternSearch(buffer: Buffer, pattern: RegExp, needleLength: number, sharedPieces: Pieces): ByteSearch {
-  const step = Math.max(pieceBytes, needleLength * 2)
-  const convertPiece = (at: number) => buffer.toString('latin1', at, at + step + Math.max(overlapBytes, needleLength))
-  function getPiece(at: number): string {
-    const index = at / step
-    if (needleLength > overlapBytes || index >= sharedPiecesMax) return convertPiece(at)
-    sharedPieces[index] ??= convertPiece(at)
-    return sharedPieces[index]
+function patternSearch(buffer: Buffer, pattern: RegExp, needleLength: number, cachedSegments: SegmentCache): ByteSearch {
+  const segmentLength = Math.max(segmentBytes, needleLength * 2)
+  const convertSegment = (at: number) => buffer.toString('latin1', at, at + segmentLength + Math.max(overlapBytes, needleLength))
+  function getSegment(at: number): string {
+    const index = at / segmentLength
+    if (needleLength > overlapBytes || index >= cachedSegmentsMax) return convertSegment(at)
+    cachedSegments[index] ??= convertSegment(at)
+    return cachedSegments[index]
   }
-  // The piece that was searched last, and its position in the block.
-  let piece = { at: -1, text: '' }
+  // The segment that was searched last, and its position in the batch.
+  let segment = { at: -1, text: '' }
   return from => {
-    for (let at = from - (from % step); at < buffer.length; at += step) {
-      if (piece.at !== at) piece = { at, text: getPiece(at) }
+    for (let at = from - (from % segmentLength); at < buffer.length; at += segmentLength) {
+      if (segment.at !== at) segment = { at, text: getSegment(at) }
       pattern.lastIndex = Math.max(0, from - at)
-      if (pattern.test(piece.text)) return at + pattern.lastIndex - needleLength
+      // After a match, `lastIndex` is its end.
+      if (pattern.test(segment.text)) return at + pattern.lastIndex - needleLength
     }
     return notFound
   }

@@ -22,6 +22,7 @@ export function poisonFilter(decoding: Decoding, asCondition: RecordFilter): Rec
     screen: undefined,
     parts: keyAndValue,
     matches(partition, record) {
+      // Set if a part's format cannot be judged. Unless the record matches anyway, it is then reported instead of being skipped.
       let uncheckedReason: string | undefined
       for (const part of keyAndValue) {
         const verdict = checkPart(record, part, decoding)

@@ -26,7 +26,7 @@ export async function readMatches(
           if (record.damage === undefined) listener.onMatch(chunk.partition, record)
         },
         visit: record => listener.onMatch(chunk.partition, record),
-        pausing: report,
+        beforePause: report,
       })
       report()
       return true

@@ -28,11 +28,13 @@ export type FieldReader = (partition: number, record: LogRecord) => readonly Can
 export type JsonReader = (partition: number, record: LogRecord) => readonly JsonToken[]
 
 const noValues: readonly never[] = []
-/** What a path finds in a key or value that is not JSON. Compare by identity. */
+/** What a reader returns for a key or value that is not JSON. It is empty, so most callers can treat it like a missing field. */
 export const notJson: readonly string[] = []
+/** Tells a key or value that is not JSON from JSON that lacks the field. */
+export const isNotJson = (values: readonly JsonToken[]): boolean => values === notJson
 
 /** Kafka writes -1 for a missing number. */
-const toTokensIfKnown = (number = -1) => (number < 0 ? noValues : [String(number)])
+const toTokensIfKnown = (number: number | undefined) => (number === undefined || number < 0 ? noValues : [String(number)])
 
 const metadataReaders: Readonly<Record<MetadataField, JsonReader>> = {
   partition: partition => toTokensIfKnown(partition),
@@ -52,8 +54,9 @@ export function createFieldReader(text: string, fields: RecordFields): FieldRead
   const singleValue: CanonicalValue[] = ['']
   return (partition, record) => {
     const values = read(partition, record)
-    if (values === notJson) throw new DecodeError(`the ${field.root} is not JSON`)
-    if (values.length !== 1) return values.length === 0 ? noValues : values.map(fromJson)
+    if (isNotJson(values)) throw new DecodeError(`the ${field.root} is not JSON`)
+    if (values.length === 0) return noValues
+    if (values.length > 1) return values.map(fromJson)
     singleValue[0] = fromJson(values[0] as JsonToken)
     return singleValue
   }
@@ -82,10 +85,12 @@ export function createJsonReader(field: RecordField, fields: RecordFields): Json
  * The steps a, b, c → the paths ["a.b.c"] and ["a", "b.c"].
  */
 export function listFlattenedPaths(steps: readonly PathStep[]): PathStep[][] {
+  // Only the names after the last array index or wildcard can be joined.
   const firstJoinableIndex = steps.findLastIndex(step => typeof step !== 'string') + 1
-  return steps
-    .slice(firstJoinableIndex, -1)
-    .map((_, at) => [...steps.slice(0, firstJoinableIndex + at), steps.slice(firstJoinableIndex + at).join('.')])
+  const paths: PathStep[][] = []
+  for (let joinFrom = firstJoinableIndex; joinFrom < steps.length - 1; joinFrom += 1)
+    paths.push([...steps.slice(0, joinFrom), steps.slice(joinFrom).join('.')])
+  return paths
 }
 
 /** Like `createJsonReader`, but tries the flattened paths if a record lacks the field. */
@@ -95,7 +100,10 @@ export function createConditionReader(field: RecordField, fields: RecordFields):
   const flattenedReaders = listFlattenedPaths(field.steps).map(steps => createPathReader(field.root, steps, fields))
   return (partition, record) => {
     let values = read(partition, record)
-    for (const readFlat of flattenedReaders) if (values.length === 0 && values !== notJson) values = readFlat(partition, record)
+    for (const readFlattened of flattenedReaders) {
+      if (values.length > 0 || isNotJson(values)) break
+      values = readFlattened(partition, record)
+    }
     return values
   }
 }
@@ -118,14 +126,16 @@ function createPathReader(part: 'key' | 'value', steps: readonly PathStep[], fie
     const bytes = record[part]
     if (bytes === null) return noValues
     const text = decodeJson(part, bytes, record, fields.decoding)
-    return text === undefined ? notJson : (findExactValues(text, tree, 1)[0] ?? noValues)
+    if (text === undefined) return notJson
+    // The tree has one path, so there is one list of values.
+    return findExactValues(text, tree, 1)[0] ?? noValues
   }
 }
 
 /** The start of an object, array, string, number, `true`, `false` or `null`. */
 const jsonStart = /^\s*[{["\dtfn-]/
 
-/** The conditions of a query read the same record in turn, and should decode it only once. */
+/** The value that was decoded last. The conditions of a query read the same record in turn, and should decode it only once. */
 const lastDecoded = new WeakMap<Decoding, { readonly bytes: Uint8Array; readonly text: string | undefined }>()
 
 /** Returns undefined if the decoded key or value is not JSON. Throws DecodeError. */

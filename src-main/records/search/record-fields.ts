@@ -1,5 +1,6 @@
 // Extracts fields from a record's key or value straight from its bytes, without decoding all of it.
-// Callers first register the paths and search texts that they need. One walk over a record's bytes then collects all of them.
+// Callers first register the paths and the search texts ("needles") that they need. These are compiled into a walk: a function that goes
+// over the bytes of JSON, Avro or Protobuf once, and collects all of them. If a walk fails, the caller falls back to the full decoder.
 // Example: `slot = value.addPath(['total'])`, and then for each record: `if (value.read(record)) value.getValues(slot)` → [12.5].
 import type { RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
 import { formatPath, type PathStep } from '../../shared/fields/field-path.ts'
@@ -30,7 +31,7 @@ export class RecordFields {
   }
 }
 
-/** Beyond this size, the plain decoders may reject a value for the length of its text. */
+/** Beyond this size, the full decoders may reject a value for the length of its text. */
 const walkedBytesMax = 4_194_304
 /** The record list shows a larger value in hex instead of decoding it. */
 const decodedRowBytesMax = 65_536
@@ -44,13 +45,15 @@ const unusableNeedle = 0
 
 const failingWalk: FieldWalk = () => false
 
-/** Reads keys or values straight from their bytes. Where it is not sure, the caller must use the plain decoder. */
+/** Reads one part of each record: either its key or its value. A record is given as an object, or as a cursor in its batch. */
 export class PartFields {
   /** The prefix or header that names the Avro or Protobuf schema of the last record. Undefined if it has no known one. */
   envelope: KnownEnvelope | undefined
   readonly #part: PayloadPart
   readonly #decoding: Decoding
+  /** Recognizes schemas and text from the raw bytes. */
   readonly #shortcuts: PartShortcuts
+  /** Holds the input and the results of the last walk. */
   readonly #scan = new FieldScan()
   readonly #paths: (readonly PathStep[])[] = []
   readonly #slotsByPath = new Map<string, number>()
@@ -83,7 +86,7 @@ export class PartFields {
     return this.#slotsByPath.get(name) as number
   }
 
-  /** Adds a search text, and returns its bit for `mayContainWhenDecoded`. The text must not depend on JSON formatting. */
+  /** Adds a search text, and returns the bit that stands for it in a set of needles. The text must not depend on JSON formatting. */
   addNeedle(text: string): number {
     const bit = this.#scan.needles.add(text)
     this.#hexByteNeedleBits = this.#scan.needles.select(hexByte)
@@ -98,7 +101,7 @@ export class PartFields {
       const bytes = record[this.#part]
       this.#lastRecord = record
       this.envelope = bytes === null ? undefined : this.#shortcuts.findEnvelope(bytes, record.headers)
-      const isReadable = bytes !== null && (this.envelope !== undefined || this.#isTextWithPaths(bytes, record))
+      const isReadable = bytes !== null && (this.envelope !== undefined || this.#shouldWalkAsJson(bytes, record))
       this.#hasWalkSucceeded = isReadable && this.#walk(bytes, 0, bytes.length)
     }
     return this.#hasWalkSucceeded === true
@@ -112,25 +115,23 @@ export class PartFields {
   /** Makes the record at the cursor the current one, and returns the envelope of its part. */
   findEnvelope(cursor: RecordCursor): KnownEnvelope | undefined {
     if (cursor === this.#lastRecord && cursor.start === this.#lastRecordStart) return this.envelope
-    const isKey = this.#part === 'key'
-    const from = isKey ? cursor.keyAt : cursor.valueAt
+    const from = this.#getPartStart(cursor)
     this.#lastRecord = cursor
     this.#lastRecordStart = cursor.start
     this.#hasWalkSucceeded = undefined
-    const length = isKey ? cursor.keyLength : cursor.valueLength
+    const length = this.#getPartLength(cursor)
     this.envelope = this.#shortcuts.findEnvelopeInBatch(cursor, from, from + length)
     return this.envelope
   }
 
   /** Whether the key or value at the cursor can be decoded without loading a schema first. */
   canDecodeInPlace(cursor: RecordCursor): boolean {
-    const isKey = this.#part === 'key'
-    const from = isKey ? cursor.keyAt : cursor.valueAt
-    const length = isKey ? cursor.keyLength : cursor.valueLength
+    const from = this.#getPartStart(cursor)
+    const length = this.#getPartLength(cursor)
     return length < 0 || this.findEnvelope(cursor) !== undefined || this.#shortcuts.isTextInBatch(cursor, from, from + length)
   }
 
-  /** Whether the part that was read is shown as a JSON object. */
+  /** Whether the part that was read is shown as a JSON object. A well-known Protobuf type, such as a timestamp, may not be. */
   get isObject(): boolean {
     const layout = this.envelope?.layout
     if (layout === undefined) return true
@@ -157,7 +158,17 @@ export class PartFields {
     return mayBeShownAsText || mayBeInHexDump
   }
 
-  #isTextWithPaths(bytes: Uint8Array, record: LogRecord): boolean {
+  #getPartStart(cursor: RecordCursor): number {
+    return this.#part === 'key' ? cursor.keyAt : cursor.valueAt
+  }
+
+  /** Negative for a null key or value. */
+  #getPartLength(cursor: RecordCursor): number {
+    return this.#part === 'key' ? cursor.keyLength : cursor.valueLength
+  }
+
+  /** Without a schema, only text can be walked, as JSON. That is pointless unless some path is wanted. */
+  #shouldWalkAsJson(bytes: Uint8Array, record: LogRecord): boolean {
     return this.#paths.length > 0 && !this.#decoding.isBinary(this.#part, bytes, record)
   }
 
@@ -165,9 +176,8 @@ export class PartFields {
   #readAt(cursor: RecordCursor): boolean {
     this.findEnvelope(cursor)
     if (this.#hasWalkSucceeded !== undefined) return this.#hasWalkSucceeded
-    const isKey = this.#part === 'key'
-    const from = isKey ? cursor.keyAt : cursor.valueAt
-    const length = isKey ? cursor.keyLength : cursor.valueLength
+    const from = this.#getPartStart(cursor)
+    const length = this.#getPartLength(cursor)
     this.#hasWalkSucceeded = length > 0 && this.#walk(cursor.bytes, from, from + length)
     return this.#hasWalkSucceeded
   }
@@ -182,17 +192,22 @@ export class PartFields {
     }
     if (to - from > walkedBytesMax) return false
     try {
-      let walk = this.#walksByEnvelope.get(envelope)
-      if (walk === undefined) {
-        walk = this.#compile(envelope.layout)
-        this.#walksByEnvelope.set(envelope, walk)
-      }
+      const walk = this.#getSchemaWalk(envelope)
       return walk(scan, from + envelope.layout.start)
     } catch {
-      // A schema can be too deep to compile. The plain decoder reports what is wrong with it.
+      // A schema can be too deep to compile. The full decoder reports what is wrong with it.
       this.#walksByEnvelope.set(envelope, failingWalk)
       return false
     }
+  }
+
+  #getSchemaWalk(envelope: KnownEnvelope): FieldWalk {
+    let walk = this.#walksByEnvelope.get(envelope)
+    if (walk === undefined) {
+      walk = this.#compile(envelope.layout)
+      this.#walksByEnvelope.set(envelope, walk)
+    }
+    return walk
   }
 
   #compile(layout: SharedLayout): FieldWalk {

@@ -1,4 +1,4 @@
-// Compiles a search filter into a predicate over records. Besides queries, there are older kinds of filter, each a single term with options.
+// Compiles a search filter into a predicate over records. A filter is a query, or a single term with options, such as a `key` filter.
 // A compiled filter has `matches`, the `parts` (key, value) that it decodes, and a `screen`: a quick check of a record's raw bytes that
 // rules out most other records before they are decoded. A screen must pass every record that can match.
 import { badInput } from '../../base/failures.ts'
@@ -21,9 +21,9 @@ import { compileCondition, compileWords, type ConditionSettings } from './condit
 import { createPathComparison } from './exact-compare.ts'
 import { FieldWatch } from './field-watch.ts'
 import { compileExpression } from './javascript-filter.ts'
-import { compileKeyReadings } from './key-readings.ts'
+import { compileKeyMatcher } from './key-matcher.ts'
 import { poisonFilter } from './poison-filter.ts'
-import { createConditionReader, createJsonReader, fromFieldValue, fromJson, listFieldParts, notJson } from './record-field.ts'
+import { createConditionReader, createJsonReader, fromFieldValue, fromJson, isNotJson, listFieldParts } from './record-field.ts'
 import { RecordFields } from './record-fields.ts'
 import { headerFilter, listWordFilters, regexFilter, textScreen } from './text-filter.ts'
 
@@ -42,20 +42,19 @@ export function parseHexKey(hex: string): SingleFilter {
 /** Throws BAD_INPUT for an invalid filter. */
 export function recordFilter(filter: Filter, decoding: Decoding): RecordFilter {
   const fields = new RecordFields(decoding)
-  return compileFilter(filter, fields, { fields: new FieldWatch(fields), queries: new QueryWatch() })
+  return compileFilter(filter, fields, { fieldWatch: new FieldWatch(fields), queryWatch: new QueryWatch() })
 }
 
 /** Every compiled query and condition is registered with these, so that they can explain the result. */
 interface Watches {
-  readonly fields: FieldWatch
-  readonly queries: QueryWatch
+  readonly fieldWatch: FieldWatch
+  readonly queryWatch: QueryWatch
 }
 
 /** Throws BAD_INPUT for an invalid filter. */
 export function compileFilter(filter: Filter, fields: RecordFields, watches: Watches): RecordFilter {
   const { decoding } = fields
-  const timeZone = 'timeZone' in filter && filter.kind !== 'path' ? filter.timeZone : undefined
-  if (timeZone !== undefined && !isTimeZone(timeZone)) throw badInput(`unknown time zone ${timeZone}`)
+  if (filter.kind !== 'path') checkTimeZone(filter)
   switch (filter.kind) {
     case 'query':
       return compileQuery(filter, fields, watches)
@@ -77,12 +76,8 @@ export function compileFilter(filter: Filter, fields: RecordFields, watches: Wat
         values.some(it => passesComparison(String(it))),
       )
     }
-    case 'field': {
-      const wantedValue = filter.equals === null ? undefined : fromFieldValue(filter.equals)
-      return strictFieldFilter(parseField(filter.field), fields, values =>
-        wantedValue === undefined ? values.length === 0 : values.some(value => fromJson(value) === wantedValue),
-      )
-    }
+    case 'field':
+      return fieldEqualsFilter(filter, fields)
     case 'javascript': {
       const parts = keyAndValue.filter(part => filter.expression.includes(part))
       return { screen: undefined, parts, matches: compileExpression(filter.expression, fields) }
@@ -90,13 +85,25 @@ export function compileFilter(filter: Filter, fields: RecordFields, watches: Wat
   }
 }
 
-/** Whether the filter needs `loadUsualFormats`. */
+function checkTimeZone(filter: Filter): void {
+  const timeZone = 'timeZone' in filter ? filter.timeZone : undefined
+  if (timeZone !== undefined && !isTimeZone(timeZone)) throw badInput(`unknown time zone ${timeZone}`)
+}
+
+/** Matches a field that has exactly this value. If `equals` is null, it matches the records that lack the field. */
+function fieldEqualsFilter({ field, equals }: Extract<Filter, { kind: 'field' }>, fields: RecordFields): RecordFilter {
+  if (equals === null) return strictFieldFilter(parseField(field), fields, values => values.length === 0)
+  const wantedValue = fromFieldValue(equals)
+  return strictFieldFilter(parseField(field), fields, values => values.some(value => fromJson(value) === wantedValue))
+}
+
+/** Whether a query contains `is:poison`. The caller must then load the topic's usual formats before it applies the filter. */
 export function hasPoisonTerm(filter: Filter): boolean {
   if (filter.kind === 'all') return filter.filters.some(hasPoisonTerm)
   return filter.kind === 'query' && listTerms(parseQuery(filter.text).root).some(({ term }) => term.kind === 'poison')
 }
 
-/** A query may come from a link, so it never contains code. `queryToFilter` turns a typed `js:` into a filter of its own. */
+/** A query may come from a URL, so it must not contain code. What the user types after `js:` arrives as a `javascript` filter instead. */
 function parseFilterText(text: string): QueryNode {
   const { root, script, error } = parseQuery(text)
   if (error !== null) throw createQueryFailure(text, error)
@@ -117,9 +124,9 @@ function compileQuery(filter: Extract<Filter, { kind: 'query' }>, fields: Record
   const compilePhrase = (phrase: string) => allOf(compileWords([phrase], { ...settings, fields }))
   const watchedQuery = new WatchedQuery(filter.text, root, settings, compilePhrase)
   // Register the query, and collect the records' field names for its explanation.
-  watches.queries.queries.push(watchedQuery)
-  watches.fields.collectNames()
-  return compileNode(root, { ...settings, decoding: fields.decoding, fields, fieldWatch: watches.fields, watchedQuery })
+  watches.queryWatch.queries.push(watchedQuery)
+  watches.fieldWatch.collectNames()
+  return compileNode(root, { ...settings, decoding: fields.decoding, fields, fieldWatch: watches.fieldWatch, watchedQuery })
 }
 
 function compileNode(node: QueryNode, context: QueryContext): RecordFilter {
@@ -136,7 +143,7 @@ function compileNode(node: QueryNode, context: QueryContext): RecordFilter {
     case 'regex':
       return watchedQuery.track(regexFilter(node.pattern, { in: 'any', caseSensitive: context.caseSensitive }, fields))
     case 'poison':
-      // Selects records that don't fit the topic's format. No record needs to have the condition's field, so it is not watched.
+      // `is:poison` also works as a condition on a field named `is`. Records need not have that field, so it is not watched.
       return watchedQuery.track(poisonFilter(context.decoding, compileCondition(node.condition, context).filter))
     case 'condition': {
       const { filter, literalFilter } = compileCondition(node, context)
@@ -159,7 +166,7 @@ function strictFieldFilter(
     parts: listFieldParts(field),
     matches(partition, record) {
       const values = read(partition, record)
-      if (values === notJson) throw new DecodeError(field.root === 'value' ? 'not JSON' : 'the key is not JSON')
+      if (isNotJson(values)) throw new DecodeError(field.root === 'value' ? 'not JSON' : 'the key is not JSON')
       return test(values)
     },
   }
@@ -169,15 +176,16 @@ function strictFieldFilter(
 function keyFilter(text: string, decoding: Decoding): RecordFilter {
   const bytes = Buffer.from(text)
   const caseSensitive = true
-  const readings = compileKeyReadings([text], decoding, caseSensitive)
+  const keyMatcher = compileKeyMatcher([text], decoding, caseSensitive)
+  // A binary key is displayed as decoded text. A key of Kafka Streams has further forms, such as its inner key.
   const isDisplayed = (key: Uint8Array, record: LogRecord) =>
     decoding.isBinary('key', key, record) &&
     (formatPart(record, 'key', decoding) === text || decoding.listKeyForms(key, record)?.includes(text) === true)
   return {
-    screen: readings.widen(textScreen(text, { in: 'key', caseSensitive })),
+    screen: keyMatcher.widen(textScreen(text, { in: 'key', caseSensitive })),
     parts: ['key'],
     matches: (_partition, record) =>
-      record.key !== null && (bytes.equals(record.key) || readings.matches(record.key) || isDisplayed(record.key, record)),
+      record.key !== null && (bytes.equals(record.key) || keyMatcher.matches(record.key) || isDisplayed(record.key, record)),
   }
 }
 

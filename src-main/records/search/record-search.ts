@@ -13,7 +13,7 @@ import type { LogRecord } from '../../formats/log-record.ts'
 import { recordsOfBatch, type BatchReadOptions, createDamageCount } from '../reading/batch-records.ts'
 import type { Isolation } from '../reading/partition-source.ts'
 import { timeBoundsOf, type TimeRange } from '../reading/time-range.ts'
-import { compileScreen, type ScreenCheck } from './raw-screen.ts'
+import { compileScreen, type ScreenCheck } from './compile-screen.ts'
 import type { CountingFilter } from './counting-filter.ts'
 import { CursorRecord, isWellFormed } from './cursor-record.ts'
 import { DecompressAhead } from './decompress-ahead.ts'
@@ -29,8 +29,8 @@ export interface SearchOptions {
   readonly compression: Compression
   readonly regexTimeoutMs?: number | undefined
   /**
-   * Until this many records have been materialized, those with a known schema bypass the screen, as a sample. With 0, no record that the
-   * screen rules out is sampled at all.
+   * The size of the sample for the hints about formats and fields. The first records with a known schema bypass the screen until it is
+   * full. 0 turns off all sampling of records that the screen rules out.
    */
   readonly sampledRecords?: number
 }
@@ -38,14 +38,14 @@ export interface SearchOptions {
 export interface SearchListener {
   /** Called for each match, and for each record with `damage`, which may hide matches. */
   found(record: LogRecord): void
-  /** If given, takes those matches instead of `found` that need not be materialized. The record is valid only during the call. */
+  /** If given, it is called instead of `found` for each match that can be read in place. The record is valid only during the call. */
   readonly visit?: (record: LogRecord) => void
   /** Called before the records of a batch. */
   passed?(batch: FetchedBatch): void
   /** Called for the marker that ends a transaction. */
-  marker?(batch: FetchedBatch): void
+  onTransactionMarker?(batch: FetchedBatch): void
   /** Called before the search yields to the event loop. All records up to this one have been searched. */
-  pausing?(record: LogRecord): void
+  beforePause?(record: LogRecord): void
   /** Called after each group of records, at least once per batch. Returning false ends the search. */
   flush?(): Promise<boolean> | boolean
 }
@@ -93,7 +93,7 @@ export class RecordSearch {
     for (const batch of batches) {
       const compressionOrPromise = decompressor.takeNext()
       const compression = compressionOrPromise instanceof Promise ? await compressionOrPromise : compressionOrPromise
-      if (!isDamaged(batch) && batchIsControl(batch.bytes, 0)) listener.marker?.(batch)
+      if (!isDamaged(batch) && batchIsControl(batch.bytes, 0)) listener.onTransactionMarker?.(batch)
       if (this.#isHidden(batch)) continue
       if (!isDamaged(batch)) listener.passed?.(batch)
       for (const records of recordsOfBatch(batch, { compression, from: chunk.from, select })) {
@@ -123,12 +123,16 @@ export class RecordSearch {
     return [...this.filter.gaps(), ...this.damaged.gaps()]
   }
 
+  /** Whether a consumer would skip the batch: a transaction marker, or aborted records under read_committed. */
   #isHidden(batch: AnswerBatch): boolean {
     if (isDamaged(batch)) return false
     return batchIsControl(batch.bytes, 0) || (this.#options.range.isolation === 'read-committed' && batch.outcome === 'aborted')
   }
 
-  /** Creates a function that is called once per batch. Its result is called for each record, and returns true to materialize it. */
+  /**
+   * Creates the function that chooses one of the three paths for each record. It is called once per batch, and its result once per record.
+   * That returns true if the record must be materialized.
+   */
   #createSelector(
     { partition, to }: FetchedChunk,
     { visit }: SearchListener,
@@ -139,11 +143,11 @@ export class RecordSearch {
     const canDecodeInPlace = createInPlaceTest(filter)
     return (cursor, batch) => {
       const mayMatch = this.#prepareScreen(cursor)
-      const canVisit = visit !== undefined && filter.acceptsAll && !this.#isSamplingFormats && isWellFormed(cursor)
-      const cursorRecord = canVisit ? new CursorRecord(cursor, batch) : undefined
+      const readsInPlace = visit !== undefined && this.#canReadBatchInPlace(cursor)
+      const cursorRecord = readsInPlace ? new CursorRecord(cursor, batch) : undefined
       return (offset, timestampMs) => {
         if (offset >= to || timestampMs < fromMs || timestampMs >= untilMs) return false
-        // A record that is read in place would reach the listener before the pending ones.
+        // Read the record in place, unless it would then reach the listener before earlier records that are still pending.
         if (cursorRecord !== undefined && !group.hasPendingRecords && canDecodeInPlace(cursor)) {
           cursorRecord.offset = offset
           cursorRecord.timestampMs = timestampMs
@@ -151,6 +155,7 @@ export class RecordSearch {
           this.scanned += 1
           return false
         }
+        // A candidate is a record that the screen does not rule out.
         const isCandidate = mayMatch === undefined || this.#isInFormatSample(cursor) || mayMatch(partition, offset, timestampMs)
         if (isCandidate) this.#candidateCount += 1
         const isMaterialized = isCandidate || this.#reserveForExplanation(partition, offset, cursor)
@@ -160,6 +165,11 @@ export class RecordSearch {
         return isMaterialized
       }
     }
+  }
+
+  /** Records need not be materialized if all of them match, and none is needed as a sample. */
+  #canReadBatchInPlace(cursor: RecordCursor): boolean {
+    return this.filter.acceptsAll && !this.#isSamplingFormats && isWellFormed(cursor)
   }
 
   /** Returns the screen for the records of one batch, or undefined if none can be ruled out. */
@@ -191,30 +201,34 @@ export class RecordSearch {
   }
 
   async #matchAll(partition: number, records: readonly LogRecord[], listener: SearchListener): Promise<void> {
-    // Also without a registry, because the topic's format is learned from the records.
+    // This is needed even without a schema registry, because it also detects the topic's format from the records.
     await this.filter.loadSchemas(records)
     let nextIndex = 0
-    // Advances `nextIndex`. If a pause is due, it returns with `nextIndex` at the last record that it has handled.
+    let isPauseDue = false
     const matchUntilPause = () => {
-      for (let record = records[nextIndex]; record !== undefined; record = records[nextIndex]) {
-        if (record.damage !== undefined) this.damaged.add(partition, record)
-        if (record.damage !== undefined || this.#matches(partition, record)) listener.found(record)
-        if (this.#pause.isDue()) return
+      isPauseDue = false
+      while (nextIndex < records.length && !isPauseDue) {
+        this.#matchOne(partition, records[nextIndex] as LogRecord, listener)
         nextIndex += 1
+        isPauseDue = this.#pause.isDue()
       }
     }
-    for (; nextIndex < records.length; nextIndex += 1) {
+    while (nextIndex < records.length) {
       this.#runWithTimeout(matchUntilPause)
-      const lastHandled = records[nextIndex]
-      if (lastHandled === undefined) return
-      listener.pausing?.(lastHandled)
+      if (!isPauseDue) return
+      listener.beforePause?.(records[nextIndex - 1] as LogRecord)
       await this.#pause.take()
     }
   }
 
-  #matches(partition: number, record: LogRecord): boolean {
-    this.scanned += 1
-    return this.filter.matches(partition, record)
+  #matchOne(partition: number, record: LogRecord, listener: SearchListener): void {
+    if (record.damage === undefined) {
+      this.scanned += 1
+      if (this.filter.matches(partition, record)) listener.found(record)
+    } else {
+      this.damaged.add(partition, record)
+      listener.found(record)
+    }
   }
 }
 
@@ -246,8 +260,8 @@ function newEventLoopPause(clock: Clock): EventLoopPause {
     isDue() {
       recordsSincePause += 1
       // The time is checked for each of the first records after a pause, to notice a slow filter early.
-      if (recordsSincePause % recordsPerClockRead !== 0 && recordsSincePause > recordsPerClockRead) return false
-      return clock.monotonicMs() - lastPauseMs >= pauseIntervalMs
+      const readsClock = recordsSincePause <= recordsPerClockRead || recordsSincePause % recordsPerClockRead === 0
+      return readsClock && clock.monotonicMs() - lastPauseMs >= pauseIntervalMs
     },
     async take() {
       await new Promise(resolve => setImmediate(resolve))

@@ -52,7 +52,7 @@ export function endScan(progress: Progress, reason: ScanEnd, message: string | n
 }
 
 export function createResumableScan(request: ParsedScan): ResumableScan {
-  /** The progress of all earlier workers. */
+  /** The progress of all earlier workers. Undefined while the first worker is running. */
   let earlier: Progress | undefined
   /** The latest progress of the whole scan. */
   let latest: Progress | undefined
@@ -71,6 +71,7 @@ export function createResumableScan(request: ParsedScan): ResumableScan {
   }
   return {
     nextRequest() {
+      // A new worker is starting, so everything that has been reported so far is from earlier workers.
       earlier = latest
       if (earlier === undefined) return request
       return { ...request, ranges: [...earlier.remaining], hitsMax: Math.max(1, request.hitsMax - earlier.matched) }
@@ -128,19 +129,22 @@ interface ResumableTail {
 
 /** What a tail has reported so far. */
 interface TailTotals {
+  /** The number of matches, including those that were not shown. */
   readonly seenCount: number
   /** The reasons why some records are not shown. */
   readonly gaps: readonly Gap[]
+  /** The merged explanation of the query. */
   readonly hints: ExplainedPart
 }
 
-export function createResumableTail(start: Cut | null = null): ResumableTail {
-  let resumeOffsets = start
+export function createResumableTail(startOffsets: Cut | null = null): ResumableTail {
+  let resumeOffsets = startOffsets
   let knownPartitionCount = 0
   let allWorkers: TailTotals = { seenCount: 0, gaps: fullCoverage.gaps, hints: { scanned: 0, explanation: noExplanation } }
   let earlierWorkers = allWorkers
   return {
     from() {
+      // A new worker is starting, so everything that has been reported so far is from earlier workers.
       earlierWorkers = { ...allWorkers, gaps: allWorkers.gaps.filter(outlastsWorker) }
       return resumeOffsets
     },
@@ -154,20 +158,33 @@ export function createResumableTail(start: Cut | null = null): ResumableTail {
         return item
       }
       resumeOffsets = item.next
-      const seenTotal = earlierWorkers.seenCount + item.seenTotal
-      const coverage = toCoverage(earlierWorkers.gaps, item.coverage.gaps)
-      const scanned = countKnownScanned(item)
-      const mergedExplanation = mergeExplanations(earlierWorkers.hints, { ...item, scanned })
-      const hints = { scanned: earlierWorkers.hints.scanned + scanned, ...mergedExplanation }
-      allWorkers = { seenCount: seenTotal, gaps: coverage.gaps, hints }
-      return { ...item, seenTotal, coverage, ...mergedExplanation }
+      const merged = mergeWithEarlier(earlierWorkers, item)
+      allWorkers = merged.totals
+      return merged.item
     },
+  }
+}
+
+type RowsItem = Extract<TailItem, { kind: 'rows' }>
+
+/** Adds what earlier workers have reported to an item of the current one. Also returns the new totals of all workers. */
+function mergeWithEarlier(earlier: TailTotals, item: RowsItem): { readonly item: RowsItem; readonly totals: TailTotals } {
+  const seenTotal = earlier.seenCount + item.seenTotal
+  const coverage = toCoverage(earlier.gaps, item.coverage.gaps)
+  const scanned = countKnownScanned(item)
+  const mergedExplanation = mergeExplanations(earlier.hints, { ...item, scanned })
+  const hints = { scanned: earlier.hints.scanned + scanned, ...mergedExplanation }
+  return {
+    item: { ...item, seenTotal, coverage, ...mergedExplanation },
+    totals: { seenCount: seenTotal, gaps: coverage.gaps, hints },
   }
 }
 
 /** A new worker finds out by itself which partitions are unreadable or held back now. */
 const outlastsWorker = (gap: Gap): boolean => !isFailedRead(gap) && gap.reason !== 'open-transaction'
 
-/** Merging explanations needs to know whether a worker has read any record. A tail counts only its matches, but a hint proves that too. */
-const countKnownScanned = ({ seenTotal, explanation }: Extract<TailItem, { kind: 'rows' }>): number =>
-  seenTotal + explanation.hints.length
+/**
+ * `mergeExplanations` needs a count that is positive if a worker has read any record. A tail does not count the records that it reads,
+ * but any match or hint proves that it has read one.
+ */
+const countKnownScanned = ({ seenTotal, explanation }: RowsItem): number => seenTotal + explanation.hints.length

@@ -1,7 +1,7 @@
 // Runs one search (a "scan") over a range of a topic, and emits its matches ("hits") and its progress.
-// The user wants the oldest or newest N matches across all partitions, so the ranges are read in "rounds": a window of every partition,
-// then larger windows. After each round, the matches that no unread record can precede are "settled", and are sent in order.
-// A resumed scan can have several ranges of one partition. The ranges are then split into groups, which are searched one after another.
+// The user wants the oldest or newest N matches across all partitions, so the ranges are read in rounds: a window of every partition, then
+// larger windows. After each round, the matches that no unread record can precede are sent in order. `SearchRounds` plans the rounds.
+// It takes one range per partition, but a resumed scan can have several. The ranges are therefore split into groups, searched in turn.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { FetchedChunk, ReadRange } from '../../../broker-core/client/reading/read-ranges.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
@@ -51,7 +51,7 @@ interface ScanState {
   allRanges: readonly OffsetRange[]
   offsetsTotal: number
   readonly search: RecordSearch
-  /** Undefined until the offsets have been looked up. */
+  /** Lists what could not be searched. Undefined until the offsets have been looked up. */
   coverage: ResolvedSelection['coverage'] | undefined
   /** The number of matches sent. */
   matched: number
@@ -60,7 +60,7 @@ interface ScanState {
   reportedAtMs: number
 }
 
-/** Searches the range and emits hits, progress and finally `done`. Throws only BAD_INPUT, and the reason of the signal when it is aborted. */
+/** Searches the range and emits hits, progress and finally `done`. Throws only BAD_INPUT, or the signal's reason if it is aborted. */
 export async function scan(context: ScanContext): Promise<void> {
   const { request, decoding, signal } = context
   const search = createSearch(request, context, keyAndValue)
@@ -70,14 +70,14 @@ export async function scan(context: ScanContext): Promise<void> {
   // Rows are marked if they deviate from the topic's usual formats. Those are sampled at the same time as the first records are fetched.
   const loadingFormats = context.skipsSample === true ? undefined : decoding.loadUsualFormats()
   try {
-    const { ranges: selectedRanges, unreadable, read, coverage } = await resolveSelection(request, context)
+    const { ranges: selectedRanges, unreadable: unreadableNote, read, coverage } = await resolveSelection(request, context)
     state.coverage = coverage
     const groups = rangeGroups(selectedRanges)
     state.allRanges = groups.flat()
     state.offsetsTotal = countOffsets(state.allRanges)
     state.laterRanges = state.allRanges
     // Let the UI show the range before the first record is read.
-    context.emit(toProgress(state))
+    context.emit(toProgress(state, { isDone: false }))
     const onChunk = async (chunk: FetchedChunk) => {
       await loadingFormats
       return await scanChunk(chunk, columns, context, state)
@@ -89,7 +89,7 @@ export async function scan(context: ScanContext): Promise<void> {
       await readRounds(round => read(round, onChunk), context, state)
       if (state.matched >= request.hitsMax) return finish(context, state, 'hits-reached', null)
     }
-    if (unreadable !== null) return finish(context, state, 'cluster-failed', `the search is incomplete; ${unreadable}`)
+    if (unreadableNote !== null) return finish(context, state, 'cluster-failed', `the search is incomplete; ${unreadableNote}`)
     const failure = search.failure()
     finish(context, state, failure === null ? 'range-done' : 'filter-failed', failure)
   } catch (error) {
@@ -124,13 +124,16 @@ async function readRounds(
   context: ScanContext,
   state: ScanState,
 ): Promise<void> {
-  for (state.currentRanges = state.rounds.next(); state.currentRanges.length > 0; state.currentRanges = state.rounds.next()) {
+  state.currentRanges = state.rounds.next()
+  while (state.currentRanges.length > 0) {
     await read(state.currentRanges)
-    const settledHits = state.rounds.settled()
-    state.matched += settledHits.length
-    state.rows.push(...settledHits.map(({ row }) => row))
+    // No unread record can precede these hits, so their order is final.
+    const finalHits = state.rounds.settled()
+    state.matched += finalHits.length
+    state.rows.push(...finalHits.map(({ row }) => row))
     sendRows(context, state)
     reportIfDue(context, state)
+    state.currentRanges = state.rounds.next()
   }
 }
 
@@ -140,15 +143,17 @@ async function scanChunk(chunk: FetchedChunk, columns: RowColumns, context: Scan
   const { search, rounds } = state
   state.bytes += chunk.bytes
   await search.read(chunk, {
+    // The timestamps of each batch tell `rounds` how far this partition has been read.
     passed: ({ header }) => rounds.passed(partition, header),
     found(record) {
       const { offset, timestampMs, damage } = record
       const createRow = () => recordRow(partition, record, context.decoding, columns)
       if (damage === undefined) return rounds.found({ partition, offset, timestampMs, row: createRow() })
+      // A damaged batch is no match, but the first few are shown as rows, because they may hide one.
       const damagedCount = search.damaged.summary()?.batches ?? 0
       if (damagedCount <= damagedRowsMax) state.rows.push(createRow())
     },
-    pausing({ offset }) {
+    beforePause({ offset }) {
       // If this worker crashes, the next one resumes here.
       const range = state.currentRanges.find(it => it.partition === partition)
       if (range !== undefined) range.done = Math.min(offset + 1, range.to)
@@ -163,7 +168,7 @@ function reportIfDue(context: ScanContext, state: ScanState): void {
   if (state.nowMs() - state.reportedAtMs < progressIntervalMs) return
   state.reportedAtMs = state.nowMs()
   sendRows(context, state)
-  context.emit(toProgress(state))
+  context.emit(toProgress(state, { isDone: false }))
 }
 
 function sendRows({ emit }: ScanContext, state: ScanState): void {
@@ -172,7 +177,7 @@ function sendRows({ emit }: ScanContext, state: ScanState): void {
   for (let at = 0; at < rows.length; at += hitsAtOnce) emit({ kind: 'hits', rows: rows.slice(at, at + hitsAtOnce) })
 }
 
-function toProgress(state: ScanState, { isDone } = { isDone: false }): ScanProgress {
+function toProgress(state: ScanState, { isDone }: { readonly isDone: boolean }): ScanProgress {
   const { offsetsTotal, matched, bytes, laterRanges, search } = state
   const { scanned } = search
   const { undecodable, firstProblem } = search.filter
@@ -201,5 +206,7 @@ function toProgress(state: ScanState, { isDone } = { isDone: false }): ScanProgr
 
 function finish(context: ScanContext, state: ScanState, reason: ScanEnd, message: string | null): void {
   sendRows(context, state)
-  context.emit(endScan(toProgress(state, { isDone: reason !== 'cluster-failed' }), reason, message))
+  // After a cluster failure, the unread records may have matches, so the hints must not treat the result as final.
+  const progress = toProgress(state, { isDone: reason !== 'cluster-failed' })
+  context.emit(endScan(progress, reason, message))
 }

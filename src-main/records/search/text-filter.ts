@@ -7,23 +7,19 @@ import { badInput } from '../../base/failures.ts'
 import {
   formatHeader,
   hasTwoForms,
-  matchesPreview,
   parseSearchTerms,
   type SearchScope,
   type SearchTerm,
   type TextSearch,
-  withoutEscapes,
 } from '../../shared/text/text-search.ts'
-import { DecodeError } from '../../formats/decoders/decoder.ts'
 import type { Decoding, Part } from '../../formats/decoders/decoding.ts'
-import { createPlainTextTest, oneLine } from '../../formats/decoders/text.ts'
-import { Needles } from '../../formats/fields/needles.ts'
-import { type LogHeader, type LogRecord, sizeOf } from '../../formats/log-record.ts'
+import { type LogRecord, sizeOf } from '../../formats/log-record.ts'
 import type { RecordFilter } from './combine-filters.ts'
-import { compileKeyReadings } from './key-readings.ts'
-import type { Needle } from './needle-search.ts'
+import { compileKeyMatcher } from './key-matcher.ts'
 import type { RecordFields } from './record-fields.ts'
 import { anyScreen, everyScreen, type Screen } from './raw-screen.ts'
+import { requiredText } from './required-text.ts'
+import { createAbsenceTest, createShownTextMatcher, matchesAnyShownForm, type TextTest } from './shown-text.ts'
 
 interface Scope {
   readonly in: SearchScope
@@ -34,48 +30,65 @@ interface Scope {
 export const listWordFilters = (search: TextSearch & Scope, fields: RecordFields): RecordFilter[] =>
   parseSearchTerms(search).map(term => compileTermFilter(term, search, fields))
 
+/** A word can match a record in four ways. The filter accepts any of them, so its screen must pass all of them. */
 function compileTermFilter(term: SearchTerm, search: TextSearch & Scope, fields: RecordFields): RecordFilter {
   const { decoding } = fields
-  // A word can also match the rest of a row: its offset or time (position), or its size or a label such as `tombstone` (traits).
-  const { matchesText, matchesPosition, matchesTraits } = term
-  const dependsOnLayout = search.isWhole === true || jsonLayout.test(term.text)
   const needleScreen = textScreen(term.text, search)
+
+  // 1. In the text of the key, the value or a header.
   const matchesPayload = createShownTextMatcher(search.in, decoding, {
-    test: matchesText,
-    dependsOnLayout,
+    test: term.matchesText,
+    dependsOnLayout: search.isWhole === true || jsonLayout.test(term.text),
     provesAbsence: createAbsenceTest(needleScreen, fields),
   })
-  // A row shows a header as `name=value`, with ∅ for null. The bytes contain neither of these characters.
+
+  // 2. As another encoding of the key, such as the integer 42 for the word `42`.
+  const encodedKey = compileEncodedKeyTest(term.text, search, decoding)
+  const screens = [encodedKey.widenScreen(needleScreen)]
+
+  // 3. Across a header's name and value. A row shows them as `name=value`, with ∅ for null, but the bytes have neither character.
   const spansHeader = search.byWords === true && partsByScope[search.in].includes('header') && /[=∅]/.test(term.text)
-  const matchesHeader = ({ name, value }: LogHeader, record: LogRecord) =>
-    matchesText(formatHeader(name, value === null ? undefined : decoding.preview('header', value, record).text))
-  // The readings of a key are the other ways to decode it, such as the integer 42 for the word `42`.
-  const readings = compileKeyReadings(partsByScope[search.in].includes('key') ? [term.text] : [], decoding, search.caseSensitive)
-  // A key that is shown as text is only read as a number if the search is limited to keys.
-  const matchesKeyReading = (record: LogRecord) =>
-    record.key !== null && readings.matches(record.key) && (search.in === 'key' || decoding.isBinary('key', record.key, record))
-  // Widening a screen also lets those records pass whose key may match in another reading.
-  const screens: (Screen | undefined)[] = [
-    search.in === 'key' ? readings.widen(needleScreen) : readings.widenForEnvelopes(needleScreen),
-  ]
   if (spansHeader) screens.push(createHeaderScreen(term.text, search.caseSensitive))
-  if (matchesPosition !== undefined)
-    screens.push({ kind: 'position', test: (_, offset, timeMs) => matchesPosition(offset, timeMs) })
+
+  // 4. In the other columns of a row: the offset or time, or the size or a label such as `tombstone`.
+  const { matchesPosition: matchesOffsetOrTime, matchesTraits: matchesSizeOrLabel } = term
+  if (matchesOffsetOrTime !== undefined)
+    screens.push({ kind: 'position', test: (_, offset, timeMs) => matchesOffsetOrTime(offset, timeMs) })
+
   return {
     // A term that may match a size or a label has no screen, because it can match without occurring in the bytes.
-    screen: matchesTraits === undefined ? anyScreen(screens) : undefined,
+    screen: matchesSizeOrLabel === undefined ? anyScreen(screens) : undefined,
     parts: listKeyAndValueParts(search.in),
     matches: (partition, record) =>
-      matchesPosition?.(record.offset, record.timestampMs) === true ||
-      matchesTraits?.({ ...record, sizeBytes: sizeOf(record) }) === true ||
-      (spansHeader && record.headers.some(header => matchesHeader(header, record))) ||
-      matchesKeyReading(record) ||
+      matchesOffsetOrTime?.(record.offset, record.timestampMs) === true ||
+      matchesSizeOrLabel?.({ ...record, sizeBytes: sizeOf(record) }) === true ||
+      (spansHeader && matchesWholeHeader(term, record, decoding)) ||
+      encodedKey.matches(record) ||
       matchesPayload(partition, record),
   }
 }
 
+/** A key that is shown as text is only tried as a number if the search is limited to keys. A binary key is always tried. */
+function compileEncodedKeyTest(text: string, { in: scope, caseSensitive }: Scope, decoding: Decoding) {
+  const searchesKeys = partsByScope[scope].includes('key')
+  const searchesOnlyKeys = scope === 'key'
+  const keyMatcher = compileKeyMatcher(searchesKeys ? [text] : [], decoding, caseSensitive)
+  return {
+    widenScreen: searchesOnlyKeys ? keyMatcher.widen : keyMatcher.widenForSchemaKeys,
+    matches: (record: LogRecord): boolean =>
+      record.key !== null && keyMatcher.matches(record.key) && (searchesOnlyKeys || decoding.isBinary('key', record.key, record)),
+  }
+}
+
+const matchesWholeHeader = ({ matchesText }: SearchTerm, record: LogRecord, decoding: Decoding): boolean =>
+  record.headers.some(({ name, value }) => {
+    const valueText = value === null ? undefined : decoding.preview('header', value, record).text
+    return matchesText(formatHeader(name, valueText))
+  })
+
 /** White space, and the characters around which JSON may have white space. A colon after a letter can only be inside a string. */
 const jsonLayout = /[\s{}[\],"]|(?<![^\s{}[\],:"\\]):/
+/** Also matches a backslash, because JSON may escape it. */
 const separator = new RegExp(`${jsonLayout.source}|\\\\`)
 const separatorOrNonAscii = new RegExp(`${separator.source}|[\\u0080-\\uffff]`)
 
@@ -146,99 +159,4 @@ export function headerFilter(headerName: string, text: string | null, decoding: 
           name === headerName && (text === null || matchesAnyShownForm('header', value, record, decoding, textTest)),
       ),
   }
-}
-
-/** A text predicate, which is tried on every form in which a row, a column or the inspector may display a record. */
-interface TextTest {
-  readonly test: (text: string) => boolean
-  /** Whether the result may depend on whitespace, which differs between those forms. */
-  readonly dependsOnLayout: boolean
-  /** An optional shortcut that avoids decoding. */
-  readonly provesAbsence?: AbsenceTest | undefined
-}
-
-/** Proves, without decoding a key or value, that no decoded form of it can match. `raw` is its bytes as UTF-8. */
-type AbsenceTest = (part: 'key' | 'value', record: LogRecord, raw: string) => boolean
-
-function createAbsenceTest(needle: Needle | undefined, fields: RecordFields): AbsenceTest | undefined {
-  if (needle === undefined) return undefined
-  const text = Buffer.from(needle.bytes).toString()
-  const needleBits = { key: fields.key.addNeedle(text), value: fields.value.addNeedle(text) }
-  const rawSearch = new Needles()
-  rawSearch.add(text)
-  const isAbsentFromRaw = (raw: string) => rawSearch.findIn(raw) === 0
-  return (part, record, raw) =>
-    fields[part].read(record) && !fields[part].mayContainWhenDecoded(needleBits[part]) && isAbsentFromRaw(raw)
-}
-
-const utf8Decoder = new TextDecoder('utf-8')
-
-/** The returned predicate throws DecodeError if nothing matched and some part couldn't be decoded. */
-function createShownTextMatcher(scope: SearchScope, decoding: Decoding, textTest: TextTest): RecordFilter['matches'] {
-  return (_partition, record) => {
-    let problem: unknown
-    const matchesPart = (part: Part, bytes: Uint8Array | null): boolean => {
-      try {
-        return matchesAnyShownForm(part, bytes, record, decoding, textTest)
-      } catch (error) {
-        if (!(error instanceof DecodeError)) throw error
-        problem ??= error
-        return false
-      }
-    }
-    if ((scope === 'value' || scope === 'any') && matchesPart('value', record.value)) return true
-    if ((scope === 'key' || scope === 'any') && matchesPart('key', record.key)) return true
-    const searchesHeaders = scope === 'headers' || scope === 'any'
-    if (searchesHeaders && record.headers.some(({ name, value }) => textTest.test(name) || matchesPart('header', value)))
-      return true
-    if (problem !== undefined) throw problem
-    return false
-  }
-}
-
-/** Whether any displayed form of a key, value or header matches. */
-function matchesAnyShownForm(
-  part: Part,
-  bytes: Uint8Array | null,
-  record: LogRecord,
-  decoding: Decoding,
-  { test, dependsOnLayout, provesAbsence }: TextTest,
-): boolean {
-  if (bytes === null || bytes.length === 0) return false
-  const raw = utf8Decoder.decode(bytes)
-  if (test(raw)) return true
-  // Plain text has no other form that could match, unless the test depends on white space.
-  const isShownAsIs = !dependsOnLayout && !decoding.isBinary(part, bytes, record) && createPlainTextTest(bytes)(0, bytes.length)
-  if (isShownAsIs) return false
-  if (part !== 'header' && provesAbsence?.(part, record, raw) === true) return false
-  if (matchesPreview(test, decoding.preview(part, bytes, record).text)) return true
-  const text = decoding.text(part, bytes, record)
-  if (test(text)) return true
-  // A column shows a JSON string on one line, without quotes and escapes.
-  const unescaped = text.includes('\\') ? withoutEscapes(text) : text
-  return (unescaped !== text && test(unescaped)) || (dependsOnLayout && test(oneLine(unescaped)))
-}
-
-/** Tokenizes a regular expression with the `u` flag into escapes, character classes, quantifiers and single characters. */
-const regexTokens = /\\[pPu]\{[^}]*\}|\\u....|\\x..|\\c.|\\k<[^>]*>|\\\d+|\\.|\[(?:\\.|[^\]\\])*\]|\{[^}]*\}|./gsu
-
-/**
- * Returns the longest run of ASCII letters, digits, `_` and `-` that every match of a valid pattern contains, or an empty string.
- * Example: `ORD-\d+` → `ORD-`.
- */
-export function requiredText(pattern: string): string {
-  const tokens = pattern.match(regexTokens) ?? []
-  let longest = ''
-  let run = ''
-  let depth = 0
-  for (const [index, token] of tokens.entries()) {
-    if (token === '|' && depth === 0) return ''
-    if (token === '(') depth += 1
-    if (token === ')') depth -= 1
-    const isOptional = /^[?*{]/.test(tokens[index + 1] ?? '')
-    const isRequiredCharacter = depth === 0 && !isOptional && /^[\w-]$/.test(token)
-    run = isRequiredCharacter ? run + token : ''
-    if (run.length > longest.length) longest = run
-  }
-  return longest
 }

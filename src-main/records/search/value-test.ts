@@ -25,7 +25,7 @@ type Passes = (value: Value) => boolean
 export const needsDigits = (test: ValueTest): boolean =>
   listBasicTests(test).some(it => it.kind === 'regex' || it.kind === 'like' || (it.kind === 'match' && it.pieces.length > 1))
 
-/** An array passes if one of its elements does, except for an exclusion (`none`) or an absence, which judge the array as a whole. */
+/** An array also passes if one of its elements does. An exclusion (`none`) and a test for absence judge the array only as a whole. */
 export function compileValueTest(test: ValueTest, field: RecordField, settings: QuerySettings): Passes {
   const passes = compileTest(test, field, settings)
   if (test.kind === 'none' || test.kind === 'absent') return passes
@@ -57,6 +57,7 @@ function compileTest(test: ValueTest, field: RecordField, settings: QuerySetting
       return compileLike(test.pieces, settings)
     case 'none': {
       const passes = compileValueTest(test.test, field, settings)
+      // As in SQL, some exclusions don't match null.
       return value => !passes(value) && !(test.skipsNull && value === 'null')
     }
     case 'regex': {
@@ -125,9 +126,7 @@ function compileMatch(operand: string, field: RecordField, settings: QuerySettin
   const date = datePattern.exec(operand)
   const fromMs = date === null ? undefined : toMs(parseTime(operand, settings))
   if (date === null || fromMs === undefined) return equals
-  const spanMs = date.groups?.seconds === undefined ? minuteMs : 1_000
-  const hasTimeOfDay = operand.includes(':')
-  const untilMs = hasTimeOfDay ? fromMs + spanMs : (toMs(parseEndTime(operand, settings)) ?? fromMs)
+  const untilMs = findEndOfPeriod(date, fromMs, settings)
   const readTime = createTimeReader(field, settings)
   return value => {
     const timeMs = readTime(value)
@@ -135,8 +134,17 @@ function compileMatch(operand: string, field: RecordField, settings: QuerySettin
   }
 }
 
+/** Returns the exclusive end of the second, minute or day that a match of `datePattern` names. */
+function findEndOfPeriod({ input: operand, groups }: RegExpExecArray, fromMs: number, settings: QuerySettings): number {
+  if (groups?.seconds !== undefined) return fromMs + 1_000
+  const hasTimeOfDay = operand.includes(':')
+  if (hasTimeOfDay) return fromMs + minuteMs
+  return toMs(parseEndTime(operand, settings)) ?? fromMs
+}
+
 const toMs = (time: ParsedTime): number | undefined => ('problem' in time ? undefined : time.timestampMs)
 
+/** Returns a function that reads a value of the field as a time. Its result is undefined for a value that is no time. */
 export function createTimeReader(field: RecordField, { timeZone }: QuerySettings): (value: Value) => number | undefined {
   if (field.root === 'timestamp') return Number
   // Without the current time, a value such as `yesterday` is not read as a time.
@@ -169,7 +177,10 @@ function compileWildcards(pieces: readonly string[], { caseSensitive }: QuerySet
   }
 }
 
-/** Compiles each piece of a LIKE pattern separately. The patterns have no quantifiers, so they never backtrack. */
+/**
+ * Compiles a LIKE pattern. Each piece between two `%` is a list of characters, in which null stands for `_`. The pieces are searched one
+ * after another, with regular expressions that have no quantifiers and so never backtrack.
+ */
 function compileLike(pieces: readonly (readonly (string | null)[])[], { caseSensitive }: QuerySettings): Passes {
   const patterns = pieces.map((characters, index) => {
     const source = characters.map(it => (it === null ? '.' : escapeRegExp(it))).join('')
@@ -229,9 +240,12 @@ function compileTimeOrder(
 
 /** Decides which texts may be ordered alphabetically against the operand. `isTextOperand` means that it is no number and no time. */
 function compileComparableTextTest(operand: string, isTextOperand: boolean): (text: string) => boolean {
-  if (isTextOperand) return isoPrefix.test(operand) ? () => true : text => !looksLikeDate(text)
+  if (isTextOperand && isoPrefix.test(operand)) return () => true
+  // Dates are not ordered against arbitrary text.
+  if (isTextOperand) return text => !looksLikeDate(text)
   // Times of day such as 14:03 are in alphabetical order.
-  return timeOfDayPattern.test(operand) ? text => timeOfDayPattern.test(text) : () => false
+  if (timeOfDayPattern.test(operand)) return text => timeOfDayPattern.test(text)
+  return () => false
 }
 
 function compileTextOrder(
@@ -264,7 +278,9 @@ function compileOrder(operator: ComparisonOperator, operand: string, field: Reco
   const passesIfLess = operator.startsWith('<')
   const passesIfEqual = operator.endsWith('=')
   return value => {
-    const order = compareNumber?.(isString(value) ? toText(value) : value) ?? compareTime?.(value) ?? compareText(value)
+    // The first comparison that applies to the value decides. A string that holds a number, such as a price, counts as a number.
+    const numberOrder = compareNumber?.(isString(value) ? toText(value) : value)
+    const order = numberOrder ?? compareTime?.(value) ?? compareText(value)
     if (order === undefined) return false
     if (order === 0) return passesIfEqual
     return order < 0 ? passesIfLess : !passesIfLess

@@ -5,7 +5,7 @@ import type { fetch } from '../../../../broker-core/kafka/protocol/messages/01-f
 import { TopicReader } from '../../../../src-main/records/reading/topic-reader.ts'
 import { createSearch } from '../../../../src-main/records/search/record-selection.ts'
 import { newTailState } from '../../../../src-main/records/search/tail-state.ts'
-import { followTopic } from '../../../../src-main/records/search/tail.ts'
+import { followTopic } from '../../../../src-main/records/search/follow-topic.ts'
 import { scriptedCluster, type ScriptedCluster } from '../../client/scripted-cluster.ts'
 import { ScriptedLog } from '../../client/scripted-log.ts'
 import { soon } from '../../client/soon.ts'
@@ -28,7 +28,14 @@ function following(anchor: readonly number[], isolation: Isolation = 'read-commi
   const topic = { topic: 't', isolation }
   const reader = new TopicReader(client, topic)
   const search = createSearch({ ...topic, partitions: null, start: { kind: 'oldest' }, untilMs: null }, { client }, [])
-  const done = followTopic({ reader, search, state, unstarted: new Set(unstarted), newPartitions: true, signal: stop.signal })
+  const done = followTopic({
+    reader,
+    search,
+    state,
+    unstartedPartitions: new Set(unstarted),
+    followsNewPartitions: true,
+    signal: stop.signal,
+  })
   const seen: string[] = []
   onTestFinished(async () => {
     stop.abort()

@@ -1,0 +1,96 @@
+// Decides which diagnoses of a query's terms are shown to the user as hints, and words them.
+// A term that is probably a mistake always gets a hint. Any other term gets one only if it explains why the result is empty.
+import type { QueryFix, QueryHint } from '../../contract/views/search.ts'
+import { diagnoseCombination } from './diagnose-combination.ts'
+import type { ListedTerm } from './query-terms.ts'
+import type { WatchedQuery } from './query-watch.ts'
+import type { Correction, TermDiagnosis } from './term-diagnosis.ts'
+import type { WatchedTerm } from './watched-term.ts'
+
+export interface DiagnosedTerm extends ListedTerm {
+  /** What the scan has observed about the term. */
+  readonly watched: WatchedTerm
+  /** The term in plain words. */
+  readonly text: string
+  readonly diagnosis: TermDiagnosis | undefined
+}
+
+interface ScanOutcome {
+  readonly isDone: boolean
+  readonly hasTimeRange: boolean
+  readonly hasMatches: boolean
+  /** Whether the filter names a field that no record has. That has a hint of its own. */
+  readonly hasMissingField: boolean
+  /** Whether each term was applied to every scanned record, and not only to a sample. */
+  readonly areCountsExact: boolean
+}
+
+const termHintsMax = 3
+
+export const listTermHints = (query: WatchedQuery, terms: readonly DiagnosedTerm[], outcome: ScanOutcome): QueryHint[] =>
+  listAllHints(query, terms, outcome).slice(0, termHintsMax)
+
+function listAllHints(query: WatchedQuery, terms: readonly DiagnosedTerm[], outcome: ScanOutcome): QueryHint[] {
+  const { isDone, hasMatches, hasMissingField } = outcome
+  const suspiciousHints = terms.flatMap(({ text, diagnosis }) => {
+    if (diagnosis === undefined || !diagnosis.isSuspicious) return []
+    // While the scan is running, a match may still turn up, so only a hint with a correction is worth showing.
+    return isDone || diagnosis.correction !== undefined ? toTermHint(query, text, diagnosis) : []
+  })
+  const isResultEmpty = isDone && !hasMatches
+  if (suspiciousHints.length > 0 || !isResultEmpty) return suspiciousHints
+  const combinationDiagnosis = diagnoseCombination(query)
+  if (combinationDiagnosis !== undefined) return [toTermHint(query, query.text, combinationDiagnosis)]
+  return hasMissingField ? [] : explainEmptyResult(query, terms, outcome)
+}
+
+/** Names the terms that rule out every record, although nothing seems to be wrong with them. */
+function explainEmptyResult(query: WatchedQuery, terms: readonly DiagnosedTerm[], outcome: ScanOutcome): QueryHint[] {
+  // The other terms may have ruled out a rare match before this one was applied.
+  const caveats = outcome.areCountsExact ? [] : ['To be sure, search for this term alone.']
+  return terms
+    .filter(term => rulesOutAll(term) && !isSelfEvident(term, query))
+    .flatMap(({ text, diagnosis }) => {
+      if (diagnosis === undefined) return []
+      const details = diagnosis.detail === undefined ? caveats : [diagnosis.detail, ...caveats]
+      return toTermHint(query, text, { ...diagnosis, detail: details.join(' ') }, outcome.hasTimeRange)
+    })
+}
+
+const rulesOutAll = ({ isNegated, watched }: DiagnosedTerm): boolean => (isNegated ? !watched.hasMismatched : !watched.hasMatched)
+
+/** A word without characters that could have been meant as syntax. */
+const plainWord = /^[\p{L}\p{N}][\p{L}\p{N} _.:@/-]*$/u
+
+/** An empty result already says that the only word, pattern or `is:poison` was not found. */
+function isSelfEvident({ term, isNegated }: DiagnosedTerm, { terms, settings }: WatchedQuery): boolean {
+  if (terms.length !== 1 || isNegated || settings.caseSensitive) return false
+  return term.kind === 'word' ? plainWord.test(term.word) : term.kind !== 'condition'
+}
+
+function toFix(query: string, { from, to, text, label }: Correction): QueryFix {
+  return { label, query, corrected: query.slice(0, from) + text + query.slice(to) }
+}
+
+function toTermHint(
+  { text }: WatchedQuery,
+  subject: string,
+  { summary, detail, correction, isSuspicious }: TermDiagnosis,
+  hasTimeRange = false,
+): QueryHint {
+  const fix = correction === undefined ? null : toFix(text, correction)
+  const widensRange = hasTimeRange && fix === null
+  const sentences = [summary, detail]
+  if (fix !== null) sentences.push(`Did you mean ${fix.label}?`)
+  if (widensRange) sentences.push('A wider time range may have matches.')
+  // `isRoutine` tells the UI that the query may well be right, and `widensRange` that the hint suggests a wider time range.
+  return {
+    kind: 'term',
+    subject,
+    summary,
+    message: sentences.filter(Boolean).join(' '),
+    fix,
+    ...(!isSuspicious && { isRoutine: true }),
+    ...(widensRange && { widensRange }),
+  }
+}
