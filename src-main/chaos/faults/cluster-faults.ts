@@ -59,6 +59,7 @@ class ClusterFaultInjector implements FaultInjector {
         traffic.expire()
         return traffic.activity('all')
       },
+      // The list calls these when a fault is added, when it begins and when it ends.
       admit: (fault, otherFaults) => validateForCluster(fault, otherFaults, members(), this.#hasRegistry),
       begin: active => this.#begin(active),
       end: active => this.#end(active),
@@ -125,8 +126,7 @@ class ClusterFaultInjector implements FaultInjector {
     // Update every broker, because a new broker has ports that the others do not know yet.
     if (activeFaults.length > 0 || this.#journal !== undefined) void this.#sendFaultsToAll()
     // A fault that has killed or stopped this broker is over now that the broker is running again.
-    for (const { id, fault } of activeFaults)
-      if ((fault.kill ?? fault.stop) === true && fault.broker === brokerId) void this.#list.remove(id)
+    for (const { id, fault } of activeFaults) if (takesBrokerDown(fault) && fault.broker === brokerId) void this.#list.remove(id)
   }
 
   async #begin(active: ActiveFault): Promise<void> {
@@ -155,7 +155,8 @@ class ClusterFaultInjector implements FaultInjector {
   async #carryOut(active: ActiveFault, signal: AbortSignal): Promise<Undo | undefined> {
     if (isSecurityFault(active.fault)) {
       const injection = this.#security.injectFault(active.fault)
-      // A paused broker applies it only when it resumes, so the wait is limited. The race passes on a rejection.
+      // A paused broker applies the fault only when it resumes, so the wait is limited. `resultWithin` swallows errors, so the injection
+      // itself is in the race too, to make its error reach the caller.
       await Promise.race([injection, resultWithin(nodeTimers, updateTimeoutMs, injection)])
       return undefined
     }
@@ -217,6 +218,8 @@ export const toFaultEvent = ({ id, sentence, fault, hits, ended }: FaultStatus):
   },
 })
 
+const takesBrokerDown = ({ kill, stop }: Fault): boolean => (kill ?? stop) === true
+
 const letsBrokerShutDown = ({ fault }: ActiveFault): boolean => fault.pause === undefined && fault.disk !== 'slow'
 
 const listPortsByBroker = (shape: ClusterShape): Map<number, number[]> =>
@@ -237,6 +240,7 @@ function validateForCluster(fault: Fault, otherFaults: readonly Fault[], members
 
 function validateBrokers(fault: Fault, members: Members): void {
   const brokers = new Map(members.all().map(broker => [broker.view.brokerId, broker]))
+  // A `cut` fault disconnects brokers from each other, and a `follower` fault slows down replication.
   const disconnectedIds = fault.cut === 'all' ? [] : (fault.cut ?? [])
   const unknownBrokerId = [fault.broker ?? [], disconnectedIds].flat().find(id => !brokers.has(id))
   if (unknownBrokerId !== undefined)

@@ -6,7 +6,7 @@ import { heartbeatApis } from '../../../broker-core/kafka/protocol/group-heartbe
 import { nameHash } from '../../../broker-core/traffic/journal/journal.ts'
 import type { ProtocolEvent } from '../../../broker-core/traffic/journal/request-hold.ts'
 import type { ApplicationFault } from './scenario.ts'
-import { type RunEvidence, isFromApplication } from './verdicts/run-evidence.ts'
+import { type RequestHistory, isFromApplication } from './verdicts/run-evidence.ts'
 
 export interface Zombie {
   readonly isRunning: boolean
@@ -44,8 +44,8 @@ interface FaultStage {
   waitForDuration(): Promise<void>
   /** Waits until the application has done its work since this time. Returns false if it does not. */
   waitForWork(sinceMs: number): Promise<boolean>
-  waitFor(condition: (history: RunEvidence) => boolean): Promise<boolean>
-  history(): RunEvidence
+  waitFor(condition: (history: RequestHistory) => boolean): Promise<boolean>
+  history(): RequestHistory
 }
 
 /** Ends a run, and makes a suite skip its scenario. */
@@ -122,7 +122,7 @@ async function freeze(stage: FaultStage): Promise<string | undefined> {
 
 const listMembers = (stage: FaultStage): Set<number> => new Set(stage.history().assignments.map(it => it.member))
 
-function watchForNewMember(stage: FaultStage): (history: RunEvidence) => boolean {
+function watchForNewMember(stage: FaultStage): (history: RequestHistory) => boolean {
   const members = listMembers(stage)
   return ({ assignments }) => assignments.some(it => !members.has(it.member))
 }

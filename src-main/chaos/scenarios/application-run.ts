@@ -1,3 +1,5 @@
+// Runs a failure scenario for the CLI, which starts the user's application itself. Once the topics exist, the application is started, and
+// the scenario's timeline of input records and faults begins when it is working. If it crashes, it is restarted or fails the scenario.
 import { alterConfigs } from '../../../broker-core/client/admin/configs.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { matchesClient } from '../../../broker-core/traffic/faults/fault.ts'
@@ -64,7 +66,7 @@ export class ApplicationRun {
     this.ended = this.#run.ended
   }
 
-  /** Undefined unless the run has been evaluated. */
+  /** What the run has shown about the application, from which a baseline can be derived. Undefined until the run is evaluated. */
   get observed(): BaselineRun | undefined {
     const { evidence } = this.#run
     return evidence && { evidence, lines: this.#options.commands.result === undefined ? undefined : this.#commands.lines }
@@ -93,7 +95,9 @@ export class ApplicationRun {
   /** An application that crashed and stayed down fails an implicit expectation. */
   #addCrashFailure(view: ScenarioRunView): ScenarioRunView {
     if (this.isSkipped || this.#finalCrashSentence === undefined) return view
-    const failure = { title: 'The application keeps running', ...this.#run.overload.review(timedOut(this.#finalCrashSentence)) }
+    // A correct application can also crash, by a timeout, if the computer is overloaded. `review` takes that into account.
+    const verdict = this.#run.overload.review(timedOut(this.#finalCrashSentence))
+    const failure = { title: 'The application keeps running', ...verdict }
     return withOutcome({ ...view, expectations: [failure, ...view.expectations] }, undefined)
   }
 
@@ -166,7 +170,8 @@ export class ApplicationRun {
   #shouldRestart(exit: ApplicationExit): boolean {
     if (this.#restartCount >= restartsMax) return false
     // Kafka Streams exits with status 0 after a fatal error, so a scenario that provokes one restarts after any exit.
-    if (this.#options.scenario.restarts) return exit.wasLast
+    const restartsAfterAnyExit = this.#options.scenario.restarts
+    if (restartsAfterAnyExit) return exit.wasLast
     return this.#options.restarts && isApplicationCrash(exit)
   }
 }

@@ -15,10 +15,11 @@ const formatCaseStartTag = (name: string, ms: number): string =>
 function formatCase(report: Report): string {
   const { name, title, outcome, headline, elapsedMs } = report
   const message = `message="${escapeXml(`${headline.first} ${headline.second}`)}"`
-  const problemElement = outcome === 'missed' ? 'failure' : 'error'
-  const element = outcome === 'met' ? 'system-out' : problemElement
-  const attributes = outcome === 'met' ? '' : ` ${message}`
-  return `${formatCaseStartTag(name ?? title, elapsedMs)}<${element}${attributes}>${escapeXml(markdownOf(report))}</${element}></testcase>`
+  const startTag = formatCaseStartTag(name ?? title, elapsedMs)
+  const details = escapeXml(markdownOf(report))
+  if (outcome === 'met') return `${startTag}<system-out>${details}</system-out></testcase>`
+  const element = outcome === 'missed' ? 'failure' : 'error'
+  return `${startTag}<${element} ${message}>${details}</${element}></testcase>`
 }
 
 /** One test case for each scenario. */

@@ -1,5 +1,6 @@
 // Offers, plans and runs scenarios on the local cluster, for the Scenarios page. A scenario is a YAML file with topics, input records,
-// faults and expectations.
+// faults and expectations. The page offers the scenarios that ship with Brokerbench, and one for the built-in sample shop.
+// Before a run, a plan lists its steps, any `obstacle` that prevents it, and `doubts`: reasons why its faults may have too little effect.
 import { describeTopicConfigs } from '../../../broker-core/client/admin/configs.ts'
 import { listTopics } from '../../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -25,7 +26,8 @@ export interface LocalScenarios {
   close(): Promise<void>
 }
 
-export interface ScenarioParts {
+export interface ScenarioDependencies {
+  /** The local cluster. Undefined if this window has none. */
   readonly host: ClusterHost | undefined
   readonly version: string
   readonly client: () => KafkaClient
@@ -53,26 +55,26 @@ function listOfferedScenarios(shop: Shop): ShippedScenarioView[] {
 }
 
 /** Runs scenarios on the local cluster, one at a time, and publishes the state of the run in `view`. */
-export function localScenarios(parts: ScenarioParts, view: Watched<ScenarioRunView | null>): LocalScenarios {
+export function localScenarios(dependencies: ScenarioDependencies, view: Watched<ScenarioRunView | null>): LocalScenarios {
   let activeRun: { readonly run: ScenarioRun; readonly finalViewPublished: Promise<void> } | undefined
-  parts.host?.onReplaced(({ summary }) => activeRun?.run.stop(summary))
+  dependencies.host?.onReplaced(({ summary }) => activeRun?.run.stop(summary))
   const close = async () => {
     activeRun?.run.stop('it was stopped')
     await activeRun?.finalViewPublished
   }
   async function start(request: ScenarioRequest): Promise<void> {
-    const { name, scenario, brokers, plan } = await planRun(request, parts)
+    const { name, scenario, brokers, plan } = await planRun(request, dependencies)
     if (activeRun !== undefined) throw refused('A scenario is already running.', 'Stop it first.')
     if (plan.obstacle !== null) throw refused(plan.obstacle)
     // With doubts about the effect of its faults, a run can fail, but cannot pass.
     const doubt = plan.doubts.length === 0 ? undefined : doubtfulPassNote
-    const run = new ScenarioRun({ name, scenario, brokers, doubt, registry: parts.registry() })
+    const run = new ScenarioRun({ name, scenario, brokers, doubt, registry: dependencies.registry() })
     run.notes.push(...plan.doubts)
     const timer = setInterval(() => {
       if (run.view().phase !== 'ended') view.set(run.view())
     }, publishEveryMs)
     view.set(run.view())
-    const finalViewPublished = awaitFinalView(run, scenario, parts).then(finalView => {
+    const finalViewPublished = awaitFinalView(run, scenario, dependencies).then(finalView => {
       clearInterval(timer)
       activeRun = undefined
       view.set(finalView)
@@ -82,9 +84,9 @@ export function localScenarios(parts: ScenarioParts, view: Watched<ScenarioRunVi
   return {
     close,
     handlers: {
-      'scenarios.list': async () => listOfferedScenarios(parts.shop()),
+      'scenarios.list': async () => listOfferedScenarios(dependencies.shop()),
       'scenarios.check': async ({ text }) => readScenario(text).problems,
-      'scenarios.plan': async request => (await planRun(request, parts)).plan,
+      'scenarios.plan': async request => (await planRun(request, dependencies)).plan,
       'scenarios.run': request => start(request).then(() => null),
       'scenarios.stop': () => close().then(() => null),
     },
@@ -119,7 +121,7 @@ async function describeExistingTopics(client: KafkaClient, { topics }: Scenario)
 }
 
 /** Plans a run without changing anything. */
-async function planRun(request: ScenarioRequest, { host, client, shop: getShop }: ScenarioParts) {
+async function planRun(request: ScenarioRequest, { host, client, shop: getShop }: ScenarioDependencies) {
   if (host === undefined) throw refused('Scenarios need the local cluster, and this window has none.')
   const shop = getShop()
   const name = 'name' in request ? request.name : null
@@ -147,7 +149,7 @@ async function planRun(request: ScenarioRequest, { host, client, shop: getShop }
 async function awaitFinalView(
   run: ScenarioRun,
   { about }: Scenario,
-  { version, findings }: ScenarioParts,
+  { version, findings }: ScenarioDependencies,
 ): Promise<ScenarioRunView> {
   await run.ended
   const reportedFindings = await findings().then(

@@ -1,3 +1,4 @@
+// Reads the records that a scenario run has added to the cluster's topics, so that they can be compared with what the clients sent.
 import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
 import { listTopics } from '../../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -52,7 +53,7 @@ export async function readAllEndOffsets(client: KafkaClient): Promise<Offsets> {
 }
 
 /**
- * Reads all partitions from `starts` to their current end. Throws if a partition is unreadable or damaged, or if there is more than a
+ * Reads all partitions from `startOffsets` to their current end. Throws if a partition is unreadable or damaged, or if there is more than a
  * run may produce. The verdicts find deleted records by their missing offsets.
  */
 export async function readLogs(
@@ -76,7 +77,7 @@ export async function readLogs(
       ranges: topicLogs.map(({ partition, from, end }) => readRange({ partition, fromOffset: from, toOffset: end })),
       signal,
       async onChunk({ partition, from, to, batches }) {
-        const records = topicLogs[partitionNumbers.indexOf(partition)]?.records ?? []
+        const records = topicLogs.find(log => log.partition === partition)?.records ?? []
         for (const batch of batches) {
           if (isDamaged(batch)) throw new Error(`${partitionName(topic, partition)} is damaged at ${batch.firstOffset}`)
           const recordsInRange = (await readBatch(batch, client, findFieldReader(topic))).filter(
@@ -86,6 +87,7 @@ export async function readLogs(
           recordsLeft -= recordsInRange.length
           if (recordsLeft < 0) throw new Error('the logs have more records than a scenario can compare')
         }
+        // Continue with the next chunk.
         return true
       },
     })
@@ -99,9 +101,10 @@ const statesByOutcome = { none: 'visible', committed: 'visible', aborted: 'abort
 
 async function readBatch({ bytes, header, outcome }: FetchedBatch, { env }: KafkaClient, readFields?: ScenarioFieldReader) {
   const state = batchIsControl(bytes, 0) ? 'marker' : statesByOutcome[outcome]
-  const fields = state === 'marker' ? undefined : await readFields?.([...recordsOf(bytes, env.compression)])
+  const fieldsByRecord = state === 'marker' ? undefined : await readFields?.([...recordsOf(bytes, env.compression)])
   const records: LoggedRecord[] = []
   for (const cursor = openRecords(bytes, 0, env.compression); cursor.next(); ) {
+    const indexInBatch = records.length
     const key = cursor.key()
     const offset = header.baseOffset + cursor.offsetDelta
     records.push({
@@ -109,7 +112,7 @@ async function readBatch({ bytes, header, outcome }: FetchedBatch, { env }: Kafk
       checksum: recordChecksum(cursor),
       key: key && checksumOf(key),
       state,
-      fields: fields?.[records.length],
+      fields: fieldsByRecord?.[indexInBatch],
     })
   }
   return records

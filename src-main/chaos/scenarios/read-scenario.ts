@@ -25,10 +25,10 @@ import {
   type Expectation,
   type ScenarioFeed,
   applicationFaults,
-  flowHarms,
+  flowProblems,
   type Guarantee,
   guarantees,
-  recordHarms,
+  producerProblems,
   type Trigger,
   type PlannedFault,
   recordsMax,
@@ -371,7 +371,7 @@ function readExpectation(entry: YamlFields, declared: Declared): Expectation {
 }
 
 function readNeverExpectation(entry: YamlFields, declared: Declared): Expectation {
-  const kind = entry.word('never', [...recordHarms, ...flowHarms])
+  const kind = entry.word('never', [...producerProblems, ...flowProblems])
   if (kind === 'lost' || kind === 'dropped' || kind === 'duplicated') {
     entry.only(['never', 'topic'])
     return { kind, topics: entry.has('topic') ? readTopicNames(entry, 'topic', declared) : undefined }

@@ -34,7 +34,7 @@ import {
   describeExpectation,
 } from './scenario.ts'
 import { planFaults, ScenarioTimeline } from './timeline.ts'
-import { type RunEvidence, partitionKey, readRunEvidence, type TopicLog, type Offsets } from './verdicts/run-evidence.ts'
+import { type RequestHistory, partitionKey, readRequestHistory, type TopicLog, type Offsets } from './verdicts/run-evidence.ts'
 import { applyTimeout, judge } from './verdicts/judge.ts'
 import { loadSampleEveryMs, OverloadDetector, sampleLoad } from './verdicts/overload.ts'
 import { type Evidence, inconclusive, type ScenarioVerdict, waiting, hasFailed } from './verdicts/verdict.ts'
@@ -71,6 +71,7 @@ export class ScenarioRun {
   readonly ended: Promise<void>
   /** Notes for the report, in addition to the verdicts. */
   readonly notes: string[] = []
+  /** Watches the computer's load, so that a timeout on an overloaded computer is not blamed on the application. */
   readonly overload = new OverloadDetector()
   /** What the latest verdicts are based on. */
   evidence: Evidence | undefined
@@ -84,6 +85,7 @@ export class ScenarioRun {
   readonly #journal = new Journal(this.#journalMemory)
   #phase: ScenarioRunView['phase'] = 'preparing'
   #timeline: ScenarioTimeline | undefined
+  /** Samples the throughput and the lag of the groups during the run. */
   #measures: Measures | undefined
   #verdicts: readonly ScenarioVerdict[] | undefined
   #tookMs: number | undefined
@@ -123,7 +125,8 @@ export class ScenarioRun {
         : fault,
     )
     const expectations = scenario.expectations.map((expectation, index) => {
-      const { pendingCount: _, ...verdict } = this.overload.review(this.#verdicts?.[index] ?? this.#describeProgress(expectation))
+      const latestVerdict = this.#verdicts?.[index] ?? this.#describeProgress(expectation)
+      const { pendingCount: _, ...verdict } = this.overload.review(latestVerdict)
       return { title: describeExpectation(expectation), ...verdict }
     })
     const run = {
@@ -136,6 +139,7 @@ export class ScenarioRun {
       faults,
       samples: this.#measures?.samples ?? [],
       expectations,
+      // `careful` is the released name of the text that says what a correct application does.
       careful: scenario.correct,
     }
     return withOutcome(run, this.failure, clock?.isWaiting)
@@ -189,14 +193,14 @@ export class ScenarioRun {
     await this.#judge(client, timeline, startOffsets, readJournal)
   }
 
-  #createJournalReader(partitions: readonly TopicPartition[], startOffsets: Offsets): () => RunEvidence {
+  #createJournalReader(partitions: readonly TopicPartition[], startOffsets: Offsets): () => RequestHistory {
     const startOffsetsByKey = new Map(
       partitions.map(it => [partitionKey(it), startOffsets.get(partitionName(it.topic, it.partition)) ?? 0]),
     )
     return () => {
       if (this.#journal.hasOverflowed)
         throw new Error(`more than ${formatCount(recordsMax)} records were sent, which is more than a scenario can compare`)
-      return readRunEvidence(this.#journal.entries(), startOffsetsByKey)
+      return readRequestHistory(this.#journal.entries(), startOffsetsByKey)
     }
   }
 
@@ -213,7 +217,7 @@ export class ScenarioRun {
   /** Returns the application's result so far, or undefined unless the scenario compares one. */
   async #observeResult(logs: readonly TopicLog[]): Promise<ObservedResult | undefined> {
     const { scenario, readResult } = this.#options
-    const expectation = scenario.expectations.find(it => 'input' in it)
+    const expectation = scenario.expectations.find(it => it.kind === 'baseline' || it.kind === 'result')
     if (expectation === undefined) return undefined
     // Unless the expectation lists its topics, every topic that is not fed counts as an output.
     const outputs = logs.filter(
@@ -229,7 +233,7 @@ export class ScenarioRun {
     client: KafkaClient,
     timeline: ScenarioTimeline,
     startOffsets: Offsets,
-    readJournal: () => RunEvidence,
+    readJournal: () => RequestHistory,
   ): Promise<void> {
     const { scenario, doubt } = this.#options
     const { expectations, timeoutMs } = scenario
@@ -245,8 +249,9 @@ export class ScenarioRun {
     for (;;) {
       const evidence = await this.#collectEvidence(timelineEvidence, readJournal, readAllLogs)
       this.evidence = evidence
-      // The inputs are read again, so that they include the input of every output in the evidence.
-      const logs = expectations.some(it => 'from' in it) ? await readAllLogs() : evidence.logs
+      // The logs are read again for the inputs, so that they include the input of every output in the evidence.
+      const comparesInputWithOutput = expectations.some(it => 'from' in it)
+      const logs = comparesInputWithOutput ? await readAllLogs() : evidence.logs
       const verdicts = expectations.map(it => judge(it, evidence, { ...scenario, logs, poison: timeline.poison }))
       progress.update(verdicts, evidence, timeline.isRestarting)
       const wait = { waitedMs: evidence.nowMs - evidence.endMs, idleMs: evidence.nowMs - progress.lastProgressMs, timeoutMs }
@@ -259,7 +264,7 @@ export class ScenarioRun {
   /** The journal is read before the logs, so that the logs contain every record that it shows as acknowledged. */
   async #collectEvidence(
     timelineEvidence: TimelineEvidence,
-    readJournal: () => RunEvidence,
+    readJournal: () => RequestHistory,
     readAllLogs: () => Promise<TopicLog[]>,
   ): Promise<Evidence> {
     const evidence = {

@@ -1,3 +1,5 @@
+// The types of a failure scenario, which tests an application against faults. A scenario creates topics, and then plays a timeline: its
+// feeds produce input records while its faults hit the cluster or the application. Afterwards, each of its expectations gets a verdict.
 import type { NormalizedFault } from '../../../broker-core/traffic/faults/error-rules.ts'
 import type { ProtocolEvent } from '../../../broker-core/traffic/journal/request-hold.ts'
 import { durationText } from '../../shared/text/amounts.ts'
@@ -6,7 +8,7 @@ import { formatCount } from '../../shared/text/numbers.ts'
 import type { ExpectedPart } from './baseline/expected-result.ts'
 import type { ScenarioLink } from './link-field.ts'
 
-/** A run that sends more cannot be evaluated. */
+/** A run that produces more records than this cannot be evaluated. */
 export const recordsMax = 500_000
 
 export const guarantees = ['at-least-once', 'exactly-once'] as const
@@ -14,6 +16,7 @@ export type Guarantee = (typeof guarantees)[number]
 
 /** A validated scenario (docs/reference/scenarios.md). Times count from the start of its timeline. */
 export interface Scenario {
+  /** The version of the file format. */
   readonly format: number
   readonly title: string
   readonly about: string
@@ -32,6 +35,7 @@ export interface Scenario {
   readonly catches: readonly string[]
   /** Whether the application is restarted after a crash. */
   readonly restarts: boolean
+  /** Which field of an output record repeats which field of its input record. */
   readonly link: ScenarioLink | undefined
   readonly brokers: number
   readonly properties: Readonly<Record<string, string>>
@@ -40,7 +44,7 @@ export interface Scenario {
   readonly faults: readonly PlannedFault[]
   readonly expectations: readonly Expectation[]
   readonly lengthMs: number
-  /** How long to wait for missing records after the timeline, if none of them arrives. The file calls it `patience`. */
+  /** After the timeline, the wait for missing records ends when none has arrived for this long. The file calls it `patience`. */
   readonly timeoutMs: number
 }
 
@@ -52,12 +56,14 @@ export interface ScenarioTopic {
   readonly configs: Readonly<Record<string, string>>
 }
 
+/** Produces a single record that the application cannot parse. `poison` is its value. */
 export interface PoisonFeed {
   readonly topic: string
   readonly atMs: number
   readonly poison: string
 }
 
+/** Produces `rate` records per second, from `atMs` on and for `forMs`. */
 export interface SteadyFeed {
   readonly topic: string
   readonly atMs: number
@@ -66,6 +72,7 @@ export interface SteadyFeed {
   readonly value: string
   /** The number of distinct keys. Undefined gives every record its own. */
   readonly keys: number | undefined
+  /** Whether the records are produced in transactions that are then aborted. */
   readonly isAborted: boolean
   /** The feed slows down while the application has this many records without an output. Undefined keeps the planned rate. */
   readonly backlog: number | undefined
@@ -78,21 +85,26 @@ export type ApplicationFault = (typeof applicationFaults)[number]
 /** The faults that need signals which Windows lacks. */
 export const signalledFaults: readonly ApplicationFault[] = ['stop', 'freeze', 'replace']
 
+/** Delays a fault until the application sends a certain request, such as its next commit. */
 export interface Trigger {
   readonly event: ProtocolEvent
   readonly topic: string | undefined
-  /** The very first such request triggers the fault, which therefore waits for no work. */
+  /** If true, the very first such request triggers the fault. Otherwise the application must have processed some records before. */
   readonly isFirst?: boolean
 }
 
+/** A fault on the cluster, which has `fault`, or on the application's process, which has `application`. */
 export type PlannedFault = { readonly atMs: number; readonly untilMs: number; readonly trigger: Trigger | undefined } & (
   | (NormalizedFault & { readonly application?: undefined })
   | { readonly application: ApplicationFault; readonly fault?: undefined; readonly warning?: undefined }
 )
 
-export const recordHarms = ['lost', 'dropped', 'duplicated'] as const
-export const flowHarms = ['reordered', 'committed-early', 'read-aborted'] as const
+/** What can go wrong with the records that an application produces. A scenario forbids one with `never`, as in `never: lost`. */
+export const producerProblems = ['lost', 'dropped', 'duplicated'] as const
+/** What can go wrong between an application's input topic and its output topic. These are also forbidden with `never`. */
+export const flowProblems = ['reordered', 'committed-early', 'read-aborted'] as const
 
+/** An input topic (`from`), and the output topic (`to`) to which the application passes its records. */
 interface Flow {
   readonly from: string
   readonly to: string
@@ -106,7 +118,7 @@ type ResultExpectation = { readonly input: string | undefined; readonly topics: 
   | { readonly kind: 'result'; readonly isExactlyOnce: boolean; readonly parts: readonly ExpectedPart[] }
 )
 
-/** An expectation that compares the records of an output topic with those of an input topic. */
+/** An expectation that compares an output topic with an input topic. The kind `keys` expects every input to reach the output. */
 export type FlowExpectation =
   | (Flow & { readonly kind: 'keys'; readonly isExactlyOnce: boolean })
   | (Flow & { readonly kind: 'reordered' | 'read-aborted' })
@@ -116,7 +128,7 @@ export type FlowExpectation =
 export type Expectation =
   | FlowExpectation
   | ResultExpectation
-  | { readonly kind: (typeof recordHarms)[number]; readonly topics: readonly string[] | undefined }
+  | { readonly kind: (typeof producerProblems)[number]; readonly topics: readonly string[] | undefined }
   | { readonly kind: 'group'; readonly group: string; readonly under: number; readonly withinMs: number }
   | { readonly kind: 'writable'; readonly topics: readonly string[] | undefined; readonly withinMs: number }
 
@@ -147,11 +159,13 @@ export function describeExpectation(it: Expectation): string {
     case 'writable':
       return `${formatFullList(it.topics ?? ['All topics'])} accept${it.topics?.length === 1 ? 's' : ''} records again within ${durationText(it.withinMs)}`
     default:
-      return it.topics === undefined ? harmTitles[it.kind] : `${harmTitles[it.kind]} in ${formatFullList(it.topics)}`
+      return it.topics === undefined
+        ? producerProblemTitles[it.kind]
+        : `${producerProblemTitles[it.kind]} in ${formatFullList(it.topics)}`
   }
 }
 
-const harmTitles = {
+const producerProblemTitles = {
   lost: 'Nothing acknowledged is lost',
   dropped: 'No record is dropped',
   duplicated: 'No record is written twice',

@@ -11,7 +11,7 @@ import { type ApplicationControl, describeApplicationFault, playApplicationFault
 import { Feeder, type InputSource } from './feed.ts'
 import type { ApplicationFault, PlannedFault, PoisonFeed, Scenario, Trigger } from './scenario.ts'
 import { TimelineClock } from './timeline-clock.ts'
-import type { RunEvidence } from './verdicts/run-evidence.ts'
+import type { RequestHistory } from './verdicts/run-evidence.ts'
 import { slowCommitMs } from './verdicts/judge-recovery.ts'
 import type { Disruption } from './verdicts/verdict.ts'
 import { findWork } from './verdicts/work.ts'
@@ -26,7 +26,7 @@ interface TimelineParts {
   readonly source: InputSource | undefined
   /** How long the application may take to start. */
   readonly startTimeoutMs: number
-  history(): RunEvidence
+  history(): RequestHistory
   say(line: string): void
 }
 

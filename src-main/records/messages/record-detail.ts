@@ -1,3 +1,5 @@
+// Serves the record inspector. `detail` decodes one record. For a large key, value or header, the inspector then requests `bytes` or
+// decoded `text` in chunks. `field` finds the field at a byte position, for the hex view.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { BytesChunk, DecodedPart, FieldLookup, RecordDetail, TextChunk } from '../../contract/views/records.ts'
@@ -24,8 +26,8 @@ export interface RecordDetails {
 
 export function createRecordDetails(): RecordDetails {
   const cachedRecords = new Map<string, OneRecord>()
-  /** The decoded text of the most recently requested key, value or header. Has at most one entry. */
-  const cachedTexts = new Map<string, string>()
+  /** The decoded text of the most recently requested key, value or header. */
+  let cachedText: { readonly key: string; readonly text: string } | undefined
   /** The byte positions of the fields in the most recently requested key, value or header, or the reason why there are none. */
   let cachedSpans: { readonly key: string; readonly spans: PartSpans | string } | undefined
   const readRecord = async (client: KafkaClient, connection: string, position: RecordAddress, signal: AbortSignal) => {
@@ -39,9 +41,10 @@ export function createRecordDetails(): RecordDetails {
   return {
     async detail(client, request, decoding, signal) {
       // The topic may have been deleted and recreated, so opening a record always reads it again.
-      cachedRecords.delete(toCacheKey(request.connection, request))
+      const recordKey = toCacheKey(request.connection, request)
+      cachedRecords.delete(recordKey)
       cachedSpans = undefined
-      for (const key of cachedTexts.keys()) if (key.startsWith(toCacheKey(request.connection, request))) cachedTexts.delete(key)
+      if (cachedText?.key.startsWith(recordKey) === true) cachedText = undefined
       const { record, batch } = await readRecord(client, request.connection, request, signal)
       if (record.damage !== undefined) return damagedDetail(request, { record, batch }, record.damage)
       await Promise.all([decoding.prepare([record]), decoding.loadUsualFormats()])
@@ -81,14 +84,12 @@ export function createRecordDetails(): RecordDetails {
     },
     async text(client, request, decoding, signal) {
       const key = toPartCacheKey(request)
-      let text = cachedTexts.get(key)
-      if (text === undefined) {
+      if (cachedText?.key !== key) {
         const { record } = await readRecord(client, request.connection, request, signal)
         await decoding.prepare([record])
-        text = decodeText(record, request.part, decoding)
-        cachedTexts.clear()
-        cachedTexts.set(key, text)
+        cachedText = { key, text: decodeText(record, request.part, decoding) }
       }
+      const { text } = cachedText
       return { text: sliceText(text, request.from, request.length), from: request.from, totalChars: text.length }
     },
   }

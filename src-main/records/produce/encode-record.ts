@@ -12,7 +12,10 @@ import { SchemaMismatch } from '../../formats/decoders/decoder.ts'
 import { declareContentType, isSpringSchemaHeader, springTypesHeader } from '../../formats/decoders/schemas/spring-header.ts'
 import { findEnvelopePart } from '../../contract/envelope.ts'
 
-type ProduceRequest = Pick<ParsedOf<'records.produce'>, 'key' | 'value' | 'headers'>
+/** A key, value or header value as the user typed it: a text and its encoding. */
+export type TypedPart = NonNullable<ParsedOf<'records.produce'>['key']>
+
+export type ProduceRequest = Pick<ParsedOf<'records.produce'>, 'key' | 'value' | 'headers'>
 
 type Encode = (text: string) => Uint8Array
 
@@ -49,24 +52,29 @@ export function withEnvelopeHeaders(
   headers: EncodedRecord['headers'],
   encoders: PartEncoders | undefined,
 ): EncodedRecord['headers'] {
-  let result = headers
-  for (const part of ['key', 'value'] as const) {
-    const envelopeHeaders = encoders?.get(part)?.headers
-    if (envelopeHeaders === undefined) continue
-    const isReplaced = ({ key, value }: EncodedRecord['headers'][number]) =>
-      findEnvelopePart(key) === part ||
-      envelopeHeaders.some(({ name }) => name === key) ||
-      (part === 'value' && isSpringSchemaHeader({ name: key, value }))
-    const firstReplacedIndex = result.findIndex(isReplaced)
-    const hasReplaced = firstReplacedIndex >= 0
-    if (!hasReplaced && envelopeHeaders.length === 0) continue
-    const keptHeaders = result.filter(header => !isReplaced(header))
-    // The new headers take the position of the old ones, or else go to the end.
-    const insertIndex = hasReplaced ? firstReplacedIndex : keptHeaders.length
-    result = keptHeaders.toSpliced(insertIndex, 0, ...envelopeHeaders.map(({ name, value }) => ({ key: name, value })))
-    if (envelopeHeaders.some(isSpringSchemaHeader)) result = withSpringTypes(result)
+  const withKeyEnvelope = replaceEnvelopeHeaders(headers, 'key', encoders)
+  return replaceEnvelopeHeaders(withKeyEnvelope, 'value', encoders)
+}
+
+function replaceEnvelopeHeaders(
+  headers: EncodedRecord['headers'],
+  part: 'key' | 'value',
+  encoders: PartEncoders | undefined,
+): EncodedRecord['headers'] {
+  const newHeaders = encoders?.get(part)?.headers
+  if (newHeaders === undefined) return headers
+  const isOutdated = ({ key, value }: EncodedRecord['headers'][number]) => {
+    const namesSchemaOfPart = findEnvelopePart(key) === part || (part === 'value' && isSpringSchemaHeader({ name: key, value }))
+    return namesSchemaOfPart || newHeaders.some(({ name }) => name === key)
   }
-  return result
+  const firstOutdatedIndex = headers.findIndex(isOutdated)
+  const hasOutdated = firstOutdatedIndex >= 0
+  if (!hasOutdated && newHeaders.length === 0) return headers
+  const keptHeaders = headers.filter(header => !isOutdated(header))
+  // The new headers take the position of the old ones, or else go to the end.
+  const insertIndex = hasOutdated ? firstOutdatedIndex : keptHeaders.length
+  const result = keptHeaders.toSpliced(insertIndex, 0, ...newHeaders.map(({ name, value }) => ({ key: name, value })))
+  return newHeaders.some(isSpringSchemaHeader) ? withSpringTypes(result) : result
 }
 
 /** Adds the content type to the header in which Spring declares the types of the other headers, and creates it if necessary. */
@@ -75,13 +83,6 @@ function withSpringTypes(headers: EncodedRecord['headers']): EncodedRecord['head
   const typesHeader = { key: springTypesHeader, value: declareContentType(headers[index]?.value) }
   return index < 0 ? [...headers, typesHeader] : headers.with(index, typesHeader)
 }
-
-/** Lists the key, the value, and then the values of the headers. */
-export const typedParts = ({ key, value, headers }: ProduceRequest): readonly (TypedPart | null)[] => [
-  key,
-  value,
-  ...headers.map(header => header.value),
-]
 
 const formatEncodings: ReadonlySet<TypedPart['encoding']> = new Set<TypedPart['encoding']>([
   'msgpack',
@@ -92,10 +93,8 @@ const formatEncodings: ReadonlySet<TypedPart['encoding']> = new Set<TypedPart['e
 ])
 
 /** Whether encoding may take long or need much memory for a short text. */
-export const isEncodedByFormat = (request: ProduceRequest): boolean =>
-  typedParts(request).some(typed => typed !== null && formatEncodings.has(typed.encoding))
-
-export type TypedPart = NonNullable<ParsedOf<'records.produce'>['key']>
+export const isEncodedByFormat = ({ key, value, headers }: ProduceRequest): boolean =>
+  [key, value, ...headers.map(header => header.value)].some(typed => typed !== null && formatEncodings.has(typed.encoding))
 
 /** Encodes what the user typed. Null stays null (no key, or a tombstone). `fieldName` is the name of the field for error messages. */
 export function encodePart(typed: TypedPart | null, fieldName: string, encoders?: PartEncoders): Uint8Array | null {

@@ -11,8 +11,7 @@ import type { LocalSchemas } from '../../formats/decoders/schemas/local-schemas.
 import type { PartEncoder } from '../../formats/decoders/schemas/schema-encoders.ts'
 import type { RegisteredSchema, Schemas } from '../../formats/decoders/schemas/schemas.ts'
 import { createEnvelopeWriter } from '../../formats/decoders/schemas/write-envelope.ts'
-import { keyAndValue } from '../reading/missing-schemas.ts'
-import { type PartEncoders, type TypedPart, typedParts } from './encode-record.ts'
+import type { PartEncoders, ProduceRequest, TypedPart } from './encode-record.ts'
 import { loadRegistryEncoder, type RegistryEncoder } from './registry-encoder.ts'
 
 export interface EncoderSources {
@@ -27,22 +26,26 @@ export interface EncoderSources {
 
 /** Loads the schemas that a request uses. Throws BAD_INPUT if that fails, and REFUSED for a schema with rules. */
 export async function loadRequestEncoders(
-  request: Parameters<typeof typedParts>[0] & { readonly topic: string },
+  request: ProduceRequest & { readonly topic: string },
   sources: EncoderSources,
 ): Promise<PartEncoders> {
   const encoders = new Map<string, PartEncoder>()
   const schemas = new Map<TypedPart, RegisteredSchema | undefined>()
-  for (const [index, typed] of typedParts(request).entries()) {
+  for (const { typed, part, fieldName } of listParts(request)) {
     if (typed === null) continue
-    // `typedParts` lists the key, the value, and then the headers.
-    const part = keyAndValue[index] ?? 'header'
-    const fieldName = part === 'header' ? `headers.${index - keyAndValue.length}.value` : part
     const encoder = await loadEncoder(typed, { topic: request.topic, part }, sources)
     if (encoder !== undefined) encoders.set(fieldName, encoder)
     schemas.set(typed, encoder?.schema)
   }
   return { get: fieldName => encoders.get(fieldName), registeredSchema: typed => schemas.get(typed) }
 }
+
+/** `fieldName` is the name under which `PartEncoders.get` finds a part's encoder. */
+const listParts = ({ key, value, headers }: ProduceRequest) => [
+  { typed: key, part: 'key' as const, fieldName: 'key' },
+  { typed: value, part: 'value' as const, fieldName: 'value' },
+  ...headers.map((header, index) => ({ typed: header.value, part: 'header' as const, fieldName: `headers.${index}.value` })),
+]
 
 interface PartTarget {
   readonly topic: string

@@ -1,3 +1,4 @@
+// Produces a single record that the user has typed: encodes it, checks it against the topic's schemas and usual format, and sends it.
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
@@ -10,19 +11,6 @@ import type { WriteCheck } from './write-check/write-check.ts'
 import { createRecordFactory } from './record-factory.ts'
 import { partitionOfKey } from '../../../broker-core/client/producer/partitioners.ts'
 
-/** Returns the partition that a key maps to. It is called on every keystroke, so it skips keys that must be encoded in a worker. */
-export async function findKeyPartition(
-  client: Pick<KafkaClient, 'topic'>,
-  { topic, key }: Pick<ParsedOf<'records.partitionOfKey'>, 'topic' | 'key'>,
-  signal: AbortSignal,
-): Promise<number | null> {
-  const needsWorker = isEncodedByFormat({ key, value: null, headers: [] })
-  const bytes = needsWorker ? null : encodePart(key, 'key')
-  if (bytes === null) return null
-  const { partitions } = await client.topic(topic, { signal })
-  return partitionOfKey(bytes, partitions.length)
-}
-
 const timeoutMs = 15_000
 
 /** Sends one record and waits for the response. */
@@ -32,7 +20,6 @@ export async function produceOne(
   options: { readonly nowMs: () => number; readonly signal: AbortSignal; readonly check: WriteCheck },
 ): Promise<Produced> {
   const { topic } = request
-  // The check rejects a record that would skip a schema rule (`admit`), and warns if it does not fit the topic's usual format.
   const { check } = options
   const encoders = await check.loadEncoders(request)
   const nowMs = options.nowMs()
@@ -45,6 +32,7 @@ export async function produceOne(
   const { partitions } = await client.topic(topic, { signal: options.signal })
   if (request.partition !== null && request.partition >= partitions.length)
     throw badInput(`there is no partition ${request.partition}`, `The topic has ${partitions.length} partitions.`)
+  // Throws if the record would skip a rule of its schema, such as field encryption. An unusual format only causes a warning.
   await check.admit(content)
   const warnings = (await check.findWarnings([content])).map(it => it.text)
   const warningsField = warnings.length > 0 && { warnings }
@@ -83,4 +71,17 @@ async function sendWith(
   } finally {
     await producer.close()
   }
+}
+
+/** Returns the partition that a key maps to. Returns null for a key that may be slow to encode, since this runs on every keystroke. */
+export async function findKeyPartition(
+  client: Pick<KafkaClient, 'topic'>,
+  { topic, key }: Pick<ParsedOf<'records.partitionOfKey'>, 'topic' | 'key'>,
+  signal: AbortSignal,
+): Promise<number | null> {
+  const mayBeSlow = isEncodedByFormat({ key, value: null, headers: [] })
+  const bytes = mayBeSlow ? null : encodePart(key, 'key')
+  if (bytes === null) return null
+  const { partitions } = await client.topic(topic, { signal })
+  return partitionOfKey(bytes, partitions.length)
 }

@@ -11,76 +11,6 @@ import type { RunCounts } from './run-counts.ts'
 import type { TemplateContext } from './template.ts'
 import type { WriteCheck } from './write-check/write-check.ts'
 
-/**
- * Limits the records in flight: few enough to bound memory, but enough to fill batches. After a send fails, the next waiting call throws
- * its error.
- */
-interface InFlightLimiter {
-  waitForRoom(): Promise<void>
-  drain(): Promise<void>
-  add(sending: Promise<unknown>, bytes: number): void
-  /** Makes all waiting calls throw. */
-  fail(error: unknown): void
-}
-
-const inFlightMax = 10_000
-const inFlightBytesMax = 33_554_432
-
-export function createInFlightLimiter(): InFlightLimiter {
-  let count = 0
-  let bytes = 0
-  /** Holds at most the first error. */
-  const failures: unknown[] = []
-  let wake = () => {}
-  const waitUntil = async (isDone: () => boolean) => {
-    while (failures.length === 0 && !isDone())
-      await new Promise<void>(resolve => {
-        wake = resolve
-      })
-    if (failures.length > 0) throw failures[0]
-  }
-  const fail = (error: unknown) => {
-    failures[0] ??= error
-    wake()
-  }
-  return {
-    waitForRoom: () => waitUntil(() => count < inFlightMax && bytes < inFlightBytesMax),
-    drain: () => waitUntil(() => count === 0),
-    add(sending, size) {
-      count += 1
-      bytes += size
-      sending.catch(fail).finally(() => {
-        count -= 1
-        bytes -= size
-        wake()
-      })
-    },
-    fail,
-  }
-}
-
-/** Timers are not more precise than this, so records that are due almost together are sent together. */
-const timerPrecisionMs = 2
-
-/** Waits until the record with this index is due, in a rate-limited run that started at `startMs`. */
-export async function waitUntilDue(
-  ratePerSecond: number | null,
-  index: number,
-  startMs: number,
-  signal: AbortSignal,
-): Promise<void> {
-  if (ratePerSecond === null) return
-  const waitMs = startMs + (index / ratePerSecond) * 1_000 - performance.now()
-  if (waitMs <= timerPrecisionMs) return
-  try {
-    await setTimeout(waitMs, undefined, { signal })
-  } catch (error) {
-    // The signal's reason is more helpful than a plain AbortError.
-    signal.throwIfAborted()
-    throw error
-  }
-}
-
 export type ProduceManyRequest = ParsedOf<'records.produceMany'>
 
 /** Large batches, because a run is about throughput. */
@@ -148,6 +78,76 @@ export async function sendAll(job: SendJob): Promise<void> {
     await limiter.drain()
   } finally {
     signal.removeEventListener('abort', stop)
+  }
+}
+
+/** Timers are not more precise than this, so records that are due almost together are sent together. */
+const timerPrecisionMs = 2
+
+/** Waits until the record with this index is due, in a rate-limited run that started at `startMs`. */
+export async function waitUntilDue(
+  ratePerSecond: number | null,
+  index: number,
+  startMs: number,
+  signal: AbortSignal,
+): Promise<void> {
+  if (ratePerSecond === null) return
+  const waitMs = startMs + (index / ratePerSecond) * 1_000 - performance.now()
+  if (waitMs <= timerPrecisionMs) return
+  try {
+    await setTimeout(waitMs, undefined, { signal })
+  } catch (error) {
+    // The signal's reason is more helpful than a plain AbortError.
+    signal.throwIfAborted()
+    throw error
+  }
+}
+
+/**
+ * Limits the records in flight: few enough to bound memory, but enough to fill batches. After a send fails, the next waiting call throws
+ * its error.
+ */
+interface InFlightLimiter {
+  waitForRoom(): Promise<void>
+  drain(): Promise<void>
+  add(sending: Promise<unknown>, bytes: number): void
+  /** Makes all waiting calls throw. */
+  fail(error: unknown): void
+}
+
+const inFlightMax = 10_000
+const inFlightBytesMax = 33_554_432
+
+export function createInFlightLimiter(): InFlightLimiter {
+  let count = 0
+  let bytes = 0
+  /** Holds at most the first error. */
+  const failures: unknown[] = []
+  let wake = () => {}
+  const waitUntil = async (isDone: () => boolean) => {
+    while (failures.length === 0 && !isDone())
+      await new Promise<void>(resolve => {
+        wake = resolve
+      })
+    if (failures.length > 0) throw failures[0]
+  }
+  const fail = (error: unknown) => {
+    failures[0] ??= error
+    wake()
+  }
+  return {
+    waitForRoom: () => waitUntil(() => count < inFlightMax && bytes < inFlightBytesMax),
+    drain: () => waitUntil(() => count === 0),
+    add(sending, size) {
+      count += 1
+      bytes += size
+      sending.catch(fail).finally(() => {
+        count -= 1
+        bytes -= size
+        wake()
+      })
+    },
+    fail,
   }
 }
 

@@ -72,6 +72,7 @@ function findAvroViolations(reader: AvroType, writer: AvroType, bytes: Uint8Arra
   return [...check.violations.values()]
 }
 
+/** Follows the decoder through a value, and applies Avro's rules of schema resolution to each nested value. */
 class ResolutionCheck implements AvroVisitor {
   /** Only the first violation of each cause is kept, because every item of a long list may have the same one. */
   readonly violations = new Map<string, Violation>()
@@ -97,10 +98,12 @@ class ResolutionCheck implements AvroVisitor {
   value(writer: AvroType, read: AvroReader, step: AvroStep): string {
     const parentWriter = this.#writer
     const parentReader = this.#reader
-    const expected = this.#findReaderType(step)
+    const declaredReader = this.#findReaderType(step)
     const isField = typeof step === 'object'
     this.#withStep(isField ? step.name : step, isField, () => {
-      const reader = writer.kind === 'union' || expected === undefined ? expected : this.#resolve(writer, expected)
+      // A writer's union is resolved in the nested call for the branch that the value has.
+      const needsResolution = declaredReader !== undefined && writer.kind !== 'union'
+      const reader = needsResolution ? this.#resolve(writer, declaredReader) : declaredReader
       this.#writer = writer
       this.#reader = reader
       this.#check(writer, reader, read(this.#cursor))
@@ -110,6 +113,7 @@ class ResolutionCheck implements AvroVisitor {
     return ''
   }
 
+  /** Returns the type that the new schema has for a nested value, or undefined if it skips that value. */
   #findReaderType(step: AvroStep): AvroType | undefined {
     const reader = this.#reader
     if (step === undefined) return reader
@@ -132,22 +136,35 @@ class ResolutionCheck implements AvroVisitor {
   }
 
   #check(writer: AvroType, reader: AvroType | undefined, json: string): void {
-    if (writer.kind === 'record' && reader?.kind === 'record') {
-      const writerFieldNames = new Set(writer.fields.map(({ name }) => name))
-      for (const { name, aliases, fallback: defaultValue } of reader.fields)
-        if (defaultValue === undefined && ![name, ...aliases].some(it => writerFieldNames.has(it)))
-          this.#withStep(name, true, () =>
-            this.#report('the record does not have it, and there is no default', field => `no ${field}`),
-          )
-    } else if (writer.kind === 'enum' && reader?.kind === 'enum' && reader.fallback === undefined) {
-      const symbol = JSON.parse(json) as string
-      if (!reader.symbols.includes(symbol))
-        this.#report(`${reader.name} has no symbol ${symbol}`, field => `${field} is ${symbol}`)
-    } else if (writer.kind === 'fixed' && reader?.kind === 'fixed' && reader.sizeBytes !== writer.sizeBytes)
-      this.#report(
-        `${reader.name} has ${reader.sizeBytes} bytes, the value ${writer.sizeBytes}`,
-        field => `${field} has ${writer.sizeBytes} bytes`,
+    if (writer.kind === 'record' && reader?.kind === 'record') this.#checkRequiredFields(writer, reader)
+    else if (writer.kind === 'enum' && reader?.kind === 'enum') this.#checkSymbol(reader, json)
+    else if (writer.kind === 'fixed' && reader?.kind === 'fixed') this.#checkSize(writer, reader)
+  }
+
+  /** Each field of the reader that has no default must be in the writer, under its name or an alias. */
+  #checkRequiredFields(writer: AvroRecord, reader: AvroRecord): void {
+    const writerFieldNames = new Set(writer.fields.map(({ name }) => name))
+    for (const { name, aliases, fallback: defaultValue } of reader.fields) {
+      if (defaultValue !== undefined || [name, ...aliases].some(it => writerFieldNames.has(it))) continue
+      this.#withStep(name, true, () =>
+        this.#report('the record does not have it, and there is no default', field => `no ${field}`),
       )
+    }
+  }
+
+  /** An enum with a default can read any symbol. */
+  #checkSymbol({ name, symbols, fallback: defaultSymbol }: Extract<AvroType, { kind: 'enum' }>, json: string): void {
+    if (defaultSymbol !== undefined) return
+    const symbol = JSON.parse(json) as string
+    if (!symbols.includes(symbol)) this.#report(`${name} has no symbol ${symbol}`, field => `${field} is ${symbol}`)
+  }
+
+  #checkSize(writer: Extract<AvroType, { kind: 'fixed' }>, reader: Extract<AvroType, { kind: 'fixed' }>): void {
+    if (reader.sizeBytes === writer.sizeBytes) return
+    this.#report(
+      `${reader.name} has ${reader.sizeBytes} bytes, the value ${writer.sizeBytes}`,
+      field => `${field} has ${writer.sizeBytes} bytes`,
+    )
   }
 
   /** Calls `visit` with the step appended to the current path. */
@@ -177,12 +194,11 @@ const describeKind = ({ kind }: AvroType): string =>
  * True for types of the same kind and, for named types, with the same name or an alias. Their contents are compared value by
  * value.
  */
-const isAlike = (reader: AvroType, writer: AvroType): boolean =>
-  reader.kind === writer.kind &&
-  (!('name' in reader) ||
-    !('name' in writer) ||
-    shortNameOf(reader.name) === shortNameOf(writer.name) ||
-    reader.aliases.includes(writer.name))
+function isAlike(reader: AvroType, writer: AvroType): boolean {
+  if (reader.kind !== writer.kind) return false
+  if (!('name' in reader) || !('name' in writer)) return true
+  return shortNameOf(reader.name) === shortNameOf(writer.name) || reader.aliases.includes(writer.name)
+}
 
 /** True if the reader can convert the value, for example an int to a long. */
 const canPromote = (reader: AvroType, writer: AvroType): boolean =>

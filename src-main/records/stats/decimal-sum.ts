@@ -38,9 +38,8 @@ export class DecimalSum {
   mean(): string {
     // Parsing the formatted sum removes trailing zeros from its scale.
     const { digits, scale } = decimalOf(this.sum()) ?? this.#total
-    // BigInt division truncates. Computing twice the mean, adding 1 away from zero and halving the result rounds it instead.
-    const twiceTheMean = (digits * 2n * 10n ** BigInt(meanExtraDecimals)) / BigInt(this.count)
-    return formatExactDecimal({ digits: (twiceTheMean + (digits < 0n ? -1n : 1n)) / 2n, scale: scale + meanExtraDecimals })
+    const paddedSum = digits * 10n ** BigInt(meanExtraDecimals)
+    return formatExactDecimal({ digits: divideRounded(paddedSum, BigInt(this.count)), scale: scale + meanExtraDecimals })
   }
 
   /** Returns false if the number has too many digits for a partial sum. */
@@ -78,9 +77,14 @@ export class DecimalSum {
   }
 }
 
-/** Returns the number of decimals, or 0 if there are too many. */
-const findScale = (value: number): number =>
-  Math.max(
-    0,
-    powersOfTen.findIndex(power => Math.round(value * power) / power === value),
-  )
+/** Rounds half away from zero. BigInt division truncates, so this doubles the quotient, adds 1 away from zero, and halves the result. */
+function divideRounded(dividend: bigint, divisor: bigint): bigint {
+  const twiceTheQuotient = (2n * dividend) / divisor
+  return (twiceTheQuotient + (dividend < 0n ? -1n : 1n)) / 2n
+}
+
+/** Returns the number of decimals. For a number with too many, it returns 0, at which `#addWithScale` then rejects that number. */
+function findScale(value: number): number {
+  const scale = powersOfTen.findIndex(power => Math.round(value * power) / power === value)
+  return scale === -1 ? 0 : scale
+}

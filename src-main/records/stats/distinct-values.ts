@@ -10,7 +10,7 @@ const fitsBitmap = (key: CanonicalValue): key is number => typeof key === 'numbe
 
 /**
  * The set of a field's distinct values. A lookup in a large Set misses the CPU cache several times, so small numbers are also kept in a
- * bitmap. A number's key is in hundredths, so 12.99 is bit 1299.
+ * bitmap. `toCountKey` converts a number with up to two decimals to hundredths, so 12.99 is bit 1299.
  */
 export class DistinctValues {
   readonly #keys = new Set<CanonicalValue>()
@@ -23,7 +23,7 @@ export class DistinctValues {
   has(value: CanonicalValue): boolean {
     const key = toCountKey(value)
     if (this.#bits === undefined || !fitsBitmap(key)) return this.#keys.has(key)
-    return ((this.#bits[key >> 3] as number) & (1 << (key & 7))) !== 0
+    return hasBit(this.#bits, key)
   }
 
   add(value: CanonicalValue): void {
@@ -38,6 +38,14 @@ export class DistinctValues {
   }
 }
 
+// Each byte of the bitmap holds eight keys.
+const toByteIndex = (key: number): number => key >> 3
+const toBitMask = (key: number): number => 1 << (key & 7)
+
+const hasBit = (bits: Uint8Array, key: number): boolean => ((bits[toByteIndex(key)] as number) & toBitMask(key)) !== 0
+
 function setBit(bits: Uint8Array, key: CanonicalValue): void {
-  if (fitsBitmap(key)) bits[key >> 3] = (bits[key >> 3] as number) | (1 << (key & 7))
+  if (!fitsBitmap(key)) return
+  const byteIndex = toByteIndex(key)
+  bits[byteIndex] = (bits[byteIndex] as number) | toBitMask(key)
 }

@@ -22,7 +22,7 @@ interface Group {
   readonly value: CanonicalValue | undefined
   records: number
   /** The sequence number of the last record that was added, so that a record with several values counts once. */
-  lastRecord: number
+  lastRecordNumber: number
   values: number
   /** A floating-point sum, which is only used to sort the groups. */
   roundedSum: number
@@ -41,13 +41,13 @@ export class StatsGroupSummary {
   readonly #groups = new Map<CanonicalValue, Group>()
   /** The group of the records that lack the grouping field. */
   readonly #missingFieldGroup: Group
-  /** Also the sequence number of the record that is being added. */
-  #recordCount = 0
+  /** The sequence number of the record that is being added. */
+  #currentRecordNumber = 0
   #sampledCount = 0
   #distinctCount = 0
   /** The number of records with a group beyond the limit, and the sequence number of the last such record. */
   #ungroupedCount = 0
-  #lastUngroupedRecord = 0
+  #lastUngroupedRecordNumber = 0
   #overlaps = false
 
   constructor(by: string, read: GroupReader, limits = defaultLimits) {
@@ -59,7 +59,7 @@ export class StatsGroupSummary {
 
   /** Throws DecodeError, and then adds nothing. */
   add(partition: number, record: LogRecord, values: readonly CanonicalValue[]): void {
-    this.#recordCount += 1
+    this.#currentRecordNumber += 1
     this.#readGroups(partition, record, values, this.#addToGroups)
   }
 
@@ -97,13 +97,13 @@ export class StatsGroupSummary {
       this.#groups.set(group.value as CanonicalValue, group)
     }
     if (group !== undefined) return this.#addValues(group, values)
-    if (this.#lastUngroupedRecord !== this.#recordCount) this.#ungroupedCount += 1
-    this.#lastUngroupedRecord = this.#recordCount
+    if (this.#lastUngroupedRecordNumber !== this.#currentRecordNumber) this.#ungroupedCount += 1
+    this.#lastUngroupedRecordNumber = this.#currentRecordNumber
   }
 
   #addValues(group: Group, values: readonly CanonicalValue[]): void {
-    if (group.lastRecord !== this.#recordCount) group.records += 1
-    group.lastRecord = this.#recordCount
+    if (group.lastRecordNumber !== this.#currentRecordNumber) group.records += 1
+    group.lastRecordNumber = this.#currentRecordNumber
     group.values += values.length
     for (let index = 0; index < values.length; index += 1) {
       const value = values[index] as CanonicalValue
@@ -135,7 +135,7 @@ export class StatsGroupSummary {
     return {
       value,
       records: 0,
-      lastRecord: 0,
+      lastRecordNumber: 0,
       values: 0,
       roundedSum: 0,
       numbers: new NumberSummary(this.#mayGrowSample),

@@ -4,6 +4,7 @@ import type { NumberStats } from '../../contract/views/stats.ts'
 import { type Decimal, decimalOf, decimalOrder, formatExactDecimal } from '../search/exact-compare.ts'
 import { type CanonicalValue, parseNumber, getValueType } from '../search/record-field.ts'
 import { DecimalSum } from './decimal-sum.ts'
+import { createRankSelection } from './rank-selection.ts'
 
 /** Sorting all numbers for every progress report would slow down the scan. */
 const progressSampleSize = 10_000
@@ -20,7 +21,8 @@ export function toNumericValue(value: CanonicalValue): CanonicalValue | undefine
   if (getValueType(value) === 'number')
     return Number.isFinite(Number(value)) && decimalOf(value) !== undefined ? value : undefined
   // Most strings have a letter after their quote, which is faster to check than the pattern.
-  return value.charCodeAt(1) <= digitNine && numericString.test(value) ? parseNumber(value.slice(1, -1)) : undefined
+  const mayStartWithDigit = value.charCodeAt(1) <= digitNine
+  return mayStartWithDigit && numericString.test(value) ? parseNumber(value.slice(1, -1)) : undefined
 }
 
 /** The exact sum and extremes of numbers. Percentiles are exact while `mayGrow` allows it, and then come from a uniform sample. */
@@ -45,10 +47,18 @@ export class NumberSummary {
     if (isLess(value, this.#min)) this.#min = value
     if (isLess(this.#max, value)) this.#max = value
     if (typeof value !== 'number') this.#isRounded = true
-    // Reservoir sampling: each number is in the sample with the same probability.
-    const growsSample = earlierCount === this.#sample.length && this.#mayGrow(earlierCount)
-    const slot = growsSample ? earlierCount : Math.floor(this.#nextRandom() * (earlierCount + 1))
-    if (growsSample || slot < this.#sample.length) this.#sample[slot] = Number(value)
+    this.#addToSample(value, earlierCount)
+  }
+
+  /** Reservoir sampling: once the sample has stopped growing, a new number may replace a random one, so that all are equally likely. */
+  #addToSample(value: CanonicalValue, earlierCount: number): void {
+    const hasAllEarlierNumbers = earlierCount === this.#sample.length
+    if (hasAllEarlierNumbers && this.#mayGrow(earlierCount)) {
+      this.#sample.push(Number(value))
+      return
+    }
+    const randomIndex = Math.floor(this.#nextRandom() * (earlierCount + 1))
+    if (randomIndex < this.#sample.length) this.#sample[randomIndex] = Number(value)
   }
 
   summarize(isFinal: boolean): { readonly numbers: NumberStats | null; readonly hasExactPercentiles: boolean } {
@@ -99,45 +109,6 @@ function pickEvenly(numbers: readonly number[], count: number): Float64Array {
   const picked = new Float64Array(count)
   for (let index = 0; index < count; index += 1) picked[index] = numbers[Math.floor((index * numbers.length) / count)] as number
   return picked
-}
-
-/** A range of at most this size is sorted instead of being split further. */
-const sortedRangeMax = 32
-/** After this many splits, the pivots have been unlucky, and sorting the rest bounds the time. */
-const splitsMax = 64
-
-/**
- * Returns a function that finds the number that sorting would put at a rank, several times faster than sorting (quickselect). It reorders
- * `numbers`, and must be called with ranks that do not decrease.
- */
-function createRankSelection(numbers: Float64Array): (rank: number) => number {
-  /** No number before this index is greater than a later one, so later calls can skip them. */
-  let searchFrom = 0
-  return rank => {
-    let low = searchFrom
-    let high = numbers.length - 1
-    for (let splits = 0; high - low > sortedRangeMax && splits < splitsMax; splits += 1) {
-      const split = splitAroundPivot(numbers, low, high)
-      if (rank <= split) high = split
-      else low = split + 1
-    }
-    numbers.subarray(low, high + 1).sort()
-    searchFrom = low
-    return numbers[rank] as number
-  }
-}
-
-/** Hoare's partition scheme. Reorders the range so that no number up to the returned position is greater than one after it. */
-function splitAroundPivot(numbers: Float64Array, low: number, high: number): number {
-  const pivot = numbers[(low + high) >> 1] as number
-  for (let left = low, right = high; ; left += 1, right -= 1) {
-    while ((numbers[left] as number) < pivot) left += 1
-    while ((numbers[right] as number) > pivot) right -= 1
-    if (left >= right) return right
-    const swapped = numbers[left] as number
-    numbers[left] = numbers[right] as number
-    numbers[right] = swapped
-  }
 }
 
 function isLess(a: CanonicalValue, b: CanonicalValue): boolean {

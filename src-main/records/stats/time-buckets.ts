@@ -1,3 +1,4 @@
+// Counts records and sums their numbers per time interval, for the chart of a field's statistics over time.
 import type { FieldStats } from '../../contract/views/stats.ts'
 import { DecimalSum } from './decimal-sum.ts'
 

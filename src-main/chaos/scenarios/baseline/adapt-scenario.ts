@@ -18,17 +18,19 @@ export function adaptScenario(scenario: Scenario, baseline: ScenarioBaseline): S
   const { output, result } = baseline
   const adaptedScenario = removeInapplicable(scenario, baseline)
   const isExactlyOnce = expectsExactlyOnce(scenario)
-  if (result === 'endless') return { ...adaptedScenario, expectations: expectProducedRecords(output ?? '', isExactlyOnce) }
+  if (result === 'endless-producer')
+    return { ...adaptedScenario, expectations: expectProducedRecords(output ?? '', isExactlyOnce) }
 
   // The expected outputs only hold for the baseline's input, so the scenario's input must have the same number of distinct keys.
   const hasBaselineInput = findSteadyFeeds(scenario)[0]?.keys === baseline.keys
-  if (result !== 'copier' && hasBaselineInput) return addResultComparison(adaptedScenario, baseline, result, isExactlyOnce)
+  // A one-to-one application has no expected outputs, because its output is compared with its input.
+  if (result !== 'one-to-one' && hasBaselineInput) return addResultComparison(adaptedScenario, baseline, result, isExactlyOnce)
   return adaptedScenario.expectations.length > 0
     ? adaptedScenario
     : 'None of its expectations applies to this kind of application.'
 }
 
-/** An expectation that all records reach the output (`keys`) says how often they may. Without one, the scenario's guarantee decides. */
+/** The `keys` expectation, that every input reaches the output, has its own guarantee. Without one, the scenario's guarantee decides. */
 const expectsExactlyOnce = ({ expectations, countsDuplicates }: Scenario): boolean =>
   expectations.find(it => it.kind === 'keys')?.isExactlyOnce ?? countsDuplicates
 
@@ -82,7 +84,7 @@ function findMissingTraffic({ fault, trigger }: PlannedFault, baseline: Scenario
 function findProcessSkipReason({ application }: PlannedFault, { group, result }: ScenarioBaseline): string | undefined {
   if (application === undefined) return undefined
   if (!hasProcessGroups && signalledFaults.includes(application)) return 'Windows has no signal for this fault. Run it in WSL.'
-  if (result === 'endless') return 'The application keeps producing, so what a restart loses cannot be seen.'
+  if (result === 'endless-producer') return 'The application keeps producing, so what a restart loses cannot be seen.'
   if (application === 'kill' || application === 'stop') return undefined
   // The remaining faults test a rebalance.
   if (group === undefined) return 'The application joins no group.'
@@ -97,7 +99,7 @@ function removeInapplicable(scenario: Scenario, baseline: ScenarioBaseline): Sce
     // The description must not mention an output topic that the application does not have.
     about: output === undefined ? scenario.about.replace(/, and produces to \S+$/, '.') : scenario.about,
     // An application that remembers what it has processed would skip the records of its baseline.
-    usedRecords: result === 'copier' ? inputSize : 0,
+    usedRecords: result === 'one-to-one' ? inputSize : 0,
     feeds: input === undefined ? [] : scenario.feeds,
     faults: scenario.faults.filter(fault => findFaultSkipReason(fault, baseline) === undefined),
     // A producer that has finished must not start again.
@@ -115,8 +117,8 @@ function adaptExpectation(expectation: Expectation, baseline: ScenarioBaseline):
   if (group === 'share' && ['group', 'committed-early', 'reordered'].includes(kind)) return undefined
   // Lag and early commits are both judged by committed offsets.
   if ('group' in expectation && !commits) return undefined
-  // The scenarios are written for a copier, which produces one output record for each input record.
-  if (result === 'copier') return expectation
+  // The scenarios are written for an application that produces one output record for each input record.
+  if (result === 'one-to-one') return expectation
   // These need each output to be traceable to its input.
   if (kind === 'committed-early' || kind === 'reordered')
     return areOutputsTraceable ? { ...expectation, mayDropInputs: true } : undefined

@@ -18,7 +18,10 @@ export interface ExpectedPart {
   readonly ignoredFields: readonly string[]
   /** Whether a later entry replaces the earlier ones of its key, as with a running total. */
   readonly isAggregate: boolean
-  /** All entries of an aggregate, if both runs agree on them. They may then be events, none of which replaces another. */
+  /**
+   * Set if the part looks like an aggregate, but both runs also agree on every intermediate entry. The entries may then be separate events
+   * instead of updates, and this lists all of them.
+   */
   readonly entriesIfEvents?: Entries | undefined
   /** Whether a number was seen to decrease within a key. Then a duplicate cannot be told from a loss. */
   readonly canDecrease: boolean
@@ -55,12 +58,16 @@ function describeDisagreement(
   if (firstEntries.length !== secondEntries.length)
     return `${formatCount(firstEntries.length)} and ${formatCount(secondEntries.length)} entries. If the application keeps state, clear it with --reset.`
   const advice = 'Use --result to print only an id that comes from the input.'
-  const haveFewDistinctEntries = countDistinct(firstEntries.map(it => serializeFields(it, fields))) <= firstEntries.length / 2
-  if (ignoredFields.length > 0 && (fields.length === 0 || haveFewDistinctEntries))
+  if (ignoredFields.length > 0 && !canTellApart(firstEntries, fields))
     return `without ${formatList(ignoredFields, Infinity)}, its entries cannot be told apart. ${advice}`
   if (!haveSameContent(firstEntries, secondEntries, fields))
     return `they combine ${formatList(fields, Infinity)} differently, as a row number would. ${advice}`
   return undefined
+}
+
+/** Whether these fields alone keep more than half of the entries distinct. */
+function canTellApart(entries: Entries, fields: readonly string[]): boolean {
+  return fields.length > 0 && countDistinct(entries.map(it => serializeFields(it, fields))) > entries.length / 2
 }
 
 const countDistinct = (values: readonly unknown[]): number => new Set(values).size
@@ -125,15 +132,11 @@ function expectAggregate(
   const hasUnstableKeys = ignoredFields.some(field => field.startsWith('key'))
   if (hasUnstableKeys || !haveSameContent(finalOfFirst, finalOfSecond, fields)) return undefined
 
-  // An update says how a field's number compares with that in the previous entry of the same key, such as `higher` or `lower`.
-  const updatesByField = fields
-    .map(field => [...findUpdates(firstEntries, [field]), ...findUpdates(secondEntries, [field])])
-    .filter(updates => updates.length > 0)
-  const hasGrowingField = updatesByField.some(updates => updates.every(it => it === 'higher'))
+  const { hasUpdates, hasGrowingField, hasDecrease } = describeUpdates(firstEntries, secondEntries, fields)
   // If each entry comes from a single input record, the growing number may just be that record's id.
   const hasRunningTotal = hasGrowingField && !hasOneInputPerEntry
   // An aggregate may emit more or fewer updates, depending on how its input is batched.
-  const dependsOnBatching = updatesByField.length > 0 && firstEntries.length !== secondEntries.length
+  const dependsOnBatching = hasUpdates && firstEntries.length !== secondEntries.length
   if (!hasRunningTotal && !dependsOnBatching) return undefined
   return {
     entries: finalOfFirst,
@@ -141,6 +144,18 @@ function expectAggregate(
     ignoredFields,
     isAggregate: true,
     entriesIfEvents: haveSameContent(firstEntries, secondEntries, fields) ? firstEntries : undefined,
-    canDecrease: !hasGrowingField && updatesByField.flat().includes('lower'),
+    canDecrease: !hasGrowingField && hasDecrease,
+  }
+}
+
+/** Describes how these fields change from each entry to the next one with the same key, in both runs together. */
+function describeUpdates(firstEntries: Entries, secondEntries: Entries, fields: readonly string[]) {
+  const directionsByField = fields
+    .map(field => [...findUpdates(firstEntries, [field]), ...findUpdates(secondEntries, [field])])
+    .filter(directions => directions.length > 0)
+  return {
+    hasUpdates: directionsByField.length > 0,
+    hasGrowingField: directionsByField.some(directions => directions.every(it => it === 'higher')),
+    hasDecrease: directionsByField.some(directions => directions.includes('lower')),
   }
 }

@@ -19,7 +19,7 @@ import { listLoggedRecords, hasSucceeded } from '../verdicts/run-evidence.ts'
 import { findChangedFields } from './compare-results.ts'
 import type { Entries } from './entry-changes.ts'
 import type { ExpectedPart } from './expected-result.ts'
-import { findFullyCommittedMs } from './input-progress.ts'
+import { measureTimeSinceAllCommitted } from './input-progress.ts'
 import { commandPart, listEntries } from './run-result.ts'
 
 /** Returns a text such as "3 lines", "3 keys" or "3 records". */
@@ -68,7 +68,7 @@ export function failForEntries(wrongEntries: WrongEntries, inputTopic: string | 
 
 /** Nothing is delivered again once the input has been committed, or once a producer has exited. */
 const hasFinishedWork = (inputTopic: string | undefined, evidence: Evidence): boolean =>
-  inputTopic === undefined ? evidence.isApplicationGone : findFullyCommittedMs(inputTopic, evidence) <= evidence.nowMs
+  inputTopic === undefined ? evidence.isApplicationGone : measureTimeSinceAllCommitted(inputTopic, evidence) !== undefined
 
 /** Explains what happened to the input records of the entries. Undefined if those records are unknown. */
 function traceToInputs(wrongEntries: WrongEntries, inputTopic: string, evidence: Evidence) {
@@ -80,6 +80,7 @@ function traceToInputs(wrongEntries: WrongEntries, inputTopic: string, evidence:
   const inputsToExplain = hasCommittedInput ? committedInputs : linkedInputs
   const [firstInput] = inputsToExplain
   if (firstInput === undefined) return undefined
+  // The lines of the --result command are in no topic, so there are no produce requests to show for them.
   const outputTopic = part.name === commandPart ? '' : part.name
   const explanation = explainInputs(problem, inputsToExplain, evidence, outputTopic)
   // If an output with the input's id exists, the entry is not missing but has other values.

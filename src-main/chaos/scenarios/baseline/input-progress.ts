@@ -1,30 +1,37 @@
-// Finds when an application had fetched or committed all of its input. Infinity means that it has not yet.
+// Finds out from the requests in a run whether an application has fetched or committed every record of its input topic.
 import { nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
 import type { ClientEvent } from '../verdicts/run-evidence.ts'
 import type { Evidence } from '../verdicts/verdict.ts'
 
-export const findFullyFetchedMs = (inputTopic: string | undefined, evidence: Evidence): number =>
-  findTimeAtEnd(evidence.history.fetched, fetch => fetch.offset + fetch.count, inputTopic, evidence)
+/** True for an application without an input topic. */
+export function hasFetchedAllInput(inputTopic: string | undefined, evidence: Evidence): boolean {
+  const getOffsetAfterFetch = (fetch: ClientEvent) => fetch.offset + fetch.count
+  return measureTimeSinceEndOfInput(evidence.history.fetched, getOffsetAfterFetch, inputTopic, evidence) !== undefined
+}
 
-export const findFullyCommittedMs = (inputTopic: string | undefined, evidence: Evidence): number =>
-  findTimeAtEnd(evidence.history.commits, commit => commit.offset, inputTopic, evidence)
+/** Returns how long ago the last input record was committed, or undefined while some input has not been committed. */
+export function measureTimeSinceAllCommitted(inputTopic: string | undefined, evidence: Evidence): number | undefined {
+  return measureTimeSinceEndOfInput(evidence.history.commits, commit => commit.offset, inputTopic, evidence)
+}
 
-/** Returns when the events had passed the last record in every partition of the input. */
-function findTimeAtEnd(
+/** Returns how long ago the fetches or commits got past the last record of every input partition, or undefined if they have not yet. */
+function measureTimeSinceEndOfInput(
   events: readonly ClientEvent[],
-  readNextOffset: (firstEventPastEnd: ClientEvent) => number,
+  getNextOffset: (event: ClientEvent) => number,
   inputTopic: string | undefined,
-  { logs }: Evidence,
-): number {
-  const topicHash = nameHash(inputTopic ?? '')
-  let latestMs = 0
-  for (const { partition, records } of logs.filter(log => log.topic === inputTopic)) {
+  { logs, nowMs }: Evidence,
+): number | undefined {
+  let reachedEndAtMs = 0
+  for (const { topic, partition, records } of logs.filter(log => log.topic === inputTopic)) {
     const lastRecord = records.findLast(it => it.state === 'visible')
     if (lastRecord === undefined) continue
-    const firstEventPastEnd = events.find(
-      it => it.topic === topicHash && it.partition === partition && readNextOffset(it) > lastRecord.offset,
+    const topicHash = nameHash(topic)
+    const firstPastEnd = events.find(
+      event => event.topic === topicHash && event.partition === partition && getNextOffset(event) > lastRecord.offset,
     )
-    latestMs = Math.max(latestMs, firstEventPastEnd?.atMs ?? Number.POSITIVE_INFINITY)
+    if (firstPastEnd === undefined) return undefined
+    reachedEndAtMs = Math.max(reachedEndAtMs, firstPastEnd.atMs)
   }
-  return latestMs
+  // The requests are read just after `nowMs`, so the newest of them may be later than that.
+  return reachedEndAtMs <= nowMs ? nowMs - reachedEndAtMs : undefined
 }

@@ -1,9 +1,9 @@
 // Decides when a fault-free run is over. No application says that it has finished, so this goes by its commits and its idle time.
 // For example, a consumer has finished once it has committed all its input, has produced a result, and has then been idle for 2 s.
 import type { ExpectationOf } from '../scenario.ts'
-import { type RunEvidence, isFromApplication } from '../verdicts/run-evidence.ts'
+import { type RequestHistory, isFromApplication } from '../verdicts/run-evidence.ts'
 import { type Evidence, inconclusive, passed, type ScenarioVerdict, waiting } from '../verdicts/verdict.ts'
-import { findFullyCommittedMs, findFullyFetchedMs } from './input-progress.ts'
+import { hasFetchedAllInput, measureTimeSinceAllCommitted } from './input-progress.ts'
 
 /** How long an application must be idle before it counts as finished. */
 const quietMs = {
@@ -17,7 +17,7 @@ const quietMs = {
 const producerLimitMs = 30_000
 const baselineLimitMs = 600_000
 
-export const isOnlyProducing = ({ fetched, assignments, produced }: RunEvidence): boolean =>
+export const isOnlyProducing = ({ fetched, assignments, produced }: RequestHistory): boolean =>
   fetched.length === 0 && assignments.length === 0 && produced.some(isFromApplication)
 
 /** A fault-free run passes once the application has finished its input. */
@@ -28,9 +28,8 @@ export function judgeBaseline({ input: inputTopic }: ExpectationOf<'baseline'>, 
   const workingVerdict = waiting('The application is working on its input.')
   if (isOnlyProducing(history)) return hasProducerFinished(evidence) ? finishedVerdict : workingVerdict
   if (nowMs - endMs > baselineLimitMs) return inconclusive('The application did not finish its input within 10 minutes.')
-  // This time is Infinity while some input has not been fetched.
-  const hasFetchedAll = findFullyFetchedMs(inputTopic, evidence) <= nowMs
-  if (hasFetchedAll) return hasConsumerFinished(inputTopic, evidence) ? finishedVerdict : workingVerdict
+  if (hasFetchedAllInput(inputTopic, evidence))
+    return hasConsumerFinished(inputTopic, evidence) ? finishedVerdict : workingVerdict
   if (mayFetchMore(evidence)) return workingVerdict
   return inconclusive(
     `The application did not consume all records of ${inputTopic}. Name the topic that it consumes with --input.`,
@@ -51,17 +50,23 @@ function mayFetchMore(evidence: Evidence): boolean {
   return hasFetched && !evidence.isApplicationGone && measureIdleMs(evidence) <= quietMs.beforeFirstCommit
 }
 
-/** For an application that has fetched all of its input. */
+/** Decides whether an application that has fetched all of its input has also finished processing it. */
 function hasConsumerFinished(inputTopic: string | undefined, evidence: Evidence): boolean {
-  const { history, result, nowMs, isApplicationGone } = evidence
   const idleMs = measureIdleMs(evidence)
-  // This is -Infinity while some input has not been committed.
-  const sinceCommitMs = nowMs - findFullyCommittedMs(inputTopic, evidence)
-  // An output topic with heartbeats never becomes quiet, so enough time after the last commit also ends the run.
-  if (sinceCommitMs > quietMs.usual) return true
-  const hasCommittedAll = sinceCommitMs >= 0
-  const hasEntries = result?.failure === undefined && [...(result?.parts.values() ?? [])].some(it => it.length > 0)
-  if (hasCommittedAll && hasEntries) return idleMs > quietMs.committed
-  const awaitsFirstCommit = history.assignments.length > 0 && history.commits.length === 0 && !isApplicationGone
-  return idleMs > (awaitsFirstCommit ? quietMs.beforeFirstCommit : quietMs.usual)
+  const sinceAllCommittedMs = measureTimeSinceAllCommitted(inputTopic, evidence)
+  if (sinceAllCommittedMs !== undefined) {
+    // An output topic with heartbeats never becomes quiet, so enough time after the last commit also ends the run.
+    if (sinceAllCommittedMs > quietMs.usual) return true
+    if (hasResult(evidence)) return idleMs > quietMs.committed
+  }
+  return idleMs > (isBeforeFirstCommit(evidence) ? quietMs.beforeFirstCommit : quietMs.usual)
 }
+
+function hasResult({ result }: Evidence): boolean {
+  if (result === undefined || result.failure !== undefined) return false
+  return [...result.parts.values()].some(entries => entries.length > 0)
+}
+
+/** Whether the application has joined a group and is still running, but has committed nothing. */
+const isBeforeFirstCommit = ({ history, isApplicationGone }: Evidence): boolean =>
+  history.assignments.length > 0 && history.commits.length === 0 && !isApplicationGone

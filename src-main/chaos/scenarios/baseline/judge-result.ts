@@ -18,7 +18,7 @@ import { comparePart, type Difference } from './compare-results.ts'
 import type { Entries } from './entry-changes.ts'
 import type { ExpectedPart } from './expected-result.ts'
 import { describeAffected, failForEntries, formatEntryCount } from './explain-difference.ts'
-import { findFullyFetchedMs } from './input-progress.ts'
+import { hasFetchedAllInput } from './input-progress.ts'
 import { listEntries } from './run-result.ts'
 
 /** How long a result must stay the same before it passes. */
@@ -39,13 +39,13 @@ export function judgeResult(expectation: ExpectationOf<'result'>, evidence: Evid
   const worstVerdict = mergeIntoWorst(comparisons.flatMap(it => judgePart(it, expectation, evidence) ?? []))
   if (worstVerdict !== undefined) return worstVerdict
 
-  const hasUnfetchedInput = findFullyFetchedMs(expectation.input, evidence) > evidence.nowMs
-  if (hasUnfetchedInput) return provisional(inconclusive(`The application did not consume all records of ${expectation.input}.`))
+  if (!hasFetchedAllInput(expectation.input, evidence))
+    return provisional(inconclusive(`The application did not consume all records of ${expectation.input}.`))
   if (isStillChanging(evidence)) return waiting('The result is still changing.')
   return passed(`Compared ${formatFullList(expectation.parts.map(describePart))}.${describeSurplus(comparisons)}`)
 }
 
-/** Prefers a failure to an inconclusive verdict, and gives it the pending records of all. Undefined if there are no verdicts. */
+/** Returns the first failure, or else the first verdict, with the sum of all pending counts. Undefined if there are no verdicts. */
 function mergeIntoWorst(verdicts: readonly ScenarioVerdict[]): ScenarioVerdict | undefined {
   const worstVerdict = verdicts.find(hasFailed) ?? verdicts[0]
   const pendingCount = verdicts.reduce((sum, it) => sum + (it.pendingCount ?? 0), 0)
@@ -134,19 +134,24 @@ function judgeDifference(
   if (missing.length > 0) return failForEntries({ problem: 'missing', part, entries: missing }, input, evidence)
   if (isExactlyOnce && duplicated.length > 0)
     return failForEntries({ problem: 'duplicated', part, entries: keepDistinct(duplicated, part.fields) }, input, evidence)
-  if (unclear.length > 0) {
-    const sentence = `${describeAffected(unclear, part)} different from the baseline.`
-    const verdict = isExactlyOnce
-      ? failed(sentence)
-      : inconclusive(`${sentence} Duplicates would explain that, but could also hide a loss.`)
-    return provisional(verdict, unclear.length)
-  }
-  // An application may write one extra entry for each poison record that it skips. A disruption without a planned fault is such a record.
-  const poisonCount = evidence.disruptions.filter(it => it.planned === undefined).length
-  if (!isExactlyOnce || unexpected.length <= poisonCount) return undefined
+  if (unclear.length > 0) return judgeUnclear(unclear, part, isExactlyOnce)
+  // An application may write one extra entry for each poison record that it skips.
+  if (!isExactlyOnce || unexpected.length <= countPoisonRecords(evidence)) return undefined
   const sentence = `The baseline lacks ${formatEntryCount(unexpected.length, part)} in ${part.name}.`
   return provisional(failed(sentence), unexpected.length)
 }
+
+/** The entries have other values than in the baseline, and it is unclear whether a duplicate or a loss has changed them. */
+function judgeUnclear(entries: Entries, part: ExpectedPart, isExactlyOnce: boolean): ScenarioVerdict {
+  const sentence = `${describeAffected(entries, part)} different from the baseline.`
+  const verdict = isExactlyOnce
+    ? failed(sentence)
+    : inconclusive(`${sentence} Duplicates would explain that, but could also hide a loss.`)
+  return provisional(verdict, entries.length)
+}
+
+/** A disruption is either a planned fault or a poison record. */
+const countPoisonRecords = ({ disruptions }: Evidence): number => disruptions.filter(it => it.planned === undefined).length
 
 /** An entry that was repeated several times counts once. */
 function keepDistinct(entries: Entries, fields: readonly string[]): Entries {

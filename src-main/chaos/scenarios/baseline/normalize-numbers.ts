@@ -1,5 +1,6 @@
 // Rewrites numbers so that results can be compared as text, although floating-point sums depend on the order of their terms.
 // Examples: `1.50` → `1.5`, `1e3` → `1000`, `0.30000000000000004` → `0.3`, `5.551115123125783e-17` → `0`. Ids such as `007` are unchanged.
+
 /** A number as programs print it. Ids such as `007` and `12e3` don't match. */
 const numberPattern = /^-?(?:(?:0|[1-9]\d*)(?:\.\d+)?|[1-9](?:\.\d+)?e[+-]?\d{1,3})$/i
 /** A float as programs print it, without padding. The versions `1.10` and `1.2.3` don't match. */
@@ -24,34 +25,49 @@ const residueMax = 1e-6
 export const normalizeNumbers = (text: string, isString: boolean): string =>
   !isString && numberPattern.test(text) ? normalizeNumber(text) : text.replace(floatInText, normalizeNumber)
 
-/**
- * Whether a value is what remains when terms cancel out, as in 0.1 + 0.2 - 0.3. Unlike a tiny measurement, it has only a few significant
- * bits, so converting it to a 32-bit float (`fround`) does not change it.
- */
-const isRoundingResidue = (value: number): boolean => Math.abs(value) < residueMax && Math.fround(value) === value
-
-/** The last digits of a floating-point sum depend on the order of its terms. Integers keep every digit. */
+/** Removes padding, exponents and rounding errors from one number. Integers and amounts of money keep every digit. */
 function normalizeNumber(text: string): string {
   const value = Number(text)
   if (!Number.isFinite(value)) return text
-  const hasExponent = /e/i.test(text)
   const mantissa = removeTrailingZeros(text.replace(/e.*/i, ''))
-  // The number of digits before the point. It is 0 or negative below 1, such as -2 for 0.001.
-  const wholeDigits = Math.floor(Math.log10(Math.abs(value))) + 1
+  const digits = countDigits(value, mantissa)
   // A double would lose the last digits of a long id.
-  if (!hasExponent && wholeDigits >= exactDigits) return mantissa
-
-  // Counts the digits without the sign, the leading zeros and the point.
-  const significantDigits = mantissa.replace(/^[-0.]+|\./g, '').length
-  const decimals = significantDigits - wholeDigits
-  if (value === 0 || decimals <= centDecimals) return String(value)
-  if (significantDigits >= exactDigits && isRoundingResidue(value)) return '0'
-
-  const precision = Math.min(Math.max(comparedDigits, wholeDigits + centDecimals), precisionMax)
-  const rounded = Number(value.toPrecision(precision))
-  const isWithinTolerance = Math.abs(rounded - value) <= tolerance * Math.abs(value)
-  const hasRoundingError = significantDigits > exactDigits || decimals >= noisyDecimals || isWithinTolerance
-  return String(hasRoundingError ? rounded : value)
+  const hasExponent = /e/i.test(text)
+  if (!hasExponent && digits.beforePoint >= exactDigits) return mantissa
+  if (value === 0 || digits.afterPoint <= centDecimals) return String(value)
+  return isRoundingResidue(value, digits) ? '0' : String(removeRoundingError(value, digits))
 }
 
 const removeTrailingZeros = (mantissa: string): string => (mantissa.includes('.') ? mantissa.replace(/\.?0*$/, '') : mantissa)
+
+/** For 12.345, these are 5, 2 and 3. For 0.001, whose leading zeros are not significant, they are 1, -2 and 3. */
+interface DigitCounts {
+  readonly significant: number
+  readonly beforePoint: number
+  readonly afterPoint: number
+}
+
+const signLeadingZerosAndPoint = /^[-0.]+|\./g
+
+function countDigits(value: number, mantissa: string): DigitCounts {
+  const significant = mantissa.replace(signLeadingZerosAndPoint, '').length
+  const beforePoint = Math.floor(Math.log10(Math.abs(value))) + 1
+  return { significant, beforePoint, afterPoint: significant - beforePoint }
+}
+
+/**
+ * Whether a value is what remains when terms cancel out, as in 0.1 + 0.2 - 0.3. It is printed with many digits, but unlike a tiny
+ * measurement it has only a few significant bits, so converting it to a 32-bit float (`fround`) does not change it.
+ */
+const isRoundingResidue = (value: number, digits: DigitCounts): boolean =>
+  digits.significant >= exactDigits && Math.abs(value) < residueMax && Math.fround(value) === value
+
+/** Rounds a value whose last digits look like a rounding error, and returns any other value unchanged. */
+function removeRoundingError(value: number, digits: DigitCounts): number {
+  const digitsDownToCents = digits.beforePoint + centDecimals
+  const precision = Math.min(Math.max(comparedDigits, digitsDownToCents), precisionMax)
+  const rounded = Number(value.toPrecision(precision))
+  const hasTooManyDigits = digits.significant > exactDigits || digits.afterPoint >= noisyDecimals
+  const isWithinTolerance = Math.abs(rounded - value) <= tolerance * Math.abs(value)
+  return hasTooManyDigits || isWithinTolerance ? rounded : value
+}

@@ -7,7 +7,8 @@ import { type Scenario, describeExpectation } from '../scenario.ts'
 import { planFaults } from '../timeline.ts'
 import { inconclusive } from '../verdicts/verdict.ts'
 import { adaptScenario } from './adapt-scenario.ts'
-import { type ScenarioBaseline, type BaselineRun, findBaseline, findSteadyFeeds, inputSize, planBaseline } from './baseline.ts'
+import { type ScenarioBaseline, type BaselineRun, findSteadyFeeds, inputSize, planBaseline } from './baseline.ts'
+import { findBaseline, findBaselineInOneRun } from './find-baseline.ts'
 
 export interface RenamableScenario extends NamedScenario {
   /** Returns the same scenario with another name for its output topic. */
@@ -37,6 +38,19 @@ export async function runWithBaseline(
   const baselineOrReport = await runBaseline(firstScenario, options)
   if (isReport(baselineOrReport)) return summarizeSuite([baselineOrReport], scenarios.slice(1).map(getScenarioName))
   return await runApplicable(firstScenario, adaptScenarios(scenarios, baselineOrReport), options)
+}
+
+/**
+ * An application that remembers its input would skip the records that its baseline has used. If --records has too few for both, the
+ * scenario therefore runs first, and expects one output for each input. Returns undefined, without running, if there are enough records.
+ */
+async function runFirstIfRecordsAreScarce(namedScenario: NamedScenario, options: Options): Promise<Report | undefined> {
+  const recordsNeeded = 2 * inputSize
+  if (options.recordsMax === undefined || options.recordsMax >= recordsNeeded) return undefined
+  options.write(
+    `--records has fewer than ${recordsNeeded} records and there is no --reset, so the scenario runs before its baseline.`,
+  )
+  return (await runSuite([namedScenario], options.run, options)).scenarios[0]
 }
 
 /** Keeps the report of a scenario that ran before its baseline, unless the baseline then calls for other expectations. */
@@ -92,32 +106,19 @@ function adaptScenarios(scenarios: readonly RenamableScenario[], baseline: Scena
   return { applicable: applicableScenarios, skipped }
 }
 
-/**
- * An application that remembers its input would skip the records that its baseline has used. If --records has too few for both, the scenario
- * therefore runs first, and expects one output for each input. Returns undefined, without running anything, if there are enough records.
- */
-async function runFirstIfRecordsAreScarce(namedScenario: NamedScenario, options: Options): Promise<Report | undefined> {
-  const recordsNeeded = 2 * inputSize
-  if (options.recordsMax === undefined || options.recordsMax >= recordsNeeded) return undefined
-  options.write(
-    `--records has fewer than ${recordsNeeded} records and there is no --reset, so the scenario runs before its baseline.`,
-  )
-  return (await runSuite([namedScenario], options.run, options)).scenarios[0]
-}
-
 /** Runs the application without faults, once or twice. If that gives no baseline, returns a report that says why. */
 async function runBaseline({ name, scenario }: NamedScenario, options: Options): Promise<ScenarioBaseline | Report> {
   const template = createBaselineTemplate(scenario, options.hasResultCommand)
   const topics = options.output === undefined ? undefined : [options.output]
   // Only built-in scenarios have a name. A user's own file keeps its partition counts.
   const variesPartitions = name !== null
-  // A field that names the instance must differ between the two runs, so that it is ignored.
+  // Each run starts the application with another instance number. An output field that contains it then differs, and is ignored.
   const runRound = (round: 1 | 2) =>
     runWithRetry({ name, scenario: planBaseline(template, round, topics, variesPartitions), instance: round }, options)
 
   const first = await runRound(1)
   if (!hasPassed(first)) return first.report
-  const outcomeOfOneRun = findBaseline(template, first.observed)
+  const outcomeOfOneRun = findBaselineInOneRun(template, first.observed)
   if (outcomeOfOneRun !== undefined) return reportIfUnusable(outcomeOfOneRun, first.report)
 
   const second = await runRound(2)
@@ -125,7 +126,10 @@ async function runBaseline({ name, scenario }: NamedScenario, options: Options):
   return reportIfUnusable(findBaseline(template, first.observed, second.observed), second.report)
 }
 
-/** A scenario that only tests the order of repeated keys compares no result, so its baseline uses unique keys, as in a full suite. */
+/**
+ * Returns the scenario from which the runs without faults are planned. If the scenario compares no result, as when it only tests the order
+ * of repeated keys, these runs get unique keys, just as when a whole suite shares one baseline.
+ */
 function createBaselineTemplate(scenario: Scenario, hasResultCommand: boolean): Scenario {
   const feeds = findSteadyFeeds(scenario)
   if (feeds.length > 1) throw new Error('a scenario with a baseline or --result can have only one feed with a rate')

@@ -1,3 +1,5 @@
+// Runs the user's shell commands for an application that stores its result outside Kafka, for example in a database. Before each run of a
+// scenario, --reset clears what the application has stored. --result prints it, one line for each row.
 import { spawn } from 'node:child_process'
 import {
   collectOutput,
@@ -42,8 +44,10 @@ export class UserCommands {
     if (outcome instanceof ChildProcessFailure) return
     this.lines.before = outcome
     const { baseline } = this.#options
-    // One line may be a header, which the baseline has not seen if the command failed there.
-    const allowedLineCount = baseline === undefined ? Number.POSITIVE_INFINITY : Math.max(1, baseline.linesBefore)
+    // The runs without faults establish how many lines an empty result has, so they have nothing to compare with yet.
+    if (baseline === undefined) return
+    // One line is always allowed. It may be a header that those runs did not see, because the command failed in them.
+    const allowedLineCount = Math.max(1, baseline.linesBefore)
     if (outcome.length > allowedLineCount)
       throw new Error(
         `--result printed ${plural(outcome.length, 'line')} before the application had any input, so --reset has not worked`,

@@ -1,152 +1,183 @@
-import { errorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
-import { nameHash, producerIdOf, unanswered } from '../../../../broker-core/traffic/journal/journal.ts'
-import { plural } from '../../../shared/text/numbers.ts'
-import { adviceFor } from '../../../monitoring/diagnosis/error-table.ts'
+// Names the likely bug of an application that has lost, duplicated or reordered an input record in a scenario. It goes by the requests
+// that the brokers saw for that record: its deliveries, the attempts to produce its output, and the commit of its offset. Each request has
+// an `order`, its position among the requests to all brokers. If the requests fit several bugs, all of them are listed.
+import { unanswered } from '../../../../broker-core/traffic/journal/journal.ts'
+import type { ApplicationFault } from '../scenario.ts'
+import { diagnoseStall, tracePoison } from './diagnose-stall.ts'
+import { type LikelyBug, likelyBugs, listCandidates } from './likely-bugs.ts'
+import type { LinkedInput } from './link-records.ts'
 import {
   type ClientEvent,
   findAssignment,
-  partitionKey,
-  type TopicLog,
-  type LoggedRecord,
+  findStoredRecord,
+  hasSucceeded,
   isFromApplication,
   isTransactional,
-  hasSucceeded,
 } from './run-evidence.ts'
-import { type LikelyBug, likelyBugs as bugs, listCandidates } from './likely-bugs.ts'
-import type { LinkedInput } from './link-records.ts'
-import { type Evidence, lastFaultEndMs } from './verdict.ts'
+import type { Disruption, Evidence } from './verdict.ts'
 
-// Names the bug behind a failure. What the brokers observed comes first, and a guess between several bugs lists them all.
-
+/** `early` means that the input was committed before it had an output, and `aborted` that an aborted input got an output. */
 export type InputProblem = 'missing' | 'duplicated' | 'reordered' | 'early' | 'aborted'
 
 /** What the brokers saw of one input record. */
 export interface Trace {
   readonly input: LinkedInput
+  /** The request that produced the input record itself. */
   readonly produced: ClientEvent | undefined
+  /** The fetches that returned the record. */
   readonly deliveries: readonly ClientEvent[]
-  /** The first commit that covers the record, and the requests before it that did not take effect. */
+  /** The first commit past the record. */
   readonly commit: ClientEvent | undefined
+  /** Earlier requests to commit past the record, which did not take effect. */
   readonly failedCommits: readonly ClientEvent[]
   /** The attempts to produce its output. */
   readonly attempts: readonly ClientEvent[]
 }
 
-/** Returns the record that is now at the offset of a produced one. */
-export const findStored = (event: ClientEvent, logs: readonly TopicLog[]): LoggedRecord | undefined =>
-  logs.find(it => partitionKey(it) === partitionKey(event))?.records.find(it => it.offset === event.offset)
-
-/** Finds an error that outlasted the faults, and that the application never recovered from. The advice is the doctor's. */
-export function findRunRejection(evidence: Evidence): LikelyBug | undefined {
-  const { produced, commitRequests } = evidence.history
-  const calmMs = lastFaultEndMs(evidence)
-  const requests = [...produced, ...commitRequests].filter(it => isFromApplication(it) && it.code !== unanswered)
-  const latest = new Map(requests.map(it => [`${it.kind} ${partitionKey(it)}`, it]))
-  const last = [...latest.values()].find(it => !hasSucceeded(it) && it.atMs > calmMs)
-  if (last === undefined) return undefined
-  const error = errorName(last.code)
-  const { cause, fix } = adviceFor(error)
-  const count = plural(requests.filter(it => it.code === last.code).length, 'attempt')
-  return { cause: `The brokers rejected ${count} with ${error}, and the application did not recover. ${cause}`, fix }
-}
-
-/** Finds a transaction that the application never ended. A stable transactional id keeps its producer id across a restart. */
-function findAbandonedTransaction({ history, logs, disruptions, endMs }: Evidence): LikelyBug | undefined {
-  const restartMs = disruptions.findLast(it => (it.planned?.application ?? 'start') !== 'start')?.untilMs ?? 0
-  const sent = history.produced.filter(it => isFromApplication(it) && isTransactional(it))
-  const findState = (event: ClientEvent) => findStored(event, logs)?.state
-  const unended = sent.filter(it => hasSucceeded(it) && it.end === undefined)
-  if (unended.some(it => it.atMs >= restartMs && (it.atMs < endMs || findState(it) === 'aborted'))) return bugs.transactionTimeout
-  const laterIds = new Set(sent.filter(it => it.atMs >= restartMs).map(it => producerIdOf(it.producer)))
-  const orphan = unended.findLast(it => it.atMs < restartMs && !laterIds.has(producerIdOf(it.producer)))
-  if (orphan === undefined) return undefined
-  return laterIds.size > 0 || findState(orphan) === 'open'
-    ? bugs.openTransaction
-    : listCandidates(bugs.openTransaction, bugs.stalled)
-}
-
-/** Returns the first delivery of a poison record, and the first commit past it. */
-function tracePoison({ disruptions, history }: Evidence) {
-  const poison = disruptions.findLast(it => it.poison)?.poison
-  if (poison === undefined) return {}
-  const topic = nameHash(poison.topic)
-  const findPast = (events: readonly ClientEvent[], findEnd: (event: ClientEvent) => number) =>
-    events.find(it => it.topic === topic && it.partition === 0 && findEnd(it) > poison.offset)
-  return { delivery: findPast(history.fetched, it => it.offset + it.count), commit: findPast(history.commits, it => it.offset) }
-}
-
-export function diagnoseStall(evidence: Evidence): LikelyBug {
-  const poison = tracePoison(evidence)
-  const guess = poison.delivery !== undefined && poison.commit === undefined ? bugs.poison : bugs.stalled
-  return findRunRejection(evidence) ?? findAbandonedTransaction(evidence) ?? guess
-}
-
-/** For a record that was committed, although no output for it reached a broker. */
-function diagnoseUnprocessed(trace: Trace, commit: ClientEvent, missing: readonly LinkedInput[], evidence: Evidence): LikelyBug {
-  const { history, disruptions } = evidence
-  const { log, record } = trace.input
-  const commits = history.commits.filter(it => it.topic === commit.topic && it.partition === commit.partition)
-  const member = findAssignment(commit, history)?.member
-  const joined = history.assignments.find(it => it.member === member)?.order ?? 0
-  const delivery = trace.deliveries.find(it => it.order > joined && it.order < commit.order)
-  if (delivery === undefined) return commit === commits[0] ? bugs.startsAtLatest : bugs.seeksPast
-  const poison = tracePoison(evidence)
-  if (poison.delivery && poison.commit && delivery.order < poison.commit.order && commit.order > poison.delivery.order)
-    return bugs.poisonDropsBatch
-  const fault = disruptions.find(it => it.planned?.application !== undefined && it.untilMs >= commit.atMs)
-  const isLastCommit = fault !== undefined && !commits.some(it => it.order > commit.order && it.atMs < fault.fromMs)
-  const missingUpToCommit = missing.filter(it => it.log === log && it.record.offset < commit.offset).length
-  if (!isLastCommit || missingUpToCommit < commit.offset - record.offset)
-    return listCandidates(bugs.skipped, fault === undefined ? bugs.ignoredError : bugs.earlyCommit)
-  const during = commit.atMs >= fault.fromMs ? fault.planned?.application : undefined
-  if (during === 'stop') return bugs.commitOnShutdown
-  if (during === 'replace' || during === 'start') return bugs.commitOnRevoke
-  return history.produced.some(isFromApplication) ? listCandidates(bugs.earlyCommit, bugs.noFlush) : bugs.earlyCommit
-}
-
-function diagnoseMissing(trace: Trace, missing: readonly LinkedInput[], evidence: Evidence): LikelyBug {
-  const { commit, attempts } = trace
-  const last = attempts.at(-1)
-  if (commit === undefined) return diagnoseStall(evidence)
-  if (last === undefined) return diagnoseUnprocessed(trace, commit, missing, evidence)
-  const stored = findStored(last, evidence.logs)
-  if (stored?.state === 'visible' && stored.checksum === last.checksum) return bugs.changedOutput
-  if (isTransactional(last) && !isTransactional(commit)) return bugs.offsetsOutsideTransaction
-  if (isTransactional(last)) return last.end?.order === commit.order ? diagnoseStall(evidence) : bugs.noRewind
-  if (last.acks >= 0 && (hasSucceeded(last) || last.acks === 0)) return bugs.weakAcks
-  if (hasSucceeded(last)) return bugs.uncleanElection
-  return commit.order < last.order || last.code === unanswered ? bugs.noFlush : bugs.ignoredError
-}
-
-function diagnoseDuplicate({ input, deliveries, attempts, commit, failedCommits }: Trace, { disruptions }: Evidence): LikelyBug {
-  const copies = input.log.records.filter(it => it.checksum === input.record.checksum).length
-  if (copies > 1) return bugs.noDeduplication
-  const [first] = attempts
-  const last = attempts.at(-1)
-  if (first === undefined || last === undefined) return bugs.redelivery
-  const isRetry =
-    !hasSucceeded(first) && !isTransactional(first) && !deliveries.some(it => it.order > first.order && it.order < last.order)
-  if (isRetry || deliveries.length < 2) return bugs.noIdempotence
-  const fault = disruptions.findLast(it => it.fromMs <= last.atMs && it.planned?.application !== undefined)?.planned?.application
-  if (!isTransactional(first))
-    return (fault === 'start' || fault === 'stop') && failedCommits.length === 0 ? bugs.noCommitOnRevoke : bugs.redelivery
-  if ((commit?.producer ?? -1) < 0) return bugs.offsetsOutsideTransaction
-  return fault === 'freeze' ? bugs.unfencedZombie : listCandidates(bugs.unfencedZombie, bugs.redelivery)
-}
-
-/** `trace` is that of the first of `inputs`, which all have the problem. */
+/** All `affectedInputs` have the problem, and `trace` belongs to the first of them. */
 export function diagnoseInput(
   problem: InputProblem,
   trace: Trace,
-  inputs: readonly LinkedInput[],
+  affectedInputs: readonly LinkedInput[],
   evidence: Evidence,
 ): LikelyBug {
-  const { attempts, commit } = trace
-  if (problem === 'aborted') return bugs.readUncommitted
+  if (problem === 'aborted') return likelyBugs.readUncommitted
   if (problem === 'duplicated') return diagnoseDuplicate(trace, evidence)
-  if (problem === 'reordered')
-    return attempts.some(it => !hasSucceeded(it)) ? listCandidates(bugs.reorderedRetry, bugs.parallelKeys) : bugs.parallelKeys
-  if (problem === 'missing' || trace.input.outputs.length === 0) return diagnoseMissing(trace, inputs, evidence)
-  if (attempts.some(isTransactional)) return bugs.offsetsOutsideTransaction
-  return attempts.some(it => it.order < (commit?.order ?? 0)) ? bugs.noFlush : listCandidates(bugs.earlyCommit, bugs.noFlush)
+  if (problem === 'reordered') return diagnoseReordering(trace)
+  const hasLateOutput = problem === 'early' && trace.input.outputs.length > 0
+  return hasLateOutput ? diagnoseLateOutput(trace) : diagnoseMissing(trace, affectedInputs, evidence)
+}
+
+function diagnoseDuplicate(trace: Trace, evidence: Evidence): LikelyBug {
+  const { input, deliveries, attempts } = trace
+  const equalInputs = input.log.records.filter(it => it.checksum === input.record.checksum)
+  if (equalInputs.length > 1) return likelyBugs.noDeduplication
+  const [firstAttempt] = attempts
+  const lastAttempt = attempts.at(-1)
+  if (firstAttempt === undefined || lastAttempt === undefined) return likelyBugs.redelivery
+
+  const wasRedeliveredBetweenAttempts = deliveries.some(it => it.order > firstAttempt.order && it.order < lastAttempt.order)
+  const isProducerRetry = !hasSucceeded(firstAttempt) && !isTransactional(firstAttempt) && !wasRedeliveredBetweenAttempts
+  if (isProducerRetry || deliveries.length < 2) return likelyBugs.noIdempotence
+
+  const precedingFault = findLastApplicationFault(lastAttempt.atMs, evidence)
+  return isTransactional(firstAttempt)
+    ? diagnoseTransactionalRedelivery(trace, precedingFault)
+    : diagnosePlainRedelivery(trace, precedingFault)
+}
+
+const isApplicationFault = ({ planned }: Disruption): boolean => planned?.application !== undefined
+
+const findLastApplicationFault = (beforeMs: number, { disruptions }: Evidence): ApplicationFault | undefined =>
+  disruptions.findLast(it => isApplicationFault(it) && it.fromMs <= beforeMs)?.planned?.application
+
+function diagnoseTransactionalRedelivery({ commit }: Trace, precedingFault: ApplicationFault | undefined): LikelyBug {
+  if (commit === undefined || !isTransactional(commit)) return likelyBugs.offsetsOutsideTransaction
+  // A frozen instance wakes up after another one has taken over its partitions.
+  if (precedingFault === 'freeze') return likelyBugs.unfencedZombie
+  return listCandidates(likelyBugs.unfencedZombie, likelyBugs.redelivery)
+}
+
+function diagnosePlainRedelivery({ failedCommits }: Trace, precedingFault: ApplicationFault | undefined): LikelyBug {
+  // When a second instance starts, or an instance is stopped gracefully, the consumer has the chance to commit first.
+  const wasGracefulHandover = precedingFault === 'start' || precedingFault === 'stop'
+  return wasGracefulHandover && failedCommits.length === 0 ? likelyBugs.noCommitOnRevoke : likelyBugs.redelivery
+}
+
+function diagnoseReordering({ attempts }: Trace): LikelyBug {
+  const wasRetried = attempts.some(it => !hasSucceeded(it))
+  return wasRetried ? listCandidates(likelyBugs.reorderedRetry, likelyBugs.parallelKeys) : likelyBugs.parallelKeys
+}
+
+/** The input has an output, but that was stored only after the input's offset had been committed. */
+function diagnoseLateOutput({ attempts, commit }: Trace): LikelyBug {
+  if (attempts.some(isTransactional)) return likelyBugs.offsetsOutsideTransaction
+  const wasSentBeforeCommit = commit !== undefined && attempts.some(it => it.order < commit.order)
+  return wasSentBeforeCommit ? likelyBugs.noFlush : listCandidates(likelyBugs.earlyCommit, likelyBugs.noFlush)
+}
+
+function diagnoseMissing(trace: Trace, missingInputs: readonly LinkedInput[], evidence: Evidence): LikelyBug {
+  const { commit, attempts } = trace
+  if (commit === undefined) return diagnoseStall(evidence)
+  const lastAttempt = attempts.at(-1)
+  if (lastAttempt === undefined) return diagnoseUnsentOutput(trace, commit, missingInputs, evidence)
+  return diagnoseSentOutput(lastAttempt, commit, evidence)
+}
+
+/** The input was committed and its output reached a broker, but the log does not have the expected output. */
+function diagnoseSentOutput(attempt: ClientEvent, commit: ClientEvent, evidence: Evidence): LikelyBug {
+  const storedRecord = findStoredRecord(attempt, evidence.logs)
+  const isStoredAsSent = storedRecord?.state === 'visible' && storedRecord.checksum === attempt.checksum
+  if (isStoredAsSent) return likelyBugs.changedOutput
+  if (isTransactional(attempt)) {
+    if (!isTransactional(commit)) return likelyBugs.offsetsOutsideTransaction
+    // A transactional commit has the order of the request that ended its transaction.
+    const isInSameTransaction = attempt.end?.order === commit.order
+    return isInSameTransaction ? diagnoseStall(evidence) : likelyBugs.noRewind
+  }
+  if (attempt.acks === 0) return likelyBugs.weakAcks
+  const hasAcksAll = attempt.acks < 0
+  if (hasSucceeded(attempt)) return hasAcksAll ? likelyBugs.uncleanElection : likelyBugs.weakAcks
+  const wasCommittedWithoutResponse = commit.order < attempt.order || attempt.code === unanswered
+  return wasCommittedWithoutResponse ? likelyBugs.noFlush : likelyBugs.ignoredError
+}
+
+/** The input was committed, although no output for it ever reached a broker. */
+function diagnoseUnsentOutput(
+  trace: Trace,
+  commit: ClientEvent,
+  missingInputs: readonly LinkedInput[],
+  evidence: Evidence,
+): LikelyBug {
+  const partitionCommits = evidence.history.commits.filter(it => it.topic === commit.topic && it.partition === commit.partition)
+  const delivery = findDeliveryToCommitter(trace, commit, evidence)
+  if (delivery === undefined) {
+    const isFirstCommit = commit === partitionCommits[0]
+    return isFirstCommit ? likelyBugs.startsAtLatest : likelyBugs.seeksPast
+  }
+  if (wasInProgressWithPoison(delivery, commit, evidence)) return likelyBugs.poisonDropsBatch
+
+  const nextFault = evidence.disruptions.find(it => isApplicationFault(it) && it.untilMs >= commit.atMs)
+  if (nextFault === undefined) return listCandidates(likelyBugs.skipped, likelyBugs.ignoredError)
+  // An early commit loses all the work that a fault interrupts. Any other pattern may also be a record that the application skips.
+  const hasCommittedAgainBeforeFault = partitionCommits.some(it => it.order > commit.order && it.atMs < nextFault.fromMs)
+  if (hasCommittedAgainBeforeFault || !isAllMissingUpToCommit(trace.input, commit, missingInputs))
+    return listCandidates(likelyBugs.skipped, likelyBugs.earlyCommit)
+  return diagnoseInterruptedWork(commit, nextFault, evidence)
+}
+
+/** Finds the fetch that gave the record to the member which then committed it. */
+function findDeliveryToCommitter({ deliveries }: Trace, commit: ClientEvent, { history }: Evidence): ClientEvent | undefined {
+  const member = findAssignment(commit, history)?.member
+  const firstAssignmentOrder = history.assignments.find(it => it.member === member)?.order ?? 0
+  return deliveries.find(it => it.order > firstAssignmentOrder && it.order < commit.order)
+}
+
+/** Whether a record and the poison record were both delivered but not yet committed at some moment. */
+function wasInProgressWithPoison(delivery: ClientEvent, commit: ClientEvent, evidence: Evidence): boolean {
+  const poison = tracePoison(evidence)
+  if (poison.delivery === undefined || poison.commit === undefined) return false
+  return delivery.order < poison.commit.order && commit.order > poison.delivery.order
+}
+
+/** Whether the partition has at least as many missing inputs below the committed offset as there are offsets from this input on. */
+function isAllMissingUpToCommit(
+  { log, record }: LinkedInput,
+  commit: ClientEvent,
+  missingInputs: readonly LinkedInput[],
+): boolean {
+  const missingBelowCommit = missingInputs.filter(it => it.log === log && it.record.offset < commit.offset)
+  return missingBelowCommit.length >= commit.offset - record.offset
+}
+
+/** The application committed records that it had not finished, and a fault then kept it from finishing them. */
+function diagnoseInterruptedWork(commit: ClientEvent, fault: Disruption, { history }: Evidence): LikelyBug {
+  if (commit.atMs >= fault.fromMs) {
+    const faultKind = fault.planned?.application
+    if (faultKind === 'stop') return likelyBugs.commitOnShutdown
+    // These two add an instance, which causes a rebalance.
+    if (faultKind === 'replace' || faultKind === 'start') return likelyBugs.commitOnRevoke
+  }
+  const hasProducer = history.produced.some(isFromApplication)
+  return hasProducer ? listCandidates(likelyBugs.earlyCommit, likelyBugs.noFlush) : likelyBugs.earlyCommit
 }

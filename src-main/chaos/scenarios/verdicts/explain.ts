@@ -2,10 +2,12 @@ import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { errorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { nameHash, unanswered } from '../../../../broker-core/traffic/journal/journal.ts'
 import type { Explanation } from '../../../contract/views/scenarios.ts'
-import { diagnoseInput, diagnoseStall, findRunRejection, findStored, type InputProblem, type Trace } from './diagnose.ts'
+import { diagnoseInput, type InputProblem, type Trace } from './diagnose.ts'
+import { diagnoseStall, findLastingRejection } from './diagnose-stall.ts'
 import {
   type ClientEvent,
   findAssignment,
+  findStoredRecord,
   isCommitted,
   listLoggedRecords,
   isTransactional,
@@ -57,7 +59,7 @@ function describeAttempt(attempt: ClientEvent, { names, logs }: Evidence): strin
   if (acks === 0) return `Output sent to ${name} with acks=0`
   if (code === unanswered) return `Output sent to ${name}, but never acknowledged`
   if (code !== 0) return `Output rejected by ${name} with ${errorName(code)}`
-  const stored = findStored(attempt, logs)
+  const stored = findStoredRecord(attempt, logs)
   const written = `Output written to ${name} at offset ${offset}`
   if (stored?.checksum !== checksum) return `${written} with acks=${acks < 0 ? 'all' : acks}, but no longer in the log`
   return producer < 0
@@ -156,7 +158,7 @@ export function explainAttempts(
     dropped: first?.acks === 0 ? 'weakAcks' : 'ignoredError',
     duplicated: first !== undefined && attemptsOf(first).some(it => !hasSucceeded(it)) ? 'noIdempotence' : 'redelivery',
   } as const
-  const rejection = problem === 'dropped' ? findRunRejection(evidence) : undefined
+  const rejection = problem === 'dropped' ? findLastingRejection(evidence) : undefined
   return { records, ...(rejection ?? likelyBugs[bugs[problem]]) }
 }
 

@@ -1,3 +1,6 @@
+// Judges the expectations that compare what applications have produced with what the logs contain: no acknowledged record is lost, no
+// record is dropped after an error, and none is written twice. An attempt is one try to produce one record, as the brokers saw it.
+// Attempts and stored records are matched by their content, which means their topic and the checksum of their key and value.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { errorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { nameHash, unanswered } from '../../../../broker-core/traffic/journal/journal.ts'
@@ -7,6 +10,8 @@ import {
   type ClientEvent,
   partitionKey,
   type LocatedRecord,
+  type LoggedRecord,
+  type TopicLog,
   listLoggedRecords,
   isFromApplication,
   hasSucceeded,
@@ -19,145 +24,202 @@ import {
   inconclusive,
   isOrAre,
   passed,
+  provisional,
   timedOut,
   type ScenarioVerdict,
 } from './verdict.ts'
 
-// The expectations that compare what applications sent with what the logs contain.
-
-const contentOfEvent = ({ topic, checksum }: ClientEvent): string => `${topic} ${checksum}`
-const sentIn = ({ history }: Evidence): ClientEvent[] => history.produced.filter(isFromApplication)
-
-function groupByContent(records: readonly LocatedRecord[], { logs }: Evidence): Map<string, LocatedRecord[]> {
-  const hashes = new Map(logs.map(log => [log, nameHash(log.topic)]))
-  return groupedBy(records, ({ log, record }) => `${hashes.get(log)} ${record.checksum}`)
-}
-
+/** Fails if a record that a broker has acknowledged is no longer in the log. */
 export function judgeLost(evidence: Evidence): ScenarioVerdict {
-  const sent = sentIn(evidence)
-  const logs = new Map(
-    evidence.logs.map(log => [partitionKey(log), { log, at: new Map(log.records.map(it => [it.offset, it])) }]),
-  )
-  const acknowledged = sent
-    .filter(it => hasSucceeded(it) && it.offset >= 0 && it.answeredMs <= evidence.endMs)
-    .map(event => {
-      const { log, at } = logs.get(partitionKey(event)) ?? {}
-      return { event, log, record: at?.get(event.offset) }
-    })
-  // An application that repeats its work can put an equal record at the offset of a lost one. Only a retry keeps the timestamp.
-  const positionOf = (event: ClientEvent) => `${partitionKey(event)} ${event.offset}`
-  const latest = new Map(sent.filter(hasSucceeded).map(it => [positionOf(it), it]))
-  const isReplaced = (event: ClientEvent) => latest.get(positionOf(event))?.timestamp !== event.timestamp
-  const lost = acknowledged.filter(({ log, record, event }) =>
-    record ? record.checksum !== event.checksum || isReplaced(event) : log && event.offset >= log.end,
-  )
-  const [first] = lost
-  if (first?.log !== undefined) {
-    const { offset, acks } = first.event
-    const count = `${formatCount(lost.length)} of ${plural(acknowledged.length, 'acknowledged record')} ${isOrAre(lost.length)}`
-    return {
-      ...failed(`${count} not in the log, first in ${describePosition(first.log, offset)} (acks=${acks < 0 ? 'all' : acks}).`),
-      explanation: explainAttempts(
-        'lost',
-        lost.map(it => it.event),
-        evidence,
+  const attempts = listApplicationAttempts(evidence)
+  const acknowledged = listAcknowledgedRecords(attempts, evidence)
+  const lostRecords = acknowledged.filter(isLost)
+  const [firstLost] = lostRecords
+  if (firstLost?.log !== undefined) {
+    const { offset, acks } = firstLost.attempt
+    const count = `${formatCount(lostRecords.length)} of ${plural(acknowledged.length, 'acknowledged record')} ${isOrAre(lostRecords.length)}`
+    const lostAttempts = lostRecords.map(it => it.attempt)
+    const verdict = {
+      ...failed(
+        `${count} not in the log, first in ${describePosition(firstLost.log, offset)} (acks=${acks < 0 ? 'all' : acks}).`,
       ),
-      // Followers may still be replicating the records past the high watermark.
-      ...(lost.every(it => it.record === undefined) && { pendingCount: lost.length }),
+      explanation: explainAttempts('lost', lostAttempts, evidence),
     }
+    // Followers may still be replicating the records past the high watermark.
+    const areAllBeyondLogEnd = lostRecords.every(it => it.storedRecord === undefined)
+    return areAllBeyondLogEnd ? provisional(verdict, lostRecords.length) : verdict
   }
-  const gone = acknowledged.find(it => it.record === undefined)
-  if (gone !== undefined)
-    return inconclusive(`Records of ${gone.log?.topic ?? 'a topic'} were deleted or compacted before they could be compared.`)
-  const { length } = acknowledged
-  if (length === 0 && sent.length > 0) return inconclusive(`No record was acknowledged, ${describeFailure(sent)}.`)
-  const { dropped } = findUnconfirmed(sent, evidence)
-  const others =
-    dropped.length === 0 ? '' : `, but ${plural(dropped.length, 'other')} never got there, ${describeFailure(dropped)}`
-  return passed(`${formatCount(length)} of ${plural(length, 'record')} ${isOrAre(length)} in the log${others}.`)
+  const deletedRecord = acknowledged.find(it => it.storedRecord === undefined)
+  if (deletedRecord !== undefined)
+    return inconclusive(
+      `Records of ${deletedRecord.log?.topic ?? 'a topic'} were deleted or compacted before they could be compared.`,
+    )
+  if (acknowledged.length === 0 && attempts.length > 0)
+    return inconclusive(`No record was acknowledged, ${describeFirstFailure(attempts)}.`)
+  return passWithoutLoss(acknowledged.length, listDroppedAttempts(listFailedRecords(attempts, evidence)))
 }
+
+const listApplicationAttempts = ({ history }: Evidence): ClientEvent[] => history.produced.filter(isFromApplication)
+
+interface AcknowledgedRecord {
+  readonly attempt: ClientEvent
+  /** Undefined if the partition no longer exists. */
+  readonly log: TopicLog | undefined
+  /** What the log now has at the acknowledged offset. */
+  readonly storedRecord: LoggedRecord | undefined
+  /** Whether a broker has since acknowledged another record at the same offset. */
+  readonly isOffsetReused: boolean
+}
+
+/** Lists the records that were acknowledged with an offset before the scenario's timeline ended. */
+function listAcknowledgedRecords(attempts: readonly ClientEvent[], { logs, endMs }: Evidence): AcknowledgedRecord[] {
+  const logsByPartition = new Map(logs.map(log => [partitionKey(log), log]))
+  const recordsByLog = new Map(logs.map(log => [log, new Map(log.records.map(it => [it.offset, it]))]))
+  const toPosition = (attempt: ClientEvent) => `${partitionKey(attempt)} ${attempt.offset}`
+  const successfulAttempts = attempts.filter(hasSucceeded)
+  const lastAttemptsByPosition = new Map(successfulAttempts.map(it => [toPosition(it), it]))
+  return successfulAttempts
+    .filter(it => it.offset >= 0 && it.answeredMs <= endMs)
+    .map(attempt => {
+      const log = logsByPartition.get(partitionKey(attempt))
+      const storedRecord = log && recordsByLog.get(log)?.get(attempt.offset)
+      // An application that repeats its work can put an equal record at the offset of a lost one. Only a retry keeps the timestamp.
+      const isOffsetReused = lastAttemptsByPosition.get(toPosition(attempt))?.timestamp !== attempt.timestamp
+      return { attempt, log, storedRecord, isOffsetReused }
+    })
+}
+
+/** A record is lost if another one has its offset, or if the log ends before it. A gap within the log is due to retention or compaction. */
+function isLost({ attempt, log, storedRecord, isOffsetReused }: AcknowledgedRecord): boolean {
+  if (storedRecord !== undefined) return storedRecord.checksum !== attempt.checksum || isOffsetReused
+  return log !== undefined && attempt.offset >= log.end
+}
+
+/** Dropped records were never acknowledged, so they are no loss, but they are worth mentioning. */
+function passWithoutLoss(count: number, droppedAttempts: readonly ClientEvent[]): ScenarioVerdict {
+  const droppedRemark =
+    droppedAttempts.length === 0
+      ? ''
+      : `, but ${plural(droppedAttempts.length, 'other')} never got there, ${describeFirstFailure(droppedAttempts)}`
+  return passed(`${formatCount(count)} of ${plural(count, 'record')} ${isOrAre(count)} in the log${droppedRemark}.`)
+}
+
+function describeFirstFailure([firstAttempt]: readonly ClientEvent[]): string {
+  if (firstAttempt?.acks === 0) return 'the first sent with acks=0'
+  if (firstAttempt === undefined || firstAttempt.code === unanswered) return 'the first left without a response'
+  return `the first rejected with ${errorName(firstAttempt.code)}`
+}
+
+/** Fails if the application has given up on a record that got an error or no response. */
+export function judgeDropped(evidence: Evidence): ScenarioVerdict {
+  const gapVerdict = checkGaps(evidence.logs)
+  if (gapVerdict !== undefined) return gapVerdict
+  const failedRecords = listFailedRecords(listApplicationAttempts(evidence), evidence)
+  const droppedAttempts = listDroppedAttempts(failedRecords)
+  if (droppedAttempts.length > 0)
+    return {
+      ...timedOut(
+        `${plural(droppedAttempts.length, 'record')} never got into the log, ${describeFirstFailure(droppedAttempts)}.`,
+      ),
+      explanation: explainAttempts('dropped', droppedAttempts, evidence),
+      pendingCount: droppedAttempts.length,
+    }
+  const ambiguousAttempts = failedRecords.filter(mayBeHiddenByEqualRecord).map(it => it.lastFailure)
+  if (ambiguousAttempts.length > 0)
+    return inconclusive(
+      `Records were not acknowledged, ${describeFirstFailure(ambiguousAttempts)}. Others have the same key and value, so it is unknown whether they were sent again.`,
+    )
+  if (failedRecords.length === 0) return passed('Every record that reached a broker was acknowledged.')
+  return passed(`${plural(failedRecords.length, 'record')} got an error or no response, and none of them is missing.`)
+}
+
+/** The attempts with one content, of which at least one got an error or no response during the timeline. */
+interface FailedRecord {
+  readonly failures: readonly ClientEvent[]
+  readonly lastFailure: ClientEvent
+  readonly successes: readonly ClientEvent[]
+  /** How many records with this content the logs have. */
+  readonly storedCount: number
+}
+
+function listFailedRecords(attempts: readonly ClientEvent[], evidence: Evidence): FailedRecord[] {
+  // Aborted records count as stored, since the application may have aborted them on purpose.
+  const storedRecords = (['visible', 'open', 'aborted'] as const).flatMap(state => listLoggedRecords(evidence.logs, state))
+  const storedByContent = groupByContent(storedRecords, evidence)
+  return [...groupedBy(attempts, toContentKey)].flatMap(([content, equalAttempts]) => {
+    const failures = equalAttempts.filter(it => !hasSucceeded(it) && it.atMs <= evidence.endMs)
+    const lastFailure = failures.at(-1)
+    if (lastFailure === undefined) return []
+    const storedCount = storedByContent.get(content)?.length ?? 0
+    return [{ failures, lastFailure, successes: equalAttempts.filter(hasSucceeded), storedCount }]
+  })
+}
+
+const hasNoLaterSuccess = ({ lastFailure, successes }: FailedRecord): boolean =>
+  successes.every(it => it.order < lastFailure.order)
+
+/** A failed attempt may have stored its record anyway, for example if only the response was lost. */
+const countStoredByFailures = ({ storedCount, successes }: FailedRecord): number => storedCount - successes.length
+
+/** Returns the last attempt of each record that was neither stored by a failed attempt nor acknowledged later. */
+const listDroppedAttempts = (records: readonly FailedRecord[]): ClientEvent[] =>
+  records.filter(it => hasNoLaterSuccess(it) && countStoredByFailures(it) <= 0).map(it => it.lastFailure)
 
 /**
- * Sorts the records that got an error or no response during the timeline. A client's retry keeps the timestamp, while a record that the
- * application sends again cannot be told from another one with the same content. Aborted records count as stored, since an abort may be
- * intended.
+ * Whether a record may have been dropped although the log has its content. A client's retry keeps the timestamp, and is recognized by it.
+ * But a record that the application sends again cannot be told from a different record with the same key and value.
  */
-function findUnconfirmed(sent: readonly ClientEvent[], evidence: Evidence) {
-  const { logs, endMs } = evidence
-  const stored = groupByContent(
-    [...listLoggedRecords(logs, 'visible'), ...listLoggedRecords(logs, 'open'), ...listLoggedRecords(logs, 'aborted')],
-    evidence,
-  )
-  const found = { all: 0, pending: [] as ClientEvent[], dropped: [] as ClientEvent[], ambiguous: [] as ClientEvent[] }
-  for (const [content, attempts] of groupedBy(sent, contentOfEvent)) {
-    const acknowledged = attempts.filter(hasSucceeded)
-    const failures = attempts.filter(it => !hasSucceeded(it) && it.atMs <= endMs)
-    const last = failures.at(-1)
-    if (last === undefined) continue
-    found.all += 1
-    const lastByTimestamp = new Map(acknowledged.map(it => [it.timestamp, it.order]))
-    const unretried = failures.filter(it => (lastByTimestamp.get(it.timestamp) ?? 0) < it.order)
-    const unacknowledgedCopies = (stored.get(content)?.length ?? 0) - acknowledged.length
-    const isLast = last.order > (acknowledged.at(-1)?.order ?? 0)
-    if (isLast) found.pending.push(last)
-    if (isLast && unacknowledgedCopies <= 0) found.dropped.push(last)
-    else if (
-      acknowledged.length + unacknowledgedCopies > 1 &&
-      new Set(unretried.map(it => it.timestamp)).size > unacknowledgedCopies
-    )
-      found.ambiguous.push(last)
-  }
-  return found
+function mayBeHiddenByEqualRecord(record: FailedRecord): boolean {
+  const { failures, successes, storedCount } = record
+  const lastSuccessOrderByTimestamp = new Map(successes.map(it => [it.timestamp, it.order]))
+  const failuresWithoutRetry = failures.filter(it => (lastSuccessOrderByTimestamp.get(it.timestamp) ?? 0) < it.order)
+  const unretriedRecordCount = new Set(failuresWithoutRetry.map(it => it.timestamp)).size
+  return storedCount > 1 && unretriedRecordCount > countStoredByFailures(record)
 }
 
-function describeFailure([first]: readonly ClientEvent[]): string {
-  if (first?.acks === 0) return 'the first sent with acks=0'
-  return first === undefined || first.code === unanswered
-    ? 'the first left without a response'
-    : `the first rejected with ${errorName(first.code)}`
-}
-
-export function judgeDropped(evidence: Evidence): ScenarioVerdict {
-  const gaps = checkGaps(evidence.logs)
-  if (gaps !== undefined) return gaps
-  const { all, dropped, ambiguous } = findUnconfirmed(sentIn(evidence), evidence)
-  if (dropped.length > 0)
-    return {
-      ...timedOut(`${plural(dropped.length, 'record')} never got into the log, ${describeFailure(dropped)}.`),
-      explanation: explainAttempts('dropped', dropped, evidence),
-      pendingCount: dropped.length,
-    }
-  if (ambiguous.length > 0)
-    return inconclusive(
-      `Records were not acknowledged, ${describeFailure(ambiguous)}. Others have the same key and value, so it is unknown whether they were sent again.`,
-    )
-  return passed(
-    all === 0
-      ? 'Every record that reached a broker was acknowledged.'
-      : `${plural(all, 'record')} got an error or no response, and none of them is missing.`,
-  )
-}
-
+/** Fails if the logs have a record of the application more than once. */
 export function judgeDuplicated(evidence: Evidence): ScenarioVerdict {
-  const sent = sentIn(evidence)
-  const attempts = new Map(sent.map(it => [contentOfEvent(it), it]))
-  const own = [...groupByContent(listLoggedRecords(evidence.logs, 'visible'), evidence)].filter(([content]) =>
-    attempts.has(content),
-  )
-  const copies = own.flatMap(([, records]) => records.slice(1))
-  const [first] = copies
-  if (first !== undefined) {
-    const repeated = own.flatMap(([content, records]) => (records.length > 1 ? (attempts.get(content) ?? []) : []))
+  const attempts = listApplicationAttempts(evidence)
+  const storedContents = listStoredContents(attempts, evidence)
+  const repeatedContents = storedContents.filter(it => it.records.length > 1)
+  const copies = repeatedContents.flatMap(it => it.records.slice(1))
+  const [firstCopy] = copies
+  if (firstCopy !== undefined) {
     const count = `${plural(copies.length, 'record')} ${copies.length === 1 ? 'is a copy' : 'are copies'}`
+    const repeatedAttempts = repeatedContents.map(it => it.lastAttempt)
     return {
-      ...failed(`${count} of earlier ones, first in ${describePosition(first.log, first.record.offset)}.`),
-      explanation: explainAttempts('duplicated', repeated, evidence),
+      ...failed(`${count} of earlier ones, first in ${describePosition(firstCopy.log, firstCopy.record.offset)}.`),
+      explanation: explainAttempts('duplicated', repeatedAttempts, evidence),
     }
   }
-  if (own.length === 0 && sent.length > 0)
-    return { ...inconclusive('No record of an application is in the log, or committed.'), pendingCount: 1 }
-  const verdict = checkGaps(evidence.logs) ?? passed(`Each of ${plural(own.length, 'record')} is in the log once.`)
-  // A duplicate would only arrive with the retry.
-  const pendingCount = findUnconfirmed(sent, evidence).pending.filter(it => it.acks !== 0).length
-  return pendingCount === 0 ? verdict : { ...verdict, pendingCount }
+  if (storedContents.length === 0 && attempts.length > 0)
+    return provisional(inconclusive('No record of an application is in the log, or committed.'))
+  const verdict = checkGaps(evidence.logs) ?? passed(`Each of ${plural(storedContents.length, 'record')} is in the log once.`)
+  // A retry that is still to come may write a duplicate. A producer with acks=0 never retries.
+  const awaitedRetries = listFailedRecords(attempts, evidence).filter(it => hasNoLaterSuccess(it) && it.lastFailure.acks !== 0)
+  return awaitedRetries.length === 0 ? verdict : provisional(verdict, awaitedRetries.length)
+}
+
+/** The visible records that have the same content, with the application's last attempt to produce that content. */
+interface StoredContent {
+  readonly records: readonly LocatedRecord[]
+  readonly lastAttempt: ClientEvent
+}
+
+/** Leaves out the records that the application has not produced, such as the scenario's input. */
+function listStoredContents(attempts: readonly ClientEvent[], evidence: Evidence): StoredContent[] {
+  const lastAttemptsByContent = new Map(attempts.map(it => [toContentKey(it), it]))
+  return [...groupByContent(listLoggedRecords(evidence.logs, 'visible'), evidence)].flatMap(([content, records]) => {
+    const lastAttempt = lastAttemptsByContent.get(content)
+    return lastAttempt === undefined ? [] : [{ records, lastAttempt }]
+  })
+}
+
+/** An attempt names its topic by the hash of the name. */
+const toContentKey = ({ topic, checksum }: ClientEvent): string => `${topic} ${checksum}`
+
+/** Groups stored records by the same keys as `toContentKey` gives their attempts. */
+function groupByContent(records: readonly LocatedRecord[], { logs }: Evidence): Map<string, LocatedRecord[]> {
+  const topicHashes = new Map(logs.map(log => [log, nameHash(log.topic)]))
+  return groupedBy(records, ({ log, record }) => `${topicHashes.get(log)} ${record.checksum}`)
 }

@@ -26,6 +26,53 @@ export const slowCommitMs = 60_000
 /** How long to wait for a last lag measurement. */
 const measureTimeoutMs = 10_000
 
+/** The lag has to stay below its limit until the end, because a stuck group has no lag yet right after a poison record. */
+export function judgeGroupRecovery(expectation: ExpectationOf<'group'>, evidence: Evidence): ScenarioVerdict {
+  const { group, under: lagLimit } = expectation
+  const { endMs, nowMs } = evidence
+  const faultsEndMs = lastFaultEndMs(evidence)
+  const deadlineMs = findRecoveryDeadline(expectation, evidence)
+  const waitUntilDeadline = (sentence: string) => (nowMs < deadlineMs ? waiting(sentence) : inconclusive(sentence))
+
+  const commits = keepOfGroup(evidence.history.commits, group)
+  const lagSamples = evidence.lags.get(group) ?? []
+  const lastSample = lagSamples.at(-1)
+  if (lastSample === undefined || commits.length === 0) return waitUntilDeadline(`${group} has committed no offset in this run.`)
+
+  const lastHighSample = lagSamples.findLast(it => it.lag >= lagLimit)
+  if (lastHighSample !== undefined && lastHighSample.atMs >= deadlineMs) return failForLag(group, lastHighSample, evidence)
+
+  const firstRecoveredSample = lagSamples.find(it => it.atMs >= faultsEndMs && it.atMs > (lastHighSample?.atMs ?? 0))
+  if (firstRecoveredSample === undefined || lastSample.atMs < endMs) {
+    const mayGetAnotherSample = nowMs < Math.max(deadlineMs, endMs) + measureTimeoutMs
+    if (mayGetAnotherSample) return waiting(`${group} has a lag of ${plural(lastSample.lag, 'record')}.`)
+    return inconclusive(`The lag of ${group} could not be measured at the end.`)
+  }
+
+  // A low lag proves nothing unless the group is still making progress.
+  if (!commits.some(it => it.atMs >= faultsEndMs))
+    return waitUntilDeadline(`${group} has committed no offset since the last fault.`)
+  return judgeRecoveryTime(expectation, { lagSamples, lastHighSample, firstRecoveredSample, faultsEndMs, deadlineMs })
+}
+
+const keepOfGroup = (events: readonly ClientEvent[], group: string): ClientEvent[] =>
+  events.filter(it => it.group === nameHash(group))
+
+/** The deadline is `withinMs` after the last fault, plus the delays that even a correct application has. */
+function findRecoveryDeadline({ group, withinMs }: ExpectationOf<'group'>, evidence: Evidence): number {
+  const faultsEndMs = lastFaultEndMs(evidence)
+  const transactionWaitMs = findTransactionWait(keepOfGroup(evidence.history.commitRequests, group), faultsEndMs)
+  return faultsEndMs + withinMs + findCommitDelay(group, evidence) + transactionWaitMs
+}
+
+/** Lag is measured by committed offsets, so a group that may still commit gets one more commit interval. */
+function findCommitDelay(group: string, { history, isApplicationGone }: Evidence): number {
+  const commits = keepOfGroup(history.commits, group)
+  const hasMembers = keepOfGroup(history.assignments, group).length > 0
+  const mayCommit = !isApplicationGone && (hasMembers || commits.length > 0)
+  return mayCommit ? findCommitInterval(commits) : 0
+}
+
 /** The median time between two commits of a partition. */
 function findCommitInterval(commits: readonly ClientEvent[]): number {
   const intervalsMs = [...groupedBy(commits, partitionKey).values()].flatMap(partitionCommits =>
@@ -38,8 +85,9 @@ function findCommitInterval(commits: readonly ClientEvent[]): number {
 const transactionTimeoutMs = 70_000
 
 /**
- * Returns how long the group waited for an open transaction of a producer that later came back with the same transactional id. Spring
- * creates its producer only once it has records, so it cannot abort the transaction that withholds them.
+ * Returns how long the group was blocked by a transaction that it had left open during the faults, until the same producer committed
+ * offsets again. This is not held against the application: Spring, for example, creates its producer only once it has received records.
+ * If the open transaction withholds those records, the application can only wait for the transaction to time out.
  */
 function findTransactionWait(commitRequests: readonly ClientEvent[], faultsEndMs: number): number {
   const transactionalRequests = commitRequests.filter(isTransactional)
@@ -50,52 +98,6 @@ function findTransactionWait(commitRequests: readonly ClientEvent[], faultsEndMs
     it => it.atMs >= faultsEndMs && openProducerIds.includes(producerIdOf(it.producer)),
   )
   return firstResumedRequest === undefined ? 0 : Math.min(firstResumedRequest.atMs - faultsEndMs, transactionTimeoutMs)
-}
-
-const keepOfGroup = (events: readonly ClientEvent[], group: string): ClientEvent[] =>
-  events.filter(it => it.group === nameHash(group))
-
-/** Lag is measured by committed offsets, so a group that may still commit gets one more commit interval. */
-function findRecoveryDeadline({ group, withinMs }: ExpectationOf<'group'>, evidence: Evidence): number {
-  const { history, isApplicationGone } = evidence
-  const faultsEndMs = lastFaultEndMs(evidence)
-  const commits = keepOfGroup(history.commits, group)
-  const hasMembers = keepOfGroup(history.assignments, group).length > 0
-  const mayCommit = !isApplicationGone && (hasMembers || commits.length > 0)
-  const commitIntervalMs = mayCommit ? findCommitInterval(commits) : 0
-  return faultsEndMs + withinMs + commitIntervalMs + findTransactionWait(keepOfGroup(history.commitRequests, group), faultsEndMs)
-}
-
-/** The lag has to stay below its limit until the end, because a stuck group has no lag yet right after a poison record. */
-export function judgeGroupRecovery(expectation: ExpectationOf<'group'>, evidence: Evidence): ScenarioVerdict {
-  const { group, under: lagLimit } = expectation
-  const { endMs, nowMs } = evidence
-  const faultsEndMs = lastFaultEndMs(evidence)
-  const deadlineMs = findRecoveryDeadline(expectation, evidence)
-  const waitUntil = (limitMs: number, sentence: string, finalSentence = sentence): ScenarioVerdict =>
-    nowMs < limitMs ? waiting(sentence) : inconclusive(finalSentence)
-
-  const commits = keepOfGroup(evidence.history.commits, group)
-  const lagSamples = evidence.lags.get(group) ?? []
-  const lastSample = lagSamples.at(-1)
-  if (lastSample === undefined || commits.length === 0)
-    return waitUntil(deadlineMs, `${group} has committed no offset in this run.`)
-
-  const lastHighSample = lagSamples.findLast(it => it.lag >= lagLimit)
-  if (lastHighSample !== undefined && lastHighSample.atMs >= deadlineMs) return failForLag(group, lastHighSample, evidence)
-
-  const firstRecoveredSample = lagSamples.find(it => it.atMs >= faultsEndMs && it.atMs > (lastHighSample?.atMs ?? 0))
-  if (firstRecoveredSample === undefined || lastSample.atMs < endMs)
-    return waitUntil(
-      Math.max(deadlineMs, endMs) + measureTimeoutMs,
-      `${group} has a lag of ${plural(lastSample.lag, 'record')}.`,
-      `The lag of ${group} could not be measured at the end.`,
-    )
-
-  // A low lag proves nothing unless the group is still making progress.
-  if (!commits.some(it => it.atMs >= faultsEndMs))
-    return waitUntil(deadlineMs, `${group} has committed no offset since the last fault.`)
-  return judgeRecoveryTime(expectation, { lagSamples, lastHighSample, firstRecoveredSample, faultsEndMs, deadlineMs })
 }
 
 function failForLag(group: string, { lag, atMs }: ScenarioLag, evidence: Evidence): ScenarioVerdict {
@@ -126,7 +128,10 @@ function judgeRecoveryTime({ group, under: lagLimit }: ExpectationOf<'group'>, r
   return passed(`The lag peaked at ${peakLag}, and was below ${formatCount(lagLimit)} ${when}.`)
 }
 
-/** Based on acknowledgements, since a partition can have a leader and enough replicas in the metadata and still accept nothing. */
+/**
+ * Fails if a partition has acknowledged no record for longer than `withinMs`. This goes by acknowledgements, since a partition can have a
+ * leader and enough replicas in the metadata and still accept nothing.
+ */
 export function judgeWritable(
   { withinMs, topics }: Omit<ExpectationOf<'writable'>, 'kind'>,
   evidence: Evidence,

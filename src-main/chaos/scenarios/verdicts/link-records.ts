@@ -6,7 +6,7 @@ import { formatPath, type PathStep } from '../../../shared/fields/field-path.ts'
 import type { ScenarioLink } from '../link-field.ts'
 import {
   type ClientEvent,
-  type RunEvidence,
+  type RequestHistory,
   partitionKey,
   type TopicLog,
   type LocatedRecord,
@@ -30,10 +30,57 @@ export interface LinkedRecords {
   readonly areIdsUnique: boolean
 }
 
-const keyLink: ScenarioLink = { input: ['key'], output: ['key'] }
+interface Sources {
+  /** The input topic and the output topic. */
+  readonly from: string
+  readonly to: string
+  readonly link: ScenarioLink | undefined
+  /** Read after `outputLogs`, so that they contain the input of every output. */
+  readonly inputLogs: readonly TopicLog[]
+  readonly outputLogs: readonly TopicLog[]
+  readonly history: RequestHistory
+  /** Whether a record is a poison record, which needs no output. */
+  readonly isPoison: (located: LocatedRecord) => boolean
+}
+
+/** Pairs each input record with its outputs. Inputs without an id are left out. */
+export function linkRecords({ from, to, link, inputLogs, outputLogs, history, isPoison }: Sources): LinkedRecords {
+  const originalInputs = withoutCopies(listLoggedRecords(inputLogs, 'visible', from), history).filter(it => !isPoison(it))
+  const outputs = listLoggedRecords(outputLogs, 'visible', to)
+  const { inputField, readInputId, readOutputId } = chooseIdReaders(link, originalInputs, outputs)
+  const outputsById = groupedBy(outputs, readOutputId)
+  const inputsById = groupedBy(originalInputs, readInputId)
+  inputsById.delete(undefined)
+  const inputs = [...inputsById].flatMap(([id, inputsWithId]) => distributeOutputs(inputsWithId, outputsById.get(id) ?? []))
+  const aborted = listLoggedRecords(inputLogs, 'aborted', from).flatMap(located => {
+    const id = readInputId(located)
+    // If a committed input has the same id, the outputs are that input's.
+    if (id === undefined || inputsById.has(id)) return []
+    return distributeOutputs([located], outputsById.get(id) ?? [])
+  })
+  return { inputs, aborted, outputCount: outputs.length, field: inputField, areIdsUnique: inputsById.size === inputs.length }
+}
+
+/**
+ * Removes the copies that a `duplicate` fault or a lost response left in the log, which are not new inputs. Of several records with the
+ * same content, as many are originals as the producer saw succeed, and at least one.
+ */
+function withoutCopies(records: readonly LocatedRecord[], { produced }: RequestHistory): LocatedRecord[] {
+  const attemptsByContent = groupedBy(produced, it => `${partitionKey(it)} ${it.checksum}`)
+  const partitionKeys = new Map([...new Set(records.map(it => it.log))].map(log => [log, partitionKey(log)]))
+  const recordsByContent = groupedBy(records, ({ log, record }) => `${partitionKeys.get(log)} ${record.checksum}`)
+  const copies = [...recordsByContent].flatMap(([content, equalRecords]) => {
+    const originalCount = attemptsByContent.get(content)?.filter(wasSuccessful).length
+    return originalCount === undefined ? [] : equalRecords.slice(Math.max(1, originalCount))
+  })
+  const copySet = new Set(copies)
+  return records.filter(it => !copySet.has(it))
+}
 
 /** A produce attempt succeeds with error code 0, or with acks=0, for which there is no response. */
 const wasSuccessful = ({ code, acks }: ClientEvent): boolean => code === 0 || acks === 0
+
+const keyLink: ScenarioLink = { input: ['key'], output: ['key'] }
 
 /** Returns undefined for a record without an id. */
 type ReadId = (located: LocatedRecord) => string | number | undefined
@@ -42,20 +89,6 @@ interface IdReaders {
   readonly inputField: string
   readonly readInputId: ReadId
   readonly readOutputId: ReadId
-}
-
-function createIdReaders({ input, output }: ScenarioLink): IdReaders {
-  const createReader = (path: readonly PathStep[]): ReadId => {
-    const field = formatPath(path)
-    // Without decoded fields, keys are compared by their checksum.
-    return ({ record }) => (record.fields === undefined ? (record.key ?? undefined) : record.fields.get(field))
-  }
-  return { inputField: formatPath(input), readInputId: createReader(input), readOutputId: createReader(output) }
-}
-
-function hasUniqueKeys(records: readonly LocatedRecord[]): boolean {
-  const distinctKeys = new Set(records.map(it => it.record.key).filter(key => key !== null))
-  return distinctKeys.size === records.length
 }
 
 /** Uses the user's link, or else the key. Only if keys repeat, a better link is searched for. */
@@ -74,20 +107,18 @@ function chooseIdReaders(
   }
 }
 
-/**
- * Removes the copies that a `duplicate` fault or a lost response left in the log, which are not new inputs. Of several records with the same
- * content, as many are originals as the producer saw succeed, and at least one.
- */
-function withoutCopies(records: readonly LocatedRecord[], { produced }: RunEvidence): LocatedRecord[] {
-  const attemptsByContent = groupedBy(produced, it => `${partitionKey(it)} ${it.checksum}`)
-  const partitionKeys = new Map([...new Set(records.map(it => it.log))].map(log => [log, partitionKey(log)]))
-  const recordsByContent = groupedBy(records, ({ log, record }) => `${partitionKeys.get(log)} ${record.checksum}`)
-  const copies = [...recordsByContent].flatMap(([content, equalRecords]) => {
-    const originalCount = attemptsByContent.get(content)?.filter(wasSuccessful).length
-    return originalCount === undefined ? [] : equalRecords.slice(Math.max(1, originalCount))
-  })
-  const copySet = new Set(copies)
-  return records.filter(it => !copySet.has(it))
+function createIdReaders({ input, output }: ScenarioLink): IdReaders {
+  const createReader = (path: readonly PathStep[]): ReadId => {
+    const field = formatPath(path)
+    // Without decoded fields, keys are compared by their checksum.
+    return ({ record }) => (record.fields === undefined ? (record.key ?? undefined) : record.fields.get(field))
+  }
+  return { inputField: formatPath(input), readInputId: createReader(input), readOutputId: createReader(output) }
+}
+
+function hasUniqueKeys(records: readonly LocatedRecord[]): boolean {
+  const distinctKeys = new Set(records.map(it => it.record.key).filter(key => key !== null))
+  return distinctKeys.size === records.length
 }
 
 const detectionSampleSize = 200
@@ -114,37 +145,6 @@ function detectLink(
     if (outputField !== undefined) return { input: inputField, output: outputField }
   }
   return undefined
-}
-
-interface Sources {
-  /** The input topic and the output topic. */
-  readonly from: string
-  readonly to: string
-  readonly link: ScenarioLink | undefined
-  /** Read after `outputLogs`, so that they contain the input of every output. */
-  readonly inputLogs: readonly TopicLog[]
-  readonly outputLogs: readonly TopicLog[]
-  readonly history: RunEvidence
-  /** Whether a record is a poison record, which needs no output. */
-  readonly isPoison: (located: LocatedRecord) => boolean
-}
-
-/** Pairs each input record with its outputs. Inputs without an id are left out. */
-export function linkRecords({ from, to, link, inputLogs, outputLogs, history, isPoison }: Sources): LinkedRecords {
-  const originalInputs = withoutCopies(listLoggedRecords(inputLogs, 'visible', from), history).filter(it => !isPoison(it))
-  const outputs = listLoggedRecords(outputLogs, 'visible', to)
-  const { inputField, readInputId, readOutputId } = chooseIdReaders(link, originalInputs, outputs)
-  const outputsById = groupedBy(outputs, readOutputId)
-  const inputsById = groupedBy(originalInputs, readInputId)
-  inputsById.delete(undefined)
-  const inputs = [...inputsById].flatMap(([id, inputsWithId]) => distributeOutputs(inputsWithId, outputsById.get(id) ?? []))
-  const aborted = listLoggedRecords(inputLogs, 'aborted', from).flatMap(located => {
-    const id = readInputId(located)
-    // If a committed input has the same id, the outputs are that input's.
-    if (id === undefined || inputsById.has(id)) return []
-    return distributeOutputs([located], outputsById.get(id) ?? [])
-  })
-  return { inputs, aborted, outputCount: outputs.length, field: inputField, areIdsUnique: inputsById.size === inputs.length }
 }
 
 /** Gives one output to each of the inputs that share an id. The last input also gets the surplus, which shows as its duplicates. */

@@ -35,9 +35,14 @@ export const listLoggedRecords = (logs: readonly TopicLog[], state: LoggedRecord
     .filter(log => topic === undefined || log.topic === topic)
     .flatMap(log => log.records.filter(it => it.state === state).map(record => ({ log, record })))
 
-/** By `partitionName`. */
+/** Returns the record that the log now has at the offset which a produce attempt was given. */
+export const findStoredRecord = (attempt: ClientEvent, logs: readonly TopicLog[]): LoggedRecord | undefined =>
+  logs.find(it => partitionKey(it) === partitionKey(attempt))?.records.find(it => it.offset === attempt.offset)
+
+/** One offset for each partition, by a name such as `orders-0`. */
 export type Offsets = ReadonlyMap<string, number>
 
+/** One thing that a client did: an attempt to produce a record, a fetch, a commit, the end of a transaction or an assignment. */
 export interface ClientEvent extends JournalEntry {
   /** The position in the journal, which orders events across brokers. */
   readonly order: number
@@ -48,11 +53,15 @@ export interface ClientEvent extends JournalEntry {
 }
 
 /** The journal of a run by kind of event, each oldest first. Except for `produced`, it has only the events of applications. */
-export interface RunEvidence {
+export interface RequestHistory {
   readonly produced: readonly ClientEvent[]
   readonly fetched: readonly ClientEvent[]
-  /** The commits that took effect. In a transaction, their order and time are those of its end. `count` is how far each advanced. */
+  /**
+   * The commits that raised a group's offset; `count` says by how much. A commit within a transaction has the `order` and the time of the
+   * request that ended the transaction.
+   */
   readonly commits: readonly ClientEvent[]
+  /** All commit requests, including those that failed or changed nothing. */
   readonly commitRequests: readonly ClientEvent[]
   readonly assignments: readonly ClientEvent[]
 }
@@ -74,8 +83,11 @@ export const hasSucceeded = ({ code }: JournalEntry): boolean => code === 0
 export const isCommitted = (event: ClientEvent): boolean =>
   !isTransactional(event) || event.end?.kind === entryKinds.commitTransaction
 
-/** A fetch names no member, so an event is attributed to the partition's latest assignment, unless several groups have had one. */
-export function findAssignment(event: ClientEvent, { assignments }: RunEvidence): ClientEvent | undefined {
+/**
+ * Finds the assignment of the member that sent a request. A fetch does not name its member, so this is the partition's latest assignment
+ * before the request. Returns undefined if several groups consume the partition, because the request could then be from any of them.
+ */
+export function findAssignment(event: ClientEvent, { assignments }: RequestHistory): ClientEvent | undefined {
   const earlierAssignments = assignments.filter(
     it => it.order < event.order && it.topic === event.topic && it.partition === event.partition,
   )
@@ -83,7 +95,7 @@ export function findAssignment(event: ClientEvent, { assignments }: RunEvidence)
 }
 
 /** `startOffsets` has the end offsets before the run, by `partitionKey`. */
-export function readRunEvidence(entries: readonly JournalEntry[], startOffsets: ReadonlyMap<string, number>): RunEvidence {
+export function readRequestHistory(entries: readonly JournalEntry[], startOffsets: ReadonlyMap<string, number>): RequestHistory {
   const events = linkTransactions(entries)
   const listEventsOfKind = (kind: number) => events.filter(it => it.kind === kind)
   const commitRequests = listEventsOfKind(entryKinds.commit)
@@ -116,18 +128,23 @@ function linkTransactions(entries: readonly JournalEntry[]): ClientEvent[] {
   return newestFirst.toReversed()
 }
 
-/** Keeps the successful commits that raise a group's offset. A transactional commit takes effect when its transaction ends. */
+/** Keeps the successful commits that raise a group's offset. */
 function findEffectiveCommits(requests: readonly ClientEvent[], startOffsets: ReadonlyMap<string, number>): ClientEvent[] {
   const highestCommits = new Map<string, number>()
-  return requests
-    .filter(it => hasSucceeded(it) && isCommitted(it))
-    .map(it => ({ ...it, order: (it.end ?? it).order, atMs: (it.end ?? it).atMs }))
-    .toSorted((a, b) => a.order - b.order)
-    .flatMap(commit => {
-      const key = `${commit.group} ${partitionKey(commit)}`
-      const advancedBy = commit.offset - (highestCommits.get(key) ?? startOffsets.get(partitionKey(commit)) ?? 0)
-      if (advancedBy <= 0) return []
-      highestCommits.set(key, commit.offset)
-      return [{ ...commit, count: advancedBy }]
-    })
+  const successfulCommits = requests.filter(it => hasSucceeded(it) && isCommitted(it)).map(moveToTransactionEnd)
+  const effectiveCommits: ClientEvent[] = []
+  for (const commit of successfulCommits.toSorted((a, b) => a.order - b.order)) {
+    const groupPartition = `${commit.group} ${partitionKey(commit)}`
+    const previousOffset = highestCommits.get(groupPartition) ?? startOffsets.get(partitionKey(commit)) ?? 0
+    if (commit.offset <= previousOffset) continue
+    highestCommits.set(groupPartition, commit.offset)
+    effectiveCommits.push({ ...commit, count: commit.offset - previousOffset })
+  }
+  return effectiveCommits
+}
+
+/** A commit within a transaction takes effect only when the transaction ends. Any other commit keeps its own order and time. */
+function moveToTransactionEnd(commit: ClientEvent): ClientEvent {
+  const { order, atMs } = commit.end ?? commit
+  return { ...commit, order, atMs }
 }

@@ -5,7 +5,7 @@ import { nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
 import type { ExpectationView } from '../../../contract/views/scenarios.ts'
 import type { ObservedResult } from '../baseline/run-result.ts'
 import type { PlannedFault } from '../scenario.ts'
-import { type LocatedRecord, type Offsets, type RunEvidence, type TopicLog, partitionKey } from './run-evidence.ts'
+import { type LocatedRecord, type Offsets, type RequestHistory, type TopicLog, partitionKey } from './run-evidence.ts'
 
 export interface ScenarioLag {
   readonly atMs: number
@@ -19,7 +19,10 @@ export interface Disruption {
   readonly planned: PlannedFault | undefined
   /** The position of a poison record, which is in partition 0. */
   readonly poison?: { readonly topic: string; readonly offset: number }
-  /** What the application did between this time and `fromMs` counts as work before the disruption. Overlapping ones share this time. */
+  /**
+   * The start of the undisturbed period before this disruption. The application must have worked between this time and `fromMs`, or the
+   * disruption has tested nothing. Disruptions that overlap share one such period.
+   */
   readonly sinceMs: number
   /** When it began. */
   readonly fromMs: number
@@ -34,12 +37,13 @@ export interface Disruption {
 /** What is known once the timeline has ended. Times are epoch milliseconds. */
 export interface Evidence {
   /** The requests that the clients sent during the run. */
-  readonly history: RunEvidence
-  /** Read after the history. */
+  readonly history: RequestHistory
+  /** The logs are read after the history, so they contain every record that the history shows as acknowledged and that was not lost. */
   readonly logs: readonly TopicLog[]
   /** The end offsets when the timeline ended. Applications may keep producing, and later records need not have arrived anywhere. */
   readonly endOffsets: Offsets
   readonly disruptions: readonly Disruption[]
+  /** When the timeline began and ended. The timeline is the phase of a run that produces the input and injects the faults. */
   readonly startMs: number
   readonly endMs: number
   readonly nowMs: number
@@ -49,7 +53,7 @@ export interface Evidence {
   readonly names: ReadonlyMap<number, string>
   /** True if the scenario started the application, and none of its instances is left. */
   readonly isApplicationGone: boolean
-  /** Only in a run with a fixed input. */
+  /** The application's output so far. Only set in a run that records a baseline or is compared with one. */
   readonly result?: ObservedResult | undefined
 }
 
@@ -85,7 +89,7 @@ export const hasFailed = ({ state }: ScenarioVerdict): boolean => state === 'mis
 export const provisional = (verdict: ScenarioVerdict, pendingCount = 1): ScenarioVerdict => ({ ...verdict, pendingCount })
 
 /** Keeps the inputs whose offsets were committed. Such a record is not delivered again. If its output is missing, the loss is proven. */
-export function keepCommitted<Input extends LocatedRecord>(inputs: readonly Input[], { commits }: RunEvidence): Input[] {
+export function keepCommitted<Input extends LocatedRecord>(inputs: readonly Input[], { commits }: RequestHistory): Input[] {
   const committedOffsets = new Map(commits.map(it => [partitionKey(it), it.offset]))
   return inputs.filter(({ log, record }) => record.offset < (committedOffsets.get(partitionKey(log)) ?? 0))
 }

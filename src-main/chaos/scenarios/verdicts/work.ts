@@ -1,7 +1,7 @@
 import { nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
 import type { WorkView } from '../../../contract/views/scenarios.ts'
 import { type Expectation, formatFullList } from '../scenario.ts'
-import { type ClientEvent, type RunEvidence, isCommitted, isFromApplication, hasSucceeded } from './run-evidence.ts'
+import { type ClientEvent, type RequestHistory, isCommitted, isFromApplication, hasSucceeded } from './run-evidence.ts'
 import { type Disruption, type Evidence, inconclusive, type ScenarioVerdict } from './verdict.ts'
 
 /** What an application must be seen doing for an expectation to say anything about it. */
@@ -19,7 +19,7 @@ function toWork(phrase: string, events: readonly { readonly atMs: number; readon
 }
 
 /** The scenario's own feed, rejected records and transactions that are aborted or still open are not work. */
-export function findWork(expectation: Expectation, { produced, fetched, commits, assignments }: RunEvidence): Work {
+export function findWork(expectation: Expectation, { produced, fetched, commits, assignments }: RequestHistory): Work {
   // A filter or an aggregate may have no output for a long time, and a sink has none. Their result shows what they did with the records.
   if ('input' in expectation && expectation.input !== undefined && (expectation.kind === 'result' || fetched.length > 0)) {
     const topic = nameHash(expectation.input)

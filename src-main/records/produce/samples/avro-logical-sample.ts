@@ -1,7 +1,6 @@
 // Creates sample values for Avro fields whose type has a special meaning: Avro's logical types, and the types that Kafka Connect and
 // Debezium name in `connect.name`. Examples: `date` → "2026-01-31"; `io.debezium.time.Date` → days since 1970; bytes → "0x0513".
-// `values` supplies the raw material, either for a fixed example or for random records: `values.between(example, from, to)` returns
-// `example` in the first case, and a random number in the range in the second.
+// `SampleValues` supplies the raw material: fixed values for a single example, or random ones for many records.
 import { isObject } from '../../../shared/json/is-object.ts'
 import { dayMs } from '../../../shared/time/time-units.ts'
 import { encodeDecimal } from '../../../formats/decoders/avro/avro-decimal.ts'
@@ -64,7 +63,7 @@ const connectStrings: ReadonlyMap<unknown, CreateString> = new Map<unknown, Crea
   ['io.debezium.time.IsoTimestamp', values => values.instant()],
   ['io.debezium.time.IsoTime', values => toTimePart(values.instant())],
   ['io.debezium.time.IsoDate', values => `${toDatePart(values.instant())}Z`],
-  ['io.debezium.time.Interval', values => `P0Y0M0DT${values.between(1, 0, 23)}H30M0S`],
+  ['io.debezium.time.Interval', values => `P0Y0M0DT${values.exampleOrRandom(1, 0, 23)}H30M0S`],
 ])
 
 const toDays = (ms: number): number => Math.floor(ms / dayMs)
@@ -116,7 +115,7 @@ function createBytes(
   if (connectName === 'io.debezium.data.Bits') {
     // One byte, in which only the lowest one or two bits are used.
     const hasSeveralBits = Number(parameters['length']) > 1
-    return hasSeveralBits ? `0${values.between(1, 0, 3)}` : '01'
+    return hasSeveralBits ? `0${values.exampleOrRandom(1, 0, 3)}` : '01'
   }
   if (connectName !== decimalName) return undefined
   const precision = Number(parameters['connect.decimal.precision'])
@@ -125,7 +124,11 @@ function createBytes(
 
 /** Returns the hex digits of a decimal's unscaled value, such as 1299 for 12.99. It has as many of 4, 2 or 1 digits as the precision allows. */
 function createUnscaled(values: SampleValues, decimal?: BytesLogical, sizeBytes?: number): string {
-  const candidates = [values.between(1_299, 100, 9_999), values.between(99, 10, 99), values.between(5, 1, 9)]
+  const candidates = [
+    values.exampleOrRandom(1_299, 100, 9_999),
+    values.exampleOrRandom(99, 10, 99),
+    values.exampleOrRandom(5, 1, 9),
+  ]
   const hexCandidates = candidates.map(number => fitHex(encodeDecimal(BigInt(number)).toString('hex'), sizeBytes))
   const fitsPrecision = (hex: string) => decimal?.show(Buffer.from(hex, 'hex')) !== undefined
   return hexCandidates.find(fitsPrecision) ?? (hexCandidates[0] as string)
@@ -134,9 +137,9 @@ function createUnscaled(values: SampleValues, decimal?: BytesLogical, sizeBytes?
 /** An Avro duration has months, days and milliseconds, as little-endian integers. */
 function createDuration(values: SampleValues): string {
   const bytes = Buffer.alloc(12)
-  bytes.writeUInt32LE(values.between(1, 0, 11), 0)
-  bytes.writeUInt32LE(values.between(1, 0, 27), 4)
-  bytes.writeUInt32LE(values.between(1, 0, dayMs - 1), 8)
+  bytes.writeUInt32LE(values.exampleOrRandom(1, 0, 11), 0)
+  bytes.writeUInt32LE(values.exampleOrRandom(1, 0, 27), 4)
+  bytes.writeUInt32LE(values.exampleOrRandom(1, 0, dayMs - 1), 8)
   return bytes.toString('hex')
 }
 

@@ -11,7 +11,7 @@ import {
 } from '../../../formats/decoders/avro/avro-type.ts'
 import { findInvalidUuid } from '../../../formats/decoders/avro/avro-write.ts'
 import { createLogicalSample } from './avro-logical-sample.ts'
-import { endlessReason, Nesting } from './nesting.ts'
+import { infiniteRecursionReason, Nesting } from './nesting.ts'
 import { isUnsetSymbol, type SampleValues } from './sample-values.ts'
 
 /** Whether a value may be left out, as an array item or the value of a nullable union may. */
@@ -25,7 +25,7 @@ const optional: Presence = { isOptional: true }
 /** Creates a value for the Avro encoder. Throws an Error if the type has none. */
 export function createAvroSample(type: AvroType, values: SampleValues): unknown {
   const sample = new AvroSampler(values).create(type, '', required)
-  if (sample === undefined) throw new Error(endlessReason)
+  if (sample === undefined) throw new Error(infiniteRecursionReason)
   return sample
 }
 
@@ -78,19 +78,19 @@ class AvroSampler {
     // Nested arrays multiply just as nested records do.
     const isNested = type.kind === 'array' || type.kind === 'map' || type.kind === 'union'
     if (isNested && !this.#values.isExample) {
-      const hasRoom = this.#nesting.admit(optional.isOptional)
+      const hasRoom = this.#nesting.tryAddContainer(optional.isOptional)
       if (!hasRoom) return []
     }
     const singularName = name.replace(/s$/, '')
-    const items = Array.from({ length: this.#values.count() }, () => this.create(type, singularName, optional))
+    const items = Array.from({ length: this.#values.chooseLength() }, () => this.create(type, singularName, optional))
     return items.filter(item => item !== undefined)
   }
 
   #createUnion({ branches }: AvroUnion, name: string, isOptional: boolean): unknown {
     const nonNullBranches = branches.filter(branch => branch.kind !== 'null')
     const isNullable = nonNullBranches.length < branches.length
-    if (isNullable && this.#values.omits()) return null
-    const orderedBranches = this.#values.order(nonNullBranches)
+    if (isNullable && this.#values.shouldOmit()) return null
+    const orderedBranches = this.#values.chooseOrder(nonNullBranches)
     for (const branch of orderedBranches) {
       const hasFallback = isOptional || isNullable || branch !== orderedBranches.at(-1)
       const value = this.create(branch, name, hasFallback ? optional : required)
@@ -107,8 +107,8 @@ class AvroSampler {
   }
 
   #createRecord(record: AvroRecord, isOptional: boolean): unknown {
-    if (!this.#nesting.enter([record])) return undefined
-    const members = this.#nesting.admit(isOptional) ? this.#createMembers(record) : undefined
+    if (!this.#nesting.tryEnter([record])) return undefined
+    const members = this.#nesting.tryAddContainer(isOptional) ? this.#createMembers(record) : undefined
     this.#nesting.leave([record])
     return members && Object.fromEntries(members)
   }

@@ -44,7 +44,7 @@ function createSequence(part: GeneratedPart, generator: SampleGenerator): (nowMs
   // Keys invert the seed to get random numbers of their own, so that a change to the key's schema does not change the values.
   const random = seed === null ? Math.random : seededRandom(name === 'key' ? ~seed : seed)
   return nowMs => {
-    const values = new SampleValues({ nowMs: seed === null ? nowMs : seededNowMs, content: random, shape: random })
+    const values = new SampleValues({ nowMs: seed === null ? nowMs : seededNowMs, contentRandom: random, shapeRandom: random })
     return withBadInput(part, () => generator.generate(values))
   }
 }

@@ -17,7 +17,7 @@ import {
   listTypes,
 } from './json-keywords.ts'
 import { listKeywordValues, createNumber, createString } from './json-scalars.ts'
-import { endlessReason, Nesting } from './nesting.ts'
+import { infiniteRecursionReason, Nesting } from './nesting.ts'
 import { SampleValues } from './sample-values.ts'
 
 /** Keywords such as `not` and `oneOf` can be checked but not constructed, so each value gets this many attempts. */
@@ -71,7 +71,7 @@ const noConstraints: Constraints = { schemas: [], decidedAlternatives: [], appli
 
 class JsonSampler {
   /** Why the most recent value could not be created. */
-  failure = endlessReason
+  failure = infiniteRecursionReason
   readonly #schema: ResolvedJsonSchema
   /** Ends recursion, and leaves out optional values once the sample is large. */
   readonly #nesting: Nesting
@@ -80,10 +80,10 @@ class JsonSampler {
   #candidateCount = 0
 
   constructor(schema: ResolvedJsonSchema, values: SampleValues) {
-    const { nowMs, content = seededRandom(0) } = values.options
+    const { nowMs, contentRandom = seededRandom(0) } = values.options
     this.#schema = schema
     this.#nesting = new Nesting(values)
-    this.#randomValues = new SampleValues({ nowMs, content, shape: content })
+    this.#randomValues = new SampleValues({ nowMs, contentRandom, shapeRandom: contentRandom })
   }
 
   /** Creates a value that matches all schemas. Undefined if none was found. */
@@ -92,7 +92,7 @@ class JsonSampler {
       let isWorthRetrying = false
       const attemptField = attempt === 0 ? field : { ...field, values: this.#randomValues }
       const isLastAttempt = attempt === attemptsMax - 1
-      for (const candidate of this.#generateWithSchemas(noConstraints, nodes, attemptField, isLastAttempt)) {
+      for (const candidate of this.#addSchemasAndGenerate(noConstraints, nodes, attemptField, isLastAttempt)) {
         this.#candidateCount += 1
         if (this.#candidateCount > candidatesMax)
           throw new Error(this.#describeFailure(field, 'Its constraints are too complex.'))
@@ -116,7 +116,7 @@ class JsonSampler {
   }
 
   /** Adds schemas to the constraints, and yields candidates. An example and the last attempt start with their defaults and examples. */
-  *#generateWithSchemas(
+  *#addSchemasAndGenerate(
     constraints: Constraints,
     nodes: readonly Node[],
     field: Field,
@@ -127,14 +127,14 @@ class JsonSampler {
       this.failure = this.#describeFailure(field, 'The schema allows none.')
       return
     }
-    const hasEntered = this.#nesting.enter(flattened.references)
+    const hasEntered = this.#nesting.tryEnter(flattened.references)
     if (!hasEntered) {
-      this.failure = endlessReason
+      this.failure = infiniteRecursionReason
       return
     }
     try {
       if (field.values.isExample || isLastAttempt) yield* listSuppliedValues(flattened.schemas)
-      yield* this.#generateCandidates(
+      yield* this.#chooseAlternativesAndGenerate(
         { ...constraints, schemas: [...constraints.schemas, ...flattened.schemas] },
         field,
         isLastAttempt,
@@ -145,7 +145,7 @@ class JsonSampler {
   }
 
   /** Yields the candidates. Each `oneOf` and `anyOf` is decided first, one at a time, unless an `enum` lists the values. */
-  *#generateCandidates(constraints: Constraints, field: Field, isLastAttempt: boolean): Generator<unknown, void> {
+  *#chooseAlternativesAndGenerate(constraints: Constraints, field: Field, isLastAttempt: boolean): Generator<unknown, void> {
     const { schemas, decidedAlternatives } = constraints
     const alternatives = [...listKeywordValues(schemas, 'oneOf'), ...listKeywordValues(schemas, 'anyOf')].find(
       list => !decidedAlternatives.includes(list),
@@ -154,7 +154,7 @@ class JsonSampler {
       const isNull = (node: Node) => typeof node === 'object' && node.type === 'null'
       const alternativeField = { ...field, isOptional: field.isOptional || alternatives.some(isNull) }
       for (const node of orderAlternatives(alternatives, isNull, field.values))
-        yield* this.#generateWithSchemas(
+        yield* this.#addSchemasAndGenerate(
           { ...constraints, decidedAlternatives: [...decidedAlternatives, alternatives] },
           [node],
           alternativeField,
@@ -162,7 +162,7 @@ class JsonSampler {
         )
       return
     }
-    for (const value of this.#generateValues(constraints, field)) {
+    for (const value of this.#generateForEachType(constraints, field)) {
       yield value
       yield* this.#repairConditions(value, constraints, field)
     }
@@ -177,7 +177,7 @@ class JsonSampler {
     )
     const requiredSchemas = violatedSchemas.flatMap(schema => findConditionalSchemas(schema, value, matches))
     if (requiredSchemas.length === 0) return
-    yield* this.#generateWithSchemas(
+    yield* this.#addSchemasAndGenerate(
       { ...constraints, appliedConditions: [...appliedConditions, ...violatedSchemas], previousCandidate: value },
       requiredSchemas,
       field,
@@ -185,7 +185,7 @@ class JsonSampler {
   }
 
   /** Yields the constants that the constraints allow, or else one value of each allowed type. */
-  *#generateValues(constraints: Constraints, field: Field): Generator<unknown, void> {
+  *#generateForEachType(constraints: Constraints, field: Field): Generator<unknown, void> {
     const { schemas } = constraints
     const constant = schemas.find(schema => schema.const !== undefined)
     const allowedValues: unknown[] | undefined =
@@ -220,11 +220,11 @@ class JsonSampler {
       case 'number':
         return createNumber(constraints.schemas, type === 'integer', name, values)
       case 'array':
-        return values.isExample || this.#nesting.admit(field.isOptional)
+        return values.isExample || this.#nesting.tryAddContainer(field.isOptional)
           ? this.#createArray(constraints.schemas, field)
           : undefined
       case 'object':
-        return this.#nesting.admit(field.isOptional) ? this.#createObject(constraints, field) : undefined
+        return this.#nesting.tryAddContainer(field.isOptional) ? this.#createObject(constraints, field) : undefined
       default:
         return createString(constraints.schemas, name, values)
     }
@@ -238,8 +238,10 @@ class JsonSampler {
     const isUnique = listKeywordValues(schemas, 'uniqueItems').includes(true)
     const items: unknown[] = []
     for (let index = 0; index < count; index += 1) {
-      // The last items satisfy `contains`.
-      const nodes = [...findItemSchemas(schemas, index), ...containsSchemas.slice(count - 1 - index, count - index)]
+      // Each of the last items satisfies one of the `contains` schemas.
+      const distanceFromEnd = count - 1 - index
+      const containsSchema = containsSchemas[distanceFromEnd]
+      const nodes = [...findItemSchemas(schemas, index), ...(containsSchema === undefined ? [] : [containsSchema])]
       const itemName = index < prefixCount ? name : name.replace(/s$/, '')
       const field = { name: itemName, path: [...path, index], isOptional: index >= minItems, values }
       const item = isUnique && index > 0 ? this.#createDistinctItem(nodes, field, items) : this.create(nodes, field)
@@ -254,14 +256,8 @@ class JsonSampler {
 
   #createDistinctItem(nodes: readonly Node[], field: Field, earlierItems: readonly unknown[]): unknown {
     const distinctSchemas = [...nodes, { not: { enum: [...earlierItems] } }]
-    const [firstItem] = earlierItems
-    // An example counts up from its first item: 1, 2, 3 or tag, tag2, tag3.
-    const prefix = typeof firstItem === 'string' ? firstItem : ''
-    const numberedItem = typeof firstItem === 'number' ? firstItem + earlierItems.length : `${prefix}${earlierItems.length + 1}`
-    const isUsable =
-      field.values.isExample &&
-      typeof firstItem === typeof numberedItem &&
-      this.#findViolation(numberedItem, distinctSchemas) === undefined
+    const numberedItem = field.values.isExample ? countUp(earlierItems) : undefined
+    const isUsable = numberedItem !== undefined && this.#findViolation(numberedItem, distinctSchemas) === undefined
     return isUsable ? numberedItem : this.create(distinctSchemas, field)
   }
 
@@ -271,7 +267,7 @@ class JsonSampler {
     const declaredNames = new Set([...listKeywordValues(schemas, 'properties').flatMap(Object.keys), ...requiredNames])
     const minProperties = Math.max(0, ...listKeywordValues(schemas, 'minProperties'))
     const isOmitted = (name: string) =>
-      isObject(previousCandidate) ? !Object.hasOwn(previousCandidate, name) : field.values.omits()
+      isObject(previousCandidate) ? !Object.hasOwn(previousCandidate, name) : field.values.shouldOmit()
     let optionalSlotsLeft = Math.min(Infinity, ...listKeywordValues(schemas, 'maxProperties')) - requiredNames.size
     const members = new Map<string, unknown>()
     for (const name of declaredNames) {
@@ -285,7 +281,7 @@ class JsonSampler {
     }
     // An object without named properties that has a schema for arbitrary ones is a map, and gets a few entries.
     const isMap = members.size === 0 && describesArbitraryProperties(schemas)
-    const mapSize = isMap ? Math.min(optionalSlotsLeft, field.values.count()) : 0
+    const mapSize = isMap ? Math.min(optionalSlotsLeft, field.values.chooseLength()) : 0
     this.#addEntries(members, Math.max(minProperties, mapSize), schemas, field)
     return Object.fromEntries(members)
   }
@@ -325,6 +321,13 @@ class JsonSampler {
   }
 }
 
+/** Continues the items of an example from the first one: 1, 2, 3 or tag, tag2, tag3. Undefined for items of other types. */
+function countUp(earlierItems: readonly unknown[]): number | string | undefined {
+  const [firstItem] = earlierItems
+  if (typeof firstItem === 'number') return firstItem + earlierItems.length
+  return typeof firstItem === 'string' ? `${firstItem}${earlierItems.length + 1}` : undefined
+}
+
 /** Returns one schema for each item that `contains` and `minContains` require. */
 const listContainsSchemas = (schemas: readonly Schema[]): Node[] =>
   schemas.flatMap(({ contains, minContains = 1 }) =>
@@ -339,7 +342,7 @@ function chooseItemCount(
 ): number {
   const prefixCount = countPrefixItems(schemas)
   const isList = prefixCount === 0 && listKeywordValues(schemas, 'items').length > 0
-  const preferredCount = isList ? values.count() + Math.max(0, minItems - 1) : prefixCount + containsCount
+  const preferredCount = isList ? values.chooseLength() + Math.max(0, minItems - 1) : prefixCount + containsCount
   return Math.min(...listKeywordValues(schemas, 'maxItems'), Math.max(minItems, preferredCount))
 }
 
@@ -353,6 +356,6 @@ const describesArbitraryProperties = (schemas: readonly Schema[]): boolean =>
 /** Null comes last, because a value shows more of the schema, unless this value is one of those that are left out. */
 function orderAlternatives<T>(items: readonly T[], isNull: (item: T) => boolean, values: SampleValues): readonly T[] {
   const nulls = items.filter(isNull)
-  const nonNulls = values.order(items.filter(item => !isNull(item)))
-  return nulls.length > 0 && values.omits() ? [...nulls, ...nonNulls] : [...nonNulls, ...nulls]
+  const nonNulls = values.chooseOrder(items.filter(item => !isNull(item)))
+  return nulls.length > 0 && values.shouldOmit() ? [...nulls, ...nonNulls] : [...nonNulls, ...nulls]
 }

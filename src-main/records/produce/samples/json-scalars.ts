@@ -1,6 +1,5 @@
 // Creates candidates for numbers and strings that have to match several JSON schemas. The caller validates them.
-// `values` supplies a value that suits the property's name, either for one fixed example or for random records. `values.vary(a, f)` and
-// `values.between(a, from, to)` return `a` for the example, and otherwise a random value.
+// `SampleValues` supplies a value that suits the property's name: a fixed one for a single example, or a random one for many records.
 // Example: `price` with { maximum: 10, multipleOf: 0.5 } → the usual 12.99 is clamped to 10.
 import type { Schema } from '@cfworker/json-schema'
 import RandExp from 'randexp'
@@ -16,7 +15,7 @@ export function createNumber(schemas: readonly Schema[], isInteger: boolean, nam
   const { low, high } = findBounds(schemas, isInteger)
   const preferred = isInteger ? values.integer(name) : values.float(name)
   const clamped = Math.min(high, Math.max(low, preferred))
-  const bounded = values.vary(clamped, random => {
+  const bounded = values.exampleOr(clamped, random => {
     if (preferred >= low && preferred <= high) return preferred
     if (high === Infinity) return trimRoundingError(low + preferred)
     if (low === -Infinity) return trimRoundingError(high - preferred)
@@ -94,12 +93,12 @@ const formats: ReadonlyMap<string | undefined, CreateString> = new Map<string, C
   ...alias(['time', 'iso-time'], values => values.instant().slice('YYYY-MM-DDT'.length)),
   ...alias(['email', 'idn-email'], values => values.text('email')),
   ...alias(['uri', 'iri', 'url', 'uri-reference', 'iri-reference', 'uri-template'], values => values.text('url')),
-  ...alias(['hostname', 'idn-hostname'], values => values.fill('example.com', '{{word}}.example.com')),
+  ...alias(['hostname', 'idn-hostname'], values => values.exampleOrTemplate('example.com', '{{word}}.example.com')),
   ['date', values => values.instant().slice(0, 'YYYY-MM-DD'.length)],
-  ['duration', values => `PT${values.between(1, 0, 23)}H${values.between(30, 1, 59)}M`],
+  ['duration', values => `PT${values.exampleOrRandom(1, 0, 23)}H${values.exampleOrRandom(30, 1, 59)}M`],
   ['uuid', values => values.uuid()],
-  ['ipv4', values => `192.0.2.${values.between(1, 1, 254)}`],
-  ['ipv6', values => `2001:db8::${values.between(1, 1, 0xffff).toString(16)}`],
+  ['ipv4', values => `192.0.2.${values.exampleOrRandom(1, 1, 254)}`],
+  ['ipv6', values => `2001:db8::${values.exampleOrRandom(1, 1, 0xffff).toString(16)}`],
   ['json-pointer', values => `/${values.key()}`],
   ['json-pointer-uri-fragment', values => `#/${values.key()}`],
   ['relative-json-pointer', values => `0/${values.key()}`],
@@ -122,7 +121,7 @@ function createMatch(pattern: string, preferredText: string, minLength: number, 
     if (preferredText.length >= minLength && new RegExp(pattern, 'u').test(preferredText)) return preferredText
     const generator = new RandExp(new RegExp(simplifyPattern(pattern)))
     // The source of random numbers. An example has none.
-    const { content: random } = values.options
+    const { contentRandom: random } = values.options
     // Letters and digits are easier to read, but some patterns need other characters.
     const usesAlphanumerics = random === undefined || random() < 0.5
     if (usesAlphanumerics) restrictToAlphanumerics(generator)

@@ -1,3 +1,5 @@
+// Keeps a sample value finite while it is being generated from a schema. A schema may be recursive, as a tree node with children is, or
+// so deeply nested that a value with all of its optional fields would be huge.
 import type { SampleValues } from './sample-values.ts'
 
 /** After this many records, messages or objects, a sample gets only those that its schema requires. */
@@ -5,7 +7,7 @@ const optionalMax = 500
 /** A schema can require exponentially many values. */
 const requiredMax = 20_000
 
-export const endlessReason = 'the schema has no finite value: it always contains itself'
+export const infiniteRecursionReason = 'the schema has no finite value: it always contains itself'
 
 /** Ends recursion, and bounds the size of one sample value while it is being generated from a schema. */
 export class Nesting {
@@ -17,12 +19,12 @@ export class Nesting {
 
   constructor(values: SampleValues) {
     // A sample with a fixed shape, such as an example, never nests a type in itself. One with a random shape may do so once.
-    const hasFixedShape = values.options.shape === undefined
+    const hasFixedShape = values.options.shapeRandom === undefined
     this.#repeatsMax = hasFixedShape ? 1 : 2
   }
 
-  /** Counts a record, message or object. Returns false if it should be left out. */
-  admit(isOptional: boolean): boolean {
+  /** Counts a container, such as a record or an array. Returns false if it should be left out because the sample is large enough. */
+  tryAddContainer(isOptional: boolean): boolean {
     if (isOptional && this.#count >= optionalMax) return false
     this.#count += 1
     if (this.#count > requiredMax) throw new Error(`a value would have more than ${requiredMax} nested parts`)
@@ -30,7 +32,7 @@ export class Nesting {
   }
 
   /** Returns false if one of the types has already recurred too often. Otherwise `leave` must follow. */
-  enter(types: readonly unknown[]): boolean {
+  tryEnter(types: readonly unknown[]): boolean {
     if (types.some(type => this.#enclosingTypes.filter(enclosing => enclosing === type).length >= this.#repeatsMax)) return false
     this.#enclosingTypes.push(...types)
     return true

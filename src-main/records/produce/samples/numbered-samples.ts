@@ -35,7 +35,7 @@ export function createNumberedSamples(
   }
   const generate = (recordNumber: number): string => {
     const findId = (name: string) => (isIdName(name) ? firstGeneratedId + recordNumber : undefined)
-    return generator.generate(new SampleValues({ nowMs, content: seededRandom(recordNumber), findId }))
+    return generator.generate(new SampleValues({ nowMs, contentRandom: seededRandom(recordNumber), findId }))
   }
   const canNumberExample = tryNumberedExample(1) !== undefined
   if (!canNumberExample) return generate

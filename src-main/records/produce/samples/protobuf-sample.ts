@@ -1,15 +1,15 @@
 // Creates a sample message for a Protobuf schema, as JSON. `Nesting` ends recursive types and limits the size.
-// `values` makes all choices, either for one fixed example (`isExample`) or for random records: `values.between(example, from, to)` returns
-// `example` in the first case, and a random number in the second. A field's name guides its value, so that `email` gets an address.
+// `SampleValues` makes all choices, either for one fixed example (`isExample`) or for random records. A field's name guides its value, so
+// that `email` gets an address.
 import type { ScalarType } from '../../../formats/decoders/protobuf/proto-source.ts'
 import type { EnumType, FieldType, MessageType } from '../../../formats/decoders/protobuf/proto-types.ts'
-import { endlessReason, Nesting } from './nesting.ts'
+import { infiniteRecursionReason, Nesting } from './nesting.ts'
 import { isUnsetSymbol, type SampleValues } from './sample-values.ts'
 
 /** Creates a message for the Protobuf encoder. Throws an Error if the type has none. */
 export function createProtobufSample(type: MessageType, values: SampleValues): unknown {
   const sample = new ProtobufSampler(values).createMessage(type, { isOptional: false })
-  if (sample === undefined) throw new Error(endlessReason)
+  if (sample === undefined) throw new Error(infiniteRecursionReason)
   return sample
 }
 
@@ -24,8 +24,8 @@ class ProtobufSampler {
 
   /** Undefined if the value would be infinite, or if it is optional and the sample is large enough. */
   createMessage(type: MessageType, { isOptional }: { readonly isOptional: boolean }): unknown {
-    if (!this.#nesting.enter([type])) return undefined
-    const members = this.#nesting.admit(isOptional) ? this.#createMembers(type) : undefined
+    if (!this.#nesting.tryEnter([type])) return undefined
+    const members = this.#nesting.tryAddContainer(isOptional) ? this.#createMembers(type) : undefined
     this.#nesting.leave([type])
     return members && Object.fromEntries(members)
   }
@@ -43,7 +43,7 @@ class ProtobufSampler {
   /** Chooses one field of each oneof, and which optional fields are set. */
   #chooseFields(fields: readonly FieldType[]): readonly FieldType[] {
     const oneofs = new Set(fields.flatMap(field => field.oneof ?? []))
-    const chosenOneofFields = [...oneofs].map(oneof => this.#values.order(fields.filter(field => field.oneof === oneof))[0])
+    const chosenOneofFields = [...oneofs].map(oneof => this.#values.chooseOrder(fields.filter(field => field.oneof === oneof))[0])
     return fields.filter(field => {
       // Extensions, whose names are in brackets, are omitted because other applications may not know them.
       if (field.name.startsWith('[')) return false
@@ -51,7 +51,7 @@ class ProtobufSampler {
       // A field with an implied default, such as a plain proto3 scalar, has a value even if it is left out.
       const isMap = field.keyType !== undefined
       const isOptional = field.implied === undefined && !field.isRequired && !field.isRepeated && !isMap
-      return !(isOptional && this.#values.omits())
+      return !(isOptional && this.#values.shouldOmit())
     })
   }
 
@@ -59,7 +59,9 @@ class ProtobufSampler {
     // Only a map has a key type.
     const { keyType, isRepeated } = field
     if (keyType === undefined && !isRepeated) return this.#createValue(field)
-    const items = Array.from({ length: this.#values.count() }, () => this.#createValue(field)).filter(item => item !== undefined)
+    const items = Array.from({ length: this.#values.chooseLength() }, () => this.#createValue(field)).filter(
+      item => item !== undefined,
+    )
     return keyType === undefined ? items : Object.fromEntries(items.map(item => [this.#createMapKey(keyType), item]))
   }
 
@@ -104,7 +106,7 @@ function pickEnumValue({ numbers }: EnumType, values: SampleValues): string | un
 
 type CreateMessage = (values: SampleValues) => unknown
 
-const createFraction = (values: SampleValues): number => values.between(50, 0, 100) / 100
+const createFraction = (values: SampleValues): number => values.exampleOrRandom(50, 0, 100) / 100
 
 /** Types with their own JSON form, or with rules that their fields do not show. */
 const wellKnownTypes: ReadonlyMap<string, CreateMessage> = new Map<string, CreateMessage>([
@@ -115,17 +117,17 @@ const wellKnownTypes: ReadonlyMap<string, CreateMessage> = new Map<string, Creat
   ['google.protobuf.BytesValue', values => `0x${values.hex()}`],
   ['google.protobuf.BoolValue', values => values.boolean()],
   ['google.protobuf.Timestamp', values => values.instant()],
-  ['google.protobuf.Duration', values => `${values.between(15, 1, 36_000) / 10}s`],
+  ['google.protobuf.Duration', values => `${values.exampleOrRandom(15, 1, 36_000) / 10}s`],
   ['google.protobuf.Struct', values => ({ [values.key()]: values.text('value') })],
   ['google.protobuf.Value', values => values.text('value')],
-  ['google.protobuf.ListValue', values => Array.from({ length: values.count() }, () => values.text('value'))],
-  ['google.protobuf.FieldMask', values => values.fill('name', '{{word}}')],
+  ['google.protobuf.ListValue', values => Array.from({ length: values.chooseLength() }, () => values.text('value'))],
+  ['google.protobuf.FieldMask', values => values.exampleOrTemplate('name', '{{word}}')],
   ['google.protobuf.Any', () => ({ type_url: 'type.googleapis.com/google.protobuf.Empty' })],
   ['google.type.Color', values => ({ red: createFraction(values), green: createFraction(values), blue: createFraction(values) })],
   ['google.type.DateTime', createDateTime],
   ['google.type.Decimal', values => ({ value: values.float('price').toFixed(2) })],
   ['google.type.Interval', createInterval],
-  ['google.type.PhoneNumber', values => ({ e164_number: `+120255501${values.between(10, 10, 99)}` })],
+  ['google.type.PhoneNumber', values => ({ e164_number: `+120255501${values.exampleOrRandom(10, 10, 99)}` })],
   ['google.type.PostalAddress', values => ({ region_code: values.text('country'), locality: values.text('city') })],
   ['google.type.TimeZone', values => ({ id: values.pick(['Europe/Berlin', 'America/New_York', 'Asia/Tokyo']) })],
   ['confluent.type.Decimal', values => ({ value: values.float('price').toFixed(2), scale: 2 })],

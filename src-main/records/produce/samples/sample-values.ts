@@ -9,10 +9,10 @@ import { compileTemplate, type Template } from '../template.ts'
 export interface SampleOptions {
   /** The time of an example. Varied times are in the 30 days before it. */
   readonly nowMs: number
-  /** Varies scalars. Without it, they are fixed and easy to recognize as examples. */
-  readonly content?: NextFraction
-  /** Varies branches, optional fields and lengths. Without it, a sample shows as much of the schema as it can. */
-  readonly shape?: NextFraction
+  /** The random numbers for scalar values. Without them, the values are fixed and easy to recognize as examples. */
+  readonly contentRandom?: NextFraction
+  /** The random numbers for branches, optional fields and lengths. Without them, a sample shows as much of the schema as it can. */
+  readonly shapeRandom?: NextFraction
   /** Returns the number to use for a field that must identify its record. */
   readonly findId?: (name: string) => number | undefined
 }
@@ -27,70 +27,70 @@ export class SampleValues {
 
   /** Only an example uses the defaults and examples of its schema. */
   get isExample(): boolean {
-    return this.options.content === undefined
+    return this.options.contentRandom === undefined
   }
 
   /** Returns `example` in an example, and otherwise a random value from `create`. */
-  vary<T>(example: T, create: (random: NextFraction) => T): T {
-    const { content } = this.options
-    return content === undefined ? example : create(content)
+  exampleOr<T>(example: T, create: (random: NextFraction) => T): T {
+    const { contentRandom } = this.options
+    return contentRandom === undefined ? example : create(contentRandom)
   }
 
   /** Returns `example` in an example, and otherwise a random whole number in the range. */
-  between(example: number, from: number, to: number): number {
-    return this.vary(example, random => randomWholeNumber(random, from, to))
+  exampleOrRandom(example: number, from: number, to: number): number {
+    return this.exampleOr(example, random => randomWholeNumber(random, from, to))
   }
 
   /** An example has the first item. */
   pick<T>(items: readonly T[]): T | undefined {
-    return items[this.between(0, 0, items.length - 1)]
+    return items[this.exampleOrRandom(0, 0, items.length - 1)]
   }
 
   /** Returns alternatives in the order in which to try them. */
-  order<T>(items: readonly T[]): readonly T[] {
-    const { shape } = this.options
-    const first = shape === undefined ? 0 : randomWholeNumber(shape, 0, items.length - 1)
+  chooseOrder<T>(items: readonly T[]): readonly T[] {
+    const { shapeRandom } = this.options
+    const first = shapeRandom === undefined ? 0 : randomWholeNumber(shapeRandom, 0, items.length - 1)
     return first === 0 ? items : [...items.slice(first), ...items.slice(0, first)]
   }
 
   /** Decides whether an optional value is left out, or is null. */
-  omits(): boolean {
-    const { shape } = this.options
-    return shape !== undefined && shape() < omittedShare
+  shouldOmit(): boolean {
+    const { shapeRandom } = this.options
+    return shapeRandom !== undefined && shapeRandom() < omittedShare
   }
 
   /** Chooses the length of an array or map. */
-  count(): number {
-    const { shape } = this.options
-    return shape === undefined ? 1 : randomWholeNumber(shape, 0, 4)
+  chooseLength(): number {
+    const { shapeRandom } = this.options
+    return shapeRandom === undefined ? 1 : randomWholeNumber(shapeRandom, 0, 4)
   }
 
   /** Fills in the placeholders of `template`, unless this is an example. */
-  fill(example: string, template: string): string {
-    return this.vary(example, random => compileOnce(template)({ index: 0, line: '', nowMs: this.options.nowMs, random }))
+  exampleOrTemplate(example: string, template: string): string {
+    return this.exampleOr(example, random => compileOnce(template)({ index: 0, line: '', nowMs: this.options.nowMs, random }))
   }
 
   boolean(): boolean {
-    return this.vary(true, random => random() < 0.5)
+    return this.exampleOr(true, random => random() < 0.5)
   }
 
   uuid(): string {
-    return this.fill(exampleUuid, '{{uuid}}')
+    return this.exampleOrTemplate(exampleUuid, '{{uuid}}')
   }
 
   key(): string {
-    return this.fill('key', '{{word}}')
+    return this.exampleOrTemplate('key', '{{word}}')
   }
 
   /** Returns hex digits, for `sizeBytes` bytes if that is given. */
   hex(sizeBytes?: number): string {
-    return this.vary(fitHex('0513', sizeBytes), random =>
+    return this.exampleOr(fitHex('0513', sizeBytes), random =>
       Buffer.from(Array.from({ length: sizeBytes ?? 8 }, () => randomWholeNumber(random, 0, 255))).toString('hex'),
     )
   }
 
   timeMs(): number {
-    return this.options.nowMs - this.between(0, 0, 30 * dayMs)
+    return this.options.nowMs - this.exampleOrRandom(0, 0, 30 * dayMs)
   }
 
   /** In UTC, with milliseconds: `2026-01-31T09:30:00.000Z`. */
@@ -103,13 +103,13 @@ export class SampleValues {
     const id = this.options.findId?.(name)
     // A field that must identify its record gets its number, unless it has to be a UUID.
     const usesRule = rule !== undefined && (id === undefined || rule.example === exampleUuid)
-    if (usesRule) return this.fill(rule.example, rule.template)
+    if (usesRule) return this.exampleOrTemplate(rule.example, rule.template)
     if (isTimestamp) return this.instant()
     if (/\b(date|day)$/.test(words)) return this.instant().slice(0, 'YYYY-MM-DD'.length)
-    if (!isId && id === undefined) return this.fill(words || 'text', '{{word}} {{word}}')
+    if (!isId && id === undefined) return this.exampleOrTemplate(words || 'text', '{{word}} {{word}}')
     // For example, `customer-1` for `customerId`.
     const prefix = words.replace(/ ?\bid$/, '').replaceAll(' ', '-') || 'id'
-    return `${prefix}-${id ?? this.between(1, 1, idMax)}`
+    return `${prefix}-${id ?? this.exampleOrRandom(1, 1, idMax)}`
   }
 
   integer(name: string): number {
@@ -117,9 +117,9 @@ export class SampleValues {
     const id = this.options.findId?.(name)
     if (id !== undefined) return id
     if (isTimestamp || /\b(ms|millis)$/.test(words)) return this.timeMs()
-    if (/\byear$/.test(words)) return new Date(this.options.nowMs).getUTCFullYear() - this.between(0, 0, 5)
-    if (rule !== undefined) return this.between(rule.example, rule.from, rule.to)
-    return this.between(1, 1, isId ? idMax : 1_000)
+    if (/\byear$/.test(words)) return new Date(this.options.nowMs).getUTCFullYear() - this.exampleOrRandom(0, 0, 5)
+    if (rule !== undefined) return this.exampleOrRandom(rule.example, rule.from, rule.to)
+    return this.exampleOrRandom(1, 1, isId ? idMax : 1_000)
   }
 
   float(name: string): number {
@@ -127,7 +127,7 @@ export class SampleValues {
     const id = this.options.findId?.(name)
     if (id !== undefined) return id
     // Other numbers stay below 90, so that they are also valid as percentages and coordinates.
-    const hundredths = isMoney ? this.between(1_299, 100, 50_000) : this.between(150, 1, 8_999)
+    const hundredths = isMoney ? this.exampleOrRandom(1_299, 100, 50_000) : this.exampleOrRandom(150, 1, 8_999)
     return hundredths / 100
   }
 }

@@ -1,3 +1,4 @@
+// Creates sample JSON values for an Avro, Protobuf or JSON schema from the registry, so that the user need not type a valid record.
 import { badInput } from '../../../base/failures.ts'
 import type { HttpAddress } from '../../../connections/http/http-address.ts'
 import { latestSchema } from '../../../connections/registry/registry-schemas.ts'
@@ -16,7 +17,7 @@ import { createProtobufSample } from './protobuf-sample.ts'
 import { SampleValues } from './sample-values.ts'
 import type { ProtobufMessage } from '../../../contract/envelope.ts'
 
-/** Generates the values of one schema: for *Sample*, for *Many records* and for scenarios. */
+/** Generates the values of one schema: an example for editing, random values for bulk producing, or the input of a test scenario. */
 export interface SampleGenerator {
   /** Returns JSON for the schema's encoder. Throws an Error with the reason if it finds no valid value. */
   generate(values: SampleValues): string

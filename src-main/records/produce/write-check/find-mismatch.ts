@@ -55,7 +55,7 @@ function findPoisonProblem(
   const poison = toPoison(decoding.checkFormat(part, bytes, record))
   if (poison === undefined) return undefined
   // In a tiny JSON topic, one more record would change the expected format.
-  if (usage.expected.kind === 'json' && !usage.isConclusive) return undefined
+  if (usage.expected.kind === 'json' && !usage.hasEstablishedFormat) return undefined
   // For text without a schema id, it helps more to name the topic's format.
   const lacksFraming = format.kind === 'text' && usage.expected.kind === 'framed'
   return (lacksFraming ? describeConflict(format, context) : undefined) ?? poison.problem
@@ -66,8 +66,8 @@ const describeConflict = (format: PartFormat, { part, usage: { mostFrequent } }:
 
 /** The record list can show every framing and binary format, but a consumer reads only the topic's usual one. */
 function findFormatMismatch(format: PartFormat, context: MismatchContext): string | undefined {
-  const { mostFrequent, windows, isConclusive, expected } = context.usage
-  if (mostFrequent === undefined || !isConclusive) return undefined
+  const { mostFrequent, windows, hasEstablishedFormat, expected } = context.usage
+  if (mostFrequent === undefined || !hasEstablishedFormat) return undefined
   if (format.problem !== undefined && mostFrequent.kind === 'envelope') return `cannot be read with its schema: ${format.problem}`
   // A topic that is migrating to a schema still has plain records.
   if (expected.kind === 'partly-framed' && format.kind === 'text') return undefined
@@ -81,16 +81,13 @@ function conflicts(format: PartFormat, sampled: PartFormat): boolean {
   const isSameFormat = format.signature === sampled.signature
   if (isSameFormat || sampled.kind === 'text') return false
   // A part whose schema is unavailable may well have the right envelope.
-  if (sampled.kind === 'envelope') return !hasUnavailableSchema(format)
-  if (hasUnavailableSchema(sampled)) return format.kind === 'text'
+  if (sampled.kind === 'envelope') return !format.hasUnavailableSchema
+  if (sampled.hasUnavailableSchema) return format.kind === 'text'
   // The sampled part is binary without a schema. Such formats are detected by heuristics, so two of them never count as a conflict.
   const isFramed = format.envelope !== undefined && format.envelope.framing !== 'bare'
   const isSampledFormatRecognized = sampled.decoder !== 'hex'
-  return isFramed || format.class === 'json' || (format.kind === 'text' && isSampledFormatRecognized)
+  return isFramed || format.isJson || (format.kind === 'text' && isSampledFormatRecognized)
 }
-
-/** The part has a schema id, but the registry could not be queried. */
-const hasUnavailableSchema = (format: PartFormat): boolean => format.class === 'unknown'
 
 /** Compares the part with the registry subject that is named after the topic, such as `orders-value`. */
 function findSubjectMismatch(format: PartFormat, record: WrittenBytes, context: MismatchContext): string | undefined {
@@ -98,7 +95,7 @@ function findSubjectMismatch(format: PartFormat, record: WrittenBytes, context: 
   const { name: subjectName, latest: latestSchema } = subject
   if (latestSchema === undefined) return undefined
   if (format.envelope !== undefined) return findForeignSubject(format.envelope.subject, context)
-  if (format.class === 'json' && usage.expected.kind === 'json') {
+  if (format.isJson && usage.expected.kind === 'json') {
     // Apicurio's headers also accompany Avro in its JSON encoding, which is plain JSON.
     if (hasEnvelopeHeader(part, record.headers)) return undefined
     if (latestSchema.type === 'JSON') {
@@ -118,10 +115,10 @@ function findJsonSchemaViolation(bytes: Uint8Array | null, { schema, references 
 }
 
 /** Whether a part without a schema id should have one, given that the topic has a subject. */
-function needsSchemaId(format: PartFormat, { isConclusive, mostFrequent }: PartUsage): boolean {
+function needsSchemaId(format: PartFormat, { hasEstablishedFormat, mostFrequent }: PartUsage): boolean {
   // If the topic has enough records without a schema id, its subject is probably unused. Binary records are the exception, because they
   // may be the subject's Avro without an id.
-  const isSubjectInUse = !isConclusive || mostFrequent?.kind === 'binary'
+  const isSubjectInUse = !hasEstablishedFormat || mostFrequent?.kind === 'binary'
   // A binary part may be such Avro too, unless the topic has no records that suggest it.
   const mayBeBareAvro = format.kind !== 'text' && mostFrequent !== undefined
   return isSubjectInUse && !mayBeBareAvro

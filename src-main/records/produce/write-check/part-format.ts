@@ -1,17 +1,18 @@
 // Describes the format of a key or value (a "part"), so that a new record can be compared with the records that a topic already has.
 // An "envelope" is what a serializer adds to name the schema, such as Confluent's magic byte and schema id.
-// Example: `{"id":1}` → { kind: 'text', class: 'json', label: 'plain JSON' }.
+// Example: `{"id":1}` → { kind: 'text', isJson: true, label: 'plain JSON' }.
 import { type DecoderName, findDecoderInfo } from '../../../contract/decoders.ts'
 import { describeEnvelope, type Envelope } from '../../../contract/envelope.ts'
 import type { Decoding } from '../../../formats/decoders/decoding.ts'
-import type { PartClass } from '../../../formats/decoders/topic-format/usual-format.ts'
 import type { LogRecord } from '../../../formats/log-record.ts'
 
 export type WrittenBytes = Pick<LogRecord, 'key' | 'value' | 'headers'>
 
 export interface PartFormat {
-  /** How the record list classifies the part. `unknown` means that it has a schema id, but the registry could not be queried. */
-  readonly class: PartClass['kind']
+  /** Whether the record list classifies the part as plain JSON. */
+  readonly isJson: boolean
+  /** Whether the part has a schema id, but the registry could not be queried. */
+  readonly hasUnavailableSchema: boolean
   /** `text` includes JSON. */
   readonly kind: 'envelope' | 'text' | 'binary'
   /** Equal for parts that the same deserializer can read. */
@@ -32,7 +33,7 @@ export function describePart(decoding: Decoding, part: 'key' | 'value', record: 
   if (bytes === null || bytes.length === 0) return undefined
   const { decoder, envelope, failure, misfit } = decoding.whole(part, bytes, record)
   const partClass = decoding.classify(part, bytes, record).kind
-  const commonFields = { class: partClass, decoder }
+  const commonFields = { isJson: partClass === 'json', hasUnavailableSchema: partClass === 'unknown', decoder }
   if (envelope !== undefined)
     return {
       ...commonFields,

@@ -1,3 +1,5 @@
+// Reads the latest schema of a topic's subject, such as `orders-value`, before a record is produced. It remembers a registry outage for a
+// while, so that writes to topics without schemas need not wait for a timeout each time.
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { oncePer } from '../../../base/once.ts'
 import type { HttpAddress } from '../../../connections/http/http-address.ts'

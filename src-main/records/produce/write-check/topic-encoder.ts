@@ -15,17 +15,14 @@ import type { PartEncoding } from '../../../contract/views/records.ts'
 import { findDecoderInfo } from '../../../contract/decoders.ts'
 import { avroName } from '../../../formats/decoders/avro/avro-type.ts'
 import { parseRegisteredAvro, type RegisteredSchema } from '../../../formats/decoders/schemas/schemas.ts'
-import { messageNames } from '../../../formats/decoders/protobuf/protobuf-typed.ts'
 import { toSimpleName } from '../../../formats/decoders/schemas/write-envelope.ts'
 import { hasControlBytes } from '../../../formats/decoders/text.ts'
 import { type EncodedRecord, encodePart, type PartEncoders, withEnvelopeHeaders } from '../encode-record.ts'
 import { type EncoderSources, loadRequestEncoders } from '../part-encoders.ts'
-import type { PartUsage, TopicUsage } from './topic-usage.ts'
+import { listEncodingTiers, schemalessEncodings, toEncoding } from './candidate-encodings.ts'
+import type { TopicUsage } from './topic-usage.ts'
 
-const olderVersionsMax = 10
 const exportedEnvelopesMax = 1_000
-/** The binary encodings that need no schema. */
-const schemalessEncodings = ['msgpack', 'cbor', 'int32', 'int64', 'uuid'] as const
 
 /** A record whose key and value may be decoded text. */
 export interface TextRecord extends EncodedRecord {
@@ -55,7 +52,8 @@ export class TopicEncoder {
   /** Caches the loaded schema of each encoding. */
   readonly #loadedEncodings = new WeakMap<PartEncoding, Promise<LoadedEncoding>>()
   readonly #byExportedEnvelope = new Map<string, Promise<EncodeText>>()
-  readonly #getTiers = once(() => this.#listTiers())
+  /** The candidate encodings in groups, from the topic's current schemas to older ones. */
+  readonly #getTiers = once(() => listEncodingTiers(this.#usage, this.#part, encoding => this.#load(encoding)))
 
   constructor(usage: TopicUsage, part: 'key' | 'value', sources: EncoderSources) {
     this.#usage = usage
@@ -185,46 +183,6 @@ export class TopicEncoder {
     return loading
   }
 
-  /** The first tier has every type that the topic is known to have. Each further tier has an older version of its subject. */
-  async #listTiers(): Promise<PartEncoding[][]> {
-    const usage = await this.#usage.describe(this.#part)
-    const { mostFrequent, isText, isConclusive } = usage
-    // A topic with enough plain text records needs no encoding.
-    if (isText && isConclusive) return []
-    const sampledEncodings = await this.#listSampledEncodings()
-    const schemalessEncoding = schemalessEncodings.find(it => it === mostFrequent?.decoder)
-    if (sampledEncodings.length === 0 && schemalessEncoding !== undefined) return [[{ encoding: schemalessEncoding }]]
-    const knownEncodings = [...sampledEncodings, ...(await this.#listOtherMessages(sampledEncodings))]
-    const { name: subject, latest } = await this.#usage.findSubject(this.#part)
-    if (latest === undefined) return [knownEncodings]
-    const usesSubject = sampledEncodings.some(it => it.subject === subject)
-    if (!usesSubject && !mayStartUsingSubject(usage, latest)) return [knownEncodings]
-    const [latestTier = [], ...olderTiers] = listSubjectTiers(subject, latest)
-    return [[...knownEncodings, ...latestTier], ...olderTiers]
-  }
-
-  /** Returns one encoding for each distinct schema and message among all sampled records. */
-  async #listSampledEncodings(): Promise<PartEncoding[]> {
-    const recordsPerWindow = Number.POSITIVE_INFINITY
-    const envelopes = await this.#usage.listEnvelopes(this.#part, 'auto', recordsPerWindow)
-    const withSchema = envelopes.filter(it => it.format !== undefined)
-    return keepFirstOfEach(withSchema, it => JSON.stringify([it.id, it.version, it.localSchema, it.message])).map(toEncoding)
-  }
-
-  /** A rare event may be missing from the sample, but its message is in the same Protobuf schema. */
-  async #listOtherMessages(sampledEncodings: readonly PartEncoding[]): Promise<PartEncoding[]> {
-    const protobufEncodings = sampledEncodings.filter(it => it.encoding === 'registry' && it.envelope?.format === 'PROTOBUF')
-    const otherEncodings: PartEncoding[] = []
-    for (const encoding of keepFirstOfEach(protobufEncodings, it => it.subject ?? it.envelope?.id?.value)) {
-      // `encodeText` reports a schema that cannot be loaded.
-      const loaded = await this.#load(encoding).catch(() => undefined)
-      if (loaded?.schema === undefined) continue
-      for (const name of messageNames(loaded.schema.schema))
-        if (!sampledEncodings.some(it => it.message?.name === name)) otherEncodings.push({ ...encoding, message: { name } })
-    }
-    return otherEncodings
-  }
-
   /** Returns the name under which an encoding is offered to the user, such as `Avro`. */
   async describe({ encoding, envelope }: PartEncoding): Promise<string> {
     let format = envelope?.format
@@ -234,41 +192,10 @@ export class TopicEncoder {
   }
 }
 
-/** A topic that is empty, or has only a few text records, may be about to get records with its subject's schema. */
-function mayStartUsingSubject({ mostFrequent, isText, expected }: PartUsage, latest: RegisteredSchema): boolean {
-  const isEmpty = mostFrequent === undefined
-  // A topic with plain JSON and a JSON Schema subject may be meant to have no schema ids.
-  const isPlainJsonSubject = expected.kind === 'json' && latest.type === 'JSON'
-  return isEmpty || (isText && !isPlainJsonSubject)
-}
-
-/** Returns one tier for the latest version of a subject, and one for each older version. A Protobuf tier has an encoding per message. */
-function listSubjectTiers(subject: string, latest: RegisteredSchema): PartEncoding[][] {
-  const messages = latest.type === 'PROTOBUF' ? messageNames(latest.schema).map(name => ({ name })) : [undefined]
-  const latestVersion = latest.registeredAs?.version ?? 1
-  const olderCount = Math.min(latestVersion - 1, olderVersionsMax)
-  const olderVersions = Array.from({ length: olderCount }, (_, index) => latestVersion - 1 - index)
-  const listEncodings = (version?: number) =>
-    messages.map((message): PartEncoding => ({ encoding: 'registry', subject, version, message }))
-  return [listEncodings(), ...olderVersions.map(listEncodings)]
-}
-
 const findTypeName = ({ message, schema, subject }: PartEncoding): string => message?.name ?? schema ?? subject ?? ''
 
 const hasCode = (error: unknown, code: 'BAD_INPUT' | 'REFUSED'): boolean =>
   error instanceof FailureError && error.failure.code === code
-
-function keepFirstOfEach<Item>(items: readonly Item[], toKey: (item: Item) => unknown): Item[] {
-  const keys = items.map(toKey)
-  return items.filter((_item, index) => keys.indexOf(keys[index]) === index)
-}
-
-function toEncoding(envelope: Envelope): PartEncoding {
-  const { localSchema, subject, message } = envelope
-  return localSchema === undefined
-    ? { encoding: 'registry', envelope, subject, message }
-    : { encoding: 'schema', envelope, schema: `schema:${localSchema}` }
-}
 
 function parseEnvelope(json: string, part: 'key' | 'value'): Envelope {
   const parsed = partEnvelope.safeParse(JSON.parse(json))

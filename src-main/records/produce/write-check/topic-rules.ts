@@ -1,6 +1,7 @@
 // Finds the registry rules (data contracts, such as field encryption) that apply to a topic. Brokerbench does not execute rules, so it
 // must not produce a record that would skip them. A "part" is the key or the value, and a "framing" is how a record names its schema.
-import { isSchema, type RegisteredSchema } from '../../../formats/decoders/schemas/schemas.ts'
+import type { Framing } from '../../../formats/decoders/schemas/framings.ts'
+import { isSchema, type RegisteredSchema, type Schemas } from '../../../formats/decoders/schemas/schemas.ts'
 import type { TopicUsage } from './topic-usage.ts'
 
 /** The schemas whose rules apply to a topic's keys or values. */
@@ -20,19 +21,23 @@ export async function readRules(usage: TopicUsage, part: 'key' | 'value'): Promi
     usage.findSubject(part),
     usage.listRecentFramings(part),
   ])
-  const { schemas } = usage.origin
-  const schemaKeys = framings.map(it => it.schema)
-  await schemas?.load(schemaKeys)
-  const lookups = schemaKeys.map(key => schemas?.get(key))
-  const usedSchemas = lookups.filter(isSchema)
-  // A lookup that has failed is an object with the reason.
-  const [schemaProblem] = lookups.flatMap(it => (typeof it === 'object' && !isSchema(it) ? it.problem : []))
+  const { usedSchemas, schemaProblem } = await loadUsedSchemas(usage.origin.schemas, framings)
   const usesTopicSubject = usedSchemas.some(it => it.registeredAs?.subject === subjectName)
   // A rule that the latest version of the topic's subject has dropped no longer applies.
   const isSuperseded = (schema: RegisteredSchema) => latest !== undefined && schema.registeredAs?.subject === subjectName
   return {
     subjectSchema: latest?.rules === undefined ? undefined : latest,
     recentSchema: usedSchemas.find(it => it.rules !== undefined && !isSuperseded(it)),
+    // A registry that cannot be read does not matter to a topic whose records don't use it.
     lookupProblem: usesRegistry || usesTopicSubject ? (subjectProblem ?? schemaProblem) : undefined,
   }
+}
+
+/** Loads the schemas that the records name. `schemaProblem` is the reason for the first one that could not be loaded. */
+async function loadUsedSchemas(schemas: Schemas | undefined, framings: readonly Framing[]) {
+  const schemaKeys = framings.map(it => it.schema)
+  await schemas?.load(schemaKeys)
+  const results = schemaKeys.map(key => schemas?.get(key))
+  const [schemaProblem] = results.flatMap(result => (typeof result === 'object' && !isSchema(result) ? result.problem : []))
+  return { usedSchemas: results.filter(isSchema), schemaProblem }
 }

@@ -23,7 +23,7 @@ import { isDominant, type UsualFormat } from '../../../formats/decoders/topic-fo
 import { UsualFormatCache } from '../../../formats/decoders/topic-format/usual-format-cache.ts'
 import { describePart, findMostFrequent, type PartFormat, type WrittenBytes } from './part-format.ts'
 import { getSubjectLookup, type SubjectOfPart } from './subject-lookup.ts'
-import { establishingRecordsMin, readWriteSample } from './write-sample.ts'
+import { recordsToEstablishFormat, readWriteSample } from './write-sample.ts'
 
 type Part = 'key' | 'value'
 /** The sample: runs of consecutive records from several positions in the topic, oldest first. */
@@ -59,9 +59,9 @@ export interface PartUsage {
   /** The newest part of the format that is now the most frequent. */
   readonly mostFrequent: PartFormat | undefined
   /** The records show the topic's format clearly enough to count for more than its subject in the registry. */
-  readonly isConclusive: boolean
+  readonly hasEstablishedFormat: boolean
   /** Nearly all are JSON or text. */
-  readonly isText: boolean
+  readonly isMostlyText: boolean
 }
 
 /** The number of newest records among which the most frequent format is found. */
@@ -132,19 +132,15 @@ export class TopicUsage {
 
   /** The valid envelopes of up to `perWindow` records from each window: the most frequent framing first, and otherwise newest first. */
   async listEnvelopes(part: Part, decoder: ChosenDecoder, perWindow = describedPerWindow): Promise<readonly Envelope[]> {
-    const { isText, mostFrequent } = await this.describe(part)
-    if (decoder === 'auto' && isText) return []
+    const { isMostlyText, mostFrequent } = await this.describe(part)
+    if (decoder === 'auto' && isMostlyText) return []
     const decoding = await this.#openPartDecoding(part, decoder)
     const formats = (await this.#describeWindows(decoding, part, perWindow)).flat().toReversed()
     const validFormats = formats.filter(it => it.envelope !== undefined && it.problem === undefined)
-    const mostFrequentSignature = findMostFrequent(validFormats.slice(0, recentRecords))?.signature
-    const orderedFormats = [
-      ...validFormats.filter(it => it.signature === mostFrequentSignature),
-      ...validFormats.filter(it => it.signature !== mostFrequentSignature),
-    ]
-    // Binary records may be the subject's Avro without any framing.
-    const mayBeBareAvro = decoder === 'auto' && orderedFormats.length === 0 && mostFrequent?.kind === 'binary'
-    if (!mayBeBareAvro) return orderedFormats.flatMap(it => it.envelope ?? [])
+    if (validFormats.length > 0) return putMostFrequentFirst(validFormats).flatMap(it => it.envelope ?? [])
+    // Binary records may be the subject's Avro without any framing, which only the decoder `subject` recognizes.
+    const mayBeBareAvro = decoder === 'auto' && mostFrequent?.kind === 'binary'
+    if (!mayBeBareAvro) return []
     const { latest } = await this.findSubject(part)
     return latest?.type === 'AVRO' ? await this.listEnvelopes(part, 'subject', perWindow) : []
   }
@@ -157,14 +153,14 @@ export class TopicUsage {
       .map(window => window.filter(it => expected.kind !== 'framed' || it.kind === 'envelope'))
       .filter(window => window.length > 0)
     const mostFrequent = findMostFrequent(windows.flat().toReversed().slice(0, recentRecords))
-    // A single record with a schema id is enough, even if its schema is unavailable (`unknown`).
-    const hasSchemaIds = mostFrequent?.kind === 'envelope' || mostFrequent?.class === 'unknown'
+    // A single record with a schema id is enough, even if its schema is unavailable.
+    const hasSchemaIds = mostFrequent?.kind === 'envelope' || mostFrequent?.hasUnavailableSchema === true
     return {
       expected,
       windows,
       mostFrequent,
-      isConclusive: hasSchemaIds || allWindows.flat().length >= establishingRecordsMin,
-      isText: expected.kind === 'json' || (mostFrequent?.kind === 'text' && isDominant(windows, it => it.kind === 'text')),
+      hasEstablishedFormat: hasSchemaIds || allWindows.flat().length >= recordsToEstablishFormat,
+      isMostlyText: expected.kind === 'json' || (mostFrequent?.kind === 'text' && isDominant(windows, it => it.kind === 'text')),
     }
   }
 
@@ -224,6 +220,12 @@ export class TopicUsage {
     lookup.probe(registry, name)
     return { name, problem: outageProblem }
   }
+}
+
+/** Moves the parts with the format that is most frequent among the newest ones to the front. `formats` is ordered newest first. */
+function putMostFrequentFirst(formats: readonly PartFormat[]): PartFormat[] {
+  const signature = findMostFrequent(formats.slice(0, recentRecords))?.signature
+  return [...formats.filter(it => it.signature === signature), ...formats.filter(it => it.signature !== signature)]
 }
 
 export function findUsedFraming({ topic, schemas }: RecordOrigin, part: Part, record: WrittenBytes): Framing | undefined {

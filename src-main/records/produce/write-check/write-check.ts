@@ -113,9 +113,9 @@ export class WriteCheck {
         subject: await usage.findSubject(part),
         usage: await usage.describe(part),
       }
-      // Each part gets at most one warning, and a mismatch takes precedence.
-      const warning = (await this.#warnOfMismatch(records, context, locate)) ?? unreadSubjectWarning
-      if (warning?.part === part) warnings.push(warning)
+      const mismatchWarning = await this.#warnOfMismatch(records, context, locate)
+      if (mismatchWarning !== undefined) warnings.push(mismatchWarning)
+      else if (unreadSubjectWarning?.part === part) warnings.push(unreadSubjectWarning)
     }
     return warnings
   }

@@ -8,7 +8,7 @@ import type { SpreadSample } from '../../../formats/decoders/topic-format/usual-
 import { readSpreadSample } from '../../reading/spread-sample.ts'
 
 /** Fewer records without a schema do not establish a format. */
-export const establishingRecordsMin = 3
+export const recordsToEstablishFormat = 3
 
 const topicsMax = 8
 const metadataTimeoutMs = 3_000
@@ -50,7 +50,7 @@ async function readThroughCache(client: KafkaClient, topic: string, backgroundCl
       : await readSpreadSample(backgroundClient, topic).catch(() => ({ windows: cachedSample.windows, isProvisional: true }))
   const untilMs = clock.monotonicMs() + (isProvisional ? provisionalMaxAgeMs : maxAgeMs)
   // The next record may decide the format of an almost empty topic, so its sample is not cached.
-  const isAlmostEmpty = isProvisional && windows.flat().length < establishingRecordsMin
+  const isAlmostEmpty = isProvisional && windows.flat().length < recordsToEstablishFormat
   if (isAlmostEmpty) samples.delete(topic)
   else setNewest(samples, topic, { topicId: client.cluster().topics.get(topic)?.topicId, windows, untilMs }, topicsMax)
   return windows

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
 import { playApplicationFault, secondInstanceFailure } from '../../../../src-main/chaos/scenarios/application-faults.ts'
-import { readRunEvidence } from '../../../../src-main/chaos/scenarios/verdicts/run-evidence.ts'
+import { readRequestHistory } from '../../../../src-main/chaos/scenarios/verdicts/run-evidence.ts'
 
 type Stage = Parameters<typeof playApplicationFault>[1]
 
 /** The second instance exits at once, and a wait that this does not end is an error. */
 function createStage(wasWorking: boolean): Stage {
-  const history = readRunEvidence([], new Map())
+  const history = readRequestHistory([], new Map())
   const ignore = () => undefined
   return {
     application: { isNewestRunning: false, start: ignore, startSuccessor: ignore } as unknown as Stage['application'],

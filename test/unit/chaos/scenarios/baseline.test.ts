@@ -1,14 +1,15 @@
 import { expect, it } from 'vitest'
 import { emptyEntry, entryKinds, nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
 import { adaptScenario } from '../../../../src-main/chaos/scenarios/baseline/adapt-scenario.ts'
-import { type ScenarioBaseline, type BaselineRun, findBaseline } from '../../../../src-main/chaos/scenarios/baseline/baseline.ts'
+import type { ScenarioBaseline, BaselineRun } from '../../../../src-main/chaos/scenarios/baseline/baseline.ts'
+import { findBaseline, findBaselineInOneRun } from '../../../../src-main/chaos/scenarios/baseline/find-baseline.ts'
 import { judgeResult } from '../../../../src-main/chaos/scenarios/baseline/judge-result.ts'
 import { commandPart, parseLine } from '../../../../src-main/chaos/scenarios/baseline/run-result.ts'
 import { UserCommands } from '../../../../src-main/chaos/scenarios/baseline/user-commands.ts'
 import { readScenario } from '../../../../src-main/chaos/scenarios/read-scenario.ts'
 import type { ExpectationOf, Guarantee, Scenario } from '../../../../src-main/chaos/scenarios/scenario.ts'
 import { shippedScenarios } from '../../../../src-main/chaos/scenarios/shipped.ts'
-import { readRunEvidence } from '../../../../src-main/chaos/scenarios/verdicts/run-evidence.ts'
+import { readRequestHistory } from '../../../../src-main/chaos/scenarios/verdicts/run-evidence.ts'
 
 const shipped = (name: string, guarantee?: Guarantee) =>
   readScenario(shippedScenarios.get(name) ?? '', name, guarantee).scenario as Scenario
@@ -18,7 +19,7 @@ const split = (text: string) => text.split(' ').filter(it => it !== '')
 /** A run of a sink that has consumed and committed its input. */
 function runSink(after: string, before = ''): BaselineRun {
   const entry = { ...emptyEntry, topic: nameHash('orders'), partition: 0, code: 0, atMs: 1 }
-  const history = readRunEvidence(
+  const history = readRequestHistory(
     [
       { ...entry, kind: entryKinds.fetch, offset: 0, count: 3 },
       { ...entry, kind: entryKinds.commit, offset: 3 },
@@ -39,7 +40,7 @@ it.each([
   ['keeps its totals after the reset', runSink('a|1 b|2'), runSink('a|2 b|4', 'a|1 b|2'), '--reset must remove'],
   ['differs from run to run', runSink('1 2 3'), runSink('1 2'), 'Two runs without faults differ'],
 ])('a sink that %s has no baseline', (_, first, second, reason) => {
-  expect(findBaseline(crash, first, second)).toContain(reason)
+  expect(second === undefined ? findBaselineInOneRun(crash, first) : findBaseline(crash, first, second)).toContain(reason)
 })
 
 const sink = findBaseline(crash, runSink('id 1 2 3', 'id'), runSink('id 3 2 1', 'id')) as ScenarioBaseline
@@ -65,10 +66,10 @@ const filter: ScenarioBaseline = { ...sink, output: 'payments', group: 'consumer
 const kinds = {
   sink,
   filter,
-  copier: { ...filter, result: 'copier' },
-  'share group': { ...filter, result: 'copier', group: 'share' },
+  copier: { ...filter, result: 'one-to-one' },
+  'share group': { ...filter, result: 'one-to-one', group: 'share' },
   producer: { ...filter, input: undefined, group: undefined, commits: false, areOutputsTraceable: false },
-  'endless producer': { ...filter, input: undefined, group: undefined, commits: false, result: 'endless' },
+  'endless producer': { ...filter, input: undefined, group: undefined, commits: false, result: 'endless-producer' },
 } satisfies Record<string, ScenarioBaseline>
 
 it.each([

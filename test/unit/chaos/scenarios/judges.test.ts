@@ -10,7 +10,7 @@ import {
 } from '../../../../broker-core/traffic/journal/journal.ts'
 import { parseLink } from '../../../../src-main/chaos/scenarios/link-field.ts'
 import type { Expectation } from '../../../../src-main/chaos/scenarios/scenario.ts'
-import { readRunEvidence, type TopicLog } from '../../../../src-main/chaos/scenarios/verdicts/run-evidence.ts'
+import { readRequestHistory, type TopicLog } from '../../../../src-main/chaos/scenarios/verdicts/run-evidence.ts'
 import { type Inputs, judge } from '../../../../src-main/chaos/scenarios/verdicts/judge.ts'
 import { likelyBugs, listCandidates } from '../../../../src-main/chaos/scenarios/verdicts/likely-bugs.ts'
 import { OverloadDetector } from '../../../../src-main/chaos/scenarios/verdicts/overload.ts'
@@ -86,7 +86,7 @@ function run(
   const { input = 'ab', link, format = 1 } = more
   const logs = [typeof input === 'string' ? log('in', input) : input, typeof output === 'string' ? log('out', output) : output]
   const evidence: Evidence = {
-    history: readRunEvidence(entries, new Map()),
+    history: readRequestHistory(entries, new Map()),
     logs,
     endOffsets: new Map([['in-0', 2]]),
     disruptions: [fault],

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest'
 import { emptyEntry, entryKinds, nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
 import { adaptScenario } from '../../../../src-main/chaos/scenarios/baseline/adapt-scenario.ts'
-import { type ScenarioBaseline, type BaselineRun, findBaseline } from '../../../../src-main/chaos/scenarios/baseline/baseline.ts'
+import type { ScenarioBaseline, BaselineRun } from '../../../../src-main/chaos/scenarios/baseline/baseline.ts'
+import { findBaseline, findBaselineInOneRun } from '../../../../src-main/chaos/scenarios/baseline/find-baseline.ts'
 import { judgeBaseline } from '../../../../src-main/chaos/scenarios/baseline/judge-baseline.ts'
 import { judgeResult } from '../../../../src-main/chaos/scenarios/baseline/judge-result.ts'
 import { collectOutputs } from '../../../../src-main/chaos/scenarios/baseline/run-result.ts'
@@ -11,7 +12,7 @@ import type { Report } from '../../../../src-main/chaos/scenarios/report.ts'
 import type { NamedScenario } from '../../../../src-main/chaos/scenarios/run-suite.ts'
 import type { ExpectationOf, Scenario } from '../../../../src-main/chaos/scenarios/scenario.ts'
 import { shippedScenarios } from '../../../../src-main/chaos/scenarios/shipped.ts'
-import { readRunEvidence, type TopicLog } from '../../../../src-main/chaos/scenarios/verdicts/run-evidence.ts'
+import { readRequestHistory, type TopicLog } from '../../../../src-main/chaos/scenarios/verdicts/run-evidence.ts'
 import { likelyBugs } from '../../../../src-main/chaos/scenarios/verdicts/likely-bugs.ts'
 import type { ScenarioVerdict } from '../../../../src-main/chaos/scenarios/verdicts/verdict.ts'
 
@@ -43,7 +44,7 @@ function run(payments: string, { input = 'a=x a=y a=z', audit = '', fetched = 3,
   ]
   const outputs = [log('payments', payments), log('audit', audit)]
   const evidence = {
-    history: readRunEvidence(entries, new Map()),
+    history: readRequestHistory(entries, new Map()),
     logs: [log('orders', input), ...outputs],
     result: { parts: collectOutputs(outputs, undefined), changedMs: 0 },
     endOffsets: new Map(),
@@ -148,7 +149,7 @@ it('does not pass while input is unconsumed', () => {
 
 it('compares the second output topic of a copier', () => {
   const both = run(unique.input, { ...unique, audit: 'a=x b=y' })
-  expect(findBaseline(crash, both)).toBeUndefined()
+  expect(findBaselineInOneRun(crash, both)).toBeUndefined()
   expect(judge(both, both, run(unique.input, { ...unique, audit: 'a=x' })).evidence).toContain('in audit is missing')
 })
 
@@ -157,7 +158,8 @@ it.each([
   ['two output topics', run(unique.input, { ...unique, audit: 'a=x' }), run('', unique)],
   ['repeated keys', run('a=x a=y a=z'), run('')],
 ])('a copier with %s that remembers its input gets new records', (_, first, second) => {
-  expect(adaptScenario(crash, findBaseline(crash, first, second) as ScenarioBaseline)).toMatchObject({ usedRecords: 400 })
+  const baseline = second === undefined ? findBaselineInOneRun(crash, first) : findBaseline(crash, first, second)
+  expect(adaptScenario(crash, baseline as ScenarioBaseline)).toMatchObject({ usedRecords: 400 })
 })
 
 it('says when the two runs without faults had different partitions', () => {

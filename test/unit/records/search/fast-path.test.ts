@@ -93,7 +93,7 @@ function createCase(seed: number) {
   const { encode, headers = [] } = createSchemaEncoder(pick(envelopes), schema, 'value')
   const generator = createSampleGenerator(schema)
   const healthy = Array.from({ length: 6 }, () =>
-    encode(generator.generate(new SampleValues({ nowMs: 1.7e12, content: random, shape: random }))),
+    encode(generator.generate(new SampleValues({ nowMs: 1.7e12, contentRandom: random, shapeRandom: random }))),
   )
   const values = [...healthy, ...[...healthy, ...healthy].map(value => damage(value, random, pick))]
   const records = values.map(value => ({ key: null, value, headers }))

@@ -2,7 +2,8 @@ import { expect, it } from 'vitest'
 import { createGap } from '../../../../src-main/contract/coverage.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import type { ScanItem } from '../../../../src-main/contract/views/search.ts'
-import { type DownstreamSources, followDownstream } from '../../../../src-main/records/trace/follow-downstream.ts'
+import { followDownstream } from '../../../../src-main/records/trace/follow-downstream.ts'
+import type { DownstreamSources } from '../../../../src-main/records/trace/judge-downstream-topic.ts'
 
 const startMs = 1_700_000_000_000
 

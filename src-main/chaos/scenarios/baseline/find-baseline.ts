@@ -1,0 +1,116 @@
+// Derives an application's baseline, its correct result, from one or two runs without faults. One run is enough for an application that
+// produces one output record for each input record, or that produces endlessly. For any other, the baseline is what two runs agree on.
+// Each output topic, or the output of the user's --result command, is one part of the result.
+import { plural } from '../../../shared/text/numbers.ts'
+import type { Scenario } from '../scenario.ts'
+import { listLoggedRecords } from '../verdicts/run-evidence.ts'
+import { type ExpectedPart, expectPart } from './expected-result.ts'
+import { commandPart, listEntries } from './run-result.ts'
+import type { BaselineRun, ScenarioBaseline } from './baseline.ts'
+import { type Observation, observeRun } from './observe-run.ts'
+
+/** Returns the baseline, or a sentence that says why there is none. Returns undefined if it takes a second run to tell. */
+export function findBaselineInOneRun(scenario: Scenario, run: BaselineRun): ScenarioBaseline | string | undefined {
+  const observation = observeRun(scenario, run)
+  return describeStaleLines(observation, run, run) ?? concludeFromFirstRun(observation, run)
+}
+
+/** Returns the baseline, or a sentence that says why there is none. */
+export function findBaseline(scenario: Scenario, firstRun: BaselineRun, secondRun: BaselineRun): ScenarioBaseline | string {
+  const observation = observeRun(scenario, firstRun)
+  const earlyConclusion = describeStaleLines(observation, firstRun, secondRun) ?? concludeFromFirstRun(observation, firstRun)
+  if (earlyConclusion !== undefined) return earlyConclusion
+  if (observeRun(scenario, secondRun).isEndlessProducer)
+    return 'The application finished producing in one run without faults, but not in the other.'
+  const { traits, seemsOneToOne } = observation
+  const mainPart = findMainPart(observation, firstRun)
+  // An empty second result means that the application has recognized the input of the first run.
+  if (seemsOneToOne && isPartEmpty(secondRun, mainPart)) {
+    const note = `Only ${mainPart} was compared, because the application skips input that it has seen. Clear its state with --reset.`
+    return { ...traits, result: 'one-to-one', notes: [note] }
+  }
+  return combineRuns(firstRun, secondRun, traits, mainPart)
+}
+
+/** Handles the cases in which a second run would add nothing. Returns undefined in all others. */
+function concludeFromFirstRun(observation: Observation, run: BaselineRun): ScenarioBaseline | string | undefined {
+  const { traits, isCertainlyOneToOne, isEndlessProducer } = observation
+  if (isCertainlyOneToOne) return { ...traits, result: 'one-to-one' }
+  if (isEndlessProducer) return findEndlessBaseline(traits, usesResultCommand(run))
+  return isPartEmpty(run, findMainPart(observation, run)) ? describeEmptyResult(usesResultCommand(run)) : undefined
+}
+
+const usesResultCommand = ({ lines }: BaselineRun): boolean => lines !== undefined
+
+/** Returns the name of the part that must be comparable. Without a command or an output topic, no part has the returned name. */
+const findMainPart = ({ traits }: Observation, run: BaselineRun): string =>
+  usesResultCommand(run) ? commandPart : (traits.output ?? '')
+
+const isPartEmpty = ({ evidence }: BaselineRun, partName: string): boolean => listEntries(evidence.result, partName).length === 0
+
+function findEndlessBaseline(traits: Observation['traits'], hasResultCommand: boolean): ScenarioBaseline | string {
+  if (hasResultCommand) return 'The application keeps producing, so --result has nothing final to compare.'
+  const note = 'The application keeps producing, so only the records that reached a broker are checked.'
+  return { ...traits, result: 'endless-producer', notes: [note] }
+}
+
+const describeEmptyResult = (hasResultCommand: boolean): string =>
+  hasResultCommand
+    ? '--result printed nothing after a run without faults. If the application expects other input, supply it with --records.'
+    : 'The application produced no output in a run without faults. If it writes to a database, print its rows with --result. If it expects other input, use --records.'
+
+/** Expects what both runs agree on. A part on which they disagree is left out, unless it is `mainPart`, which the faults are aimed at. */
+function combineRuns(
+  firstRun: BaselineRun,
+  secondRun: BaselineRun,
+  traits: Observation['traits'],
+  mainPart: string,
+): ScenarioBaseline | string {
+  const inputFields = listLoggedRecords(firstRun.evidence.logs, 'visible', traits.input ?? '').map(
+    it => it.record.fields ?? new Map(),
+  )
+  const parts: ExpectedPart[] = []
+  const notes: string[] = []
+  for (const partName of new Set([...listPartNames(firstRun), ...listPartNames(secondRun)])) {
+    const partOrReason = expectPart(
+      partName,
+      listEntries(firstRun.evidence.result, partName),
+      listEntries(secondRun.evidence.result, partName),
+      inputFields,
+    )
+    if (typeof partOrReason !== 'string') parts.push(partOrReason)
+    else if (partName === mainPart) return `${partOrReason}${describePartitionChange(firstRun, secondRun, traits.input)}`
+    else notes.push(`${partName} was not compared. ${partOrReason}`)
+  }
+  return {
+    ...traits,
+    areOutputsTraceable: traits.areOutputsTraceable && parts.some(it => it.name === mainPart && !it.isAggregate),
+    // The result command may have failed in one of the runs, before the application had created its tables.
+    linesBefore: Math.max(traits.linesBefore, secondRun.lines?.before.length ?? 0),
+    result: parts,
+    notes,
+  }
+}
+
+const listPartNames = ({ evidence }: BaselineRun): Iterable<string> => evidence.result?.parts.keys() ?? []
+
+function describePartitionChange(firstRun: BaselineRun, secondRun: BaselineRun, input: string | undefined): string {
+  const countPartitions = ({ evidence }: BaselineRun) => evidence.logs.filter(it => it.topic === input).length
+  if (countPartitions(firstRun) === countPartitions(secondRun)) return ''
+  return ' The second run had another number of input partitions, on which the result must not depend.'
+}
+
+/**
+ * Returns an error text if the --result command printed result lines before the application had any input. Rows that survive the --reset
+ * command would hide their loss in a later run. A single header line is allowed.
+ */
+function describeStaleLines({ traits }: Observation, firstRun: BaselineRun, latestRun: BaselineRun): string | undefined {
+  // An application that only produces needs no input, so it may already have stored its rows.
+  if (traits.input === undefined) return undefined
+  const result = firstRun.lines?.after ?? []
+  const resultLines = new Set(result)
+  const staleCount = (latestRun.lines?.before ?? []).filter(line => resultLines.has(line)).length
+  const isOnlyHeader = staleCount === 1 && result.length > 1
+  if (staleCount === 0 || isOnlyHeader) return undefined
+  return `--result printed ${plural(staleCount, 'line')} of the result before the application had any input. --reset must remove what an earlier run has stored.`
+}

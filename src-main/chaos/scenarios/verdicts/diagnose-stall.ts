@@ -1,0 +1,89 @@
+// Names the likely bug of an application that has stopped making progress in a scenario. The causes are tried from the most to the least
+// certain: the brokers keep rejecting its requests, it has left a transaction open, or it is stuck at a poison record.
+import { errorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
+import { nameHash, producerIdOf, unanswered } from '../../../../broker-core/traffic/journal/journal.ts'
+import { plural } from '../../../shared/text/numbers.ts'
+import { adviceFor } from '../../../monitoring/diagnosis/error-table.ts'
+import { type LikelyBug, likelyBugs, listCandidates } from './likely-bugs.ts'
+import {
+  type ClientEvent,
+  findStoredRecord,
+  hasSucceeded,
+  isFromApplication,
+  isTransactional,
+  partitionKey,
+} from './run-evidence.ts'
+import { type Disruption, type Evidence, lastFaultEndMs } from './verdict.ts'
+
+export function diagnoseStall(evidence: Evidence): LikelyBug {
+  const observedBug = findLastingRejection(evidence) ?? findAbandonedTransaction(evidence)
+  if (observedBug !== undefined) return observedBug
+  const poison = tracePoison(evidence)
+  const isStuckAtPoison = poison.delivery !== undefined && poison.commit === undefined
+  return isStuckAtPoison ? likelyBugs.poison : likelyBugs.stalled
+}
+
+/** Finds an error that the application never recovered from: its last produce or commit for a partition failed after all faults. */
+export function findLastingRejection(evidence: Evidence): LikelyBug | undefined {
+  const { produced, commitRequests } = evidence.history
+  const faultsEndMs = lastFaultEndMs(evidence)
+  const answeredRequests = [...produced, ...commitRequests].filter(it => isFromApplication(it) && it.code !== unanswered)
+  const lastRequests = new Map(answeredRequests.map(it => [`${it.kind} ${partitionKey(it)}`, it]))
+  const rejectedRequest = [...lastRequests.values()].find(it => !hasSucceeded(it) && it.atMs > faultsEndMs)
+  if (rejectedRequest === undefined) return undefined
+  const error = errorName(rejectedRequest.code)
+  const { cause, fix } = adviceFor(error)
+  const count = plural(answeredRequests.filter(it => it.code === rejectedRequest.code).length, 'attempt')
+  return { cause: `The brokers rejected ${count} with ${error}, and the application did not recover. ${cause}`, fix }
+}
+
+/** Finds a transaction that the application has neither committed nor aborted, in its current instance or in one before its restart. */
+function findAbandonedTransaction(evidence: Evidence): LikelyBug | undefined {
+  const restartMs = evidence.disruptions.findLast(interruptsInstance)?.untilMs ?? 0
+  const attempts = evidence.history.produced.filter(it => isFromApplication(it) && isTransactional(it))
+  const attemptsSinceRestart = attempts.filter(it => it.atMs >= restartMs)
+  if (attemptsSinceRestart.some(it => isInUnendedTransaction(it) && isTransactionOverdue(it, evidence)))
+    return likelyBugs.transactionTimeout
+
+  // A stable transactional id keeps its producer id across a restart, which aborts the old transaction. If an old producer id never
+  // comes back, nothing has aborted its transaction.
+  const currentProducerIds = new Set(attemptsSinceRestart.map(it => producerIdOf(it.producer)))
+  const orphanedAttempt = attempts.findLast(
+    it => it.atMs < restartMs && isInUnendedTransaction(it) && !currentProducerIds.has(producerIdOf(it.producer)),
+  )
+  if (orphanedAttempt === undefined) return undefined
+  const hasNewProducerId = currentProducerIds.size > 0
+  const isStillOpen = findStoredRecord(orphanedAttempt, evidence.logs)?.state === 'open'
+  if (hasNewProducerId || isStillOpen) return likelyBugs.openTransaction
+  return listCandidates(likelyBugs.openTransaction, likelyBugs.stalled)
+}
+
+/** Every fault on the application interrupts a running instance, except `start`, which adds one. */
+const interruptsInstance = ({ planned }: Disruption): boolean =>
+  planned?.application !== undefined && planned.application !== 'start'
+
+const isInUnendedTransaction = (attempt: ClientEvent): boolean => hasSucceeded(attempt) && attempt.end === undefined
+
+/** A record that was produced after the timeline may belong to a transaction in progress, unless the broker has already aborted that. */
+const isTransactionOverdue = (attempt: ClientEvent, { endMs, logs }: Evidence): boolean =>
+  attempt.atMs < endMs || findStoredRecord(attempt, logs)?.state === 'aborted'
+
+interface PoisonTrace {
+  /** The first fetch that got as far as the poison record. */
+  readonly delivery?: ClientEvent | undefined
+  /** The first commit past it. */
+  readonly commit?: ClientEvent | undefined
+}
+
+/** Finds out how far the application got with the scenario's last poison record. Empty if the scenario has none. */
+export function tracePoison({ disruptions, history }: Evidence): PoisonTrace {
+  const poison = disruptions.findLast(it => it.poison)?.poison
+  if (poison === undefined) return {}
+  const topicHash = nameHash(poison.topic)
+  // Poison records are always produced to partition 0.
+  const isInPoisonPartition = (event: ClientEvent) => event.topic === topicHash && event.partition === 0
+  return {
+    delivery: history.fetched.find(fetch => isInPoisonPartition(fetch) && fetch.offset + fetch.count > poison.offset),
+    commit: history.commits.find(commit => isInPoisonPartition(commit) && commit.offset > poison.offset),
+  }
+}

@@ -1,0 +1,74 @@
+// The searches with which a record is followed into downstream topics. They read uncommitted records too, so that an output in an open or
+// aborted transaction is found.
+import { searchCalls } from '../../contract/calls/search.ts'
+import type { InputOf, ParsedOf } from '../../contract/contract.ts'
+import { listGaps } from '../../contract/coverage.ts'
+import { plural } from '../../shared/text/numbers.ts'
+import type { PartitionPosition } from '../../contract/views/findings.ts'
+import type { RecordRow } from '../../contract/views/records.ts'
+import type { OffsetRange, ScanItem } from '../../contract/views/search.ts'
+import type { RecordLink } from './record-link.ts'
+
+const scannedMax = 200_000
+/**
+ * Searches start this much before the record's timestamp, because the producers' clocks may differ. A match in that margin may also be an
+ * older record with the same key, so it only makes the outcome unknown.
+ */
+export const clockSkewMs = 60_000
+
+export interface Scanner {
+  readonly scan: (request: ParsedOf<'records.scan'>) => AsyncIterable<ScanItem>
+  readonly connection: string
+  /** What connects a record with the records that it caused: its trace ID, its key or a field. */
+  readonly link: RecordLink
+}
+
+const matchAllQuery = 'offset>=0'
+
+/** Reads the record at a position and this many neighbours on each side, as far as they match the query. */
+export async function readAround(
+  context: Scanner,
+  { topic, partition, offset }: PartitionPosition,
+  { neighbours, query = matchAllQuery }: { readonly neighbours: number; readonly query?: string },
+) {
+  const ranges = [{ partition, fromOffset: Math.max(0, offset - neighbours), toOffset: offset + neighbours + 1 }]
+  const neverStopEarly = () => false
+  return (await search(context, query, { topic, ranges, partitions: [partition] }, neverStopEarly)).rows
+}
+
+export const searchSince = (
+  context: Scanner,
+  topic: string,
+  query: string,
+  sinceMs: number,
+  isEnough: (row: RecordRow) => boolean,
+) => search(context, query, { topic, start: { kind: 'time', timestampMs: Math.max(0, sinceMs - clockSkewMs) } }, isEnough)
+
+export interface SearchResult {
+  readonly rows: readonly RecordRow[]
+  /** The offsets that were scanned. Empty if the search was stopped early. */
+  readonly ranges: readonly OffsetRange[]
+  readonly incompleteReason: string | undefined
+}
+
+/** Scans until the range ends or `isEnough` accepts a match. */
+export async function search(
+  { scan, connection, link }: Scanner,
+  query: string,
+  selection: Omit<InputOf<'records.scan'>, 'connection' | 'filter'>,
+  isEnough: (row: RecordRow) => boolean,
+): Promise<SearchResult> {
+  const filter = { kind: 'query', text: query, caseSensitive: true }
+  const input = { ...selection, connection, filter, fields: link.columns, isolation: 'read-uncommitted' }
+  const rows: RecordRow[] = []
+  for await (const item of scan(searchCalls['records.scan'].input.parse(input))) {
+    if (item.kind === 'done') {
+      const incompleteReason = listGaps(item.coverage)[0] ?? (item.reason === 'range-done' ? undefined : 'the search ended early')
+      return { rows, ranges: item.partitions, incompleteReason }
+    }
+    if (item.kind === 'hits') rows.push(...item.rows.filter(row => row.damage === undefined))
+    const shouldStop = item.kind === 'hits' ? rows.some(isEnough) : item.scanned > scannedMax
+    if (shouldStop) break
+  }
+  return { rows, ranges: [], incompleteReason: `the search stopped after ${plural(scannedMax, 'record')}` }
+}
