@@ -1,4 +1,6 @@
 // Splits a pasted text that describes several Kafka clusters into the settings of each.
+// It finds the addresses, takes the part of the prefix that tells them apart as each cluster's namespace, and assigns every setting
+// to the namespace that it is in. Namespaces that turn out to describe the same cluster are merged.
 // Example: `prod.kafka.bootstrap.servers` and `test.kafka.bootstrap.servers` result in two clusters, with the namespaces `prod` and
 // `test`. Then `prod.sasl.password` applies only to the first, and a plain `security.protocol` applies to both.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
@@ -47,33 +49,32 @@ export function splitByCluster(settings: readonly Setting[]): readonly PastedClu
   const clusters = mergeClusters(namespaces.map(namespace => createCluster(namespace, settingsByNamespace.get(namespace) ?? [])))
   if (clusters.length < 2) return singleCluster
 
-  const names = clusters.map(({ name }) => name)
-  return clusters.map(({ name, ownSettings }, index) => {
-    const isNameRepeated = names.indexOf(name) < index
-    const clusterSettings = new Set(
-      [...selectInherited(commonSettings, ownSettings), ...ownSettings].map(({ setting }) => setting),
-    )
-    return {
-      name: isNameRepeated ? `${name} (${index + 1})` : name,
-      settings: settings.filter(setting => clusterSettings.has(setting)),
-    }
+  const names = numberRepeatedNames(clusters.map(({ name }) => name))
+  return clusters.map(({ ownSettings }, index) => {
+    const inheritedSettings = selectInherited(commonSettings, ownSettings)
+    const clusterSettings = new Set([...inheritedSettings, ...ownSettings].map(({ setting }) => setting))
+    // Filtering the whole list keeps the settings in the order of the text.
+    return { name: names[index] as string, settings: settings.filter(setting => clusterSettings.has(setting)) }
   })
 }
 
+/** Turns `a`, `b`, `a` into `a`, `b`, `a (3)`. */
+const numberRepeatedNames = (names: readonly string[]): string[] =>
+  names.map((name, index) => (names.indexOf(name) < index ? `${name} (${index + 1})` : name))
+
 function locateSetting(setting: Setting): LocatedSetting {
   const knownSetting = lookUpSetting(setting)
+  // The prefix of an unknown name is taken to be all words but the last.
   const prefix = knownSetting?.prefix ?? splitSettingName(setting).slice(0, -1)
-  const knownName = knownSetting?.kind === 'without-effect' ? undefined : knownSetting?.knownName
+  const path = setting.section === undefined ? prefix : [setting.section, ...prefix]
+  if (knownSetting === undefined || knownSetting.kind === 'without-effect')
+    return { setting, path, knownName: undefined, isAddress: false, belongsToKafka: false, isProfileLogin: false }
+
+  const { knownName, kind } = knownSetting
   const isKafkaHost = knownName === 'host' && prefix.at(-1) === 'kafka'
-  const belongsToKafka = knownName !== undefined && knownSetting !== undefined && isKafkaSetting(knownSetting)
-  return {
-    setting,
-    path: setting.section === undefined ? prefix : [setting.section, ...prefix],
-    knownName,
-    isAddress: knownSetting?.kind === 'address' || isKafkaHost,
-    belongsToKafka,
-    isProfileLogin: belongsToKafka && /^(?:sasl|security)\./.test(knownName) && isInProfile(setting),
-  }
+  const belongsToKafka = isKafkaSetting(knownSetting)
+  const isProfileLogin = belongsToKafka && /^(?:sasl|security)\./.test(knownName) && isInProfile(setting)
+  return { setting, path, knownName, isAddress: kind === 'address' || isKafkaHost, belongsToKafka, isProfileLogin }
 }
 
 /** Returns the distinct paths that suggest a cluster: those of addresses, and of profiles that have a login but no address. */
@@ -90,7 +91,7 @@ function findClusterPaths(locatedSettings: readonly LocatedSetting[]): Path[] {
   return [...new Map(paths.map(path => [JSON.stringify(path), path])).values()]
 }
 
-/** A cluster's namespace is the shortest start of its path that no other cluster's path starts with, or else the whole path. */
+/** Returns the shortest start of the path that tells it apart from all others: `prod` for `prod.kafka` beside `test.kafka`. */
 function findNamespace(path: Path, clusterPaths: readonly Path[]): Path {
   const otherPaths = clusterPaths.filter(other => other !== path)
   for (let length = 0; length < path.length; length += 1) {
@@ -102,6 +103,7 @@ function findNamespace(path: Path, clusterPaths: readonly Path[]): Path {
 
 /** Returns the longest namespace that contains the setting, or undefined if the setting is outside of every namespace. */
 function findInnermostNamespace(namespaces: readonly Path[], { path, setting }: LocatedSetting): Path | undefined {
+  // Outside of sections, a namespace may match any start of the full name, and not only its prefix.
   const settingPath = setting.section === undefined ? splitSettingName(setting) : path
   const enclosing = namespaces.filter(namespace => startsWith(settingPath, namespace))
   return enclosing.toSorted((a, b) => b.length - a.length)[0]
@@ -110,10 +112,14 @@ function findInnermostNamespace(namespaces: readonly Path[], { path, setting }: 
 /** A cluster is named after its `name` setting, or else its section or object, or else its addresses. */
 function createCluster(namespace: Path, ownSettings: readonly LocatedSetting[]): Cluster {
   const address = ownSettings.find(it => it.isAddress)
-  const isNameSetting = ({ setting, path }: LocatedSetting): boolean =>
-    splitName(setting.name).at(-1) === 'name' && startsWith(address?.path ?? [], path)
-  const name = ownSettings.find(isNameSetting)?.setting.value ?? deriveName(namespace) ?? address?.setting.value ?? ''
+  const name = findExplicitName(ownSettings, address?.path ?? []) ?? deriveName(namespace) ?? address?.setting.value ?? ''
   return { name: mayContainSecret(name) ? 'cluster' : name, ownSettings }
+}
+
+/** Finds a setting such as `clusters.0.name`. It must be beside or above the address, or it may be the name of a topic or a user. */
+function findExplicitName(settings: readonly LocatedSetting[], addressPath: Path): string | undefined {
+  const nameSettings = settings.filter(({ setting }) => splitName(setting.name).at(-1) === 'name')
+  return nameSettings.find(({ path }) => startsWith(addressPath, path))?.setting.value
 }
 
 /**

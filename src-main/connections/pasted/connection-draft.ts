@@ -23,12 +23,12 @@ export interface Setting {
   readonly section?: string
   /** True if the section is the environment of a container, which other containers do not see. */
   readonly isContainer?: boolean
-  /** The title of an ini section that groups settings instead of naming a cluster, such as `sasl`. It acts as a prefix of the name. */
-  readonly subject?: string
-  /** Only in properties and variables: equal for settings with no empty line or comment between them. */
+  /** A prefix that is not written in `name`, but follows from its surroundings: `sasl` for `username` in the ini section `[sasl]`. */
+  readonly impliedPrefix?: string
+  /** Set for properties and variables. Settings with no empty line or comment between them have the same id. */
   readonly paragraphId?: symbol
-  /** Only in properties: true if no equals sign follows the name. Java accepts such a line, but it may also be arbitrary text. */
-  readonly isBare?: boolean
+  /** Set for the lines of a properties file. Java accepts `name value` and `name: value`, but such a line may also be arbitrary text. */
+  readonly propertySyntax?: 'with equals sign' | 'without equals sign'
   /** True for an argument of a command that is never applied, although its name may be known. */
   readonly isUnsupported?: boolean
 }
@@ -128,9 +128,9 @@ export interface ConnectionDraft {
   readonly caFile: NamedFile
   readonly certificateFile: NamedFile
   readonly keyFile: NamedFile
-  /** Set by clients that have separate switches for TLS and SASL instead of a protocol. */
-  isTls?: boolean
-  isSasl?: boolean
+  /** Some clients have settings such as `ssl: true` and `sasl.enabled` instead of a protocol. Undefined if the text has none. */
+  tlsSwitch?: 'on' | 'off'
+  saslSwitch?: 'on' | 'off'
   readonly problems: string[]
   /** Problems that do not stop a command, because the login at the brokers may work anyway. */
   readonly warnings: string[]
@@ -159,7 +159,7 @@ export const createDraft = (): ConnectionDraft => ({
 export type SettingHandler = (value: string, draft: ConnectionDraft, setting: Setting) => string | undefined
 
 /** Creates a handler that accepts every value and stores it with `set`. */
-export const storing =
+export const createSetter =
   (set: (draft: ConnectionDraft, value: string) => void): SettingHandler =>
   (value, draft) => {
     set(draft, value)

@@ -11,7 +11,7 @@ import {
   createLineFinder,
   type Setting,
   type SettingHandler,
-  storing,
+  createSetter,
 } from './connection-draft.ts'
 import { applyJaas } from './sasl-settings.ts'
 
@@ -19,14 +19,12 @@ import { applyJaas } from './sasl-settings.ts'
 const blockComment = String.raw`\/\*(?:[^*]|\*(?!\/))*(?:\*\/|(?![\s\S]))`
 /** Quoted values, comments, single slashes, and any other text without braces. */
 const sectionBody = String.raw`(?:"(?:[^"\\\n]|\\.)*"|${blockComment}|\/\/[^\n]*\n|\/(?![*/])|[^"{}/])*`
-/**
- * Matches a block comment or a `Name { … }` section, at the start of a line or right after another one. Only a section has the
- * group `sectionName`.
- */
-const jaasPart = new RegExp(
-  String.raw`(?:^|(?<=\};|\*\/))[ \t]*(?:${blockComment}|(?<sectionName>[\w.-]+)\s*\{${sectionBody}\}[ \t]*;?)`,
-  'gm',
-)
+/** A section such as `KafkaClient { … };`. */
+const namedSection = String.raw`(?<sectionName>[\w.-]+)\s*\{${sectionBody}\}[ \t]*;?`
+/** The start of a line, or the position right after a section or a comment. */
+const partStart = String.raw`(?:^|(?<=\};|\*\/))[ \t]*`
+/** Comments are matched too, so that a section inside of a comment is not taken for a real one. */
+const sectionOrComment = new RegExp(`${partStart}(?:${blockComment}|${namedSection})`, 'gm')
 const spaceOrComments = String.raw`(?:\s|${blockComment}|\/\/[^\n]*\n)*`
 /** Matches `KafkaClient {` or `{ SomeModule required`, which distinguishes JAAS from other blocks in braces, such as HOCON. */
 const jaasStart = new RegExp(
@@ -42,14 +40,15 @@ export function extractJavaOptions(text: string): { readonly settings: readonly 
   const findLine = createLineFinder(text)
   const settings = [...joinClientSections(jaasParts, findLine), ...findSystemProperties(text, findLine)]
   const withoutJaas = jaasParts.length === 0 ? text : blankOutJaas(text)
-  return { settings, rest: settings.length === 0 ? withoutJaas : withoutJaas.replace(optionsLine, '') }
+  const rest = settings.length === 0 ? withoutJaas : withoutJaas.replace(optionsLine, '')
+  return { settings, rest }
 }
 
 type FindLine = (offset: number) => number
 
 function findJaasParts(text: string): RegExpExecArray[] {
   if (!/KafkaClient|LoginModule/.test(text)) return []
-  return [...text.matchAll(jaasPart)].filter(match => jaasStart.test(match[0]))
+  return [...text.matchAll(sectionOrComment)].filter(match => jaasStart.test(match[0]))
 }
 
 /** Returns one setting with the text of all sections KafkaClient, or none if there is no such section. */
@@ -57,7 +56,8 @@ function joinClientSections(jaasParts: readonly RegExpExecArray[], findLine: Fin
   const sections = jaasParts.filter(match => match.groups?.['sectionName'] === 'KafkaClient')
   const [firstSection] = sections
   if (firstSection === undefined) return []
-  const value = sections.map(match => match[0].replace(/;?$/, ';')).join('\n')
+  const ensureSemicolon = (section: string): string => section.replace(/;?$/, ';')
+  const value = sections.map(match => ensureSemicolon(match[0])).join('\n')
   return [{ name: 'jaas.section', value, line: findLine(firstSection.index), isVerbatim: true }]
 }
 
@@ -70,15 +70,15 @@ function findSystemProperties(text: string, findLine: FindLine): Setting[] {
 
 /** Removes JAAS sections and block comments, and keeps other blocks in braces. */
 function blankOutJaas(text: string): string {
-  return text.replace(jaasPart, (part, sectionName?: string) => {
+  return text.replace(sectionOrComment, (part, sectionName?: string) => {
     const isComment = sectionName === undefined
     return isComment || jaasStart.test(part) ? blankOut(part) : part
   })
 }
 
 export const javaOptionSettings: Readonly<Record<string, SettingHandler>> = {
-  'java.security.auth.login.config': storing((draft, value) => (draft.jaasFile = value)),
-  'jaas.section': storing((draft, value) => (draft.jaasSection = value)),
+  'java.security.auth.login.config': createSetter((draft, value) => (draft.jaasFile = value)),
+  'jaas.section': createSetter((draft, value) => (draft.jaasSection = value)),
 }
 
 /** Applies the section KafkaClient that was pasted, or else that of the JAAS file. As in Kafka, `sasl.jaas.config` takes precedence. */

@@ -3,7 +3,7 @@
 // Example: `Krb5LoginModule required useKeyTab=true keyTab="a.keytab" principal="alice"` results in GSSAPI with that keytab.
 import type { LoginModule } from '../../../broker-core/kafka/model/jaas.ts'
 import { defaultKerberosSettings, type KerberosSettings } from '../../contract/views/app.ts'
-import { type ConnectionDraft, type SettingHandler, storing } from './connection-draft.ts'
+import { type ConnectionDraft, type SettingHandler, createSetter } from './connection-draft.ts'
 
 const applyServiceName: SettingHandler = (value, { kerberos }) => {
   if (!/^[^\s/@]{1,200}$/.test(value))
@@ -14,12 +14,12 @@ const applyServiceName: SettingHandler = (value, { kerberos }) => {
 
 /** Templates and dumps of settings have empty values for what is not used. */
 const storeUnlessEmpty = (field: 'principal' | 'keytabPrincipal' | 'keytab' | 'ticketCache' | 'configFile'): SettingHandler =>
-  storing(({ kerberos }, value) => {
+  createSetter(({ kerberos }, value) => {
     if (value !== '') kerberos[field] = value
   })
 
-const applyUseKeyTab = storing(({ kerberos }, value) => (kerberos.usesKeytab = value.toLowerCase() === 'true'))
-const applyUseTicketCache = storing(({ kerberos }, value) => (kerberos.prefersTicketCache = value.toLowerCase() === 'true'))
+const applyUseKeyTab = createSetter(({ kerberos }, value) => (kerberos.usesKeytab = value.toLowerCase() === 'true'))
+const applyUseTicketCache = createSetter(({ kerberos }, value) => (kerberos.prefersTicketCache = value.toLowerCase() === 'true'))
 
 /** The options of Java's Krb5LoginModule that affect a client. */
 const moduleOptionHandlers: Readonly<Record<string, SettingHandler>> = {
@@ -46,7 +46,7 @@ export function applyKerberosModule({ options }: LoginModule, draft: ConnectionD
 const kinitArguments = /\s-k?t\s+["']?(?<keytab>[^\s"'%]+)["']?(?:\s+-[kRV])*\s+["']?(?<principal>[^\s"'%|;-][^\s"';]*)/
 
 /** The kinit command is never run, but it may be the only setting that names the keytab and the principal. */
-const applyKinitCommand = storing(({ kerberos }, command) => {
+const applyKinitCommand = createSetter(({ kerberos }, command) => {
   const { keytab, principal } = kinitArguments.exec(command)?.groups ?? {}
   if (keytab === undefined || principal === undefined) return
   kerberos.keytab ??= keytab
@@ -60,7 +60,7 @@ export const kerberosSettings: Readonly<Record<string, SettingHandler>> = {
   'sasl.kerberos.principal': storeUnlessEmpty('keytabPrincipal'),
   'sasl.kerberos.keytab': storeUnlessEmpty('keytab'),
   'sasl.kerberos.kinit.cmd': applyKinitCommand,
-  'client.dns.lookup': storing((draft, value) => (draft.resolvesAliases = /canonical/i.test(value))),
+  'client.dns.lookup': createSetter((draft, value) => (draft.resolvesAliases = /canonical/i.test(value))),
   'java.security.krb5.conf': storeUnlessEmpty('configFile'),
   // The environment variables of MIT Kerberos.
   'krb5.config': storeUnlessEmpty('configFile'),
@@ -87,10 +87,12 @@ export const kerberosSettings: Readonly<Record<string, SettingHandler>> = {
 export function resolveKerberos(draft: ConnectionDraft): KerberosSettings | undefined {
   const { security, secrets, kerberos, resolvesAliases = false } = draft
   warnIfAliasesAffectTls(draft)
-  const hasKerberosSettings = Object.keys(kerberos).length > 0 || (resolvesAliases && security.mechanism === 'GSSAPI')
+  // `client.dns.lookup` affects the brokers' principals, but is also common without Kerberos, so it does not imply GSSAPI.
+  const hasKerberosDnsSetting = resolvesAliases && security.mechanism === 'GSSAPI'
+  const hasKerberosSettings = Object.keys(kerberos).length > 0 || hasKerberosDnsSetting
   if (!hasKerberosSettings) return undefined
-  const usesSasl = security.protocol?.startsWith('sasl') ?? true
-  if (usesSasl && secrets.password === undefined) security.mechanism ??= 'GSSAPI'
+  const mayUseSasl = security.protocol === undefined || security.protocol.startsWith('sasl')
+  if (mayUseSasl && secrets.password === undefined) security.mechanism ??= 'GSSAPI'
   return security.mechanism === 'GSSAPI' ? buildKerberosSettings(draft) : undefined
 }
 
@@ -103,9 +105,8 @@ function warnIfAliasesAffectTls({ security, resolvesAliases = false, warnings }:
 /** Chooses between the keytab and the ticket cache. Adds a problem to the draft if the keytab or its principal is missing. */
 function buildKerberosSettings({ kerberos, problems, resolvesAliases = false }: ConnectionDraft): KerberosSettings {
   const { usesKeytab, keytabPrincipal, prefersTicketCache = false, ...explicitSettings } = kerberos
-  // Java tries the ticket cache first, and can only fall back on a keytab if it has a principal.
-  const isCacheOnly = usesKeytab === false || (prefersTicketCache && explicitSettings.principal === undefined)
-  const keytab = isCacheOnly ? null : (explicitSettings.keytab ?? null)
+  const keytab = chooseKeytab(kerberos)
+  // librdkafka's principal only applies together with a keytab.
   const defaultPrincipal = keytab === null ? null : keytabPrincipal
   const principal = explicitSettings.principal ?? defaultPrincipal ?? null
   if (usesKeytab === true && keytab === null && !prefersTicketCache)
@@ -119,4 +120,12 @@ function buildKerberosSettings({ kerberos, problems, resolvesAliases = false }: 
     ...(prefersTicketCache && keytab !== null ? { prefersTicketCache } : {}),
     ...(resolvesAliases ? { resolvesAliases } : {}),
   }
+}
+
+/** Returns null if only the ticket cache is used. */
+function chooseKeytab({ keytab, usesKeytab, prefersTicketCache, principal }: ConnectionDraft['kerberos']): string | null {
+  if (usesKeytab === false) return null
+  // Java tries the ticket cache first, and can only fall back on a keytab if it has a principal.
+  if (prefersTicketCache === true && principal === undefined) return null
+  return keytab ?? null
 }

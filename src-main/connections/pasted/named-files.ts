@@ -1,3 +1,4 @@
+// Loads the certificates and private keys from the files that pasted settings refer to, such as `ssl.truststore.location`.
 import { badInput, toFailure } from '../../base/failures.ts'
 import { readKeyStore, type StoreContents } from '../key-store.ts'
 import type { ConnectionDraft, NamedFile } from './connection-draft.ts'
@@ -11,39 +12,58 @@ export type ReadFile = (path: string) => Promise<Uint8Array>
  * choosing them by hand.
  */
 export async function readNamedFiles(draft: ConnectionDraft, readFile: ReadFile): Promise<readonly string[]> {
-  const { security, secrets, problems } = draft
   const unreadFilePasswords: string[] = []
-  const readStore = async (file: NamedFile, applyContents: (contents: StoreContents) => void): Promise<void> => {
+  for (const { file, storeContents } of listFiles(draft)) {
     const { path, password = null, keyPassword = null } = file
-    if (path === undefined) return
+    if (path === undefined) continue
     try {
-      applyContents(await readKeyStore(await readFile(path), password, keyPassword))
+      storeContents(await readKeyStore(await readFile(path), password, keyPassword), draft)
     } catch (error) {
       unreadFilePasswords.push(...[password, keyPassword].filter(it => it !== null))
-      problems.push(
+      draft.problems.push(
         `The file ${path} cannot be read: ${toFailure(error).message}. Choose it with “Read a key store or PEM file”.`,
       )
     }
   }
-  const applyTrusted = ({ trusted, chain }: StoreContents): void => {
-    security.caPem = [...trusted, ...chain].join('')
-  }
-  await readStore(draft.trustStore, applyTrusted)
-  await readStore(draft.caFile, applyTrusted)
-  await readStore(draft.tokenTrustStore, ({ trusted, chain }) => {
-    draft.oauth.caPem = [...trusted, ...chain].join('')
-  })
-  await readStore(draft.keyStore, ({ chain, keyPem }) => {
-    if (keyPem === null || chain.length === 0) throw badInput('it does not contain a private key with its certificate')
-    security.certificatePem = chain.join('')
-    secrets.keyPem = keyPem
-  })
-  await readStore(draft.certificateFile, ({ trusted, chain }) => {
-    security.certificatePem = [...chain, ...trusted].join('')
-  })
-  await readStore({ ...draft.keyFile, keyPassword: draft.keyStore.keyPassword ?? '' }, ({ keyPem }) => {
-    if (keyPem === null) throw badInput('it does not contain a private key')
-    secrets.keyPem = keyPem
-  })
   return [...new Set(unreadFilePasswords.filter(it => it !== ''))]
+}
+
+/** Writes the contents of a file into the draft. Throws if the file lacks what is needed. */
+type ContentsHandler = (contents: StoreContents, draft: ConnectionDraft) => void
+
+/** Later files overwrite earlier ones, so a PEM file takes precedence over a key store. */
+function listFiles(draft: ConnectionDraft): readonly { file: NamedFile; storeContents: ContentsHandler }[] {
+  // `ssl.key.password` is stored with the key store, but also decrypts a separate key file.
+  const keyFile = { ...draft.keyFile, keyPassword: draft.keyStore.keyPassword ?? '' }
+  return [
+    { file: draft.trustStore, storeContents: storeBrokerCa },
+    { file: draft.caFile, storeContents: storeBrokerCa },
+    { file: draft.tokenTrustStore, storeContents: storeTokenEndpointCa },
+    { file: draft.keyStore, storeContents: storeCertificateAndKey },
+    { file: draft.certificateFile, storeContents: storeCertificate },
+    { file: keyFile, storeContents: storePrivateKey },
+  ]
+}
+
+const storeBrokerCa: ContentsHandler = ({ trusted, chain }, { security }) => {
+  security.caPem = [...trusted, ...chain].join('')
+}
+
+const storeTokenEndpointCa: ContentsHandler = ({ trusted, chain }, { oauth }) => {
+  oauth.caPem = [...trusted, ...chain].join('')
+}
+
+const storeCertificateAndKey: ContentsHandler = ({ chain, keyPem }, { security, secrets }) => {
+  if (keyPem === null || chain.length === 0) throw badInput('it does not contain a private key with its certificate')
+  security.certificatePem = chain.join('')
+  secrets.keyPem = keyPem
+}
+
+const storeCertificate: ContentsHandler = ({ trusted, chain }, { security }) => {
+  security.certificatePem = [...chain, ...trusted].join('')
+}
+
+const storePrivateKey: ContentsHandler = ({ keyPem }, { secrets }) => {
+  if (keyPem === null) throw badInput('it does not contain a private key')
+  secrets.keyPem = keyPem
 }

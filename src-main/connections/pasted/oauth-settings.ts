@@ -8,7 +8,7 @@ import { toFailure } from '../../base/failures.ts'
 import { type AssertionSettings, defaultAssertionSettings, type OauthMethod } from '../../contract/views/app.ts'
 import { eventHubsAuthority, isGoogleKafkaHost } from '../authentication/cloud-hosts.ts'
 import { decryptPemKey } from '../key-store.ts'
-import { type ConnectionDraft, type SettingHandler, storing } from './connection-draft.ts'
+import { type ConnectionDraft, type SettingHandler, createSetter } from './connection-draft.ts'
 
 const assertionPrefix = 'sasl.oauthbearer.assertion.'
 
@@ -36,7 +36,7 @@ const optionNames = [
 ]
 
 const storeOption = (name: string): SettingHandler =>
-  storing(({ oauthOptions }, value) => {
+  createSetter(({ oauthOptions }, value) => {
     // Java prints unset properties as null.
     if (value !== '' && value !== 'null') oauthOptions.set(name, value)
   })
@@ -76,21 +76,31 @@ function inferMechanism(draft: ConnectionDraft, host: string): void {
   if (oauthOptions.has('oauth.token.endpoint.uri')) security.mechanism ??= 'OAUTHBEARER'
 }
 
+/** Tries each client's way of configuring a token source. If the text uses none of them, the source may follow from the cloud. */
 async function resolveTokenSource(draft: ConnectionDraft, host: string): Promise<void> {
-  const { oauth, oauthOptions: options, problems } = draft
+  const { oauth, oauthOptions, problems } = draft
   resolveEndpoint(draft)
   resolveStrimziMethod(draft)
   await resolveAssertion(draft)
-  problems.push(...findUnsupported(options))
-  const usesAzureMetadataService = /azure_imds$/i.test(options.get('sasl.oauthbearer.metadata.authentication.type') ?? '')
-  const needsCallback = options.has('sasl.oauthbearer.config') && !oauth.tokenUrl && !isCloudHost(host)
-  if (usesAzureMetadataService) resolveAzureImds(draft)
-  else if (needsCallback)
+  problems.push(...findUnsupported(oauthOptions))
+  resolveLibrdkafkaConfig(draft, host)
+  const hasTokenSource = Boolean(oauth.tokenUrl) || oauth.method !== undefined
+  if (!hasTokenSource) resolveCloud(draft, host)
+}
+
+/** librdkafka passes `sasl.oauthbearer.config` either to Azure's instance metadata service or to a callback of the application. */
+function resolveLibrdkafkaConfig(draft: ConnectionDraft, host: string): void {
+  const { oauth, oauthOptions, problems } = draft
+  const metadataService = oauthOptions.get('sasl.oauthbearer.metadata.authentication.type') ?? ''
+  if (/azure_imds$/i.test(metadataService)) {
+    resolveAzureImds(draft)
+    return
+  }
+  const canReplaceCallback = Boolean(oauth.tokenUrl) || isCloudHost(host)
+  if (oauthOptions.has('sasl.oauthbearer.config') && !canReplaceCallback)
     problems.push(
       'sasl.oauthbearer.config is meant for a callback of the application. Enter a command that prints a token instead.',
     )
-  const hasTokenSource = Boolean(oauth.tokenUrl) || oauth.method !== undefined
-  if (!hasTokenSource) resolveCloud(draft, host)
 }
 
 /** An application's own callback class cannot be run here, so it is a problem unless a cloud login replaces it. */
@@ -232,10 +242,12 @@ function resolveAzureImds({ oauth, oauthOptions: options, problems }: Connection
 function resolveCloud(draft: ConnectionDraft, host: string): void {
   const { security, oauth, callbackHandlerClass: handler = '' } = draft
   if (security.mechanism !== 'OAUTHBEARER') return
-  if (isGoogleKafkaHost(host) || handler.endsWith('.GcpLoginCallbackHandler')) oauth.method = 'gcloud'
-  else if (eventHubsAuthority(host) !== undefined || /\.(AzureEntraLogin|KafkaOAuth2Authenticate)CallbackHandler$/.test(handler))
-    resolveAzure(draft, host)
+  const isGoogle = isGoogleKafkaHost(host) || handler.endsWith('.GcpLoginCallbackHandler')
+  if (isGoogle) oauth.method = 'gcloud'
+  else if (eventHubsAuthority(host) !== undefined || azureCallbackClass.test(handler)) resolveAzure(draft, host)
 }
+
+const azureCallbackClass = /\.(AzureEntraLogin|KafkaOAuth2Authenticate)CallbackHandler$/
 
 /** Prefers a client secret to a managed identity, and falls back on the Azure CLI. */
 function resolveAzure(draft: ConnectionDraft, host: string): void {

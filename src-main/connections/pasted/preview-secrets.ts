@@ -13,19 +13,20 @@ const severalWords = /^[a-z]+(?:[._-][a-z]+)+$/i
  * Returns the unknown settings whose name may in fact be a secret. For example, `hunter2` on the line after `password:` is parsed
  * as a property with that name. The preview shows only the line number of such a setting.
  */
-export function findUnreadable(settings: readonly Setting[], text: string): ReadonlySet<Setting> {
-  const possibleSecrets = new Set([...text.matchAll(wordAfterSecretWord)].map(({ groups }) => groups?.['word']))
-  const isUnreadable = ({ name, value, isBare }: Setting): boolean => {
-    if (!isPlausibleName(name)) return true
-    if (possibleSecrets.has(name) || possibleSecrets.has(name.split('.').at(-1))) return true
-    // `isBare` says whether a line lacks the equals sign, and is only set for the lines of a properties file.
-    const isProperty = isBare !== undefined
-    if (!isProperty) return false
-    // A password on a line of its own is parsed as a name with an empty value. If it is Base64, the value may be its padding.
-    const hasNoValue = /^=*$/.test(value)
-    return hasNoValue || (isBare && !severalWords.test(name))
-  }
-  return new Set(settings.filter(setting => lookUpSetting(setting) === undefined && isUnreadable(setting)))
+export function findPossibleSecrets(settings: readonly Setting[], text: string): ReadonlySet<Setting> {
+  const wordsAfterSecretWord = new Set([...text.matchAll(wordAfterSecretWord)].map(({ groups }) => groups?.['word']))
+  const followsSecretWord = (name: string): boolean =>
+    wordsAfterSecretWord.has(name) || wordsAfterSecretWord.has(name.split('.').at(-1))
+  const unknownSettings = settings.filter(setting => lookUpSetting(setting) === undefined)
+  return new Set(unknownSettings.filter(it => !isPlausibleName(it.name) || followsSecretWord(it.name) || mayBeStrayPassword(it)))
+}
+
+/** In a properties file, a password on a line of its own is parsed as a name. If it is Base64, its padding becomes the value. */
+function mayBeStrayPassword({ name, value, propertySyntax }: Setting): boolean {
+  const isInPropertiesFile = propertySyntax !== undefined
+  if (!isInPropertiesFile) return false
+  const isEmptyOrPadding = /^=*$/.test(value)
+  return isEmptyOrPadding || (propertySyntax === 'without equals sign' && !severalWords.test(name))
 }
 
 /** The start of another setting with a secret, such as ` password=`. */

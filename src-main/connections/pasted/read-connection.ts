@@ -7,17 +7,18 @@
 import type { KerberosSettings } from '../../contract/views/app.ts'
 import type { PastedConnection, SettingSource } from '../../contract/views/pasted.ts'
 import { tidyPem } from '../../../broker-core/kafka/env/node/certificates/pem-text.ts'
-import { type ConnectionDraft, createDraft, isPropertyOrVariable, type Setting } from './connection-draft.ts'
+import { type ConnectionDraft, createDraft, type Setting } from './connection-draft.ts'
 import { readSettingsText } from './formats/settings-text.ts'
 import { readJaasFile } from './java-options.ts'
 import { resolveKerberos } from './kerberos-settings.ts'
 import { resolveOauth } from './oauth-settings.ts'
 import { resolveRegistryLogin } from './registry-settings.ts'
-import { type PastedClusterSettings, splitByCluster } from './cluster-settings.ts'
+import { selectCluster } from './cluster-selection.ts'
+import { splitByCluster } from './cluster-settings.ts'
 import { separateRepeatedAddresses } from './repeated-addresses.ts'
-import { removeConflicts } from './setting-conflicts.ts'
+import { removeConflicts, removeOverridden } from './setting-conflicts.ts'
 import { describeSetting, isJavaProperty, type KnownSetting, lookUpSetting } from './setting-names.ts'
-import { findUnreadable, isPublic, runsIntoSecret } from './preview-secrets.ts'
+import { findPossibleSecrets, isPublic, runsIntoSecret } from './preview-secrets.ts'
 import { selectInScope } from './setting-scope.ts'
 import { reportUnusedLogin } from './unused-login.ts'
 import { findUnresolved, resolveVariables } from './variables.ts'
@@ -25,58 +26,10 @@ import { badInput } from '../../base/failures.ts'
 import { type ReadFile, readNamedFiles } from './named-files.ts'
 import { checkTlsHints, findUnusedTls, inferProtocol } from './security-protocol.ts'
 
-/** In a properties file or a list of variables, the last value of a name wins. */
-function removeOverridden(settings: readonly Setting[]): readonly Setting[] {
-  const lastSettingByKey = new Map<string | number, Setting>()
-  for (const [index, setting] of settings.entries()) {
-    const key = isPropertyOrVariable(setting) ? `${setting.section} ${setting.subject} ${setting.name}` : index
-    lastSettingByKey.set(key, setting)
-  }
-  return [...lastSettingByKey.values()]
-}
-
-/** In a file without sections, Kafka's tools use `bootstrap.servers` and ignore addresses with a prefix, such as an interceptor's. */
-function findMainCluster(clusters: readonly PastedClusterSettings[]): string | undefined {
-  const isFlat = clusters.every(({ settings }) => settings.every(it => (it.section ?? it.subject) === undefined))
-  return isFlat ? clusters.find(({ settings }) => settings.some(it => it.name === 'bootstrap.servers'))?.name : undefined
-}
-
 /** The limit for each list in the result. */
 const listedItemsMax = 1_000
 /** Bounds the work, since each cluster is compared with every other. */
 const addressesMax = 200
-
-function assertAddressLimit(settings: readonly Setting[]): void {
-  if (settings.filter(it => lookUpSetting(it)?.kind === 'address').length > addressesMax)
-    throw badInput(`the text has more than ${addressesMax} Kafka addresses: use only the settings of one cluster`)
-}
-
-interface ClusterSelection {
-  readonly settings: readonly Setting[]
-  /** The names of all clusters, if the user can choose between several. */
-  readonly choices: readonly string[] | undefined
-  /** Tells the user that the first of several clusters was used, because none was chosen. */
-  readonly problem: string | undefined
-}
-
-/** Selects the cluster that the user chose, or else the main cluster of a command's file, or else the first one. */
-function selectCluster(
-  clusters: readonly PastedClusterSettings[],
-  chosenName: string | undefined,
-  isCommandConfig: boolean,
-): ClusterSelection {
-  const mainName = chosenName === undefined && isCommandConfig ? findMainCluster(clusters) : undefined
-  const requestedName = chosenName ?? mainName
-  const cluster = clusters.find(({ name }) => name === requestedName) ?? (clusters[0] as PastedClusterSettings)
-  const names = clusters.map(({ name }) => name)
-  const otherNames = names.filter(name => name !== cluster.name)
-  const isGuess = requestedName === undefined && otherNames.length > 0
-  return {
-    settings: cluster.settings,
-    choices: clusters.length > 1 && mainName === undefined ? names : undefined,
-    problem: isGuess ? `These are the settings of ${cluster.name} only. The text also has ${otherNames.join(', ')}.` : undefined,
-  }
-}
 
 /**
  * Converts client settings in any common format into a connection. Referenced files are read with `readFile`. If the text describes
@@ -89,7 +42,7 @@ export async function readConnection(
   chosenCluster?: string,
   isCommandConfig = false,
 ): Promise<PastedConnection> {
-  const { form, settings: parsedSettings, problem: syntaxProblem, warnings = [] } = await readSettingsText(text)
+  const { form, settings: parsedSettings, problem: syntaxProblem, warnings: syntaxWarnings = [] } = await readSettingsText(text)
   // Invalid YAML was read as flat properties, so a database's `password` would look like Kafka's. Only Java's names are safe.
   const usableSettings = syntaxProblem === undefined ? parsedSettings : parsedSettings.filter(isJavaProperty)
   assertAddressLimit(usableSettings)
@@ -111,16 +64,18 @@ export async function readConnection(
   await readJaasFile(draft, readFile)
   await resolveOauth(draft)
 
-  // Report what was left out, and complete what depends on several settings. An unreadable setting is one whose name may be a
-  // secret, so it is reported only by its line.
-  const unreadable = findUnreadable([...new Set([...usableSettings, ...scope.unknown])], text)
-  draft.warnings.push(...warnings)
-  reportUnusedLogin(draft, { text, parsedSettings, unreadable, unused: scope.unused })
+  // Report what was left out. In a misread text, a password can end up as a setting's name, and must not be repeated.
+  const possibleSecrets = findPossibleSecrets([...new Set([...usableSettings, ...scope.unknown])], text)
+  draft.warnings.push(...syntaxWarnings)
+  reportUnusedLogin(draft, { text, parsedSettings, possibleSecrets, unused: scope.unused })
+
+  // Complete what depends on files or on several settings.
   const storePasswords = await readNamedFiles(draft, readFile)
   const kerberos = resolveKerberos(draft)
   checkTlsHints(draft, scope.tlsHints)
   inferProtocol(draft)
   resolveRegistryLogin(draft)
+  // The app shows warnings together with the problems. A command gets them separately, because it stops at any problem.
   if (!isCommandConfig) draft.problems.push(...findUnusedTls(draft), ...draft.warnings)
 
   return {
@@ -129,13 +84,18 @@ export async function readConnection(
     taken: sources.map(({ name }) => name),
     sources,
     problems: [...new Set(draft.problems)].slice(0, listedItemsMax),
-    withoutEffect: listNames(scope.withoutEffect, unreadable),
-    unknown: listNames(scope.unknown, unreadable),
-    outOfScope: listNames(scope.outOfScope, unreadable),
+    withoutEffect: listNames(scope.withoutEffect, possibleSecrets),
+    unknown: listNames(scope.unknown, possibleSecrets),
+    outOfScope: listNames(scope.outOfScope, possibleSecrets),
     storePasswords,
     ...(isCommandConfig ? { warnings: draft.warnings } : {}),
     ...(cluster.choices === undefined ? {} : { clusters: cluster.choices }),
   }
+}
+
+function assertAddressLimit(settings: readonly Setting[]): void {
+  if (settings.filter(it => lookUpSetting(it)?.kind === 'address').length > addressesMax)
+    throw badInput(`the text has more than ${addressesMax} Kafka addresses: use only the settings of one cluster`)
 }
 
 /** Applies the usable settings to the draft, and adds a problem for each of the others. Returns where the applied ones came from. */
@@ -194,5 +154,6 @@ function applyHostAndPort(draft: ConnectionDraft): void {
 const defaultOauth = { tokenUrl: null, scope: null, extensions: {}, caPem: null, command: null }
 const defaultAws = { credentials: 'default', profile: null, region: null } as const
 
-const listNames = (settings: readonly Setting[], unreadable: ReadonlySet<Setting>): string[] =>
-  settings.slice(0, listedItemsMax).map(setting => (unreadable.has(setting) ? `line ${setting.line ?? 1}` : setting.name))
+/** Lists the settings by name, or by line number if the name may be a secret. */
+const listNames = (settings: readonly Setting[], possibleSecrets: ReadonlySet<Setting>): string[] =>
+  settings.slice(0, listedItemsMax).map(setting => (possibleSecrets.has(setting) ? `line ${setting.line ?? 1}` : setting.name))

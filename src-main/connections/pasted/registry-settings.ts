@@ -2,7 +2,7 @@
 // value in the draft of the connection. `resolveRegistryLogin` then completes the login from its credentials source.
 // Example: with `basic.auth.credentials.source=SASL_INHERIT`, the registry gets the user and password of the brokers.
 import { addressInUrl } from '../registry/client.ts'
-import { type ConnectionDraft, type RegistryLoginOptions, type SettingHandler, storing } from './connection-draft.ts'
+import { type ConnectionDraft, type RegistryLoginOptions, type SettingHandler, createSetter } from './connection-draft.ts'
 
 const applyUserInfo: SettingHandler = (value, { registry, secrets }, { name }) => {
   const colonIndex = value.indexOf(':')
@@ -13,14 +13,14 @@ const applyUserInfo: SettingHandler = (value, { registry, secrets }, { name }) =
   return undefined
 }
 
-const storeUrl = storing(({ registry }, value) => (registry.url = value))
+const storeUrl = createSetter(({ registry }, value) => (registry.url = value))
 const storeOption = (name: keyof RegistryLoginOptions): SettingHandler =>
-  storing(({ registryOptions }, value) => {
+  createSetter(({ registryOptions }, value) => {
     // Java prints unset properties as null.
     if (value !== '' && value !== 'null') registryOptions[name] = value
   })
-const storeUser = storing(({ registry }, value) => (registry.username = value))
-const storePassword = storing(({ secrets }, value) => (secrets.registryPassword = value))
+const storeUser = createSetter(({ registry }, value) => (registry.username = value))
+const storePassword = createSetter(({ secrets }, value) => (secrets.registryPassword = value))
 
 export const registrySettings: Readonly<Record<string, SettingHandler>> = {
   'schema.registry.url': storeUrl,
@@ -32,9 +32,9 @@ export const registrySettings: Readonly<Record<string, SettingHandler>> = {
   'bearer.auth.client.id': storeOption('clientId'),
   'bearer.auth.client.secret': storeOption('clientSecret'),
   'bearer.auth.scope': storeOption('scope'),
-  'bearer.auth.token': storing(({ secrets }, value) => (secrets.registryToken = value)),
-  'bearer.auth.logical.cluster': storing(({ registry }, value) => (registry.logicalCluster = value)),
-  'bearer.auth.identity.pool.id': storing(({ registry }, value) => (registry.identityPool = value)),
+  'bearer.auth.token': createSetter(({ secrets }, value) => (secrets.registryToken = value)),
+  'bearer.auth.logical.cluster': createSetter(({ registry }, value) => (registry.logicalCluster = value)),
+  'bearer.auth.identity.pool.id': createSetter(({ registry }, value) => (registry.identityPool = value)),
   'schema.registry.api.key': storeUser,
   'schema.registry.api.secret': storePassword,
   'schema.registry.username': storeUser,

@@ -1,24 +1,18 @@
+// Handles several files that were pasted one below the other, so that the same address setting occurs more than once. It guesses
+// where each file begins, and moves its settings into a section of their own. Otherwise the second cluster would get the password of
+// the first.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { Setting } from './connection-draft.ts'
 import { lookUpSetting } from './setting-names.ts'
 
-/**
- * Handles two files that were pasted one below the other, so that the same address setting occurs twice. Gives the settings of
- * each file a section that is named after its address, such as `[a:9092]`. Otherwise the second cluster would get the password
- * of the first.
- */
+/** Gives the settings of each pasted file a section that is named after its address, such as `[a:9092]`. */
 export function separateRepeatedAddresses(settings: readonly Setting[]): readonly Setting[] {
   const addresses = findRepeatedAddresses(settings)
   if (addresses === undefined) return settings
-  const sectionSettings = settings.filter(it => it.section === addresses[0]?.section)
+  const affectedSettings = settings.filter(it => it.section === addresses[0]?.section)
   const newSections = new Map<Setting, string>()
-  let start = 0
-  for (const [index, address] of addresses.entries()) {
-    const nextAddress = addresses[index + 1]
-    const end = nextAddress === undefined ? sectionSettings.length : findFileEnd(sectionSettings, start, address, nextAddress)
-    for (const setting of sectionSettings.slice(start, end)) newSections.set(setting, `[${address.value.trim()}]`)
-    start = end
-  }
+  for (const file of splitIntoFiles(affectedSettings, addresses))
+    for (const setting of file.settings) newSections.set(setting, `[${file.address.value.trim()}]`)
   return settings.map(setting => {
     const section = newSections.get(setting)
     return section === undefined ? setting : { ...setting, section }
@@ -28,23 +22,41 @@ export function separateRepeatedAddresses(settings: readonly Setting[]): readonl
 /** Returns all occurrences of the first address setting that has different values within one section. */
 function findRepeatedAddresses(settings: readonly Setting[]): readonly Setting[] | undefined {
   const addresses = settings.filter(it => lookUpSetting(it)?.kind === 'address')
-  const occurrences = groupedBy(addresses, ({ name, section, subject }) => JSON.stringify([name, section, subject]))
+  const occurrences = groupedBy(addresses, ({ name, section, impliedPrefix }) => JSON.stringify([name, section, impliedPrefix]))
   return [...occurrences.values()].find(sameName => new Set(sameName.map(it => it.value.trim())).size > 1)
 }
 
-/** Returns the index at which the next file begins: where a name first repeats after `address`, or else at `nextAddress`. */
-function findFileEnd(settings: readonly Setting[], start: number, address: Setting, nextAddress: Setting): number {
-  const addressIndex = settings.indexOf(address)
-  const seenNames = new Set(settings.slice(start, addressIndex + 1).map(it => it.name))
-  let end = addressIndex + 1
-  for (const { name } of settings.slice(end, settings.indexOf(nextAddress))) {
-    if (seenNames.has(name)) break
-    seenNames.add(name)
-    end += 1
+interface PastedFile {
+  readonly address: Setting
+  readonly settings: readonly Setting[]
+}
+
+/** Returns one file for each address. */
+function splitIntoFiles(settings: readonly Setting[], addresses: readonly Setting[]): PastedFile[] {
+  const files: PastedFile[] = []
+  let start = 0
+  for (const [index, address] of addresses.entries()) {
+    const nextAddress = addresses[index + 1]
+    const end = nextAddress === undefined ? settings.length : findNextFileStart(settings, start, address, nextAddress)
+    files.push({ address, settings: settings.slice(start, end) })
+    start = end
+  }
+  return files
+}
+
+/** A file has each name only once. So the next file begins at the first repeated name after `address`, or else at `nextAddress`. */
+function findNextFileStart(settings: readonly Setting[], fileStart: number, address: Setting, nextAddress: Setting): number {
+  const afterAddress = settings.indexOf(address) + 1
+  const namesInFile = new Set(settings.slice(fileStart, afterAddress).map(it => it.name))
+  let nextFileStart = afterAddress
+  for (const { name } of settings.slice(afterAddress, settings.indexOf(nextAddress))) {
+    if (namesInFile.has(name)) break
+    namesInFile.add(name)
+    nextFileStart += 1
   }
   // A file rarely begins in the middle of a paragraph, so the whole paragraph moves to the next file, unless it contains `address`.
-  const paragraphStart = findParagraphStart(settings, end)
-  return paragraphStart > addressIndex ? paragraphStart : end
+  const paragraphStart = findParagraphStart(settings, nextFileStart)
+  return paragraphStart >= afterAddress ? paragraphStart : nextFileStart
 }
 
 /** A paragraph is a run of lines with no empty line or comment between them. */

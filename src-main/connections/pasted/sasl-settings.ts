@@ -1,8 +1,8 @@
 // Handlers for SASL: the mechanism, the credentials, and the login modules in `sasl.jaas.config`. A handler writes one pasted
-// value into the draft of the connection. It returns an error message, or undefined on success. `storing` creates a handler that
-// never fails. Example: `PlainLoginModule required username="alice" password="s3cret";` sets the user and the password, and also
-// the mechanism PLAIN unless one is already set.
-import { type ConnectionDraft, type SettingHandler, storing } from './connection-draft.ts'
+// value into the draft of the connection. It returns an error message, or undefined on success.
+// Example: `PlainLoginModule required username="alice" password="s3cret";` sets the user and the password, and also the mechanism
+// PLAIN unless one is already set.
+import { type ConnectionDraft, type SettingHandler, createSetter } from './connection-draft.ts'
 import { type LoginModule, parseJaas } from '../../../broker-core/kafka/model/jaas.ts'
 import { isWithoutEffect } from './ignored-settings.ts'
 import { applyKerberosModule } from './kerberos-settings.ts'
@@ -59,11 +59,13 @@ const handledOptions = [
 const harmlessOptions =
   /^(debug|awsDebugCreds|awsMaxRetries|awsMaxBackOffTimeMs|awsStsRegion|renewTGT|renewTicket|refreshKrb5Config|doNotPrompt|storeKey|client|user_.*)$/
 
-const isKnownOption = (name: string): boolean =>
-  [...handledOptions, harmlessOptions].some(names => names.test(name)) ||
-  Object.hasOwn(oauthSettings, name.replaceAll('-', '.')) ||
-  // An option has no prefix, so its full name is also the ending that is looked up.
-  isWithoutEffect(name, name)
+function isKnownOption(name: string): boolean {
+  if ([...handledOptions, harmlessOptions].some(names => names.test(name))) return true
+  const isOauthSetting = Object.hasOwn(oauthSettings, name.replaceAll('-', '.'))
+  // Unlike a setting, a JAAS option never has a prefix.
+  const nameWithoutPrefix = name
+  return isOauthSetting || isWithoutEffect(name, nameWithoutPrefix)
+}
 
 /** Whether the whole value is a placeholder: `{name}`, `{{name}}`, `${name}`, `<name>` or `$(name)`. */
 export const isPlaceholder = (value: string): boolean => /^\s*(\$?\{\{?[^{}]*\}\}?|<[^<>\n]+>|\$\([^()]+\))\s*$/.test(value)
@@ -83,23 +85,32 @@ const createPasswordHandler =
   }
 
 const applyOauthModule: LoginModuleHandler = ({ options }, draft) => {
-  const { security, secrets, oauth, oauthOptions } = draft
+  const { security, secrets, oauth } = draft
+  for (const [name, value] of Object.entries(options)) storeOauthModuleOption(name, value, draft)
   const { clientId, clientSecret, scope } = options
-  for (const [name, value] of Object.entries(options)) {
-    // SASL extensions are used directly. The options of Strimzi, Azure and the trust store are stored for `resolveOauth`.
-    const extension = /^(?:extension_|oauth\.sasl\.extension\.)(?<extension>.*)$/.exec(name)?.groups?.['extension']
-    if (extension !== undefined) oauth.extensions = { ...oauth.extensions, [extension]: value }
-    else if (/^(oauth|azure)\./.test(name) && value !== '') oauthOptions.set(name.replaceAll('-', '.'), value)
-    else if (name.startsWith('ssl.truststore.') && value !== '') oauthOptions.set(`oauth.${name}`, value)
-  }
   if (clientId !== undefined) security.username = clientId
   if (clientSecret !== undefined) secrets.password = clientSecret
   if (scope !== undefined) oauth.scope = scope
   security.mechanism ??= 'OAUTHBEARER'
+
+  const optionNames = Object.keys(options)
   // Amazon's callback handler for OAUTHBEARER reads its options from this module.
-  if (Object.keys(options).some(name => /^aws(Profile|Role)/.test(name))) return applyAwsOptions(options, draft)
-  const isUnsecured = Object.keys(options).some(name => name.startsWith('unsecuredLogin'))
+  if (optionNames.some(name => /^aws(Profile|Role)/.test(name))) return applyAwsOptions(options, draft)
+  const isUnsecured = optionNames.some(name => name.startsWith('unsecuredLogin'))
   return isUnsecured ? 'sasl.jaas.config creates an unsigned token itself. Enter a command that prints one instead.' : undefined
+}
+
+/** Applies a SASL extension directly. Stores the options of Strimzi, Azure and the trust store, which are resolved together later. */
+function storeOauthModuleOption(name: string, value: string, { oauth, oauthOptions }: ConnectionDraft): void {
+  const extension = /^(?:extension_|oauth\.sasl\.extension\.)(?<extension>.*)$/.exec(name)?.groups?.['extension']
+  if (extension !== undefined) {
+    oauth.extensions = { ...oauth.extensions, [extension]: value }
+    return
+  }
+  if (value === '') return
+  if (/^(oauth|azure)\./.test(name)) oauthOptions.set(name.replaceAll('-', '.'), value)
+  // A trust store in this module is that of the token endpoint, so it is stored under Strimzi's name for that.
+  else if (name.startsWith('ssl.truststore.')) oauthOptions.set(`oauth.${name}`, value)
 }
 
 const applyAwsModule: LoginModuleHandler = ({ options }, draft) => {
@@ -135,7 +146,7 @@ const applyCallbackHandler: SettingHandler = (value, draft) => {
  * librdkafka accepts an endpoint without a scheme, which gets `http://` only if it is on this computer. Java's `file:/path`
  * becomes `file:///path`.
  */
-const applyTokenUrl = storing(({ oauth }, value) => {
+const applyTokenUrl = createSetter(({ oauth }, value) => {
   const isLoopback = /^(?:localhost|127\.0\.0\.1):\d+(?:\/|$)/.test(value)
   oauth.tokenUrl = isLoopback ? `http://${value}` : value.replace(/^file:\/(?!\/)/, 'file:///')
 })
@@ -147,21 +158,22 @@ const applyExtensions: SettingHandler = (value, { oauth }) => {
   return undefined
 }
 
-const storeUser = storing(({ security }, value) => (security.username = value))
-const storePassword = storing(({ secrets }, value) => (secrets.password = value))
+const storeUser = createSetter(({ security }, value) => (security.username = value))
+const storePassword = createSetter(({ secrets }, value) => (secrets.password = value))
 
-const applyAccessKey = storing(({ security, aws }, value) => {
+const applyAccessKey = createSetter(({ security, aws }, value) => {
   security.username = value
   aws.credentials = 'keys'
 })
 
 /**
- * Creates a handler that stores nothing, and warns unless the value matches. Other values need code of the original client. Java
- * prints an unset property as `null`.
+ * Creates the handler for a setting that selects an implementation in the Java client, such as a login class. Only the standard
+ * implementations are supported, so any other value gets a warning.
  */
 const warnUnlessMatches =
   (supported: RegExp): SettingHandler =>
   (value, { warnings }, { name }) => {
+    // Java prints an unset property as `null`.
     if (value !== 'null' && !supported.test(value)) warnings.push(describeIgnored(`${name}=${value}`))
     return undefined
   }
@@ -185,12 +197,12 @@ export const saslSettings: Readonly<Record<string, SettingHandler>> = {
   pass: storePassword,
   'sasl.access.key.id': applyAccessKey,
   'sasl.secret.access.key': storePassword,
-  'sasl.session.token': storing(({ secrets }, value) => (secrets.sessionToken = value)),
-  'sasl.enabled': storing((draft, value) => (draft.isSasl = value.toLowerCase() === 'true')),
+  'sasl.session.token': createSetter(({ secrets }, value) => (secrets.sessionToken = value)),
+  'sasl.enabled': createSetter((draft, value) => (draft.saslSwitch = value.toLowerCase() === 'true' ? 'on' : 'off')),
   'sasl.client.callback.handler.class': applyCallbackHandler,
   'sasl.login.callback.handler.class': applyCallbackHandler,
   'sasl.oauthbearer.token.endpoint.url': applyTokenUrl,
-  'sasl.oauthbearer.scope': storing(({ oauth }, value) => (oauth.scope = value)),
+  'sasl.oauthbearer.scope': createSetter(({ oauth }, value) => (oauth.scope = value)),
   'sasl.oauthbearer.client.id': storeUser,
   'sasl.oauthbearer.client.secret': storePassword,
   'sasl.oauthbearer.client.credentials.client.id': storeUser,
@@ -198,7 +210,7 @@ export const saslSettings: Readonly<Record<string, SettingHandler>> = {
   'sasl.oauthbearer.extensions': applyExtensions,
   'sasl.oauthbearer.method': value =>
     ['oidc', 'default'].includes(value.toLowerCase()) ? undefined : `sasl.oauthbearer.method ${value} is not supported.`,
-  'sasl.oauthbearer.header.urlencode': storing(({ oauth }, value) => {
+  'sasl.oauthbearer.header.urlencode': createSetter(({ oauth }, value) => {
     if (value.toLowerCase() === 'true') oauth.urlencodesHeader = true
   }),
   'sasl.login.class': warnUnlessMatches(/^$|\.(Default|Kerberos|OAuthBearerRefreshing)Login$/),
@@ -209,5 +221,5 @@ export const saslSettings: Readonly<Record<string, SettingHandler>> = {
   'ssl.keymanager.algorithm': warnUnlessMatches(/^$|X509$|^PKIX$/i),
   'ssl.trustmanager.algorithm': warnUnlessMatches(/^$|X509$|^PKIX$/i),
   'oauth.ssl.endpoint.identification.algorithm': warnUnlessMatches(/^https$/i),
-  'https.ca.pem': storing(({ oauth }, value) => (oauth.caPem = value)),
+  'https.ca.pem': createSetter(({ oauth }, value) => (oauth.caPem = value)),
 }

@@ -1,32 +1,37 @@
 // Derives the security protocol where a pasted text names none, and makes sure that a login is never unencrypted by accident.
-// - A switch is a setting that some clients have instead of a protocol, such as `ssl: true`. It sets `draft.isTls` or `draft.isSasl`.
-// - A hint is any setting that suggests TLS, such as `TLS_ENABLED=true`, whether or not it was applied.
-// Example: `ssl: true` and a user name result in the protocol `sasl-tls`.
+// Some clients have on/off switches instead of a protocol. For example, `ssl: true` and a user name result in the protocol `sasl-tls`.
 import type { ConnectionDraft, Setting } from './connection-draft.ts'
 import { describeSetting, lookUpSetting } from './setting-names.ts'
 import { applyTlsSwitch } from './tls-settings.ts'
 
-/** Reports the settings that suggest TLS although the connection would not use it. An explicit protocol is kept. */
+/**
+ * Tells the user if the connection would not use TLS although some settings suggest it. `hints` are such settings, for example
+ * `TLS_ENABLED=true`, whether or not they were applied. The protocol is not changed.
+ */
 export function checkTlsHints(draft: ConnectionDraft, hints: readonly Setting[]): void {
   warnOfOverruledSwitch(draft, hints)
   reportMissingSwitch(draft, hints)
 }
 
-function warnOfOverruledSwitch({ security, isTls, warnings }: ConnectionDraft, hints: readonly Setting[]): void {
-  const tlsSwitch = hints.find(it => lookUpSetting(it)?.apply === applyTlsSwitch)
-  const isSwitchedOn = isTls === true || tlsSwitch !== undefined
-  const isPlaintext = security.protocol === undefined ? isTls === false : security.protocol.endsWith('plaintext')
-  if (!isSwitchedOn || !isPlaintext) return
-  const cause = tlsSwitch === undefined ? '' : ` by ${describeSetting(tlsSwitch)}`
-  warnings.push(`TLS is switched on${cause}, but the security protocol does not use it.`)
+function warnOfOverruledSwitch(draft: ConnectionDraft, hints: readonly Setting[]): void {
+  const enablingSetting = hints.find(it => lookUpSetting(it)?.apply === applyTlsSwitch)
+  const isSwitchedOn = draft.tlsSwitch === 'on' || enablingSetting !== undefined
+  if (!isSwitchedOn || !isPlaintextChosen(draft)) return
+  const cause = enablingSetting === undefined ? '' : ` by ${describeSetting(enablingSetting)}`
+  draft.warnings.push(`TLS is switched on${cause}, but the security protocol does not use it.`)
 }
 
+/** An explicit protocol takes precedence over the switch. */
+const isPlaintextChosen = ({ security: { protocol }, tlsSwitch }: ConnectionDraft): boolean =>
+  protocol === undefined ? tlsSwitch === 'off' : protocol.endsWith('plaintext')
+
+/** With SASL switched on and no decision about TLS, `inferProtocol` would choose plaintext. A problem prevents that. */
 function reportMissingSwitch(draft: ConnectionDraft, hints: readonly Setting[]): void {
-  const { security, isTls, isSasl, problems } = draft
+  const { security, tlsSwitch, saslSwitch, problems } = draft
+  const isTlsUndecided = security.protocol === undefined && tlsSwitch === undefined
+  if (saslSwitch !== 'on' || !isTlsUndecided) return
   const [hint] = hints
-  const isTlsUndecided = security.protocol === undefined && isTls === undefined
-  const suggestsTls = hint !== undefined || hasTlsSettings(draft)
-  if (isSasl !== true || !isTlsUndecided || !suggestsTls) return
+  if (hint === undefined && !hasTlsSettings(draft)) return
   const subject = hint === undefined ? 'A certificate' : describeSetting(hint)
   problems.push(`${subject} suggests TLS, but nothing switches it on: set the security protocol.`)
 }
@@ -38,19 +43,30 @@ const hasTlsSettings = ({ security, trustStore, caFile }: ConnectionDraft): bool
  * Derives the protocol from the TLS and SASL switches that some clients have. A properties file must name the protocol, otherwise
  * its credentials have no effect.
  */
-export function inferProtocol({ security, secrets, isTls, isSasl, problems }: ConnectionDraft): void {
+export function inferProtocol(draft: ConnectionDraft): void {
+  const { security, problems } = draft
   if (security.protocol !== undefined) return
-  const hasCredentials = security.username !== undefined || secrets.password !== undefined
-  // A SASL switch without a TLS switch means plaintext, unless there is a problem: the setting that could not be used may have
-  // been the TLS switch.
-  const canAssumeNoTls = isSasl !== undefined && problems.length === 0
-  if (isTls !== undefined || canAssumeNoTls) {
-    const usesSasl = isSasl ?? (hasCredentials || security.mechanism !== undefined)
-    const transport = isTls === true ? 'tls' : 'plaintext'
-    security.protocol = usesSasl ? `sasl-${transport}` : transport
-  } else if (hasCredentials || security.mechanism === 'GSSAPI')
+  const transport = inferTransport(draft)
+  if (transport !== undefined) security.protocol = usesSasl(draft) ? `sasl-${transport}` : transport
+  else if (hasCredentials(draft) || security.mechanism === 'GSSAPI')
     problems.push('There are credentials, but no security.protocol that uses them: choose the protocol below.')
 }
+
+/** Returns undefined if the switches do not decide whether to use TLS. */
+function inferTransport({ tlsSwitch, saslSwitch, problems }: ConnectionDraft): 'tls' | 'plaintext' | undefined {
+  if (tlsSwitch !== undefined) return tlsSwitch === 'on' ? 'tls' : 'plaintext'
+  // A SASL switch without a TLS switch means plaintext, unless there is a problem: the setting that could not be used may have
+  // been the TLS switch.
+  return saslSwitch !== undefined && problems.length === 0 ? 'plaintext' : undefined
+}
+
+function usesSasl(draft: ConnectionDraft): boolean {
+  if (draft.saslSwitch !== undefined) return draft.saslSwitch === 'on'
+  return hasCredentials(draft) || draft.security.mechanism !== undefined
+}
+
+const hasCredentials = ({ security, secrets }: ConnectionDraft): boolean =>
+  security.username !== undefined || secrets.password !== undefined
 
 /** Returns a problem for TLS settings without a protocol, which would silently result in an unencrypted connection. */
 export function findUnusedTls(draft: ConnectionDraft): readonly string[] {

@@ -21,15 +21,15 @@ const groupingWords = String.raw`
   consumer producer streams? clients? connection security authentication auth credentials sasl jaas`
 /** Matches any of the grouping words as a whole part of a dotted name. */
 const grouping = new RegExp(String.raw`(?<=^|\.)(?:${groupingWords.trim().split(/\s+/).join('|')})(?=\.|$)`, 'g')
-const kafkaWord = /^(?:kafka|(?:lib)?rdkafka|confluent|ccloud|redpanda|msk)$/
+const kafkaProductName = /^(?:kafka|(?:lib)?rdkafka|confluent|ccloud|redpanda|msk)$/
 
 /** Names that only Kafka's clients use, or that apply to the whole process. */
-const kafkaName =
+const kafkaOnlyName =
   /^(?:sasl|security|jaas|java|azure|bootstrap|command|client\.dns|basic\.auth|bearer\.auth|schema\.registry)\b|^krb5/
 /** Names that are Kafka's only in Java's or Strimzi's own spelling: `SSL_KEYSTORE_PASSWORD` may well be that of a web server. */
-const kafkaProperty = /^(?:ssl\.(?:truststore|keystore|endpoint|key\.password|ca\.location)|ca\.crt|user\.(?:crt|key))/
+const kafkaOnlyInJavaSpelling = /^(?:ssl\.(?:truststore|keystore|endpoint|key\.password|ca\.location)|ca\.crt|user\.(?:crt|key))/
 /** Names that are Kafka's whatever their prefix, because no other service has them. */
-const unmistakableName = /^(?:security\.protocol|sasl\.jaas\.config)$/
+const kafkaOnlyWithAnyPrefix = /^(?:security\.protocol|sasl\.jaas\.config)$/
 
 export const startsWith = (path: readonly string[], start: readonly string[]): boolean =>
   start.every((part, index) => path[index] === part)
@@ -38,11 +38,11 @@ export const startsWith = (path: readonly string[], start: readonly string[]): b
 export function locateByPrefix(setting: Setting, prefix: readonly string[]): SettingLocation {
   const dottedPrefix = prefix.join('.')
   const words = removeGroupingWords(dottedPrefix)
-  const hasKafkaPrefix = words.some(word => kafkaWord.test(word))
+  const hasKafkaPrefix = words.some(word => kafkaProductName.test(word))
   const prefixEndsWithSasl = /\bsasl$/.test(dottedPrefix)
   return {
     setting,
-    servicePath: words.filter(word => !kafkaWord.test(word)),
+    servicePath: words.filter(word => !kafkaProductName.test(word)),
     isKafkaSpecific: hasKafkaPrefix || prefixEndsWithSasl,
     hasKafkaPrefix,
   }
@@ -55,7 +55,7 @@ export function locate({ setting, prefix, knownName }: KnownSetting): SettingLoc
   // Confluent's examples call the Kafka credentials CLUSTER_API_KEY and CLUSTER_API_SECRET, so there `cluster` means `kafka`.
   const isConfluentKey = prefix.join('.') === 'cluster' && knownName.startsWith('api.')
   const location = locateByPrefix(setting, isConfluentKey ? ['kafka'] : prefix)
-  const hasKafkaName = kafkaName.test(knownName) || (kafkaProperty.test(knownName) && isJavaProperty(setting))
+  const hasKafkaName = kafkaOnlyName.test(knownName) || (kafkaOnlyInJavaSpelling.test(knownName) && isJavaProperty(setting))
   return hasKafkaName ? asKafkaSpecific(location) : location
 }
 
@@ -68,7 +68,7 @@ function removeGroupingWords(dottedPrefix: string): string[] {
 /** True if a setting is recognisably Kafka's even without an address next to it. */
 export function isKafkaSetting(knownSetting: KnownSetting): boolean {
   const { servicePath, isKafkaSpecific, hasKafkaPrefix } = locate(knownSetting)
-  return hasKafkaPrefix || (isKafkaSpecific && servicePath.length === 0) || unmistakableName.test(knownSetting.knownName)
+  return hasKafkaPrefix || (isKafkaSpecific && servicePath.length === 0) || kafkaOnlyWithAnyPrefix.test(knownSetting.knownName)
 }
 
 /**
@@ -81,8 +81,8 @@ export function isHiddenFrom(setting: Setting, other: Setting): boolean {
 }
 
 /**
- * True if the setting applies to the address. A Kafka-specific name may omit the address's service or its end, so a plain
- * `sasl.mechanism` applies to `events.bootstrap.servers`. A generic name must be right next to the address.
+ * True if the setting applies to the address. A name that only Kafka uses may have a shorter prefix than the address, so a plain
+ * `sasl.mechanism` applies to `events.bootstrap.servers`. A generic name, such as `password`, must be right next to the address.
  */
 export function belongsTo(location: SettingLocation, address: SettingLocation): boolean {
   if (isHiddenFrom(location.setting, address.setting)) return false
@@ -91,9 +91,9 @@ export function belongsTo(location: SettingLocation, address: SettingLocation): 
   return location.isKafkaSpecific || isNextTo(location, address)
 }
 
-/** True if a generic setting, whose service path is known to be a start of the address's, is right next to the address. */
+/** True if a setting names the same service as the address. The caller has checked that one service path starts with the other. */
 function isNextTo({ setting, servicePath }: SettingLocation, address: SettingLocation): boolean {
-  // Beside `KAFKA_BROKERS`, Kafka's password would be `KAFKA_PASSWORD`, so a plain `PASSWORD` is that of another service.
+  // Beside `KAFKA_BROKERS`, Kafka's password would be `KAFKA_PASSWORD`, so a plain `PASSWORD` belongs to another service.
   if (address.hasKafkaPrefix) return false
   const hasSameService = servicePath.length === address.servicePath.length
   const isInSameSection = setting.section === address.setting.section
@@ -113,13 +113,18 @@ const findPrefix = (setting: Setting): readonly string[] => lookUpSetting(settin
  */
 export function isNestedIn(location: SettingLocation, address: SettingLocation): boolean {
   if (isHiddenFrom(location.setting, address.setting)) return false
-  if (location.hasKafkaPrefix) {
-    // The last word of the address's service path is ignored, because it may be part of the name, like `seed` in `kafka.seed_brokers`.
-    const pathWithoutLastWord = address.servicePath.slice(0, -1)
-    return startsWith(location.servicePath, pathWithoutLastWord)
-  }
-  // A setting without `kafka` in its prefix can only be nested in an address like `events.brokers`, which has none either.
-  const addressNamesOnlyService = !address.hasKafkaPrefix && address.servicePath.length > 0
+  return location.hasKafkaPrefix ? isNestedByKafkaPrefix(location, address) : isNestedByServiceName(location, address)
+}
+
+/** The last word of the address's service path is ignored, because it may be part of the name, like `seed` in `kafka.seed_brokers`. */
+function isNestedByKafkaPrefix(location: SettingLocation, address: SettingLocation): boolean {
+  const pathWithoutLastWord = address.servicePath.slice(0, -1)
+  return startsWith(location.servicePath, pathWithoutLastWord)
+}
+
+/** A setting without `kafka` in its prefix can only be nested in an address like `events.brokers`, which has no `kafka` either. */
+function isNestedByServiceName(location: SettingLocation, address: SettingLocation): boolean {
+  if (address.hasKafkaPrefix || address.servicePath.length === 0) return false
   const isInSameSection = location.setting.section === address.setting.section
-  return addressNamesOnlyService && isInSameSection && startsWith(location.servicePath, address.servicePath)
+  return isInSameSection && startsWith(location.servicePath, address.servicePath)
 }

@@ -3,7 +3,7 @@
 // Example: `SPRING_KAFKA_BOOTSTRAP_SERVERS` has the known name `bootstrap.servers` and the prefix `spring`, `kafka`.
 import { oncePer } from '../../base/once.ts'
 import { addressSettings } from './address-settings.ts'
-import { type Setting, type SettingHandler, storing } from './connection-draft.ts'
+import { type Setting, type SettingHandler, createSetter } from './connection-draft.ts'
 import { isWithoutEffect } from './ignored-settings.ts'
 import { javaOptionSettings } from './java-options.ts'
 import { kerberosSettings } from './kerberos-settings.ts'
@@ -24,10 +24,10 @@ const clientHandlers: Readonly<Record<string, SettingHandler>> = {
   ...tlsSettings,
   ...addressSettings,
   // The names that the consoles of hosted clusters show.
-  host: storing((draft, value) => (draft.host = value)),
-  port: storing((draft, value) => (draft.port = value)),
-  username: storing(({ security }, value) => (security.username = value)),
-  password: storing(({ secrets }, value) => (secrets.password = value)),
+  host: createSetter((draft, value) => (draft.host = value)),
+  port: createSetter((draft, value) => (draft.port = value)),
+  username: createSetter(({ security }, value) => (security.username = value)),
+  password: createSetter(({ secrets }, value) => (secrets.password = value)),
 }
 
 /** Converts the spellings of Spring and of environment variables. */
@@ -47,13 +47,14 @@ export function splitName(name: string): readonly string[] {
   return normalizeName(dotted.toLowerCase()).split('.')
 }
 
-/**
- * Splits a setting's name into words, after those of its subject, which is the title of its ini section: `username` below
- * `[sasl]` results in `sasl`, `username`. The subject is dropped if both are about security, as with `ssl.ca.location` below `[ssl]`.
- */
-export function splitSettingName({ name, subject }: Setting): readonly string[] {
-  const isRedundant = /^(?:security|sasl|ssl|tls) (?:security|sasl|ssl|tls)[._]/i.test(`${subject} ${name}`)
-  return splitName(subject === undefined || isRedundant ? name : `${subject.replaceAll(' ', '.')}.${name}`)
+const securityNameAfterTitle = /^(?:security|sasl|ssl|tls) (?:security|sasl|ssl|tls)[._]/i
+
+/** Splits a setting's name into words, including its implied prefix: `username` below `[sasl]` results in `sasl`, `username`. */
+export function splitSettingName({ name, impliedPrefix }: Setting): readonly string[] {
+  if (impliedPrefix === undefined) return splitName(name)
+  // `ssl.ca.location` below `[ssl]` or `[security]` is already a complete name.
+  const isPrefixRedundant = securityNameAfterTitle.test(`${impliedPrefix} ${name}`)
+  return splitName(isPrefixRedundant ? name : `${impliedPrefix.replaceAll(' ', '.')}.${name}`)
 }
 
 /** A setting whose name ends with a name that Kafka's clients use. That alone does not mean that it is meant for Kafka. */

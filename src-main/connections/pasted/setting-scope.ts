@@ -1,11 +1,10 @@
 // An application's configuration also has the passwords and TLS switches of its database, its mail server and so on. This module
-// decides which pasted settings are in scope, which means that they are meant for Kafka.
-// - A setting is known if its name ends with one that Kafka's clients use. That ending is its `knownName`.
-// - A known setting is in scope if its prefix and section match those of an anchor. Normally, the anchors are the Kafka addresses.
-// Example: with the anchor `events.bootstrap.servers`, `events.password` is in scope, `mail.password` is out of scope, and
-// `events.color` is unknown.
+// decides which pasted settings are meant for Kafka. It first finds the Kafka addresses, and then accepts the settings that have a
+// name which Kafka's clients use, and whose prefix and section match those of an address.
+// Example: beside `events.bootstrap.servers`, `events.password` is in scope, `mail.password` is out of scope, and `events.color` is
+// unknown.
 import type { Setting } from './connection-draft.ts'
-import { type Anchors, findKafkaAnchors, findRegistryAnchors, mentionsKafka } from './setting-anchors.ts'
+import { findKafkaLocations, findRegistryLocations, mentionsKafka } from './service-locations.ts'
 import { asKafkaSpecific, belongsTo, locate, type SettingLocation } from './setting-location.ts'
 import { type KnownSetting, lookUpSetting } from './setting-names.ts'
 import { isBlank, isHostOrPort, isTlsSwitch } from './setting-predicates.ts'
@@ -31,8 +30,9 @@ type FollowsJavaRules = (setting: Setting) => boolean
 
 /** What the rules need to know about the text as a whole. */
 interface ScopeContext {
-  readonly kafkaAnchors: Anchors
-  readonly registryAnchors: Anchors
+  /** The prefixes and sections of the Kafka addresses, or in a text without any, of the settings that are most likely Kafka's. */
+  readonly kafkaLocations: readonly SettingLocation[]
+  readonly registryLocations: readonly SettingLocation[]
   readonly hasAddress: boolean
   readonly usesStrimzi: boolean
   /** The settings with generic names that are next to both a Kafka address and another host. */
@@ -45,8 +45,8 @@ export function selectInScope(allSettings: readonly Setting[], followsJavaRules:
   const knownSettings = allSettings.flatMap(setting => lookUpSetting(setting) ?? [])
   const unknownSettings = allSettings.filter(setting => lookUpSetting(setting) === undefined)
   const context = createContext(knownSettings, allSettings, followsJavaRules)
-  const { kafkaAnchors: anchors, ambiguousSettings } = context
-  const tlsHints = new Set(allSettings.filter(setting => isTlsHint(setting, anchors)))
+  const { kafkaLocations, ambiguousSettings } = context
+  const tlsHints = new Set(allSettings.filter(setting => isTlsHint(setting, kafkaLocations)))
 
   const connectionSettings = knownSettings.filter(it => it.kind !== 'without-effect')
   const { inScope, outOfScope } = splitByScope(connectionSettings, tlsHints, context)
@@ -57,7 +57,7 @@ export function selectInScope(allSettings: readonly Setting[], followsJavaRules:
     unknown: unknownSettings.toSorted((a, b) => Number(mentionsKafka(b)) - Number(mentionsKafka(a))),
     outOfScope: outOfScope.map(it => it.setting),
     tlsHints: [...tlsHints],
-    unused: findUnusedSettings({ inScope, outOfScope, unknownSettings, ambiguousSettings, anchors, isJavaFile }),
+    unused: findUnusedSettings({ inScope, outOfScope, unknownSettings, ambiguousSettings, kafkaLocations, isJavaFile }),
   }
 }
 
@@ -66,16 +66,16 @@ function createContext(
   allSettings: readonly Setting[],
   followsJavaRules: FollowsJavaRules,
 ): ScopeContext {
-  const kafkaAnchors = findKafkaAnchors(knownSettings, allSettings)
+  const kafkaLocations = findKafkaLocations(knownSettings, allSettings)
   const hasAddress = knownSettings.some(it => it.kind === 'address')
   return {
-    kafkaAnchors,
-    registryAnchors: findRegistryAnchors(knownSettings),
+    kafkaLocations,
+    registryLocations: findRegistryLocations(knownSettings),
     hasAddress,
     usesStrimzi: knownSettings.some(
       it => it.knownName === 'oauth.token.endpoint.uri' || it.setting.value.includes('io.strimzi.'),
     ),
-    ambiguousSettings: new Set(hasAddress ? findAmbiguousSettings(knownSettings, kafkaAnchors) : []),
+    ambiguousSettings: new Set(hasAddress ? findAmbiguousSettings(knownSettings, kafkaLocations) : []),
     followsJavaRules,
   }
 }
@@ -84,7 +84,10 @@ function createContext(
  * Returns the settings with generic names that are next to both a Kafka address and another host or port. For example, beside
  * `brokers=a:9092` and `host=db`, a `password` may be that of either.
  */
-function findAmbiguousSettings(knownSettings: readonly KnownSetting[], addresses: Anchors): readonly KnownSetting[] {
+function findAmbiguousSettings(
+  knownSettings: readonly KnownSetting[],
+  addresses: readonly SettingLocation[],
+): readonly KnownSetting[] {
   const genericSettings = knownSettings
     .filter(it => it.kind === 'client')
     .map(knownSetting => ({ knownSetting, location: locate(knownSetting) }))
@@ -115,8 +118,9 @@ function splitByScope(
   context: ScopeContext,
 ): Record<'inScope' | 'outOfScope', readonly KnownSetting[]> {
   const kafkaSettings = settings.filter(it => isMeantForKafka(it, context))
-  const tlsSwitches = settings.filter(it => isTlsSwitch(it) && tlsHints.has(it.setting) && !it.setting.isExpression)
-  const inScope = new Set(kafkaSettings.some(decidesProtocol) ? kafkaSettings : [...kafkaSettings, ...tlsSwitches])
+  const generalTlsSwitches = settings.filter(it => isTlsSwitch(it) && tlsHints.has(it.setting) && !it.setting.isExpression)
+  const isProtocolDecided = kafkaSettings.some(decidesProtocol)
+  const inScope = new Set(isProtocolDecided ? kafkaSettings : [...kafkaSettings, ...generalTlsSwitches])
   return { inScope: [...inScope], outOfScope: settings.filter(it => !inScope.has(it)) }
 }
 
@@ -129,19 +133,22 @@ function isMeantForKafka(knownSetting: KnownSetting, context: ScopeContext): boo
   if (kind === 'address') return true
   // If the text has bootstrap servers, a separate `host` or `port` is not needed, and may be another service's.
   if (context.hasAddress && isHostOrPort(knownSetting)) return false
-  const isOutsideSections = setting.section === undefined && setting.subject === undefined
+  const isOutsideSections = setting.section === undefined && setting.impliedPrefix === undefined
   if (isOutsideSections && context.followsJavaRules(setting)) return true
   if (context.ambiguousSettings.has(knownSetting)) return false
-  return belongsToAnchor(knownSetting, context)
+  return isInMatchingLocation(knownSetting, context)
 }
 
-function belongsToAnchor(knownSetting: KnownSetting, { kafkaAnchors, registryAnchors, usesStrimzi }: ScopeContext): boolean {
+function isInMatchingLocation(knownSetting: KnownSetting, context: ScopeContext): boolean {
+  const { kafkaLocations, registryLocations, usesStrimzi } = context
   // Web applications use names such as `oauth.client.id` too, so these are specific to Kafka only if the text uses Strimzi.
   const isStrimziOption = usesStrimzi && knownSetting.knownName.startsWith('oauth.')
   const location = isStrimziOption ? asKafkaSpecific(locate(knownSetting)) : locate(knownSetting)
-  const belongsToAny = (anchors: Anchors): boolean => anchors.some(anchor => belongsTo(location, anchor))
-  if (knownSetting.kind !== 'registry') return belongsToAny(kafkaAnchors)
-  // A registry's setting may be next to the registry's address or Kafka's. In a text without Kafka's settings, it is its own anchor.
-  const fallbackAnchors = kafkaAnchors.length === 0 ? [location] : kafkaAnchors
-  return belongsToAny(registryAnchors) || belongsToAny(fallbackAnchors)
+  const belongsToAny = (addresses: readonly SettingLocation[]): boolean => addresses.some(address => belongsTo(location, address))
+  if (knownSetting.kind !== 'registry') return belongsToAny(kafkaLocations)
+  // A registry's setting may be next to the registry's address or next to Kafka's.
+  if (belongsToAny(registryLocations)) return true
+  if (kafkaLocations.length > 0) return belongsToAny(kafkaLocations)
+  // The text has no settings for Kafka to compare with, so the setting is judged as if the address were in its own location.
+  return belongsTo(location, location)
 }

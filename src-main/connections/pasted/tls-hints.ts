@@ -1,16 +1,15 @@
-// A TLS hint is a pasted setting which suggests that Kafka uses TLS, even if its name is unknown. Hints keep a password from being
-// sent unencrypted by accident. The anchors are the Kafka addresses.
+// Recognizes pasted settings which suggest that Kafka uses TLS, even if their name is unknown. These hints keep a password from being
+// sent unencrypted by accident.
 // Example: `TLS_ENABLED=true` is a hint, because it names no service. `SMTP_TLS_ENABLED=true` is not, because it names the service `smtp`.
 import type { Setting } from './connection-draft.ts'
-import type { Anchors } from './setting-anchors.ts'
-import { isHiddenFrom, locateByPrefix, startsWith } from './setting-location.ts'
+import { isHiddenFrom, locateByPrefix, type SettingLocation, startsWith } from './setting-location.ts'
 import { splitSettingName } from './setting-names.ts'
 import { isSwitchedOn } from './tls-settings.ts'
 
 /** In `USE_TLS` or `REQUIRE_SSL`, the first word names no service. */
 const switchVerb = /^(?:use|enabled?|require)$/
 
-export function isTlsHint(setting: Setting, anchors: Anchors): boolean {
+export function isTlsHint(setting: Setting, kafkaAddresses: readonly SettingLocation[]): boolean {
   const words = splitSettingName(setting).filter(word => !switchVerb.test(word))
   const tlsIndex = words.findIndex(word => word === 'ssl' || word === 'tls')
   const isForRegistry = words.join('.').includes('schema.registry')
@@ -18,11 +17,11 @@ export function isTlsHint(setting: Setting, anchors: Anchors): boolean {
   const { servicePath } = locateByPrefix(setting, words.slice(0, tlsIndex))
   const appliesToWholeText = servicePath.length === 0 && !setting.section
   if (appliesToWholeText) return true
-  return anchors.some(anchor => startsWith(anchor.servicePath, servicePath) && canReach(setting, anchor.setting))
+  return kafkaAddresses.some(address => startsWith(address.servicePath, servicePath) && canReach(setting, address.setting))
 }
 
-/** A setting must be in the anchor's section. An environment variable may also come from another one, such as a ConfigMap. */
-function canReach(setting: Setting, anchor: Setting): boolean {
+/** A setting must be in the section of the address. An environment variable may also come from another one, such as a ConfigMap. */
+function canReach(setting: Setting, address: Setting): boolean {
   const isVariable = /^[A-Z_]+$/.test(setting.name)
-  return isVariable ? !isHiddenFrom(setting, anchor) : setting.section === anchor.section
+  return isVariable ? !isHiddenFrom(setting, address) : setting.section === address.section
 }

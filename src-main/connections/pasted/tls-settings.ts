@@ -1,7 +1,7 @@
 // Handlers for TLS: switches such as `ssl: true`, key stores, PEM texts and files, and verification. A handler writes one pasted
 // value into the draft of the connection, and returns an error message if the value cannot be used. Files are read later.
 import { pemBlocks } from '../../../broker-core/kafka/env/node/certificates/pem-text.ts'
-import { type ConnectionDraft, type NamedFile, type SettingHandler, storing } from './connection-draft.ts'
+import { type ConnectionDraft, type NamedFile, type SettingHandler, createSetter } from './connection-draft.ts'
 
 type DraftFile = 'trustStore' | 'keyStore' | 'caFile' | 'certificateFile' | 'keyFile'
 
@@ -42,7 +42,7 @@ const applyVerification: SettingHandler = (value, { security }) => {
 export const isSwitchedOn = (value: string): boolean => !/^(?:false|0|no|off|disabled?|)$/i.test(value.trim())
 
 export const applyTlsSwitch: SettingHandler = (value, draft) => {
-  draft.isTls = isSwitchedOn(value)
+  draft.tlsSwitch = isSwitchedOn(value) ? 'on' : 'off'
   return undefined
 }
 
@@ -101,12 +101,12 @@ export const tlsSettings: Readonly<Record<string, SettingHandler>> = {
   'tls.key': storePrivateKey,
   'tls.key.filepath': storePrivateKey,
   'kafka.client.cert.key': storePrivateKey,
-  'ssl.endpoint.identification.algorithm': storing(
+  'ssl.endpoint.identification.algorithm': createSetter(
     ({ security }, value) => (security.verifyName = !['', 'none'].includes(value.toLowerCase())),
   ),
-  'ssl.check.hostname': storing(({ security }, value) => (security.verifyName = value.toLowerCase() !== 'false')),
-  'ssl.servername': storing(({ security }, value) => (security.serverName = value)),
+  'ssl.check.hostname': createSetter(({ security }, value) => (security.verifyName = value.toLowerCase() !== 'false')),
+  'ssl.servername': createSetter(({ security }, value) => (security.serverName = value)),
   'ssl.reject.unauthorized': applyVerification,
   'enable.ssl.certificate.verification': applyVerification,
-  'tls.insecure.skip.tls.verify': storing(({ security }, value) => (security.verify = value.toLowerCase() !== 'true')),
+  'tls.insecure.skip.tls.verify': createSetter(({ security }, value) => (security.verify = value.toLowerCase() !== 'true')),
 }

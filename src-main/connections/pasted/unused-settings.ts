@@ -1,9 +1,8 @@
 // Finds the pasted settings that were not applied, although they may be part of Kafka's login, so that the user can be told.
-// A setting is out of scope if its name is known, but its prefix or section does not match an anchor, which is a Kafka address.
-// `UnusedSetting.reason` has an example for each case.
+// It examines the settings with unknown names, and those that are out of scope: their name is known, but their prefix or section
+// does not match that of a Kafka address.
 import type { Setting } from './connection-draft.ts'
 import { findLoginPart } from './login-names.ts'
-import type { Anchors } from './setting-anchors.ts'
 import {
   asKafkaSpecific,
   belongsTo,
@@ -19,27 +18,27 @@ export interface UnusedSetting {
   readonly setting: Setting
   /**
    * The examples assume the address `events.brokers`.
-   * - `misplaced`: one of Kafka's own names, away from the address, such as `audit.kafka.sasl.password`.
-   * - `ambiguous`: next to both the address and another host, such as `events.password` beside `events.host`.
-   * - `adjacent`: an unsupported name next to the address, such as `events.pwd`.
-   * - `nested`: below the prefix of the address, where another service may be too, such as `events.db.password`.
+   * - `away from address`: one of Kafka's own names, such as `audit.kafka.sasl.password`.
+   * - `beside another host`: next to both the address and another host, such as `events.password` beside `events.host`.
+   * - `unsupported name`: next to the address, but with an unknown name, such as `events.pwd`.
+   * - `nested in address prefix`: may belong to Kafka or to another service, such as `events.db.password`.
    */
-  readonly reason: 'misplaced' | 'ambiguous' | 'adjacent' | 'nested'
+  readonly reason: 'away from address' | 'beside another host' | 'unsupported name' | 'nested in address prefix'
 }
 
-interface SortedSettings {
+interface ClassifiedSettings {
   readonly inScope: readonly KnownSetting[]
   readonly outOfScope: readonly KnownSetting[]
   readonly unknownSettings: readonly Setting[]
   /** The settings with generic names that are next to both a Kafka address and another host. */
   readonly ambiguousSettings: ReadonlySet<KnownSetting>
-  readonly anchors: Anchors
+  readonly kafkaLocations: readonly SettingLocation[]
   /** True for a command's properties file. Kafka's tools ignore prefixed names there, so none is reported as misplaced. */
   readonly isJavaFile: boolean
 }
 
-export function findUnusedSettings(sortedSettings: SortedSettings): UnusedSetting[] {
-  const { inScope, outOfScope, unknownSettings, ambiguousSettings, anchors, isJavaFile } = sortedSettings
+export function findUnusedSettings(classifiedSettings: ClassifiedSettings): UnusedSetting[] {
+  const { inScope, outOfScope, unknownSettings, ambiguousSettings, kafkaLocations, isJavaFile } = classifiedSettings
   const appliedNames = inScope.map(it => it.knownName)
   const misplacedLogins = isJavaFile ? [] : outOfScope.filter(it => isMisplacedLogin(it, appliedNames))
   // Ambiguous settings are worth reporting only if Kafka has no password of its own.
@@ -49,31 +48,34 @@ export function findUnusedSettings(sortedSettings: SortedSettings): UnusedSettin
     .filter(it => it.kind === 'client' && !misplacedLogins.includes(it) && !ambiguousSettings.has(it))
     .map(it => it.setting)
   return [
-    ...misplacedLogins.map(({ setting }) => ({ setting, reason: 'misplaced' }) as const),
-    ...ambiguousLogins.map(({ setting }) => ({ setting, reason: 'ambiguous' }) as const),
-    ...[...unknownSettings, ...otherClientSettings].flatMap(setting => classifyNearbyLogin(setting, anchors) ?? []),
+    ...misplacedLogins.map(({ setting }) => ({ setting, reason: 'away from address' }) as const),
+    ...ambiguousLogins.map(({ setting }) => ({ setting, reason: 'beside another host' }) as const),
+    ...[...unknownSettings, ...otherClientSettings].flatMap(setting => classifyNearbyLogin(setting, kafkaLocations) ?? []),
   ]
 }
 
 const mayBeLogin = (setting: KnownSetting): boolean => !isHostOrPort(setting) && !isTlsSwitch(setting) && !isBlank(setting)
 
-/** True for one of Kafka's own login settings, unless a setting with the same known name was applied or it is a container's. */
+/** True for a SASL setting or protocol that is recognizably Kafka's, unless it belongs to another container or was applied elsewhere. */
 function isMisplacedLogin(knownSetting: KnownSetting, appliedNames: readonly string[]): boolean {
   const { knownName, setting } = knownSetting
   const isLogin = /^(?:sasl\.|security\.protocol)/.test(knownName)
   return isLogin && isKafkaSetting(knownSetting) && !setting.isContainer && !appliedNames.includes(knownName)
 }
 
-/** Classifies a user, password or mechanism as adjacent or nested. Returns undefined for other names and other services. */
-function classifyNearbyLogin(setting: Setting, anchors: Anchors): UnusedSetting | undefined {
+/** Classifies a user, password or mechanism by its position relative to the address. Returns undefined for other names and other services. */
+function classifyNearbyLogin(setting: Setting, kafkaLocations: readonly SettingLocation[]): UnusedSetting | undefined {
   const isUnset = ['', 'null'].includes(setting.value.trim())
   if (isUnset || findLoginPart(setting.name) === undefined) return undefined
   const location = locateLogin(setting)
-  // A known generic name, such as `password`, has already been compared with the anchors and did not belong to any.
-  const canBeAdjacent = location.isKafkaSpecific || lookUpSetting(setting) === undefined
-  if (canBeAdjacent && anchors.some(anchor => belongsTo(location, anchor))) return { setting, reason: 'adjacent' }
-  const isNested = anchors.length === 0 ? location.isKafkaSpecific : anchors.some(anchor => isNestedIn(location, anchor))
-  return isNested ? { setting, reason: 'nested' } : undefined
+  // A known generic name, such as `password`, has already been compared with Kafka's locations and did not belong to any.
+  const mayBeNextToAddress = location.isKafkaSpecific || lookUpSetting(setting) === undefined
+  if (mayBeNextToAddress && kafkaLocations.some(address => belongsTo(location, address)))
+    return { setting, reason: 'unsupported name' }
+  // Without any location to compare with, every name that is specific to Kafka may be part of the login.
+  const isNested =
+    kafkaLocations.length === 0 ? location.isKafkaSpecific : kafkaLocations.some(address => isNestedIn(location, address))
+  return isNested ? { setting, reason: 'nested in address prefix' } : undefined
 }
 
 /** Words that name or group the parts of a login, and list indexes. They do not name a service. */

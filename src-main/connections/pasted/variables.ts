@@ -15,14 +15,15 @@ const anyReference = new RegExp([bracedReference, kubernetesReference, bareRefer
 
 /** Limits the work for references that are circular, or that expand exponentially. */
 const substitutionsMax = 50
+const definitionsMax = 50
 const valueCharactersMax = 200_000
 
 /** Spring's relaxed binding matches a name in any spelling: `KAFKA_USER` and `kafkaUser` both result in `kafka.user`. */
 const toRelaxedName = (name: string): string => splitName(name).join('.')
 
 /**
- * Replaces references to other settings, and variables that have a default. Others are left for `findUnresolved` to report. In a
- * setting that `followsJavaRules`, `$` is an ordinary character.
+ * Replaces references to other settings, and variables that have a default. Others are left for `findUnresolved` to report.
+ * `followsJavaRules` selects the settings in which `$` is an ordinary character, as it is for Kafka's tools.
  */
 export function resolveVariables(
   settings: readonly Setting[],
@@ -48,7 +49,7 @@ class ReferenceResolver {
     this.#definitions = definitions
   }
 
-  /** `chain` has the settings whose references have led to `text`, and ends with the one that contains it. */
+  /** Replaces the references in `text`. To detect cycles, `chain` lists the settings being expanded, ending with the one that has `text`. */
   expand(text: string, chain: readonly Setting[]): string {
     let expanded = ''
     let offset = 0
@@ -69,6 +70,7 @@ class ReferenceResolver {
     if (this.#substitutions > substitutionsMax) return undefined
     // In Java properties or between single quotes, `$NAME` without braces is plain text.
     if (bare !== undefined && chain.at(-1)?.isVerbatim === true) return undefined
+    // `${a:b}` may be a variable with a default, or a provider with a path. The shell's `:-`, `:=` and `:?` are unambiguous.
     const hasPlainColon = operator === ''
     if (hasPlainColon && isSecretProvider(name, fallback ?? '', this.#setting)) return undefined
     // In `${NAME:?text}`, the text is an error message.
@@ -76,16 +78,20 @@ class ReferenceResolver {
     return this.#lookUp(name, defaultValue, chain)
   }
 
+  /** Returns the expanded value of a variable, or else its default. Returns undefined if the text does not determine the value. */
   #lookUp(name: string, defaultValue: string | undefined, chain: readonly Setting[]): string | undefined {
     const candidates = this.#definitions.get(toRelaxedName(name)) ?? []
-    if (candidates.length > substitutionsMax) return undefined
-    // Unlike a dotted name, a variable's name must match exactly. A setting in the chain would be a circular reference.
-    const matchingSettings = candidates.filter(it => !chain.includes(it) && (name.includes('.') || it.name === name))
+    if (candidates.length > definitionsMax) return undefined
+    const nonCircular = candidates.filter(it => !chain.includes(it))
+    // Spring matches a dotted name in any spelling, but the name of an environment variable must match exactly.
+    const matchingSettings = name.includes('.') ? nonCircular : nonCircular.filter(it => it.name === name)
     const [definition, ...otherDefinitions] = selectVisible(matchingSettings, this.#setting)
     if (definition === undefined)
       return defaultValue === undefined ? undefined : this.expand(removeBackticks(defaultValue), chain)
+
     const isAmbiguous = otherDefinitions.some(it => it.value !== definition.value)
-    return definition.isExpression || isAmbiguous ? undefined : this.expand(definition.value, [...chain, definition])
+    if (isAmbiguous || definition.isExpression) return undefined
+    return this.expand(definition.value, [...chain, definition])
   }
 }
 
@@ -126,11 +132,14 @@ const templatePatterns = [
 /** `$name` as a whole value, except for the user name of Event Hubs, and `$SOME_NAME` anywhere in a value. */
 const shellVariablePatterns = [matchWholeValue(String.raw`\$(?!ConnectionString\b)[A-Za-z_]\w*`), /\$[A-Z][A-Z0-9]*_[A-Z0-9_]+/]
 
+/** A call or an index with a string, as in `getenv("A")` and `config['a']`, or the word `env`, as in `process.env.A`. */
+const runtimeLookup = /[([]\s*['"]|\benv\b/
+
 /** Returns a problem if the value is not the real one yet. The message never quotes it: it may be a password after all. */
 export function findUnresolved(setting: Setting, followsJavaRules: boolean): string | undefined {
   const { name, value, isExpression } = setting
   // A constant such as `SecurityProtocol.SaslSsl` is usable, because its name is its value. `getenv("PROTOCOL")` is not.
-  const isConstant = /protocol|mechanism/i.test(name) && !/[([]\s*['"]|\benv\b/.test(value)
+  const isConstant = /protocol|mechanism/i.test(name) && !runtimeLookup.test(value)
   if (isExpression && !isConstant) return `${name} is computed by the program (line ${setting.line ?? 1}): enter its value.`
   const isUnresolved = isPlaceholder(value) || (!followsJavaRules && hasReference(setting))
   return isUnresolved ? `${name} is a placeholder or variable (line ${setting.line ?? 1}): enter the actual value.` : undefined

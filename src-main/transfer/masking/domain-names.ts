@@ -6,7 +6,10 @@ import type { FieldPair } from './field-joins.ts'
 import type { FieldNode } from './survey/field-node.ts'
 import { normalizeName } from './survey/field-rules.ts'
 
-/** Maps the name of a field's own domain to that of its shared domain. A field that may be a primary key is mapped to itself. */
+/**
+ * Maps the name of a field's own domain to that of its shared domain. Having an entry also marks a domain as one of identifiers, so
+ * a field that may be a primary key has one even if it is not joined. It is then mapped to itself.
+ */
 export type Joins = ReadonlyMap<string, string>
 
 /** Names the domain of a field that is not joined. The secret key of a domain derives from its name, so names must never change. */
@@ -41,12 +44,13 @@ function mayBePrimaryKey({ stats: { values, distinct } }: FieldNode): boolean {
 }
 
 /**
- * Returns a sort key; a shared domain gets the name with the lowest one. Declared domains come first and keys second, so that
- * other runs are likely to choose the same name.
+ * Decides which of two names a shared domain gets. Declared domains come first, keys second, and ties are broken alphabetically, so
+ * that other runs are likely to choose the same name.
  */
-function toNamingOrder(name: string): string {
-  if (isDeclaredDomain(name)) return `0${name}`
-  return isKeyDomain(name) ? `1${name}` : `2${name}`
+function isPreferredName(name: string, other: string): boolean {
+  if (isDeclaredDomain(name) !== isDeclaredDomain(other)) return isDeclaredDomain(name)
+  if (!isDeclaredDomain(name) && isKeyDomain(name) !== isKeyDomain(other)) return isKeyDomain(name)
+  return name < other
 }
 
 /** Merges the domains of each pair, with a union-find structure. */
@@ -60,8 +64,8 @@ export function mergeJoinedFields(fields: readonly FieldNode[], pairs: readonly 
   for (const [leftField, rightField] of pairs) {
     const left = findRoot(nameOwnDomain(leftField))
     const right = findRoot(nameOwnDomain(rightField))
-    const [root, absorbedRoot] = toNamingOrder(left) < toNamingOrder(right) ? [left, right] : [right, left]
-    // Two declared domains stay apart.
+    const [root, absorbedRoot] = isPreferredName(left, right) ? [left, right] : [right, left]
+    // A declared name is always preferred, so it could only be absorbed by another declared one. Those two stay apart.
     if (root === absorbedRoot || isDeclaredDomain(absorbedRoot)) continue
     parents.set(root, root)
     parents.set(absorbedRoot, root)

@@ -22,9 +22,10 @@ import type { TopicSurvey } from './survey/survey.ts'
 
 /** Assigns each masked field its domain. */
 export class Domains {
+  /** Maps the name of a field's own domain to that of the domain which it shares. */
   readonly joins: Joins
   /** Fields with equal values that were not joined, because that may be a coincidence. */
-  readonly doubtful: readonly FieldPair[]
+  readonly possiblyJoined: readonly FieldPair[]
   /** The names of the domains whose values are hexadecimal. */
   readonly hexDomains: ReadonlySet<string>
   readonly #byName = new Map<string, Domain>()
@@ -33,17 +34,8 @@ export class Domains {
   /** `earlier` is the state of an interrupted run, whose pseudonyms this run must match. */
   constructor(surveys: readonly TopicSurvey[], masking: Masking, earlier?: MaskingState) {
     this.#shiftsTimes = masking.times === 'shift'
-    // Two fields repeat each other if they are equal within a record, such as the key and `value.id`. If one is masked, the other
-    // would reveal it, so it is masked too.
-    const repeatedPairs = surveys.flatMap(findRepeatedFields)
-    maskRepetitions(repeatedPairs)
-
-    const fields = surveys.flatMap(survey => survey.tree.listNodes()).filter(node => node.isMasked && node.stats.values > 0)
-    // Other fields are joined because they have the same values across records or topics.
-    const { joined, doubtful } = findJoinedFields(fields)
-    const maskedRepeatedPairs = repeatedPairs.filter(([left, right]) => left.isMasked && right.isMasked)
-    const foundJoins = mergeJoinedFields(fields, [...maskedRepeatedPairs, ...joined])
-    this.doubtful = doubtful
+    const { fields, foundJoins, possiblyJoined } = findJoins(surveys)
+    this.possiblyJoined = possiblyJoined
     if (earlier !== undefined) this.joins = new Map(earlier.joins)
     else if (masking.version === 1) this.joins = joinByKind(fields, foundJoins, masking.rules)
     else this.joins = foundJoins
@@ -86,6 +78,26 @@ export class Domains {
   }
 }
 
+interface FoundJoins {
+  /** The masked fields that have values. */
+  readonly fields: readonly FieldNode[]
+  readonly foundJoins: Joins
+  readonly possiblyJoined: readonly FieldPair[]
+}
+
+/** Finds the fields that must share a domain. Also marks a field as masked if it repeats a masked one, which it would reveal. */
+function findJoins(surveys: readonly TopicSurvey[]): FoundJoins {
+  // Some fields are equal within a record, such as the key and `value.id`.
+  const repeatedPairs = surveys.flatMap(findRepeatedFields)
+  maskRepetitions(repeatedPairs)
+  const maskedRepeatedPairs = repeatedPairs.filter(([left, right]) => left.isMasked && right.isMasked)
+
+  // Others have the same values across records or topics.
+  const fields = surveys.flatMap(survey => survey.tree.listNodes()).filter(node => node.isMasked && node.stats.values > 0)
+  const { joined, possiblyJoined } = findJoinedFields(fields)
+  return { fields, foundJoins: mergeJoinedFields(fields, [...maskedRepeatedPairs, ...joined]), possiblyJoined }
+}
+
 /** Whether a rule names exactly this field, and not one that contains it. */
 const isNamedExactlyByRule = ({ rule, path }: FieldNode): boolean =>
   rule !== undefined && normalizeName(rule.field) === normalizeName(path)
@@ -119,7 +131,7 @@ const hasPrivateName = ({ path }: FieldNode): boolean => findPrivacySignInName(p
 
 /** `range` limits the pseudonyms of a field such as a month to its valid values. */
 function describeDomain(name: string, nodes: readonly FieldNode[]): Pick<Domain, 'kind' | 'range'> & { isKey: boolean } {
-  // A declared domain may be a key in another run.
+  // A domain that a rule declares by name is treated as a key, because another run may use it for one.
   const isKey = isDeclaredDomain(name) || isKeyDomain(name) || nodes.some(node => isInKey(node) || node.isMapKey)
   const range = isKey ? undefined : findValidRange(nodes[0]?.path ?? '')
   return { kind: chooseDomainKind(nodes, isKey), isKey, range }
@@ -142,6 +154,7 @@ function joinByKind(fields: readonly FieldNode[], foundJoins: Joins, rules: read
   for (const [name, nodes] of groupByDomain(fields, foundJoins)) {
     const { kind, range } = describeDomain(name, nodes)
     const hasRule = nodes.some(node => node.rule !== undefined)
+    // Fields with a range, such as months, and fields that no rule masks keep their domains.
     if (range !== undefined || !hasRule) continue
     const sharedName = nameSharedDomain(toSharedKind(kind, rules), rules)
     if (!joins.has(sharedName)) joins.set(sharedName, sharedName)
@@ -153,7 +166,10 @@ function joinByKind(fields: readonly FieldNode[], foundJoins: Joins, rules: read
 const isKeyRule = (rule: MaskRule): boolean => rule.field.startsWith('key')
 const getRuleKind = (rule: MaskRule): PseudonymKind => rule.as ?? choosePseudonymKind(rule.field)
 
-/** Keys are masked like ids, so their kinds count as 'id', except for dates. Without rules for keys, numbers and phone numbers do. */
+/**
+ * Keys are masked like ids. So a kind that a rule uses for a key shares the domain of ids, unless it is 'date'. If no rule is for a
+ * key, numbers and phone numbers share that domain.
+ */
 function toSharedKind(kind: PseudonymKind, rules: readonly MaskRule[]): PseudonymKind {
   const keyRules = rules.filter(isKeyRule)
   const idKinds: readonly PseudonymKind[] = keyRules.length > 0 ? keyRules.map(getRuleKind) : ['number', 'phone']

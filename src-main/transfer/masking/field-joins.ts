@@ -1,6 +1,6 @@
 // Decides which fields hold the same identifiers, so that their pseudonyms (masked values) must match. It uses the statistics
 // that a first pass over the records, the survey, has collected for each field (`node`).
-// Equal values prove such a join, unless they are commonplace: small numbers, times or single letters, which unrelated fields
+// Equal values prove such a join, unless they have low entropy: small numbers, times or single letters, which unrelated fields
 // have in common by chance. For example, `customerId` and a key that both contain "C-90417" are joined. `quantity` and `floor`,
 // which both contain 1 to 9, are not.
 import type { FieldNode } from './survey/field-node.ts'
@@ -16,7 +16,7 @@ export const isInKey = ({ path }: FieldNode): boolean => /^key(?:$|[.[])/.test(p
 /** Whether the field is in the record's key, is the key of a map, or has a name such as `customerId`. */
 export const isIdField = (node: FieldNode): boolean => isInKey(node) || node.isMapKey || hasIdName(node.path)
 
-const isMostlyCommonplace = ({ commonplace, values }: SurveyedFieldStats): boolean => commonplace > values / 2
+const hasMostlyLowEntropy = ({ lowEntropyValues, values }: SurveyedFieldStats): boolean => lowEntropyValues > values / 2
 
 const equalRecordsShareMin = 0.9
 
@@ -38,12 +38,13 @@ const variedValuesMin = 3
 /** Two fields that are always 0 or 1 are often equal without being related. */
 function mayRepeatByChance(node: FieldNode, other: FieldNode): boolean {
   if (isIdField(node) && isIdField(other)) return false
-  return isMostlyCommonplace(node.stats) && node.stats.distinct.count < variedValuesMin
+  return hasMostlyLowEntropy(node.stats) && node.stats.distinct.count < variedValuesMin
 }
 
 /** Sets `isMasked` on each field that repeats a masked one, because it would reveal it. If a rule keeps the field, it gets a warning. */
 export function maskRepetitions(pairs: readonly FieldPair[]): void {
-  // If a, b and c are equal, the pairs are (a, b) and (a, c). So masking b reaches a in the first round, and c at the latest in the second.
+  // Equal fields are only paired with the first of them: for a, b and c, the pairs are (a, b) and (a, c). If b is masked, it takes
+  // one round to mask a, and possibly a second one to mask c.
   for (let round = 0; round < 2; round += 1)
     for (const [left, right] of pairs) {
       maskRepetition(left, right)
@@ -73,42 +74,47 @@ function describeField(node: FieldNode): ComparedField {
 /** Comparing takes quadratic time, so fields beyond this many are joined only by rules. */
 const comparedFieldsMax = 2_000
 
-/** Compares the values of all fields, across records and topics. A `doubtful` pair has equal values, but perhaps by coincidence. */
-export function findJoinedFields(nodes: readonly FieldNode[]): { joined: FieldPair[]; doubtful: FieldPair[] } {
+/** Compares the values of all fields, across records and topics. Pairs whose overlap may be a coincidence are returned separately. */
+export function findJoinedFields(nodes: readonly FieldNode[]): { joined: FieldPair[]; possiblyJoined: FieldPair[] } {
   const idsFirst = nodes.map(describeField).sort((a, b) => Number(b.isId) - Number(a.isId))
   const fields = idsFirst.slice(0, comparedFieldsMax)
   const joined: FieldPair[] = []
-  const doubtful: FieldPair[] = []
+  const possiblyJoined: FieldPair[] = []
   for (const [index, left] of fields.entries())
     for (const right of fields.slice(index + 1)) {
       const relation = findRelation(left, right)
       if (relation === 'joined') joined.push([left.node, right.node])
-      if (relation === 'doubtful') doubtful.push([left.node, right.node])
+      if (relation === 'possibly joined') possiblyJoined.push([left.node, right.node])
     }
-  return { joined, doubtful }
+  return { joined, possiblyJoined }
 }
 
 /** Unrelated fields often have these names. */
 const genericName = /^(?:id|number|no|code|value|\*)$/
 /** How many values of two fields are compared. */
-const probesMax = { withId: 20_000, withoutId: 256 }
+const comparedValuesMax = { withId: 20_000, withoutId: 256 }
 
 /** Two fields that are not ids are joined if they have at least this share of their values in common. */
 const joinedShareMin = 0.5
 /** From this overlap on, fields that were not joined are reported to the user. */
-const doubtfulOverlapMin = { share: 0.9, count: 5 }
+const reportedOverlapMin = { share: 0.9, count: 5 }
 
-function findRelation(left: ComparedField, right: ComparedField): 'joined' | 'doubtful' | 'unrelated' {
+function findRelation(left: ComparedField, right: ComparedField): 'joined' | 'possibly joined' | 'unrelated' {
   const isEitherId = left.isId || right.isId
-  const mayOverlapByChance = isMostlyCommonplace(left.node.stats) && isMostlyCommonplace(right.node.stats)
+  const mayOverlapByChance = hasMostlyLowEntropy(left.node.stats) && hasMostlyLowEntropy(right.node.stats)
   if (mayOverlapByChance && !isEitherId && !haveSameName(left, right)) return 'unrelated'
 
-  const overlap = measureOverlap(left.node.stats, right.node.stats, isEitherId ? probesMax.withId : probesMax.withoutId)
+  const overlap = measureOverlap(
+    left.node.stats,
+    right.node.stats,
+    isEitherId ? comparedValuesMax.withId : comparedValuesMax.withoutId,
+  )
   if (overlap.count === 0) return 'unrelated'
 
-  const isJoined = mayOverlapByChance ? hasFurtherEvidence(left, right, overlap) : isEitherId || overlap.share >= joinedShareMin
+  const isOverlapEnough = isEitherId || overlap.share >= joinedShareMin
+  const isJoined = mayOverlapByChance ? hasFurtherEvidence(left, right, overlap) : isOverlapEnough
   if (isJoined) return 'joined'
-  return isWorthReporting(left, right, overlap) ? 'doubtful' : 'unrelated'
+  return isWorthReporting(left, right, overlap) ? 'possibly joined' : 'unrelated'
 }
 
 const haveSameName = (left: ComparedField, right: ComparedField): boolean =>
@@ -120,7 +126,7 @@ function mayBeForeignKey(left: ComparedField, right: ComparedField): boolean {
   return areInDifferentTopics && (left.isKey || right.isKey)
 }
 
-/** Equal commonplace values prove a join only together with the names of the fields, their roles, or statistics. */
+/** Equal low-entropy values prove a join only together with the names of the fields, their roles, or statistics. */
 function hasFurtherEvidence(left: ComparedField, right: ComparedField, overlap: Overlap): boolean {
   if (haveSameName(left, right)) return true
   if (left.isId && right.isId && mayBeForeignKey(left, right)) return true
@@ -129,7 +135,7 @@ function hasFurtherEvidence(left: ComparedField, right: ComparedField, overlap: 
 
 /** Whether the user should hear of two fields that were not joined: one nearly contains the other, and their roles suggest a join. */
 function isWorthReporting(left: ComparedField, right: ComparedField, { share, count }: Overlap): boolean {
-  const isNearlyContained = share >= doubtfulOverlapMin.share && count >= doubtfulOverlapMin.count
+  const isNearlyContained = share >= reportedOverlapMin.share && count >= reportedOverlapMin.count
   return isNearlyContained && (mayBeForeignKey(left, right) || (left.isId && right.isId))
 }
 
@@ -140,19 +146,19 @@ interface Overlap {
   readonly share: number
 }
 
-function measureOverlap(left: SurveyedFieldStats, right: SurveyedFieldStats, probeLimit: number): Overlap {
+function measureOverlap(left: SurveyedFieldStats, right: SurveyedFieldStats, comparedCountMax: number): Overlap {
   const smaller = left.distinct.count <= right.distinct.count ? left : right
   const larger = smaller === left ? right : left
-  let probes = 0
+  let comparedCount = 0
   let count = 0
   for (const hash of smaller.distinct.hashes) {
     // A sample only has the values whose hash is below its limit, so it says nothing about the others.
     if (hash >= larger.distinct.limit) continue
     if (larger.distinct.has(hash)) count += 1
-    probes += 1
-    if (probes >= probeLimit) break
+    comparedCount += 1
+    if (comparedCount >= comparedCountMax) break
   }
-  return { count, share: count / Math.max(1, probes) }
+  return { count, share: count / Math.max(1, comparedCount) }
 }
 
 /** The share of the numbers between its lowest and its highest that a field has: 0.1 for 100 numbers between 1 and 1,000. */

@@ -5,7 +5,7 @@
 // key is treated as if it were a key of each topic with that domain.
 import { crc32, murmur2 } from '../../../broker-core/kafka/base/bytes/hashes.ts'
 import { isVerbatimInJson } from './ascii.ts'
-import type { FindPartitionTarget, LeafType, PartitionTarget, PartitionTargets } from './pseudonyms/domain.ts'
+import type { CreatePartitionFilter, LeafType, PartitionFilter, PartitionFilters } from './pseudonyms/domain.ts'
 import { dashedUuidPattern } from './pseudonyms/same-shape.ts'
 
 /** As in Kafka's `Utils.toPositive`. */
@@ -19,7 +19,7 @@ export const keyHashes = {
 export type KeyHash = keyof typeof keyHashes
 
 /** How the keys of a topic are serialized, if they differ only in one masked field. */
-export interface KeyForm {
+export interface KeySerializer {
   readonly type: LeafType
   /** Returns the key that has this text in the masked field. */
   readonly serialize: (text: string) => Uint8Array
@@ -29,7 +29,7 @@ export interface KeyedTopic {
   /** The names of the domains of its keys. */
   readonly domains: readonly string[]
   /** Undefined if its keys differ in more than one masked field. */
-  readonly form: KeyForm | undefined
+  readonly serializer: KeySerializer | undefined
   readonly hashes: readonly KeyHash[]
   readonly partitionCount: number
 }
@@ -52,12 +52,12 @@ export function detectKeyHashes(
   return countMatchingKeys(['crc32']) > keys.length * crc32ShareMin ? ['crc32'] : ['murmur2']
 }
 
-/** Serializes an arbitrary sample value, which gives the same result for forms that serialize keys alike. */
-export const identifyForm = ({ serialize }: KeyForm): string => Buffer.from(serialize('10')).toString('latin1')
+/** Serializers are compared by their output for an arbitrary value. */
+export const identifySerializer = ({ serialize }: KeySerializer): string => Buffer.from(serialize('10')).toString('latin1')
 
 /** Topics whose keys are serialized and hashed alike share a partitioner. */
 interface Partitioner {
-  readonly form: KeyForm
+  readonly serializer: KeySerializer
   readonly hash: KeyHash
   /**
    * The least common multiple of the topics' partition counts. A key whose hash is the same modulo 12 stays in its partition
@@ -66,29 +66,31 @@ interface Partitioner {
   readonly modulus: number
 }
 
-export function createPartitionTargets(topics: readonly KeyedTopic[]): PartitionTargets {
-  const targets = new Map<string, FindPartitionTarget>()
+/** For each domain of keys, creates a function that takes an original and returns the test that its pseudonym must pass. */
+export function createPartitionFilters(topics: readonly KeyedTopic[]): PartitionFilters {
+  const filtersByDomain = new Map<string, CreatePartitionFilter>()
   for (const domain of new Set(topics.flatMap(topic => topic.domains))) {
     const partitioners = listPartitioners(topics.filter(topic => topic.domains.includes(domain)))
-    targets.set(domain, (text, type) => {
-      const applicablePartitioners = partitioners.filter(({ form }) => canHold(form, text, type))
-      return createTarget(text, applicablePartitioners)
+    filtersByDomain.set(domain, (text, type) => {
+      const applicablePartitioners = partitioners.filter(({ serializer }) => canHold(serializer, text, type))
+      return createFilter(text, applicablePartitioners)
     })
   }
-  return targets
+  return filtersByDomain
 }
 
 /** Topics that would raise the expected number of tries beyond this limit are ignored, so their keys may change partition. */
 const expectedTriesMax = 10_000
 
+/** Merges the topics that share a partitioner. A pseudonym must satisfy all partitioners, so their expected tries multiply. */
 function listPartitioners(topics: readonly KeyedTopic[]): readonly Partitioner[] {
   let acceptedPartitioners = new Map<string, Partitioner>()
-  for (const { form, hashes, partitionCount } of topics) {
-    if (form === undefined || partitionCount === 1) continue
+  for (const { serializer, hashes, partitionCount } of topics) {
+    if (serializer === undefined || partitionCount === 1) continue
     for (const hash of hashes) {
-      const id = `${hash} ${form.type} ${identifyForm(form)}`
+      const id = `${hash} ${serializer.type} ${identifySerializer(serializer)}`
       const modulus = findLeastCommonMultiple(acceptedPartitioners.get(id)?.modulus ?? 1, partitionCount)
-      const extendedPartitioners = new Map(acceptedPartitioners).set(id, { form: withTemplates(form), hash, modulus })
+      const extendedPartitioners = new Map(acceptedPartitioners).set(id, { serializer: withTemplates(serializer), hash, modulus })
       if (computeExpectedTries([...extendedPartitioners.values()]) <= expectedTriesMax)
         acceptedPartitioners = extendedPartitioners
     }
@@ -102,18 +104,18 @@ const findGreatestCommonDivisor = (left: number, right: number): number =>
   right === 0 ? left : findGreatestCommonDivisor(right, left % right)
 const findLeastCommonMultiple = (left: number, right: number): number => (left / findGreatestCommonDivisor(left, right)) * right
 
-/** Whether a value could be the masked field of a key with this form. */
-function canHold(form: KeyForm, text: string, type: LeafType): boolean {
-  if (form.type === 'text') return true
-  if (form.type === 'hex') return type === 'hex' || dashedUuidPattern.test(text)
+/** Whether a value could be the masked field of a key with this serializer. */
+function canHold(serializer: KeySerializer, text: string, type: LeafType): boolean {
+  if (serializer.type === 'text') return true
+  if (serializer.type === 'hex') return type === 'hex' || dashedUuidPattern.test(text)
   const integerPattern = /^(?:0|-?[1-9]\d*)$/
   return type !== 'hex' && integerPattern.test(text)
 }
 
-const computePartition = ({ form, hash, modulus }: Partitioner, text: string): number =>
-  keyHashes[hash](form.serialize(text)) % modulus
+const computePartition = ({ serializer, hash, modulus }: Partitioner, text: string): number =>
+  keyHashes[hash](serializer.serialize(text)) % modulus
 
-function createTarget(text: string, partitioners: readonly Partitioner[]): PartitionTarget {
+function createFilter(text: string, partitioners: readonly Partitioner[]): PartitionFilter {
   const partitions = partitioners.map(partitioner => computePartition(partitioner, text))
   return {
     expectedTries: computeExpectedTries(partitioners),
@@ -131,39 +133,39 @@ interface Template {
 const templateCharsMax = 100
 
 /**
- * Returns a faster version of the form. Most keys contain their text verbatim, as `{"id":"C-17"}` does. Overwriting the text in
+ * Returns a faster version of the serializer. Most keys contain their text verbatim, as `{"id":"C-17"}` does. Overwriting the text in
  * such a key is ten times as fast as serializing a new one. The result of `serialize` is only valid until its next call.
  */
-function withTemplates({ type, serialize }: KeyForm): KeyForm {
-  /** By the length of the text. Null if such keys have no template. */
-  const templates: (Template | null)[] = []
+function withTemplates({ type, serialize }: KeySerializer): KeySerializer {
+  const templatesByLength: (Template | 'not verbatim')[] = []
   return {
     type,
     serialize(text) {
-      const { length } = text
-      if (type === 'hex' || length > templateCharsMax) return serialize(text)
-      let template = templates[length]
-      if (template === undefined) {
-        template = createTemplate(serialize, length)
-        templates[length] = template
-      }
-      if (template === null) return serialize(text)
-      for (let at = 0; at < length; at += 1) {
-        const code = text.charCodeAt(at)
-        if (!isVerbatimInJson(code)) return serialize(text)
-        template.key[template.textAt + at] = code
-      }
-      return template.key
+      if (type === 'hex' || text.length > templateCharsMax) return serialize(text)
+      templatesByLength[text.length] ??= createTemplate(serialize, text.length)
+      const template = templatesByLength[text.length] as Template | 'not verbatim'
+      if (template === 'not verbatim') return serialize(text)
+      return fillTemplate(template, text) ?? serialize(text)
     },
   }
 }
 
-/** Locates the text by comparing the keys of two different texts. Returns null if they differ anywhere else too. */
-function createTemplate(serialize: KeyForm['serialize'], length: number): Template | null {
+/** Locates the text in a key by serializing two different texts. The keys must differ in that position only. */
+function createTemplate(serialize: KeySerializer['serialize'], length: number): Template | 'not verbatim' {
   const key = Buffer.from(serialize('1'.repeat(length)))
   const otherKey = Buffer.from(serialize('2'.repeat(length)))
   const textAt = key.findIndex((byte, at) => byte !== otherKey[at])
-  if (textAt < 0 || textAt + length > key.length) return null
+  if (textAt < 0 || textAt + length > key.length) return 'not verbatim'
   key.fill('2', textAt, textAt + length)
-  return key.equals(otherKey) ? { key, textAt } : null
+  return key.equals(otherKey) ? { key, textAt } : 'not verbatim'
+}
+
+/** Writes the text into the template's key, and returns that. Returns undefined if a character would need escaping. */
+function fillTemplate({ key, textAt }: Template, text: string): Buffer | undefined {
+  for (let at = 0; at < text.length; at += 1) {
+    const code = text.charCodeAt(at)
+    if (!isVerbatimInJson(code)) return undefined
+    key[textAt + at] = code
+  }
+  return key
 }

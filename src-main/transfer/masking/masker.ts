@@ -6,7 +6,7 @@ import type { KeepRule, Masking, MaskingState, MaskRule } from '../../contract/m
 import type { MaskReport } from '../../contract/slice-contents.ts'
 import { formatList } from '../../shared/text/lists.ts'
 import { Domains } from './domains.ts'
-import { createPartitionTargets } from './key-partitioning.ts'
+import { createPartitionFilters } from './key-partitioning.ts'
 import { Pseudonyms } from './pseudonyms/pseudonyms.ts'
 import { withoutUnreviewedNames, type MaskSummary } from './shared-summary.ts'
 import { describeKeys } from './survey/describe-keys.ts'
@@ -35,7 +35,7 @@ export const formatRuleName = ({ topic, field }: Pick<MaskRule, 'topic' | 'field
 /** With fewer values, the statistics of a field are not worth a warning. */
 const warnedValuesMin = 20
 const listedPathsMax = 5
-const doubtfulJoinsMax = 3
+const possibleJoinsMax = 3
 /** A field counts as a counter if more than this share of its values is slightly higher than the value before. */
 const counterShareMin = 0.8
 /** A field has few distinct values if there are at most this many, and each occurs at least this often on average. */
@@ -56,11 +56,14 @@ export class Masker {
       times: masking.times ?? (masking.anonymize === true ? 'shift' : 'keep'),
     }
     const domains = new Domains(allSurveys, { ...masking, times: treatment.times }, earlier)
+
+    // Pseudonyms are chosen so that masked keys stay in their partitions, which requires knowing how each topic hashes its keys.
     const keysBySurvey = new Map(allSurveys.map(survey => [survey, describeKeys(survey, domains)]))
     const keysKeepingPartitions = [...keysBySurvey]
       .filter(([survey]) => mayKeepPartitions(masking, survey.name))
       .map(([, keys]) => keys)
-    const pseudonyms = new Pseudonyms(secret, createPartitionTargets(keysKeepingPartitions))
+    const pseudonyms = new Pseudonyms(secret, createPartitionFilters(keysKeepingPartitions))
+
     const createTopicMasker = (survey: TopicSurvey) =>
       new TopicMasker(survey, { domains, pseudonyms, treatment, hashes: keysBySurvey.get(survey)?.hashes ?? [] })
     this.topics = new Map(surveys.map(survey => [survey.name, createTopicMasker(survey)]))
@@ -86,13 +89,14 @@ export class Masker {
   /** What a resumed run needs in order to produce the same pseudonyms. It has names of fields, but no values. */
   state(): MaskingState {
     const nodes = this.surveys.flatMap(survey => survey.tree.listNodes())
-    // Whether a name in plain JSON stays is decided from the surveyed records, so a resumed run must repeat those decisions.
+    // In plain JSON, the survey guesses which property names are fields and which are masked as data. A resumed run surveys other
+    // records, so it needs the paths of the names that were kept.
     const unreviewedPaths = nodes.filter(node => !node.isReviewed).map(node => node.path)
     const keptMapKeyPaths = nodes.flatMap(node => Array.from(node.keptMapKeys, name => `${node.path}.${name}`))
     const { joins, hexDomains } = this.#domains
     return {
       joins: [...joins],
-      // `fields` makes this list unnecessary. Only the states of older releases fill it.
+      // Older releases stored the paths of maps instead of `fields`. The list remains part of the stored format.
       maps: [],
       fields: [...unreviewedPaths, ...keptMapKeyPaths],
       hexDomains: [...hexDomains],
@@ -105,6 +109,7 @@ export class Masker {
     const reports = [...this.topics.values()].map(masker => {
       const report = masker.report()
       const names = new Set(masker.survey.tree.listNodes().map(node => node.name))
+      // The report lists the names that contain dots, because a path alone doesn't show where such a name ends.
       const dottedNames = [...names].filter(name => name.includes('.'))
       return { ...report, dottedNames, warnings: [...this.#listWarnings(masker.survey, report), ...report.warnings] }
     })
@@ -141,12 +146,10 @@ export class Masker {
   /** The warnings that follow from the survey. `TopicMasker` adds those about the records that it has masked. */
   #listWarnings(survey: TopicSurvey, report: MaskReport): string[] {
     const { name, tree, enumColumns } = survey
-    // `tally` counts the values that masking has written, and is undefined until then.
-    const hasMaskedValues = (node: FieldNode) => node.isMasked && node.tally?.masked !== 0
     const fields = tree.listNodes().filter(node => hasMaskedValues(node) && node.stats.values >= warnedValuesMin)
     const counterPaths = formatPaths(fields.filter(isCounter))
     const guessablePaths = formatPaths(fields.filter(hasFewDistinctValues))
-    const keepOptions = fields.filter(node => enumColumns.has(node)).map(node => this.#formatKeepOption(node))
+    const keepOptions = fields.filter(node => enumColumns.looksLikeEnum(node)).map(node => this.#formatKeepOption(node))
 
     const warnings: string[] = []
     if (masksNothing(survey, report)) warnings.push(`Nothing in ${name} was masked.`)
@@ -156,7 +159,7 @@ export class Masker {
       warnings.push(`Fields in ${name} with few distinct values can be guessed from their frequency: ${guessablePaths}.`)
     if (keepOptions.length > 0)
       warnings.push(`Some columns of ${name} look like enums. Keep those that hold no personal names: ${keepOptions.join(' ')}`)
-    return [...warnings, ...this.#describeDoubtfulJoins(tree)]
+    return [...warnings, ...this.#describePossibleJoins(tree)]
   }
 
   /** With several topics, the option names one, or it would also keep that column of the others. */
@@ -165,19 +168,22 @@ export class Masker {
   }
 
   /** Warns of fields that have equal values, but were given different domains because that may be a coincidence. */
-  #describeDoubtfulJoins(tree: FieldTree): string[] {
+  #describePossibleJoins(tree: FieldTree): string[] {
     const domains = this.#domains
-    const unjoinedPairs = domains.doubtful.filter(
+    const unjoinedPairs = domains.possiblyJoined.filter(
       ([left, right]) => left.tree === tree && domains.get(left) !== domains.get(right),
     )
-    return unjoinedPairs.slice(0, doubtfulJoinsMax).map(pair => {
+    return unjoinedPairs.slice(0, possibleJoinsMax).map(pair => {
       const fields = pair.map(formatWithTopic).join(' and ')
       return `${fields} have equal values but different pseudonyms. If they are joined, give them the same domain in a rules file.`
     })
   }
 }
 
-const isCounter = ({ stats }: FieldNode): boolean => stats.smallSteps > stats.values * counterShareMin
+/** A masked field may turn out to have only values that are safe to keep. Until a record has been written, that is not known. */
+const hasMaskedValues = ({ isMasked, tally }: FieldNode): boolean => isMasked && (tally === undefined || tally.masked > 0)
+
+const isCounter = ({ stats }: FieldNode): boolean => stats.smallIncrements > stats.values * counterShareMin
 const hasFewDistinctValues = ({ stats }: FieldNode): boolean =>
   stats.distinct.count <= Math.min(fewValues.distinctMax, stats.values / fewValues.repetitionsMin)
 
@@ -192,8 +198,9 @@ function masksNothing({ unread }: TopicSurvey, { records, kept, masked, partlyMa
 }
 
 /**
- * Whether pseudonyms may be chosen so that a topic's keys stay in their partitions. That also changes the pseudonyms of a field that the
- * key repeats. With a rules file of version 1, this would break the joins with runs that don't know the topic.
+ * Whether pseudonyms may be chosen so that a topic's keys stay in their partitions. That choice also affects every field that is joined
+ * with the key. A rules file of version 1 promises the same pseudonyms in every run, whichever topics it masks, so there it is only
+ * allowed if a rule names the topic or applies to the keys of all topics.
  */
 function mayKeepPartitions({ version, anonymize, proposed, rules }: Masking, topic: string): boolean {
   if (version !== 1 || anonymize === true || proposed === true) return true

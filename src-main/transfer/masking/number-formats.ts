@@ -20,6 +20,7 @@ function areMostlyIntegers(keys: readonly Buffer[], size: 4 | 8, hasNoSchema: (k
   if (candidates.length <= keys.length / 2) return false
   const binaryKeys = candidates.filter(key => decodeReadableText(key) === undefined)
   if (binaryKeys.length > keys.length / 2) return true
+  // Many keys can be read as text, which integers sometimes can too.
   return guessFormat(size, candidates, 'key')?.name.startsWith('int') === true
 }
 
@@ -28,7 +29,8 @@ export function detectShortsOrFloats(allValues: readonly Buffer[]): Decoder | un
   const values = allValues.slice(0, guessedFromMax)
   const isUsualSize = (size: number) => values.filter(value => value.length === size).length > values.length / 2
   const usualSize = shortOrFloatSizes.find(isUsualSize)
-  const decoder = usualSize && guessFormat(usualSize, values, 'value')
+  if (usualSize === undefined) return undefined
+  const decoder = guessFormat(usualSize, values, 'value')
   const isShortOrFloat = decoder !== undefined && (decoder.name === 'int16' || decoder.name.startsWith('float'))
   return isShortOrFloat ? decoder : undefined
 }
@@ -37,6 +39,7 @@ export function detectShortsOrFloats(allValues: readonly Buffer[]): Decoder | un
 function guessFormat(size: 2 | 4 | 8, payloads: readonly Buffer[], part: 'key' | 'value'): Decoder | undefined {
   const payloadsOfSize = payloads.filter(bytes => bytes.length === size).slice(0, guessedFromMax)
   const distinctPayloads = new Map(payloadsOfSize.map(bytes => [bytes.toString('hex'), bytes]))
+  // `guessFixedSize` takes distinct values, and as context the values of other sizes, of which none are given here.
   const sample = Array.from(distinctPayloads.values(), bytes => ({
     bytes,
     format: detectDecoder(bytes),

@@ -181,6 +181,7 @@ function watchRegistry(sources: SchemaSources): { readonly schemas: SchemaSource
   const get: NonNullable<typeof schemas>['get'] = key => {
     const lookupResult = schemas?.get(key)
     const hasFailed = typeof lookupResult === 'object' && 'problem' in lookupResult
+    // `isRegistered` means that the registry did return the schema, which then turned out to be unusable.
     if (hasFailed && !lookupResult.isRegistered) problem = lookupResult.problem
     return lookupResult
   }

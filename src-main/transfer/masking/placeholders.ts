@@ -1,4 +1,5 @@
-// Creates placeholders. A placeholder replaces a key or value that cannot be decoded, and makes a consumer fail in the same way.
+// A key or value that cannot be decoded cannot be masked either. It is replaced by a placeholder, which reveals nothing, but makes a
+// consumer fail in the same way as the original did.
 // It has the length of its original, and keeps the prefix that names a schema. The rest is filler: bytes made from the constants
 // in this file. The original only decides which filler is used.
 // Example: the truncated JSON `{"age":42,"name":"Ad` becomes `{"xxx":11,"xxxx":"xx`.

@@ -11,6 +11,7 @@ import { listNames } from './survey/list-names.ts'
 import { choosePseudonymKind, findPrivacySignInName } from './survey/private-fields.ts'
 import { appliesTo, type TopicSurvey } from './survey/survey.ts'
 import type { TopicMasker } from './topic-masker.ts'
+import type { SurveyedRecord } from './topic-parts.ts'
 import { Unmaskable } from './unmaskable.ts'
 
 /** Further fields of a record or a topic are not listed. */
@@ -59,10 +60,15 @@ function explainPrivateFields({ equalCounts }: TopicSurvey, nodes: readonly Fiel
   for (const [node, equalRecordsByNode] of equalCounts)
     for (const [otherNode, equalRecords] of equalRecordsByNode) {
       if (!areUsuallyEqual(node, otherNode, equalRecords)) continue
-      if (reasons.get(otherNode) === null && reasons.get(node)) reasons.set(otherNode, `it repeats ${node.path}`)
-      else if (reasons.get(node) === null && reasons.get(otherNode)) reasons.set(node, `it repeats ${otherNode.path}`)
+      markRepetition(otherNode, node, reasons)
+      markRepetition(node, otherNode, reasons)
     }
   return reasons
+}
+
+/** Gives a field that does not look private by itself a reason, if the field that it repeats has one. */
+function markRepetition(repeating: FieldNode, original: FieldNode, reasons: Map<FieldNode, string | null>): void {
+  if (reasons.get(repeating) === null && reasons.get(original)) reasons.set(repeating, `it repeats ${original.path}`)
 }
 
 /** Judges a field by its name, and then by its values. The name of a boolean, such as `hasEmail`, doesn't make it private. */
@@ -70,9 +76,9 @@ function explainPrivate({ path, stats }: FieldNode): string | null {
   const privacySignInName = findPrivacySignInName(path)
   const hasOnlyBooleansOrEnums = stats.values === 0 && stats.enumsAndBooleans > 0
   const isBoolean = hasOnlyBooleansOrEnums && stats.examples.every(example => example === 'true' || example === 'false')
-  if (privacySignInName !== undefined && !isBoolean) return `its name suggests ${privacySignInName.what}`
+  if (privacySignInName !== undefined && !isBoolean) return `its name suggests ${privacySignInName.description}`
   const privacySignInValues = stats.findPrivacySign()
-  return privacySignInValues === undefined ? null : `it holds ${privacySignInValues.what}`
+  return privacySignInValues === undefined ? null : `it holds ${privacySignInValues.description}`
 }
 
 export async function proposeMasking(source: MaskSource, topic: ChosenTopic): Promise<MaskProposal> {
@@ -89,21 +95,14 @@ export async function previewMasking(
 ): Promise<MaskPreview> {
   const { topic, masking } = request
   const sample = await sampleTopic(source, { name: topic })
+  // The previewed topic is surveyed from the same sample. Other topics, whose fields may be joined with it, from their newest records.
   const scan: TopicScan = (name, onRecords) => (name === topic ? onRecords(sample) : scanNewest(source)(name, onRecords))
   // Without masking options, the preview shows the original values, and needs neither the secret nor the other topics.
   const maskRequest = masking === null ? { masking: { rules: [] }, secret: '' } : { masking, secret: getSecret() }
   const topics = masking === null ? [topic] : [...new Set([topic, ...request.otherTopics])]
   const masker = await createMasker(source, maskRequest, topics, scan)
   const topicMasker = masker.topics.get(topic) as TopicMasker
-  topicMasker.isPreview = true
-  const records: MaskPreview['records'][number][] = []
-  // All records are masked, so that the report covers the whole sample.
-  for (const record of sample) {
-    const { partition, offset } = record
-    const masked = topicMasker.mask(record, partition)
-    if (masked instanceof Unmaskable || records.length >= request.records) continue
-    records.push({ partition, offset, fields: topicMasker.lastFields().slice(0, fieldsMax) })
-  }
+  const records = previewRecords(topicMasker, sample, request.records)
   const report = masking === null ? undefined : masker.summarize().reports.find(it => it.topic === topic)
   const unmatchedRules = masker.findUnmatched().filter(rule => appliesTo(rule, topic))
   return {
@@ -116,4 +115,17 @@ export async function previewMasking(
     warnings: report?.warnings ?? [],
     looksPrivate: report?.looksPrivate ?? [],
   }
+}
+
+/** Lists the values of the first records before and after masking. All records are masked, so that the report covers the whole sample. */
+function previewRecords(topicMasker: TopicMasker, sample: readonly SurveyedRecord[], recordsMax: number): MaskPreview['records'] {
+  topicMasker.isPreview = true
+  const records: MaskPreview['records'][number][] = []
+  for (const record of sample) {
+    const { partition, offset } = record
+    const masked = topicMasker.mask(record, partition)
+    if (masked instanceof Unmaskable || records.length >= recordsMax) continue
+    records.push({ partition, offset, fields: topicMasker.lastFields().slice(0, fieldsMax) })
+  }
+  return records
 }

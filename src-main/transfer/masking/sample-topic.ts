@@ -15,7 +15,7 @@ interface SampleSource {
 
 export interface ChosenTopic {
   readonly name: string
-  /** The records that will be masked, each up to and without `to`. They may have other fields than the newest ones. */
+  /** The offsets of the records that will be masked, with `to` exclusive. These records may have other fields than the newest ones. */
   readonly ranges?: readonly { readonly partition: number; readonly from: number; readonly to: number }[]
 }
 
@@ -81,6 +81,7 @@ export async function sampleWholeTopic(
     const step = Math.ceil(size / positionsPerPartition)
     for (let offset = from; offset < from + size; offset += step) {
       const { records } = await reader.sample(partition, offset, { ...positionSampleLimits, signal })
+      // Records from the next position on are left out, so that none is sampled twice.
       for (const record of records) if (record.offset < offset + step) sample.push(copyRecord({ ...record, partition }))
     }
   }

@@ -26,7 +26,7 @@ export function withoutUnreviewedNames({ masked, reports }: MaskSummary, trees: 
 }
 
 interface UnreviewedPaths {
-  /** The paths that end in their first unreviewed name. */
+  /** The paths that end in their first unreviewed name, such as `value.visits.ada`. */
   readonly outermost: readonly string[]
   /** For each path with an unreviewed name, the path that ends in `*` instead. Both are written as `topic:path`. */
   readonly replacements: ReadonlyMap<string, string>
@@ -54,6 +54,7 @@ function redactReport(report: MaskReport, { outermost, replacements }: Unreviewe
   const prefix = `${report.topic}:`
   const redactPath = (path: string) => replacements.get(prefix + path)?.slice(prefix.length) ?? path
   const redactPaths = (paths: readonly string[]) => [...new Set(paths.map(redactPath))]
+  // The only reason that mentions a path is "it repeats <path>".
   const redactReason = (reason: string) => (outermost.some(path => reason.includes(path)) ? 'it repeats a masked field' : reason)
   const keptPaths = redactPaths(report.kept)
   const replacedPaths = redactPaths([...report.masked, ...report.partlyMasked])
@@ -83,7 +84,10 @@ function redactWarnings(warnings: readonly string[], unreviewedPaths: readonly s
     : [...redactedWarnings, `The bundle omits ${plural(omittedCount, 'warning')} with unreviewed names.`]
 }
 
-/** Cuts off the list of fields after the colon if it has an unreviewed path. Returns undefined if the sentence itself has one. */
+/**
+ * Many warnings have the form "Sentence: path, path." If an unreviewed path is in that list, only the sentence is returned. If it is
+ * anywhere else, the result is undefined, and the warning has to be left out.
+ */
 function redactWarning(warning: string, unreviewedPaths: readonly string[]): string | undefined {
   const mentionedPaths = unreviewedPaths.filter(path => warning.includes(path))
   if (mentionedPaths.length === 0) return warning

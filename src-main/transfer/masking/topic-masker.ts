@@ -1,27 +1,22 @@
 // Masks the records of one topic, after the survey (the first pass) has decided which fields are masked.
+// The decoder of each format walks a record, calls the `visit…` methods below for every value, and writes back their replacements.
 // A record may be walked more than once:
 // - If `name` is masked in `{"name": "Ada", "error": "No account for Ada"}`, a second walk replaces the copy of `Ada` in `error`.
 // - If a key, value or header cannot be decoded, the record is masked again, with a placeholder (filler bytes) for that part.
 import type { MaskReport } from '../../contract/slice-contents.ts'
 import type { PreviewedField, SafeValues } from '../../contract/views/masking.ts'
 import { withoutWindow } from '../../formats/decoders/streams/streams-key.ts'
-import {
-  findCopies,
-  isPrivateCopy,
-  mayBeEncoded,
-  replaceCopies,
-  type DecodedOutcome,
-  type MaskedValue,
-  type MaskingOutcome,
-} from './copies.ts'
+import { findCopies, mayBeEncoded, type MaskedValue } from './copies.ts'
 import type { Domains } from './domains.ts'
 import type { Splices } from './formats/splices.ts'
 import { keyHashes, type KeyHash } from './key-partitioning.ts'
+import { countOutcome, isPunctuation, type MaskingOutcome } from './outcomes.ts'
 import { createPlaceholder } from './placeholders.ts'
 import { shiftTimestamp } from './pseudonyms/dates.ts'
 import type { Domain, LeafType } from './pseudonyms/domain.ts'
 import { notCached } from './pseudonyms/pseudonym-cache.ts'
 import type { Pseudonyms } from './pseudonyms/pseudonyms.ts'
+import { checkBinaryHasNoCopy, replaceCopiesInKeptValue } from './replace-copies.ts'
 import type { AsciiType, Constraint, FieldNode, FieldTally, FieldVisitor } from './survey/field-node.ts'
 import { SurveyedFieldStats } from './survey/field-stats.ts'
 import { findPrivacySignInName } from './survey/private-fields.ts'
@@ -38,8 +33,6 @@ const noTimestamp = -1
 /** A header has no schema id that its placeholder would keep. */
 const headerPrefixBytes = 0
 const previewChars = 200
-/** A number in another field with fewer digits may equal a masked one by chance. */
-const copiedDigitsMin = 6
 
 interface TopicMaskerOptions {
   readonly domains: Domains
@@ -67,7 +60,9 @@ export class TopicMasker implements FieldVisitor {
   #outcomes: MaskingOutcome[] = []
   /** Set while a record is walked a second time, because its kept fields contain these masked values. */
   #copiedValues: readonly MaskedValue[] = []
+  /** The number of Protobuf fields that were removed from the current record, because its schema doesn't describe them. */
   #removedFields = 0
+  /** Whether the current record's value was masked as one text, although it may have a structure. */
   #hasPlainText = false
   #timestampMs = noTimestamp
   /** Set for the second attempt at a record that has a part which cannot be decoded. */
@@ -83,7 +78,7 @@ export class TopicMasker implements FieldVisitor {
     this.#hashes = hashes
     this.#treatment = treatment
     this.#shiftDays = treatment.times === 'shift' ? pseudonyms.shiftDays : 0
-    this.#safeFields = survey.tree.masks === 'everything' ? survey.safeFields : undefined
+    this.#safeFields = survey.tree.defaultMasking === 'everything' ? survey.safeFields : undefined
   }
 
   /** Moves the timestamp of a record along with the event times in it. */
@@ -141,14 +136,15 @@ export class TopicMasker implements FieldVisitor {
   visitValue(node: FieldNode, before: string, type: LeafType, constraint?: Constraint): string | undefined {
     const after = this.#mustMask(node, before, type)
       ? this.#findValidPseudonym(node, before, type, constraint)
-      : this.#replaceCopies(node, before, type)
+      : replaceCopiesInKeptValue(node, before, type, this.#copiedValues)
     this.#outcomes.push({ isDecoded: true, node, before, after, type })
     return after
   }
 
   /** Returns true if the value must be reset to `first`: false, or the enum's first symbol. */
   visitEnumOrBoolean(node: FieldNode, before: string, first: string): boolean {
-    const isMasked = isMaskedByDefault(node) ? this.#safeFields?.keepsEnumOrBoolean(node) !== true : node.isMasked
+    const looksSafe = isMaskedByDefault(node) && this.#safeFields?.keepsEnumOrBoolean(node) === true
+    const isMasked = node.isMasked && !looksSafe
     this.#outcomes.push({ isDecoded: true, node, before, after: isMasked ? first : undefined, type: 'enum or boolean' })
     return isMasked
   }
@@ -161,19 +157,17 @@ export class TopicMasker implements FieldVisitor {
     // A field has no tally until a record with that field has been counted.
     const { tally } = node
     if (tally === undefined || this.isPreview || this.#usesPlaceholders) return false
-    if (node.isMasked) {
-      const caches = tally.pseudonyms?.caches
-      const cache = type === 'text' ? caches?.text : caches?.number
-      if (cache === undefined) return false
-      const pseudonymAt = cache.find(bytes, from, to)
-      if (pseudonymAt === notCached) return false
-      splices.putRange(from, to, cache.bytes, pseudonymAt, cache.findEnd(pseudonymAt))
-    } else {
-      if (this.#copiedValues.length > 0 || mayHoldPrivate(bytes, from, to)) return false
-      if (type === 'text' && mayBeEncoded(bytes, from, to)) return false
-    }
-    this.#outcomes.push({ isDecoded: false, node, type, bytes, from, to })
-    return true
+    const isHandled = node.isMasked
+      ? putCachedPseudonym(tally, bytes, from, to, type, splices)
+      : this.#canKeepUnchecked(bytes, from, to, type)
+    if (isHandled) this.#outcomes.push({ isDecoded: false, node, type, bytes, from, to })
+    return isHandled
+  }
+
+  /** A kept value must be decoded if it may look private, or if it may contain a copy of a masked value. */
+  #canKeepUnchecked(bytes: Buffer, from: number, to: number, type: AsciiType): boolean {
+    if (this.#copiedValues.length > 0 || mayHoldPrivate(bytes, from, to)) return false
+    return type !== 'text' || !mayBeEncoded(bytes, from, to)
   }
 
   /** Handles bytes that would be written unchanged. Throws Unmaskable if they may reveal something that was masked. */
@@ -197,8 +191,9 @@ export class TopicMasker implements FieldVisitor {
   }
 
   #mustMask(node: FieldNode, text: string, type: LeafType): boolean {
+    // A kept field is masked after all if it may quote a part that had to be replaced by a placeholder.
     if (!node.isMasked) return this.#usesPlaceholders && mayRevealUndecodedPart(node, text, type)
-    const looksSafe = isMaskedByDefault(node) && this.#safeFields?.keeps(node, text) === true
+    const looksSafe = isMaskedByDefault(node) && this.#safeFields?.isSafeValue(node, text) === true
     return !looksSafe || this.#containsPrivateCopy(text)
   }
 
@@ -287,35 +282,6 @@ export class TopicMasker implements FieldVisitor {
   readonly #getPseudonym = (node: FieldNode, text: string, type: LeafType): string =>
     this.#pseudonyms.get(text, type, this.#domains.get(node), this.#timestampMs)
 
-  /** Replaces the record's masked values inside of a kept one. Returns undefined if there are none. */
-  #replaceCopies(node: FieldNode, text: string, type: LeafType): string | undefined {
-    if (this.#copiedValues.length === 0 || node.isMasked) return undefined
-    return isKeptByRule(node) ? this.#replacePrivateCopies(node, text, type) : this.#replaceAllCopies(text, type)
-  }
-
-  #replaceAllCopies(text: string, type: LeafType): string | undefined {
-    if (type === 'text') return replaceCopies(text, this.#copiedValues)
-    if (type === 'hex') checkBinaryHasNoCopy(Buffer.from(text, 'hex').toString(), this.#copiedValues)
-    if (type !== 'number') return undefined
-    // A number is replaced only as a whole, and only by another number.
-    const pseudonym = this.#findExactCopy(text, type)?.pseudonym
-    return pseudonym !== undefined && /^-?[\d.]+$/.test(pseudonym) ? pseudonym : undefined
-  }
-
-  /** The user has asked to keep this field. So only copies that look private are replaced, and an exact copy gets a warning. */
-  #replacePrivateCopies(node: FieldNode, text: string, type: LeafType): string | undefined {
-    const privateCopies = this.#copiedValues.filter(copy => isPrivateCopy(copy, text))
-    if (type === 'hex') checkBinaryHasNoCopy(Buffer.from(text, 'hex').toString(), privateCopies)
-    const exactCopy = this.#findExactCopy(text, type)
-    if (exactCopy !== undefined) node.stats.warning ??= `it repeats ${exactCopy.node.path}`
-    return type === 'text' ? replaceCopies(text, privateCopies) : undefined
-  }
-
-  #findExactCopy(text: string, type: LeafType): MaskedValue | undefined {
-    const mayBeEqualByChance = type !== 'text' && text.length < copiedDigitsMin
-    return mayBeEqualByChance ? undefined : this.#copiedValues.find(copy => copy.original === text)
-  }
-
   #countSkipped(record: RecordParts, reason: Unmaskable): void {
     this.#outcomes = []
     this.#tally.dropped.add(reason)
@@ -331,16 +297,15 @@ export class TopicMasker implements FieldVisitor {
     for (const outcome of this.#outcomes) {
       const { node } = outcome
       const fieldTally = node.tally ?? this.#addFieldTally(node)
-      if (outcome.isDecoded) countDecoded(outcome, fieldTally)
-      else countAscii(node, fieldTally)
+      countOutcome(outcome, fieldTally)
     }
   }
 
   #addFieldTally(node: FieldNode): FieldTally {
-    // `visitAscii` uses cached pseudonyms only for a field with `pseudonyms`, and never for a record's whole value.
-    const isAlwaysMasked = node.isMasked && node.path !== 'value' && this.#safeFields?.mayKeep(node) !== true
-    const pseudonyms = isAlwaysMasked ? this.#pseudonyms.forDomain(this.#domains.get(node)) : undefined
-    node.tally = { masked: 0, kept: 0, stats: new SurveyedFieldStats(), pseudonyms }
+    // The fast path replaces values without examining them. That rules out a record's whole value, and fields that may have safe values.
+    const canUseFastPath = node.isMasked && node.path !== 'value' && this.#safeFields?.mayHaveSafeValues(node) !== true
+    const fastPathPseudonyms = canUseFastPath ? this.#pseudonyms.forDomain(this.#domains.get(node)) : undefined
+    node.tally = { masked: 0, kept: 0, stats: new SurveyedFieldStats(), fastPathPseudonyms }
     this.#tally.fields.set(node, node.tally)
     return node.tally
   }
@@ -359,50 +324,37 @@ export class TopicMasker implements FieldVisitor {
   }
 }
 
+/** Replaces a range of bytes by their pseudonym. Returns false if that is not in the cache. */
+function putCachedPseudonym(
+  tally: FieldTally,
+  bytes: Buffer,
+  from: number,
+  to: number,
+  type: AsciiType,
+  splices: Splices,
+): boolean {
+  const caches = tally.fastPathPseudonyms?.caches
+  const cache = type === 'text' ? caches?.text : caches?.number
+  if (cache === undefined) return false
+  const pseudonymAt = cache.find(bytes, from, to)
+  if (pseudonymAt === notCached) return false
+  splices.putRange(from, to, cache.bytes, pseudonymAt, cache.findEnd(pseudonymAt))
+  return true
+}
+
 const isMaskedByDefault = ({ isMasked, rule }: FieldNode): boolean => isMasked && rule === undefined
 const isKeptByRule = ({ isMasked, rule }: FieldNode): boolean => !isMasked && rule !== undefined
 
 /**
- * The values of a part that cannot be decoded cannot be searched for in the kept fields. But those often quote the part, as the
- * exception in a dead-letter header does. So only harmless-looking values that a rule keeps are left unmasked.
+ * Kept fields often quote other parts of their record, as the exception in a dead-letter header does. If such a part cannot be
+ * decoded, there is nothing to search for. So a value then stays unmasked only if a rule keeps it and it looks harmless.
  */
 function mayRevealUndecodedPart(node: FieldNode, text: string, type: LeafType): boolean {
   if (!isKeptByRule(node) || type === 'hex') return true
   return quotationPattern.test(text) || findPrivacySignInValue(text) !== undefined
 }
 
-/** Counts a value that took the fast path. A kept one has been checked there, and doesn't look private. */
-function countAscii({ isMasked }: FieldNode, tally: FieldTally): void {
-  if (isMasked) {
-    tally.masked += 1
-  } else {
-    tally.kept += 1
-    tally.stats.privacyChecks += 1
-  }
-}
-
-/** Matches the pseudonym of an email address, which must not make a kept value look private. */
-const emailPseudonymPattern = /[a-z]{15}@example\.invalid/g
-
-/** A kept value in which a copy was replaced counts as both masked and kept. */
-function countDecoded({ node, before, after, type }: DecodedOutcome, tally: FieldTally): void {
-  if (after !== undefined) tally.masked += 1
-  const revealsNothing = node.isMasked && (after !== undefined || isPunctuation(before))
-  if (revealsNothing && type !== 'schema id') return
-  tally.kept += 1
-  if (type === 'opaque') tally.stats.warning = 'it cannot be decoded, so it was not checked'
-  else if (type === 'enum or boolean' || type === 'schema id') tally.stats.enumsAndBooleans += 1
-  else tally.stats.checkPrivacy(after?.replace(emailPseudonymPattern, '') ?? before)
-}
-
-/** A text without letters and digits has no pseudonym, and reveals nothing. */
-const isPunctuation = (text: string): boolean => !/[\p{L}\d]/u.test(text)
-
 /** A text that is long, or has whitespace, quotes or assignments, may quote a record. */
 const quotationPattern = /[\s"=]|^.{100}/
 
 const keyPlaceholderDomain: Domain = { name: 'placeholders of keys', kind: 'id', mustBeUnique: true }
-
-function checkBinaryHasNoCopy(decoded: string, copies: readonly MaskedValue[]): void {
-  if (replaceCopies(decoded, copies) !== undefined) throw new Unmaskable('has a copy of a masked value in binary data')
-}

@@ -54,7 +54,7 @@ export class TopicParts {
   constructor(topic: string, schemas: SchemaSources) {
     this.#decodingChoice = { ...schemas, topic, key: 'auto', value: 'auto' }
     this.#isOuterJoinStore = isOuterJoinStore(topic)
-    // This decoding only loads schemas. With `hex`, it needs no sample of the topic.
+    // `decoding` is only used to load schemas. Choosing `hex` instead of `auto` keeps it from sampling the topic to detect formats.
     this.decoding = newDecoding({ ...this.#decodingChoice, key: 'hex', value: 'hex' })
   }
 
@@ -92,14 +92,20 @@ export class TopicParts {
     const { key } = record
     if (key === null) return null
     const node = root.member('key')
-    const outerJoin = this.#isOuterJoinStore ? splitRecentKey(key, 'outer-join') : undefined
-    const innerKey = outerJoin?.inner ?? withoutWindow(key)
+    const outerJoinKey = this.#isOuterJoinStore ? splitRecentKey(key, 'outer-join') : undefined
+    // `withoutWindow` returns the key itself if it doesn't end in a window.
+    const innerKey = outerJoinKey?.inner ?? withoutWindow(key)
     const looksWindowed = innerKey !== key
     // The end of a key with a schema may look like a window by chance, so the whole key is tried first.
     if (!looksWindowed || this.#fitsSchema(key, record)) return this.#walkPlainKey(key, record, node)
-    const masked = this.#walkPlainKey(innerKey, record, node)
-    if (outerJoin !== undefined) return Buffer.concat([shiftWindow(key.subarray(0, -innerKey.length), shiftDays), masked])
-    return Buffer.concat([masked, shiftWindow(key.subarray(innerKey.length), shiftDays)])
+
+    const maskedInnerKey = this.#walkPlainKey(innerKey, record, node)
+    if (outerJoinKey !== undefined) {
+      const leadingTime = key.subarray(0, -innerKey.length)
+      return Buffer.concat([shiftWindow(leadingTime, shiftDays), maskedInnerKey])
+    }
+    const trailingWindow = key.subarray(innerKey.length)
+    return Buffer.concat([maskedInnerKey, shiftWindow(trailingWindow, shiftDays)])
   }
 
   #walkPlainKey(key: Uint8Array, record: RecordParts, node: FieldNode): Uint8Array {
@@ -131,17 +137,26 @@ export class TopicParts {
   /** Creates the replacement of a key or value that cannot be masked. Undefined for a key that names no schema. */
   createPlaceholder(part: 'key' | 'value', record: RecordParts): Uint8Array | undefined {
     const bytes = toBuffer(record[part] as Uint8Array)
-    for (const decoder of findSchemaDecoders(this.#decodingChoice, part, bytes, record))
-      try {
-        const layout = decoder.layout?.(bytes)
-        if (layout !== undefined) return createPlaceholder(bytes, layout.start, layout.format === 'json' ? undefined : decoder)
-      } catch (error) {
-        if (!(error instanceof DecodeError)) throw error
-      }
-    if (part === 'key') return undefined
+    const placeholder = this.#createPlaceholderForSchema(part, bytes, record)
+    if (placeholder !== undefined || part === 'key') return placeholder
+    // A schema id is kept even if its schema is unknown, unless there are so many different ones that they must be data.
     const mayHaveSchemaId = this.#unknownSchemaIds.size <= unknownSchemaIdsMax
     const prefixBytes = mayHaveSchemaId ? this.#measurePrefix(bytes) : 0
     return createPlaceholder(bytes, prefixBytes)
+  }
+
+  /** Returns undefined if no schema is found. A decoder's `layout` gives the schema's format, and where the data starts after its id. */
+  #createPlaceholderForSchema(part: 'key' | 'value', bytes: Buffer, record: RecordParts): Uint8Array | undefined {
+    for (const decoder of findSchemaDecoders(this.#decodingChoice, part, bytes, record))
+      try {
+        const layout = decoder.layout?.(bytes)
+        if (layout === undefined) continue
+        // For a binary format, the decoder is used to find filler that fails like the original. JSON is imitated by its syntax.
+        return createPlaceholder(bytes, layout.start, layout.format === 'json' ? undefined : decoder)
+      } catch (error) {
+        if (!(error instanceof DecodeError)) throw error
+      }
+    return undefined
   }
 
   /** Returns the size of what looks like a schema registry's prefix (a magic byte and an id), or 0 if there is none. */
@@ -149,7 +164,7 @@ export class TopicParts {
     return measurePrefix(bytes, this.#decodingChoice.schemas?.hasGlobalIds === true)
   }
 
-  /** Whether a schema decodes the whole key. A decoder's `layout` gives the schema and the start of the data, if it has a schema. */
+  /** Whether a schema decodes the whole key. Only a decoder with a schema has a `layout`. */
   #fitsSchema(key: Uint8Array, record: RecordParts): boolean {
     try {
       const decoder = findSchemaDecoders(this.#decodingChoice, 'key', key, record).find(it => it.layout?.(key) !== undefined)
@@ -223,6 +238,7 @@ function walkPart(label: string, part: Uint8Array, node: FieldNode, mask: (bytes
     // The message of a DecodeError may quote the record.
     const reason = error instanceof Unmaskable ? error.message : 'does not match its schema'
     if (node.mayNeedMasking) throw new Unmaskable(`${label} ${reason}`)
+    // The visitor may still reject the unchanged bytes, for example because they contain a masked value.
     const rejection = orUnmaskable(() => node.tree.visitor.visitOpaque(node, part))
     if (rejection instanceof Unmaskable) throw new Unmaskable(`${label} ${rejection.message}`)
     return part

@@ -41,9 +41,9 @@ export function createTopicReport(
 ): MaskReport {
   const keptPaths = listPaths(tally, field => field.kept > 0)
   const replacedPaths = listPaths(tally, field => field.masked > 0)
-  const maskedObjects = tree.listNodes().filter(node => node.isMasked)
-  const { unreviewedNames, sharedNames } = findKeptNames(maskedObjects)
-  const objectsWithReplacedNames = maskedObjects.filter(hasReplacedNames)
+  const maskedNodes = tree.listNodes().filter(node => node.isMasked)
+  const { unreviewedNames, sharedNames } = findKeptNames(maskedNodes)
+  const objectsWithReplacedNames = maskedNodes.filter(hasReplacedNames)
   return {
     topic: tree.topic,
     records: tally.records,
@@ -84,8 +84,8 @@ function findKeptNames(objects: readonly FieldNode[]): { unreviewedNames: Set<st
   }
 }
 
-function hasReplacedNames({ replacedNames, inner }: FieldNode): boolean {
-  const maskedMapKeys = inner.mapKey?.tally?.masked ?? 0
+function hasReplacedNames({ replacedNames, unnamedChildren }: FieldNode): boolean {
+  const maskedMapKeys = unnamedChildren.mapKey?.tally?.masked ?? 0
   return replacedNames.size > 0 && maskedMapKeys > 0
 }
 
@@ -102,11 +102,11 @@ function listPrivateKeptFields({ fields }: TopicTally): { field: string; reason:
 function explainRisk(node: FieldNode, { kept: keptCount, stats: keptStats }: FieldTally): string | undefined {
   if (keptStats.warning !== undefined) return keptStats.warning
   const valueSign = keptStats.findPrivacySign()
-  if (valueSign !== undefined) return `it holds ${valueSign.what}`
+  if (valueSign !== undefined) return `it holds ${valueSign.description}`
   if (node.stats.warning !== undefined) return node.stats.warning
   const keptOnlyBooleansOrEnums = keptStats.enumsAndBooleans === keptCount
   const nameSign = keptOnlyBooleansOrEnums ? undefined : findPrivacySignInName(node.path)
-  return nameSign && `its name suggests ${nameSign.what}`
+  return nameSign && `its name suggests ${nameSign.description}`
 }
 
 function* warnAboutUnmaskable(topic: string, { placeholders, droppedKeys, plainTexts }: TopicTally): Generator<string> {
@@ -129,7 +129,7 @@ function* warnAboutNames(tree: FieldTree, objectsWithReplacedNames: readonly Fie
 }
 
 function* warnAboutTimes(tree: FieldTree, replacedPaths: readonly string[], { times }: MaskingTreatment): Generator<string> {
-  if (times === 'shift' || tree.masks !== 'everything') return
+  if (times === 'shift' || tree.defaultMasking !== 'everything') return
   const scrambledPaths = replacedPaths.filter(path => hasTimeName(path) && !hasBirthName(path))
   if (scrambledPaths.length > 0)
     yield `Times lose their order unless you shift them or keep their fields: ${formatList(scrambledPaths, listedPathsMax)}.`

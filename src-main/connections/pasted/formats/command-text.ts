@@ -27,7 +27,8 @@ const propertyLine = /^\s*[\w.]+\s*(?:=|:(?!\\))/
  * that begins with a property, apart from any variables, is a properties file instead.
  */
 export function isCommand(lines: readonly string[]): boolean {
-  const commandLines = lines.filter(line => !variableLine.test(line) || programAfterVariable.test(line))
+  const isOnlyVariable = (line: string): boolean => variableLine.test(line) && !programAfterVariable.test(line)
+  const commandLines = lines.filter(line => !isOnlyVariable(line))
   const firstLine = commandLines[0] ?? ''
   const startsWithProperty = propertyLine.test(firstLine) && !variableLine.test(firstLine)
   if (startsWithProperty) return false
@@ -70,17 +71,18 @@ function findSettings(words: readonly Word[]): Setting[] {
   const runsContainer = words.some(({ text }) => containerProgram.test(text))
   const variableCount = countLeadingVariables(words)
   const settings: Setting[] = []
-  /** The index of the word that the previous option has taken as its argument. */
-  let argumentIndex: number | undefined
-  for (const [index, { text, line }] of words.entries()) {
-    if (index === argumentIndex) continue
+  for (let index = 0; index < words.length; index += 1) {
+    const { text, line } = words[index] as Word
     const option = splitOption(text, words[index + 1]?.text ?? '')
     const variable = index < variableCount ? parseAssignment(text) : undefined
     const supportedSetting = variable ?? readOption(option, runsContainer)
-    const containsItsValue = option.isJoined || text.includes('=')
-    if (supportedSetting !== undefined && !containsItsValue) argumentIndex = index + 1
     const setting = supportedSetting ?? findUnsupportedLogin(text, option, runsContainer)
     if (setting !== undefined) settings.push({ ...setting, line, isVerbatim: true })
+
+    // In `-b a:9092`, the next word is the option's argument, and must not be read as an option itself.
+    const containsItsValue = option.isJoined || text.includes('=')
+    const hasUsedNextWord = supportedSetting !== undefined && !containsItsValue
+    if (hasUsedNextWord) index += 1
   }
   return settings
 }
@@ -88,7 +90,8 @@ function findSettings(words: readonly Word[]): Setting[] {
 /** Returns how many words may assign a variable: those before the program, or all in an `export`. */
 function countLeadingVariables(words: readonly Word[]): number {
   const programIndex = words.findIndex(({ text }) => !/^\w+=/.test(text))
-  return programIndex === -1 || words[programIndex]?.text === 'export' ? words.length : programIndex
+  const hasProgram = programIndex >= 0 && words[programIndex]?.text !== 'export'
+  return hasProgram ? programIndex : words.length
 }
 
 interface Option {
@@ -98,9 +101,12 @@ interface Option {
   readonly isJoined: boolean
 }
 
+const longOptionWithArgument = /^(?<name>--[\w.-]+)=(?<argument>.*)$/s
+const shortOptionWithArgument = /^(?<name>-[Xeb])(?<argument>\S*[=:].*)$/s
+
 /** Treats any word as an option. Its argument is either part of the word, or else the next word. */
 function splitOption(word: string, nextWord: string): Option {
-  const joined = /^(?<name>--[\w.-]+)=(?<argument>.*)$/s.exec(word) ?? /^(?<name>-[Xeb])(?<argument>\S*[=:].*)$/s.exec(word)
+  const joined = longOptionWithArgument.exec(word) ?? shortOptionWithArgument.exec(word)
   const { name = word, argument = nextWord } = joined?.groups ?? {}
   return { name, argument, isJoined: joined !== null }
 }
@@ -128,6 +134,7 @@ function readContainerVariable(argument: string, runsContainer: boolean): Settin
 
 /** Each program gives an option such as `--user` its own meaning, so it is reported instead of applied. */
 function findUnsupportedLogin(word: string, option: Option, runsContainer: boolean): Setting | undefined {
+  // Docker's `--user` is the user of the operating system.
   if (runsContainer && option.name === '--user') return undefined
   const setting = option.name.startsWith('--') ? { name: option.name, value: option.argument } : parseAssignment(word)
   return setting !== undefined && findLoginPart(setting.name) !== undefined ? { ...setting, isUnsupported: true } : undefined

@@ -61,7 +61,7 @@ async function expandEmbeddedFile(
   const { name: fileName, value: content, line: fileLine = 1 } = setting
   if (!configFileName.test(fileName) || !content.includes('\n')) return [setting]
   // In a file such as `kafka.properties`, every name is treated as if it had the prefix `kafka`.
-  const defaults = /^kafka\./i.test(fileName) ? { subject: 'kafka' } : {}
+  const defaults = /^kafka\./i.test(fileName) ? { impliedPrefix: 'kafka' } : {}
   const { settings } = await readText(content)
   return settings.map(innerSetting => {
     const { section = '', line = 1 } = innerSetting
@@ -85,33 +85,35 @@ interface Variable {
   readonly containerId: string
 }
 
-/**
- * Turns the variables of each container into settings with their plain names, in a section of their own. A variable is either
- * listed, as an item with `name` and `value`, or mapped, as `NAME: value`.
- */
-function unwrapVariables(settings: readonly Setting[], { title, documentNumber }: Manifest): Setting[] {
-  const sections = new Map<string, string>()
-  function moveToContainerSection({ setting, containerPath, containerId }: Variable): Setting {
-    const label = title === '' ? findLastName(containerPath) : title
-    const section = sections.get(containerId) ?? `${label} ${documentNumber} ${sections.size}`
-    sections.set(containerId, section)
-    return { ...setting, section, isContainer: true }
-  }
-
+/** Turns the variables of each container into settings with their plain names, in a section of their own. */
+function unwrapVariables(settings: readonly Setting[], manifest: Manifest): Setting[] {
+  const moveToContainerSection = createSectionAssigner(manifest)
   const itemFields = settings.map(parseItemField)
   const variableNames = findVariableNames(itemFields.filter(it => it !== undefined))
   return settings.flatMap((setting, index) => {
-    const item = itemFields[index]
-    const variableName = item && variableNames.get(item.itemId)
-    const isListedVariable = item !== undefined && variableName !== undefined
-    if (!isListedVariable) {
-      const variable = parseMappedVariable(setting)
-      return variable === undefined ? [setting] : [moveToContainerSection(variable)]
+    // Kubernetes lists each variable as an item with the fields `name` and `value`.
+    const itemField = itemFields[index]
+    const variableName = itemField && variableNames.get(itemField.itemId)
+    if (itemField !== undefined && variableName !== undefined) {
+      // An item results in one variable, at its `value` or at the first subfield of its `valueFrom`. Its other fields are dropped.
+      const isDropped = itemField.field === 'name' || isFurtherSubfield(itemField, itemFields[index - 1])
+      return isDropped ? [] : [moveToContainerSection(toListedVariable(itemField, variableName))]
     }
-    // An item results in one variable, at its `value` or at the first subfield of its `valueFrom`. Its other fields are dropped.
-    if (item.field === 'name' || isFurtherSubfield(item, itemFields[index - 1])) return []
-    return [moveToContainerSection(toListedVariable(item, variableName))]
+    // Compose and Helm write a variable as `NAME: value`.
+    const variable = parseMappedVariable(setting)
+    return variable === undefined ? [setting] : [moveToContainerSection(variable)]
   })
+}
+
+/** Returns a function that puts a variable into the section of its container. The numbers in a section's label only make it unique. */
+function createSectionAssigner({ title, documentNumber }: Manifest): (variable: Variable) => Setting {
+  const sectionsByContainer = new Map<string, string>()
+  return ({ setting, containerPath, containerId }) => {
+    const label = title === '' ? findLastName(containerPath) : title
+    const section = sectionsByContainer.get(containerId) ?? `${label} ${documentNumber} ${sectionsByContainer.size}`
+    sectionsByContainer.set(containerId, section)
+    return { ...setting, section, isContainer: true }
+  }
 }
 
 /** For example, `valueFrom.secretKeyRef.key` after `valueFrom.secretKeyRef.name`. */
@@ -128,7 +130,7 @@ const nameCharactersMax = 500
 interface ItemField {
   readonly setting: Setting
   readonly containerPath: string
-  /** Equal for the fields of one item. In JSON, items have no index, and differ in their section instead. */
+  /** Identifies the item. It includes the section, because the JSON reader gives each item a section instead of an index. */
   readonly itemId: string
   /** `name`, `value` or `valueFrom`. */
   readonly field: string
@@ -137,13 +139,14 @@ interface ItemField {
 /** An item of a list such as `env`, `extraEnvVars` or `secrets`, with or without its index, or a bare index. */
 const listItem = String.raw`\w*(?:[eE]nv|[sS]ecrets)\w*(?:\.\d+)?|\d+`
 /** The container's path is matched lazily, and may be absent, so that a list such as `env.0` is not taken for a part of it. */
-const itemField = new RegExp(
+const itemFieldName = new RegExp(
   String.raw`^(?:(?<containerPath>.*?)\.)??(?:${listItem})\.(?<field>name|value|valueFrom)(?<subfield>\..*)?$`,
 )
 
 function parseItemField(setting: Setting): ItemField | undefined {
   const { name, section = '' } = setting
-  const { containerPath = '', field, subfield = '' } = itemField.exec(name.slice(0, nameCharactersMax))?.groups ?? {}
+  const { containerPath = '', field, subfield = '' } = itemFieldName.exec(name.slice(0, nameCharactersMax))?.groups ?? {}
+  // A variable's name is a plain string, so `name.first` must belong to some other list.
   if (field === undefined || (field === 'name' && subfield !== '')) return undefined
   const itemPath = name.slice(0, name.length - field.length - subfield.length)
   return { setting, containerPath, field, itemId: `${section} ${itemPath}` }
@@ -159,7 +162,7 @@ function findVariableNames(fields: readonly ItemField[]): Map<string, string> {
 /** Creates the variable for a `value` or `valueFrom` field. The text does not contain the value that `valueFrom` refers to. */
 function toListedVariable({ setting, containerPath }: ItemField, name: string): Variable {
   const value = setting.name.endsWith('.value') ? setting.value : unresolvedValue
-  // In JSON, an item's section is that of its list followed by a number. Without the number, all items of a list are alike.
+  // The JSON reader appends a number to the section of each item. Removing it puts all items of a list into one container.
   const listSection = setting.section?.replace(/ \d+$/, '')
   return { setting: { ...setting, name, value }, containerPath, containerId: `${listSection} ${containerPath}` }
 }

@@ -21,12 +21,13 @@ export function isEnvironment(text: string): boolean {
 export function readEnvironment(text: string): Setting[] {
   const findLine = createLineFinder(text)
   const settings: Setting[] = []
+  // Consecutive lines share a paragraph id. It later helps to tell apart two files that were pasted one below the other.
   let paragraphId = Symbol()
   let previousEnd = 0
   for (const match of text.matchAll(variable)) {
     const { name = '', doubleQuoted, singleQuoted, unquoted = '' } = match.groups ?? {}
-    const followsGap = match.index > previousEnd
-    if (followsGap) paragraphId = Symbol()
+    const followsBlankOrComment = match.index > previousEnd
+    if (followsBlankOrComment) paragraphId = Symbol()
     previousEnd = match.index + match[0].length
     settings.push({
       name,

@@ -1,4 +1,5 @@
-// Finds settings in JSON and in source code of any language, by following names, values and brackets.
+// Finds settings in JSON and in source code of any language. It reads one token at a time. A name before `:` or `=` waits for its
+// value, and the two become a setting. An opening bracket starts a nested scope, whose name becomes the prefix of the names inside.
 // Example: `const config = { brokers: ['a:9092', 'b:9092'], sasl: { username: 'alice' } }` results in `brokers=a:9092,b:9092` and
 // `sasl.username=alice`, both in the section `config 1`.
 import { createLineFinder, type Setting } from '../connection-draft.ts'
@@ -21,11 +22,11 @@ export const readProgramSettings = (text: string): Setting[] => new ProgramScann
 
 /** The top level, or an object, list or call whose closing bracket is still to come. */
 interface Scope {
-  /** The full name whose value this is. The unnamed values in `items` become a setting with this name. */
+  /** The name that the scope is assigned to, such as `brokers`. Empty if there is none, in which case `items` are dropped. */
   readonly name: string
   /** The prefix for the names inside. It is empty for a top-level variable, whose name is not part of any setting's name. */
   readonly prefix: string
-  /** The values without a name, as in `brokers: ['a:9092', 'b:9092']`. */
+  /** The values without a name, as in `brokers: ['a:9092', 'b:9092']`. They are joined into one setting. */
   readonly items: string[]
   /** A unique label for the enclosing variable or list element, each of which may describe a cluster of its own. */
   readonly section: string
@@ -61,9 +62,9 @@ class ProgramScanner {
   /** The name whose value comes next. */
   #pendingName: string | undefined
   /** True if the next bracket opens a block, as in HOCON's `kafka {`. Unlike a variable's name, a block's name is a prefix. */
-  #opensBlock = false
+  #nextBracketOpensBlock = false
   /** True if the next bracket opens the arguments of a constructor, whose unnamed strings are ignored. */
-  #opensCall = false
+  #nextBracketOpensCall = false
 
   constructor(text: string) {
     this.#text = text
@@ -104,7 +105,7 @@ class ProgramScanner {
     const expectsValue = this.#pendingName !== undefined
     if (!expectsValue && isPunctuation(next, '{') && blockName.test(word.value)) this.#startBlock(word)
     else if (this.#isAtTopLevel && word.value === 'class') this.#startClass(next)
-    else if (expectsValue || !this.#isAtTopLevel) this.#readCode(word, next)
+    else if (expectsValue || !this.#isAtTopLevel) this.#readConstructorOrExpression(word, next)
   }
 
   #startAssignment(name: Token, operator: Token): void {
@@ -115,7 +116,7 @@ class ProgramScanner {
 
   #startBlock(name: Token): void {
     this.#pendingName = this.#addPrefix(name.value)
-    this.#opensBlock = true
+    this.#nextBracketOpensBlock = true
   }
 
   /** Python's classes have no brackets, so a class's section lasts until the next class. */
@@ -141,17 +142,19 @@ class ProgramScanner {
     this.#pendingName = undefined
   }
 
-  /**
-   * Reads a value that starts with a word, such as `true` or `os.getenv('USER')`. The name of a constructor, as in `new Kafka(`
-   * or `kafka.ConfigMap{`, is skipped, so that its bracket opens a scope.
-   */
-  #readCode(word: Token, next: Token | undefined): void {
+  /** The name of a constructor, as in `new Kafka(` or `kafka.ConfigMap{`, is skipped, so that its bracket opens a scope. */
+  #readConstructorOrExpression(word: Token, next: Token | undefined): void {
     const isCall = isPunctuation(next, '(')
     const isConstructor = word.value === 'new' || isPunctuation(next, '{') || (isCall && constructorName.test(word.value))
-    this.#opensCall = isConstructor && isCall
-    if (isConstructor) return
-    this.#offset = findExpressionEnd(this.#text, word.end)
-    const code = this.#text.slice(word.end - word.value.length, this.#offset).trim()
+    this.#nextBracketOpensCall = isConstructor && isCall
+    if (!isConstructor) this.#readExpression(word)
+  }
+
+  /** Reads a value that starts with a word, such as `true` or `os.getenv('USER')`. */
+  #readExpression(firstWord: Token): void {
+    const start = firstWord.end - firstWord.value.length
+    this.#offset = findExpressionEnd(this.#text, firstWord.end)
+    const code = this.#text.slice(start, this.#offset).trim()
     const path = readFileCall.exec(code)?.groups?.['path']
     if (path !== undefined) this.#addSetting({ name: `${this.#pendingName ?? this.#scope.name}.location`, value: path })
     else if (!nullLiteral.test(code)) this.#addValue(code, { isExpression: !numberOrBoolean.test(code) })
@@ -160,18 +163,26 @@ class ProgramScanner {
 
   #openScope(bracket: string): void {
     if (this.#outerScopes.length + 1 >= depthMax) return
-    const outerScope = this.#scope
-    // A scope without a name drops its unnamed values when it is closed.
-    const isArgumentList = this.#opensCall && bracket === '('
-    const name = isArgumentList ? '' : (this.#pendingName ?? outerScope.name)
-    const isVariable = this.#isAtTopLevel && !this.#opensBlock
-    const prefix = isVariable ? '' : (this.#pendingName ?? outerScope.prefix)
+    const name = this.#chooseScopeName(bracket)
+    const prefix = this.#chooseScopePrefix()
     const section = this.#assignSection(name)
-    this.#outerScopes.push(outerScope)
+    this.#outerScopes.push(this.#scope)
     this.#scope = { name, prefix, items: [], section, isList: bracket === '[', line: this.#line }
-    this.#opensCall = false
-    this.#opensBlock = false
+    this.#nextBracketOpensCall = false
+    this.#nextBracketOpensBlock = false
     this.#pendingName = undefined
+  }
+
+  /** The positional arguments of a constructor are not settings, so its scope gets no name. */
+  #chooseScopeName(bracket: string): string {
+    const isArgumentList = this.#nextBracketOpensCall && bracket === '('
+    return isArgumentList ? '' : (this.#pendingName ?? this.#scope.name)
+  }
+
+  /** In `config = { user: … }`, the name of the variable is not part of the setting's name. In `kafka { user = … }`, `kafka` is. */
+  #chooseScopePrefix(): string {
+    const isVariable = this.#isAtTopLevel && !this.#nextBracketOpensBlock
+    return isVariable ? '' : (this.#pendingName ?? this.#scope.prefix)
   }
 
   /** Each variable, each element of a list and each repetition of a block may describe another cluster, and gets a new section. */
@@ -179,7 +190,7 @@ class ProgramScanner {
     const { section, isList } = this.#scope
     if (this.#isAtTopLevel) return this.#createSection(this.#pendingName ?? '')
     if (isList) return this.#createSection(section)
-    if (!this.#opensBlock) return section
+    if (!this.#nextBracketOpensBlock) return section
     const block = `${section} ${scopeName}`
     if (this.#seenBlocks.has(block)) return this.#createSection(section)
     this.#seenBlocks.add(block)

@@ -38,6 +38,9 @@ class PropertiesReader {
   readonly #hasBlocks: boolean
   /** Each of Fluentd's blocks is a section. These are the open ones, outermost first. */
   readonly #openBlockSections: string[] = []
+  readonly #countsByTitle = new Map<string, number>()
+  /** The latest title that was not a sub-table. */
+  #tableTitle = ''
   #line = 1
   /** Changes at each empty line or comment. */
   #paragraphId = Symbol()
@@ -49,19 +52,25 @@ class PropertiesReader {
   }
 
   readSections(): Setting[] {
-    const countsByTitle = new Map<string, number>()
-    let mainTitle = ''
     return this.#text.split(sectionStart).flatMap(sectionText => {
       const title = sectionTitle.exec(sectionText)?.groups?.['title']?.trim() ?? ''
-      // Each repetition of a title, such as TOML's `[[cluster]]`, is a separate section. A sub-table such as `[cluster.sasl]`
-      // belongs to the latest repetition.
-      const isSubTable = title.startsWith(`${mainTitle}.`)
-      if (!isSubTable) {
-        mainTitle = title
-        countsByTitle.set(mainTitle, (countsByTitle.get(mainTitle) ?? 0) + 1)
-      }
-      return assignSection(this.#readLines(sectionText.replace(sectionHeader, '')), title, countsByTitle.get(mainTitle))
+      const occurrence = this.#countTitle(title)
+      const settings = this.#readLines(sectionText.replace(sectionHeader, ''))
+      return assignSection(settings, title, occurrence)
     })
+  }
+
+  /**
+   * Returns how often the title has occurred so far, because each repetition of TOML's `[[cluster]]` is a separate section. A
+   * sub-table such as `[cluster.sasl]` gets the count of the table that it belongs to.
+   */
+  #countTitle(title: string): number | undefined {
+    const isSubTable = title.startsWith(`${this.#tableTitle}.`)
+    if (!isSubTable) {
+      this.#tableTitle = title
+      this.#countsByTitle.set(title, (this.#countsByTitle.get(title) ?? 0) + 1)
+    }
+    return this.#countsByTitle.get(this.#tableTitle)
   }
 
   #readLines(sectionText: string): Setting[] {
@@ -77,23 +86,26 @@ class PropertiesReader {
   }
 
   #readLine(content: string): Setting[] {
-    const { slash: closingSlash, tag } = blockTag.exec(content)?.groups ?? {}
-    if (this.#hasBlocks && tag !== undefined) {
-      if (closingSlash === '/') this.#openBlockSections.pop()
-      else this.#openBlockSections.push(`[${tag} ${this.#line}]`)
-      return []
-    }
+    const { slash, tag } = blockTag.exec(content)?.groups ?? {}
+    if (!this.#hasBlocks || tag === undefined) return this.#readSettingLine(content)
+    const isClosingTag = slash === '/'
+    if (isClosingTag) this.#openBlockSections.pop()
+    else this.#openBlockSections.push(`[${tag} ${this.#line}]`)
+    return []
+  }
+
+  #readSettingLine(content: string): Setting[] {
     const quotedSetting = this.#usesQuotes ? parseQuotedLine(content) : undefined
     const settings = quotedSetting === undefined ? parsePropertyLine(content) : [quotedSetting]
-    if (settings.length === 0) this.#paragraphId = Symbol()
+    const isBlankOrComment = settings.length === 0
+    if (isBlankOrComment) this.#paragraphId = Symbol()
     const section = this.#openBlockSections.at(-1)
     return settings.map(setting => ({
       ...setting,
       line: this.#line,
       paragraphId: this.#paragraphId,
       isVerbatim: quotedSetting === undefined,
-      // A bare setting has no `=` after its name, as in `name value` or `name: value`.
-      isBare: !nameWithEqualsSign.test(content),
+      propertySyntax: nameWithEqualsSign.test(content) ? 'with equals sign' : 'without equals sign',
       ...(section === undefined ? {} : { section }),
     }))
   }

@@ -1,13 +1,13 @@
-// The title of an ini section or a Spring profile names either a cluster or a subject, which only groups the settings of one
-// cluster. A cluster becomes the `section` of its settings, and a subject later acts as a prefix of their names.
-// Examples: `[prod]` → section `[prod]`. `[sasl]` → subject `sasl`. `[prod.sasl]` → section `[prod]` and subject `sasl`.
+// Interprets the title of an ini section or the name of a Spring profile. A title such as `[prod]` names a cluster, and becomes the
+// `section` of its settings. A title such as `[sasl]` only groups the settings of one cluster, and becomes their `impliedPrefix`.
+// `[prod.sasl]` does both.
 import type { Setting } from '../connection-draft.ts'
 
 /** A section header of an ini or TOML file. */
 export const sectionHeader = /^[ \t]*\[\[?[^[\]\n=,]*\]\]?[ \t]*(?:#.*)?$/gm
 
-/** Titles that group the settings of one cluster by subject, and the empty title. */
-const subjectTitle =
+/** Titles that only group the settings of one cluster. The pattern also matches the empty title. */
+const groupingTitle =
   /^(?:default|common|global|general|main|kafka|clients?|consumer|producer|admin|streams?|security|sasl|ssl|tls|auth(?:entication)?|credentials?|schema[ ._-]?registry|registry)?$/i
 const profileSetting = /^spring\.(?:config\.activate\.on-profile|profiles)$/
 
@@ -21,19 +21,19 @@ export function assignSection(settings: readonly Setting[], title: string, occur
   return settings.map(setting => ({ ...setting, ...tags }))
 }
 
-type SectionTags = Pick<Setting, 'section' | 'subject'>
+type SectionTags = Pick<Setting, 'section' | 'impliedPrefix'>
 
-const toSubjectTag = (subject: string): SectionTags => (subject === '' ? {} : { subject })
+const toPrefixTag = (impliedPrefix: string): SectionTags => (impliedPrefix === '' ? {} : { impliedPrefix })
 
 function parseTitle(title: string, occurrence: number): SectionTags {
   // In `[prod.sasl]`, only the first part may name a cluster.
-  const [cluster = '', ...subjectParts] = title.split('.')
-  if (subjectTitle.test(cluster) || subjectTitle.test(title)) return toSubjectTag(title)
+  const [cluster = '', ...prefixParts] = title.split('.')
+  if (groupingTitle.test(cluster) || groupingTitle.test(title)) return toPrefixTag(title)
   const section = occurrence > 1 ? `[${cluster} ${occurrence}]` : `[${cluster}]`
-  return { section, ...toSubjectTag(subjectParts.join('.')) }
+  return { section, ...toPrefixTag(prefixParts.join('.')) }
 }
 
 function parseProfile(profile: string, title: string): SectionTags {
-  const isSubject = subjectTitle.test(profile) || subjectTitle.test(title)
-  return isSubject ? toSubjectTag(profile) : { section: `[${profile}]` }
+  const onlyGroupsSettings = groupingTitle.test(profile) || groupingTitle.test(title)
+  return onlyGroupsSettings ? toPrefixTag(profile) : { section: `[${profile}]` }
 }

@@ -94,11 +94,13 @@ function splitList(text: string): string[] {
   const isNearIpv6 = (offset: number): boolean => bracketedIpv6.test(text.slice(offset, offset + bracketedIpv6CharactersMax))
   // Quotes and opening brackets become spaces, unless an IPv6 address such as `[::1]` starts at or shortly after them.
   const unquoted = text.replace(/["'[]/g, (character, offset: number) => (isNearIpv6(offset) ? character : ' '))
-  const items = unquoted.split(/[\s,;]+/).map(item => {
-    const isIpv6 = item.startsWith('[') || item.includes('://[')
-    return isIpv6 ? item : item.replace(/\]$/, '')
-  })
+  const items = unquoted.split(/[\s,;]+/).map(removeClosingBracketOfList)
   return items.filter(item => item !== '')
+}
+
+function removeClosingBracketOfList(item: string): string {
+  const isIpv6 = item.startsWith('[') || item.includes('://[')
+  return isIpv6 ? item : item.replace(/\]$/, '')
 }
 
 /** A key without a value, followed by an indented key or a list item. */
@@ -120,10 +122,15 @@ const yamlValue = /^[^:]*:\s+(?:(?<quote>["']).*\k<quote>\s*$|[|>][+-]?\s*$|\[.*
 function isJavaWithColons(lines: readonly string[]): boolean {
   const names = lines.flatMap(line => /^\s*(?<name>[a-z][\w.-]*)\s*:/i.exec(line)?.groups?.['name'] ?? [])
   const isFlat = names.length === lines.length && !nestedKeys.test(lines.join('\n'))
-  // In YAML, `*name` refers to an anchor `&name`. Without any anchor, the star must be part of a plain value.
-  const hasAliasWithoutAnchor = lines.some(line => line.includes(': *')) && !lines.some(line => line.includes(': &'))
-  const isYamlOnly = !hasAliasWithoutAnchor && lines.some(line => yamlValue.test(line))
-  return isFlat && !isYamlOnly && names.some(name => isJavaProperty({ name, value: '' }))
+  return isFlat && !hasYamlOnlySyntax(lines) && names.some(name => isJavaProperty({ name, value: '' }))
+}
+
+function hasYamlOnlySyntax(lines: readonly string[]): boolean {
+  // In YAML, `*name` refers to an anchor `&name`. Without any anchor, the star must be part of a plain value, so this is not YAML.
+  const hasAlias = lines.some(line => line.includes(': *'))
+  const hasAnchor = lines.some(line => line.includes(': &'))
+  if (hasAlias && !hasAnchor) return false
+  return lines.some(line => yamlValue.test(line))
 }
 
 /** JSON may be a Kubernetes manifest too, which counts as a text with a single document. */

@@ -1,8 +1,10 @@
+// Detects whether pasted commands are written for Bash, the Windows command prompt or PowerShell, which quote and escape differently.
+
 /** What differs between the shells from which commands are copied. */
 export interface ShellDialect {
   /** Outside of quotes, it makes the next character literal, or continues the line. */
   readonly escape: string | undefined
-  /** An escape of two characters between double quotes. */
+  /** Matches the escape sequences that are valid between double quotes, such as `\"`. Their second character is the result. */
   readonly escapeInQuotes: RegExp
   readonly singleQuoted: RegExp
   /** The characters that end a command. */
@@ -40,7 +42,7 @@ const dialectPatterns: readonly { readonly pattern: RegExp; readonly dialect: Sh
 
 export const detectDialect = (text: string): ShellDialect => dialectPatterns.find(it => it.pattern.test(text))?.dialect ?? bash
 
-const ansiCEscape = /\\(?:[0-7]{1,3}|x[\da-fA-F]{1,2}|u[\da-fA-F]{1,4}|U[\da-fA-F]{1,8}|c[A-Za-z]|[abeEfnrtv\\'"?])/
+const ansiCEscape = /\\(?:[0-7]{1,3}|x[\da-fA-F]{1,2}|u[\da-fA-F]{1,4}|U[\da-fA-F]{1,8}|c[A-Za-z]|[abeEfnrtv\\'"?])/g
 const controlCodes: Readonly<Record<string, number>> = { a: 7, b: 8, t: 9, n: 10, v: 11, f: 12, r: 13, e: 27, E: 27 }
 
 /** `\cA` is Ctrl+A, whose code is the lowest five bits of the letter. */
@@ -52,11 +54,14 @@ const codePointMax = 0x10ffff
  * character: `\xc3\xa9` is `é`.
  */
 export function decodeAnsiC(content: string): string {
-  // Splitting at a captured pattern puts the escapes at the odd indexes.
-  const textsAndEscapes = content.split(new RegExp(`(${ansiCEscape.source})`))
-  return Buffer.concat(
-    textsAndEscapes.map((part, index) => (index % 2 === 0 ? Buffer.from(part) : decodeEscape(part))),
-  ).toString()
+  const parts: Buffer[] = []
+  let textStart = 0
+  for (const match of content.matchAll(ansiCEscape)) {
+    const [escape] = match
+    parts.push(Buffer.from(content.slice(textStart, match.index)), decodeEscape(escape))
+    textStart = match.index + escape.length
+  }
+  return Buffer.concat([...parts, Buffer.from(content.slice(textStart))]).toString()
 }
 
 function decodeEscape(escape: string): Buffer {

@@ -49,8 +49,8 @@ class ScriptSplitter {
   readonly #dialect: ShellDialect
   readonly #findLine: (offset: number) => number
   #offset = 0
-  /** The commands inside the substitutions of the current word. */
-  #substitutedCommands: Word[][] = []
+  /** The commands inside a `$(…)` of the word that was read last. */
+  #commandsInLastWord: Word[][] = []
 
   constructor(text: string) {
     this.#text = text
@@ -58,25 +58,28 @@ class ScriptSplitter {
     this.#findLine = createLineFinder(text)
   }
 
-  /** Reads to the end of the text or, at a depth above zero, past the closing parenthesis. */
+  /** Reads to the end of the text or, inside of parentheses, past the closing one. */
   readCommands(depth: number): Word[][] {
     const commands: Word[][] = []
     let words: Word[] = []
     if (depth === topLevel) this.#take(prompt)
     while (this.#offset < this.#text.length) {
-      if (depth > topLevel && this.#skip(')')) break
+      const hasClosedParenthesis = depth > topLevel && this.#skip(')')
+      if (hasClosedParenthesis) break
       if (this.#skipBlank(depth)) continue
       if (this.#skipSeparator()) {
         commands.push(words)
         words = []
-      } else if (depth < depthMax && this.#skip('(')) commands.push(...this.readCommands(depth + 1))
-      else {
-        const word = this.#readWord(depth)
-        // In a first word such as `OUTPUT=$(kcat …)`, the inner command may have settings. In an argument, it only computes a value.
-        const isFirstWord = words.length === 0
-        if (isFirstWord) commands.push(...this.#substitutedCommands)
-        words.push(word)
+        continue
       }
+      const hasOpenedSubshell = depth < depthMax && this.#skip('(')
+      if (hasOpenedSubshell) {
+        commands.push(...this.readCommands(depth + 1))
+        continue
+      }
+      words.push(this.#readWord(depth))
+      // In a first word such as `OUTPUT=$(kcat …)`, the inner command may have settings. In an argument, it only computes a value.
+      if (words.length === 1) commands.push(...this.#commandsInLastWord)
     }
     return [...commands, words].filter(command => command.length > 0)
   }
@@ -92,7 +95,8 @@ class ScriptSplitter {
       this.#readWord(depth)
       return true
     }
-    return this.#text[this.#offset] === '\n' && this.#isAt(continuingLine) && this.#skipLineBreak()
+    const continuesOnNextLine = this.#text[this.#offset] === '\n' && this.#isAt(continuingLine)
+    return continuesOnNextLine && this.#skipLineBreak()
   }
 
   /** Skips an escaped line break, such as a backslash at the end of a line. */
@@ -118,7 +122,7 @@ class ScriptSplitter {
 
   #readWord(depth: number): Word {
     const line = this.#findLine(this.#offset)
-    this.#substitutedCommands = []
+    this.#commandsInLastWord = []
     let text = ''
     while (!this.#isWordEnd(depth)) text += this.#readPiece(depth)
     return { text, line }
@@ -155,8 +159,8 @@ class ScriptSplitter {
     this.#take(/\$?"/y)
     let text = ''
     while (this.#offset < this.#text.length) {
-      const escaped = this.#take(this.#dialect.escapeInQuotes)?.[0].slice(1)
-      if (escaped !== undefined) text += escaped === '\n' ? '' : escaped
+      const escaped = this.#readEscapeInQuotes()
+      if (escaped !== undefined) text += escaped
       else if (this.#skip('"')) return text
       else if (this.#isAt(/[$`]/y)) text += this.#readExpansion(depth) ?? this.#readCharacter()
       else text += this.#readCharacter()
@@ -165,10 +169,17 @@ class ScriptSplitter {
     return unknownValue
   }
 
+  /** Returns the escaped character, or an empty string for an escaped line break. Returns undefined if no escape starts here. */
+  #readEscapeInQuotes(): string | undefined {
+    const escapeSequence = this.#take(this.#dialect.escapeInQuotes)?.[0]
+    const character = escapeSequence?.slice(1)
+    return character === '\n' ? '' : character
+  }
+
   /** Reads a command substitution or a variable. Returns undefined if neither starts here. */
   #readExpansion(depth: number): string | undefined {
     if (this.#take(substitutionStart)) {
-      this.#substitutedCommands = depth < depthMax ? this.readCommands(depth + 1) : []
+      this.#commandsInLastWord = depth < depthMax ? this.readCommands(depth + 1) : []
       return unknownValue
     }
     if (this.#dialect.hasBackticks && this.#take(backticks)) return unknownValue

@@ -1,4 +1,5 @@
-// Reads settings from statements of Java and Flink SQL.
+// Reads settings from statements of Java, such as `props.put("sasl.mechanism", "PLAIN")`, and from the options of tables in Flink SQL.
+// Each Java variable and each table may describe another cluster, so its settings get their own `section`, which keeps them apart.
 import { createLineFinder, type Setting } from '../connection-draft.ts'
 
 const keyArgument = String.raw`"(?<name>[^"]+)"|[\w.]*?\.?(?<constant>[A-Z][A-Z0-9_]+)`
@@ -8,7 +9,7 @@ const setterCall = new RegExp(
   'g',
 )
 
-/** Finds calls such as `properties.put("name", "value")`, where the name may also be a constant of Kafka. Each variable is a section. */
+/** Finds calls such as `properties.put("name", "value")`, where the name may also be a constant of Kafka. */
 export function readJavaCalls(text: string): Setting[] {
   const findLine = createLineFinder(text)
   const withoutComments = text.replace(/^[ \t]*\/\/.*$/gm, comment => ' '.repeat(comment.length))
@@ -32,7 +33,7 @@ const withClause = String.raw`\bWITH\s*\((?=\s*(?:'|\/\*))`
 const tableOption = String.raw`'(?<name>[\w.-]{1,200})'\s*=\s*'(?<literal>(?:[^']|'')*)'`
 const withClauseOrOption = new RegExp(`${withClause}|${tableOption}`, 'gi')
 
-/** Finds `'name' = 'value'` after `WITH (`. Each statement is a section, because tables may be in different clusters. */
+/** Finds `'name' = 'value'` after `WITH (`. */
 export function readFlinkTables(text: string): Setting[] {
   const withoutComments = text.replace(/^[ \t]*--.*$/gm, '')
   const findLine = createLineFinder(withoutComments)

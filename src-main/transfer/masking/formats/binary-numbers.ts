@@ -2,12 +2,18 @@
 import { shortestFloat32 } from '../../../formats/decoders/value-text.ts'
 import type { FieldNode } from '../survey/field-node.ts'
 
+const moreBytesFlag = 0x80
+
 /** A varint has seven bits in each byte, the lowest first. The eighth bit (0x80) says that more follow. A negative number takes 64 bits. */
 export function encodeVarint(value: number | bigint): Uint8Array {
   if (typeof value === 'number' && value < 0x80) return Uint8Array.of(value)
   const bytes: number[] = []
   let remainingBits = BigInt.asUintN(64, BigInt(value))
-  for (; remainingBits >= 0x80n; remainingBits >>= 7n) bytes.push(Number(remainingBits & 0x7fn) | 0x80)
+  while (remainingBits >= 0x80n) {
+    const lowSevenBits = Number(remainingBits & 0x7fn)
+    bytes.push(lowSevenBits | moreBytesFlag)
+    remainingBits >>= 7n
+  }
   return Uint8Array.of(...bytes, Number(remainingBits))
 }
 

@@ -20,7 +20,7 @@ import type { FieldNode } from '../survey/field-node.ts'
 import type { JsonType } from '../survey/json-schemas.ts'
 import { checkDepth, Unmaskable } from '../unmaskable.ts'
 import { findEnvelope } from './connect-envelope.ts'
-import { failed, findValue, hasBytesAt } from './json-positions.ts'
+import { invalidJson, findValue, hasBytesAt } from './json-positions.ts'
 
 /** Limits the time for one record: masking a name takes 0.1 ms, and masking cannot be stopped within a record. */
 const maskedNamesMax = 100_000
@@ -56,6 +56,7 @@ export class JsonLeaves {
   readonly ends: number[] = []
   /** False for a string with escapes or other characters than ASCII. */
   readonly isPlain: boolean[] = []
+  /** Set once the document may have bytes beyond ASCII. It is then validated as UTF-8 at the end. */
   #needsUtf8Check = false
   /** Whether the string that was read last is ASCII without escapes. */
   #lastStringWasPlain = true
@@ -68,26 +69,27 @@ export class JsonLeaves {
     const allowsMoreDocuments = type === undefined && opensContainer(bytes[at])
     for (;;) {
       const end = this.#scanDocument(bytes, at, node, depth, type)
-      if (end === failed) return false
+      if (end === invalidJson) return false
       at = allowsMoreDocuments ? findJsonStart(bytes, end) : afterBlanks(bytes, end)
       if (at === bytes.length) return !this.#needsUtf8Check || isUtf8(bytes.subarray(start))
       if (!allowsMoreDocuments || !opensContainer(bytes[at])) return false
     }
   }
 
-  /** Each scan method returns the position after what it has read, or `failed`. */
+  /** Each scan method returns the position after what it has read, or `invalidJson`. */
   #scanDocument(bytes: Buffer, from: number, node: FieldNode, depth: number, type: JsonType | undefined): number {
+    // Kafka Connect may wrap a value in `{"schema":…,"payload":…}`. Only the payload is data.
     const envelope = type === undefined ? findEnvelope(bytes, from) : undefined
     if (envelope === undefined) return this.#scanValue(bytes, from, node, depth, type)
     // The envelope's schema is skipped, so it is unknown whether it is all ASCII.
     this.#needsUtf8Check = true
     const end = this.#scanValue(bytes, envelope.payloadAt, node.payload(), depth + 1, envelope.payloadType)
-    return end === failed ? failed : envelope.end
+    return end === invalidJson ? invalidJson : envelope.end
   }
 
   #scanValue(bytes: Buffer, from: number, node: FieldNode, depth: number, type: JsonType | undefined): number {
     checkDepth(depth)
-    if (from >= bytes.length) return failed
+    if (from >= bytes.length) return invalidJson
     const firstByte = bytes[from]
     if (firstByte === openBrace) return this.#scanObject(bytes, from, node, depth, type)
     if (firstByte === openBracket) return this.#scanArray(bytes, from, node.element(), depth, type)
@@ -111,9 +113,9 @@ export class JsonLeaves {
     if (bytes[at] === closeBracket) return at + 1
     for (let index = 0; ; index += 1) {
       const end = this.#scanValue(bytes, at, element, depth + 1, type?.item(index))
-      if (end === failed) return failed
+      if (end === invalidJson) return invalidJson
       at = afterBlanks(bytes, end)
-      if (bytes[at] !== comma) return bytes[at] === closeBracket ? at + 1 : failed
+      if (bytes[at] !== comma) return bytes[at] === closeBracket ? at + 1 : invalidJson
       at = afterBlanks(bytes, at + 1)
     }
   }
@@ -124,36 +126,39 @@ export class JsonLeaves {
     node.stats.objects += 1
     let previousMember: FieldNode | undefined
     for (let nameCount = 1; ; nameCount += 1) {
+      // Read the name. If it is the one that came next in the previous object, it needs neither scanning nor decoding.
       const predicted = matchPredictedMember(bytes, at, node, previousMember)
       const nameEnd = predicted === undefined ? this.#scanName(bytes, at) : at + predicted.quotedName.length
       const valueAt = findValue(bytes, nameEnd)
-      if (valueAt === failed) return failed
-      // A predicted name was not scanned, so nothing is known about its characters.
+      if (valueAt === invalidJson) return invalidJson
       const isPlainName = predicted === undefined && this.#lastStringWasPlain
       const name = predicted?.name ?? decodeString(bytes, at, nameEnd, isPlainName)
+
+      // Decide whether the name is a member or a map key. With a schema, that is the schema's decision, whatever was predicted.
       const declaredType = type?.field(name)
-      const member = predicted !== undefined && type === undefined ? predicted : findMember(node, name, declaredType, type)
+      const canUsePrediction = predicted !== undefined && type === undefined
+      const member = canUsePrediction ? predicted : findMember(node, name, declaredType, type)
       if (member === undefined) {
         this.#addMapKey(node, name, at, nameEnd, isPlainName)
       } else {
         rememberOrder(node, previousMember, member)
         previousMember = member
       }
-
       const field = member ?? node.mapValue(name)
       noteUnreviewedName(node, field, name)
       countName(node, field, nameCount, bytes[valueAt] as number)
 
-      const end = this.#scanValue(bytes, valueAt, field, depth + 1, declaredType ?? type?.entries)
-      if (end === failed) return failed
+      // Read the value, and the comma or brace after it.
+      const end = this.#scanValue(bytes, valueAt, field, depth + 1, declaredType ?? type?.mapValue)
+      if (end === invalidJson) return invalidJson
       at = afterBlanks(bytes, end)
-      if (bytes[at] !== comma) return bytes[at] === closeBrace ? at + 1 : failed
+      if (bytes[at] !== comma) return bytes[at] === closeBrace ? at + 1 : invalidJson
       at = afterBlanks(bytes, at + 1)
     }
   }
 
   #scanName(bytes: Buffer, from: number): number {
-    return bytes[from] === quote ? this.#scanString(bytes, from) : failed
+    return bytes[from] === quote ? this.#scanString(bytes, from) : invalidJson
   }
 
   /** A key that most of these maps have, such as a status code, is not masked, and so is no leaf. */
@@ -211,7 +216,7 @@ function findMember(
   type: JsonType | undefined,
 ): FieldNode | undefined {
   if (declaredType !== undefined) return node.member(name)
-  const isMapInSchema = type?.entries !== undefined
+  const isMapInSchema = type?.mapValue !== undefined
   return isMapInSchema ? undefined : node.memberUnlessMapKey(name)
 }
 

@@ -2,7 +2,7 @@
 import { afterBlanks, colon } from '../../../formats/json/json-bytes.ts'
 
 /** Returned instead of a position if the JSON is invalid. */
-export const failed = -1
+export const invalidJson = -1
 
 export function hasBytesAt(bytes: Buffer, at: number, expectedBytes: Uint8Array): boolean {
   if (at + expectedBytes.length > bytes.length) return false
@@ -12,7 +12,7 @@ export function hasBytesAt(bytes: Buffer, at: number, expectedBytes: Uint8Array)
 
 /** Skips the colon after a name, and returns the start of the value. */
 export function findValue(bytes: Buffer, nameEnd: number): number {
-  if (nameEnd === failed) return failed
+  if (nameEnd === invalidJson) return invalidJson
   const colonAt = afterBlanks(bytes, nameEnd)
-  return bytes[colonAt] === colon ? afterBlanks(bytes, colonAt + 1) : failed
+  return bytes[colonAt] === colon ? afterBlanks(bytes, colonAt + 1) : invalidJson
 }

@@ -1,4 +1,6 @@
 // Masks text whose fields have no names: CSV and the like, and text with control characters between its fields.
+// `node` is the position in the topic's tree of fields, and knows what is to be masked there. `node.visitValue` and `maskText` return
+// the pseudonym of a value, or undefined to keep it.
 import { isUtf8 } from 'node:buffer'
 import { detectDecoder } from '../../../formats/decoders/decode.ts'
 import type { FieldNode } from '../survey/field-node.ts'
@@ -13,6 +15,8 @@ const dialects = [',', ';', '\t', '|'].map(delimiter => {
 })
 
 const columnsMin = 3
+/** The nesting depth of a column below the record's value. */
+const columnDepth = 1
 
 /** Masks delimited text as the fields `column1`, `column2` and so on. Returns undefined for other text. */
 export function maskDelimited(text: string, node: FieldNode): string | undefined {
@@ -20,9 +24,10 @@ export function maskDelimited(text: string, node: FieldNode): string | undefined
   if (dialect === undefined) return undefined
   let column = 1
   return text.replace(dialect.tokenPattern, (token, quotedContent: string | undefined) => {
-    if (token === dialect.delimiter) column += 1
-    else if (token === '\r' || token === '\n') column = 1
-    else return maskColumn(token, quotedContent, node.member(`column${column}`))
+    const isDelimiter = token === dialect.delimiter
+    const isLineBreak = token === '\r' || token === '\n'
+    if (!isDelimiter && !isLineBreak) return maskColumn(token, quotedContent, node.member(`column${column}`))
+    column = isLineBreak ? 1 : column + 1
     return token
   })
 }
@@ -48,8 +53,8 @@ function countColumns(text: string, delimiter: string): number {
 }
 
 function maskColumn(written: string, quotedContent: string | undefined, node: FieldNode): string {
-  if (quotedContent === undefined) return maskText(written, node, 1) ?? written
-  const masked = maskText(quotedContent.replaceAll('""', '"'), node, 1)
+  if (quotedContent === undefined) return maskText(written, node, columnDepth) ?? written
+  const masked = maskText(quotedContent.replaceAll('""', '"'), node, columnDepth)
   return masked === undefined ? written : `"${masked.replaceAll('"', '""')}"`
 }
 
@@ -64,8 +69,9 @@ export function maskSeparated(bytes: Buffer, node: FieldNode): Uint8Array | unde
   const text = bytes.toString()
   if (node.mayNeedMasking && jsonObjectStart.test(text)) throw new Unmaskable('is not valid JSON')
   if (node.masksOnlyInnerFields) throw new Unmaskable('is text without fields')
+  // The report warns that the record's value was masked without knowing its structure.
   if (node.isMasked && node.path === 'value') node.tree.visitor.notePlainText?.()
-  // A kept text stays in one piece, because the copy of a masked value may span a separator.
+  // Text that is kept is still searched for the record's masked values. It is not split for that, because one may span a separator.
   const masked = node.isMasked ? maskPieces(text, node) : (node.visitValue(text, 'text') ?? text)
   return masked === text ? bytes : Buffer.from(masked)
 }

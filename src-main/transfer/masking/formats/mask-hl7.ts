@@ -49,16 +49,21 @@ function maskField(field: string, node: FieldNode, name: string): string {
   })
 }
 
-/**
- * A time such as `19800131` is converted to ISO 8601 for masking, so that its pseudonym is a valid time. It is also masked as it
- * is written, so that other fields can be searched for repetitions of that spelling.
- */
+/** Returns undefined to keep the component. */
 function maskComponent(text: string, node: FieldNode): string | undefined {
+  // Even a time is first masked as it is written, so that other fields are searched for copies with that spelling.
   const masked = maskText(text, node, fieldDepth)
   const time = timePattern.exec(text)?.groups
   if (masked === undefined || time === undefined) return masked
-  const maskedTime = node.visitValue(formatIsoTime(time), 'text')?.replace(/[-T:]/g, '') ?? ''
-  return timePattern.test(maskedTime) ? maskedTime + (time['zone'] ?? '') : masked
+  return maskTime(time, node) ?? masked
+}
+
+/** Masks a time such as `19800131` in its ISO 8601 form, so that the pseudonym is a valid time. Returns undefined if it is not. */
+function maskTime(time: Partial<Record<string, string>>, node: FieldNode): string | undefined {
+  const maskedIsoTime = node.visitValue(formatIsoTime(time), 'text')
+  if (maskedIsoTime === undefined) return undefined
+  const maskedTime = maskedIsoTime.replace(/[-T:]/g, '')
+  return timePattern.test(maskedTime) ? maskedTime + (time['zone'] ?? '') : undefined
 }
 
 function formatIsoTime({ year, month, day, hour, minute, second }: Partial<Record<string, string>>): string {

@@ -89,9 +89,11 @@ function canIgnoreSchema({ bytes, symbols, unit, findConstraint }: JsonType, nod
 
 /** Tries the fast path. Returns true if the value has been handled, and false if it has to be decoded. */
 export function maskAscii(node: FieldNode, bytes: Buffer, from: number, to: number, type: AsciiType, splices: Splices): boolean {
+  // An empty value is always kept.
   if (from === to) return true
   if (node.hasMaskRuleInside) return false
-  if (type === 'text' && mayHoldJson(bytes[from] as number, to - from > 1 ? bytes[from + 1] : 0)) return false
+  const secondByte = to - from > 1 ? bytes[from + 1] : undefined
+  if (type === 'text' && mayHoldJson(bytes[from] as number, secondByte)) return false
   return node.tree.visitor.visitAscii?.(node, bytes, from, to, type, splices) === true
 }
 
@@ -124,6 +126,7 @@ export function maskText(text: string, node: FieldNode, depth: number, constrain
   const json = Buffer.from(text, encoding)
   const masked = tryMaskJson(json, 0, node, depth + 1)
   if (masked === undefined) return node.visitValue(text, 'text', constraint)
+  // The same buffer comes back if nothing in it was replaced.
   return masked === json ? undefined : masked.toString(encoding)
 }
 
@@ -148,14 +151,11 @@ export function maskBytes(bytes: Buffer, node: FieldNode, depth: number): Buffer
   return maskedText === undefined ? undefined : Buffer.from(maskedText)
 }
 
-/** For `findConstraint`, which needs to know whether a value is a JSON string. */
-const asString = true
-const asLiteral = false
-
 function maskString(text: string, node: FieldNode, depth: number, type: JsonType | undefined): string | undefined {
   // The key of a map is not searched for nested JSON.
   if (node.isMapKey) return node.visitValue(text, 'text')
-  if (type?.bytes === undefined) return maskText(text, node, depth, type?.findConstraint?.(text, asString))
+  if (type?.bytes === undefined) return maskText(text, node, depth, type?.findConstraint?.(text, 'string'))
+  // The schema says that this string holds bytes in Base64.
   const bytes = Buffer.from(text, 'base64')
   return maskConnectBytes(bytes, node, depth, type.bytes.scale)?.toString('base64')
 }
@@ -174,7 +174,7 @@ function maskConnectBytes(bytes: Buffer, node: FieldNode, depth: number, scale: 
 /** Masks a number or a boolean. A masked boolean always becomes `false`. */
 function maskLiteral(literal: string, node: FieldNode, type: JsonType | undefined): string | undefined {
   if (literal === 'true' || literal === 'false') return node.visitEnumOrBoolean(literal, 'false') ? 'false' : undefined
-  return node.visitValue(literal, type?.unit ?? 'number', type?.findConstraint?.(literal, asLiteral))
+  return node.visitValue(literal, type?.unit ?? 'number', type?.findConstraint?.(literal, 'number'))
 }
 
 /** A masked enum gets its first symbol. The symbols and the result are JSON. */

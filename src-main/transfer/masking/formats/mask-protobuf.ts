@@ -68,6 +68,7 @@ function rewriteFields(bytes: Buffer, replace: (tag: ProtobufTag, reader: Protob
     const from = reader.at
     const masked = replace(tag, reader)
     if (masked === undefined) return
+    // A length-delimited value needs its new length in front of it, and a group needs its end tag after it.
     if (masked === removed) splices.put(tagFrom, reader.at)
     else if (tag.wireType === lengthDelimitedWireType)
       splices.put(from, reader.at, encodeVarint(Buffer.byteLength(masked)), masked)
@@ -83,6 +84,7 @@ function readValueBytes(reader: ProtobufBytes, tag: ProtobufTag): Buffer {
 }
 
 function readString(reader: ProtobufBytes): string {
+  // `end` reads the length prefix, and returns the position at which the content ends.
   const to = reader.end()
   return reader.text(to - reader.at)
 }
@@ -124,6 +126,7 @@ function maskMessage(type: MessageType, bytes: Buffer, node: FieldNode, depth: n
 }
 
 function maskField(field: FieldType, tag: ProtobufTag, reader: ProtobufBytes, node: FieldNode, depth: number): Replacement {
+  // The field is written as a map entry, a single value or a packed list, or else its wire type doesn't match the schema.
   const encoding = classifyEncoding(field, tag.wireType)
   if (encoding === 'mismatch') return maskUnknownField(node, reader, tag)
   if (encoding === 'entry') return maskMapEntry(field, readValueBytes(reader, tag), node, depth)
@@ -182,7 +185,7 @@ function maskInteger(type: ScalarType, reader: ProtobufBytes, node: FieldNode, l
   return type.endsWith('32') ? bytes.subarray(0, Uint32Array.BYTES_PER_ELEMENT) : bytes
 }
 
-/** Reads a string or integer field ahead of the others, which may depend on it but precede it. If it repeats, the last one counts. */
+/** Searches a message for one string or integer field, because fields may come in any order. If it repeats, the last one counts. */
 function peekField(bytes: Buffer, number: number, type: ScalarType): string {
   const reader = new ProtobufBytes(bytes)
   let text = ''

@@ -12,8 +12,8 @@ const xmlName = String.raw`(?:[A-Za-z][\w-]{0,9}:)?[\p{L}_][\p{L}\p{M}\d_.-]*`
 const quotedPattern = `(?:"[^<"]*"|'[^<']*')`
 const tokenPattern = new RegExp(
   [
-    String.raw`<(?<open>${xmlName})(?<attributes>(?:\s+${xmlName}\s*=\s*${quotedPattern})*)(?<end>\s*/?>)`,
-    String.raw`</(?<close>${xmlName})\s*>`,
+    String.raw`<(?<startName>${xmlName})(?<attributes>(?:\s+${xmlName}\s*=\s*${quotedPattern})*)(?<tagEnd>\s*/?>)`,
+    String.raw`</(?<endName>${xmlName})\s*>`,
     '<!--(?<comment>.*?)-->',
     String.raw`<!\[CDATA\[(?<cdata>.*?)\]\]>`,
     '(?<text>[^<]+)',
@@ -35,20 +35,20 @@ const entities: Readonly<Record<string, string>> = { lt: '<', gt: '>', amp: '&',
 const entityPattern = /&(?:(?<entityName>lt|gt|amp|quot|apos)|#(?<code>\d{1,6}|x[\da-fA-F]{1,5}));/g
 
 function decodeEntities(text: string): string {
-  // With a zero in front, `Number` reads both `65` and `x41`.
-  return text.replace(
-    entityPattern,
-    (_, entityName: string, code: string) => entities[entityName] ?? String.fromCodePoint(Number(`0${code}`)),
-  )
+  return text.replace(entityPattern, (_, entityName: string, code: string) => entities[entityName] ?? decodeCharacterCode(code))
 }
+
+/** The code is decimal, as in `&#65;`, or hexadecimal, as in `&#x41;`. */
+const decodeCharacterCode = (code: string): string =>
+  String.fromCodePoint(code.startsWith('x') ? Number.parseInt(code.slice(1), 16) : Number(code))
 
 const hasUnknownEntity = (text: string): boolean => text.replace(entityPattern, '').includes('&')
 
 const escapeXml = (text: string): string =>
   text.replace(/[<>&"']|[^\t\r\n -\uFFFF]/g, character => `&#${character.charCodeAt(0)};`)
 
-/** The groups of `tokenPattern`. */
-type Token = Partial<Record<'open' | 'attributes' | 'end' | 'close' | 'comment' | 'cdata' | 'text', string>>
+/** The groups of `tokenPattern`. A start tag has `startName`, `attributes` and `tagEnd`. Every other token has one group. */
+type Token = Partial<Record<'startName' | 'attributes' | 'tagEnd' | 'endName' | 'comment' | 'cdata' | 'text', string>>
 
 /** Returns undefined unless the tags match. A DOCTYPE, a processing instruction or an unknown entity is not understood either. */
 function readTokens(body: string): Token[] | undefined {
@@ -57,22 +57,24 @@ function readTokens(body: string): Token[] | undefined {
   let readChars = 0
   for (const match of body.matchAll(tokenPattern)) {
     const token = match.groups as Token
-    if (token.open !== undefined && !isSelfClosing(token)) {
-      openElements.push(token.open)
+    if (token.startName !== undefined && !isSelfClosing(token)) {
+      openElements.push(token.startName)
       checkDepth(openElements.length)
     }
-    if (token.close !== undefined) {
+    if (token.endName !== undefined) {
       const expected = openElements.pop()
-      if (token.close !== expected) return undefined
+      if (token.endName !== expected) return undefined
     }
     if (hasUnknownEntity(token.text ?? token.attributes ?? '')) return undefined
     readChars += match[0].length
     tokens.push(token)
   }
-  return readChars === body.length && openElements.length === 0 ? tokens : undefined
+  // Matching stops at the first text that is not a token.
+  const hasReadEverything = readChars === body.length
+  return hasReadEverything && openElements.length === 0 ? tokens : undefined
 }
 
-const isSelfClosing = ({ end }: Token): boolean => end?.endsWith('/>') === true
+const isSelfClosing = ({ tagEnd }: Token): boolean => tagEnd?.endsWith('/>') === true
 
 /** An element or an attribute. */
 interface XmlField {
@@ -93,13 +95,13 @@ export function maskXml(xml: string, node: FieldNode): string | undefined {
   let result = declaration
   for (const token of tokens) {
     const parent = parents.at(-1) as XmlField
-    if (token.open !== undefined) {
-      const child = enterField(parent, token.open, 'element')
+    if (token.startName !== undefined) {
+      const child = enterField(parent, token.startName, 'element')
       // The root element's name is handled like any other, but its content belongs to `node` itself.
       const element = parent === root ? { ...root, name: child.name } : child
-      result += `<${element.name}${maskAttributes(token.attributes ?? '', element)}${token.end}`
+      result += `<${element.name}${maskAttributes(token.attributes ?? '', element)}${token.tagEnd}`
       if (!isSelfClosing(token)) parents.push(element)
-    } else if (token.close !== undefined) {
+    } else if (token.endName !== undefined) {
       result += `</${parent.name}>`
       parents.pop()
     } else result += maskContent(token, parent.node, parents.length)

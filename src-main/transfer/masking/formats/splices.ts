@@ -23,13 +23,12 @@ const loopCopyBytesMax = 100
 /** The ranges must be given in ascending order. */
 export class Splices {
   readonly #bytes: Buffer
-  /**
-   * The buffer with the result, which is between `#start` and `#end`, and may grow up to `#limit`. Undefined until the first replacement.
-   */
+  /** The buffer that the result is written to, usually the slab. Undefined until the first replacement. */
   #output: Buffer | undefined
-  #start = 0
-  #end = 0
-  #limit = 0
+  #resultStart = 0
+  #resultEnd = 0
+  /** The result may grow up to this position without being moved. */
+  #reservedEnd = 0
   /** The original bytes before this position have been copied or replaced. */
   #copiedTo = 0
 
@@ -41,74 +40,74 @@ export class Splices {
   put(from: number, to: number, ...pieces: readonly Piece[]): void {
     this.#copyAndSkip(from, to)
     for (const piece of pieces) {
-      const result = this.#reserve(typeof piece === 'string' ? piece.length * utf8BytesPerUnitMax : piece.length)
-      const at = this.#end
-      this.#end = typeof piece === 'string' ? writeText(piece, result, at) : copyRange(piece, 0, piece.length, result, at)
+      const output = this.#reserve(typeof piece === 'string' ? piece.length * utf8BytesPerUnitMax : piece.length)
+      const at = this.#resultEnd
+      this.#resultEnd = typeof piece === 'string' ? writeText(piece, output, at) : copyRange(piece, 0, piece.length, output, at)
     }
   }
 
   /** Replaces a range by a range of `source`, without allocating a view of it. */
   putRange(from: number, to: number, source: Buffer, sourceFrom: number, sourceTo: number): void {
-    const result = this.#reserve(from - this.#copiedTo + sourceTo - sourceFrom)
-    const at = copyRange(this.#bytes, this.#copiedTo, from, result, this.#end)
-    this.#end = copyRange(source, sourceFrom, sourceTo, result, at)
+    const output = this.#reserve(from - this.#copiedTo + sourceTo - sourceFrom)
+    const at = copyRange(this.#bytes, this.#copiedTo, from, output, this.#resultEnd)
+    this.#resultEnd = copyRange(source, sourceFrom, sourceTo, output, at)
     this.#copiedTo = to
   }
 
   /** Replaces a range by the text as a JSON string. */
   putJsonString(from: number, to: number, text: string): void {
     this.#copyAndSkip(from, to)
-    const result = this.#reserve(text.length + '""'.length)
-    let at = this.#end
-    result[at++] = quote
+    const output = this.#reserve(text.length + '""'.length)
+    let at = this.#resultEnd
+    output[at++] = quote
     for (let index = 0; index < text.length; index += 1) {
       const code = text.charCodeAt(index)
-      // The text needs escaping after all. `#end` has not moved yet, so this overwrites what the loop has written.
+      // The text needs escaping after all. `#resultEnd` has not moved yet, so this overwrites what the loop has written.
       if (!isVerbatimInJson(code)) return this.put(to, to, JSON.stringify(text))
-      result[at++] = code
+      output[at++] = code
     }
-    result[at++] = quote
-    this.#end = at
+    output[at++] = quote
+    this.#resultEnd = at
   }
 
   /** Undefined if nothing was replaced. */
   result(): Buffer | undefined {
     if (this.#output === undefined) return undefined
-    const result = this.#copyAndSkip(this.#bytes.length, this.#bytes.length)
-    const isLastInSlab = result === slab.bytes && this.#limit === slab.usedBytes
+    const output = this.#copyAndSkip(this.#bytes.length, this.#bytes.length)
+    const isLastInSlab = output === slab.bytes && this.#reservedEnd === slab.usedBytes
     if (isLastInSlab) {
       // The next result can use the room that this one didn't need.
-      this.#limit = this.#end
-      slab.usedBytes = this.#end
+      this.#reservedEnd = this.#resultEnd
+      slab.usedBytes = this.#resultEnd
     }
-    return result.subarray(this.#start, this.#end)
+    return output.subarray(this.#resultStart, this.#resultEnd)
   }
 
   /** Copies the bytes before `from`, and continues after `to`. */
   #copyAndSkip(from: number, to: number): Buffer {
-    const result = this.#reserve(from - this.#copiedTo)
-    this.#end = copyRange(this.#bytes, this.#copiedTo, from, result, this.#end)
+    const output = this.#reserve(from - this.#copiedTo)
+    this.#resultEnd = copyRange(this.#bytes, this.#copiedTo, from, output, this.#resultEnd)
     this.#copiedTo = to
-    return result
+    return output
   }
 
   /** Returns the output buffer, with room for this many more bytes. */
   #reserve(sizeBytes: number): Buffer {
-    return this.#output !== undefined && this.#end + sizeBytes <= this.#limit ? this.#output : this.#grow(sizeBytes)
+    return this.#output !== undefined && this.#resultEnd + sizeBytes <= this.#reservedEnd ? this.#output : this.#grow(sizeBytes)
   }
 
   /** Moves the result to a larger room: in the slab if it fits there, and otherwise in a buffer of its own. */
   #grow(sizeBytes: number): Buffer {
-    const length = this.#end - this.#start
+    const length = this.#resultEnd - this.#resultStart
     const roomBytes = Math.ceil(Math.max(length + sizeBytes, this.#bytes.length) * roomFactor) + extraRoomBytes
     const fitsInSlab = roomBytes <= slabBytes
     const start = fitsInSlab ? reserveInSlab(roomBytes) : 0
     const largerOutput = fitsInSlab ? slab.bytes : Buffer.allocUnsafeSlow(roomBytes)
-    this.#output?.copy(largerOutput, start, this.#start, this.#end)
+    this.#output?.copy(largerOutput, start, this.#resultStart, this.#resultEnd)
     this.#output = largerOutput
-    this.#start = start
-    this.#end = start + length
-    this.#limit = start + roomBytes
+    this.#resultStart = start
+    this.#resultEnd = start + length
+    this.#reservedEnd = start + roomBytes
     return largerOutput
   }
 }

@@ -36,6 +36,7 @@ export function restoreClasses(original: string, pseudonym: string): string {
   const restoreCharacter = (character: string, at: number) => {
     const isAscii = character < '\u0080'
     if (isAscii) return pseudonym.charAt(at)
+    // An emoji takes two codes, so the pseudonym has two letters for it. They are read as a number in base 26.
     const index = isSurrogatePair(character) ? letterIndexAt(at) * alphabetSize + letterIndexAt(at + 1) : letterIndexAt(at)
     const replacement = pickFromClass(character, index)
     const isUppercase = /\p{Lu}/u.test(character)
@@ -48,7 +49,7 @@ export function restoreClasses(original: string, pseudonym: string): string {
  * Returns one character for each class of non-ASCII characters in a text, and each symbol that often needs escaping: `Zoë
  * O'Brién` gives `'é`. The result is sorted, so that it reveals neither positions nor counts.
  */
-export function sampleClasses(text: string): string {
+export function sampleUnusualCharacters(text: string): string {
   const unusualCharacters = text.match(/["%&';<>\\|]|[^ -~]/gu)
   if (unusualCharacters === null) return ''
   const samples = new Set(unusualCharacters.map(character => pickFromClass(character, 0)))

@@ -55,7 +55,8 @@ export function replaceDateText(text: string, secretKey: DomainKey, isDateField:
   if (shiftedText !== undefined) return shiftedText
   const startsLikeDate = dateStart.test(text)
   if (!startsLikeDate && !isDateField) return undefined
-  for (const format of startsLikeDate ? formats : compactFormats) {
+  const possibleFormats = startsLikeDate ? formats : compactFormats
+  for (const format of possibleFormats) {
     const match = format.exec(text)
     if (match === null) continue
     const newParts = chooseNewParts(text, match.groups ?? {}, secretKey, shiftDays)
@@ -103,7 +104,7 @@ function shiftIsoDate(date: string, shiftDays: number): string | undefined {
 /** Milliseconds, microseconds or nanoseconds since 1970. */
 const epochTimePattern = /^\d{13}(?:\d{3}){0,2}$/
 
-/** A quick check of whether a value can be a time near its record's timestamp. If it is false, so is the exact check. */
+/** A cheap test of whether a value looks like a time at all. Only such values need to be compared with their record's timestamp. */
 export function mayBeTime(text: string, type: LeafType): boolean {
   if (type === 'days' || epochTimePattern.test(text)) return true
   return type === 'text' && dateStart.test(text) && /\d{4}/.test(text)
@@ -138,17 +139,22 @@ function chooseNewParts(text: string, parts: DateParts, secretKey: DomainKey, sh
   const isShifted = shiftDays !== 0 && isEventDay(epochDay)
   const newDay = isShifted ? epochDay + shiftDays : scrambleDay(epochDay, secretKey)
   date.setTime(newDay * dayMs)
-  if (mustBeValidInBothOrders(text, parts, isShifted)) date.setUTCDate(((date.getUTCDate() - 1) % monthsPerYear) + 1)
+  if (mayBeReadAsMonth(text, parts, isShifted)) date.setUTCDate(wrapIntoMonthRange(date.getUTCDate()))
   const clockParts = isShifted ? parts : scrambleClockParts(parts, secretKey)
   return { ...clockParts, ...toCalendarParts(date, parts) }
 }
 
-/** In 03/09/1984, either number may be the month, so the new day has to be valid as a month too. */
-function mustBeValidInBothOrders(text: string, { year = '', monthName, day = '1' }: DateParts, isShifted: boolean): boolean {
-  // A shift should be exact wherever possible, and with dots, the day always comes first.
-  if (isShifted && /^\d+\./.test(text)) return false
-  return !text.startsWith(year) && monthName === undefined && Number(day) <= monthsPerYear
+/** Whether a consumer may take the day for the month, as in 03/09/1984. The new day then has to be valid as a month too. */
+function mayBeReadAsMonth(text: string, { year = '', monthName, day = '1' }: DateParts, isShifted: boolean): boolean {
+  // With dots, the day comes first by convention. That is relied on for a shifted date, which should stay exact.
+  const hasDots = /^\d+\./.test(text)
+  if (isShifted && hasDots) return false
+  const isOrderClear = text.startsWith(year) || monthName !== undefined
+  return !isOrderClear && Number(day) <= monthsPerYear
 }
+
+/** Maps the days 1 to 31 to the numbers 1 to 12: 13 becomes 1, 14 becomes 2, and so on. */
+const wrapIntoMonthRange = (day: number): number => ((day - 1) % monthsPerYear) + 1
 
 /** The name of the month is abbreviated if that of the original is. */
 function toCalendarParts(date: Date, { monthName: originalMonthName }: DateParts): DateParts {

@@ -2,7 +2,6 @@
 // - An event time is shifted, by the same number of weeks as all others, so that the order of events is kept.
 // - Any other time, such as a birthday, is scrambled: it becomes an unrelated time nearby. Days since 1970 are divided into
 // blocks of 1,024, and a day stays in its block: day 5,181 (1984-03-09) becomes another day from 5,120 to 6,143.
-// `secretKey.permutation(size, tweak)` shuffles the numbers below `size`.
 import { dayMs } from '../../../shared/time/time-units.ts'
 import type { DomainKey } from './keyed.ts'
 
@@ -37,7 +36,7 @@ export const secondsPerDay = 86_400
 /** A day is scrambled within its block of this many days. */
 const blockDays = 1_024
 
-/** A tweak only affects permutations of a million values or more, and those here are smaller. */
+/** The second argument of `permutation` is a tweak for its cipher. Small permutations such as these use a table instead. */
 const noTweak = ''
 /** 0001-01-01 and 9999-12-31, in days since 1970. */
 const firstSupportedDay = -719_162
@@ -49,6 +48,7 @@ export const isSupportedDay = (day: number): boolean => day >= firstSupportedDay
 /** Returns another day of the same block, so that an adult stays an adult, and different days stay different. */
 export function scrambleDay(day: number, secretKey: DomainKey): number {
   const blockStart = Math.floor(day / blockDays) * blockDays
+  // A secret permutation of the numbers below `blockDays`. It is applied again if the result is beyond the years 1 to 9999.
   const permute = secretKey.permutation(blockDays, noTweak)
   let index = permute(day - blockStart)
   while (!isSupportedDay(blockStart + index)) index = permute(index)
@@ -79,20 +79,24 @@ export function scrambleTime(text: string, unit: TimeUnit, secretKey: DomainKey)
 /** The `/` of bigints rounds towards zero, which would put a time before 1970 into the following day. */
 const divideRoundingDown = (dividend: bigint, divisor: bigint): bigint => dividend / divisor - (dividend % divisor < 0n ? 1n : 0n)
 
+/** Scrambles the second of the day, then the millisecond of that second, and so on down to the unit of the time. */
 function scrambleTimeOfDay(sinceMidnight: bigint, unitsPerDay: bigint, secretKey: DomainKey): bigint {
-  let newUnits = 0n
+  let scrambled = 0n
   let remainingUnits = sinceMidnight
-  let unitsPerStep = unitsPerDay
-  // First the seconds, then the milliseconds, and so on down to the unit.
-  for (let steps = secondsPerDay; unitsPerStep > 1n; steps = 1_000) {
-    unitsPerStep /= BigInt(steps)
-    newUnits += BigInt(scrambleUnlessZero(Number(remainingUnits / unitsPerStep), steps, secretKey)) * unitsPerStep
-    remainingUnits %= unitsPerStep
+  let unitsPerTick = unitsPerDay
+  // A day has 86,400 ticks of a second. From there on, each tick has 1,000 finer ones.
+  let tickCount = secondsPerDay
+  while (unitsPerTick > 1n) {
+    unitsPerTick /= BigInt(tickCount)
+    const tick = Number(remainingUnits / unitsPerTick)
+    scrambled += BigInt(scrambleUnlessZero(tick, tickCount, secretKey)) * unitsPerTick
+    remainingUnits %= unitsPerTick
+    tickCount = 1_000
   }
-  return newUnits
+  return scrambled
 }
 
-/** 2009-04-02. It is the start of a block, so that no earlier day is moved past it. */
+/** 2009-04-02. It is the start of a block, so that scrambling never turns an earlier day into a possible event day. */
 const firstEventDay = 14 * blockDays
 const firstDayOf2100 = 47_482
 

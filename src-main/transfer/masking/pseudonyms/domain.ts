@@ -62,11 +62,11 @@ export interface CandidateFilter {
 }
 
 /** Accepts the candidates that hash to the same partitions as their original, which may be a record key. */
-export type PartitionTarget = CandidateFilter
+export type PartitionFilter = CandidateFilter
 
-export const anyPartition: PartitionTarget = { expectedTries: 1, accepts: () => true }
+export const anyPartition: PartitionFilter = { expectedTries: 1, accepts: () => true }
 
-export type FindPartitionTarget = (text: string, type: LeafType) => PartitionTarget
+export type CreatePartitionFilter = (text: string, type: LeafType) => PartitionFilter
 
 /** Has an entry for each domain that record keys belong to, by the name of the domain. */
-export type PartitionTargets = ReadonlyMap<string, FindPartitionTarget>
+export type PartitionFilters = ReadonlyMap<string, CreatePartitionFilter>

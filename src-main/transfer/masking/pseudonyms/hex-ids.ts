@@ -1,6 +1,6 @@
+// Recognizes UUIDs, hashes and other hexadecimal values, whose pseudonyms must be hexadecimal too. The rules are strict, because
+// many ordinary ids, such as E1041, consist of hexadecimal digits by chance.
 import { dashedUuidPattern } from './same-shape.ts'
-
-/* Decides what is hexadecimal. Many ordinary ids, such as E1041, consist of hexadecimal digits by chance. */
 
 /** A hash or an ObjectId, with at least one letter. */
 const hashPattern = /^(?=.*[a-fA-F])[\da-fA-F]{24,128}$/
@@ -18,19 +18,23 @@ export const isHexId = (text: string): boolean =>
 /** A UUID is recognized anywhere, and other ids between word boundaries or after `0x`. */
 const embeddedIdPattern = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|(?<=^|[^\da-z]|\b0x)[\da-f]{16,}(?![\da-z])/gi
 
-/** Splits a text at its ids: `a/<id>/b` gives `['a/', '<id>', '/b']`, so the ids have odd indexes. Undefined if it has no ids. */
-export function splitAtHexIds(text: string): string[] | undefined {
+interface TextPiece {
+  readonly text: string
+  readonly isId: boolean
+}
+
+/** Splits a text into its ids and the texts around them, which may be empty. Returns undefined if it has no ids. */
+export function splitAtHexIds(text: string): TextPiece[] | undefined {
   if (text.length < hexIdCharsMin) return undefined
-  const pieces: string[] = []
-  let from = 0
+  const pieces: TextPiece[] = []
+  let previousIdEnd = 0
   for (const match of text.matchAll(embeddedIdPattern)) {
     const [id] = match
-    const { index } = match
     if (!isHexId(id)) continue
-    pieces.push(text.slice(from, index), id)
-    from = index + id.length
+    pieces.push({ text: text.slice(previousIdEnd, match.index), isId: false }, { text: id, isId: true })
+    previousIdEnd = match.index + id.length
   }
-  return from === 0 ? undefined : [...pieces, text.slice(from)]
+  return pieces.length === 0 ? undefined : [...pieces, { text: text.slice(previousIdEnd), isId: false }]
 }
 
 /** Hexadecimal digits in groups, or with a prefix as in `0x1f` and `#ff8800`. */

@@ -1,9 +1,9 @@
 // Creates readable pseudonyms for names, addresses and prose. `Ada Lovelace` may become `Kamiron Tevilas`, and `12 Baker Street`
 // may become `87 Dolameth Lane`. Two values may get the same words, so these pseudonyms are not for ids.
-// Unusual characters, such as accents and quotes, may be what makes a consumer fail. `sampleClasses` returns one example of each
-// kind in the original, and these are inserted into the pseudonym.
+// Unusual characters, such as accents and quotes, may be what makes a consumer fail. So one example of each
+// kind in the original is inserted into the pseudonym.
 import type { PseudonymKind } from '../../../contract/views/masking.ts'
-import { sampleClasses } from './character-classes.ts'
+import { sampleUnusualCharacters } from './character-classes.ts'
 import type { DomainKey } from './keyed.ts'
 
 const syllables = 'ba be da do fa fe ga ha jo ka ki la le li lo ma me mi mo na ne no pa ra re ri ro sa so ta te vi'.split(' ')
@@ -53,15 +53,16 @@ class WordPicker {
 
 function inventName(text: string, key: DomainKey): string {
   const picker = new WordPicker(key.random(text, randomByteCount))
-  const firstName = picker.inventWord(sampleClasses(text))
+  const firstName = picker.inventWord(sampleUnusualCharacters(text))
   return text.includes(' ') ? `${firstName} ${picker.inventWord()}` : firstName
 }
 
 function inventStreetAddress(text: string, key: DomainKey): string {
   const random = key.random(text, randomByteCount)
   const picker = new WordPicker(random)
+  // The picker uses the bytes from the start, so the last one is free for a number from 1 to 256.
   const houseNumber = 1 + (random[randomByteCount - 1] as number)
-  return `${houseNumber} ${picker.inventWord(sampleClasses(text))} ${picker.pick(streetTypes)}`
+  return `${houseNumber} ${picker.inventWord(sampleUnusualCharacters(text))} ${picker.pick(streetTypes)}`
 }
 
 /** Returns filler text of the same length. */
@@ -70,7 +71,8 @@ function inventProse(text: string, key: DomainKey): string {
   const picker = new WordPicker(key.random(text, wordsMax))
   let filler = ''
   while (filler.length < text.length) filler += `${picker.pick(fillerWords)} `
-  const unusualCharacters = sampleClasses(text)
+  const unusualCharacters = sampleUnusualCharacters(text)
   const words = filler.slice(0, text.length - unusualCharacters.length)
+  // The unusual characters follow the first letter, and a trailing space becomes a full stop.
   return (words.slice(0, 1) + unusualCharacters + words.slice(1)).replace(/ $/, '.')
 }

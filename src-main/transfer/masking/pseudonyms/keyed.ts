@@ -17,7 +17,15 @@ const tableEntriesMax = 32_000_000
 /** Maps each number below some size to another one, and never two to the same. */
 type Permutation = (index: number) => number
 
-/** An HMAC that has absorbed its key. For a short text, cloning it takes half as long as Node's `createHmac`. */
+/** The sources of randomness for one domain. The same secret and arguments always give the same results. */
+export interface DomainKey {
+  /** At least this many pseudorandom bytes that depend on the text. */
+  random(text: string, bytes: number): Buffer
+  /** `size` is below 2^53. `tweak` separates FF1's permutations of the same size. */
+  permutation(size: number, tweak: string): Permutation
+}
+
+/** An HMAC that is already initialized with a domain's key. For a short text, cloning it takes half as long as Node's `createHmac`. */
 type Mac = ReturnType<typeof hmac.create>
 
 /** Derives a key for each domain, so that the pseudonyms of one domain reveal nothing about another. */
@@ -64,13 +72,6 @@ export class Keyring {
   }
 }
 
-export interface DomainKey {
-  /** At least this many pseudorandom bytes that depend on the text. */
-  random(text: string, bytes: number): Buffer
-  /** `size` is below 2^53. `tweak` separates FF1's permutations of the same size. */
-  permutation(size: number, tweak: string): Permutation
-}
-
 /** Reused for every digest. */
 let workingMac: Mac | undefined
 const counterStart = new Uint8Array(16)
@@ -99,6 +100,7 @@ function shuffle(mac: Mac, size: number): Uint32Array {
   const table = new Uint32Array(size)
   for (let at = 1; at < size; at += 1) {
     const earlierAt = remainder(random.readUIntLE(at * bytesPerDraw, bytesPerDraw), at)
+    // The new number takes a random earlier position, whose number moves to the end.
     table[at] = table[earlierAt] as number
     table[earlierAt] = at
   }

@@ -1,3 +1,4 @@
+// Caches the pseudonyms of masked values, because creating one takes cryptographic work and most values repeat.
 import { firstNonAscii } from '../ascii.ts'
 
 /** The lengths of a text and its pseudonym are stored in one byte each. */
@@ -22,33 +23,24 @@ export class PseudonymCache {
   /** The entries, back to back. Position 0 is unused. */
   bytes = Buffer.allocUnsafeSlow(64)
   #sizeBytes = 1
-  /** Each slot is two integers: the hash of a text, and the position of its entry. The position is 0 in an empty slot. */
-  #slots = new Int32Array(8)
+  /** The hash table; see `Slots`. */
+  #slots: Slots = new Int32Array(8)
   #count = 0
 
-  /** Returns the position of the pseudonym in `bytes`, or `notCached`. */
+  /** Looks up the text between `from` and `to`. Returns the position of its pseudonym in `bytes`, or `notCached`. */
   find(text: Buffer, from: number, to: number): number {
     const hash = hashBytes(text, from, to)
     const { bytes } = this
     const slots = this.#slots
-    const evenIndexMask = slots.length - 2
-    for (let slot = hash & evenIndexMask; slots[slot + 1] !== 0; slot = (slot + 2) & evenIndexMask) {
-      const entry = slots[slot + 1] as number
-      const hasSameHashAndLength = slots[slot] === hash && bytes[entry] === to - from
-      if (!hasSameHashAndLength) continue
-      let at = from
-      let cachedAt = entry + 1
-      while (at < to && text[at] === bytes[cachedAt]) {
-        at += 1
-        cachedAt += 1
-      }
-      // The whole text matched, so `cachedAt` is at the length of the pseudonym, which precedes the pseudonym itself.
-      if (at === to) return cachedAt + 1
+    for (let slot = findFirstSlot(slots, hash); !isEmptySlot(slots, slot); slot = findNextSlot(slots, slot)) {
+      const entryAt = readEntryPosition(slots, slot)
+      if (readHash(slots, slot) === hash && entryHasText(bytes, entryAt, text, from, to))
+        return entryAt + lengthBytesPerEntry + (to - from)
     }
     return notCached
   }
 
-  /** Returns the end of the pseudonym that `find` has found. */
+  /** Returns the end of the pseudonym that `find` has found. Its length is in the byte before it. */
   findEnd(position: number): number {
     return position + (this.bytes[position - 1] as number)
   }
@@ -62,41 +54,69 @@ export class PseudonymCache {
 
   /** The text must not be in the cache yet. Returns the number of bytes that it takes, which is 0 if it cannot be cached. */
   set(text: string, pseudonym: string): number {
-    // The entry is assembled in `scratch` first. The text starts at 1, after its length.
-    const textBytes = encodeIntoScratch(text, 1)
+    // The entry is assembled in `scratch` first.
+    const textAt = 1
+    const textBytes = encodeIntoScratch(text, textAt)
     if (textBytes === undefined) return 0
-    const pseudonymBytes = encodeIntoScratch(pseudonym, textBytes + lengthBytesPerEntry)
+    const textEnd = textAt + textBytes
+    const pseudonymBytes = encodeIntoScratch(pseudonym, textEnd + 1)
     if (pseudonymBytes === undefined) return 0
     scratch[0] = textBytes
-    scratch[textBytes + 1] = pseudonymBytes
+    scratch[textEnd] = pseudonymBytes
+
     const entryBytes = lengthBytesPerEntry + textBytes + pseudonymBytes
-    const entry = this.#sizeBytes
-    this.#sizeBytes += entryBytes
-    if (this.#sizeBytes > this.bytes.length) this.bytes = Buffer.concat([this.bytes], 2 * this.#sizeBytes)
-    const { bytes } = this
-    for (let at = 0; at < entryBytes; at += 1) bytes[entry + at] = scratch[at] as number
+    const entryAt = this.#appendFromScratch(entryBytes)
     this.#count += 1
-    const slotCount = this.#slots.length / 2
-    if (this.#count > slotCount / 2) this.#grow()
-    this.#insert(hashBytes(scratch, 1, textBytes + 1), entry)
+    const slotCount = this.#slots.length / integersPerSlot
+    if (this.#count > slotCount / 2) this.#slots = doubleSlots(this.#slots)
+    insertSlot(this.#slots, hashBytes(scratch, textAt, textEnd), entryAt)
     return entryBytes + slotBytes
   }
 
-  #insert(hash: number, entry: number): void {
-    const slots = this.#slots
-    const evenIndexMask = slots.length - 2
-    let slot = hash & evenIndexMask
-    while (slots[slot + 1] !== 0) slot = (slot + 2) & evenIndexMask
-    slots[slot] = hash
-    slots[slot + 1] = entry
+  /** Returns the position of the new entry. */
+  #appendFromScratch(entryBytes: number): number {
+    const entryAt = this.#sizeBytes
+    this.#sizeBytes += entryBytes
+    if (this.#sizeBytes > this.bytes.length) this.bytes = Buffer.concat([this.bytes], 2 * this.#sizeBytes)
+    const { bytes } = this
+    for (let at = 0; at < entryBytes; at += 1) bytes[entryAt + at] = scratch[at] as number
+    return entryAt
   }
+}
 
-  #grow(): void {
-    const oldSlots = this.#slots
-    this.#slots = new Int32Array(oldSlots.length * 2)
-    for (let slot = 0; slot < oldSlots.length; slot += 2)
-      if (oldSlots[slot + 1] !== 0) this.#insert(oldSlots[slot] as number, oldSlots[slot + 1] as number)
-  }
+function entryHasText(entries: Buffer, entryAt: number, text: Buffer, from: number, to: number): boolean {
+  const length = entries[entryAt] as number
+  if (length !== to - from) return false
+  const cachedTextAt = entryAt + 1
+  for (let index = 0; index < length; index += 1) if (entries[cachedTextAt + index] !== text[from + index]) return false
+  return true
+}
+
+/** Pairs of integers: the hash of a text, and the position of its entry. A slot is the index of a pair's first integer. */
+type Slots = Int32Array
+const integersPerSlot = 2
+
+const readHash = (slots: Slots, slot: number): number => slots[slot] as number
+const readEntryPosition = (slots: Slots, slot: number): number => slots[slot + 1] as number
+const isEmptySlot = (slots: Slots, slot: number): boolean => readEntryPosition(slots, slot) === notCached
+
+/** The length is a power of two, so this mask turns any number into an even index within the table. */
+const findFirstSlot = (slots: Slots, hash: number): number => hash & (slots.length - integersPerSlot)
+/** After the last slot comes the first. */
+const findNextSlot = (slots: Slots, slot: number): number => (slot + integersPerSlot) & (slots.length - integersPerSlot)
+
+function insertSlot(slots: Slots, hash: number, entryAt: number): void {
+  let slot = findFirstSlot(slots, hash)
+  while (!isEmptySlot(slots, slot)) slot = findNextSlot(slots, slot)
+  slots[slot] = hash
+  slots[slot + 1] = entryAt
+}
+
+function doubleSlots(oldSlots: Slots): Slots {
+  const slots = new Int32Array(oldSlots.length * 2)
+  for (let slot = 0; slot < oldSlots.length; slot += integersPerSlot)
+    if (!isEmptySlot(oldSlots, slot)) insertSlot(slots, readHash(oldSlots, slot), readEntryPosition(oldSlots, slot))
+  return slots
 }
 
 /** FNV-1a with a final mix. The result has only 30 bits, so that V8 stores it as a small integer instead of on the heap. */

@@ -2,7 +2,7 @@
 // Times are a special case. An event time, such as `createdAt`, is shifted by the same number of days as all other event times.
 // Any other time, such as a birthday, gets an unrelated pseudonym. If a domain recognizes its event times `by value`, the same
 // text can be either: `2026-03-09` is an event time in a record of March 2026, but not in a record of a year later.
-import { createPseudonym, isZero } from './create-pseudonym.ts'
+import { createPseudonym } from './create-pseudonym.ts'
 import { isDateNear, mayBeTime } from './date-text.ts'
 import { deriveShiftDays, findUnitNear } from './dates.ts'
 import {
@@ -11,11 +11,12 @@ import {
   hexIdDomain,
   isTimeUnit,
   type Domain,
-  type FindPartitionTarget,
+  type CreatePartitionFilter,
   type LeafType,
-  type PartitionTargets,
+  type PartitionFilters,
 } from './domain.ts'
 import { Keyring, type DomainKey } from './keyed.ts'
+import { isZero } from './pick-candidate.ts'
 import { PseudonymCache } from './pseudonym-cache.ts'
 
 /** Caches are cleared when together they exceed this size. Their buffers may be twice as large. */
@@ -28,26 +29,26 @@ type Caches = Partial<Record<LeafType, PseudonymCache>>
 export interface DomainPseudonyms {
   /** The domain's cryptographic key, which is derived from the masking secret. */
   readonly secretKey: DomainKey
-  /** Finds the partitions that a pseudonym must hash to. It is set only if record keys belong to the domain. */
-  readonly findTarget: FindPartitionTarget | undefined
-  /** For the values whose pseudonym is the same in every record. */
+  /** Creates the test of whether a pseudonym hashes to the partitions of its original. It is set only if record keys belong to the domain. */
+  readonly createPartitionFilter: CreatePartitionFilter | undefined
+  /** Has the values whose pseudonym is the same in every record. */
   caches: Caches
-  /** For the values that would be event times in a record with another timestamp. */
+  /** Has the values that look like times. They are kept apart, because their record's timestamp must be checked before each lookup. */
   timeCaches: Caches
 }
 
-/** Creates and caches pseudonyms. A pseudonym depends only on the secret, the partition targets, the value and its domain. */
+/** Creates and caches pseudonyms. A pseudonym depends only on the secret, the partition filters, the value and its domain. */
 export class Pseudonyms {
   readonly shiftDays: number
   readonly #keyring: Keyring
-  readonly #targets: PartitionTargets
+  readonly #partitionFilters: PartitionFilters
   readonly #domains = new Map<Domain, DomainPseudonyms>()
   /** The domains of record keys have their own budget. Their pseudonyms are expensive, and must not be evicted by cheaper ones. */
   readonly #cachedBytes = { keys: 0, others: 0 }
 
-  constructor(secret: string, targets: PartitionTargets) {
+  constructor(secret: string, partitionFilters: PartitionFilters) {
     this.#keyring = new Keyring(secret)
-    this.#targets = targets
+    this.#partitionFilters = partitionFilters
     this.shiftDays = deriveShiftDays(this.#keyring.domain('time shift'))
   }
 
@@ -55,6 +56,7 @@ export class Pseudonyms {
   get(text: string, declaredType: LeafType, fieldDomain: Domain, timestampMs = noTimestamp): string {
     const dependsOnTimestamp = fieldDomain.eventTimes === 'by value' && declaredType !== 'hex' && mayBeTime(text, declaredType)
     if (!dependsOnTimestamp) return this.#getCached('caches', text, declaredType, fieldDomain)
+    // A number near the timestamp is treated as if a schema had declared it to be a time.
     const type = findUnitNear(text, timestampMs) ?? declaredType
     const isRecentDate = isDateNear(text, declaredType, timestampMs)
     // A recent date is not cached, because the same text gets another pseudonym in a record of another month.
@@ -82,10 +84,10 @@ export class Pseudonyms {
   #create(text: string, type: LeafType, fieldDomain: Domain, isRecentDate = false): string {
     // Email addresses and UUIDs have domains of their own, whatever their field is.
     const domain = findValueDomain(text, type, fieldDomain)
-    const { secretKey, findTarget } = this.forDomain(domain)
+    const { secretKey, createPartitionFilter } = this.forDomain(domain)
     const shiftDays = isEventTime(type, domain, isRecentDate) ? this.shiftDays : 0
-    const target = findTarget?.(text, type) ?? anyPartition
-    return createPseudonym({ text, type, domain, secretKey, target, shiftDays, replaceHexId: this.#replaceHexId })
+    const partitionFilter = createPartitionFilter?.(text, type) ?? anyPartition
+    return createPseudonym({ text, type, domain, secretKey, partitionFilter, shiftDays, replaceHexId: this.#replaceHexId })
   }
 
   /** Pseudorandom bytes that depend on the value and its domain. */
@@ -98,7 +100,7 @@ export class Pseudonyms {
     if (existingEntry !== undefined) return existingEntry
     const newEntry = {
       secretKey: this.#keyring.domain(domain.name),
-      findTarget: this.#targets.get(domain.name),
+      createPartitionFilter: this.#partitionFilters.get(domain.name),
       caches: {},
       timeCaches: {},
     }
@@ -122,7 +124,8 @@ export class Pseudonyms {
   }
 }
 
-const chooseBudget = ({ findTarget }: DomainPseudonyms): 'keys' | 'others' => (findTarget === undefined ? 'others' : 'keys')
+const chooseBudget = ({ createPartitionFilter }: DomainPseudonyms): 'keys' | 'others' =>
+  createPartitionFilter === undefined ? 'others' : 'keys'
 
 function getCache(caches: Caches, type: LeafType): PseudonymCache {
   caches[type] ??= new PseudonymCache()
@@ -132,6 +135,7 @@ function getCache(caches: Caches, type: LeafType): PseudonymCache {
 /** Whoever guesses the shift learns all shifted dates. So only event times are shifted, since any other date may be a birthday. */
 function isEventTime(type: LeafType, { eventTimes }: Domain, isRecentDate: boolean): boolean {
   if (eventTimes === undefined) return false
+  // A schema's plain date may be a birthday, but its timestamps are taken to be event times.
   const hasTimeOfDay = type !== 'days' && isTimeUnit(type)
   return isRecentDate || eventTimes === 'by name' || hasTimeOfDay
 }

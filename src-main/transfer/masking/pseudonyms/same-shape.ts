@@ -1,3 +1,4 @@
+// Generates pseudonyms that look like their originals.
 // A shape is the set of texts that look like an original, and from which its pseudonym is chosen. A text shape has an alphabet, a
 // string of possible characters, for each position: `A-7` has `A…Z`, `-` and `0…9`, so its size is 260. A range shape is a range
 // of numbers: the shape of `4711` is 1000 to 9999.
@@ -80,7 +81,8 @@ const degreeLimits = [90n, 180n]
  * Returns the range of the numbers that have as many digits as this one, and lie between the same two limits. For 200 and
  * `typeLimits`, that is 128 to 255.
  */
-function findBounds(magnitude: bigint, limits: readonly bigint[]): readonly [low: bigint, high: bigint] {
+function findBounds(magnitude: bigint, limits: readonly bigint[]): { readonly low: bigint; readonly high: bigint } {
+  // `end` is exclusive. The range starts as all numbers with this many digits, and each limit inside of it narrows it.
   let end = 10n
   while (end <= magnitude) end *= 10n
   let low = end / 10n
@@ -88,7 +90,7 @@ function findBounds(magnitude: bigint, limits: readonly bigint[]): readonly [low
     if (limit > low && limit <= magnitude) low = limit
     if (limit > magnitude && limit < end) end = limit
   }
-  return [low, end - 1n]
+  return { low, high: end - 1n }
 }
 
 export const integerPattern = /^(?:0|-?[1-9]\d{0,39})$/
@@ -99,10 +101,13 @@ export const createNumberShape = (text: string): Shape | undefined =>
   integerPattern.test(text) ? createIntegerShape(BigInt(text)) : createDecimalShape(text)
 
 function createIntegerShape(value: bigint): Shape {
-  if (value >= 10n) return createRangeShape(value, ...findBounds(value, typeLimits))
-  if (value >= 0n) return createRangeShape(value, 0n, 9n)
-  const [low, high] = findBounds(-value, negativeTypeLimits)
-  return createRangeShape(value, -high, -low)
+  if (value < 0n) {
+    const { low, high } = findBounds(-value, negativeTypeLimits)
+    return createRangeShape(value, -high, -low)
+  }
+  if (value < 10n) return createRangeShape(value, 0n, 9n)
+  const { low, high } = findBounds(value, typeLimits)
+  return createRangeShape(value, low, high)
 }
 
 /** A decimal is treated as the integer of all its digits. */
@@ -111,7 +116,7 @@ function createDecimalShape(text: string): Shape | undefined {
   if (match === null) return undefined
   const { sign, whole, fraction } = match.groups as Record<'sign' | 'whole' | 'fraction', string>
   const scale = 10n ** BigInt(fraction.length)
-  const [lowWhole, highWhole] = whole === '0' ? [0n, 0n] : findBounds(BigInt(whole), degreeLimits)
+  const { low: lowWhole, high: highWhole } = whole === '0' ? { low: 0n, high: 0n } : findBounds(BigInt(whole), degreeLimits)
   const format = (unscaled: bigint) => `${sign}${unscaled / scale}.${String(unscaled % scale).padStart(fraction.length, '0')}`
   return createRangeShape(BigInt(whole + fraction), lowWhole * scale, (highWhole + 1n) * scale - 1n, format)
 }
@@ -131,6 +136,7 @@ export function createTextShape(text: string, alphabets: readonly string[]): Sha
   return {
     size,
     name: () => alphabets.map(alphabet => alphabet.at(-1)).join(''),
+    // The text is read as a number in which each position has its own base. `formatIndex` is the inverse.
     index: () => alphabets.reduce((sum, alphabet, at) => sum * alphabet.length + alphabet.indexOf(text.charAt(at)), 0),
     textAt: index => formatIndex(alphabets, 0, index),
     draw: random => drawCandidates(alphabets, random(alphabets.length)),
@@ -142,6 +148,7 @@ export function createTextShape(text: string, alphabets: readonly string[]): Sha
  * from `counterAt` on count upwards like an odometer: `kqxa-0719`, `kqxa-0720`, and so on.
  */
 function drawCandidates(alphabets: readonly string[], bytes: Buffer): Candidates {
+  // Find where the counter starts, going back from the end, and take its initial value from the bytes there.
   let counterAt = alphabets.length
   let counter = 0
   let combinations = 1
@@ -151,7 +158,7 @@ function drawCandidates(alphabets: readonly string[], bytes: Buffer): Candidates
     counter += ((bytes[counterAt] as number) % radix) * combinations
     combinations *= radix
   }
-  // The characters overwrite their bytes, which saves a buffer.
+  // Build the front. Its characters overwrite their bytes, which saves a buffer.
   for (let at = 0; at < counterAt; at += 1) {
     const alphabet = alphabets[at] as string
     bytes[at] = alphabet.charCodeAt((bytes[at] as number) % alphabet.length)

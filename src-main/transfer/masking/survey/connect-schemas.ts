@@ -4,11 +4,11 @@ import type { Constraint } from './field-node.ts'
 import type { JsonType } from './json-schemas.ts'
 
 interface ConnectSchema {
-  readonly type?: unknown
+  readonly type: string
   readonly name?: unknown
   readonly field?: unknown
   readonly parameters?: { readonly scale?: unknown; readonly allowed?: unknown } | null
-  readonly fields?: unknown
+  readonly fields?: readonly unknown[]
   readonly items?: unknown
   readonly keys?: unknown
   readonly values?: unknown
@@ -17,37 +17,58 @@ interface ConnectSchema {
 const connectKeywords = new Set('type optional name version doc parameters default field fields items keys values'.split(' '))
 const connectTypes = /^(?:int(?:8|16|32|64)|float(?:32|64)?|double|boolean|string|bytes|array|map|struct)$/
 /**
- * The constraint for 8-bit and 16-bit integers. It accepts everything, because a pseudonym fits every integer type that its
- * original fits. Having a constraint at all keeps masking from making short keys longer.
+ * Marks an 8-bit or 16-bit integer. Masking may add digits to a short key, which such a type could not hold, but it never does so in
+ * a field that has a constraint. Nothing needs to be checked: otherwise, a pseudonym fits every integer type that its original fits.
  */
 export const smallInteger: Constraint = { accepts: () => true, generate: () => undefined }
 const connectDepthMax = 100
 
 /** Returns undefined unless this is a schema as `JsonConverter` writes it. Anything else is data, and must be masked. */
 export function parseConnectSchema(json: unknown, depth = 0): JsonType | undefined {
-  if (typeof json !== 'object' || json === null || depth > connectDepthMax) return undefined
-  const { type, name, parameters, fields = [], items, keys, values } = json as ConnectSchema
-  if (typeof type !== 'string' || !connectTypes.test(type) || !Array.isArray(fields)) return undefined
-  if (Object.keys(json).some(keyword => !connectKeywords.has(keyword))) return undefined
-  const innerTypes = new Map<unknown, JsonType>()
-  for (const innerSchema of [...(fields as unknown[]), items, keys, values]) {
-    if (innerSchema === undefined) continue
-    const innerType = parseConnectSchema(innerSchema, depth + 1)
-    if (innerType === undefined) return undefined
-    innerTypes.set(innerSchema, innerType)
-  }
+  if (depth > connectDepthMax || !isConnectSchema(json)) return undefined
+  const { type, name, fields = [], items, keys, values } = json
+  const innerTypes = parseInnerSchemas([...fields, items, keys, values], depth + 1)
+  if (innerTypes === undefined) return undefined
   const fieldTypes = new Map((fields as ConnectSchema[]).map(schema => [schema.field, innerTypes.get(schema)]))
-  // A map whose keys are not strings is an array of pairs.
+  // Connect writes a map whose keys are not strings as an array of `[key, value]` pairs.
   const pairType: JsonType = { field: () => undefined, item: index => innerTypes.get(index === 0 ? keys : values) }
-  const enumSymbols = name === 'io.debezium.data.Enum' ? parameters?.allowed : undefined
-  const scale = name === 'org.apache.kafka.connect.data.Decimal' ? Number(parameters?.scale) || 0 : undefined
   return {
     field: fieldName => fieldTypes.get(fieldName),
-    entries: innerTypes.get(values),
+    mapValue: innerTypes.get(values),
     item: () => (type === 'map' ? pairType : innerTypes.get(items)),
     unit: connectTimeUnits.get(name),
-    bytes: type === 'bytes' ? { scale } : undefined,
-    symbols: typeof enumSymbols === 'string' ? enumSymbols.split(',').map(symbol => JSON.stringify(symbol)) : undefined,
+    bytes: type === 'bytes' ? { scale: findDecimalScale(json) } : undefined,
+    symbols: listEnumSymbols(json),
     findConstraint: () => (type === 'int8' || type === 'int16' ? smallInteger : undefined),
   }
+}
+
+/** Checks one level of a schema: it must have one of Connect's types, and no unknown properties. */
+function isConnectSchema(json: unknown): json is ConnectSchema {
+  if (typeof json !== 'object' || json === null) return false
+  const { type, fields = [] } = json as { type?: unknown; fields?: unknown }
+  if (typeof type !== 'string' || !connectTypes.test(type) || !Array.isArray(fields)) return false
+  return Object.keys(json).every(keyword => connectKeywords.has(keyword))
+}
+
+/** Maps each schema that is present to its type. Returns undefined if any of them is invalid. */
+function parseInnerSchemas(schemas: readonly unknown[], depth: number): Map<unknown, JsonType> | undefined {
+  const types = new Map<unknown, JsonType>()
+  for (const schema of schemas) {
+    if (schema === undefined) continue
+    const type = parseConnectSchema(schema, depth)
+    if (type === undefined) return undefined
+    types.set(schema, type)
+  }
+  return types
+}
+
+/** Returns undefined for bytes that are not a decimal. A missing scale counts as 0. */
+const findDecimalScale = ({ name, parameters }: ConnectSchema): number | undefined =>
+  name === 'org.apache.kafka.connect.data.Decimal' ? Number(parameters?.scale) || 0 : undefined
+
+/** Returns the symbols of a Debezium enum, each as JSON. */
+function listEnumSymbols({ name, parameters }: ConnectSchema): string[] | undefined {
+  const symbols = name === 'io.debezium.data.Enum' ? parameters?.allowed : undefined
+  return typeof symbols === 'string' ? symbols.split(',').map(symbol => JSON.stringify(symbol)) : undefined
 }

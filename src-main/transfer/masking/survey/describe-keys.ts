@@ -1,10 +1,9 @@
-// A masked key must hash to the same partition as its original. To find such a pseudonym, masking has to know how a value becomes
-// the bytes of a key (the key's form), and which hash function the producer uses. This file learns both from sampled keys.
-// Example: for keys such as `{"id":42}`, the form has the type `number`, and its `serialize('97')` returns `{"id":97}`.
-// A domain is a group of fields in which equal values get equal pseudonyms.
+// A masked key must hash to the same partition as its original. To find such a pseudonym, masking has to know how a value is
+// serialized into a key, and which hash function the producer uses. This file learns both from sampled keys.
+// Example: for keys such as `{"id":42}`, the serializer has the type `number`, and its `serialize('97')` returns `{"id":97}`.
 import { withoutWindow } from '../../../formats/decoders/streams/streams-key.ts'
 import type { Domains } from '../domains.ts'
-import { detectKeyHashes, identifyForm, type KeyedTopic, type KeyForm } from '../key-partitioning.ts'
+import { detectKeyHashes, identifySerializer, type KeyedTopic, type KeySerializer } from '../key-partitioning.ts'
 import { findValueDomain, isTimeUnit, type LeafType } from '../pseudonyms/domain.ts'
 import type { RecordParts } from '../topic-parts.ts'
 import { orUnmaskable, Unmaskable } from '../unmaskable.ts'
@@ -15,23 +14,25 @@ import type { TopicSurvey } from './survey.ts'
 export function describeKeys(survey: TopicSurvey, domains: Domains): KeyedTopic {
   const { keys, partitionCount } = survey
   const describedKeys = keys.map(record => describeKey(survey, record, domains))
-  const isMajorityForm = (formId: string) => describedKeys.filter(key => key.formId === formId).length > describedKeys.length / 2
+  const isUsedByMostKeys = (serializerId: string) =>
+    describedKeys.filter(key => key.serializerId === serializerId).length > describedKeys.length / 2
   const hashedKeys = keys.map(({ key, partition }) => ({ key: withoutWindow(key as Uint8Array), partition }))
   return {
     domains: [...new Set(describedKeys.flatMap(key => key.domains))],
-    form: describedKeys.find(({ formId }) => formId !== undefined && isMajorityForm(formId))?.form,
+    serializer: describedKeys.find(({ serializerId }) => serializerId !== undefined && isUsedByMostKeys(serializerId))
+      ?.serializer,
     hashes: detectKeyHashes(hashedKeys, partitionCount),
     partitionCount,
   }
 }
 
 interface DescribedKey {
-  /** The names of the domains of its masked values. */
+  /** The domains of its masked values. A domain is a group of fields in which equal values get equal pseudonyms. */
   readonly domains: readonly string[]
   /** Set if the key has exactly one masked value, which is not a time. */
-  readonly form?: KeyForm
-  /** Equal for keys that have the same form. */
-  readonly formId?: string
+  readonly serializer?: KeySerializer
+  /** Equal for keys that are serialized alike. */
+  readonly serializerId?: string
 }
 
 function describeKey(survey: TopicSurvey, record: RecordParts, allDomains: Domains): DescribedKey {
@@ -45,13 +46,14 @@ function describeKey(survey: TopicSurvey, record: RecordParts, allDomains: Domai
   })
   const [type] = types
   if (type === undefined || types.length > 1 || isTimeUnit(type)) return { domains }
+  // To serialize another value, the sampled key is rewritten with that value in place of its own.
   const serialize = (text: string) => {
     const key = rewriteKey(survey, record, () => text)
-    // The schema of this key may have been evicted since. Keys then change partition, and the report counts them.
+    // This fails if the key's schema is no longer cached. Masked keys may then change partition, which the report counts.
     return key instanceof Unmaskable || key === null ? new Uint8Array() : withoutWindow(key)
   }
-  const form = { type, serialize }
-  return { domains, form, formId: identifyForm(form) }
+  const serializer = { type, serialize }
+  return { domains, serializer, serializerId: identifySerializer(serializer) }
 }
 
 /** Replaces the masked values of a key, and keeps everything else. */

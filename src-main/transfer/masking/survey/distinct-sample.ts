@@ -1,8 +1,10 @@
 // Samples the distinct values of fields in bounded memory, so that their number and the overlap of two fields can be estimated.
 // A sample keeps the hashes that are below its limit. At first that is all of them, and halving the limit drops about half.
 // Example: a sample with 1,000 hashes, whose limit has been halved twice, stands for about 4,000 distinct values.
+
 /** A 53-bit hash that only has to spread values evenly. It never leaves the process. */
 export function hashValue(bytes: Buffer, from: number, to: number): number {
+  // Two independent 32-bit hashes. The low one is FNV-1a. The constants of the high one are arbitrary odd multipliers.
   let low = 0x811c9dc5 | 0
   let high = to - from
   for (let at = from; at < to; at += 1) {
@@ -10,11 +12,17 @@ export function hashValue(bytes: Buffer, from: number, to: number): number {
     low = Math.imul(low ^ code, 0x01000193)
     high = Math.imul(high ^ (high >>> 15) ^ code, 0x2c1b3c6d)
   }
-  return (Math.imul(high ^ (high >>> 16), 0x45d9f3b) >>> 11) * 2 ** 32 + (low >>> 0)
+  const high21Bits = Math.imul(high ^ (high >>> 16), 0x45d9f3b) >>> 11
+  const low32Bits = low >>> 0
+  return high21Bits * 2 ** 32 + low32Bits
 }
 
 const possibleHashes = 2 ** 53
 const emptyTable = new Float64Array(1)
+const emptySlot = 0
+/** One is added, so that a hash of 0 differs from an empty slot. */
+const toSlotValue = (hash: number): number => hash + 1
+const fibonacciMultiplier = 0x9e3779b1
 
 /** A sample of distinct values. All fields choose by the same hash, so equal values are in both samples or in neither. */
 export class DistinctSample {
@@ -22,7 +30,7 @@ export class DistinctSample {
   hashes: number[] = []
   /** The sample has the values whose hash is below this limit. */
   limit = possibleHashes
-  /** A hash table, because a Set would allocate an object for each hash. A slot holds a hash plus one, or 0 if it is empty. */
+  /** A hash table, because a Set would allocate an object for each hash. */
   #slots = emptyTable
 
   /** The estimated number of distinct values. */
@@ -35,15 +43,16 @@ export class DistinctSample {
   }
 
   has(hash: number): boolean {
-    return this.#slots[this.#findSlot(hash)] !== 0
+    return this.#slots[this.#findSlot(hash)] !== emptySlot
   }
 
   /** Returns true if the sample grew. */
   add(hash: number): boolean {
     if (hash >= this.limit || this.has(hash)) return false
     this.hashes.push(hash)
-    if (this.hashes.length * 2 > this.#slots.length) this.#rebuild()
-    else this.#slots[this.#findSlot(hash)] = hash + 1
+    const isOverHalfFull = this.hashes.length * 2 > this.#slots.length
+    if (isOverHalfFull) this.#rebuild()
+    else this.#slots[this.#findSlot(hash)] = toSlotValue(hash)
     return true
   }
 
@@ -58,15 +67,15 @@ export class DistinctSample {
   #findSlot(hash: number): number {
     const slots = this.#slots
     const mask = slots.length - 1
-    let slot = (Math.imul(hash >>> 0, 0x9e3779b1) >>> 8) & mask
-    while (slots[slot] !== 0 && slots[slot] !== hash + 1) slot = (slot + 1) & mask
+    let slot = (Math.imul(hash >>> 0, fibonacciMultiplier) >>> 8) & mask
+    while (slots[slot] !== emptySlot && slots[slot] !== toSlotValue(hash)) slot = (slot + 1) & mask
     return slot
   }
 
   /** Creates a table that is less than half full, and whose size is a power of two. */
   #rebuild(): void {
     this.#slots = new Float64Array(2 ** Math.ceil(Math.log2(this.hashes.length * 2 + 4)))
-    for (const hash of this.hashes) this.#slots[this.#findSlot(hash)] = hash + 1
+    for (const hash of this.hashes) this.#slots[this.#findSlot(hash)] = toSlotValue(hash)
   }
 }
 
@@ -80,7 +89,8 @@ export class DistinctValueBudget {
 
   /** Must be called whenever a sample has gained a hash. */
   noteGrowth(sample: DistinctSample): void {
-    if (sample.hashes.length === 1) this.#samples.add(sample)
+    const isNewSample = sample.hashes.length === 1
+    if (isNewSample) this.#samples.add(sample)
     this.#totalHashes += 1
     if (this.#totalHashes > hashesMax) this.#shrinkLargest()
   }

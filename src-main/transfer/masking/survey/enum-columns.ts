@@ -12,6 +12,7 @@ const enumColumnValue = /^(?:[A-Z][A-Z_ -]*|[A-Za-z][A-Za-z_-]*)$/
 export class EnumColumns {
   readonly #counts = new Map<FieldNode, Map<string, number>>()
 
+  /** Counts a value of a field such as `column3`. It gives up on a column with a rule, or with too many different values. */
   count(node: FieldNode, text: string): void {
     if (!node.name.startsWith('column') || node.rule !== undefined || text.length > valueCharsMax) return
     const counts = this.#counts.get(node) ?? new Map<string, number>()
@@ -21,10 +22,11 @@ export class EnumColumns {
   }
 
   /** Whether a column looks like an enum. One rare value rules it out: that may be a name which a stray delimiter has moved there. */
-  has(node: FieldNode): boolean {
+  looksLikeEnum(node: FieldNode): boolean {
     if (!/^value\.column\d+$/.test(node.path)) return false
     const counts = [...(this.#counts.get(node) ?? [])]
     const countedValues = counts.reduce((sum, [, count]) => sum + count, 0)
+    // `count` skips long values, and stops at too many different ones. Either shows that the column is not an enum.
     const hasCountedAll = countedValues === node.stats.values
     return hasCountedAll && counts.every(([text, count]) => count >= repeatsMin && enumColumnValue.test(text))
   }

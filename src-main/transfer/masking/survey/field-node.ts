@@ -51,14 +51,14 @@ type DefaultMasking = 'everything' | 'private fields' | 'nothing'
 
 /** Once a tree or an object reaches one of these limits, further names are treated as map keys. */
 const nodesMax = 100_000
+const membersMax = 5_000
+const unreviewedMembersMax = 2_000
+const nameCharsMax = 200
 /** The fields of schemas are added only up to this many nodes, because reused types multiply. */
 export const declaredNodesMax = 10_000
-const membersMax = 5_000
-const jsonMembersMax = 2_000
 /** The sizes of a node's `mapKeyCounts` and `replacedNames` are limited to these. */
 const countedMapKeysMax = 200
 const replacedNamesMax = 100
-const nameCharsMax = 200
 
 /** The number of records that have a name, at any position. */
 export class NameCount {
@@ -75,7 +75,7 @@ export class NameCount {
 /** The fields of one topic. It grows as records are walked. */
 export class FieldTree {
   readonly topic: string
-  readonly masks: DefaultMasking
+  readonly defaultMasking: DefaultMasking
   readonly root: FieldNode
   /** The visitor of the current walk, which `visit` sets. */
   visitor!: FieldVisitor
@@ -85,9 +85,9 @@ export class FieldTree {
   isSurveying = true
   /** True while the survey reads extra records of the topic, which only help to classify names and values, and are not written. */
   isSampling = false
-  /** The walkers add to this set. It is undefined for the records whose names are not compared with their values. */
+  /** Collects the unreviewed names of the current record, to compare them with its masked values. Undefined if that is not needed. */
   unreviewedNamesInRecord: Set<string> | undefined
-  /** Such a name would give away a masked value of its own record. */
+  /** Names that would reveal a masked value of their own record, such as `ada` in `{"user": "ada", "visits": {"ada": 3}}`. */
   readonly namesEqualToMaskedValues = new Set<string>()
   /** The names that are replaced although many records have them, as with the fields of one of several event types. */
   readonly recurringNames = new Set<string>()
@@ -96,9 +96,9 @@ export class FieldTree {
   readonly nameCounts = new Map<string, NameCount>()
   nodeCount = 0
 
-  constructor(topic: string, rules: readonly FieldRule[], masks: DefaultMasking, confirmedNames?: ReadonlySet<string>) {
+  constructor(topic: string, rules: readonly FieldRule[], defaultMasking: DefaultMasking, confirmedNames?: ReadonlySet<string>) {
     this.topic = topic
-    this.masks = masks
+    this.defaultMasking = defaultMasking
     this.confirmedNames = confirmedNames
     const pendingRules = rules.flatMap(startMatching)
     this.root = new FieldNode(this, '', pendingRules, undefined)
@@ -132,8 +132,8 @@ export interface FieldTally {
   kept: number
   /** The statistics of the kept values, which show whether they look private. */
   readonly stats: SurveyedFieldStats
-  /** Set if every value of the field gets the pseudonym of its domain. */
-  readonly pseudonyms: DomainPseudonyms | undefined
+  /** The cached pseudonyms of the field's domain. Undefined if each value of the field has to be examined before it is replaced. */
+  readonly fastPathPseudonyms: DomainPseudonyms | undefined
 }
 
 const noName = new Uint8Array()
@@ -147,43 +147,61 @@ export class FieldNode {
   readonly rule: FieldRule | undefined
   /** Whether a rule masks a field inside of this one. */
   readonly hasMaskRuleInside: boolean
-  readonly members = new Map<string, FieldNode>()
-  readonly stats = new SurveyedFieldStats()
   isMasked: boolean
-  /** The name of a member. It is empty for other kinds of nodes. */
+  /** True for the node of a map's keys, which has the same path as the map itself. */
+  isMapKey = false
+  /** The rules whose paths have matched so far, and continue inside this field: `value.user.email` is pending at `value.user`. */
+  readonly #pendingRules: readonly PendingRule[]
+
+  // The children of this node.
+
+  /** The named fields of an object or a record. */
+  readonly members = new Map<string, FieldNode>()
+  /** Array elements, map keys and values, and the payload of Connect's envelope. */
+  readonly unnamedChildren: Partial<Record<'element' | 'mapKey' | 'mapValue' | 'payload', FieldNode>> = {}
+
+  // The name of this node, if it is a member. In plain JSON, that name may be data, such as `ada` in `{"visits": {"ada": 3}}`.
+
+  /** Empty for a node that is not a member. */
   name = ''
-  /** The name as a JSON string in UTF-8, to compare with the bytes of a record. */
-  quotedName: Uint8Array = noName
-  /** False for a name in plain JSON that no rule mentions and nobody has confirmed. It may be data. */
+  /** False for a name in plain JSON that no rule mentions and nobody has confirmed. */
   isReviewed = true
-  /** Counts the records that have this member's name. It is set only for an unreviewed name. */
+  /** Counts the records that have this name. It is set only for an unreviewed name. */
   nameCount: NameCount | undefined
   /** True for an unreviewed name that is kept, although nothing shows that it is a field name. */
-  isDoubtful = false
+  needsReview = false
   /** True for an unreviewed name that looks like data, and is kept only because most records have it. */
   isKeptForFrequency = false
-  /** True if the field occurred only in the extra records; see `FieldTree.isSampling`. */
-  isOnlyInSample: boolean
+
+  // The names inside of this node that are map keys, if it is an object in plain JSON.
+
+  /** True if the object had too many different names to give each one a member. */
   hasUntrackedNames = false
-  /** Some of the names in this JSON object that count as map keys, with the reason. */
+  /** Examples of the names that are masked, either because they look like data or because the user has not confirmed them. */
   readonly replacedNames = new Map<string, 'data' | 'unconfirmed'>()
-  /** How many of these JSON objects had each of the first map keys. Numbers and the like get no member, because most are ids. */
+  /** For the first map keys that were seen, the number of objects that had each. */
   readonly mapKeyCounts = new Map<string, number>()
   /** The map keys that stay because most objects have them, as with status codes. Their values still share one node. */
   readonly keptMapKeys = new Set<string>()
-  /** Lets the JSON walker predict the next name: the member that came first in this object last time, and the one after this member. */
+
+  // These let the JSON walker predict the next name from the previous object, and compare its bytes instead of decoding it.
+
+  /** The name as a JSON string in UTF-8. */
+  quotedName: Uint8Array = noName
+  /** The member that came first in this object last time. */
   firstMember: FieldNode | undefined
+  /** The member that followed this one last time. */
   nextMember: FieldNode | undefined
+
+  // What the two passes have learned about the values.
+
+  readonly stats = new SurveyedFieldStats()
+  /** True if the field occurred only in the extra records that the survey reads, which are not written. */
+  isOnlyInSample: boolean
   /** What the second pass has written. */
   tally: FieldTally | undefined
-  /** True for the node of a map's keys, which has the same path as the map itself. */
-  isMapKey = false
   /** The group of fields with which this one shares its pseudonyms. It is assigned when the first value is masked. */
   domain: Domain | undefined
-  /** The children that have no name of their own: array elements, map keys and values, and the payload of Connect's envelope. */
-  readonly inner: Partial<Record<'element' | 'mapKey' | 'mapValue' | 'payload', FieldNode>> = {}
-  /** The rules whose paths have matched so far, and continue inside this field: `value.user.email` is pending at `value.user`. */
-  readonly #pendingRules: readonly PendingRule[]
 
   constructor(tree: FieldTree, path: string, pendingRules: readonly PendingRule[], rule: FieldRule | undefined) {
     this.tree = tree
@@ -191,14 +209,14 @@ export class FieldNode {
     this.rule = rule
     this.#pendingRules = pendingRules
     this.hasMaskRuleInside = pendingRules.some(({ rule }) => !rule.isKept)
-    this.isMasked = rule === undefined ? isMaskedByDefault(tree.masks, path) : !rule.isKept
+    this.isMasked = rule === undefined ? isMaskedByDefault(tree.defaultMasking, path) : !rule.isKept
     this.isOnlyInSample = tree.isSampling
     tree.nodeCount += 1
   }
 
   /** Whether bytes that cannot be decoded here may hold something that has to be masked. */
   get mayNeedMasking(): boolean {
-    return this.isMasked || this.hasMaskRuleInside || (this.tree.masks === 'private fields' && this.rule === undefined)
+    return this.isMasked || this.hasMaskRuleInside || (this.tree.defaultMasking === 'private fields' && this.rule === undefined)
   }
 
   /** Whether a rule masks only fields inside of this one, so that a value without fields cannot be masked. */
@@ -226,14 +244,15 @@ export class FieldNode {
     const isReviewed = this.#isNameReviewed(name)
     if (this.isNamedByRule(name)) return this.#addMember(name, { isReviewed })
     if (isReviewed && this.#hasRoom(name, membersMax)) return this.#addMember(name, { isReviewed: true })
+    // After the survey, all field names are known, so any other name is a map key.
     if (!this.tree.isSurveying) return undefined
-    if (!isClearlyData(name) && this.#hasRoom(name, jsonMembersMax)) return this.#addMember(name, { isReviewed: false })
+    if (!isClearlyData(name) && this.#hasRoom(name, unreviewedMembersMax)) return this.#addMember(name, { isReviewed: false })
     this.#surveyMapKey(name)
     return undefined
   }
 
   #surveyMapKey(name: string): void {
-    this.hasUntrackedNames ||= this.members.size >= jsonMembersMax
+    this.hasUntrackedNames ||= this.members.size >= unreviewedMembersMax
     if (name.length <= nameCharsMax) this.countMapKey(name, 1)
     if (this.mapKeyCounts.has(name)) this.tree.findNameCount(name)?.countRecord(this.tree.surveyedRecords)
     this.noteReplaced(name, 'data')
@@ -246,13 +265,14 @@ export class FieldNode {
   }
 
   /**
-   * Used when an object turns out to be a map, so that its members are merged into one node. `source` is a field of such a
-   * member. Returns the child of this node that it is merged into.
+   * When an object turns out to be a map, the fields of its entries are merged: `visits.ada.count` becomes `visits.*.count`. In that
+   * example, this node is `visits.*`, `source` is `visits.ada.count`, and the result is `visits.*.count`.
    */
-  adopt(name: string, source: FieldNode): FieldNode {
+  findMergeTarget(name: string, source: FieldNode): FieldNode {
     const isNew = !this.members.has(name)
     if (isNew && this.members.size >= membersMax && !this.isNamedByRule(name)) return this.#getMapValueNode()
     const member = this.members.get(name) ?? this.#addMember(name, { isReviewed: source.isReviewed })
+    // The merged field is only in the sample if all of its sources are.
     member.isOnlyInSample = source.isOnlyInSample && (isNew || member.isOnlyInSample)
     return member
   }
@@ -275,22 +295,22 @@ export class FieldNode {
 
   /** Returns the node for the keys of this map. */
   mapKey(): FieldNode {
-    if (this.inner.mapKey === undefined) {
-      this.inner.mapKey = new FieldNode(this.tree, this.path, [], this.rule)
-      this.inner.mapKey.isMapKey = true
+    if (this.unnamedChildren.mapKey === undefined) {
+      this.unnamedChildren.mapKey = new FieldNode(this.tree, this.path, [], this.rule)
+      this.unnamedChildren.mapKey.isMapKey = true
     }
-    return this.inner.mapKey
+    return this.unnamedChildren.mapKey
   }
 
   element(): FieldNode {
-    this.inner.element ??= new FieldNode(this.tree, `${this.path}[]`, this.#pendingRules, this.rule)
-    return this.inner.element
+    this.unnamedChildren.element ??= new FieldNode(this.tree, `${this.path}[]`, this.#pendingRules, this.rule)
+    return this.unnamedChildren.element
   }
 
   /** Returns the node for the `payload` in Kafka Connect's JSON envelope. A rule may name its fields with or without `payload.`. */
   payload(): FieldNode {
-    this.inner.payload ??= this.#createChild('payload', this.path, this.#pendingRules)
-    return this.inner.payload
+    this.unnamedChildren.payload ??= this.#createChild('payload', this.path, this.#pendingRules)
+    return this.unnamedChildren.payload
   }
 
   /** Reports a value to the current visitor. Returns its replacement, or undefined to keep it. */
@@ -325,7 +345,7 @@ export class FieldNode {
   }
 
   listChildren(): FieldNode[] {
-    return [...this.members.values(), ...Object.values(this.inner)]
+    return [...this.members.values(), ...Object.values(this.unnamedChildren)]
   }
 
   /** This node and all nodes inside of it. */
@@ -364,8 +384,8 @@ export class FieldNode {
   }
 
   #getMapValueNode(): FieldNode {
-    this.inner.mapValue ??= this.#createChild('*', `${this.path}.*`)
-    return this.inner.mapValue
+    this.unnamedChildren.mapValue ??= this.#createChild('*', `${this.path}.*`)
+    return this.unnamedChildren.mapValue
   }
 
   /** `inheritedRules` are passed on to the child without having to match its name. */

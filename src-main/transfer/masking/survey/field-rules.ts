@@ -9,8 +9,9 @@ export interface FieldRule {
   /** True for a rule that keeps its field, and false for one that masks it. */
   readonly isKept: boolean
   readonly kind?: PseudonymKind | null
+  /** Fields whose rules name the same domain get the same pseudonyms for equal values. */
   readonly domain?: string | undefined
-  /** The rule's field then has the same domain in each topic. */
+  /** True for a rule without a topic. Its field gets the same pseudonyms in every topic. */
   readonly appliesToAllTopics?: boolean
   /** Called when a record or its schema has the field. */
   readonly onMatch: () => void
@@ -41,7 +42,9 @@ function listDottedPaths(field: string): readonly string[] {
   const steps = tryParsePath(field)
   // For an invalid path, the parser returns the position of the error.
   if (typeof steps === 'number') return [normalizeName(field)]
-  const names = steps.map(step => (step === everyMember ? '*' : step)).filter(step => typeof step === 'string')
+  const withWildcards = steps.map(step => (step === everyMember ? '*' : step))
+  // Only names are strings, so this drops the array steps.
+  const names = withWildcards.filter(step => typeof step === 'string')
   return [...new Set([normalizeName(field), normalizeName(names.join('.'))])]
 }
 

@@ -18,7 +18,7 @@ export const safeValuesMax = 50
 const examplesMax = 3
 const exampleChars = 200
 /** A number that exceeds the previous one by at most this much may come from a counter. */
-const smallStepMax = 100
+const smallIncrementMax = 100
 const utf8BytesPerCharMax = 3
 
 /** The JSON type of a member that has only been null so far. */
@@ -41,7 +41,7 @@ const summedCounts = [
   'records',
   'values',
   'enumsAndBooleans',
-  'commonplace',
+  'lowEntropyValues',
   'privacyChecks',
   'hexLikeValues',
   'nonHexValues',
@@ -49,11 +49,13 @@ const summedCounts = [
 
 /** What the passes over a topic have seen in one field. */
 export class SurveyedFieldStats {
-  /** The number of non-empty JSON objects here, and the most members that one of them had. */
+  /** The number of non-empty JSON objects here. */
   objects = 0
+  /** The most members that one of these objects had. */
   membersMax = 0
   /** How many JSON objects had this member. */
   occurrences = 0
+  /** The type that the member had in those objects, as a code from `toJsonType`. Codes are only compared with each other. */
   jsonType = noJsonType
 
   /** How many records had a value here. */
@@ -64,7 +66,7 @@ export class SurveyedFieldStats {
   values = 0
   enumsAndBooleans = 0
   /** The number of values that unrelated fields may well have in common: small numbers, decimals, times and one or two letters. */
-  commonplace = 0
+  lowEntropyValues = 0
   /** Whether a schema limits the values, so that their pseudonyms must not be longer. */
   hasSchemaLimits = false
   /** How many texts in the first records suggest a hexadecimal field, as `3fa9` does. */
@@ -80,8 +82,8 @@ export class SurveyedFieldStats {
   /** The range of the numbers that values end in, such as 1044 in `C-1044`. */
   lowest = Infinity
   highest = -Infinity
-  /** How often that number increased by at most `smallStepMax` from one value to the next. */
-  smallSteps = 0
+  /** How often that number increased by at most `smallIncrementMax` from one value to the next. */
+  smallIncrements = 0
   #lastNumber = Number.NaN
   /** How many of the checked values showed each sign of being private, such as the form of an email address. */
   readonly privacySigns = new Map<PrivacySign, number>()
@@ -90,9 +92,10 @@ export class SurveyedFieldStats {
   #lastChecked = ''
   #lastSign: PrivacySign | undefined
 
-  /** Why the values would give a masked field away if they were kept. */
+  /** Why keeping the values is a risk, such as `it repeats value.email`. The report shows it for a field that is kept. */
   warning: string | undefined
 
+  /** Counts an object that has this member. `firstByte` is the first byte of the member's value in JSON. */
   addMember(firstByte: number): void {
     this.occurrences += 1
     const isNull = firstByte === letterN
@@ -105,23 +108,29 @@ export class SurveyedFieldStats {
 
   /** Returns true if the sample of distinct values grew. */
   addValue(text: string, type: LeafType): boolean {
-    const bytes =
-      text.length * utf8BytesPerCharMax > scratch.length ? Buffer.allocUnsafe(text.length * utf8BytesPerCharMax) : scratch
-    return this.addBytes(bytes, 0, writeText(text, bytes, 0), type, text.length)
+    const bytesMax = text.length * utf8BytesPerCharMax
+    const bytes = bytesMax > scratch.length ? Buffer.allocUnsafe(bytesMax) : scratch
+    const end = writeText(text, bytes, 0)
+    return this.addBytes(bytes, 0, end, type, text.length)
   }
 
   /** Adds a value in UTF-8, which has `charCount` characters. Returns true if the sample of distinct values grew. */
   addBytes(bytes: Buffer, from: number, to: number, type: LeafType, charCount = to - from): boolean {
     this.values += 1
+    if (hasLowEntropy(bytes, from, to, type, charCount)) this.lowEntropyValues += 1
+    this.#trackTrailingNumber(bytes, from, to)
+    return this.distinct.add(hashValue(bytes, from, to))
+  }
+
+  /** Updates the range of the numbers that values end in, and notes whether they count upwards. */
+  #trackTrailingNumber(bytes: Buffer, from: number, to: number): void {
     // NaN if the value doesn't end in digits, which makes all comparisons below false.
     const number = readTrailingNumber(bytes, from, to)
-    if (isCommonplace(bytes, from, to, type, charCount)) this.commonplace += 1
     const step = number - this.#lastNumber
-    if (step > 0 && step <= smallStepMax && !isDate(bytes, from, to)) this.smallSteps += 1
+    if (step > 0 && step <= smallIncrementMax && !isDate(bytes, from, to)) this.smallIncrements += 1
     if (number < this.lowest) this.lowest = number
     if (number > this.highest) this.highest = number
     this.#lastNumber = number
-    return this.distinct.add(hashValue(bytes, from, to))
   }
 
   addExample(text: string): void {
@@ -150,7 +159,7 @@ export class SurveyedFieldStats {
 
   /** Returns the first privacy sign that a large enough share of the checked values showed. */
   findPrivacySign(): PrivacySign | undefined {
-    for (const [sign, count] of this.privacySigns) if (count > this.privacyChecks * (sign.share ?? 0)) return sign
+    for (const [sign, count] of this.privacySigns) if (count > this.privacyChecks * (sign.matchingShareMin ?? 0)) return sign
     return undefined
   }
 
@@ -174,9 +183,10 @@ const smallNumberCharsMax = 6
 const shortTextCharsMax = 2
 
 /** Whether two unrelated fields may well both have this value. */
-function isCommonplace(bytes: Buffer, from: number, to: number, type: LeafType, charCount: number): boolean {
+function hasLowEntropy(bytes: Buffer, from: number, to: number, type: LeafType, charCount: number): boolean {
   if (type === 'number') return charCount <= smallNumberCharsMax || hasDecimalPoint(bytes, from, to)
   if (charCount <= shortTextCharsMax || isTimeUnit(type) || isDate(bytes, from, to)) return true
+  // A number starts with a digit, a sign, a dot or a space, none of which comes after `9` in ASCII.
   const mayBeSmallNumber = charCount <= smallNumberCharsMax && (bytes[from] as number) <= digitNine
   return mayBeSmallNumber && !Number.isNaN(Number(bytes.toString('utf8', from, to)))
 }

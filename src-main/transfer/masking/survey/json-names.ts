@@ -1,13 +1,14 @@
 // Decides which property names in plain JSON are field names, which are kept, and which are data, which is masked. In `{"visits":
 // {"ada": 3, "bob": 1}}`, `visits` is a field name, but `ada` and `bob` are data: the keys of a map.
 // No statistic can prove this, so the result is only a proposal. The names that the user confirms take its place.
-// A name that most records have is taken to be a field name. The others are judged by their form, and by how they vary.
+// The tree of fields is walked from the top. In each object, a name that most records have is taken to be a field name. The others
+// are judged by their form, and by how they vary. A member whose name is data is then merged into the node for the map's values.
 import type { FieldNode } from './field-node.ts'
 import { areAlike, collectKnownEndings, endsLikeField, findLikelyMapKeys, isHugeMap, isInEveryObject } from './map-detection.ts'
 import { hasFieldEnding, isCommonName, isCompoundName, isPrivateName, isQualifiedName, looksLikeData } from './name-forms.ts'
 
 /** What an interrupted run had decided. A resumed run must decide in the same way. */
-interface EarlierNames {
+interface InterruptedRunNames {
   /** The paths of the names that were kept. Undefined if the run stored only its maps, as later builds of 0.2.0 do. */
   readonly fields: ReadonlySet<string> | undefined
   /** The paths of the objects that were treated as maps. */
@@ -15,10 +16,10 @@ interface EarlierNames {
 }
 
 /** Decides which of the surveyed names stay. The others become map keys, and what was seen under them is merged. */
-export function decideNames(root: FieldNode, earlier: EarlierNames | undefined): void {
+export function decideNames(root: FieldNode, interruptedRun: InterruptedRunNames | undefined): void {
   const knownEndings = new Set<string>()
   collectKnownEndings(root, knownEndings)
-  decideObject(root, { knownEndings, earlier, nearbyFieldNames: '' })
+  decideObject(root, { knownEndings, interruptedRun, nearbyFieldNames: '' })
   root.tree.isSurveying = false
 }
 
@@ -41,23 +42,29 @@ const scripts = [/\p{sc=Cyrillic}/u, /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}]
 interface NameContext {
   /** The last words of the names that every object has. */
   readonly knownEndings: ReadonlySet<string>
-  readonly earlier: EarlierNames | undefined
-  /** The field names in and around the object, joined. A rarer name in another script than these is data. */
+  readonly interruptedRun: InterruptedRunNames | undefined
+  /** The field names in and around the object, concatenated. They only show which scripts, such as Cyrillic, field names use here. */
   readonly nearbyFieldNames: string
 }
 
 /** Decides the names of one object, and then those of the objects inside it. Updates the nodes. */
 function decideObject(node: FieldNode, outerContext: NameContext): void {
-  const unreviewedMembers = node.listUnreviewedMembers()
-  const frequentMembers = new Set(unreviewedMembers.filter(member => isFrequent(member.name, member.stats.occurrences, node)))
-  const requiredMembers = mayBeMap(node) ? [] : unreviewedMembers.filter(member => isInEveryObject(member, node))
-  const ownName = isNested(node) ? node.name : ''
-  const fieldNames = [...requiredMembers, ...frequentMembers].map(member => member.name)
-  const context = { ...outerContext, nearbyFieldNames: outerContext.nearbyFieldNames + ownName + fieldNames.join('') }
+  const frequentMembers = new Set(
+    node.listUnreviewedMembers().filter(member => isFrequent(member.name, member.stats.occurrences, node)),
+  )
+  const nearbyFieldNames = outerContext.nearbyFieldNames + joinEvidentFieldNames(node, frequentMembers)
+  const context = { ...outerContext, nearbyFieldNames }
   keepFrequentMapKeys(node, context)
   decideMembers(node, frequentMembers, context)
   resetForSecondPass(node)
   for (const child of node.listChildren()) decideObject(child, context)
+}
+
+/** Concatenates the name of the object, and the names in it that every object or most records have. */
+function joinEvidentFieldNames(node: FieldNode, frequentMembers: ReadonlySet<FieldNode>): string {
+  const ownName = isNested(node) ? node.name : ''
+  const requiredMembers = mayBeMap(node) ? [] : node.listUnreviewedMembers().filter(member => isInEveryObject(member, node))
+  return ownName + [...requiredMembers, ...frequentMembers].map(member => member.name).join('')
 }
 
 /** The second pass counts the names that it writes. Its JSON scanner must not predict a member that has become a map key. */
@@ -77,13 +84,13 @@ const mayBeMap = (node: FieldNode): boolean => isNested(node) && areAlike([...no
 const needsConfirmation = (node: FieldNode): boolean => node.isMasked && node.tree.confirmedNames !== undefined
 
 /** A name such as `200` or `404` was surveyed as a map key, but stays if most records have it. */
-function keepFrequentMapKeys(node: FieldNode, { earlier }: NameContext): void {
-  const mayBeMasked = node.isMasked || node.tree.masks === 'private fields'
+function keepFrequentMapKeys(node: FieldNode, { interruptedRun }: NameContext): void {
+  const mayBeMasked = node.isMasked || node.tree.defaultMasking === 'private fields'
   if (!mayBeMasked) return
-  const isKnownMap = node.isDeclaredMap() || earlier?.maps.has(node.path) === true
+  const isKnownMap = node.isDeclaredMap() || interruptedRun?.maps.has(node.path) === true
   for (const [name, count] of node.mapKeyCounts) {
-    const stayedEarlier = earlier?.fields?.has(`${node.path}.${name}`)
-    const stays = stayedEarlier ?? (!isKnownMap && isFrequent(name, count, node))
+    const wasKeptBefore = interruptedRun?.fields?.has(`${node.path}.${name}`)
+    const stays = wasKeptBefore ?? (!isKnownMap && isFrequent(name, count, node))
     if (!stays) continue
     if (needsConfirmation(node)) {
       node.replacedNames.set(name, 'unconfirmed')
@@ -112,7 +119,7 @@ interface NameEvidence {
 function decideMembers(
   node: FieldNode,
   frequentMembers: ReadonlySet<FieldNode>,
-  { knownEndings, earlier, nearbyFieldNames }: NameContext,
+  { knownEndings, interruptedRun, nearbyFieldNames }: NameContext,
 ): void {
   // Both are computed before the loop, because the loop removes the members that become map keys.
   const isMapLike = mayBeMap(node)
@@ -124,19 +131,19 @@ function decideMembers(
     const evidence: NameEvidence = {
       isFrequent: frequentMembers.has(member),
       hasFamiliarEnding,
-      isInKnownMap: node.isDeclaredMap() || (earlier?.maps.has(node.path) === true && !hasFamiliarEnding),
+      isInKnownMap: node.isDeclaredMap() || (interruptedRun?.maps.has(node.path) === true && !hasFamiliarEnding),
       looksLikeMapKey: likelyMapKeys.has(member) || looksLikeData(name) || (isCompoundName(name) && !hasFamiliarEnding),
       isPersonal: looksPersonal(name, node, nearbyFieldNames),
       mixesScripts: findScript(name) !== undefined && /[a-z]/i.test(nearbyFieldNames),
     }
     const hasSignOfData = evidence.looksLikeMapKey || evidence.isPersonal || evidence.mixesScripts
     member.isKeptForFrequency = evidence.isFrequent && hasSignOfData
-    member.isDoubtful = needsReview(member, node, evidence, isMapLike)
-    keepOrReplaceName(member, node, evidence, earlier)
+    member.needsReview = needsReview(member, node, evidence, isMapLike)
+    keepOrReplaceName(member, node, evidence, interruptedRun)
   }
 }
 
-/** Whether the name is doubtful, so that the user should check it if it is kept. */
+/** Whether the user should check the name if it is kept. */
 function needsReview(
   member: FieldNode,
   node: FieldNode,
@@ -155,17 +162,24 @@ function isDataName(node: FieldNode, evidence: NameEvidence): boolean {
   return evidence.looksLikeMapKey || (evidence.isPersonal && node.isMasked)
 }
 
-function keepOrReplaceName(member: FieldNode, node: FieldNode, evidence: NameEvidence, earlier: EarlierNames | undefined): void {
+function keepOrReplaceName(
+  member: FieldNode,
+  node: FieldNode,
+  evidence: NameEvidence,
+  interruptedRun: InterruptedRunNames | undefined,
+): void {
   const { name } = member
-  // In an object that is not masked, a personal name is listed as data, but remains a member. As a map key, it would no longer be
-  // part of the path, which is one of the signs that a value is private.
+  // In an object that is not masked, a personal name is listed as data, but remains a member. Otherwise its field's path would lose
+  // the name, and paths are used to recognize private values.
   if (evidence.isPersonal && !evidence.isFrequent && !node.isMasked) node.replacedNames.set(name, 'data')
 
   const isData = isDataName(node, evidence)
+  // If many records have a name that was only guessed to be data, the report warns that it may be a field after all.
   const isGuessedData = isData && !evidence.isInKnownMap
   if (isGuessedData && node.isMasked && countRecords(name, node) >= recurringRecordsMin) node.tree.recurringNames.add(name)
 
-  const isField = earlier?.fields?.has(member.path) ?? !isData
+  // The decision of an interrupted run takes precedence.
+  const isField = interruptedRun?.fields?.has(member.path) ?? !isData
   if (!isField || needsConfirmation(node)) convertToMapKey(node, member, isData ? 'data' : 'unconfirmed')
 }
 
@@ -206,8 +220,8 @@ function merge(target: FieldNode, source: FieldNode): void {
   target.hasUntrackedNames ||= source.hasUntrackedNames
   for (const [name, reason] of source.replacedNames) target.noteReplaced(name, reason)
   for (const [name, count] of source.mapKeyCounts) target.countMapKey(name, count)
-  for (const [name, member] of source.members) merge(target.adopt(name, member), member)
-  const { element, mapKey, mapValue } = source.inner
+  for (const [name, member] of source.members) merge(target.findMergeTarget(name, member), member)
+  const { element, mapKey, mapValue } = source.unnamedChildren
   if (element !== undefined) merge(target.element(), element)
   if (mapKey !== undefined) merge(target.mapKey(), mapKey)
   if (mapValue !== undefined) merge(target.mapValue('*'), mapValue)

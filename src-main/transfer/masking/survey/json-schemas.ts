@@ -7,12 +7,16 @@ import type { JsonSchemaNode, ResolvedJsonSchema } from '../../../formats/decode
 import type { TimeUnit } from '../pseudonyms/dates.ts'
 import type { Constraint } from './field-node.ts'
 
+/** Whether a value is written with or without quotes. */
+type ScalarType = 'string' | 'number'
+
 /** What a JSON Schema or the schema in Kafka Connect's envelope says about one position in a JSON value. */
 export interface JsonType {
   /** The type of a declared field. Undefined for any other name. */
   field(name: string): JsonType | undefined
   /** The type of the values of a map. Undefined for any other type. */
-  readonly entries?: JsonType | undefined
+  readonly mapValue?: JsonType | undefined
+  /** The type of an array's element. */
   item(index: number): JsonType | undefined
   readonly unit?: TimeUnit | undefined
   /** Set for text that holds bytes in Base64. A decimal has a scale. */
@@ -20,7 +24,7 @@ export interface JsonType {
   /** The symbols of an enum, as JSON. */
   readonly symbols?: readonly string[] | undefined
   /** Returns what the schema demands of a pseudonym for this value, if anything. */
-  findConstraint?(text: string, isText: boolean): Constraint | undefined
+  findConstraint?(text: string, scalarType: ScalarType): Constraint | undefined
 }
 
 const jsonTypes = new WeakMap<ResolvedJsonSchema, JsonType>()
@@ -38,43 +42,39 @@ function createType(schema: ResolvedJsonSchema, nodes: readonly JsonSchemaNode[]
   const declaredNames = new Set(subschemas.flatMap(subschema => Object.keys(subschema.properties ?? {})))
   const tupleLength = Math.max(0, ...subschemas.map(subschema => listTupleSchemas(subschema).length))
   const symbols = subschemas.flatMap(subschema => subschema.enum ?? []).filter(symbol => symbol !== null)
-  const hasLimits = subschemas.some(
-    subschema => subschema.const !== undefined || limitKeywords.some(keyword => keyword in subschema),
-  )
-
-  // The inner types are created on first use, because a schema may contain itself.
-  const fields = new Map<string, JsonType | undefined>()
-  const items = new Map<number, JsonType | undefined>()
-  let entries: { readonly type: JsonType | undefined } | undefined
+  const hasLimits = subschemas.some(limitsValues)
   const createInnerType = (findSubschema: (subschema: Schema) => JsonSchemaNode | undefined) => {
     const innerSchemas = subschemas.flatMap(subschema => findSubschema(subschema) ?? [])
     return innerSchemas.length === 0 ? undefined : createType(schema, innerSchemas)
   }
+
+  // The inner types are created on first use, because a schema may contain itself.
+  const getFieldType = memoize((name: string) => createInnerType(subschema => subschema.properties?.[name]))
+  const getItemType = memoize((index: number) => createInnerType(subschema => findItemSchema(subschema, index)))
+  let cachedMapValue: { readonly type: JsonType | undefined } | undefined
   return {
-    field(name) {
-      if (declaredNames.has(name) && !fields.has(name)) {
-        const fieldType = createInnerType(subschema => subschema.properties?.[name])
-        fields.set(name, fieldType)
-      }
-      return fields.get(name)
+    field: name => (declaredNames.has(name) ? getFieldType(name) : undefined),
+    get mapValue() {
+      cachedMapValue ??= { type: createInnerType(findMapValueSchema) }
+      return cachedMapValue.type
     },
-    get entries() {
-      entries ??= { type: createInnerType(findEntrySchema) }
-      return entries.type
-    },
-    item(index) {
-      // All items after a tuple have the same type.
-      const position = Math.min(index, tupleLength)
-      if (!items.has(position)) {
-        const itemType = createInnerType(subschema => findItemSchema(subschema, position))
-        items.set(position, itemType)
-      }
-      return items.get(position)
-    },
+    // All items after a tuple have the same type.
+    item: index => getItemType(Math.min(index, tupleLength)),
     symbols: symbols.length === 0 ? undefined : symbols.map(symbol => JSON.stringify(symbol)),
-    findConstraint: (text, isText) => (hasLimits ? createConstraint(schema, nodes, text, isText) : undefined),
+    findConstraint: (text, scalarType) => (hasLimits ? createConstraint(schema, nodes, text, scalarType) : undefined),
   }
 }
+
+function memoize<Key, Result>(create: (key: Key) => Result): (key: Key) => Result {
+  const results = new Map<Key, Result>()
+  return key => {
+    if (!results.has(key)) results.set(key, create(key))
+    return results.get(key) as Result
+  }
+}
+
+const limitsValues = (subschema: Schema): boolean =>
+  subschema.const !== undefined || limitKeywords.some(keyword => keyword in subschema)
 
 const listTupleSchemas = (subschema: Schema): readonly JsonSchemaNode[] =>
   subschema.prefixItems ?? (Array.isArray(subschema.items) ? subschema.items : [])
@@ -82,7 +82,7 @@ const listTupleSchemas = (subschema: Schema): readonly JsonSchemaNode[] =>
 const findItemSchema = (subschema: Schema, index: number): JsonSchemaNode | undefined =>
   listTupleSchemas(subschema)[index] ?? (Array.isArray(subschema.items) ? undefined : subschema.items)
 
-const findEntrySchema = ({ additionalProperties, patternProperties = {} }: Schema): JsonSchemaNode | undefined =>
+const findMapValueSchema = ({ additionalProperties, patternProperties = {} }: Schema): JsonSchemaNode | undefined =>
   typeof additionalProperties === 'object' ? additionalProperties : Object.values(patternProperties)[0]
 
 /** A pseudonym must satisfy each subschema that its original satisfies. */
@@ -90,14 +90,14 @@ function createConstraint(
   schema: ResolvedJsonSchema,
   nodes: readonly JsonSchemaNode[],
   original: string,
-  isText: boolean,
+  scalarType: ScalarType,
 ): Constraint {
   const isValid = (node: JsonSchemaNode, text: string) =>
-    validate(isText ? text : Number(text), node, schema.draft, schema.parts).valid
+    validate(scalarType === 'string' ? text : Number(text), node, schema.draft, schema.parts).valid
   const satisfiedNodes = nodes.filter(node => isValid(node, original))
   return {
     accepts: candidate => satisfiedNodes.every(node => isValid(node, candidate)),
-    generate: random => generateValue(flatten(schema, satisfiedNodes), isText ? original.length : undefined, random),
+    generate: random => generateValue(flatten(schema, satisfiedNodes), original, scalarType, random),
   }
 }
 
@@ -122,19 +122,28 @@ const repetitionsMax = 100
 /** Returns an integer from `low` to `high`, inclusive. */
 type DrawInteger = (low: number, high: number) => number
 
-/** Generates text if `textLength` is given, and otherwise a number. */
-function generateValue(subschemas: readonly Schema[], textLength: number | undefined, random: Buffer): string | undefined {
+function generateValue(
+  subschemas: readonly Schema[],
+  original: string,
+  scalarType: ScalarType,
+  random: Buffer,
+): string | undefined {
   const constants = subschemas.flatMap(subschema => (subschema.const === undefined ? [] : [String(subschema.const)]))
   if (constants.length > 0) return constants[random.readUInt32LE() % constants.length]
   const merged = Object.assign({}, ...subschemas) as Schema
+  const drawInteger = createIntegerSource(random)
+  return scalarType === 'string' ? generateText(merged, original.length, drawInteger) : generateNumber(merged, drawInteger)
+}
+
+/** Each draw uses the next four of the random bytes. When they are used up, it starts over near their beginning. */
+function createIntegerSource(random: Buffer): DrawInteger {
+  const positionCount = random.length - bytesPerDraw + 1
   let position = 0
-  const drawInteger: DrawInteger = (low, high) => {
+  return (low, high) => {
     position += bytesPerDraw
-    // The position wraps around when the random bytes are used up.
-    const drawn = random.readUInt32LE(position % (random.length - bytesPerDraw + 1))
+    const drawn = random.readUInt32LE(position % positionCount)
     return low + (drawn % (high - low + 1))
   }
-  return textLength === undefined ? generateNumber(merged, drawInteger) : generateText(merged, textLength, drawInteger)
 }
 
 function generateText({ pattern }: Schema, length: number, drawInteger: DrawInteger): string {
@@ -159,7 +168,7 @@ function generateNumber(schema: Schema, drawInteger: DrawInteger): string {
   const isWideRange = high - (minimum ?? 0) > decimalRangeMax
   const usesIntegers = isWideRange || [schema.type].flat().includes('integer')
   const step = schema.multipleOf ?? (usesIntegers ? 1 : decimalStep)
-  const steps = drawInteger(Math.ceil(low / step), Math.floor(high / step))
+  const multiple = drawInteger(Math.ceil(low / step), Math.floor(high / step))
   // Removes the error of binary fractions, as in 3 * 0.1.
-  return String(Number((steps * step).toPrecision(15)))
+  return String(Number((multiple * step).toPrecision(15)))
 }

@@ -8,13 +8,11 @@ const dataNamesMax = 20
 
 /** Lists each name in these objects once for each decision. What most needs a review comes first. */
 export function listNames(objects: readonly FieldNode[]): NameGroup[] {
+  // A name is listed only in the first group that is created for it. So a name that is clearly a field in one object is not also
+  // listed as doubtful in another.
   const listedNames: ListedNames = { kept: new Set(), replaced: new Set() }
-  const certainNames = objects.flatMap(node => listKeptNames(node, { isDoubtful: false }))
-  const fieldGroups = createGroup('field', null, certainNames, listedNames)
-  const doubtfulGroups = objects.flatMap(node => {
-    const names = [...listKeptNames(node, { isDoubtful: true }), ...node.keptMapKeys]
-    return createGroup('doubtful', node.path, names, listedNames)
-  })
+  const fieldGroups = createGroup('field', null, objects.flatMap(listClearFieldNames), listedNames)
+  const doubtfulGroups = objects.flatMap(node => createGroup('doubtful', node.path, listDoubtfulNames(node), listedNames))
   const unconfirmedGroups = objects.flatMap(node =>
     createGroup('unconfirmed', node.path, listReplacedNames(node, 'unconfirmed'), listedNames),
   )
@@ -25,7 +23,10 @@ export function listNames(objects: readonly FieldNode[]): NameGroup[] {
 /** The names that are in a group already. */
 type ListedNames = Readonly<Record<'kept' | 'replaced', Set<string>>>
 
-/** Groups the names that are not listed yet, and adds them to `listed`. Returns no group if there are none. */
+/**
+ * Groups the names that are not listed yet, and adds them to `listed`. Returns no group if there are none. `object` is the path of
+ * the object that has the names, or null for a group that spans all objects.
+ */
 function createGroup(kind: NameGroup['kind'], object: string | null, names: readonly string[], listed: ListedNames): NameGroup[] {
   const isKept = kind !== 'data' && kind !== 'unconfirmed'
   const alreadyListed = isKept ? listed.kept : listed.replaced
@@ -36,10 +37,19 @@ function createGroup(kind: NameGroup['kind'], object: string | null, names: read
   return [{ kind, isKept, object, names: shownNames, hasMore: shownNames.length < newNames.length }]
 }
 
-function listKeptNames(node: FieldNode, { isDoubtful }: { isDoubtful: boolean }): string[] {
-  const keptMembers = node.listUnreviewedMembers().filter(member => !node.replacedNames.has(member.name))
-  return keptMembers.filter(member => member.isDoubtful === isDoubtful).map(member => member.name)
+function listClearFieldNames(node: FieldNode): string[] {
+  const clearMembers = listKeptMembers(node).filter(member => !member.needsReview)
+  return clearMembers.map(member => member.name)
 }
+
+/** Map keys that are kept, such as status codes, always need a review. */
+function listDoubtfulNames(node: FieldNode): string[] {
+  const doubtfulMembers = listKeptMembers(node).filter(member => member.needsReview)
+  return [...doubtfulMembers.map(member => member.name), ...node.keptMapKeys]
+}
+
+const listKeptMembers = (node: FieldNode): FieldNode[] =>
+  node.listUnreviewedMembers().filter(member => !node.replacedNames.has(member.name))
 
 const listReplacedNames = ({ replacedNames }: FieldNode, reason: 'data' | 'unconfirmed'): string[] =>
   [...replacedNames.keys()].filter(name => replacedNames.get(name) === reason)

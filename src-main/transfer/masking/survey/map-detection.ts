@@ -1,4 +1,5 @@
-// Tells from the statistics of a JSON object whether its property names vary like the keys of a map.
+// Tells from the statistics of a JSON object whether its property names vary like the keys of a map, which are data and get masked.
+// A `FieldNode` stands for one position in all surveyed records. Its `stats` count the objects there, and how many had each member.
 // A name is less suspect if it ends like a known field does: if every object has a `customerId`, then `orderId` is a field too.
 import type { FieldNode } from './field-node.ts'
 import { noJsonType } from './field-stats.ts'
@@ -6,7 +7,7 @@ import { findLastWord, isCommonName, isCompoundName, looksLikeData } from './nam
 
 export const isInEveryObject = (member: FieldNode, { stats }: FieldNode): boolean => member.stats.occurrences >= stats.objects
 
-/** An object with more names than are tracked is a map, even if the next one has the same names. */
+/** Whether a single object had more names than can be tracked. It counts as a map, even if every record repeats the same names. */
 export const isHugeMap = ({ hasUntrackedNames, stats, members }: FieldNode): boolean =>
   hasUntrackedNames && stats.membersMax >= members.size
 
@@ -21,7 +22,7 @@ export function collectKnownEndings(node: FieldNode, knownEndings: Set<string>):
     if (node.stats.objects > 1 && isInEveryObject(member, node)) knownEndings.add(findLastWord(member.name))
     collectKnownEndings(member, knownEndings)
   }
-  for (const child of Object.values(node.inner)) collectKnownEndings(child, knownEndings)
+  for (const child of Object.values(node.unnamedChildren)) collectKnownEndings(child, knownEndings)
 }
 
 export const endsLikeField = (name: string, knownEndings: ReadonlySet<string>): boolean =>
@@ -32,21 +33,29 @@ export const endsLikeField = (name: string, knownEndings: ReadonlySet<string>): 
  * alike. For example, `{"ada": 3}`, `{"bob": 1}` and `{"cy": 2}` have three names in all, but only one each.
  */
 export function findLikelyMapKeys(node: FieldNode, knownEndings: ReadonlySet<string>): Set<FieldNode> {
-  const { stats, inner, hasUntrackedNames } = node
-  // A compound name has a dot, a space or the like, as in `Ada Price`. Its last word proves nothing.
-  const unfamiliarMembers = node
-    .listUnreviewedMembers()
-    .filter(({ name }) => isCompoundName(name) || !endsLikeField(name, knownEndings))
+  const unfamiliarMembers = node.listUnreviewedMembers().filter(({ name }) => isUnfamiliarName(name, knownEndings))
   if (isHugeMap(node)) return new Set(unfamiliarMembers)
   const optionalMembers = unfamiliarMembers.filter(member => !isInEveryObject(member, node))
-  const outnumberLargestObject = optionalMembers.length > stats.membersMax
-  const varyLikeMapKeys =
-    outnumberLargestObject && (hasUntrackedNames || areAlike(optionalMembers) || rarelyRecur(node, optionalMembers))
-  // Beside map keys, an unknown name with the same kind of value looks like a map key too.
-  const hasMapKeys = varyLikeMapKeys || inner.mapValue !== undefined
-  const valueNodes = [...node.members.values(), ...(inner.mapValue === undefined ? [] : [inner.mapValue])]
-  if (hasMapKeys && areAlike(valueNodes)) return new Set(unfamiliarMembers)
-  return new Set(varyLikeMapKeys ? optionalMembers : [])
+  const doOptionalNamesVary = varyLikeMapKeys(optionalMembers, node)
+  // Beside map keys, an unfamiliar name with the same kind of value looks like a map key too, even if every object has it.
+  const hasMapKeys = doOptionalNamesVary || node.unnamedChildren.mapValue !== undefined
+  if (hasMapKeys && areAllValuesAlike(node)) return new Set(unfamiliarMembers)
+  return new Set(doOptionalNamesVary ? optionalMembers : [])
+}
+
+/** A compound name has a dot, a space or the like, as in `Ada Price`. Its last word proves nothing. */
+const isUnfamiliarName = (name: string, knownEndings: ReadonlySet<string>): boolean =>
+  isCompoundName(name) || !endsLikeField(name, knownEndings)
+
+function varyLikeMapKeys(members: readonly FieldNode[], object: FieldNode): boolean {
+  const outnumberLargestObject = members.length > object.stats.membersMax
+  if (!outnumberLargestObject) return false
+  return object.hasUntrackedNames || areAlike(members) || rarelyRecur(object, members)
+}
+
+/** Compares the values of all members, and those of the names that are already known to be map keys. */
+function areAllValuesAlike({ members, unnamedChildren: { mapValue } }: FieldNode): boolean {
+  return areAlike(mapValue === undefined ? [...members.values()] : [...members.values(), mapValue])
 }
 
 /**
@@ -55,7 +64,8 @@ export function findLikelyMapKeys(node: FieldNode, knownEndings: ReadonlySet<str
  */
 export function areAlike(members: readonly FieldNode[]): boolean {
   const types = members.map(member => member.stats.jsonType).filter(type => type !== noJsonType)
-  const objects = members.map(member => member.inner.element ?? member).filter(value => value.stats.objects > 1)
+  // Arrays are compared by their elements. A single object doesn't show which of its fields are required.
+  const objects = members.map(member => member.unnamedChildren.element ?? member).filter(value => value.stats.objects > 1)
   return new Set(types).size <= 1 && new Set(objects.map(joinRequiredNames)).size <= 1
 }
 

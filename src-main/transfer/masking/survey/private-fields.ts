@@ -1,15 +1,17 @@
-// Recognizes by its name what a field holds: something private, an id, a time or metadata.
+// Recognizes by its name what a field holds: something private, an id, a time or metadata. A path is first converted to lower-case
+// words, so that one pattern matches every spelling: `value.homePhone` and `value.home_phone` both become `value home phone`.
 import type { PseudonymKind } from '../../../contract/views/masking.ts'
 
 /** A reason to believe that a field is private. */
 export interface PrivacySign {
+  /** The kind of pseudonym that suits such a field. */
   readonly kind: PseudonymKind
   /** Completes "its name suggests …" or "it holds …". */
-  readonly what: string
+  readonly description: string
   /** The share of a field's values that must show this sign. By default, one value is enough. */
-  readonly share?: number
+  readonly matchingShareMin?: number
   /** Whether everything inside of a field with this name is private too, as in `birthDate.year`. */
-  readonly coversParts?: boolean
+  readonly coversNestedFields?: boolean
 }
 
 export const personWords =
@@ -22,37 +24,58 @@ export const personWords =
 export const endingIn = (alternatives: string): RegExp => new RegExp(`(?:^| )(?:${alternatives})(?: \\d+)?$`)
 
 /** Creates a sign that also applies to all fields inside of the named one. */
-const signWithParts = (kind: PseudonymKind, what: string): PrivacySign => ({ kind, what, coversParts: true })
+const signCoveringNested = (kind: PseudonymKind, description: string): PrivacySign => ({
+  kind,
+  description,
+  coversNestedFields: true,
+})
 
 /** Matched against the end of a path, in lower case and with spaces between its words. The first match counts. */
-const nameRules: readonly (readonly [RegExp, PrivacySign])[] = [
-  [endingIn('e ?mails?(?: address(?:es)?)?|mail'), signWithParts('email', 'an email address')],
-  [endingIn('(?:tele)?phones?(?: number| no)?|mobile(?: number)?|tel|fax|msisdn'), signWithParts('phone', 'a phone number')],
-  [endingIn('ip(?: address| addr)?|mac address|remote addr|forwarded for'), signWithParts('id', 'the address of a device')],
-  [
-    endingIn('password|passwd|secret|credentials?|token|api ?key|authorization|cookie|pin|cvv|cvc'),
-    signWithParts('id', 'a secret'),
-  ],
-  [endingIn('session(?: id)?'), { kind: 'id', what: 'a secret' }],
-  [
-    endingIn('iban|ssn|pan|passport(?: number| no)?|(?:card|account|licen[cs]e|security) (?:number|no)|(?:tax|national) id'),
-    signWithParts('number', 'a personal number'),
-  ],
-  [endingIn('birth ?(?:date|day)|date of birth|dob|born(?: on| at)?'), signWithParts('date', 'a date of birth')],
-  [endingIn('user ?name|login'), signWithParts('id', 'a person')],
-  [
-    endingIn(
+const nameRules: readonly { readonly pattern: RegExp; readonly sign: PrivacySign }[] = [
+  { pattern: endingIn('e ?mails?(?: address(?:es)?)?|mail'), sign: signCoveringNested('email', 'an email address') },
+  {
+    pattern: endingIn('(?:tele)?phones?(?: number| no)?|mobile(?: number)?|tel|fax|msisdn'),
+    sign: signCoveringNested('phone', 'a phone number'),
+  },
+  {
+    pattern: endingIn('ip(?: address| addr)?|mac address|remote addr|forwarded for'),
+    sign: signCoveringNested('id', 'the address of a device'),
+  },
+  {
+    pattern: endingIn('password|passwd|secret|credentials?|token|api ?key|authorization|cookie|pin|cvv|cvc'),
+    sign: signCoveringNested('id', 'a secret'),
+  },
+  { pattern: endingIn('session(?: id)?'), sign: { kind: 'id', description: 'a secret' } },
+  {
+    pattern: endingIn(
+      'iban|ssn|pan|passport(?: number| no)?|(?:card|account|licen[cs]e|security) (?:number|no)|(?:tax|national) id',
+    ),
+    sign: signCoveringNested('number', 'a personal number'),
+  },
+  {
+    pattern: endingIn('birth ?(?:date|day)|date of birth|dob|born(?: on| at)?'),
+    sign: signCoveringNested('date', 'a date of birth'),
+  },
+  { pattern: endingIn('user ?name|login'), sign: signCoveringNested('id', 'a person') },
+  {
+    pattern: endingIn(
       `(?:first|last|middle|given|family|full|maiden|nick|sur|display|${personWords}) ?name|^value (?:before |after )?name`,
     ),
-    signWithParts('name', 'a name'),
-  ],
-  [endingIn('name (?:first|last|middle|given|family|full)'), signWithParts('name', 'a name')],
-  [endingIn('street(?: name)?|address(?: ?line)?|post(?:al)? ?code|zip(?: ?code)?'), signWithParts('address', 'an address')],
-  [endingIn('lat|lon|lng|latitude|longitude|coordinates'), signWithParts('number', 'a location')],
-  [endingIn('salary|income'), signWithParts('number', 'an income')],
-  [endingIn('gender|sex|religion|ethnicity|race|nationality|diagnosis|disability'), signWithParts('id', 'a sensitive attribute')],
-  [endingIn(`(?:${personWords})(?: ?id| number| no| key)?`), { kind: 'id', what: 'a person' }],
-  [endingIn('notes?|comments?|remarks?|message|bio|feedback'), { kind: 'text', what: 'free text' }],
+    sign: signCoveringNested('name', 'a name'),
+  },
+  { pattern: endingIn('name (?:first|last|middle|given|family|full)'), sign: signCoveringNested('name', 'a name') },
+  {
+    pattern: endingIn('street(?: name)?|address(?: ?line)?|post(?:al)? ?code|zip(?: ?code)?'),
+    sign: signCoveringNested('address', 'an address'),
+  },
+  { pattern: endingIn('lat|lon|lng|latitude|longitude|coordinates'), sign: signCoveringNested('number', 'a location') },
+  { pattern: endingIn('salary|income'), sign: signCoveringNested('number', 'an income') },
+  {
+    pattern: endingIn('gender|sex|religion|ethnicity|race|nationality|diagnosis|disability'),
+    sign: signCoveringNested('id', 'a sensitive attribute'),
+  },
+  { pattern: endingIn(`(?:${personWords})(?: ?id| number| no| key)?`), sign: { kind: 'id', description: 'a person' } },
+  { pattern: endingIn('notes?|comments?|remarks?|message|bio|feedback'), sign: { kind: 'text', description: 'free text' } },
 ]
 
 /** Converts `value.billingAddress.zip_code` to `value billing address zip code`. */
@@ -72,9 +95,9 @@ export function findPrivacySignInName(field: string): PrivacySign | undefined {
   const steps = field.split('.').filter(step => !step.startsWith('$'))
   for (let length = steps.length; length > 0; length -= 1) {
     const text = toWords(steps.slice(0, length).join('.'))
-    const sign = nameRules.find(([pattern]) => pattern.test(text))?.[1]
+    const sign = nameRules.find(({ pattern }) => pattern.test(text))?.sign
     const isOwnName = length === steps.length
-    if (sign !== undefined && (isOwnName || sign.coversParts === true)) return sign
+    if (sign !== undefined && (isOwnName || sign.coversNestedFields === true)) return sign
   }
   return undefined
 }
@@ -111,19 +134,19 @@ export function choosePseudonymKind(field: string): PseudonymKind {
   return field.endsWith('$date') || dateNamePattern.test(toFieldWords(field)) ? 'date' : 'id'
 }
 
-const rangesByName: readonly (readonly [RegExp, readonly [number, number]])[] = [
-  [/\.year$/i, [1_930, 2_029]],
-  [/\.month$/i, [1, 12]],
-  [/\.day(?:_?of_?month)?$/i, [1, 28]],
-  [/\.hours?$/i, [0, 23]],
-  [/\.(?:minute|second)$/i, [0, 59]],
-  [/\.lat(?:itude)?$/i, [-89, 89]],
-  [/\.(?:lon|lng|longitude)$/i, [-179, 179]],
+const rangesByName: readonly { readonly pattern: RegExp; readonly range: readonly [low: number, high: number] }[] = [
+  { pattern: /\.year$/i, range: [1_930, 2_029] },
+  { pattern: /\.month$/i, range: [1, 12] },
+  { pattern: /\.day(?:_?of_?month)?$/i, range: [1, 28] },
+  { pattern: /\.hours?$/i, range: [0, 23] },
+  { pattern: /\.(?:minute|second)$/i, range: [0, 59] },
+  { pattern: /\.lat(?:itude)?$/i, range: [-89, 89] },
+  { pattern: /\.(?:lon|lng|longitude)$/i, range: [-179, 179] },
 ]
 
 /** Returns the valid integers for a part of a date or a location. */
 export const findValidRange = (field: string): readonly [low: number, high: number] | undefined =>
-  rangesByName.find(([pattern]) => pattern.test(field))?.[1]
+  rangesByName.find(({ pattern }) => pattern.test(field))?.range
 
 /** The metadata of Debezium, CloudEvents, Spring, Kafka Connect and HL7, which applications need in order to dispatch a record. */
 const envelopeFields = [

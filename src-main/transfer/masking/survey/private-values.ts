@@ -15,7 +15,7 @@ function hasLuhnDigit(text: string): boolean {
   return sum % 10 === 0
 }
 
-export const freeTextSign: PrivacySign = { kind: 'text', what: 'free text', share: 0.3 }
+export const freeTextSign: PrivacySign = { kind: 'text', description: 'free text', matchingShareMin: 0.3 }
 
 interface ValueRule {
   readonly sign: PrivacySign
@@ -25,29 +25,32 @@ interface ValueRule {
 }
 
 /**
- * The first rule that matches a value gives its sign. `share` is the fraction of a field's values that must match before the
- * field counts as private. Without it, one value is enough. Card numbers need it, for example, because a tenth of all numbers
- * have a valid check digit by chance.
+ * The first rule that matches a value gives its sign. Usually, one such value makes its field count as private. Rules that also
+ * match by chance have a `matchingShareMin`: a tenth of all numbers have the check digit of a card number, for example.
  */
 const valueRules: readonly ValueRule[] = [
   {
-    sign: { kind: 'text', what: 'passwords' },
+    sign: { kind: 'text', description: 'passwords' },
     pattern: /:\/\/[^\s/@:]*:\S+@|(?:passw(?:or)?d|pwd)=|PRIVATE KEY/i,
     confirm: text => secretsInside(text).length > 0,
   },
-  { sign: { kind: 'email', what: 'email addresses' }, pattern: /^[^\s@]+@[^\s@]+\.[a-z]{2,}$/i },
-  { sign: { kind: 'text', what: 'text with email addresses' }, pattern: /\w(?:@|%40)[\w-]+\.[a-z]{2}/i },
-  { sign: { kind: 'phone', what: 'phone numbers' }, pattern: /^(?:\+\d|\(\d{3}\))[\d ()./-]{7,18}$/ },
-  { sign: { kind: 'number', what: 'card numbers', share: 0.5 }, pattern: /^[3-6](?:[ -]?\d){13,15}$/, confirm: hasLuhnDigit },
+  { sign: { kind: 'email', description: 'email addresses' }, pattern: /^[^\s@]+@[^\s@]+\.[a-z]{2,}$/i },
+  { sign: { kind: 'text', description: 'text with email addresses' }, pattern: /\w(?:@|%40)[\w-]+\.[a-z]{2}/i },
+  { sign: { kind: 'phone', description: 'phone numbers' }, pattern: /^(?:\+\d|\(\d{3}\))[\d ()./-]{7,18}$/ },
   {
-    sign: { kind: 'number', what: 'bank account numbers' },
+    sign: { kind: 'number', description: 'card numbers', matchingShareMin: 0.5 },
+    pattern: /^[3-6](?:[ -]?\d){13,15}$/,
+    confirm: hasLuhnDigit,
+  },
+  {
+    sign: { kind: 'number', description: 'bank account numbers' },
     pattern: /\b[A-Z]{2}\d\d(?: ?[A-Z\d]{4}) ?\d{4}(?: ?[A-Z\d]){3,22}\b/,
   },
-  { sign: { kind: 'number', what: 'social security numbers' }, pattern: /^\d{3}-\d\d-\d{4}$/ },
-  { sign: { kind: 'id', what: 'IP addresses', share: 0.3 }, pattern: ipv4Pattern },
-  { sign: { kind: 'id', what: 'tokens' }, pattern: /^(?:Bearer |Basic |eyJ[\w-]+\.)\S{8}/ },
+  { sign: { kind: 'number', description: 'social security numbers' }, pattern: /^\d{3}-\d\d-\d{4}$/ },
+  { sign: { kind: 'id', description: 'IP addresses', matchingShareMin: 0.3 }, pattern: ipv4Pattern },
+  { sign: { kind: 'id', description: 'tokens' }, pattern: /^(?:Bearer |Basic |eyJ[\w-]+\.)\S{8}/ },
   {
-    sign: { kind: 'address', what: 'addresses', share: 0.3 },
+    sign: { kind: 'address', description: 'addresses', matchingShareMin: 0.3 },
     pattern: /^\d+\w? .*\b(?:street|st|road|rd|lane|avenue|ave|way|drive)\b/i,
   },
   { sign: freeTextSign, pattern: /^(?:\S+ ){5}/ },

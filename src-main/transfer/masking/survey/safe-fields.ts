@@ -25,12 +25,12 @@ const sensitiveName =
   /\b(?:auth|token|secret|session|password|gender|sex|religio|ethnic|race\b|nationality|citizen|marital|politic|criminal|medical|health|diagnos|disabilit|disease|pregnan|hiv\b|blood|transgender|orientation|cancer|diabet|smok|allerg|condition)/
 
 /** The codes of ISO 4217, ISO 20022 and Kubernetes, by the name of their field. A rare code stays too, because the lists are public. */
-const standardCodes: readonly (readonly [name: RegExp, codes: RegExp])[] = [
-  [/\b(?:currency|ccy)(?: code)?$/, new RegExp(`^(?:${Intl.supportedValuesOf('currency').join('|')})$`, 'i')],
-  [/^pmt mtd$/, /^(?:TRF|TRA|CHK|DD)$/],
-  [/^api version$/, /^(?:(?:apps|batch|autoscaling|policy|[a-z.]+\.k8s\.io)\/)?v\d(?:(?:alpha|beta)\d)?$/],
-  [/^verb$/, /^(?:get|list|watch|create|update|patch|delete|deletecollection)$/],
-  [/^stage$/, /^(?:RequestReceived|ResponseStarted|ResponseComplete|Panic)$/],
+const standardCodes: readonly { readonly name: RegExp; readonly codes: RegExp }[] = [
+  { name: /\b(?:currency|ccy)(?: code)?$/, codes: new RegExp(`^(?:${Intl.supportedValuesOf('currency').join('|')})$`, 'i') },
+  { name: /^pmt mtd$/, codes: /^(?:TRF|TRA|CHK|DD)$/ },
+  { name: /^api version$/, codes: /^(?:(?:apps|batch|autoscaling|policy|[a-z.]+\.k8s\.io)\/)?v\d(?:(?:alpha|beta)\d)?$/ },
+  { name: /^verb$/, codes: /^(?:get|list|watch|create|update|patch|delete|deletecollection)$/ },
+  { name: /^stage$/, codes: /^(?:RequestReceived|ResponseStarted|ResponseComplete|Panic)$/ },
 ]
 
 /** To count as an enum's symbol, a value must be in at least this many records. */
@@ -67,9 +67,11 @@ interface FieldProfile {
   /** The standard codes for a field of this name. */
   readonly codes: RegExp | undefined
   readonly isEnvelope: boolean
+  /** Whether texts in this field may be kept as the symbols of an enum, provided that they repeat. */
   readonly mayBeEnum: boolean
+  /** Whether booleans, and the symbols of an enum that a schema declares, are kept in this field. */
   readonly isSafeEnumOrBoolean: boolean
-  /** For each value, the number of records that have it and the last of them. */
+  /** For each value, how many records have it. `lastRecord` keeps a record from being counted twice. */
   readonly counts: Map<string, { records: number; lastRecord: number }>
 }
 
@@ -77,25 +79,25 @@ interface FieldProfile {
 export class SafeFields {
   readonly #profilesByPath = new Map<string, FieldProfile>()
 
-  /** Counts a value during the survey, and notes it in the field's statistics if it looks safe. `record` numbers its record. */
+  /** Counts a value during the survey, and notes it in the field's statistics if it looks safe. `record` is a sequence number. */
   count(node: FieldNode, text: string, record: number): void {
-    if (!this.mayKeep(node)) return
+    if (!this.mayHaveSafeValues(node)) return
     this.#countRecord(node, text, record)
-    if (!node.stats.safeValues.has(text) && this.keeps(node, text)) node.stats.addSafeValue(text)
+    if (!node.stats.safeValues.has(text) && this.isSafeValue(node, text)) node.stats.addSafeValue(text)
   }
 
   countEnumOrBoolean(node: FieldNode, text: string): void {
     if (this.keepsEnumOrBoolean(node)) node.stats.addSafeValue(text)
   }
 
-  /** Lists the surveyed values that stay because of a guess, and not because of a rule. */
+  /** Lists the safe values of each field for the user to review. Fields with a rule are left out, because the rule decides there. */
   listValues(root: FieldNode): SafeValues[] {
     const byField = new Map<string, Set<string>>()
     for (const node of root.descendants()) {
       if (node.rule !== undefined) continue
-      // A field may have turned out to have too many values.
       const isSafeEnumOrBoolean = this.keepsEnumOrBoolean(node) && node.stats.enumsAndBooleans > 0
-      const values = [...node.stats.safeValues].filter(text => isSafeEnumOrBoolean || this.keeps(node, text))
+      // The values are checked again, because the field may have turned out to have too many for an enum.
+      const values = [...node.stats.safeValues].filter(text => isSafeEnumOrBoolean || this.isSafeValue(node, text))
       if (values.length > 0) byField.set(node.path, new Set([...(byField.get(node.path) ?? []), ...values]))
     }
     return Array.from(byField, ([field, values]) => ({
@@ -118,25 +120,29 @@ export class SafeFields {
     }
   }
 
-  /** False if no value of the field is counted or kept. */
-  mayKeep(node: FieldNode): boolean {
+  /** Judges only by the name of the field, so that the values of other fields need not be decoded. */
+  mayHaveSafeValues(node: FieldNode): boolean {
     const { codes, mayBeEnum, isSafeEnumOrBoolean } = this.#getProfile(node)
     return mayBeEnum || isSafeEnumOrBoolean || codes !== undefined
   }
 
-  /** Applies only to the enums that a schema declares. `keeps` decides about those in text. */
+  /** Whether the field's booleans, and the symbols of an enum that its schema declares, are safe to keep. */
   keepsEnumOrBoolean(node: FieldNode): boolean {
     return this.#getProfile(node).isSafeEnumOrBoolean
   }
 
   /** Whether this value of the field is safe to keep, judging by the counts so far. */
-  keeps(node: FieldNode, text: string): boolean {
+  isSafeValue(node: FieldNode, text: string): boolean {
     if (node.isMapKey || text.length > valueCharsMax) return false
     if (text === 'true' || text === 'false') return this.keepsEnumOrBoolean(node)
     if (mayBeAddressState(node.path, text)) return false
     const profile = this.#getProfile(node)
     if (profile.codes?.test(text) === true) return true
-    if (!profile.mayBeEnum) return false
+    return profile.mayBeEnum && this.#isSafeSymbol(node, text, profile)
+  }
+
+  /** Decides about a value of a field that is named like an enum, or is envelope metadata. */
+  #isSafeSymbol(node: FieldNode, text: string, profile: FieldProfile): boolean {
     // `source` is metadata only in a record of Debezium.
     if (node.path.startsWith('value.source.') && !this.#hasSeenDebeziumConnector()) return false
     // Class names, media types, partitions and offsets say nothing about a person, so even a rare one is safe.
@@ -145,7 +151,7 @@ export class SafeFields {
     return isFrequentSymbol(text, profile)
   }
 
-  /** Every field that has had a value has a profile. */
+  /** A profile is created for a field's first value, so having one shows that the field has occurred. */
   #hasSeenDebeziumConnector(): boolean {
     return this.#profilesByPath.has('value.source.connector')
   }
@@ -155,7 +161,8 @@ export class SafeFields {
     const { values, enumsAndBooleans, examples } = node.stats
     if (values === 0) return enumsAndBooleans > 0 && this.keepsEnumOrBoolean(node) ? 'it is a boolean or an enum' : null
     const { isEnvelope, counts } = this.#getProfile(node)
-    if (![...examples, ...counts.keys()].some(text => this.keeps(node, text))) return null
+    const hasSafeValue = [...examples, ...counts.keys()].some(text => this.isSafeValue(node, text))
+    if (!hasSafeValue) return null
     return isEnvelope ? 'it is envelope metadata' : 'it looks like an enum'
   }
 
@@ -184,7 +191,7 @@ function createProfile(path: string): FieldProfile {
   const isPrivate = sensitiveName.test(toWords(path)) || findPrivacySignInName(path) !== undefined
   if (isPrivate) return { codes: undefined, isEnvelope, mayBeEnum: false, isSafeEnumOrBoolean: false, counts: new Map() }
   const name = toWords(path.slice(path.lastIndexOf('.') + 1))
-  const codes = standardCodes.find(([pattern]) => pattern.test(name))?.[1]
+  const codes = standardCodes.find(entry => entry.name.test(name))?.codes
   const mayBeEnum = isEnvelope || enumName.test(name)
   return { codes, isEnvelope, mayBeEnum, isSafeEnumOrBoolean: mayBeEnum || harmlessName.test(name), counts: new Map() }
 }

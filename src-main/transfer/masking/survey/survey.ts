@@ -1,8 +1,9 @@
-// The survey is the first of masking's two passes over a topic. It builds the tree of fields, and collects statistics for each.
-// The selection is the records that will be masked; they are passed to `add`. If it is small, `addSample` adds other records of
-// the topic. These only help to tell field names from data, and to find safe values, which are values such as enums that can be kept.
-// The first records of the selection are examined in detail. For example, if `key` and `value.customerId` are equal in them,
-// `equalCounts` shows that, so that both fields can get the same pseudonyms.
+// The survey is the first of masking's two passes over a topic. It builds the tree of fields, and collects statistics for each:
+// 1. `add` walks the selected records, which are those that will be masked. The decoders call the `visit…` methods for each value.
+//    In the first records, the fields are also compared with each other, to find for example a key that equals `value.customerId`.
+// 2. If only few records were selected, `addSample` walks other records of the topic. These only help to tell field names from map
+//    keys, and to find the values that are safe to keep, such as enums.
+// 3. `finish` decides which names are map keys, and which fields look private.
 import type { KeepRule, Masking, MaskingState, MaskRule } from '../../../contract/masking.ts'
 import type { SchemaSources } from '../../../formats/decoders/decoding.ts'
 import { isSearchable } from '../copies.ts'
@@ -59,7 +60,7 @@ export class TopicSurvey implements FieldVisitor {
   /** The first field of the current record that has each value. */
   readonly #fieldByValue = new Map<string, FieldNode>()
   /** The masked texts of the current record in lower case, with their fields. */
-  #maskedTexts: (readonly [string, FieldNode])[] = []
+  #maskedTexts: { readonly text: string; readonly node: FieldNode }[] = []
   /** Whether the survey itself decides which fields to mask. It then checks every value for being private, not only the first ones. */
   readonly #masksPrivateFields: boolean
   /** The partitions and offsets of the first records, so that the sample does not count them again. */
@@ -76,7 +77,7 @@ export class TopicSurvey implements FieldVisitor {
       chooseDefaultMasking(masking),
       findConfirmedNames(masking, name),
     )
-    this.#masksPrivateFields = this.tree.masks === 'private fields'
+    this.#masksPrivateFields = this.tree.defaultMasking === 'private fields'
     this.safeFields = masking.keepSafe === true || this.#masksPrivateFields ? new SafeFields() : undefined
   }
 
@@ -112,7 +113,7 @@ export class TopicSurvey implements FieldVisitor {
     if (record.key !== null && this.keys.length < keysMax) this.keys.push({ ...copyRecord(record), value: null })
     if (this.records < smallSelectionMax) {
       this.#selectedPositions.add(formatPosition(record))
-      // The walk fills this set.
+      // The walk collects the record's property names in this set, so that they can be compared with its masked values below.
       this.tree.unreviewedNamesInRecord = new Set()
     }
     const failure = this.#walk(record, root)
@@ -125,20 +126,21 @@ export class TopicSurvey implements FieldVisitor {
   /** Notes the property names in the current record that equal one of its masked values, and would therefore reveal it. */
   #noteNamesEqualToMaskedValues(unreviewedNamesInRecord: ReadonlySet<string>): void {
     const byLowerCase = new Map(Array.from(unreviewedNamesInRecord, name => [name.toLowerCase(), name]))
-    for (const [text, { path }] of this.#maskedTexts) {
+    for (const { text, node } of this.#maskedTexts) {
       const name = byLowerCase.get(text)
-      if (name !== undefined && isSearchable(name) && !mayRepeatValue(name, path))
+      if (name !== undefined && isSearchable(name) && !mayRepeatValue(name, node.path))
         this.tree.namesEqualToMaskedValues.add(detachString(name))
     }
     this.#maskedTexts = []
     this.tree.unreviewedNamesInRecord = undefined
   }
 
-  /** Whether the decision about names in plain JSON, safe values or unknown schema ids needs more records than the selected ones. */
+  /** Whether too few records were selected to find the safe values, to recognize schema ids, or to tell field names from map keys. */
   needsSample(): boolean {
     if (this.records >= smallSelectionMax) return false
     if (this.safeFields !== undefined || this.unread.all().length > 0) return true
-    return this.tree.listNodes().some(node => (node.isMasked || this.#masksPrivateFields) && node.stats.objects > 0)
+    const jsonObjects = this.tree.listNodes().filter(node => node.stats.objects > 0)
+    return jsonObjects.some(node => node.isMasked || this.#masksPrivateFields)
   }
 
   /** Counts the names and the safe values in other records of the topic. Call it after the last `add`. */
@@ -154,7 +156,7 @@ export class TopicSurvey implements FieldVisitor {
         return false
       },
       // Returning true skips the value without decoding it. Only the fields that may have safe values are decoded.
-      visitAscii: node => safeFields?.mayKeep(node) !== true,
+      visitAscii: node => safeFields?.mayHaveSafeValues(node) !== true,
       visitOpaque: () => undefined,
     }
     tree.isSampling = true
@@ -183,17 +185,23 @@ export class TopicSurvey implements FieldVisitor {
       if (node.rule === undefined && node.stats.findPrivacySign() !== undefined) node.isMasked = true
   }
 
+  /** Only collects statistics. Returning undefined leaves the value unchanged. */
   visitValue(node: FieldNode, text: string, type: LeafType, constraint?: Constraint): undefined {
     this.safeFields?.count(node, text, this.tree.surveyedRecords)
     this.enumColumns.count(node, text)
-    if (this.tree.unreviewedNamesInRecord && node.mayNeedMasking && !node.isMapKey)
-      this.#maskedTexts.push([text.toLowerCase(), node])
+    if (this.#comparesNamesWithValues() && node.mayNeedMasking && !node.isMapKey)
+      this.#maskedTexts.push({ text: text.toLowerCase(), node })
     if (this.#isDetailedRecord()) {
       this.#examineInDetail(node, text, type, constraint)
       return
     }
     if (this.#masksPrivateFields) node.stats.checkPrivacy(text)
-    if (mayNeedDomain(node)) this.#addToStats(node, text, type, constraint)
+    if (mayBeMasked(node)) this.#addToStats(node, text, type, constraint)
+  }
+
+  /** In the first records, property names are compared with the masked values, which they must not reveal. */
+  #comparesNamesWithValues(): boolean {
+    return this.tree.unreviewedNamesInRecord !== undefined
   }
 
   #isDetailedRecord(): boolean {
@@ -219,8 +227,8 @@ export class TopicSurvey implements FieldVisitor {
     if (this.#isDetailedRecord()) return false
     if (this.#masksPrivateFields && mayHoldPrivate(bytes, from, to)) return false
     const { stats } = node
-    if (mayNeedDomain(node)) {
-      const needsText = this.tree.unreviewedNamesInRecord !== undefined || this.safeFields?.mayKeep(node) === true
+    if (mayBeMasked(node)) {
+      const needsText = this.#comparesNamesWithValues() || this.safeFields?.mayHaveSafeValues(node) === true
       if (needsText) return false
       const hasGrown = stats.addBytes(bytes, from, to, type)
       if (hasGrown) this.#budget.noteGrowth(stats.distinct)
@@ -264,11 +272,11 @@ export class TopicSurvey implements FieldVisitor {
 
 /**
  * Whether a field is masked, or may turn out to be because it has values that look private. Only such a field needs the
- * statistics that decide its domain, which is the group of fields that it shares its pseudonyms with.
+ * statistics that decide which other fields must get the same pseudonyms.
  */
-const mayNeedDomain = ({ isMasked, stats }: FieldNode): boolean => isMasked || stats.privacySigns.size > 0
+const mayBeMasked = ({ isMasked, stats }: FieldNode): boolean => isMasked || stats.privacySigns.size > 0
 
-function chooseDefaultMasking({ anonymize, proposed }: Masking): FieldTree['masks'] {
+function chooseDefaultMasking({ anonymize, proposed }: Masking): FieldTree['defaultMasking'] {
   if (anonymize) return 'everything'
   return proposed ? 'private fields' : 'nothing'
 }

@@ -1,0 +1,62 @@
+// While a record is masked, the masker notes what happened to each of its values. It uses these outcomes to search the kept values
+// for copies of masked ones, to show a preview, and to count the masked and kept values of each field for the report.
+import type { LeafType } from './pseudonyms/domain.ts'
+import type { AsciiType, FieldNode, FieldTally } from './survey/field-node.ts'
+
+/** What happened to one value of the current record. */
+interface DecodedOutcome {
+  readonly isDecoded: true
+  /** The value's field. */
+  readonly node: FieldNode
+  readonly before: string
+  /** Undefined if the value was kept. */
+  readonly after: string | undefined
+  /** `opaque` means bytes that could not be decoded, and `schema id` a header that names the record's schema. Both are kept. */
+  readonly type: LeafType | 'enum or boolean' | 'opaque' | 'schema id'
+}
+
+/** An ASCII value that was never decoded, given as a range of bytes. It was replaced if its field is masked, and kept otherwise. */
+interface AsciiOutcome {
+  readonly isDecoded: false
+  readonly node: FieldNode
+  readonly type: AsciiType
+  readonly bytes: Buffer
+  readonly from: number
+  readonly to: number
+}
+
+export type MaskingOutcome = DecodedOutcome | AsciiOutcome
+
+/** Adds a value to the counts of its field. */
+export function countOutcome(outcome: MaskingOutcome, tally: FieldTally): void {
+  if (outcome.isDecoded) countDecoded(outcome, tally)
+  else countAscii(outcome.node, tally)
+}
+
+/** A value is only kept without decoding if it doesn't look private, so it counts as checked. */
+function countAscii({ isMasked }: FieldNode, tally: FieldTally): void {
+  if (isMasked) {
+    tally.masked += 1
+  } else {
+    tally.kept += 1
+    tally.stats.privacyChecks += 1
+  }
+}
+
+/** Matches the pseudonym of an email address, which must not make a kept value look private. */
+const emailPseudonymPattern = /[a-z]{15}@example\.invalid/g
+
+/** A kept value in which a copy was replaced counts as both masked and kept. */
+function countDecoded({ node, before, after, type }: DecodedOutcome, tally: FieldTally): void {
+  if (after !== undefined) tally.masked += 1
+  const isFullyMasked = node.isMasked && (after !== undefined || isPunctuation(before))
+  // A schema id is always kept, even in a masked field.
+  if (isFullyMasked && type !== 'schema id') return
+  tally.kept += 1
+  if (type === 'opaque') tally.stats.warning = 'it cannot be decoded, so it was not checked'
+  else if (type === 'enum or boolean' || type === 'schema id') tally.stats.enumsAndBooleans += 1
+  else tally.stats.checkPrivacy(after?.replace(emailPseudonymPattern, '') ?? before)
+}
+
+/** A text without letters and digits has no pseudonym, and reveals nothing. */
+export const isPunctuation = (text: string): boolean => !/[\p{L}\d]/u.test(text)

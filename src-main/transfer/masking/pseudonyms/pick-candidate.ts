@@ -1,0 +1,99 @@
+// Picks a pseudonym from a shape, which is the set of texts that look like the original, such as all three-digit numbers.
+// Candidates are generated in an order that depends on the masking secret, until one is acceptable. For a record key, that means
+// that it hashes to the same partition as the original.
+// Joins with earlier runs depend on the exact results, so no change in this file may alter one.
+import { digitZero } from '../ascii.ts'
+import { anyPartition, type CandidateFilter, type Domain, type LeafType, type PartitionFilter } from './domain.ts'
+import type { DomainKey } from './keyed.ts'
+import { createCandidates, createTextShape, usesFf1, type Candidates, type Shape } from './same-shape.ts'
+
+/** A value, with everything that its pseudonym depends on. */
+export interface Original {
+  readonly text: string
+  readonly type: LeafType
+  /** The group of fields in which equal values get equal pseudonyms, so that they can still be joined. */
+  readonly domain: Domain
+  /** The domain's cryptographic key, which is derived from the masking secret. */
+  readonly secretKey: DomainKey
+  /** If the value may be a record key, this accepts only the candidates that hash to the same partitions. */
+  readonly partitionFilter: PartitionFilter
+  /** If the value turns out to be a time, it is shifted by this many days. With 0, it gets an unrelated time instead. */
+  readonly shiftDays: number
+  /** Returns the pseudonym of a UUID or hash inside of the text. */
+  readonly replaceHexId: (id: string) => string
+}
+
+/** For a value that is not a key, the first candidate is always accepted. */
+export const mustKeepPartition = ({ expectedTries }: PartitionFilter): boolean => expectedTries > 1
+
+/** Also true for `0.00`, the nil UUID and MySQL's `0000-00-00`. */
+export const isZero = (text: string): boolean => text.charCodeAt(0) <= digitZero && /^-?0[0.:-]*$/.test(text)
+
+/**
+ * Each candidate from FF1, the format-preserving cipher, takes 0.1 ms. If a key is expected to need more candidates than this,
+ * its partition is ignored, so its pseudonym may hash to another one.
+ */
+const ff1TriesMax = 1_000
+
+export function pickFromShape(
+  original: Original,
+  shape: Shape,
+  { mustBeUnique }: Pick<Domain, 'mustBeUnique'> = original.domain,
+): string {
+  const { text, secretKey, partitionFilter } = original
+  const isTooSlow = partitionFilter.expectedTries > ff1TriesMax && usesFf1(shape, mustBeUnique)
+  return findAcceptable(
+    createCandidates(shape, text, secretKey, mustBeUnique),
+    original,
+    isTooSlow ? anyPartition : partitionFilter,
+  )
+}
+
+/** After this many times the expected number of tries, it is safe to assume that no candidate is acceptable. */
+export const triesFactor = 40
+
+/** Returns the first candidate that passes the filter and is neither the original nor zero, or else the very first. */
+export function findAcceptable(
+  nextCandidate: Candidates,
+  original: Original,
+  { expectedTries, accepts }: CandidateFilter = original.partitionFilter,
+): string {
+  const first = nextCandidate()
+  let candidate = first
+  for (let tries = 0; tries < expectedTries * triesFactor; tries += 1) {
+    if (candidate !== original.text && !isZero(candidate) && accepts(candidate)) return candidate
+    candidate = nextCandidate()
+  }
+  return first
+}
+
+/** Returns a source of pseudorandom candidates. `alphabets` has the possible characters for each position. */
+export const drawTexts = ({ text, secretKey }: Original, alphabets: readonly string[]): Candidates =>
+  createTextShape(text, alphabets).draw(bytes => secretKey.random(text, bytes))
+
+/** Picks a longer pseudonym if the shape is too small to hide a key among the others of its partition. */
+export function pickWidenedIfNeeded(original: Original, shape: Shape, listAlphabets: (text: string) => string[]): string {
+  if (!isTooNarrow(shape, original)) return pickFromShape(original, shape)
+  const widened = widen(original.text)
+  return pickFromShape(original, createTextShape(widened, listAlphabets(widened)))
+}
+
+/** If fewer values of a shape hash to each partition, the partition of a masked key would nearly reveal the original. */
+const valuesPerPartitionMin = 100
+
+/** Whether the shape of a key has too few values per partition, and no schema forbids a longer pseudonym. */
+export const isTooNarrow = ({ size }: Shape, { partitionFilter, domain }: Original): boolean =>
+  mustKeepPartition(partitionFilter) &&
+  size < partitionFilter.expectedTries * valuesPerPartitionMin &&
+  domain.hasSchemaLimits !== true
+
+/** Nine digits fit into 32 bits. */
+const widenedDigits = 9
+const addedDigitsMin = 3
+
+/** Appends digits. The last one says how many were added, which keeps `1` (`100000008`) and `10` (`100000007`) apart. */
+export function widen(text: string): string {
+  const digitCount = text.replace(/\D/g, '').length
+  const addedDigits = Math.max(addedDigitsMin, widenedDigits - digitCount)
+  return text + String(addedDigits).padStart(addedDigits, '0')
+}

@@ -1,0 +1,39 @@
+// Recognizes a value as a time, and chooses how to replace it. A time may be a number whose unit is in the schema, a text such as
+// `2026-03-09`, or a number whose unit has to be guessed. Each function returns undefined for a value that it does not handle.
+// Joins with earlier runs depend on the exact results, so no change in this file may alter one.
+import { replaceDateText } from './date-text.ts'
+import { guessUnit, scrambleTime, shiftTime } from './dates.ts'
+import { isTimeUnit } from './domain.ts'
+import { mustKeepPartition, type Original } from './pick-candidate.ts'
+
+const epochMillisDigits = 13
+
+/** An event time is shifted, which keeps the order of events. Any other time is scrambled: it becomes an unrelated time nearby. */
+export function replaceTime(original: Original): string | undefined {
+  const { text, type, secretKey } = original
+  const shifted = shiftNumericTime(original)
+  if (shifted !== undefined) return shifted
+  if (isTimeUnit(type)) return scrambleTime(text, type, secretKey)
+  return replaceFormattedTime(original) ?? scrambleTimeOfUnknownUnit(original)
+}
+
+/** Handles a time such as `2026-03-09`. A number such as 20260309 only counts in a field that is known to hold dates. */
+function replaceFormattedTime({ text, type, domain, secretKey, shiftDays }: Original): string | undefined {
+  const isDateField = domain.kind === 'date'
+  return type === 'text' || isDateField ? replaceDateText(text, secretKey, isDateField, shiftDays) : undefined
+}
+
+function scrambleTimeOfUnknownUnit({ text, domain, secretKey, partitionFilter }: Original): string | undefined {
+  // Whatever its field is called, such a number is most likely a time of this century in milliseconds.
+  const looksLikeMillis = !mustKeepPartition(partitionFilter) && text.length === epochMillisDigits && text.startsWith('1')
+  const unit = domain.kind === 'date' || looksLikeMillis ? guessUnit(text) : undefined
+  return unit && scrambleTime(text, unit, secretKey)
+}
+
+function shiftNumericTime({ text, type, domain, shiftDays }: Original): string | undefined {
+  if (shiftDays === 0) return undefined
+  if (isTimeUnit(type)) return shiftTime(text, type, shiftDays)
+  const isNamedLikeEventTime = domain.eventTimes === 'by name'
+  const unit = isNamedLikeEventTime ? guessUnit(text) : undefined
+  return unit && shiftTime(text, unit, shiftDays)
+}
