@@ -1,3 +1,6 @@
+// Produces the records of imports, copies and dead-letter replays, in a way that lets an interrupted transfer resume. After any failure,
+// each partition contains the first N of the records that were assigned to it: in order, exactly once and without gaps. The writer's
+// position says how many were acknowledged, and has the producer id with which the next attempt can look up the exact number.
 import { setTimeout } from 'node:timers/promises'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
@@ -24,7 +27,7 @@ export interface WriterOptions {
   readonly topic: string
   /** Every record must pass this check before it is sent. */
   readonly check: WriteCheck
-  /** How records are assigned to partitions; see `rulesOfTopic`. */
+  /** How records are assigned to partitions. */
   readonly rules: PartitionerRules
   /** If false, records are timestamped when they are sent. */
   readonly keepTimestamp: boolean
@@ -48,7 +51,7 @@ export interface TransferredRecord {
 }
 
 export interface WriteOptions<Item> {
-  /** The items start from the beginning again, so those that earlier writers have written are skipped. */
+  /** True if the items include those that earlier attempts have written, as when a file is read again. Those are then skipped. */
   readonly beginsAgain?: boolean
   /** `scanned` counts the records of this call, including skipped ones. */
   readonly onSent?: (item: Item, scanned: number) => void
@@ -61,7 +64,7 @@ export async function openWriter(options: WriterOptions): Promise<RecordWriter> 
     'linger.ms': 20,
     'batch.size': Math.min(batchBytes, batchBytesMax),
     'compression.type': compression,
-    // The producer checks a record's size before compression.
+    // The producer checks a record's size before compression, so with compression it must allow more than the topic's limit.
     'max.request.size': Math.max(batchBytesMax, compression === 'none' ? defaultRequestBytes : bufferBytes),
     'buffer.memory': Math.max(batchBytesMax, bufferBytes),
     // With one request in flight, the acknowledged records of a partition are always a prefix of those sent.
@@ -73,10 +76,6 @@ export async function openWriter(options: WriterOptions): Promise<RecordWriter> 
   return new RecordWriter(options, producer, producerId)
 }
 
-/**
- * Produces records for imports, copies and dead-letter replays. After any failure, each partition contains a prefix of the records
- * assigned to it: in order, exactly once and without gaps. `position` and `countWrittenRecords` report its length.
- */
 export class RecordWriter {
   readonly #options: WriterOptions
   readonly #producer: KafkaProducer
@@ -84,9 +83,9 @@ export class RecordWriter {
   readonly #written: WrittenRecords
   readonly #choosePartition: (record: ImportedRecord) => number
   readonly #inFlight = createInFlightLimiter()
-  /** When the next record may be sent under the rate limit. It is 0 before the first record. */
-  #dueAtMs = 0
-  #hasEnded = false
+  /** When the next record may be sent under the rate limit. Undefined before the first record. */
+  #nextDueAtMs: number | undefined
+  #isClosed = false
 
   constructor(options: WriterOptions, producer: KafkaProducer, producerId: number) {
     this.#options = options
@@ -96,7 +95,7 @@ export class RecordWriter {
     this.#choosePartition = newPartitioner(options.rules)
   }
 
-  /** Acknowledged records, including those of earlier writers. */
+  /** The number of acknowledged records, including those of earlier attempts. */
   get records(): number {
     return this.#written.records
   }
@@ -106,9 +105,10 @@ export class RecordWriter {
     return this.#written.line
   }
 
+  /** Returns what a later attempt needs to resume. `keyless` lists the partitions that records without a key are spread over. */
   position(): ImportPosition {
     const { keyless, partitionCount } = this.#options.rules
-    const partitions = this.#written.partitions(this.#hasEnded)
+    const partitions = this.#written.partitions(this.#isClosed)
     return {
       clusterId: this.#options.client.cluster().clusterId,
       keyless,
@@ -144,7 +144,7 @@ export class RecordWriter {
   }
 
   async close(): Promise<void> {
-    this.#hasEnded = true
+    this.#isClosed = true
     await this.#producer.close()
   }
 
@@ -168,7 +168,7 @@ export class RecordWriter {
       }
       if (check.mayReject) await check.admit(item.record)
       if (ratePerSecond !== null) await this.#throttle(ratePerSecond)
-      if (bytesPerSecond !== null) await this.#throttle(bytesPerSecond / Math.max(1, payloadBytes(item.record)))
+      if (bytesPerSecond !== null) await this.#throttle(toRecordsPerSecond(bytesPerSecond, item.record))
       await this.#inFlight.waitForRoom()
       this.#send(partition, item, options)
       options.onSent?.(item, scanned)
@@ -176,13 +176,13 @@ export class RecordWriter {
   }
 
   /** Waits until the current record is due, and schedules the next one. */
-  async #throttle(ratePerSecond: number): Promise<void> {
+  async #throttle(recordsPerSecond: number): Promise<void> {
     const nowMs = performance.now()
-    const atMs = this.#dueAtMs === 0 ? nowMs : Math.max(this.#dueAtMs, nowMs - catchUpMs)
-    this.#dueAtMs = atMs + 1_000 / ratePerSecond
-    // The schedule restarts at `atMs` for every record, so no records have been sent since its start.
-    const sentSinceStart = 0
-    await waitUntilDue(ratePerSecond, sentSinceStart, atMs, this.#options.signal)
+    const dueAtMs = Math.max(this.#nextDueAtMs ?? nowMs, nowMs - catchUpMs)
+    this.#nextDueAtMs = dueAtMs + 1_000 / recordsPerSecond
+    // `waitUntilDue` takes the index of a record in a series and the start of that series. Here, each record starts its own.
+    const recordIndex = 0
+    await waitUntilDue(recordsPerSecond, recordIndex, dueAtMs, this.#options.signal)
   }
 
   #send<Item extends TransferredRecord>(partition: number, item: Item, { onAcknowledged }: WriteOptions<Item>): void {
@@ -199,3 +199,7 @@ export class RecordWriter {
 }
 
 const payloadBytes = ({ key, value }: ImportedRecord): number => (key?.length ?? 0) + (value?.length ?? 0)
+
+/** The rate at which records of this size can be sent within a limit in bytes. */
+const toRecordsPerSecond = (bytesPerSecond: number, record: ImportedRecord): number =>
+  bytesPerSecond / Math.max(1, payloadBytes(record))

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { Producer } from '../../broker-core/client/node/index.ts'
 import type { LogRecord } from '../../src-main/formats/log-record.ts'
-import { describeCause } from '../../src-main/transfer/dead-letters/read-dead-letters.ts'
+import { describeCause } from '../../src-main/transfer/dead-letters/describe-cause.ts'
 import { parseDeadLetter } from '../../src-main/transfer/dead-letters/error-headers.ts'
 import { projectFolder } from './serve-process.ts'
 

@@ -1,3 +1,5 @@
+// Finds the AWS region and keys for IAM authentication to Amazon MSK. The user chooses where the keys come from: the connection settings,
+// environment variables, a profile in `~/.aws`, or the default chain, which tries several sources in turn.
 import type { FromIniInit } from '@aws-sdk/credential-provider-ini'
 import type { AwsCredentials } from './credentials.ts'
 
@@ -10,6 +12,12 @@ export interface AwsKeys {
 }
 
 type Environment = Readonly<Record<string, string | undefined>>
+
+/** The settings of each profile in `~/.aws`, by profile name. */
+type Profiles = Readonly<Record<string, Readonly<Record<string, string | undefined>> | undefined>>
+
+/** The role session name, unless the user has set one. */
+const defaultSessionName = 'brokerbench'
 
 const regionInHost = /\.kafka(?:-serverless)?\.(?<region>[a-z0-9-]+)\.(?:amazonaws|amazon|aws)\./
 
@@ -62,7 +70,7 @@ async function fromDefaultChain({ profile, region }: AwsCredentials, environment
 async function fromWebIdentity(region: string | null, environment: Environment): Promise<AwsKeys> {
   const { fromTokenFile } = await import('@aws-sdk/credential-provider-web-identity')
   const { AWS_WEB_IDENTITY_TOKEN_FILE: webIdentityTokenFile = '', AWS_ROLE_ARN: roleArn = '' } = environment
-  const roleSessionName = environment['AWS_ROLE_SESSION_NAME'] || sessionName
+  const roleSessionName = environment['AWS_ROLE_SESSION_NAME'] || defaultSessionName
   try {
     return await fromTokenFile({
       webIdentityTokenFile,
@@ -136,9 +144,6 @@ function configureSts(region: string | null, environment: Environment): { readon
   return { ...(region === null ? {} : { region }), ...(endpoint ? { endpoint } : {}) }
 }
 
-/** The role session name, unless the user has set one. */
-const sessionName = 'brokerbench'
-
 type ClientPlugin = NonNullable<FromIniInit['clientPlugins']>[number]
 
 /**
@@ -150,28 +155,24 @@ const stableSessionName: ClientPlugin = {
     stack.add(
       next => call => {
         const isFromClock = /^aws-sdk-js-(?:session-)?\d+$/.test(call.input.RoleSessionName ?? '')
-        return next(isFromClock ? { ...call, input: { ...call.input, RoleSessionName: sessionName } } : call)
+        return next(isFromClock ? { ...call, input: { ...call.input, RoleSessionName: defaultSessionName } } : call)
       },
       { step: 'initialize' },
     )
   },
 }
 
-type Profiles = Readonly<Record<string, Readonly<Record<string, string | undefined>> | undefined>>
-
 /** Throws if the profile, or one that it refers to, would get its keys from the metadata service. */
 function rejectMetadataSource(profile: string, profiles: Profiles): void {
   const visited = new Set<string>()
-  for (
-    let name: string | undefined = profile;
-    name !== undefined && !visited.has(name);
-    name = profiles[name]?.['source_profile']
-  ) {
+  let name: string | undefined = profile
+  while (name !== undefined && !visited.has(name)) {
     visited.add(name)
     const source = profiles[name]?.['credential_source']
     if (source !== undefined && source !== 'Environment')
       throw new Error(
         `credential_source = ${source} is not supported: Brokerbench does not query metadata services. Provide the keys in another way`,
       )
+    name = profiles[name]?.['source_profile']
   }
 }

@@ -1,8 +1,9 @@
-// Errors of requests to REST services, such as a schema registry or Kafka Connect. The caller puts the name of the service before
-// a message, so "it" in a message is that service.
-/** An HTTP response. */
+// Turns failed requests to REST services, such as a schema registry or Kafka Connect, into errors that a user can act on.
+// The caller puts the name of the service before each message, so "it" in a message refers to that service.
+
 export interface HttpResponse {
   readonly status: number
+  /** The `Location` header of a redirect. */
   readonly location: string | undefined
   readonly text: string
 }
@@ -15,17 +16,22 @@ export interface ErrorResponse {
   readonly message: string | undefined
 }
 
+type HttpErrorKind =
+  /** The resource does not exist. */
+  | 'missing'
+  /** This request failed, but others may succeed. */
+  | 'refused'
+  /** No request can succeed for now, for example because the service is down or the password is wrong. */
+  | 'outage'
+
 /** A failed request to a REST service. The message gives the reason, without a full stop at the end. */
 export class HttpError extends Error {
   override readonly name = 'HttpError'
-  /**
-   * `missing`: the resource does not exist. `refused`: this request failed, but others may succeed. `outage`: no request can succeed for now.
-   */
-  readonly kind: 'missing' | 'refused' | 'outage'
+  readonly kind: HttpErrorKind
   /** The response of the service, if there was one. */
   readonly response: ErrorResponse | undefined
 
-  constructor(kind: HttpError['kind'], message: string, options?: ErrorOptions & { readonly response?: ErrorResponse }) {
+  constructor(kind: HttpErrorKind, message: string, options?: ErrorOptions & { readonly response?: ErrorResponse }) {
     super(message, options)
     this.kind = kind
     this.response = options?.response
@@ -113,8 +119,10 @@ export function describeRequestError(error: unknown, url: string): string {
   const { code, message } = findInnermostCause(error)
   const knownMessage = messagesByErrorCode[code]
   if (knownMessage !== undefined) return knownMessage
-  if (code === 'ERR_TLS_CERT_ALTNAME_INVALID')
-    return `its certificate is for another host name (${message.replace(/^.*?altnames: /, '')})`
+  if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
+    const namesInCertificate = message.replace(/^.*?altnames: /, '')
+    return `its certificate is for another host name (${namesInCertificate})`
+  }
   if ((error as Error | undefined)?.name === 'TimeoutError') return 'it did not respond in time'
   const proxyStatus = /Proxy (?:response|Authentication Required) \((?<status>\d+)\)/.exec(message)?.groups?.['status']
   if (proxyStatus !== undefined) return describeProxyError(Number(proxyStatus))
@@ -122,8 +130,8 @@ export function describeRequestError(error: unknown, url: string): string {
     return url.startsWith('https:')
       ? 'it closed the connection without responding: it may require a client certificate'
       : 'it closed the connection without responding: it may expect https://'
-  if (/HTTP\/1\.1 protocol|Parse Error/i.test(message) || code.startsWith('HPE_'))
-    return 'the program on this port is not a web server'
+  const isHttpParserError = /HTTP\/1\.1 protocol|Parse Error/i.test(message) || code.startsWith('HPE_')
+  if (isHttpParserError) return 'the program on this port is not a web server'
   return message === '' ? 'the request failed' : message
 }
 

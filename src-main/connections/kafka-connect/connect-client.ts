@@ -70,18 +70,23 @@ function toWorkerError(response: HttpResponse, url: string, hasCredentials: bool
   const errorOptions = { response: { status, code: undefined, message: errorBody?.message ?? undefined } }
   if (status === 403) return new HttpError('refused', 'this user is not allowed to (403)', errorOptions)
   if (status >= 502 || status === 429) return new HttpError('outage', `the worker or a proxy is unavailable (${status})`)
+  if (errorBody === undefined) return toWebServerError(status, url)
+  if (status === 404) return new HttpError('missing', 'it was not found on the worker (404)', errorOptions)
+  return new HttpError('refused', `the worker refused it (${status})`, errorOptions)
+}
+
+/** Explains a response that lacks Connect's JSON error body. It comes from the worker's embedded web server, or from another service. */
+function toWebServerError(status: number, url: string): HttpError {
   const hasEncodedSlashOrPercent = /%(2F|25|5C)/.test(url)
-  if (status === 400 && errorBody === undefined && hasEncodedSlashOrPercent)
+  if (status === 400 && hasEncodedSlashOrPercent)
     return new HttpError('refused', 'the worker’s web server refuses names with /, \\ or % (400)')
   // The worker's web server responds with an HTML page to errors that Connect does not catch, such as a missing class.
-  if (status === 500 && errorBody === undefined)
+  if (status === 500)
     return new HttpError(
       'outage',
       'the server had an internal error (500): check the worker’s log, for example for a broken plugin',
     )
-  if (errorBody === undefined) return new HttpError('outage', `this server is not Kafka Connect (${status}): check the URL`)
-  if (status === 404) return new HttpError('missing', 'it was not found on the worker (404)', errorOptions)
-  return new HttpError('refused', `the worker refused it (${status})`, errorOptions)
+  return new HttpError('outage', `this server is not Kafka Connect (${status}): check the URL`)
 }
 
 /** Parses a JSON response, and throws HttpError if it has another shape. The error never quotes the response, which may have secrets. */
@@ -119,15 +124,20 @@ function toConnectFailure({ kind, response, message }: HttpError, action: string
   return { ...baseFailure, ...hint, code: kind === 'missing' ? 'NOT_FOUND' : 'REFUSED' }
 }
 
-/** Removes the parts of a worker's message that only help people who call its REST API by hand. */
+const exceptionClassPrefix = /^[\w.]+Exception: /
+const adviceForRestUsers =
+  /, available connectors are: .*|\s*You can also find the above list .*|\s*This can be done for the specified .*/s
+const unknownEndpointMessage = /^HTTP 40[45] .*/
+
+/** Removes the parts of a worker's message that only help people who call its REST API by hand, and explains a bare 404 or 405. */
 const trimWorkerMessage = (workerMessage: string): string =>
   workerMessage
-    .replace(/^[\w.]+Exception: /, '')
+    .replace(exceptionClassPrefix, '')
+    .replace(adviceForRestUsers, '')
     .replace(
-      /, available connectors are: .*|\s*You can also find the above list .*|\s*This can be done for the specified .*/s,
-      '',
+      unknownEndpointMessage,
+      'Check the URL, and the version of the worker: stopping needs Kafka 3.5, changing offsets 3.6.',
     )
-    .replace(/^HTTP 40[45] .*/, 'Check the URL, and the version of the worker: stopping needs Kafka 3.5, changing offsets 3.6.')
 
 const workerInfo = z.object({ version: z.string(), kafka_cluster_id: z.string().nullish() })
 

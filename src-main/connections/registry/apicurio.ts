@@ -18,13 +18,13 @@ const versionList = z.object({
   versions: z.array(z.object({ version: z.coerce.string(), globalId: z.number().int(), contentId: z.number().int() })),
 })
 
-/** Throws HttpError. */
+/** Lists the versions of an artifact. Throws HttpError. */
 async function listVersions(client: RegistryClient, artifact: string, group = 'default') {
   const path = `/groups/${encodeURIComponent(group)}/artifacts/${encodeURIComponent(artifact)}/versions?limit=${versionsMax}`
   return parseResponse(await client.request(path, { api }), versionList).versions
 }
 
-/** Returns the global id under which a subject has this content, preferably in the given version. Throws HttpError. */
+/** Translates a content id into a global id. If several versions of the subject have the content, prefers `version`. Throws HttpError. */
 export async function findGlobalId(
   client: RegistryClient,
   { subject, version }: SubjectVersion,
@@ -36,22 +36,26 @@ export async function findGlobalId(
   return match.globalId
 }
 
-/** Reads a schema by its global id. `subject` is that of the topic, and is named in the result if it has the schema. Throws HttpError. */
-export async function readByGlobalId(client: RegistryClient, id: number, subject: string): Promise<RegisteredSchema> {
+/** Reads a schema by its global id. If the schema is a version of the topic's subject, the result says which. Throws HttpError. */
+export async function readByGlobalId(client: RegistryClient, id: number, topicSubject: string): Promise<RegisteredSchema> {
   const schema = await readContent(client, id, '?dereference=true')
   const type = inferSchemaType(schema)
   // Dereferencing inlines the references of Avro and JSON Schema, but not the imports of Protobuf.
   const hasImports = type === 'PROTOBUF' && /\bimport\b/.test(schema)
   const [references, versions] = await Promise.all([
     hasImports ? readImports(client, id) : [],
-    listVersions(client, subject).catch(() => []),
+    listVersions(client, topicSubject).catch(() => []),
   ])
-  const index = versions.findIndex(it => it.globalId === id)
-  const versionName = versions[index]?.version ?? ''
-  // A version may have any name, such as `1.0.0`. If the name is not an integer, its position in the list serves as the number.
-  const version = /^\d+$/.test(versionName) ? Number(versionName) : index + 1
-  const registeredAs = index < 0 ? undefined : { subject, version }
+  const version = findVersionNumber(versions, id)
+  const registeredAs = version === undefined ? undefined : { subject: topicSubject, version }
   return { type, schema, references, registeredAs }
+}
+
+/** A version may have any name, such as `1.0.0`. If the name is not an integer, its position in the list serves as the number. */
+function findVersionNumber(versions: z.output<typeof versionList>['versions'], globalId: number): number | undefined {
+  const match = versions.find(it => it.globalId === globalId)
+  if (match === undefined) return undefined
+  return /^\d+$/.test(match.version) ? Number(match.version) : versions.indexOf(match) + 1
 }
 
 const tab = 0x09
@@ -75,7 +79,10 @@ const referenceList = z.array(
   z.object({ name: z.string(), groupId: z.string().nullish(), artifactId: z.string(), version: z.coerce.string() }),
 )
 
-/** Each reference gets its global id in place of a version number, because versions can have any name. */
+/**
+ * Reads the files that a Protobuf schema imports, recursively. `resolveReferences` needs a numeric `version` for each, but Apicurio's
+ * versions can have any name. So the global id is put in that field, and comes back as the second argument of the callback.
+ */
 async function readImports(client: RegistryClient, id: number): Promise<readonly ReferencedSchema[]> {
   const listReferences = async (globalId: number) => {
     const listedReferences = parseResponse(await client.request(`/ids/globalIds/${globalId}/references`, { api }), referenceList)
@@ -96,35 +103,43 @@ async function readImports(client: RegistryClient, id: number): Promise<readonly
   }))
 }
 
+type ApicurioIdKind = NonNullable<RegisteredSchema['idKind']>
+
 /**
- * The id at the start of a record can be a content id or a global id, depending on the producer's settings, so both are looked up.
- * A schema that is registered under `subject`, the topic's own, is preferred. Otherwise `usualKind` decides, which is the default
- * for the size of the id. If the other kind is equally plausible and has another schema, that is the `rival`. Throws HttpError.
+ * The id at the start of a record can be a content id or a global id, depending on the producer's settings, so it is looked up as both.
+ * A schema that is registered under the topic's subject wins. If both or neither are, `likelierKind` wins, and the other schema is
+ * returned as its `rival`, so that the user can be told that the choice is a guess. Throws HttpError.
  */
 export async function readByEitherId(
   read: (kind: ApicurioIdKind) => Promise<RegisteredSchema>,
-  usualKind: ApicurioIdKind,
-  subject: string,
+  likelierKind: ApicurioIdKind,
+  topicSubject: string,
 ): Promise<RegisteredSchema> {
   const readAs = async (idKind: ApicurioIdKind): Promise<RegisteredSchema> => ({ ...(await read(idKind)), idKind })
-  const otherKind = usualKind === 'content-id' ? 'global-id' : 'content-id'
-  const [usualResult, otherResult] = await Promise.allSettled([readAs(usualKind), readAs(otherKind)])
-  const usualSchema = usualResult.status === 'fulfilled' ? usualResult.value : undefined
-  const otherSchema = otherResult.status === 'fulfilled' ? otherResult.value : undefined
-  const [subjectSchema, secondSubjectSchema] = [usualSchema, otherSchema].filter(it => it?.registeredAs?.subject === subject)
-  if (subjectSchema !== undefined) return withRival(subjectSchema, secondSubjectSchema)
-  if (usualResult.status === 'fulfilled') return withRival(usualResult.value, otherSchema)
-  // If the usual kind may exist but could not be read, a schema of another subject may be the wrong one.
-  if (otherSchema !== undefined && isMissing(usualResult.reason)) return otherSchema
-  throw usualResult.reason
+  const belongsToTopic = (schema: RegisteredSchema) => schema.registeredAs?.subject === topicSubject
+  const otherKind = likelierKind === 'content-id' ? 'global-id' : 'content-id'
+  const [likelier, other] = await Promise.allSettled([readAs(likelierKind), readAs(otherKind)])
+
+  if (likelier.status === 'rejected') {
+    // If the likelier schema may exist but could not be read, a schema of another subject could be the wrong one.
+    if (other.status === 'fulfilled' && (belongsToTopic(other.value) || isMissing(likelier.reason))) return other.value
+    throw likelier.reason
+  }
+  if (other.status === 'rejected') return likelier.value
+  return chooseSchema(likelier.value, other.value, belongsToTopic)
 }
 
-const withRival = (chosen: RegisteredSchema, rival: RegisteredSchema | undefined): RegisteredSchema =>
-  rival === undefined || rival.schema === chosen.schema ? chosen : { ...chosen, rival }
+function chooseSchema(
+  likelier: RegisteredSchema,
+  other: RegisteredSchema,
+  belongsToTopic: (schema: RegisteredSchema) => boolean,
+): RegisteredSchema {
+  if (belongsToTopic(likelier) && !belongsToTopic(other)) return likelier
+  if (belongsToTopic(other) && !belongsToTopic(likelier)) return other
+  return other.schema === likelier.schema ? likelier : { ...likelier, rival: other }
+}
 
 const isMissing = (error: unknown): boolean => error instanceof HttpError && error.kind === 'missing'
-
-type ApicurioIdKind = NonNullable<RegisteredSchema['idKind']>
 
 const avroTypes: ReadonlySet<unknown> = new Set(
   'null boolean int long float double bytes string record error enum array map fixed'.split(' '),
@@ -139,8 +154,10 @@ function inferSchemaType(schema: string): RegisteredSchema['type'] {
     if (/\b(syntax|message|package|import|enum)\b/.test(schema)) return 'PROTOBUF'
     throw new HttpError('refused', 'it is not an Avro, Protobuf or JSON schema')
   }
-  if (Array.isArray(value) || typeof value === 'string') return 'AVRO'
+  const isAvroUnionOrTypeName = Array.isArray(value) || typeof value === 'string'
+  if (isAvroUnionOrTypeName) return 'AVRO'
   const { type, $schema, properties } = (value ?? {}) as { type?: unknown; $schema?: unknown; properties?: unknown }
   if ($schema !== undefined || properties !== undefined) return 'JSON'
-  return avroTypes.has(type) || typeof type === 'object' ? 'AVRO' : 'JSON'
+  const isNestedAvroType = typeof type === 'object'
+  return avroTypes.has(type) || isNestedAvroType ? 'AVRO' : 'JSON'
 }

@@ -1,12 +1,11 @@
-// Looks up the schemas that records refer to in a schema registry. A `SchemaKey` is a string that says which schema to fetch, such as
-// `/schemas/ids/7?subject=orders-value`, where the subject is named after the record's topic. Instead of a plain id, it may have a GUID, a
-// version of a subject, or Apicurio's global id (which identifies a version, whereas Apicurio's plain "content id" identifies a text).
-// A context is a separate namespace of ids and subjects within one registry.
+// Fetches the schemas that records refer to from a schema registry, and caches them. A lookup is described by a `SchemaKey`, which is
+// usually the path of the request, such as `/schemas/ids/7?subject=orders-value`. The subject in it is named after the record's topic.
+// If the id is not found there, the registry's other contexts (separate namespaces of ids and subjects) are searched too.
 import { z } from 'zod'
 import type { HttpAddress } from '../http/http-address.ts'
 import { isApicurio, registryClient, type RegistryClient } from './client.ts'
 import { HttpError } from '../http/http-error.ts'
-import { readIdOfGuid, schemaReader, versionsResponse, contextPrefix } from './schema-reader.ts'
+import { readIdOfGuid, type SchemaReader, schemaReader, versionsResponse, contextPrefix } from './schema-reader.ts'
 import {
   globalIdIn,
   idIn,
@@ -26,6 +25,58 @@ import type { SubjectVersion } from '../../contract/views/registry.ts'
 import { fetchSubjectNames, fetchWholeList } from './paged-list.ts'
 import { schemaStore } from './schema-store.ts'
 
+/** The schemas of a registry with Confluent's or Apicurio's API. */
+export function registrySchemas(address: HttpAddress, nowMs = (): number => performance.now()): Schemas {
+  const client = registryClient(address)
+  const registry: Registry = { client, reader: schemaReader(client), listContexts: createContextLookup(client, nowMs) }
+  return { ...schemaStore(key => readSchema(registry, key), nowMs), hasGlobalIds: isApicurio(address) }
+}
+
+interface Registry {
+  readonly client: RegistryClient
+  readonly reader: SchemaReader
+  readonly listContexts: () => Promise<readonly string[]>
+}
+
+/**
+ * Apicurio has two kinds of id. Its content id is like Confluent's schema id, but its global id needs Apicurio's own API. Some records
+ * don't say which of the two kinds they have.
+ */
+function readSchema(registry: Registry, key: SchemaKey): Promise<RegisteredSchema> {
+  if (isEitherId(key)) return readAsBothIdKinds(registry, key)
+  const globalId = globalIdIn(key)
+  if (globalId !== undefined) return readByGlobalId(registry.client, globalId, subjectIn(key))
+  return readInAnyContext(registry, key)
+}
+
+/** The key is written for the likelier kind of id, which wins if both lookups find an equally plausible schema. */
+function readAsBothIdKinds(registry: Registry, key: SchemaKey): Promise<RegisteredSchema> {
+  const topicSubject = subjectIn(key)
+  const globalId = globalIdIn(key)
+  const likelierKind = globalId === undefined ? 'content-id' : 'global-id'
+  const id = globalId ?? idIn(key) ?? 0
+  const readAs = (kind: 'content-id' | 'global-id') =>
+    kind === 'global-id' ? readByGlobalId(registry.client, id, topicSubject) : readInAnyContext(registry, idKey(id, topicSubject))
+  return readByEitherId(readAs, likelierKind, topicSubject)
+}
+
+async function readInAnyContext({ client, reader, listContexts }: Registry, key: SchemaKey): Promise<RegisteredSchema> {
+  const readWithSubject = async (keyToTry: SchemaKey): Promise<RegisteredSchema> => {
+    const schema = await reader.read(pathIn(keyToTry))
+    // Not every registry names the subject in its response.
+    return { ...schema, registeredAs: schema.registeredAs ?? (await findSubject(client, keyToTry, subjectIn(key))) }
+  }
+  try {
+    return await readWithSubject(key)
+  } catch (error) {
+    const mayBeInOtherContext = isNotFound(error) && hasContexts(key)
+    if (!mayBeInOtherContext) throw error
+    return await readFromFirstContext(await listContexts(), context => readWithSubject(keyInContext(key, context)), error)
+  }
+}
+
+const isNotFound = (error: unknown): error is HttpError => error instanceof HttpError && error.kind === 'missing'
+
 /** Finds a subject that contains the schema, preferably the one named after the topic. Undefined if the registry reports none. */
 async function findSubject(client: RegistryClient, key: SchemaKey, topicSubject: string): Promise<SubjectVersion | undefined> {
   try {
@@ -39,7 +90,10 @@ async function findSubject(client: RegistryClient, key: SchemaKey, topicSubject:
   }
 }
 
-/** Prefers the newest version, because a schema may be registered more than once. */
+/**
+ * A schema may be registered more than once. This prefers the topic's subject, then that subject in another context, and among several
+ * versions the newest.
+ */
 export function chooseSubject(versions: readonly SubjectVersion[], topicSubject: string): SubjectVersion | undefined {
   const withoutContext = (subject: string) => subject.slice(contextPrefix(subject).length)
   const newestFirst = versions.toSorted((a, b) => b.version - a.version)
@@ -48,47 +102,6 @@ export function chooseSubject(versions: readonly SubjectVersion[], topicSubject:
     newestFirst.find(it => withoutContext(it.subject) === withoutContext(topicSubject)) ??
     newestFirst[0]
   )
-}
-
-const isNotFound = (error: unknown): error is HttpError => error instanceof HttpError && error.kind === 'missing'
-
-/** The schemas of a registry with Confluent's or Apicurio's API. */
-export function registrySchemas(address: HttpAddress, nowMs = (): number => performance.now()): Schemas {
-  const client = registryClient(address)
-  const reader = schemaReader(client)
-  const listContexts = createContextLookup(client, nowMs)
-  const readInAnyContext = async (key: SchemaKey): Promise<RegisteredSchema> => {
-    const readWithSubject = async (qualifiedKey: SchemaKey): Promise<RegisteredSchema> => {
-      const requestPath = pathIn(qualifiedKey)
-      const schema = await reader.read(requestPath)
-      return { ...schema, registeredAs: schema.registeredAs ?? (await findSubject(client, qualifiedKey, subjectIn(key))) }
-    }
-    try {
-      return await readWithSubject(key)
-    } catch (error) {
-      const mayBeInOtherContext = isNotFound(error) && hasContexts(key)
-      if (!mayBeInOtherContext) throw error
-      return await readFromFirstContext(await listContexts(), context => readWithSubject(keyInContext(key, context)), error)
-    }
-  }
-  /** For a record that does not say whether it has a content id or a global id. Both are looked up; the key has the likelier kind. */
-  const readAmbiguousId = (key: SchemaKey): Promise<RegisteredSchema> => {
-    const topicSubject = subjectIn(key)
-    const globalId = globalIdIn(key)
-    const contentId = idIn(key) ?? 0
-    const id = globalId ?? contentId
-    const likelierKind = globalId === undefined ? 'content-id' : 'global-id'
-    const readAs = (kind: 'content-id' | 'global-id') =>
-      kind === 'global-id' ? readByGlobalId(client, id, topicSubject) : readInAnyContext(idKey(id, topicSubject))
-    return readByEitherId(readAs, likelierKind, topicSubject)
-  }
-  const read = (key: SchemaKey): Promise<RegisteredSchema> => {
-    if (isEitherId(key)) return readAmbiguousId(key)
-    const topicSubject = subjectIn(key)
-    const globalId = globalIdIn(key)
-    return globalId === undefined ? readInAnyContext(key) : readByGlobalId(client, globalId, topicSubject)
-  }
-  return { ...schemaStore(read, nowMs), hasGlobalIds: isApicurio(address) }
 }
 
 /** Tries the contexts in turn. Throws `missingError` if none of them has the schema. */

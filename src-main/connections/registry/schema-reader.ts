@@ -45,28 +45,13 @@ export const schemaResponse = z.object({
 const schemaId = z.number().int().min(0).max(2_147_483_647)
 const subjectVersionResponse = schemaResponse.extend({ id: schemaId, guid: z.guid().nullish().catch(null) })
 
-/** Returns the enabled data contract rules that producers apply. A rule without a mode applies to both writing and reading. */
-function listWriteRules({ ruleSet }: z.output<typeof schemaResponse>): WriteRule[] {
-  return [...(ruleSet?.domainRules ?? []), ...(ruleSet?.encodingRules ?? [])]
-    .filter(({ mode, disabled }) => disabled !== true && (mode ?? 'WRITEREAD').toUpperCase().startsWith('WRITE'))
-    .map(({ name, type }) => ({ name: name ?? 'without a name', type: type ?? 'unknown type' }))
-}
-
 export interface VersionedSchema extends RegisteredSchema {
   readonly id: number
   /** Missing if the registry has no GUIDs. */
   readonly guid?: string
 }
 
-/** Returns the numeric id of the schema whose GUID the key has. Throws HttpError. */
-export async function readIdOfGuid(client: Pick<RegistryClient, 'request'>, key: SchemaKey): Promise<number> {
-  const schemaPath = pathIn(key)
-  const [first] = parseResponse(await client.request(`${schemaPath}/ids`), z.array(z.object({ id: schemaId })))
-  if (first === undefined) throw new HttpError('missing', 'the registry has no id for it')
-  return first.id
-}
-
-/** Where a schema is registered. */
+/** The response that lists the subjects and versions under which a schema id is registered. */
 export const versionsResponse = z.array(z.object({ subject: z.string(), version: z.number().int() }))
 
 /** A schema for a subject, registered or not. */
@@ -82,50 +67,70 @@ export interface SchemaReader {
   read(path: string): Promise<RegisteredSchema>
   /** Reads a version of a subject that has not been deleted. Throws HttpError. */
   version(subject: string, version: number | 'latest', signal?: AbortSignal): Promise<VersionedSchema>
-  /** Resolves all references of a schema of any type. Throws HttpError, or an Error that names a reference. */
+  /** Completes a schema that the caller already has by fetching its references. Throws HttpError, or an Error that names a reference. */
   built(subjectSchema: SubjectSchema): Promise<RegisteredSchema>
 }
 
 export function schemaReader(client: RegistryClient): SchemaReader {
   const readReference = createReferenceReader(client)
-  const withReferences = async ({ type, schema, references, subject }: SubjectSchema): Promise<RegisteredSchema> => {
-    const signal = AbortSignal.timeout(referencesTimeoutMs)
-    const qualifiedReferences = references.map(reference => ({ ...reference, subject: inContextOf(subject, reference.subject) }))
-    return {
-      type,
-      schema,
-      references: await resolveReferences(qualifiedReferences, (name, versionNumber) =>
-        readReference(name, versionNumber, signal),
-      ),
-    }
-  }
-  const toRegisteredSchema = async (response: z.output<typeof schemaResponse>) => {
-    const { schemaType, schema, references, subject, version: versionNumber } = response
-    const rules = listWriteRules(response)
-    const type = schemaType ?? 'AVRO'
-    const subjectSchema = { type, schema, references, subject: subject ?? '' }
-    // JSON values can be read even if the references of their schema cannot.
-    const resolving = withReferences(subjectSchema)
-    const resolvedSchema = await (type === 'JSON' ? resolving.catch(() => ({ type, schema, references: [] })) : resolving)
-    return {
-      ...resolvedSchema,
-      ...(rules.length > 0 && { rules }),
-      registeredAs: subject && versionNumber ? { subject, version: versionNumber } : undefined,
-    }
-  }
   return {
-    built: withReferences,
-    read: async path => await toRegisteredSchema(parseResponse(await client.request(path), schemaResponse)),
+    built: subjectSchema => withReferences(subjectSchema, readReference),
+    async read(path) {
+      const response = parseResponse(await client.request(path), schemaResponse)
+      return await toRegisteredSchema(response, readReference)
+    },
     async version(subject, versionNumber, signal) {
       const path = `/subjects/${encodeURIComponent(subject)}/versions/${versionNumber}`
       const response = parseResponse(await client.request(path, signal && { signal }), subjectVersionResponse)
       return {
         id: response.id,
         ...(response.guid && { guid: response.guid }),
-        ...(await toRegisteredSchema({ ...response, subject })),
+        ...(await toRegisteredSchema({ ...response, subject }, readReference)),
       }
     },
   }
+}
+
+type ReadReference = (subject: string, version: number, signal: AbortSignal) => Promise<FetchedSchema>
+
+async function toRegisteredSchema(
+  response: z.output<typeof schemaResponse>,
+  readReference: ReadReference,
+): Promise<RegisteredSchema> {
+  const { schemaType, schema, references, subject, version } = response
+  const rules = listWriteRules(response)
+  // The registry omits the type for Avro.
+  const type = schemaType ?? 'AVRO'
+  let resolvedSchema: RegisteredSchema
+  try {
+    resolvedSchema = await withReferences({ type, schema, references, subject: subject ?? '' }, readReference)
+  } catch (error) {
+    if (type !== 'JSON') throw error
+    // JSON values can be read even if the references of their schema cannot.
+    resolvedSchema = { type, schema, references: [] }
+  }
+  return {
+    ...resolvedSchema,
+    ...(rules.length > 0 && { rules }),
+    registeredAs: subject && version ? { subject, version } : undefined,
+  }
+}
+
+/** Returns the enabled data contract rules that producers apply. A rule without a mode applies to both writing and reading. */
+function listWriteRules({ ruleSet }: z.output<typeof schemaResponse>): WriteRule[] {
+  return [...(ruleSet?.domainRules ?? []), ...(ruleSet?.encodingRules ?? [])]
+    .filter(({ mode, disabled }) => disabled !== true && (mode ?? 'WRITEREAD').toUpperCase().startsWith('WRITE'))
+    .map(({ name, type }) => ({ name: name ?? 'without a name', type: type ?? 'unknown type' }))
+}
+
+async function withReferences(
+  { type, schema, references, subject }: SubjectSchema,
+  readReference: ReadReference,
+): Promise<RegisteredSchema> {
+  const signal = AbortSignal.timeout(referencesTimeoutMs)
+  const directReferences = references.map(reference => ({ ...reference, subject: inContextOf(subject, reference.subject) }))
+  const allReferences = await resolveReferences(directReferences, (name, version) => readReference(name, version, signal))
+  return { type, schema, references: allReferences }
 }
 
 /** Adds the context of the referring schema to a subject, unless the subject names its own context. */
@@ -137,22 +142,30 @@ export function inContextOf(parent: string | null | undefined, subject: string):
 export const contextPrefix = (subject: string): string => /^:\.[^:]*:/.exec(subject)?.[0] ?? ''
 
 /**
- * Reads versions of subjects. They never change, so the last `cachedVersionsMax` are cached. Includes deleted versions, because other schemas
- * may still refer to them.
+ * Reads versions of subjects. They never change, so the last `cachedVersionsMax` are cached. Includes deleted versions, because other
+ * schemas may still refer to them.
  */
-function createReferenceReader(client: RegistryClient) {
+function createReferenceReader(client: RegistryClient): ReadReference {
   const cache = new Map<string, Promise<FetchedSchema>>()
   const request = async (subject: string, path: string, signal: AbortSignal): Promise<FetchedSchema> => {
     const { schema, references } = parseResponse(await client.request(path, { signal }), schemaResponse)
     return { schema, references: references.map(it => ({ ...it, subject: inContextOf(subject, it.subject) })) }
   }
-  return (subject: string, version: number, signal: AbortSignal): Promise<FetchedSchema> => {
+  return (subject, version, signal) => {
     const path = `/subjects/${encodeURIComponent(subject)}/versions/${version}?deleted=true`
     const fetching = cache.get(path) ?? request(subject, path, signal)
     setNewest(cache, path, fetching, cachedVersionsMax)
     fetching.catch(() => cache.delete(path))
     return fetching
   }
+}
+
+/** Translates a key that identifies a schema by its GUID into the schema's numeric id. Throws HttpError. */
+export async function readIdOfGuid(client: Pick<RegistryClient, 'request'>, key: SchemaKey): Promise<number> {
+  const schemaPath = pathIn(key)
+  const [first] = parseResponse(await client.request(`${schemaPath}/ids`), z.array(z.object({ id: schemaId })))
+  if (first === undefined) throw new HttpError('missing', 'the registry has no id for it')
+  return first.id
 }
 
 /** Parses JSON and checks its shape. Throws HttpError if either fails. */

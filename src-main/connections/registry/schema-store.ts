@@ -1,5 +1,6 @@
-// The cache in front of a schema registry. A `SchemaKey` has a schema's id and the subject that is named after the record's topic.
-// An outage is a period in which the registry does not respond; no request is sent until its backoff has passed.
+// The cache in front of a schema registry. `load` fetches the schemas that some records refer to, and `get` then returns them without
+// waiting. Two limits protect the registry: requests pause with a growing backoff while it is down, and each topic may cause only a few
+// failed lookups. The second is needed because plain numbers often start with a zero byte, and so look like a schema id.
 import { setNewest } from '../../../broker-core/kafka/base/newest-entries.ts'
 import { isLatestKey, type SchemaKey, stripSchemaId } from '../../formats/decoders/schemas/schema-keys.ts'
 import type { RegisteredSchema, Schemas, SchemaLookup, SchemaProblem } from '../../formats/decoders/schemas/schemas.ts'
@@ -13,9 +14,6 @@ const missingForMs = 10_000
 const failedForMs = 30_000
 /** The time after which the latest version of a subject is requested again. */
 const latestForMs = 10_000
-/** The initial backoff when a registry does not respond. It doubles, up to the maximum, until the registry responds. */
-const outageMinMs = 5_000
-const outageMaxMs = 60_000
 const concurrentRequestsMax = 20
 
 interface CacheEntry {
@@ -23,30 +21,17 @@ interface CacheEntry {
   readonly untilMs: number
 }
 
-/**
- * Caches schemas. Many values only appear to start with an id, because numbers often start with a zero byte. So unknown ids are cached
- * too, and lookups for them are rate-limited.
- */
+/** Caches the results of `read`. Failures are cached too, for a short time. */
 export function schemaStore(read: (key: SchemaKey) => Promise<RegisteredSchema>, nowMs: () => number): Schemas {
   const schemas = new Map<SchemaKey, CacheEntry>()
   /** The schemas that do not exist or could not be loaded. */
   const failures = new Map<SchemaKey, CacheEntry>()
   const inFlight = new Map<SchemaKey, Promise<void>>()
-  const budgets = createLookupBudgets(nowMs)
-  let outage: { readonly problem: SchemaProblem; readonly untilMs: number; readonly backoffMs: number } | undefined
-  const isInOutage = () => outage !== undefined && outage.untilMs > nowMs()
+  const budgets = new FailedLookupBudgets(nowMs)
+  const outage = new OutageTracker(nowMs)
   const findFresh = (key: SchemaKey) => {
     const entry = schemas.get(key) ?? failures.get(key)
     return entry !== undefined && entry.untilMs > nowMs() ? entry.result : undefined
-  }
-  /** Concurrent requests that fail during one backoff double it only once. */
-  const nextBackoffMs = (): number => {
-    if (outage === undefined) return outageMinMs
-    return isInOutage() ? outage.backoffMs : Math.min(outageMaxMs, outage.backoffMs * 2)
-  }
-  const recordOutage = (problem: SchemaProblem) => {
-    const backoffMs = nextBackoffMs()
-    outage = { problem, untilMs: nowMs() + backoffMs, backoffMs }
   }
   const cacheFailure = (key: SchemaKey, result: CacheEntry['result'], lifetimeMs: number) => {
     schemas.delete(key)
@@ -57,8 +42,8 @@ export function schemaStore(read: (key: SchemaKey) => Promise<RegisteredSchema>,
     // An error that is not an HttpError means that the registry has returned the schema, but it could not be parsed.
     if (!(error instanceof HttpError)) return cacheFailure(key, { problem: message, isRegistered: true }, failedForMs)
     const problem = { problem: message, isRegistered: false }
-    if (error.kind === 'outage') return recordOutage(problem)
-    budgets.spend(stripSchemaId(key))
+    if (error.kind === 'outage') return outage.recordFailure(problem)
+    budgets.recordFailure(key)
     if (error.kind === 'missing') cacheFailure(key, 'missing', missingForMs)
     else cacheFailure(key, problem, failedForMs)
   }
@@ -68,7 +53,7 @@ export function schemaStore(read: (key: SchemaKey) => Promise<RegisteredSchema>,
       const lifetimeMs = isLatestKey(key) ? latestForMs : Infinity
       setNewest(schemas, key, { result, untilMs: nowMs() + lifetimeMs }, schemasMax)
       failures.delete(key)
-      outage = undefined
+      outage.end()
     } catch (error) {
       recordFailure(key, error)
     }
@@ -80,14 +65,21 @@ export function schemaStore(read: (key: SchemaKey) => Promise<RegisteredSchema>,
     return loading
   }
   return {
-    // An expired schema is still better than none, for example while the registry is down.
-    get: key => findFresh(key) ?? schemas.get(key)?.result ?? outage?.problem,
+    get(key) {
+      const freshResult = findFresh(key)
+      if (freshResult !== undefined) return freshResult
+      // An expired schema is still better than none, for example while the registry is down.
+      const expiredSchema = schemas.get(key)?.result
+      return expiredSchema ?? outage.problem
+    },
     async load(keys) {
-      const pending = mostFrequentFirst(keys, key => findFresh(key) === undefined)
-      while (pending.length > 0 && !isInOutage()) {
-        // After an outage, a single request tests whether the registry is back.
-        const batch = budgets.takeAffordable(pending, outage === undefined ? concurrentRequestsMax : 1)
+      const pending = new Set(mostFrequentFirst(keys, key => findFresh(key) === undefined))
+      while (pending.size > 0 && !outage.isBackingOff()) {
+        // Once the backoff has passed, a single request tests whether the registry is back.
+        const wasDown = outage.problem !== undefined
+        const batch = budgets.selectAllowed(pending, wasDown ? 1 : concurrentRequestsMax)
         if (batch.length === 0) return
+        for (const key of batch) pending.delete(key)
         await Promise.all(batch.map(loadShared))
       }
     },
@@ -104,46 +96,88 @@ function mostFrequentFirst(keys: Iterable<SchemaKey>, isPending: (key: SchemaKey
     .map(([key]) => key)
 }
 
-/** The initial budget of failed requests, for the keys and for the values of each topic. */
+/** The initial backoff when a registry does not respond. It doubles, up to the maximum, until the registry responds. */
+const backoffMinMs = 5_000
+const backoffMaxMs = 60_000
+
+/** Tracks whether the registry is down, and how long to wait before the next request. */
+class OutageTracker {
+  readonly #nowMs: () => number
+  #outage: { readonly problem: SchemaProblem; readonly retryAtMs: number; readonly backoffMs: number } | undefined
+
+  constructor(nowMs: () => number) {
+    this.#nowMs = nowMs
+  }
+
+  /** Why the registry is down. Undefined once a request has succeeded. */
+  get problem(): SchemaProblem | undefined {
+    return this.#outage?.problem
+  }
+
+  isBackingOff(): boolean {
+    return this.#outage !== undefined && this.#outage.retryAtMs > this.#nowMs()
+  }
+
+  recordFailure(problem: SchemaProblem): void {
+    const backoffMs = this.#nextBackoffMs()
+    this.#outage = { problem, retryAtMs: this.#nowMs() + backoffMs, backoffMs }
+  }
+
+  end(): void {
+    this.#outage = undefined
+  }
+
+  #nextBackoffMs(): number {
+    if (this.#outage === undefined) return backoffMinMs
+    // Concurrent requests that fail during one backoff double it only once.
+    if (this.isBackingOff()) return this.#outage.backoffMs
+    return Math.min(backoffMaxMs, this.#outage.backoffMs * 2)
+  }
+}
+
+/** The size of a full budget. */
 const failedLookupsMax = 5
-/** One more failed request is allowed after each such interval. */
-const failedLookupEveryMs = 15_000
-const scopesMax = 10_000
+/** A budget regains one lookup in each such interval. */
+const refillIntervalMs = 15_000
+const budgetsMax = 10_000
 
 /**
- * Limits requests for schemas that turn out not to exist. Without a limit, a topic whose keys are binary ids would cause a
- * request for every record. Successful requests are not counted, however many schemas a topic uses.
- * Each scope has its own budget. A scope is a `SchemaKey` without its id, so it stands for the keys or the values of one topic.
+ * A token bucket for lookups that fail. Without it, a topic whose keys are binary numbers would cause a request for every record.
+ * Successful lookups are free, however many schemas a topic uses.
+ * Schema keys that differ only in their id share a budget, so each topic has one for its record keys and one for its values.
  */
-function createLookupBudgets(nowMs: () => number) {
-  const budgets = new Map<string, { left: number; asOfMs: number }>()
-  const remainingBudget = (scope: string): number => {
-    const budget = budgets.get(scope)
-    return budget === undefined
-      ? failedLookupsMax
-      : Math.min(failedLookupsMax, budget.left + (nowMs() - budget.asOfMs) / failedLookupEveryMs)
+class FailedLookupBudgets {
+  readonly #nowMs: () => number
+  readonly #budgets = new Map<string, { readonly remaining: number; readonly asOfMs: number }>()
+
+  constructor(nowMs: () => number) {
+    this.#nowMs = nowMs
   }
-  return {
-    /** Removes the keys that may be requested now from `pending` and returns them, at most `countMax`. */
-    takeAffordable(pending: SchemaKey[], countMax: number): SchemaKey[] {
-      const takenByScope = new Map<string, number>()
-      const affordableKeys: SchemaKey[] = []
-      for (let index = 0; index < pending.length && affordableKeys.length < countMax; ) {
-        const key = pending[index] as SchemaKey
-        const scope = stripSchemaId(key)
-        const count = (takenByScope.get(scope) ?? 0) + 1
-        if (count > remainingBudget(scope)) {
-          index += 1
-          continue
-        }
-        takenByScope.set(scope, count)
-        affordableKeys.push(key)
-        pending.splice(index, 1)
-      }
-      return affordableKeys
-    },
-    spend(scope: string): void {
-      setNewest(budgets, scope, { left: remainingBudget(scope) - 1, asOfMs: nowMs() }, scopesMax)
-    },
+
+  /** Returns the first `countMax` keys that can be requested without exceeding a budget, even if all of the requests fail. */
+  selectAllowed(keys: Iterable<SchemaKey>, countMax: number): SchemaKey[] {
+    const selectedCounts = new Map<string, number>()
+    const allowedKeys: SchemaKey[] = []
+    for (const key of keys) {
+      const budgetName = stripSchemaId(key)
+      const countWithKey = (selectedCounts.get(budgetName) ?? 0) + 1
+      if (countWithKey > this.#remaining(budgetName)) continue
+      selectedCounts.set(budgetName, countWithKey)
+      allowedKeys.push(key)
+      if (allowedKeys.length === countMax) break
+    }
+    return allowedKeys
+  }
+
+  recordFailure(key: SchemaKey): void {
+    const budgetName = stripSchemaId(key)
+    setNewest(this.#budgets, budgetName, { remaining: this.#remaining(budgetName) - 1, asOfMs: this.#nowMs() }, budgetsMax)
+  }
+
+  #remaining(budgetName: string): number {
+    const budget = this.#budgets.get(budgetName)
+    if (budget === undefined) return failedLookupsMax
+    const refilled = (this.#nowMs() - budget.asOfMs) / refillIntervalMs
+    return Math.min(failedLookupsMax, budget.remaining + refilled)
   }
 }

@@ -19,7 +19,7 @@ import { advancePosition, resolveInFlight, withCounts, withLastRead } from './co
 import { readRounds, type Round } from './copy-source.ts'
 import { type CopyTarget, createTarget, limitOf } from './copy-target.ts'
 import type { CopyContext, CopyRanges, SourceRecord } from './copy-context.ts'
-import { type CopyCheck, checkCopy } from './preview-copy.ts'
+import { type CopyCheck, checkCopy } from './check-copy.ts'
 import { checkCopiedRecords } from './check-records.ts'
 import { countOffsets } from '../../records/search/record-selection.ts'
 import { assertNotRolledBack, marksOfWritten } from '../log-marks.ts'
@@ -31,7 +31,7 @@ const batchBytesMax = 33_554_432
 
 export interface CopyReports {
   readonly emit: (progress: CopyProgress) => void
-  /** Called before records are sent. If the position is stored durably before this returns, the copy can resume after any crash. */
+  /** Saves a checkpoint before records are sent. If it is stored durably before this returns, the copy can resume after any crash. */
   readonly keep?: (position: CopyPosition) => void
 }
 
@@ -48,9 +48,8 @@ export async function copyRecords(context: CopyContext, reports: CopyReports): P
     if (context.signal.aborted) return
     const failure = toFailure(error)
     if (failure.code === 'BUG') throw error
-    const side = copy.failedSide()
-    if (side === undefined) throw error
-    throw new FailureError(describeInterruption(failure, side, records), { cause: error })
+    if (!copy.hasStartedWriting) throw error
+    throw new FailureError(describeInterruption(failure, copy.activeSide, records), { cause: error })
   }
 }
 
@@ -59,7 +58,8 @@ function describeInterruption(failure: Failure, side: 'source' | 'target', recor
   const summary =
     records === 0 ? 'No records are known to have been copied.' : `${plural(records, 'record was', 'records were')} copied.`
   // The default hint for a timeout promises retries, which a copy doesn't make.
-  const isUnreachable = failure.code === 'UNREACHABLE' && failure.kafkaError !== 'INCONSISTENT_CLUSTER_ID'
+  const isReplacedCluster = failure.kafkaError === 'INCONSISTENT_CLUSTER_ID'
+  const isUnreachable = failure.code === 'UNREACHABLE' && !isReplacedCluster
   const hint = isUnreachable ? { hint: `Check that the ${side} is running and can be reached.` } : {}
   const action = side === 'source' ? 'read the source' : 'write to the target'
   const prefix = failure.code === 'REFUSED' ? '' : `cannot ${action}: `
@@ -71,9 +71,16 @@ interface WriteState {
   readonly check: CopyCheck
   readonly target: CopyTarget
   readonly writer: RecordWriter
-  readonly partitionOf: (record: ImportedRecord) => number
+  readonly choosePartition: (record: ImportedRecord) => number
   /** For each target partition, the offset after the last record that is known to be written. */
   readonly targetEnds: number[]
+}
+
+interface RoundCounts {
+  /** The source offsets that the round covers, including those whose records are not copied. */
+  readonly offsets: number
+  readonly records: number
+  acknowledged: number
 }
 
 class RunningCopy {
@@ -86,8 +93,8 @@ class RunningCopy {
   #bytes = 0
   #position: CopyPosition | undefined
   #writeState: WriteState | undefined
-  /** The counts of the round that is being written. */
-  #roundCounts: { readonly offsets: number; readonly records: number; acknowledged: number } | undefined
+  /** Set while a round is being written. It stays set if that write fails. */
+  #roundCounts: RoundCounts | undefined
   #activeSide: 'source' | 'target' = 'source'
 
   constructor(context: CopyContext, reports: CopyReports) {
@@ -109,7 +116,7 @@ class RunningCopy {
       coverage: readCoverage,
       explanation,
       filterNotes,
-    } = await readRounds(this.#context, check.from, async round => {
+    } = await readRounds(this.#context, check.sourceRanges, async round => {
       this.#activeSide = 'target'
       await this.#write(writeState, round)
       this.#activeSide = 'source'
@@ -123,23 +130,24 @@ class RunningCopy {
     this.#report({ done: true, notes, coverage, explanation, ...(masker && { masking: masker.summarize().reports[0] }) })
   }
 
-  /** Returns undefined if the copy failed before it started writing. */
-  failedSide(): 'source' | 'target' | undefined {
-    return this.#writeState === undefined ? undefined : this.#activeSide
+  get hasStartedWriting(): boolean {
+    return this.#writeState !== undefined
   }
 
-  /** Reports the position from which the copy can resume. */
+  /** The cluster that the copy is currently using, or was using when it failed. */
+  get activeSide(): 'source' | 'target' {
+    return this.#activeSide
+  }
+
+  /** Closes the writer, and reports the position from which the copy can resume. */
   async interrupt(): Promise<CopyProgress> {
-    const writer = this.#writeState?.writer
-    if (writer !== undefined && this.#position !== undefined) {
+    if (this.#position === undefined) return this.#report({})
+    if (this.#writeState !== undefined) {
       // A write that fails closes the writer itself.
       const hasWriteFailed = this.#roundCounts !== undefined
-      if (!hasWriteFailed) await writer.close()
-      const written = writer.position()
-      const counts = new Map(written.partitions.map(it => [it.partition, it.records]))
-      this.#position = { ...withCounts(this.#position, counts), written, targetEnds: [...(this.#writeState?.targetEnds ?? [])] }
+      if (!hasWriteFailed) await this.#writeState.writer.close()
+      this.#position = withAcknowledgedRecords(this.#position, this.#writeState)
     }
-    if (this.#position === undefined) return this.#report({})
     this.#hasReportedInterruption = true
     return this.#report({ rest: this.#position })
   }
@@ -159,7 +167,7 @@ class RunningCopy {
     const targetEnds = await readTargetEnds(context, rules.partitionCount)
     const writer = await createWriter(context, { ...check, target, rules }, resumedPosition)
     this.#position = {
-      ...(resumedPosition ?? createInitialPosition(check.from)),
+      ...(resumedPosition ?? createInitialPosition(check.sourceRanges)),
       sourceClusterId: context.source.client.cluster().clusterId,
       // A broker that has no topic ids reports the zero UUID.
       targetId: target.id === zeroUuid ? null : target.id,
@@ -168,7 +176,7 @@ class RunningCopy {
       targetEnds,
       ...(context.masker && { masking: context.masker.state() }),
     }
-    return { check, target, writer, partitionOf: newPartitioner(rules), targetEnds }
+    return { check, target, writer, choosePartition: newPartitioner(rules), targetEnds }
   }
 
   /** Writes one round. The position is stored before its records are sent, and advanced once all of them are acknowledged. */
@@ -176,18 +184,19 @@ class RunningCopy {
     const { check, target, writer, targetEnds } = writeState
     const positionBefore = withLastRead(this.#position as CopyPosition, round)
     const newRecords = withoutArrived(round.records, positionBefore)
-    const { kept, leftOut, refusal } = await checkCopiedRecords(this.#context, { target, codec: check.codec }, newRecords)
-    if (refusal !== undefined) throw refusal
+    const { kept, leftOut, rejectionError } = await checkCopiedRecords(this.#context, { target, codec: check.codec }, newRecords)
+    if (rejectionError !== undefined) throw rejectionError
     const items = await createWriteItems(this.#context, writeState, kept)
 
-    const inFlight = items.map(({ sourcePartition, line: sourceOffset, record }): CopyPosition['sending'][number] => [
-      sourcePartition,
-      sourceOffset,
-      record.partition,
-    ])
-    this.#position = { ...positionBefore, sending: inFlight, written: writer.position(), targetEnds: [...targetEnds] }
+    this.#position = {
+      ...positionBefore,
+      sending: items.map(toInFlightEntry),
+      written: writer.position(),
+      targetEnds: [...targetEnds],
+    }
     if (items.length > 0) this.#reports.keep?.(this.#position)
-    const counts = {
+
+    const counts: RoundCounts = {
       offsets: countOffsets(positionBefore.ranges) - countOffsets(round.ranges),
       records: items.length,
       acknowledged: 0,
@@ -202,6 +211,7 @@ class RunningCopy {
       },
     })
     this.#roundCounts = undefined
+
     const alreadyArrivedCount = round.records.length - newRecords.length
     this.#position = {
       ...advancePosition(positionBefore, round, leftOut, alreadyArrivedCount),
@@ -217,13 +227,10 @@ class RunningCopy {
 
   #report(overrides: Partial<CopyProgress>): CopyProgress {
     const position = this.#position
-    const round = this.#roundCounts
-    // The offsets of the current round count as scanned in proportion to its acknowledged records.
-    const scannedInRound = round === undefined ? 0 : Math.floor((round.offsets * round.acknowledged) / Math.max(1, round.records))
     const progress: CopyProgress = {
       phase: this.#writeState === undefined ? 'checking' : 'writing',
       records: this.#writeState?.writer.records ?? countWrittenRecords(position),
-      scanned: position === undefined ? 0 : position.offsetsTotal - countOffsets(position.ranges) + scannedInRound,
+      scanned: countScannedOffsets(position, this.#roundCounts),
       recordsTotal: position?.offsetsTotal ?? null,
       bytes: this.#bytes,
       tookMs: performance.now() - this.#startMs,
@@ -239,6 +246,21 @@ class RunningCopy {
     this.#reports.emit(progress)
     return progress
   }
+}
+
+/** The offsets of the current round count in proportion to its acknowledged records, so that the progress advances smoothly. */
+function countScannedOffsets(position: CopyPosition | undefined, round: RoundCounts | undefined): number {
+  if (position === undefined) return 0
+  const inFinishedRounds = position.offsetsTotal - countOffsets(position.ranges)
+  if (round === undefined) return inFinishedRounds
+  return inFinishedRounds + Math.floor((round.offsets * round.acknowledged) / Math.max(1, round.records))
+}
+
+/** Marks the in-flight records that the target has acknowledged as arrived, so that a resumed copy skips them. */
+function withAcknowledgedRecords(position: CopyPosition, { writer, targetEnds }: WriteState): CopyPosition {
+  const written = writer.position()
+  const countsByPartition = new Map(written.partitions.map(it => [it.partition, it.records]))
+  return { ...withCounts(position, countsByPartition), written, targetEnds: [...targetEnds] }
 }
 
 const createInitialPosition = ({ sourceId, ranges }: CopyRanges) => ({
@@ -264,30 +286,41 @@ function withoutArrived(records: readonly SourceRecord[], { arrived }: CopyPosit
   return records.filter(it => arrivedKeys.size === 0 || !arrivedKeys.has(`${it.partition} ${it.record.offset}`))
 }
 
-/**
- * Gives the records the schema ids of the target, encodes them if the user chose that, and assigns their target partitions. The writer
- * identifies a record by its `line`, which for a copy is its offset in the source.
- */
+interface WriteItem {
+  readonly record: ImportedRecord & { readonly partition: number }
+  /** The offset in the source. The writer calls it a line, because it also imports files. */
+  readonly line: number
+  readonly sourcePartition: number
+  readonly bytes: number
+}
+
+/** Gives the records the schema ids of the target, encodes them if the user chose that, and assigns their target partitions. */
 async function createWriteItems(
   { request }: CopyContext,
-  { check, partitionOf }: WriteState,
+  { check: { writeCheck, schemas }, choosePartition }: WriteState,
   sourceRecords: readonly SourceRecord[],
-) {
+): Promise<WriteItem[]> {
   const records = sourceRecords.map(it => it.record)
-  await check.writeCheck.admit(records)
-  const rewrittenRecords = await check.schemas.rewrite(records)
-  const producerRecords = rewrittenRecords.map((record, index) => toProducerRecord(record, sourceRecords[index]?.partition ?? 0))
+  const getSourcePartition = (index: number) => (sourceRecords[index] as SourceRecord).partition
+  await writeCheck.assertRulesApplied(records)
+  const rewrittenRecords = await schemas.rewrite(records)
+  const producerRecords = rewrittenRecords.map((record, index) => toProducerRecord(record, getSourcePartition(index)))
   const finalRecords =
-    request.encode === true ? await Promise.all(producerRecords.map(it => check.writeCheck.target.encode(it))) : producerRecords
+    request.encode === true ? await Promise.all(producerRecords.map(it => writeCheck.target.encode(it))) : producerRecords
   return rewrittenRecords.map((record, index) => {
     const finalRecord = finalRecords[index] as ImportedRecord
     return {
-      record: { ...finalRecord, partition: partitionOf(finalRecord) },
+      record: { ...finalRecord, partition: choosePartition(finalRecord) },
       line: record.offset,
-      sourcePartition: sourceRecords[index]?.partition ?? 0,
+      sourcePartition: getSourcePartition(index),
       bytes: sizeOf(record),
     }
   })
+}
+
+function toInFlightEntry({ sourcePartition, line: sourceOffset, record }: WriteItem): CopyPosition['sending'][number] {
+  const targetPartition = record.partition
+  return [sourcePartition, sourceOffset, targetPartition]
 }
 
 async function assertSameClusters({ source, target, signal }: CopyContext, position: CopyPosition): Promise<void> {

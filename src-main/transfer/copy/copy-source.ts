@@ -26,15 +26,20 @@ import { type FetchedBatch, isDamaged } from '../../../broker-core/client/readin
 /** A copy reads committed records only. */
 const toSelection = ({ request }: CopyContext): RecordSelection => ({ ...request, isolation: 'read-committed' })
 
-/** Resolves the offsets to copy, and which selected records can't be copied. */
+/** Resolves the offsets to copy. `coverage` lists the parts of the user's selection that they don't cover. */
 export async function resolveCopyRanges(context: CopyContext): Promise<CopyRanges & { readonly coverage: Coverage }> {
   const { source, request } = context
-  const { ranges, known, unreadable, coverage } = await resolveSelection(toSelection(context), {
+  const {
+    ranges,
+    known: topicMetadata,
+    unreadable,
+    coverage,
+  } = await resolveSelection(toSelection(context), {
     ...context,
     client: source.client,
   })
   if (unreadable !== null) throw refused(`${request.topic} ${unreadable}`, 'Wait for a leader, or copy the other partitions.')
-  return { sourceId: known.id ?? null, ranges: mergeRanges(ranges), coverage: coverage() }
+  return { sourceId: topicMetadata.id ?? null, ranges: mergeRanges(ranges), coverage: coverage() }
 }
 
 /** Sorts ranges and merges overlapping ones, so that no record is copied twice. */
@@ -54,7 +59,7 @@ function mergeRanges(ranges: readonly OffsetRange[]): OffsetRange[] {
 }
 
 /** The last offset that was read from a partition, with its leader epoch. A resumed copy uses it to detect a truncated log. */
-type BatchMark = NonNullable<CopyPosition['lastRead']>[number]
+type LastReadOffset = NonNullable<CopyPosition['lastRead']>[number]
 
 /** Records that are written together. */
 export interface Round {
@@ -64,7 +69,7 @@ export interface Round {
   readonly ranges: readonly OffsetRange[]
   /** The number of offsets, since the last round, that were deleted before they could be read. */
   readonly expired: number
-  readonly lastRead: readonly BatchMark[]
+  readonly lastRead: readonly LastReadOffset[]
 }
 
 /** A round ends at the first of these three limits. Reading pauses until the round has been processed. */
@@ -74,18 +79,20 @@ const roundMs = 250
 
 interface ReadOutcome {
   readonly coverage: Coverage
-  /** Its hints are among the notes. */
+  /** Explains what the filter matched, with hints about possible mistakes in it. */
   readonly explanation: QueryExplanation
+  /** Sentences for the user: the records that the filter could not check, and the hints of the explanation. */
   readonly filterNotes: readonly string[]
 }
 
-/** Passes the selected records to `onRound`, one round at a time, until it returns false. Returns what could not be read. */
+/** Passes the selected records to `onRound`, one round at a time, until it returns false. */
 export async function readRounds(
   context: CopyContext,
   from: CopyRanges,
   onRound: (round: Round) => Promise<boolean>,
 ): Promise<ReadOutcome> {
   const reader = new RoundReader(context, from, onRound)
+  // A fetch can read each partition at only one offset, so several ranges of one partition are read in separate groups.
   for (const group of rangeGroups(from.ranges)) await reader.read(group)
   return await reader.end()
 }
@@ -97,7 +104,7 @@ class RoundReader {
   readonly #search: RecordSearch
   /** For each range, the first offset that isn't part of a round yet. */
   readonly #nextOffsets: Map<OffsetRange, number>
-  readonly #lastRead = new Map<number, BatchMark>()
+  readonly #lastRead = new Map<number, LastReadOffset>()
   #round = newRound()
   #hasStopped = false
 
@@ -129,6 +136,7 @@ class RoundReader {
       await lastChunkRead.catch(() => undefined)
       throw error
     }
+    // A range may end in offsets for which no fetch has returned anything.
     for (const range of rangeGroup) if (!this.#hasStopped) await this.#skipTo(range, range.toOffset)
   }
 
@@ -136,7 +144,7 @@ class RoundReader {
     if (!this.#hasStopped) await this.#endRound()
     const failure = this.#search.failure()
     if (failure !== null) throw badInput(failure)
-    // Damaged and deleted records have counts of their own in a copy's progress.
+    // Only the filter's own gaps become notes, because a copy already counts damaged and deleted records in its progress.
     const gaps = this.#search.filter.gaps().map(gap => toSentence(gap.message))
     const hasReadEverything = !this.#hasStopped
     const { explanation: fullExplanation } = this.#search.explain(hasReadEverything)
@@ -150,19 +158,19 @@ class RoundReader {
   async #readChunk(range: OffsetRange, chunk: FetchedChunk): Promise<boolean> {
     if (this.#hasStopped) return false
     await this.#skipTo(range, chunk.from)
-    this.#markLastBatch(chunk)
+    this.#updateLastRead(chunk)
     const matches: SourceRecord[] = []
     const isChunkRead = await this.#search.read(chunk, {
       found: record => matches.push({ partition: chunk.partition, record }),
       flush: () => this.#addToRound(range, matches.splice(0)),
     })
     if (!isChunkRead) return false
-    this.#nextOffsets.set(range, Math.min(chunk.to, (chunk.batches.at(-1)?.lastOffset ?? chunk.to) + 1))
-    const isDue = performance.now() - this.#round.startMs >= roundMs
-    return isDue ? await this.#endRound() : true
+    this.#nextOffsets.set(range, findOffsetAfter(chunk))
+    const hasRoundTimedOut = performance.now() - this.#round.startMs >= roundMs
+    return hasRoundTimedOut ? await this.#endRound() : true
   }
 
-  #markLastBatch({ partition, batches, to }: FetchedChunk): void {
+  #updateLastRead({ partition, batches, to }: FetchedChunk): void {
     const lastBatch = batches.findLast((it): it is FetchedBatch => !isDamaged(it) && it.header.baseOffset < to)
     if (lastBatch === undefined) return
     const offset = Math.min(lastBatch.lastOffset, to - 1)
@@ -183,14 +191,19 @@ class RoundReader {
     return true
   }
 
-  /** Accounts for offsets that a fetch skipped. They count as expired only if they are no longer within the log. */
+  /**
+   * Advances a range over offsets that a fetch has skipped. Those outside the log's current bounds count as expired. Those within are only
+   * gaps, as compaction leaves them.
+   */
   async #skipTo(range: OffsetRange, to: number): Promise<void> {
     const from = this.#nextOffsets.get(range) ?? to
     if (from >= to) return
     const { source, request, signal } = this.#context
     const [bounds] = await offsetRanges(source.client, [{ topic: request.topic, partition: range.partition }], { signal })
-    const existingOffsets = Math.min(to, bounds?.endOffset ?? 0) - Math.max(from, bounds?.startOffset ?? 0)
-    this.#round.expired += to - from - Math.max(0, existingOffsets)
+    const { startOffset: logStart, endOffset: logEnd } = bounds ?? { startOffset: 0, endOffset: 0 }
+    const skippedCount = to - from
+    const countWithinLog = Math.max(0, Math.min(to, logEnd) - Math.max(from, logStart))
+    this.#round.expired += skippedCount - countWithinLog
     this.#nextOffsets.set(range, to)
   }
 
@@ -204,6 +217,12 @@ class RoundReader {
     this.#round = newRound()
     return !this.#hasStopped
   }
+}
+
+/** The last batch of a chunk may extend beyond `to`, the end of the requested range. */
+function findOffsetAfter({ batches, to }: FetchedChunk): number {
+  const lastBatch = batches.at(-1)
+  return lastBatch === undefined ? to : Math.min(to, lastBatch.lastOffset + 1)
 }
 
 const newRound = () => ({ records: [] as SourceRecord[], bytes: 0, expired: 0, startMs: performance.now() })

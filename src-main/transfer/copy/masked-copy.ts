@@ -1,9 +1,9 @@
 // Sets up masking for a copy. Masking needs two passes: a survey first reads the selected records to learn their fields, and
-// the copy then replaces private values with pseudonyms. The treatment says what happens to records that cannot be masked (skip
-// them, or write placeholders), and whether all times are shifted into the past by a secret amount.
+// the copy then replaces private values with pseudonyms. `withMasking` runs the survey, and returns a context that masks the records.
 import { refused } from '../../base/failures.ts'
 import type { Masking } from '../../contract/masking.ts'
 import type { SchemaSources } from '../../formats/decoders/decoding.ts'
+import type { LogRecord } from '../../formats/log-record.ts'
 import { Unmaskable } from '../masking/unmaskable.ts'
 import { shiftMsMax } from '../masking/pseudonyms/dates.ts'
 import { openMasker, type TopicScan } from '../masking/open-masker.ts'
@@ -11,7 +11,7 @@ import type { TopicMasker } from '../masking/topic-masker.ts'
 import type { MaskingTreatment } from '../masking/topic-report.ts'
 import { readRounds, resolveCopyRanges } from './copy-source.ts'
 import { type CopyTarget, findTarget, hasPolicy, limitOf, shiftsTimestamps, usesLogAppendTime } from './copy-target.ts'
-import type { CopyContext, CopyRequest } from './copy-context.ts'
+import type { CopyContext, CopyRanges, CopyRequest, SourceRecord } from './copy-context.ts'
 import { fullCoverage } from '../../contract/coverage.ts'
 
 /** A preview surveys only about this many records. */
@@ -25,28 +25,13 @@ export async function withMasking(
 ): Promise<CopyContext> {
   const { request, source, signal } = context
   const { topic, continueFrom } = request
-  const isMasked = request.masking !== undefined
-  const wasMasked = continueFrom?.masking !== undefined
-  if (continueFrom !== undefined && isMasked !== wasMasked)
-    throw refused(
-      'this copy cannot be resumed, because it was started with different pseudonyms',
-      'Delete its records, and start again.',
-    )
+  assertSameMaskingAsBefore(request)
   if (request.masking === undefined) return context
   const masking = { ...request.masking, ...chooseTreatment(request.masking, request) }
   const options = { masking, secret: secret(), earlier: continueFrom?.masking }
-  // The copy must not go beyond the records that were surveyed.
+  // The offsets are fixed now, because the copy must not go beyond the records that were surveyed.
   const ranges = continueFrom === undefined ? await resolveCopyRanges(context) : { ...continueFrom, coverage: fullCoverage }
-  let surveyedCount = 0
-  const scan: TopicScan = async (_, addToSurvey) => {
-    await readRounds(context, ranges, async ({ records }) => {
-      await addToSurvey(
-        records.flatMap(({ partition, record }) => (record.damage === undefined ? [{ ...record, partition }] : [])),
-      )
-      surveyedCount += records.length
-      return !isPreview || surveyedCount < previewedRecordsMax
-    })
-  }
+  const scan = createSurveyScan(context, ranges, isPreview ? previewedRecordsMax : Number.POSITIVE_INFINITY)
   const masker = await openMasker({ client: source.client, schemas, signal }, options, [topic], scan)
   const topicMasker = masker.topics.get(topic) as TopicMasker
   const maskedContext: CopyContext = {
@@ -54,31 +39,67 @@ export async function withMasking(
     request: { ...request, masking },
     ranges,
     masker,
-    async change(records) {
-      await topicMasker.survey.parts.decoding.prepare(records.map(it => it.record))
-      return records.map(({ partition, record }) => {
-        const parts = topicMasker.mask(record, partition)
-        if (parts instanceof Unmaskable) return parts.message
-        return { ...record, ...parts, timestampMs: topicMasker.moveTimestamp(record.timestampMs) }
-      })
-    },
+    change: records => maskRecords(topicMasker, records),
   }
   if (shiftsTimestamps(maskedContext.request)) assertTargetAcceptsShiftedTimes(await findTarget(maskedContext))
   return maskedContext
 }
 
-/** Applications consume a copy, so by default it has no placeholder records, and timestamps that are copied are not shifted. */
+/** A copy that was started with masking cannot be resumed without it, and vice versa. */
+function assertSameMaskingAsBefore({ masking, continueFrom }: CopyRequest): void {
+  if (continueFrom === undefined) return
+  const isMasked = masking !== undefined
+  const wasMasked = continueFrom.masking !== undefined
+  if (isMasked !== wasMasked)
+    throw refused(
+      'this copy cannot be resumed, because it was started with different pseudonyms',
+      'Delete its records, and start again.',
+    )
+}
+
+/**
+ * Decides whether records that cannot be masked are skipped or replaced with placeholders, and whether all times are shifted into the past
+ * by a secret amount.
+ */
 function chooseTreatment(masking: Masking, { keepTimestamp, continueFrom }: CopyRequest): MaskingTreatment {
   const isAnonymized = masking.anonymize === true
   const earlierState = continueFrom?.masking
-  // A resumed copy keeps its treatment, because real timestamps after shifted ones would reveal the shift.
+  // A resumed copy keeps its earlier choices, because real timestamps after shifted ones would reveal the shift.
   if (earlierState?.unmaskable !== undefined && earlierState.times !== undefined)
     return { unmaskable: earlierState.unmaskable, times: earlierState.times }
-  // Release 0.3.0 stored no treatment, and always used these values.
-  if (earlierState?.fields !== undefined) return { unmaskable: 'placeholder', times: isAnonymized ? 'shift' : 'keep' }
+  // Release 0.3.0 did not store these choices, and always used the following values.
+  const wasStartedByOldRelease = earlierState?.fields !== undefined
+  if (wasStartedByOldRelease) return { unmaskable: 'placeholder', times: isAnonymized ? 'shift' : 'keep' }
+  // Applications consume a copy, so by default it has no placeholders, and timestamps that the user wants to keep are not shifted.
   // If the copy gets new timestamps, the times inside the records can be shifted, because no original timestamp reveals the shift.
-  const { unmaskable = 'skip', times = isAnonymized && !keepTimestamp ? 'shift' : 'keep' } = masking
-  return { unmaskable, times }
+  const defaultTimes = isAnonymized && !keepTimestamp ? 'shift' : 'keep'
+  return { unmaskable: masking.unmaskable ?? 'skip', times: masking.times ?? defaultTimes }
+}
+
+/** Returns the function through which the survey reads the source. It stops after about `recordsMax` records. */
+function createSurveyScan(context: CopyContext, ranges: CopyRanges, recordsMax: number): TopicScan {
+  let surveyedCount = 0
+  return async (_topic, addToSurvey) => {
+    await readRounds(context, ranges, async ({ records }) => {
+      const intactRecords = records.filter(it => it.record.damage === undefined)
+      await addToSurvey(intactRecords.map(({ partition, record }) => ({ ...record, partition })))
+      surveyedCount += records.length
+      const shouldContinue = surveyedCount < recordsMax
+      return shouldContinue
+    })
+  }
+}
+
+/** Returns, for each record, either its masked version or the reason why it cannot be masked. */
+async function maskRecords(masker: TopicMasker, records: readonly SourceRecord[]): Promise<(LogRecord | string)[]> {
+  const { decoding } = masker.survey.parts
+  // Loads the schemas that the records refer to.
+  await decoding.prepare(records.map(it => it.record))
+  return records.map(({ partition, record }) => {
+    const maskedParts = masker.mask(record, partition)
+    if (maskedParts instanceof Unmaskable) return maskedParts.message
+    return { ...record, ...maskedParts, timestampMs: masker.moveTimestamp(record.timestampMs) }
+  })
 }
 
 function assertTargetAcceptsShiftedTimes(target: CopyTarget): void {

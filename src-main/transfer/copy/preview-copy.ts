@@ -1,251 +1,22 @@
-// The dry run of a copy between topics. It reads the first records, checks them and their schemas against the target, and
-// writes nothing. Its result has a problem if the copy cannot start, such as a missing target topic, and warnings about what
-// will differ in the target, such as timestamps that it will overwrite. The preview shows this result, and the real copy runs
-// the same check before it starts.
+// Presents the dry run of a copy to the user: its problem or warnings, and the first records as they would appear in the target.
 import { partitionOfKey } from '../../../broker-core/client/producer/partitioners.ts'
-import type { CompressionName } from '../../../broker-core/kafka/env/codec.ts'
-import { notFound, toFailure } from '../../base/failures.ts'
-import { leftOutText } from '../../shared/wording/copy-text.ts'
-import { formatDuration, plural } from '../../shared/text/numbers.ts'
-import type { CopyPosition, CopyPreview } from '../../contract/views/copy.ts'
-import { CopiedSchemas } from './copied-schemas.ts'
-import { sumLeftOut } from './copy-position.ts'
-import { resolveCopyRanges, readRounds } from './copy-source.ts'
-import { codecOf, type CopyTarget, findTarget, hasPolicy, limitOf, usesLogAppendTime } from './copy-target.ts'
-import type { CopyContext, CopyRanges, SourceRecord } from './copy-context.ts'
-import { type CheckedRecords, checkCopiedRecords } from './check-records.ts'
+import { toFailure } from '../../base/failures.ts'
+import type { CopyPreview } from '../../contract/views/copy.ts'
 import { countOffsets } from '../../records/search/record-selection.ts'
-import { type Coverage, fullCoverage, listGaps, toSentence } from '../../contract/coverage.ts'
-import { type CopyWriteCheck, openCopyWriteCheck } from './copy-write-check.ts'
-import { checkedRecordsMax, summarizeWarnings } from '../../records/produce/write-check/write-check.ts'
+import { leftOutText } from '../../shared/wording/copy-text.ts'
+import { type CopyCheck, checkCopy, hasTimestamp } from './check-copy.ts'
+import type { CopyContext, SourceRecord } from './copy-context.ts'
+import { usesLogAppendTime } from './copy-target.ts'
 
 const rowsShown = 20
-/** Unless it reads everything, the dry run stops after this many records or after `checkTimeoutMs`. */
-const readRecordsMax = 50_000
-const checkTimeoutMs = 3_000
-
-/** The result of checking the first records of a copy. */
-export interface CopyCheck {
-  /** The offset ranges to copy. */
-  readonly from: CopyRanges
-  readonly target: CopyTarget
-  readonly keepsPartitions: boolean
-  /** The codec of the first record, which is used for the whole copy. */
-  readonly codec: CompressionName
-  readonly schemas: CopiedSchemas
-  readonly writeCheck: CopyWriteCheck
-  readonly encodeAs?: string
-  readonly counts: Counts
-  readonly warnings: readonly string[]
-  /** Says which of the selected records are not among the offsets to copy. */
-  readonly coverage: Coverage
-  /** Notes about the filter. Their counts cover only the records that were read. */
-  readonly filterNotes: readonly string[]
-  /** The error that prevents the copy from starting, if any. */
-  readonly problem: unknown
-}
-
-/** Reads the first records, or all, and checks them and their schemas against the target. Writes nothing. */
-export async function checkCopy(context: CopyContext, { readsAll }: { readonly readsAll: boolean }): Promise<CopyCheck> {
-  const { request, source, signal } = context
-  const { coverage, ...from } = await findRangesToCopy(context)
-  const target = await findTarget(context)
-  const { partitions } = await source.client.topic(request.topic, { signal })
-  const keepsPartitions = request.keepPartition && hasAllSelectedPartitions(target, request, partitions)
-  const schemas = new CopiedSchemas(context)
-  const writeCheck = await openCopyWriteCheck(context)
-  const retentionMs = hasPolicy(target, 'delete') ? limitOf(target, 'retention.ms') : Number.POSITIVE_INFINITY
-  const counts = new Counts(Date.now() - retentionMs)
-
-  const problems = new Problems(signal)
-  if (!target.exists && !request.createsTopic)
-    problems.add(notFound(`the target has no topic ${request.to.topic}`, undefined, 'TARGET_TOPIC_MISSING'))
-
-  const dryRun = { target, schemas, writeCheck, counts, problems }
-  const { codec, filterNotes } = await checkRecords(context, from, dryRun, { readsAll })
-  await schemas.checkCompatibility().catch(problems.addSchemaProblem)
-  const formatSummary = await compareFormats(context, dryRun)
-
-  const results = { from, target, keepsPartitions, codec, schemas, writeCheck, counts, problem: problems.first }
-  const differences = [
-    ...formatSummary.warnings,
-    ...warnOfPartitions(context, results, partitions.length),
-    ...warnOfSettings(context, results),
-  ]
-  return {
-    ...results,
-    ...formatSummary,
-    warnings: [...warnOfOlderMasking(request), ...differences, ...listGaps(coverage).map(toSentence), ...schemas.notes()],
-    coverage,
-    filterNotes,
-  }
-}
-
-async function findRangesToCopy(context: CopyContext): Promise<CopyRanges & { readonly coverage: Coverage }> {
-  const { continueFrom } = context.request
-  // A resumed copy reads what is left of its ranges.
-  if (continueFrom !== undefined) return { ...continueFrom, coverage: fullCoverage }
-  // A masked copy has already resolved its ranges, to survey their records.
-  return context.ranges ?? (await resolveCopyRanges(context))
-}
-
-function hasAllSelectedPartitions(
-  target: CopyTarget,
-  request: CopyContext['request'],
-  sourcePartitions: readonly { readonly partition: number }[],
-): boolean {
-  const selected = request.ranges?.map(it => it.partition) ?? request.partitions ?? sourcePartitions.map(it => it.partition)
-  return selected.every(partition => partition < target.partitionCount)
-}
-
-/** What the steps of the check share. They add their findings to `schemas`, `counts` and `problems`. */
-interface DryRun extends Pick<CopyCheck, 'target' | 'schemas' | 'writeCheck' | 'counts'> {
-  readonly problems: Problems
-}
-
-/** Reads the source, and checks its records against the target's configs and schema rules. */
-async function checkRecords(
-  context: CopyContext,
-  from: CopyRanges,
-  { target, schemas, writeCheck, counts, problems }: DryRun,
-  { readsAll }: { readonly readsAll: boolean },
-): Promise<Pick<CopyCheck, 'codec' | 'filterNotes'>> {
-  const untilMs = performance.now() + checkTimeoutMs
-  let codec: CompressionName | undefined
-  const { filterNotes } = await readRounds(context, from, async ({ records, ranges: remainingRanges }) => {
-    if (records.length > 0) codec ??= codecOf(records[0]?.record)
-    const checked = await checkCopiedRecords(context, { target, codec: codec ?? 'none' }, records)
-    const isFirstRejection = checked.refusal !== undefined && counts.rejected === 0
-    if (isFirstRejection) problems.add(checked.refusal)
-    counts.add(checked, { isLastRound: remainingRanges.length === 0 })
-    const keptRecords = checked.kept.map(it => it.record)
-    if (!problems.hasSchemaProblem) await writeCheck.admit(keptRecords).catch(problems.addSchemaProblem)
-    if (!problems.hasSchemaProblem) await schemas.collect(keptRecords).catch(problems.addSchemaProblem)
-    const shouldContinue = readsAll || (counts.records < readRecordsMax && performance.now() < untilMs)
-    return shouldContinue
-  })
-  return { codec: codec ?? 'none', filterNotes }
-}
-
-/** Compares the format of the first records with that of the records in the target, unless the copy is being resumed. */
-async function compareFormats({ request }: CopyContext, { target, schemas, writeCheck, counts, problems }: DryRun) {
-  const isCompared = target.exists && request.continueFrom === undefined
-  const firstRecords = isCompared ? counts.firstRecords.map(it => it.record) : []
-  const getsNewSchemaIds = schemas.describe().length > 0
-  const warnings = await writeCheck.findWarnings(firstRecords, getsNewSchemaIds).catch(problems.addSchemaProblem)
-  return summarizeWarnings(warnings ?? [])
-}
-
-/** Collects the errors that prevent the copy. Only the first is reported. */
-class Problems {
-  /** After a problem with a schema, the schemas of further records are not checked. */
-  hasSchemaProblem = false
-  readonly #errors: unknown[] = []
-  readonly #signal: AbortSignal
-
-  constructor(signal: AbortSignal) {
-    this.#signal = signal
-  }
-
-  get first(): unknown {
-    return this.#errors[0]
-  }
-
-  add(error: unknown): void {
-    this.#errors.push(error)
-  }
-
-  readonly addSchemaProblem = (error: unknown): void => {
-    this.#signal.throwIfAborted()
-    this.add(error)
-    this.hasSchemaProblem = true
-  }
-}
-
-/** What the check has found in the records that it has read. */
-class Counts {
-  records = 0
-  /** Records that the target would reject. */
-  rejected = 0
-  tombstones = 0
-  /** Records that the target's retention would delete. */
-  beyondRetention = 0
-  hasReadAll = false
-  leftOut: CopyPosition['leftOut'] = []
-  /** At most `checkedRecordsMax` records, for the preview and the comparison of formats. */
-  readonly firstRecords: SourceRecord[] = []
-  readonly #retainedFromMs: number
-
-  constructor(retainedFromMs: number) {
-    this.#retainedFromMs = retainedFromMs
-  }
-
-  add({ kept, refused, leftOut }: CheckedRecords, { isLastRound }: { readonly isLastRound: boolean }): void {
-    this.records += kept.length
-    this.rejected += refused
-    this.tombstones += kept.filter(({ record }) => record.value === null).length
-    this.beyondRetention += kept.filter(
-      ({ record }) => record.timestampMs >= 0 && record.timestampMs < this.#retainedFromMs,
-    ).length
-    this.hasReadAll = isLastRound
-    this.leftOut = sumLeftOut(this.leftOut, leftOut)
-    this.firstRecords.push(...kept.slice(0, checkedRecordsMax - this.firstRecords.length))
-  }
-}
-
-/** The masking state of releases up to 0.3.0 is recognized by its lack of `hexDomains`. */
-const warnOfOlderMasking = ({ continueFrom }: CopyContext['request']): string[] =>
-  continueFrom?.masking === undefined || continueFrom.masking.hexDomains !== undefined
-    ? []
-    : [
-        'An earlier release began this copy, so some values are masked differently in the rest. To avoid that, delete its records and start again.',
-      ]
-
-type CheckResults = Omit<CopyCheck, 'warnings' | 'coverage' | 'filterNotes'>
-
-function warnOfPartitions(
-  { request }: CopyContext,
-  { target, keepsPartitions, schemas }: CheckResults,
-  sourcePartitionCount: number,
-): string[] {
-  const partitionCounts = `The target has ${plural(target.partitionCount, 'partition')} and the source ${sourcePartitionCount}`
-  const consequence = 'so producers may send a key to a different partition than its copied records.'
-  if (!keepsPartitions) return request.keepPartition ? [`${partitionCounts}, so the key decides where each record goes.`] : []
-  if (target.partitionCount === 1) return []
-  if (target.partitionCount !== sourcePartitionCount) return [`${partitionCounts}, ${consequence}`]
-  return schemas.changesKeys() ? [`Keys may get another schema id, ${consequence}`] : []
-}
-
-function warnOfSettings({ request }: CopyContext, { target, counts }: CheckResults): string[] {
-  if (target.settings === null)
-    return [
-      target.exists
-        ? 'This user may not read the settings of the target, so the records were not checked against them.'
-        : 'This user may not read the settings of the source, so the target gets its cluster’s defaults.',
-    ]
-  const describeCount = (count: number, singular: string, pluralForm: string) =>
-    `${counts.hasReadAll ? '' : 'At least '}${plural(count, singular, pluralForm)}`
-  const retention = formatDuration(limitOf(target, 'retention.ms'))
-  const warnings: string[] = []
-  if (request.keepTimestamp && usesLogAppendTime(target))
-    warnings.push('The target has LogAppendTime, so the records get the time of the copy instead of their own timestamps.')
-  else if (request.keepTimestamp && counts.beyondRetention > 0)
-    warnings.push(
-      `${describeCount(counts.beyondRetention, 'record is', 'records are')} older than the target’s retention of ${retention}, and may be deleted there immediately. Raise retention.ms, or do not keep the timestamps.`,
-    )
-  if (target.exists && hasPolicy(target, 'compact') && counts.tombstones > 0)
-    warnings.push(
-      `${describeCount(counts.tombstones, 'value is', 'values are')} null. The target is compacted, so a null value deletes its key.`,
-    )
-  return warnings
-}
 
 /** Shows what a copy would do, without doing it. */
 export async function previewCopy(context: CopyContext, readsAll = false): Promise<CopyPreview> {
   const check = await checkCopy(context, { readsAll })
-  const { from, target, keepsPartitions, counts, schemas, warnings, problem } = check
+  const { sourceRanges, target, keepsPartitions, counts, schemas, warnings, problem } = check
   const failure = problem === undefined ? undefined : toFailure(problem)
   if (failure?.code === 'BUG') throw problem
+  // A copy that stops with an error skips nothing, so the preview does not list skipped records then.
   const wouldStopAtRejectedRecord = counts.rejected > 0 && !context.request.skipsRefused
   const leftOut = wouldStopAtRejectedRecord ? [] : counts.leftOut
   const shownRecords = counts.firstRecords.slice(0, rowsShown)
@@ -253,7 +24,7 @@ export async function previewCopy(context: CopyContext, readsAll = false): Promi
   return {
     records: counts.records,
     isWhole: counts.hasReadAll,
-    offsetsTotal: countOffsets(from.ranges),
+    offsetsTotal: countOffsets(sourceRanges.ranges),
     target: { exists: target.exists, partitionCount: target.partitionCount, keepsPartitions },
     problem: failure === undefined ? null : [`${failure.message}.`, failure.hint].filter(Boolean).join(' '),
     ...(failure?.reason && { problemReason: failure.reason }),
@@ -274,12 +45,13 @@ function toPreviewRow(
   const { target, keepsPartitions, schemas } = check
   const { key, value, headers, offset, timestampMs } = record
   const preview = (part: 'key' | 'value' | 'header', bytes: Uint8Array | null) => bytes && decoding.preview(part, bytes, record)
+  // The partition cannot be predicted without a key, or if a new schema id may change the key's hash.
   const partitionByKey = key === null || schemas.changesKeys() ? null : partitionOfKey(key, target.partitionCount)
   return {
     sourcePartition: partition,
     line: offset,
     partition: keepsPartitions ? partition : partitionByKey,
-    timestampMs: request.keepTimestamp && !usesLogAppendTime(target) && timestampMs >= 0 ? timestampMs : null,
+    timestampMs: request.keepTimestamp && !usesLogAppendTime(target) && hasTimestamp(record) ? timestampMs : null,
     key: preview('key', key),
     value: preview('value', value),
     headers: headers.map(header => ({ name: header.name, value: preview('header', header.value) })),

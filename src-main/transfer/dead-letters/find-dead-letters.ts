@@ -5,16 +5,10 @@ import type { ClusterMetadata } from '../../../broker-core/client/metadata/clust
 import { formatList } from '../../shared/text/lists.ts'
 import type { PartitionPosition } from '../../contract/views/findings.ts'
 import { readRange } from '../../records/search/record-selection.ts'
-import {
-  clockSkewMs,
-  type FoundDeadLetter,
-  hasSameBytes,
-  createChunkHandler,
-  selectCommitted,
-  withOriginals,
-} from './dead-letter-records.ts'
+import { createChunkHandler, type DeadLetterReader, type DeadLetterRecord, selectCommitted } from './dead-letter-records.ts'
+import { describeCause } from './describe-cause.ts'
 import { type DeadLetter, parseDeadLetter } from './error-headers.ts'
-import { describeCause } from './read-dead-letters.ts'
+import { clockSkewMs, findOriginal, hasSameKeyAndValue } from './originals.ts'
 
 const deadLetterTopicPattern = /(^|[-._])(dl[qt]|dead[-._]?letters?|errors?)($|[-._])/i
 const topicsMax = 8
@@ -23,51 +17,56 @@ const searchTimeoutMs = 600
 
 type Origin = PartitionPosition & { readonly timestampMs: number }
 
+interface DeadLetterCopy extends PartitionPosition {
+  /** The consumer group or connector that failed to process the record. */
+  readonly consumer: string | null
+  readonly exception: string
+}
+
 /** Finds the dead-letter records that name a record as their origin. It searches only topics with the usual names, and only briefly. */
 export async function findDeadLetters(client: KafkaClient, cluster: ClusterMetadata, origin: Origin, stop: AbortSignal) {
-  // Topics that are named after the origin are searched first.
-  const isRelated = (name: string) => name.includes(origin.topic)
-  const candidateTopics = [...cluster.topics.keys()]
-    .filter(name => name !== origin.topic && deadLetterTopicPattern.test(name))
-    .sort((one, other) => Number(isRelated(other)) - Number(isRelated(one)))
+  const candidateTopics = listCandidateTopics(cluster, origin.topic)
   const signal = AbortSignal.any([stop, AbortSignal.timeout(searchTimeoutMs)])
+  const topicsToSearch = candidateTopics.slice(0, topicsMax)
   const incompleteTopics = candidateTopics.slice(topicsMax)
-  const copies: (PartitionPosition & { readonly consumer: string | null; readonly exception: string })[] = []
-  const searchTopic = async (topic: string) => {
-    const source = { client, topic, signal }
-    const selection = await selectCommitted(source, {
-      start: { kind: 'time', timestampMs: Math.max(0, origin.timestampMs - clockSkewMs) },
-    })
-    const onChunk = createChunkHandler(client, async (partition, records) => {
-      for (const record of records) {
-        const deadLetter = parseDeadLetter(record.headers)
-        if (deadLetter === undefined || !namesOrigin(deadLetter, origin) || copies.length >= copiesMax) continue
-        // The check does not use the id.
-        const isConfirmed = await isCopy(source, { ...deadLetter, id: '', record })
-        if (!isConfirmed) continue
-        copies.push({
-          topic,
-          partition,
-          offset: record.offset,
-          consumer: deadLetter.reader,
-          exception: describeCause(deadLetter).exception,
-        })
-      }
-    })
-    await selection.read(selection.ranges.map(readRange), onChunk)
-    if (selection.unreadable !== null) incompleteTopics.push(topic)
-  }
+  const copies: DeadLetterCopy[] = []
   await Promise.all(
-    candidateTopics.slice(0, topicsMax).map(topic => searchTopic(topic).catch(() => incompleteTopics.push(topic))),
+    topicsToSearch.map(async topic => {
+      const { isComplete } = await searchTopic({ client, topic, signal }, origin, copies).catch(() => ({ isComplete: false }))
+      if (!isComplete) incompleteTopics.push(topic)
+    }),
   )
   stop.throwIfAborted()
-  return {
-    copies,
-    notes:
-      incompleteTopics.length === 0
-        ? []
-        : [`The search for dead-letter records in ${formatList(incompleteTopics)} is incomplete.`],
-  }
+  const notes =
+    incompleteTopics.length === 0 ? [] : [`The search for dead-letter records in ${formatList(incompleteTopics)} is incomplete.`]
+  return { copies, notes }
+}
+
+/** Lists the topics that are named like dead-letter topics. Those whose name includes the origin's topic come first. */
+function listCandidateTopics(cluster: ClusterMetadata, originTopic: string): string[] {
+  const candidates = [...cluster.topics.keys()].filter(name => name !== originTopic && deadLetterTopicPattern.test(name))
+  const isRelated = (name: string) => name.includes(originTopic)
+  return [...candidates.filter(isRelated), ...candidates.filter(name => !isRelated(name))]
+}
+
+/** Adds what it finds to `copies`, which the concurrent searches share. Those results are kept even if the search then times out. */
+async function searchTopic(source: DeadLetterReader, origin: Origin, copies: DeadLetterCopy[]): Promise<{ isComplete: boolean }> {
+  const { client, topic } = source
+  const selection = await selectCommitted(source, {
+    start: { kind: 'time', timestampMs: Math.max(0, origin.timestampMs - clockSkewMs) },
+  })
+  const onChunk = createChunkHandler(client, async (partition, records) => {
+    for (const record of records) {
+      const deadLetter = parseDeadLetter(record.headers)
+      if (deadLetter === undefined || !namesOrigin(deadLetter, origin) || copies.length >= copiesMax) continue
+      const isConfirmed = await isCopy(source, { ...deadLetter, record })
+      if (!isConfirmed) continue
+      const { exception } = describeCause(deadLetter)
+      copies.push({ topic, partition, offset: record.offset, consumer: deadLetter.reader, exception })
+    }
+  })
+  await selection.read(selection.ranges.map(readRange), onChunk)
+  return { isComplete: selection.unreadable === null }
 }
 
 const namesOrigin = ({ origin }: DeadLetter, { topic, partition, offset }: Origin): boolean =>
@@ -75,13 +74,13 @@ const namesOrigin = ({ origin }: DeadLetter, { topic, partition, offset }: Origi
 
 /**
  * Compares a dead-letter record with the record that its headers name. The headers alone prove nothing: they may be about an earlier
- * topic of the same name, or have been passed on from another record (`mayInheritOrigin`).
+ * topic of the same name, or an application may have passed them on from another record.
  */
-async function isCopy(source: { readonly client: KafkaClient; readonly signal: AbortSignal }, deadLetter: FoundDeadLetter) {
-  for await (const [, original] of withOriginals(source, [deadLetter])) {
-    if (original === undefined) continue
-    const isOriginalOlder = original.timestampMs <= deadLetter.record.timestampMs
-    return hasSameBytes(original, deadLetter.record) || (!deadLetter.mayInheritOrigin && isOriginalOlder)
-  }
-  return false
+async function isCopy(source: DeadLetterReader, deadLetter: DeadLetterRecord): Promise<boolean> {
+  const original = await findOriginal(source, deadLetter)
+  if (original === undefined) return false
+  if (hasSameKeyAndValue(original, deadLetter.record)) return true
+  // The bytes differ if the framework has serialized the value again. The headers are then trusted, unless they may have been passed on.
+  const isOriginalOlder = original.timestampMs <= deadLetter.record.timestampMs
+  return isOriginalOlder && !deadLetter.mayInheritOrigin
 }

@@ -1,8 +1,6 @@
-// Reads a dead-letter topic for the UI: whether it is one, the list of its records, and the details of one record.
-// The records are grouped by cause: the root exception with its normalized message, the original topic and the consumer. For
-// example, "Order 4711 not found" and "Order 815 not found" both become "Order … not found", and so have the same cause.
-// The original is the record that failed. A replay sends a dead-letter record back, with a header that identifies it. If the
-// replayed record fails again, the new dead-letter record gets `replayOf`.
+// Reads a dead-letter topic for the UI: whether it is one, the list of its records grouped by cause, and the details of one record.
+// The original is the record that failed. A replay sends a dead-letter record back, with a header that identifies it. If the replayed
+// record fails again, the row of the new dead-letter record points to the earlier one with `replayOf`.
 import { createHash } from 'node:crypto'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import { TopicReader } from '../../records/reading/topic-reader.ts'
@@ -22,21 +20,17 @@ import { createDamageCount } from '../../records/reading/batch-records.ts'
 import { type DeadLetter, parseReplayHeader, parseDeadLetter } from './error-headers.ts'
 import {
   type FoundDeadLetter,
-  hasSameBytes,
-  hasOwnContent,
   isSystemTopic,
-  clockSkewMs,
   deadLetterId,
   fetchDeadLetters,
-  isFromShareGroup,
-  withOriginals,
   createChunkHandler,
   selectCommitted,
   type DeadLetterReader,
   readDataRecords,
 } from './dead-letter-records.ts'
 import { countOffsets, readRange } from '../../records/search/record-selection.ts'
-import { rootCause } from '../../shared/text/stack-trace.ts'
+import { describeCause, findRootFailure } from './describe-cause.ts'
+import { clockSkewMs, findOriginal, hasOwnContent, hasSameKeyAndValue, isFromShareGroup, withOriginals } from './originals.ts'
 import { BudgetExhausted } from '../../records/reading/background-reads.ts'
 import { CountingFilter } from '../../records/search/counting-filter.ts'
 
@@ -66,10 +60,11 @@ export async function probeDeadLetters(source: DeadLetterReader): Promise<Output
 }
 
 export interface DeadLetterRead extends DeadLetterReader {
+  /** For paging: only records before these offsets are read. */
   readonly before: ParsedOf<'deadLetters.read'>['before']
   readonly filter?: ParsedOf<'deadLetters.read'>['filter']
   readonly decoding: Decoding
-  /** The time of the earliest replay in the journal; infinite if there is none. */
+  /** When this app first replayed a record of the topic. Infinite if it never has. */
   readonly firstReplayAtMs: number
   readonly emit: (part: DeadLetterChunk) => void
 }
@@ -98,26 +93,36 @@ export async function readDeadLetters(source: DeadLetterRead): Promise<void> {
     for (const record of records)
       if (record.damage !== undefined) damageCount.add(partition, record)
       else if (filter.matches(partition, record)) collector.add(partition, record)
-    await collector.checkOriginals()
-    if (collector.isDue()) source.emit({ ...collector.take(), ...progress() })
+    await collector.markShareGroupReplays()
+    if (collector.isChunkDue()) source.emit({ ...collector.takeChunk(), ...progress() })
   })
   await selection.read(ranges, onChunk)
   // A further call can pass these positions as `before`, to read the next older records.
   const older = ranges.map(({ partition, from }) => ({ partition, offset: from }))
   const coverage = selection.coverage(damageCount.gaps(), filter.gaps())
-  const end = { others: collector.others, damaged: damageCount.summary() ?? null, unreadable, coverage, olderOffsets, older }
-  source.emit({ ...collector.take(), ...progress(), end: { ...end, ...filter.explain({ isDone: true, hasTimeRange: false }) } })
+  const end = {
+    others: collector.recordsWithoutErrorHeaders,
+    damaged: damageCount.summary() ?? null,
+    unreadable,
+    coverage,
+    olderOffsets,
+    older,
+  }
+  source.emit({
+    ...collector.takeChunk(),
+    ...progress(),
+    end: { ...end, ...filter.explain({ isDone: true, hasTimeRange: false }) },
+  })
 }
 
 /** Collects rows and causes until the next progress update. */
 class DeadLetterCollector {
-  /** The number of records without dead-letter headers. */
-  others = 0
+  recordsWithoutErrorHeaders = 0
   readonly #source: DeadLetterRead
   readonly #knownCauseIds = new Set<string>()
   #newCauses: DeadLetterCause[] = []
   #newRows: DeadLetterRow[] = []
-  /** Records whose original may have been a replay, by topic. */
+  /** The records for `markShareGroupReplays`, by the topic of their originals. */
   readonly #possibleReplays = new Map<string | null, FoundDeadLetter[]>()
   #takenAtMs = performance.now()
 
@@ -128,7 +133,7 @@ class DeadLetterCollector {
   add(partition: number, record: LogRecord): void {
     const deadLetter = parseDeadLetter(record.headers)
     if (deadLetter === undefined) {
-      this.others += 1
+      this.recordsWithoutErrorHeaders += 1
       return
     }
     const { client, decoding } = this.#source
@@ -137,13 +142,7 @@ class DeadLetterCollector {
     const id = deadLetterId(client, partition, record, deadLetter)
     const cause = this.#registerCause(deadLetter)
     const replayOf = parseReplayHeader(record.headers)?.id
-    const isAfterFirstReplay = record.timestampMs >= this.#source.firstReplayAtMs - clockSkewMs
-    if (isFromShareGroup(deadLetter) && isAfterFirstReplay) {
-      const { topic } = deadLetter.origin
-      const replaysOfTopic = this.#possibleReplays.get(topic) ?? []
-      replaysOfTopic.push({ ...deadLetter, id, record })
-      this.#possibleReplays.set(topic, replaysOfTopic)
-    }
+    if (this.#mayBeShareGroupReplay(deadLetter, record)) this.#addPossibleReplay({ ...deadLetter, id, record })
     this.#newRows.push({
       id,
       partition,
@@ -157,32 +156,44 @@ class DeadLetterCollector {
     })
   }
 
-  /** Sets `replayOf` for the records of share groups. Those don't copy headers, so only the original shows that it was a replay. */
-  async checkOriginals(): Promise<void> {
-    const replayedIds = new Map<string, string>()
+  /** A share group does not copy headers to its dead-letter records, so only the original can show that it was a replay. */
+  #mayBeShareGroupReplay(deadLetter: DeadLetter, record: LogRecord): boolean {
+    return isFromShareGroup(deadLetter) && record.timestampMs >= this.#source.firstReplayAtMs - clockSkewMs
+  }
+
+  #addPossibleReplay(deadLetter: FoundDeadLetter): void {
+    const { topic } = deadLetter.origin
+    const replaysOfTopic = this.#possibleReplays.get(topic) ?? []
+    replaysOfTopic.push(deadLetter)
+    this.#possibleReplays.set(topic, replaysOfTopic)
+  }
+
+  /** Fetches the originals of the possible replays, and sets `replayOf` in the rows whose original has the replay header. */
+  async markShareGroupReplays(): Promise<void> {
+    const replayOfById = new Map<string, string>()
     for (const deadLetters of this.#possibleReplays.values())
       try {
-        for await (const [{ id }, original] of withOriginals(this.#source, deadLetters)) {
+        for await (const { deadLetter, original } of withOriginals(this.#source, deadLetters)) {
           const replayHeader = parseReplayHeader(original?.headers ?? [])
-          if (replayHeader !== undefined) replayedIds.set(id, replayHeader.id)
+          if (replayHeader !== undefined) replayOfById.set(deadLetter.id, replayHeader.id)
         }
       } catch (error) {
         // A user who can read the dead-letter topic may not have access to the original topic.
         if (!(error instanceof KafkaClientError) || this.#source.signal.aborted) throw error
       }
     this.#possibleReplays.clear()
-    if (replayedIds.size === 0) return
+    if (replayOfById.size === 0) return
     this.#newRows = this.#newRows.map(row => {
-      const replayOf = replayedIds.get(row.id)
+      const replayOf = replayOfById.get(row.id)
       return replayOf === undefined ? row : { ...row, replayOf }
     })
   }
 
-  isDue(): boolean {
+  isChunkDue(): boolean {
     return this.#newRows.length >= progressLimits.recordsMax || performance.now() - this.#takenAtMs >= progressLimits.everyMs
   }
 
-  take(): Pick<DeadLetterChunk, 'causes' | 'letters'> {
+  takeChunk(): Pick<DeadLetterChunk, 'causes' | 'letters'> {
     const chunk = { causes: this.#newCauses, letters: this.#newRows }
     this.#newCauses = []
     this.#newRows = []
@@ -197,12 +208,19 @@ class DeadLetterCollector {
   #registerCause(deadLetter: DeadLetter): string {
     const cause = describeCause(deadLetter)
     const hash = createHash('sha256').update(JSON.stringify(cause)).digest('base64url').slice(0, causeIdChars)
-    const hasOwnId = this.#knownCauseIds.has(hash) || this.#knownCauseIds.size < causesMax
-    const id = hasOwnId ? hash : otherCauses
-    if (!this.#knownCauseIds.has(id))
-      this.#newCauses.push(hasOwnId ? { ...cause, id } : { ...cause, id, exception: '', message: '', topic: null, reader: null })
-    this.#knownCauseIds.add(id)
-    return id
+    if (this.#knownCauseIds.has(hash)) return hash
+    if (this.#knownCauseIds.size < causesMax) {
+      this.#addCause({ ...cause, id: hash })
+      return hash
+    }
+    if (!this.#knownCauseIds.has(otherCauses))
+      this.#addCause({ ...cause, id: otherCauses, exception: '', message: '', topic: null, reader: null })
+    return otherCauses
+  }
+
+  #addCause(cause: DeadLetterCause): void {
+    this.#newCauses.push(cause)
+    this.#knownCauseIds.add(cause.id)
   }
 }
 
@@ -210,6 +228,7 @@ const messageCharsMax = 2_000
 const traceCharsMax = 200_000
 
 export async function describeDeadLetter(source: DeadLetterReader, id: string): Promise<DeadLetterDetail> {
+  // The loop runs at most once.
   for await (const deadLetter of fetchDeadLetters(source, [id])) {
     const original = await checkOriginal(source, deadLetter)
     return {
@@ -224,7 +243,7 @@ export async function describeDeadLetter(source: DeadLetterReader, id: string): 
   throw notFound('this record is no longer in the topic')
 }
 
-/** Returns which record a replay would send, or null if neither has the content. */
+/** Returns whether a replay would send the original or the dead-letter record ('letter'). Null if neither has the content. */
 function chooseReplayedRecord(deadLetter: FoundDeadLetter, original: DeadLetterDetail['original']): DeadLetterDetail['sends'] {
   const hasOriginal = original === 'same' || original === 'there'
   if (isFromShareGroup(deadLetter) && hasOriginal) return 'original'
@@ -242,53 +261,12 @@ async function checkOriginal(source: DeadLetterReader, deadLetter: FoundDeadLett
   const { topic, partition, offset } = deadLetter.origin
   if (topic === null || partition === null || offset === null || isSystemTopic(topic)) return 'unknown'
   try {
-    for await (const [, original] of withOriginals(source, [deadLetter]))
-      if (original !== undefined) return hasSameBytes(original, deadLetter.record) ? 'same' : 'there'
-    return 'gone'
+    const original = await findOriginal(source, deadLetter)
+    if (original === undefined) return 'gone'
+    return hasSameKeyAndValue(original, deadLetter.record) ? 'same' : 'there'
   } catch (error) {
     // A user who can read the dead-letter topic may not have access to the original topic.
     if (error instanceof KafkaClientError && !source.signal.aborted) return 'unknown'
     throw error
-  }
-}
-
-const causeCharsMax = 300
-
-/** Returns the innermost exception of the stack trace or, without a trace, the exception named in the headers. */
-function findRootFailure({ trace, exception, message }: DeadLetter): {
-  readonly exception: string
-  readonly message: string
-} {
-  const root = trace === null ? undefined : rootCause(trace)
-  if (root !== undefined && root.exception !== '') return root
-  return { exception, message: message || (root?.message ?? '') }
-}
-
-/** The input that a Java parser quotes, as in `For input string: "abc"`. */
-const quotedInputPattern = /(?<=Unrecognized token |input string: |from String )(['"]).*?\1/g
-const repeatedEllipsisPattern = /…(?:[\s,-]*…)+/g
-
-/** Matches email addresses and words that contain a digit, such as numbers, ids, UUIDs and times. */
-const variesBetweenRecords = (word: string): boolean => /\d|\w@\w/.test(word)
-
-/**
- * Returns the first line of a message without the parts that vary between records. Quoted field names are kept, because they distinguish causes.
- */
-export const normalizeMessage = (message: string): string =>
-  (message.slice(0, causeCharsMax).split('\n')[0] ?? '')
-    .replace(/\w+(?:[-.:@+]\w+)*/g, word => (variesBetweenRecords(word) ? '…' : word))
-    .replace(quotedInputPattern, '$1…$1')
-    .replace(repeatedEllipsisPattern, '…')
-    .trim()
-
-export function describeCause(deadLetter: DeadLetter): Omit<DeadLetterCause, 'id'> {
-  const { exception, message } = findRootFailure(deadLetter)
-  const { writer, origin, reader } = deadLetter
-  return {
-    writer,
-    exception: exception.slice(0, causeCharsMax),
-    message: normalizeMessage(message),
-    topic: origin.topic,
-    reader,
   }
 }

@@ -5,27 +5,16 @@
 // target, replayed by a colleague. The plan then has 7 records, and `leftOut` is `{ sent: 2, elsewhere: 1 }`.
 import { describeTopics } from '../../../broker-core/client/admin/topics.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
-import { badInput, notFound, reasonOf } from '../../base/failures.ts'
+import { badInput, notFound } from '../../base/failures.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { LeftOut, ReplayPlan } from '../../contract/views/dead-letters.ts'
 import { type LogRecord, sizeOf } from '../../formats/log-record.ts'
 import type { ImportedRecord } from '../imported-record.ts'
-import { parseReplayHeader, replayHeader, replayHeaderValue } from './error-headers.ts'
-import {
-  type FoundDeadLetter,
-  hasOwnContent,
-  haveEqualBytes,
-  isSystemTopic,
-  fetchDeadLetters,
-  isFromShareGroup,
-  withOriginals,
-  type DeadLetterReader,
-  createChunkHandler,
-  selectCommitted,
-} from './dead-letter-records.ts'
+import { replayHeader, replayHeaderValue } from './error-headers.ts'
+import { type FoundDeadLetter, isSystemTopic, fetchDeadLetters, type DeadLetterReader } from './dead-letter-records.ts'
 import type { ReplayJournal } from './replay-journal.ts'
-import { formatCount } from '../../shared/text/numbers.ts'
-import { readRange } from '../../records/search/record-selection.ts'
+import { findEarlierReplays, type TargetSearch } from './find-earlier-replays.ts'
+import { hasOwnContent, haveEqualBytes, isFromShareGroup, withOriginals } from './originals.ts'
 import { encodeTypedRecord } from '../../records/produce/encode-record.ts'
 import type { WriteTarget } from '../../records/produce/write-check/topic-usage.ts'
 import type { WriteWarning } from '../../contract/views/records.ts'
@@ -35,6 +24,7 @@ export interface ReplaySelection
   extends DeadLetterReader,
     Pick<ParsedOf<'deadLetters.plan'>, 'letters' | 'to' | 'again' | 'encode' | 'edited'> {
   readonly journal: ReplayJournal
+  /** The cluster and registry against which the records are checked before they are written. */
   readonly writeSide: Omit<WriteTarget, 'topic'>
 }
 
@@ -43,8 +33,27 @@ export interface ReplayRecord {
   readonly record: ImportedRecord
 }
 
-/** Limits how many dead-letter records and originals are held in memory. */
-const inMemoryLimits = { records: 500, bytes: 8_000_000 }
+/** Does a dry run of a replay, for the user to confirm: how many records go to each topic, and why the others are skipped. */
+export async function planReplay(selection: ReplaySelection): Promise<ReplayPlan> {
+  const planner = new ReplayPlanner(selection)
+  const targets: { topic: string; letters: number }[] = []
+  const warnings: WriteWarning[] = []
+  for (const [topic, ids] of await planner.targets()) {
+    const check = await WriteCheck.open({ ...selection.writeSide, topic })
+    const firstRecords: ImportedRecord[] = []
+    let recordCount = 0
+    for await (const { record } of planner.records(ids, check)) {
+      recordCount += 1
+      if (recordCount <= checkedRecordsMax) firstRecords.push(record)
+    }
+    warnings.push(...(await check.findWarnings(firstRecords, { locate: () => `of a record for ${topic}` })))
+    if (recordCount > 0) targets.push({ topic, letters: recordCount })
+  }
+  const { leftOut, withoutHeaders, unchecked } = planner
+  return { targets, leftOut, withoutHeaders, unchecked, ...(warnings.length > 0 && summarizeWarnings(warnings)) }
+}
+
+const emptySearch: TargetSearch = { replayTimesById: new Map(), incompleteReason: undefined }
 
 /** Decides which of the selected records are replayed to which topic. Both the confirmation and the replay itself use it. */
 export class ReplayPlanner {
@@ -80,7 +89,7 @@ export class ReplayPlanner {
         this.#skip(originProblem)
         continue
       }
-      // A record without an origin has just been skipped.
+      // Without a chosen topic, the check above has made sure that the origin has one.
       const target = chosenTopic ?? (deadLetter.origin.topic as string)
       const ids = targets.get(target) ?? []
       ids.push(deadLetter.id)
@@ -102,37 +111,35 @@ export class ReplayPlanner {
     }
   }
 
+  /**
+   * A share group's dead-letter record lacks the headers, so its original, the record that failed, is replayed instead. Consecutive ones
+   * are batched, so that their originals are fetched together.
+   */
   async *#findRecords(ids: readonly string[]): AsyncGenerator<ReplayRecord> {
-    // A share group's dead-letter record lacks the headers, so its original, the record that failed, is replayed instead.
-    // Consecutive ones from the same topic are collected, so that their originals are fetched together.
-    let awaitingOriginals: FoundDeadLetter[] = []
-    let bytes = 0
-    let missingCount = ids.length
+    const batch = new ShareGroupBatch()
+    let foundCount = 0
     for await (const deadLetter of fetchDeadLetters(this.#selection, ids)) {
-      const isFull = awaitingOriginals.length >= inMemoryLimits.records || bytes >= inMemoryLimits.bytes
-      const isOtherTopic = awaitingOriginals[0]?.origin.topic !== deadLetter.origin.topic
-      if (isFull || isOtherTopic || !isFromShareGroup(deadLetter)) {
-        yield* this.#fromOriginals(awaitingOriginals)
-        awaitingOriginals = []
-        bytes = 0
-      }
-      missingCount -= 1
-      bytes += sizeOf(deadLetter.record)
-      if (isFromShareGroup(deadLetter)) awaitingOriginals.push(deadLetter)
+      foundCount += 1
+      // The batch goes first, to keep the records in order.
+      if (!batch.accepts(deadLetter)) yield* this.#fromOriginals(batch.take())
+      if (isFromShareGroup(deadLetter)) batch.add(deadLetter)
       else yield this.#createRecord(deadLetter, deadLetter.record)
     }
-    yield* this.#fromOriginals(awaitingOriginals)
-    this.#skip('letter-gone', missingCount)
+    yield* this.#fromOriginals(batch.take())
+    this.#skip('letter-gone', ids.length - foundCount)
   }
 
   async *#fromOriginals(deadLetters: readonly FoundDeadLetter[]): AsyncGenerator<ReplayRecord> {
-    for await (const [deadLetter, original] of withOriginals(this.#selection, deadLetters)) {
-      if (original !== undefined) yield this.#createRecord(deadLetter, original)
-      else if (this.#editedRecord !== undefined) yield this.#createRecord(deadLetter, deadLetter.record)
-      else if (hasOwnContent(deadLetter)) {
+    for await (const { deadLetter, original } of withOriginals(this.#selection, deadLetters)) {
+      // An edited record has its own content, so it does not depend on the original.
+      if (original !== undefined || this.#editedRecord !== undefined) {
+        yield this.#createRecord(deadLetter, original ?? deadLetter.record)
+      } else if (hasOwnContent(deadLetter)) {
         this.withoutHeaders += 1
         yield this.#createRecord(deadLetter, deadLetter.record)
-      } else this.#skip('original-gone')
+      } else {
+        this.#skip('original-gone')
+      }
     }
   }
 
@@ -201,9 +208,9 @@ export class ReplayPlanner {
   async #updateJournalFromTarget(target: string, ids: readonly string[], sinceMs: number): Promise<ReadonlySet<string>> {
     const { journal, topic } = this.#selection
     const unconfirmedIds = ids.filter(id => journal.stateOf(id) !== 'sent')
-    const { replayTimesById, unchecked } =
-      unconfirmedIds.length === 0 ? emptySearch : await searchTarget({ ...this.#selection, topic: target }, topic, sinceMs)
-    if (unchecked !== undefined) this.unchecked.push(unchecked)
+    const { replayTimesById, incompleteReason } =
+      unconfirmedIds.length === 0 ? emptySearch : await findEarlierReplays({ ...this.#selection, topic: target }, topic, sinceMs)
+    if (incompleteReason !== undefined) this.unchecked.push(incompleteReason)
     const foundIds = unconfirmedIds.filter(id => replayTimesById.has(id))
     const replayedByOthers = new Set(foundIds.filter(id => journal.stateOf(id) === undefined))
     const latestReplayMs = foundIds.reduce((latest, id) => Math.max(latest, replayTimesById.get(id) ?? 0), 0)
@@ -216,55 +223,30 @@ export class ReplayPlanner {
   }
 }
 
-export async function planReplay(selection: ReplaySelection): Promise<ReplayPlan> {
-  const planner = new ReplayPlanner(selection)
-  const targets: { topic: string; letters: number }[] = []
-  const warnings: WriteWarning[] = []
-  for (const [topic, ids] of await planner.targets()) {
-    const check = await WriteCheck.open({ ...selection.writeSide, topic })
-    const firstRecords: ImportedRecord[] = []
-    let recordCount = 0
-    for await (const { record } of planner.records(ids, check)) {
-      recordCount += 1
-      if (recordCount <= checkedRecordsMax) firstRecords.push(record)
-    }
-    warnings.push(...(await check.findWarnings(firstRecords, { locate: () => `of a record for ${topic}` })))
-    if (recordCount > 0) targets.push({ topic, letters: recordCount })
+/** Limits how many dead-letter records and originals are held in memory. */
+const inMemoryLimits = { records: 500, bytes: 8_000_000 }
+
+/** Dead-letter records of share groups whose originals are in the same topic, and can therefore be fetched together. */
+class ShareGroupBatch {
+  #deadLetters: FoundDeadLetter[] = []
+  #bytes = 0
+
+  accepts(deadLetter: FoundDeadLetter): boolean {
+    const isFull = this.#deadLetters.length >= inMemoryLimits.records || this.#bytes >= inMemoryLimits.bytes
+    const isSameTopic = this.#deadLetters[0]?.origin.topic === deadLetter.origin.topic
+    return !isFull && isSameTopic && isFromShareGroup(deadLetter)
   }
-  const { leftOut, withoutHeaders, unchecked } = planner
-  return { targets, leftOut, withoutHeaders, unchecked, ...(warnings.length > 0 && summarizeWarnings(warnings)) }
-}
 
-const searchedRecordsMax = 200_000
-/** The clock of the machine that replayed the records may be behind. */
-const clockSkewMarginMs = 3_600_000
+  add(deadLetter: FoundDeadLetter): void {
+    this.#deadLetters.push(deadLetter)
+    this.#bytes += sizeOf(deadLetter.record)
+  }
 
-interface TargetSearch {
-  /** The time at which each record was replayed, by dead-letter id. */
-  readonly replayTimesById: ReadonlyMap<string, number>
-  /** Why the search may be incomplete. */
-  readonly unchecked: string | undefined
-}
-
-const emptySearch: TargetSearch = { replayTimesById: new Map(), unchecked: undefined }
-
-/** Searches the newest records of a target topic for replays from a dead-letter topic, including those by other users. */
-async function searchTarget(target: DeadLetterReader, deadLetterTopic: string, sinceMs: number): Promise<TargetSearch> {
-  const replayTimesById = new Map<string, number>()
-  try {
-    const start = { kind: 'time', timestampMs: Math.max(0, sinceMs - clockSkewMarginMs) } as const
-    const { ranges, read, olderOffsets, unreadable } = await selectCommitted(target, { start, newest: searchedRecordsMax })
-    const onChunk = createChunkHandler(target.client, (_partition, records) => {
-      for (const { headers, timestampMs } of records) {
-        const replayMark = parseReplayHeader(headers)
-        if (replayMark?.topic === deadLetterTopic) replayTimesById.set(replayMark.id, timestampMs)
-      }
-    })
-    await read(ranges.map(readRange), onChunk)
-    const reason = olderOffsets > 0 ? `was only searched in its newest ${formatCount(searchedRecordsMax)} records` : unreadable
-    return { replayTimesById, unchecked: reason === null ? undefined : `${target.topic} ${reason}` }
-  } catch (error) {
-    if (!(error instanceof KafkaClientError) || target.signal.aborted) throw error
-    return { replayTimesById, unchecked: `${target.topic} could not be searched: ${reasonOf(error)}` }
+  /** Returns the records, and empties the batch. */
+  take(): FoundDeadLetter[] {
+    const deadLetters = this.#deadLetters
+    this.#deadLetters = []
+    this.#bytes = 0
+    return deadLetters
   }
 }

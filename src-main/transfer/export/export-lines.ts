@@ -1,3 +1,5 @@
+// Chooses how the records of an export become text: either as the columns that the user has chosen in the Messages table, or in one of
+// the fixed formats (JSON Lines, CSV or raw).
 import type { ParsedOf } from '../../contract/contract.ts'
 import { csvCell } from '../../shared/csv/csv-cell.ts'
 import type { Cell } from '../../shared/fields/view-columns.ts'
@@ -35,16 +37,18 @@ export function createExportLines(request: ExportRequest, decoding: Decoding): E
 /** A single empty cell is quoted, because many programs skip empty lines. */
 const formatRow = (cells: readonly Cell[]): string => `${cells.map(csvCell).join(',') || '""'}\n`
 
-/**
- * Matches the decoders whose text is not what the envelope's schema encodes: a chain such as `base64>json`, `custom:NAME` and `connect`.
- */
-const transformingDecoder = />|^custom:|^connect$/
+/** These decoders change the content further, so the original schema could not encode their output again. */
+function isTransformingDecoder(decoder: string): boolean {
+  // An example of a chain is `base64>json`.
+  const isChain = decoder.includes('>')
+  return isChain || decoder.startsWith('custom:') || decoder === 'connect'
+}
 
 /**
- * Returns the parts whose envelope is exported too. An envelope says how a key or value was encoded, for example with which
+ * Returns whether the key, the value or both are exported with their envelope. That says how they were encoded, for example with which
  * schema, so that an import can encode the decoded text in the same way again.
  */
 function listEnvelopeParts(request: ExportRequest): ('key' | 'value')[] {
   if (request.withEnvelopes !== true) return []
-  return (['key', 'value'] as const).filter(part => !transformingDecoder.test(request[`${part}Decoder`]))
+  return (['key', 'value'] as const).filter(part => !isTransformingDecoder(request[`${part}Decoder`]))
 }

@@ -6,7 +6,6 @@ import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { ExportProgress } from '../../contract/views/transfer.ts'
-import type { FormatHint } from '../../contract/views/records.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import { badInput, refused } from '../../base/failures.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
@@ -21,6 +20,7 @@ import {
 import { LineBuffer } from './line-buffer.ts'
 import { type ExportFile, openExportFile, toDiskFailure, toPartPath } from './export-file.ts'
 import { createExportLines, type ExportLines } from './export-lines.ts'
+import { listFormatGuesses } from './format-guesses.ts'
 import { RecordSorter, type SortLimits } from './record-sorter.ts'
 import { openScratchFile } from './scratch-file.ts'
 import { fileExists } from '../../base/files/file-errors.ts'
@@ -50,31 +50,11 @@ export interface ExportContext {
   readonly openScratchFile?: typeof openScratchFile
 }
 
-/**
- * Whether a hint about the decoder says that the automatic choice was uncertain, as opposed to only offering another view.
- * `current` is the chosen decoder, and `choices` are the alternatives.
- */
-function isGuess({ current, choices }: FormatHint): boolean {
-  const isGuessedNumber = /(?:int|float)\d+$/.test(current)
-  // The decoder 'subject' is offered for bytes that may be Avro without a schema id.
-  const mayBeBareAvro = choices.includes('subject')
-  // If several schemas fit, the hint has no other decoder to offer.
-  const hasRivalSchema = choices.length === 0 && !current.endsWith('hex')
-  return isGuessedNumber || mayBeBareAvro || hasRivalSchema
-}
-
-/** Decoded text in a file looks certain, so the notes say when its format was only guessed. */
-function listGuesses({ request, decoding }: ExportContext): string[] {
-  if (request.format === 'raw') return []
-  const guesses = decoding.hints().filter(isGuess)
-  return guesses.map(({ text }) => text)
-}
-
 export function assertCanOverwrite({ request, path }: Pick<ExportContext, 'request' | 'path'>): void {
   if (!request.overwrite && existsSync(path)) throw fileExists(path)
 }
 
-/** Memory use doesn't depend on the size of the topic. */
+/** Streams the records to a temporary file, and renames it when it is complete. Memory use doesn't depend on the size of the topic. */
 export async function exportRecords(context: ExportContext): Promise<void> {
   const { request, path } = context
   assertCanOverwrite(context)
@@ -87,18 +67,20 @@ export async function exportRecords(context: ExportContext): Promise<void> {
   const selection = await resolveSelection(request, context)
   const { unreadable } = selection
   if (unreadable !== null) throw refused(unreadable, 'Wait until the partition has a leader, or export the other partitions.')
+
   const file = openExportFile(path)
-  const counts: Counts = { records: 0, bytes: 0, reportedAtMs: startMs, uncommitted: new UncommittedRecords() }
+  const counts: ExportCounts = { records: 0, bytes: 0, reportedAtMs: startMs, uncommitted: new UncommittedRecords() }
   const reporter = createReporter(context, { search, selection, counts, startMs })
   try {
     await file.write(Buffer.from(lines.header))
     const writer = createChunkWriter(context, search, { file, lines, sorter }, counts, reporter.reportProgress)
+    // A fetch can read each partition at only one offset, so several ranges of one partition are read in separate groups.
     for (const group of rangeGroups(selection.ranges)) await selection.read(group.map(readRange), writer.write)
-    const failure = search.failure()
-    if (failure !== null) throw badInput(failure)
+    const filterError = search.failure()
+    if (filterError !== null) throw badInput(filterError)
     await writer.finish()
     await file.close()
-    // Writing the sorted lines sends no requests, which would have noticed a cancellation.
+    // A cancellation is normally noticed by the next fetch, but no fetches are sent while the sorted lines are written.
     if (sorter !== undefined) context.signal.throwIfAborted()
     await renamePath(toPartPath(path), path)
     reporter.reportCompletion()
@@ -113,7 +95,7 @@ export async function exportRecords(context: ExportContext): Promise<void> {
 interface ProgressSources {
   readonly search: RecordSearch
   readonly selection: ResolvedSelection
-  readonly counts: Counts
+  readonly counts: ExportCounts
   readonly startMs: number
 }
 
@@ -149,7 +131,7 @@ function createReporter(context: ExportContext, { search, selection, counts, sta
         ...listGaps(coverage),
         ...listHintMessages(explanation),
         ...counts.uncommitted.notes(),
-        ...listGuesses(context),
+        ...(context.request.format === 'raw' ? [] : listFormatGuesses(context.decoding)),
       ]
       emit({
         ...measure(),
@@ -177,12 +159,13 @@ function createSorter(context: ExportContext): RecordSorter | undefined {
   })
 }
 
-interface Counts {
+interface ExportCounts {
   records: number
   bytes: number
   /** The number of sorted lines that have been written. Only set once all records have been read. */
   sorted?: number
   reportedAtMs: number
+  /** ExportCounts the exported records whose transaction is not committed, for a warning. */
   readonly uncommitted: UncommittedRecords
 }
 
@@ -197,7 +180,7 @@ function createChunkWriter(
   { isWanted }: ExportContext,
   search: RecordSearch,
   output: ExportOutput,
-  counts: Counts,
+  counts: ExportCounts,
   report: () => void,
 ) {
   const { file, lines, sorter } = output
@@ -256,13 +239,22 @@ function createChunkWriter(
 
 const pathsInUse = new Set<string>()
 
-/** Runs an export whose worker may be killed at any time. Removes the partial file, and rejects a second export to the same path. */
+/** Returns the path of a running export that names the same file. On some file systems, it may differ in letter case. */
+function findConflictingPath(path: string): string | undefined {
+  if (pathsInUse.has(path)) return path
+  const [conflictingPath] = findCaseConflict(dirname(path), [path], [...pathsInUse]) ?? []
+  return conflictingPath
+}
+
+/**
+ * Wraps an export that runs in a worker. A worker that is killed cannot clean up, so this removes its partial file. It also rejects a
+ * second export to the same path.
+ */
 export async function* withUnfinishedFile<Progress>(
   path: string,
   run: () => AsyncIterable<Progress>,
 ): AsyncGenerator<Progress, void> {
-  // Some file systems ignore letter case.
-  const conflictingPath = pathsInUse.has(path) ? path : findCaseConflict(dirname(path), [path], [...pathsInUse])?.[0]
+  const conflictingPath = findConflictingPath(path)
   if (conflictingPath !== undefined)
     throw refused(`another export is writing to ${conflictingPath}`, 'Wait until it has finished, or choose another name.')
   pathsInUse.add(path)

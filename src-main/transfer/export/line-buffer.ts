@@ -1,3 +1,6 @@
+// The output buffer of an export, which writes millions of short pieces. To be fast, it has a method for each kind of piece, which
+// avoids temporary strings and buffers.
+
 /** Up to this size, copying in a loop is faster than calling `set`. */
 const shortBytesMax = 32
 const zeroDigitCode = 0x30
@@ -7,6 +10,7 @@ const digitsMax = 16
 const digitGroupLimit = 1_000_000_000
 const digitGroupLength = 9
 
+/** Counts the digits of one group, so at most nine. */
 function countDigits(value: number): number {
   let count = 1
   for (let limit = 10; value >= limit && count < digitGroupLength; limit *= 10) count += 1
@@ -56,8 +60,9 @@ export class LineBuffer {
     this.#reserve(digitsMax)
     if (value < digitGroupLimit) return this.#writeDigits(value, countDigits(value))
     const upperDigits = Math.floor(value / digitGroupLimit)
+    const lastNineDigits = value - upperDigits * digitGroupLimit
     this.integer(upperDigits)
-    this.#writeDigits(value - upperDigits * digitGroupLimit, digitGroupLength)
+    this.#writeDigits(lastNineDigits, digitGroupLength)
   }
 
   /** Returns the collected bytes and starts a new buffer, because the old one may still be in use for writing. */
@@ -78,11 +83,13 @@ export class LineBuffer {
 
   /** Writes exactly `count` digits from right to left, with leading zeros if necessary. `value` must fit into 32 bits. */
   #writeDigits(value: number, count: number): void {
-    let remainder = value
+    let rest = value
     for (let at = this.#length + count - 1; at >= this.#length; at -= 1) {
-      const quotient = (remainder / 10) | 0
-      this.#bytes[at] = zeroDigitCode + remainder - quotient * 10
-      remainder = quotient
+      // `| 0` truncates, and lets the engine use integer division.
+      const quotient = (rest / 10) | 0
+      const lastDigit = rest - quotient * 10
+      this.#bytes[at] = zeroDigitCode + lastDigit
+      rest = quotient
     }
     this.#length += count
   }

@@ -2,8 +2,7 @@
 // - jsonl: `{"partition":0,"offset":7,"timestampMs":0,"key":"A-1","value":{"total":5},"headers":[]}`
 // - csv: `0,7,1970-01-01T00:00:00.000Z,A-1,"{""total"":5}",`
 // - raw: like jsonl, but with all bytes in Base64.
-// A part is the key, the value or a header. Its envelope says how it was encoded, for example with which schema.
-// `decoding.isBinary` tells whether a part needs a decoder, as opposed to being text already.
+// In jsonl and csv, bytes that cannot be restored from text are written in Base64 too, so that the file can be imported again.
 import { isUtf8 } from 'node:buffer'
 import { minifyJson, isJson } from '../../shared/json/json-scanner.ts'
 import { detectOddTime } from '../../shared/time/record-time.ts'
@@ -30,7 +29,10 @@ const lastPrintable = 0x7e
 export const byteOrderMark = '\uFEFF'
 export const csvHeader = `${byteOrderMark}partition,offset,timestamp,key,value,headers\n`
 
-/** Appends one record as a line, including the line break. In JSON, the envelopes of `envelopeParts` are written too. */
+/**
+ * Appends one record as a line, including the line break. In jsonl, the key and value that `envelopeParts` lists also get an envelope,
+ * which says how they were encoded, for example with which schema.
+ */
 export function writeRecordLine(
   out: LineBuffer,
   format: LineFormat,
@@ -75,15 +77,19 @@ function writeJsonLine(out: LineBuffer, partition: number, record: LogRecord, de
 /** Writes nothing for plain text, which has no envelope, or for bytes that cannot be decoded, which are exported whole in Base64. */
 function writeEnvelope(out: LineBuffer, part: 'key' | 'value', record: LogRecord, decoding: Decoding): void {
   const bytes = record[part]
-  if (bytes === null || !decoding.isBinary(part, bytes, record)) return
+  if (bytes === null || !needsDecoder(part, bytes, decoding, record)) return
   const { envelope, failure } = decoding.whole(part, bytes, record)
   if (envelope?.format !== undefined && failure === null) out.text(`,"${part}Envelope":${JSON.stringify(envelope)}`)
 }
 
+/** Whether the bytes are in a format such as Avro, as opposed to being text already. */
+const needsDecoder = (part: Part, bytes: Uint8Array, decoding: Decoding, record: LogRecord): boolean =>
+  decoding.isBinary(part, bytes, record)
+
 /** Compact JSON and plain words, the most common values, are copied without decoding them. */
 function writeJson(out: LineBuffer, part: 'key' | 'value', record: LogRecord, decoding: Decoding): void {
   const bytes = record[part]
-  if (bytes === null || decoding.isBinary(part, bytes, record)) return out.text(formatJson(part, bytes, decoding, record))
+  if (bytes === null || needsDecoder(part, bytes, decoding, record)) return out.text(formatJson(part, bytes, decoding, record))
   if (isCompactJson(bytes) && isUtf8(bytes) && !startsLikeBase64Object(bytes)) return out.bytes(bytes)
   if (!isPlainText(bytes)) return out.text(formatJson(part, bytes, decoding, record))
   out.ascii('"')
@@ -114,15 +120,16 @@ function formatJson(part: Part, bytes: Uint8Array | null, decoding: Decoding, re
   const looksLikeMarker = text.startsWith('{"$base64"')
   if (looksLikeMarker) return JSON.stringify(text)
   // Most JSON is already compact, and can be used as it is.
-  if (isCompactJson(bytes) && !decoding.isBinary(part, bytes, record)) return text
-  return /^[{[]/.test(text) && isJson(text) ? minifyJson(text) : JSON.stringify(text)
+  if (isCompactJson(bytes) && !needsDecoder(part, bytes, decoding, record)) return text
+  const isJsonObjectOrArray = /^[{[]/.test(text) && isJson(text)
+  return isJsonObjectOrArray ? minifyJson(text) : JSON.stringify(text)
 }
 
 /** Returns undefined if the bytes have to be written in Base64. */
 function decodeText(part: Part, bytes: Uint8Array, decoding: Decoding, record: LogRecord): string | undefined {
   try {
-    // An import could not restore the bytes from hex, nor from text with replacement characters.
-    const isInvalidText = !isUtf8(bytes) && !decoding.isBinary(part, bytes, record)
+    // Invalid UTF-8 would get replacement characters, and unreadable bytes would be shown in hex. An import could restore neither.
+    const isInvalidText = !isUtf8(bytes) && !needsDecoder(part, bytes, decoding, record)
     return isInvalidText || decoding.isUnreadable(part, bytes, record) ? undefined : decoding.compact(part, bytes, record)
   } catch (error) {
     if (error instanceof DecodeError) return undefined
@@ -144,7 +151,7 @@ function formatCsvLine(partition: number, record: LogRecord, decoding: Decoding)
   return `${partition},${record.offset},${time},${formatCell('key', record.key)},${formatCell('value', record.value)},${headers}\n`
 }
 
-/** A timestamp that isn't in milliseconds is written as a plain number. */
+/** A timestamp that is implausible as milliseconds is written as a plain number. A negative one means that the record has none. */
 function formatTime(timestampMs: number): string {
   if (timestampMs < 0) return ''
   return detectOddTime(timestampMs) === undefined ? new Date(timestampMs).toISOString() : String(timestampMs)

@@ -5,7 +5,7 @@ import { findColumnSource } from '../../shared/fields/view-columns.ts'
 import { compareByTime, compareSortKeys, type SortKey, toSortKey } from '../../shared/fields/view-order.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
-import { lookAhead, sortKeyAt } from '../../records/reading/row-order.ts'
+import { MergeTimeAssigner } from './merge-times.ts'
 import type { FileSpan, ScratchFile } from './scratch-file.ts'
 import { type CompareEntries, mergeRuns, type SortEntry, splitBySize, writeRun } from './sorted-run.ts'
 import { createViewCells, type ViewCells } from './view-cells.ts'
@@ -28,8 +28,8 @@ const entryOverheadBytes = 200
 export interface SorterOptions {
   readonly order: ViewOrder
   /**
-   * The table lists the matches of a query strictly by time. Without a query, it merges the partitions by time and keeps each one in
-   * offset order, even if its timestamps are out of order.
+   * The export must have the same order as the Messages table. That lists the matches of a query strictly by time. Without a query, it
+   * merges the partitions by time and keeps each one in offset order, even if its timestamps are out of order.
    */
   readonly hasQuery: boolean
   readonly decoding: Decoding
@@ -39,22 +39,6 @@ export interface SorterOptions {
   readonly limits?: SortLimits | undefined
 }
 
-/**
- * Without a query, a sort must keep each partition in offset order. So each entry's timestamp is replaced by its merge time: the
- * highest timestamp in its partition so far. For example, the timestamps 10, 30, 20, 40 become 10, 30, 30, 40.
- * A single timestamp far in the future is ignored, which can only be decided once the next few records are known. Until then, an
- * entry waits in the tail of its partition.
- */
-interface PartitionTail {
-  /** The entries whose merge time depends on records that are still to come. */
-  readonly pending: SortEntry[]
-  /** The merge time of the last entry that has left the tail. */
-  mergeTimeMs: number
-}
-
-/** For `sortKeyAt`: the records are in ascending offset order. */
-const forward = 1
-const oldestIndex = 0
 /** A string takes up to two bytes per character. */
 const bytesPerChar = 2
 
@@ -68,7 +52,8 @@ export class RecordSorter {
   /** Computes the cell of the column by which the records are sorted. Undefined if they are sorted by time. */
   readonly #sortCells: ViewCells | undefined
   readonly #compare: CompareEntries
-  readonly #tails = new Map<number, PartitionTail>()
+  /** Without a query, entries pass through it on their way to `#entries`. */
+  readonly #mergeTimes = new MergeTimeAssigner(entry => this.#entries.push(entry))
   readonly #runs: FileSpan[] = []
   #entries: SortEntry[] = []
   #bytesSinceSpill = 0
@@ -90,11 +75,11 @@ export class RecordSorter {
 
   /** The caller must not reuse `line`. It must add the records of a partition in offset order, and call `spillIfFull` after every few. */
   add(partition: number, record: LogRecord, line: Buffer): void {
-    const key = detachKey(toSortKey(this.#sortCells?.preview(partition, record)[0] ?? null))
+    const key = this.#readSortKey(partition, record)
     const entry = { key, timestampMs: record.timestampMs, partition, offset: record.offset, line }
     this.#bytesSinceSpill += entryOverheadBytes + line.length + (typeof key === 'string' ? key.length * bytesPerChar : 0)
     if (this.#options.hasQuery) this.#entries.push(entry)
-    else this.#addToTail(entry)
+    else this.#mergeTimes.add(entry)
   }
 
   async spillIfFull(): Promise<void> {
@@ -103,7 +88,7 @@ export class RecordSorter {
 
   /** Yields all lines in order, several at a time. */
   async *lines(): AsyncGenerator<readonly Buffer[], void> {
-    for (const tail of this.#tails.values()) while (tail.pending.length > 0) this.#releaseOldest(tail)
+    this.#mergeTimes.flush()
     for await (const batch of await this.#sortAll()) {
       const lines: Buffer[] = []
       for (const { line } of batch) lines.push(line instanceof Uint8Array ? line : await this.#readLine(line))
@@ -118,23 +103,10 @@ export class RecordSorter {
     await file?.close()
   }
 
-  #addToTail(entry: SortEntry): void {
-    let tail = this.#tails.get(entry.partition)
-    if (tail === undefined) {
-      tail = { pending: [], mergeTimeMs: -Infinity }
-      this.#tails.set(entry.partition, tail)
-    }
-    tail.pending.push(entry)
-    if (tail.pending.length > lookAhead) this.#releaseOldest(tail)
-  }
-
-  /** Takes the oldest entry out of the tail, gives it its merge time, and adds it to the entries to sort. */
-  #releaseOldest(tail: PartitionTail): void {
-    const timestampWithoutOutliers = sortKeyAt(tail.pending, oldestIndex, forward)
-    tail.mergeTimeMs = Math.max(tail.mergeTimeMs, timestampWithoutOutliers)
-    const entry = tail.pending.shift() as SortEntry
-    entry.timestampMs = tail.mergeTimeMs
-    this.#entries.push(entry)
+  /** A sort by time needs no key, so all keys are null then, and the comparison falls back on the time. */
+  #readSortKey(partition: number, record: LogRecord): SortKey {
+    const cell = this.#sortCells?.preview(partition, record)[0] ?? null
+    return detachKey(toSortKey(cell))
   }
 
   async #openFile(): Promise<ScratchFile> {
@@ -151,9 +123,8 @@ export class RecordSorter {
 
   async #spill(): Promise<void> {
     const file = await this.#openFile()
-    const pending = [...this.#tails.values()].flatMap(tail => tail.pending)
     // Long lines are stored on their own, and their entries keep only the position.
-    for (const entry of [...this.#entries, ...pending])
+    for (const entry of [...this.#entries, ...this.#mergeTimes.listPending()])
       if (entry.line instanceof Uint8Array && entry.line.length > this.#limits.inlineBytesMax)
         entry.line = await file.append(entry.line)
     this.#runs.push(await writeRun(file, [this.#entries.sort(this.#compare)], this.#limits.blockBytes))
@@ -161,9 +132,11 @@ export class RecordSorter {
     this.#bytesSinceSpill = 0
   }
 
+  /** Returns all entries in order, in batches. */
   async #sortAll(): Promise<AsyncIterable<readonly SortEntry[]> | Iterable<readonly SortEntry[]>> {
     const { fanIn, blockBytes } = this.#limits
     const file = await this.#file
+    // If nothing has been spilled, all entries are still in memory.
     if (file === undefined) return splitBySize(this.#entries.sort(this.#compare), blockBytes)
     await this.#spill()
     const runs = this.#runs

@@ -1,3 +1,4 @@
+// The temporary file in which a sorted export keeps the lines that don't fit into memory.
 import { randomUUID } from 'node:crypto'
 import { type FileHandle, open } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -26,17 +27,24 @@ export async function openScratchFile(folder: string): Promise<ScratchFile> {
   return {
     async append(bytes) {
       const position = sizeBytes
-      for (let done = 0; done < bytes.length; )
-        done += (await handle.write(bytes, done, bytes.length - done, position + done)).bytesWritten
+      await writeAll(handle, bytes, position)
       sizeBytes += bytes.length
       return { position, length: bytes.length }
     },
     read: span => readSpan(handle, span),
     async close() {
       await handle.close().catch(() => undefined)
-      // Some network drives cannot unlink a file while it is open.
+      // Unlink it again, because some network drives cannot unlink a file while it is open.
       await discardPath(path)
     },
+  }
+}
+
+/** A single call of `write` may write only some of the bytes. */
+async function writeAll(handle: FileHandle, bytes: Uint8Array, position: number): Promise<void> {
+  for (let done = 0; done < bytes.length; ) {
+    const { bytesWritten } = await handle.write(bytes, done, bytes.length - done, position + done)
+    done += bytesWritten
   }
 }
 

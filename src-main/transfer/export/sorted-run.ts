@@ -1,7 +1,9 @@
 // Writes, reads and merges the runs of an external merge sort. An entry is one line of an export with its sort key. A run is a
 // sorted list of entries in a scratch file. It consists of blocks, each of which has a 32-bit length and then whole entries.
-// An entry is stored as a header with the fields in `fieldOffsets`, then its key as text in UTF-16, which preserves any string, and
-// then its line. A long line is stored elsewhere in the file, and the header then has its position.
+// An entry is stored as:
+// 1. a header of fixed size, with the fields in `fieldOffsets`;
+// 2. the sort key as text, in UTF-16 because that preserves any string;
+// 3. the line. A long line is stored elsewhere in the file instead, and the header then has its position.
 import type { SortKey } from '../../shared/fields/view-order.ts'
 import type { FileSpan, ScratchFile } from './scratch-file.ts'
 
@@ -9,8 +11,7 @@ const fieldOffsets = { timestamp: 0, offset: 8, partition: 16, keyType: 20, keyL
 const headerBytes = 37
 const blockLengthBytes = 4
 const bytesPerUtf16Unit = 2
-/** The `typeof` of a key is stored as its index here. `object` is null. */
-const keyTypes = ['object', 'number', 'bigint', 'string']
+const keyTypeCodes = { null: 0, number: 1, bigint: 2, string: 3 } as const
 /** Stored as the position of a line that directly follows its key. */
 const inlineLinePosition = -1
 
@@ -63,7 +64,8 @@ function encodeBlock(entries: readonly SortEntry[]): Buffer {
   const lineBytes = entries.reduce((sum, { line }) => sum + (line instanceof Uint8Array ? line.length : 0), 0)
   const keyBytes = keys.reduce((sum, key) => sum + key.length * bytesPerUtf16Unit, 0)
   const block = Buffer.allocUnsafe(blockLengthBytes + entries.length * headerBytes + keyBytes + lineBytes)
-  let start = block.writeUInt32LE(block.length - blockLengthBytes)
+  block.writeUInt32LE(block.length - blockLengthBytes)
+  let start = blockLengthBytes
   for (const [index, entry] of entries.entries()) start = encodeEntry(entry, keys[index] as string, block, start)
   return block
 }
@@ -74,7 +76,7 @@ function encodeEntry(entry: SortEntry, keyText: string, block: Buffer, start: nu
   block.writeDoubleLE(entry.timestampMs, start + fieldOffsets.timestamp)
   block.writeDoubleLE(entry.offset, start + fieldOffsets.offset)
   block.writeUInt32LE(entry.partition, start + fieldOffsets.partition)
-  block.writeUInt8(keyTypes.indexOf(typeof entry.key), start + fieldOffsets.keyType)
+  block.writeUInt8(toKeyTypeCode(entry.key), start + fieldOffsets.keyType)
   block.writeUInt32LE(keyText.length * bytesPerUtf16Unit, start + fieldOffsets.keyLength)
   block.writeUInt32LE(line.length, start + fieldOffsets.lineLength)
   block.writeDoubleLE(line instanceof Uint8Array ? inlineLinePosition : line.position, start + fieldOffsets.linePosition)
@@ -84,12 +86,18 @@ function encodeEntry(entry: SortEntry, keyText: string, block: Buffer, start: nu
   return keyStart + keyBytes + lineBytes
 }
 
+function toKeyTypeCode(key: SortKey): number {
+  if (typeof key === 'string') return keyTypeCodes.string
+  if (typeof key === 'number') return keyTypeCodes.number
+  return key === null ? keyTypeCodes.null : keyTypeCodes.bigint
+}
+
 function decodeKey(block: Buffer, start: number, keyEnd: number): SortKey {
-  const type = keyTypes[block.readUInt8(start + fieldOffsets.keyType)]
-  if (type === 'object') return null
+  const typeCode = block.readUInt8(start + fieldOffsets.keyType)
+  if (typeCode === keyTypeCodes.null) return null
   const text = block.toString('utf16le', start + headerBytes, keyEnd)
-  if (type === 'string') return text
-  return type === 'bigint' ? BigInt(text) : Number(text)
+  if (typeCode === keyTypeCodes.string) return text
+  return typeCode === keyTypeCodes.bigint ? BigInt(text) : Number(text)
 }
 
 /** Reads a run, and holds one block of it at a time. */
@@ -106,7 +114,7 @@ class RunReader {
     this.#end = position + length
   }
 
-  /** Returns undefined at the end of the block. */
+  /** Returns the next entry of the current block, or undefined at its end. It is synchronous, to avoid a promise for each entry. */
   take(): SortEntry | undefined {
     const block = this.#block
     const start = this.#nextEntryStart
@@ -114,16 +122,14 @@ class RunReader {
     const keyEnd = start + headerBytes + block.readUInt32LE(start + fieldOffsets.keyLength)
     const lineLength = block.readUInt32LE(start + fieldOffsets.lineLength)
     const linePosition = block.readDoubleLE(start + fieldOffsets.linePosition)
-    this.#nextEntryStart = linePosition === inlineLinePosition ? keyEnd + lineLength : keyEnd
+    const isLineInline = linePosition === inlineLinePosition
+    this.#nextEntryStart = isLineInline ? keyEnd + lineLength : keyEnd
     return {
       key: decodeKey(block, start, keyEnd),
       timestampMs: block.readDoubleLE(start + fieldOffsets.timestamp),
       partition: block.readUInt32LE(start + fieldOffsets.partition),
       offset: block.readDoubleLE(start + fieldOffsets.offset),
-      line:
-        linePosition === inlineLinePosition
-          ? block.subarray(keyEnd, this.#nextEntryStart)
-          : { position: linePosition, length: lineLength },
+      line: isLineInline ? block.subarray(keyEnd, this.#nextEntryStart) : { position: linePosition, length: lineLength },
     }
   }
 
@@ -165,7 +171,8 @@ export async function* mergeRuns(
   while (heads.length > 0) {
     signal.throwIfAborted()
     const batch: SortEntry[] = []
-    for (let bytes = 0; bytes < batchBytes && heads.length > 0; ) {
+    let bytes = 0
+    while (bytes < batchBytes && heads.length > 0) {
       const { reader, entry } = heads.pop() as RunHead
       batch.push(entry)
       bytes += measureEntry(entry)
@@ -181,7 +188,7 @@ function insertHead(heads: RunHead[], head: RunHead, compare: CompareEntries): v
   let low = 0
   let high = heads.length
   while (low < high) {
-    const middle = (low + high) >>> 1
+    const middle = Math.floor((low + high) / 2)
     if (compare((heads[middle] as RunHead).entry, head.entry) > 0) low = middle + 1
     else high = middle
   }

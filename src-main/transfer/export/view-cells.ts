@@ -14,17 +14,37 @@ import type { LogRecord, RecordContext } from '../../formats/log-record.ts'
 import { recordRow } from '../../records/messages/record-row.ts'
 import { createWholeFieldReader, rowColumns } from '../../records/messages/row-columns.ts'
 
-/** The cells of the Messages table, for records whose schemas the decoding has prepared. */
+/** The cells of the Messages table. The caller must first load the records' schemas with `decoding.prepare`. */
 export interface ViewCells {
   readonly titles: readonly string[]
   /** Long cells are truncated, as in the table, which sorts by this text. */
   preview(partition: number, record: LogRecord): Cell[]
-  /** The text of *Copy rows*: nothing is truncated. */
+  /** Nothing is truncated, as when the user copies rows from the table. */
   whole(partition: number, record: LogRecord): Cell[]
 }
 
 /** Throws BAD_INPUT for a column that names no field. */
 export function createViewCells(columns: ViewColumns, decoding: Decoding, timeZone: string): ViewCells {
+  const { resolvedColumns, fieldPaths } = resolveColumns(columns)
+  // A row has the given fields of the value, and the details of the record's batch, only if they are requested.
+  const rowContents = rowColumns({ fields: fieldPaths, batchFacts: true }, decoding)
+  const readWholeFields = createWholeFieldReader(fieldPaths, decoding)
+  const fullDecoding = createRowDecoding(decoding)
+  const sortDecoding = limitToShownParts(fullDecoding, columns)
+  const listCells = (row: RecordRow) => resolvedColumns.map(({ cell }) => cell(row, timeZone))
+  return {
+    titles: resolvedColumns.map(({ title }) => title),
+    preview: (partition, record) => listCells(recordRow(partition, record, sortDecoding, rowContents)),
+    whole(partition, record) {
+      const row = recordRow(partition, record, fullDecoding, rowContents)
+      if (!isTruncated(row)) return listCells(row)
+      return listCells({ ...completeParts(row, record, decoding), fields: readWholeFields(record) })
+    },
+  }
+}
+
+/** A column is either built in, such as `offset`, or the path of a field. A row lists its fields in the order of `fieldPaths`. */
+function resolveColumns(columns: ViewColumns) {
   const fieldPaths: string[] = []
   const resolvedColumns = columns.map(column => {
     const source = findColumnSource(column)
@@ -34,25 +54,24 @@ export function createViewCells(columns: ViewColumns, decoding: Decoding, timeZo
     fieldPaths.push(source.path)
     return { title: formatColumnTitle(source.path), cell: (row: RecordRow) => row.fields[index] ?? null }
   })
-  const optionalColumns = rowColumns({ fields: fieldPaths, batchFacts: true }, decoding)
-  const readWholeFields = createWholeFieldReader(fieldPaths, decoding)
-  // Checking the format only serves to highlight invalid records in the table. No cell depends on it, so it is skipped.
-  const fullDecoding = { preview: decoding.preview.bind(decoding), checkFormat: () => undefined }
-  // For sorting, only the parts that a column shows are decoded.
-  const usedParts = new Set(columns.map(findPart))
-  const partialDecoding = {
-    ...fullDecoding,
-    preview: (part: Part, bytes: Uint8Array, context?: RecordContext) =>
-      usedParts.has(part) ? decoding.preview(part, bytes, context) : unusedPreview,
-  }
-  const listCells = (row: RecordRow) => resolvedColumns.map(({ cell }) => cell(row, timeZone))
+  return { resolvedColumns, fieldPaths }
+}
+
+type RowDecoding = Pick<Decoding, 'preview' | 'checkFormat'>
+
+/** Skips the check of each record's format. It only serves to highlight invalid records in the table, and no cell depends on it. */
+const createRowDecoding = (decoding: Decoding): RowDecoding => ({
+  preview: decoding.preview.bind(decoding),
+  checkFormat: () => undefined,
+})
+
+/** Saves time by not decoding the key, the value or the headers if no column shows them. */
+function limitToShownParts(decoding: RowDecoding, columns: ViewColumns): RowDecoding {
+  const shownParts = new Set(columns.map(findPart))
   return {
-    titles: resolvedColumns.map(({ title }) => title),
-    preview: (partition, record) => listCells(recordRow(partition, record, partialDecoding, optionalColumns)),
-    whole(partition, record) {
-      const row = recordRow(partition, record, fullDecoding, optionalColumns)
-      return listCells(isTruncated(row) ? { ...completeParts(row, record, decoding), fields: readWholeFields(record) } : row)
-    },
+    ...decoding,
+    preview: (part: Part, bytes: Uint8Array, context?: RecordContext) =>
+      shownParts.has(part) ? decoding.preview(part, bytes, context) : unusedPreview,
   }
 }
 

@@ -8,9 +8,12 @@ export class OffsetOrderCheck {
     this.#lastOffsets.clear()
   }
 
-  /** Ignores records whose original position the file doesn't have. */
+  /** Takes the partition and offset as the file spells them. Ignores a record if either is missing or not a plausible number. */
   observe(partitionText: string, offsetText: string, line: number): void {
-    if (this.#warning !== undefined || !/^\d{1,6}$/.test(partitionText) || !/^\d+$/.test(offsetText)) return
+    // Only the first such record is reported.
+    if (this.#warning !== undefined) return
+    const hasPosition = /^\d{1,6}$/.test(partitionText) && /^\d+$/.test(offsetText)
+    if (!hasPosition) return
     const partition = Number(partitionText)
     const offset = Number(offsetText)
     const last = this.#lastOffsets.get(partition) ?? offset
@@ -19,7 +22,7 @@ export class OffsetOrderCheck {
       this.#warning = `Records are imported in the order of the file, which is not their original order: line ${line} has offset ${offset} of partition ${partition} after offset ${last}`
   }
 
-  /** Without a final period. */
+  /** Undefined if the records so far are in order. The sentence has no final period, so that callers can extend it. */
   get warning(): string | undefined {
     return this.#warning
   }

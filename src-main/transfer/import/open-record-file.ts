@@ -1,3 +1,4 @@
+// Opens a file for an import or its preview, and chooses the parser for its format: plain lines, CSV or JSON.
 import { openTextFile, type TextFile, textLines } from '../../base/files/text-file.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { FailureError } from '../../contract/failure.ts'
@@ -15,7 +16,7 @@ export interface RecordFileRequest extends ImportRequest {
   readonly path: string
   /** Applies to times without a time zone, unless `reading` names another. */
   readonly timeZone: string
-  /** See `openTextFile`. */
+  /** Only this many bytes are read to detect the encoding and the types of columns. Default: the whole file. */
   readonly detectBytesMax?: number
 }
 
@@ -54,14 +55,14 @@ export async function openCheckedFile(
 ): Promise<RecordFile> {
   const file = await openRecordFile(request)
   const shouldEncode = request.encode === true
-  // Encoding needs the types of a table's columns, which are learned by reading it once. The result of this pass is ignored.
-  if (shouldEncode && request.format === 'csv')
-    await validateRecords(file, {
-      keepPartition: false,
-      partitionCount: 0,
-      bytesMax: request.detectBytesMax ?? Number.POSITIVE_INFINITY,
-    })
+  if (shouldEncode && request.format === 'csv') await learnColumnTypes(file, request.detectBytesMax)
   return withWriteCheck(file, check, shouldEncode)
+}
+
+/** Encoding needs the types of a table's columns, which the file learns while it is being read. So it is read once, without a result. */
+async function learnColumnTypes(file: RecordFile, bytesMax = Number.POSITIVE_INFINITY): Promise<void> {
+  // Without `keepPartition`, the partition count is not used.
+  await validateRecords(file, { keepPartition: false, partitionCount: 0, bytesMax })
 }
 
 /** Reads each line that is not empty as the value of a record without a key. */

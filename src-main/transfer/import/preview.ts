@@ -1,6 +1,9 @@
+// The preview of an import. It validates the start of the file, checks the first records against the target topic, and returns them as
+// rows, together with warnings about what the user may not expect.
 import { describeTopicConfigs } from '../../../broker-core/client/admin/configs.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
+import type { FailureError } from '../../contract/failure.ts'
 import { detectOddTime } from '../../shared/time/record-time.ts'
 import type { ImportCounts, ImportPreview, ImportRow } from '../../contract/views/transfer.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
@@ -29,40 +32,58 @@ export async function previewImport(job: PreviewJob): Promise<ImportPreview> {
   const { partitions } = await client.topic(request.topic, { signal })
   const options = { keepPartition: request.keepPartition, partitionCount: partitions.length, bytesMax: detectBytesMax }
   const { counts, problem } = await validateRecords(file, options)
-  // Read the first records again, because the column types are only known now.
-  const checkedLines = await readFirstRecords(file, Math.min(checkedRecordsMax, counts.records))
-  const locate = (index: number) => `in line ${checkedLines[index]?.line}`
-  const checkedRecords = checkedLines.map(it => it.record)
-  const writeCheckSummary = summarizeWarnings(await check.findWarnings(checkedRecords, { locate }))
-  // An export may have envelopes, which say how its records were encoded. Encoding is then offered even if the check has no
-  // warning, as for an empty target topic.
-  const offersEnvelopes = request.encode !== true && checkedLines.some(it => it.record.envelopes !== undefined)
-  const shownLines = checkedLines.slice(0, rowsShown)
-  await decoding.prepare(shownLines.map(it => toBytes(it.record)))
-  // The file's findings are its warnings, and what was decided about how to read it.
-  const { warnings: fileWarnings, ...decisions } = file.findings()
-  const offsetOrderWarning = file.offsetOrder?.warning
-  const hint = problem?.failure.hint === undefined ? '' : ` ${problem.failure.hint}`
+
+  // The first records are read again, because the types of a table's columns are only known after the validation.
+  const firstRecords = await readFirstRecords(file, Math.min(checkedRecordsMax, counts.records))
+  const formatCheck = await checkFormat(check, firstRecords)
+  const shownRecords = firstRecords.slice(0, rowsShown)
+  await decoding.prepare(shownRecords.map(it => toBytes(it.record)))
+
+  const { warnings: fileWarnings, totalRowLine, apostropheLine } = file.findings()
   return {
     path,
     sizeBytes: file.file.sizeBytes,
     reading: file.reading,
     names: file.names,
     unclear: file.unclear(),
-    ...(offersEnvelopes && { encodeAs: 'in the exported topic' }),
-    ...writeCheckSummary,
+    // An encoding that the format check offers takes precedence.
+    ...(canRestoreEncoding(request, firstRecords) && { encodeAs: 'in the exported topic' }),
+    ...formatCheck,
     warnings: [
-      ...writeCheckSummary.warnings,
-      ...(offsetOrderWarning === undefined ? [] : [`${offsetOrderWarning}. To keep the original order, export as Raw.`]),
+      ...formatCheck.warnings,
+      ...warnOfOrder(file),
       ...warnOfNulls(counts, await isCompacted(client, request.topic, signal)),
-      ...(request.keepTimestamp ? warnOfTimes(shownLines) : []),
+      ...(request.keepTimestamp ? warnOfTimes(shownRecords) : []),
       ...fileWarnings,
     ],
-    ...decisions,
-    problem: problem === null ? null : `${problem.message}.${hint}`,
-    rows: toPreviewRows(shownLines, request, decoding),
+    totalRowLine,
+    apostropheLine,
+    problem: problem === null ? null : describeProblem(problem),
+    rows: toPreviewRows(shownRecords, request, decoding),
     counts,
   }
+}
+
+/** Warns if the records don't fit the format of the topic, and names an encoding that would fix that. */
+async function checkFormat(check: WriteCheck, firstRecords: readonly ReadRecord[]) {
+  const records = firstRecords.map(it => it.record)
+  const locate = (index: number) => `in line ${firstRecords[index]?.line}`
+  return summarizeWarnings(await check.findWarnings(records, { locate }))
+}
+
+/**
+ * An export may say how its records were encoded, in their `envelopes`. The user is then offered to encode them in the same way, even if
+ * the format check has no warning, as for an empty target topic.
+ */
+const canRestoreEncoding = (request: PreviewJob['request'], firstRecords: readonly ReadRecord[]): boolean =>
+  request.encode !== true && firstRecords.some(it => it.record.envelopes !== undefined)
+
+const describeProblem = ({ message, failure: { hint } }: FailureError): string =>
+  hint === undefined ? `${message}.` : `${message}. ${hint}`
+
+function warnOfOrder({ offsetOrder }: RecordFile): string[] {
+  const warning = offsetOrder?.warning
+  return warning === undefined ? [] : [`${warning}. To keep the original order, export as Raw.`]
 }
 
 async function readFirstRecords(file: RecordFile, count: number): Promise<ReadRecord[]> {
@@ -92,17 +113,20 @@ function warnOfNulls({ records, nullKeys, nullValues }: ImportCounts, isCompacte
   const nullValuesText = describeCount(nullValues, 'value is null', 'values are null')
   const nullKeysText = describeCount(nullKeys, 'record has no key', 'records have no key')
   const warnings: string[] = []
+  // In a topic that is known not to be compacted, null values are only suspicious if there is nothing else.
+  const isWorthMentioning = isCompactedTopic === undefined || nullValues === records
   if (nullValues > 0 && isCompactedTopic === true)
     warnings.push(`${nullValuesText}. This topic is compacted, so a null value deletes its key.`)
-  else if (nullValues > 0 && (isCompactedTopic === undefined || nullValues === records))
+  else if (nullValues > 0 && isWorthMentioning)
     warnings.push(`${nullValuesText}. In a compacted topic, a null value deletes its key.`)
   if (nullKeys > 0 && isCompactedTopic === true)
     warnings.push(`${nullKeysText}. A compacted topic rejects such records, so the import would stop there.`)
   return warnings
 }
 
-function warnOfTimes(shownLines: readonly ReadRecord[]): string[] {
-  for (const { line, record } of shownLines) {
+/** Warns about the first timestamp that seems to be in another unit than milliseconds. */
+function warnOfTimes(shownRecords: readonly ReadRecord[]): string[] {
+  for (const { line, record } of shownRecords) {
     const likelyTime = record.timestampMs === undefined ? undefined : detectOddTime(record.timestampMs)?.likely
     if (likelyTime !== undefined)
       return [
@@ -113,11 +137,11 @@ function warnOfTimes(shownLines: readonly ReadRecord[]): string[] {
 }
 
 function toPreviewRows(
-  shownLines: readonly ReadRecord[],
+  shownRecords: readonly ReadRecord[],
   { keepPartition, keepTimestamp }: PreviewJob['request'],
   decoding: Decoding,
 ): ImportRow[] {
-  return shownLines.map(({ line, record: { partition, timestampMs, key, value, headers } }) => {
+  return shownRecords.map(({ line, record: { partition, timestampMs, key, value, headers } }) => {
     const context = { key, headers: headers.map(it => ({ name: it.key, value: it.value })) }
     const preview = (part: 'key' | 'value' | 'header', bytes: Uint8Array | null) =>
       bytes === null ? null : decoding.preview(part, bytes, context)

@@ -1,3 +1,4 @@
+// The interface through which an import reads a file of any format, and the pass that validates the file before anything is written.
 import { badInput } from '../../base/failures.ts'
 import type { TextFile } from '../../base/files/text-file.ts'
 import { FailureError } from '../../contract/failure.ts'
@@ -24,7 +25,10 @@ export interface RecordFile {
   records(): AsyncGenerator<ReadRecord, void>
   /** Why the file is ambiguous; null when it is not. Final only after all records were read once. */
   unclear(): string | null
-  /** Warnings for the user, and automatic decisions. Final only after all records have been read once. */
+  /**
+   * Warnings for the user, and the lines of a CSV file that seem to have a row of totals, or an apostrophe that escapes a formula.
+   * Final only after all records have been read once.
+   */
   findings(): Findings
   /** Missing for a format that has no offsets. */
   readonly offsetOrder?: OffsetOrderCheck
@@ -51,20 +55,18 @@ interface ValidationResult {
 }
 
 /** Reads the records of a file without writing any, so that all invalid records are found before the first one is sent. */
-export async function validateRecords(file: RecordFile, request: ValidationOptions): Promise<ValidationResult> {
-  const { bytesMax = Number.POSITIVE_INFINITY } = request
+export async function validateRecords(file: RecordFile, options: ValidationOptions): Promise<ValidationResult> {
+  const { bytesMax = Number.POSITIVE_INFINITY } = options
   const counts = { records: 0, nullKeys: 0, nullValues: 0, isWhole: true }
   try {
     for await (const { record, line, bytes } of file.records()) {
-      checkPartition(record, line, request)
-      request.onRecord?.(record)
+      checkPartition(record, line, options)
+      options.onRecord?.(record)
       counts.records += 1
       if (record.key === null) counts.nullKeys += 1
       if (record.value === null) counts.nullValues += 1
-      if (counts.records % recordsPerProgress === 0) request.onProgress?.(bytes)
-      if (bytes <= bytesMax) continue
-      counts.isWhole = false
-      break
+      if (counts.records % recordsPerProgress === 0) options.onProgress?.(bytes)
+      if (bytes > bytesMax) return { counts: { ...counts, isWhole: false }, problem: null }
     }
   } catch (error) {
     if (!(error instanceof FailureError)) throw error

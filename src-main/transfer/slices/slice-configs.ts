@@ -18,10 +18,13 @@ const clientVisibleSettings: ReadonlySet<string> = new Set([
   'message.timestamp.before.max.ms',
 ])
 
-const isIncluded = ({ name, source, isSensitive }: ConfigValue): boolean =>
-  !isSensitive && (source === 'topic' || (source !== 'default' && clientVisibleSettings.has(name)))
+function isIncluded({ name, source, isSensitive }: ConfigValue): boolean {
+  if (isSensitive || source === 'default') return false
+  const isSetOnTopic = source === 'topic'
+  return isSetOnTopic || clientVisibleSettings.has(name)
+}
 
-/** Reads the configs of each topic. Failures are reported as notes. */
+/** Reads the configs of each topic. If the cluster returns an error, the slice goes on without them, and the user gets a note. */
 export async function readTopicSettings(
   context: SliceContext,
   topics: readonly string[],

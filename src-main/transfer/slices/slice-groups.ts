@@ -1,3 +1,5 @@
+// Reads the group offsets that a slice (an extract of a cluster) includes: the committed offsets of consumer groups, and the start
+// offsets of share groups. A slice calls both kinds `positions`.
 import { committedOffsets, type CommittedOffset } from '../../../broker-core/client/admin/group-offsets.ts'
 import { listGroups } from '../../../broker-core/client/admin/groups.ts'
 import { readOffsetsOfGroups } from '../../../broker-core/client/admin/offsets-of-groups.ts'
@@ -44,7 +46,8 @@ async function readNamedGroup(context: SliceContext, name: string): Promise<Slic
   }
   const consumerGroup = await readConsumerGroup(context, name).catch(ignoreOtherGroupType)
   if (consumerGroup !== undefined && consumerGroup.positions.length > 0) return consumerGroup
-  return (await readShareGroup(context, name).catch(ignoreOtherGroupType)) ?? { name, kind: 'consumer', positions: [] }
+  const shareGroup = await readShareGroup(context, name).catch(ignoreOtherGroupType)
+  return shareGroup ?? { name, kind: 'consumer', positions: [] }
 }
 
 const readConsumerGroup = async ({ client, signal }: SliceContext, name: string): Promise<SlicedGroup> =>
@@ -84,6 +87,7 @@ async function readAllGroups(context: SliceContext): Promise<SlicedGroup[]> {
   const offsetsByConsumerGroup = await readOffsetsOfGroups(client, consumerGroups, { signal })
   const readGroup = async (groupId: string): Promise<SlicedGroup> => {
     const offsetsOrError = offsetsByConsumerGroup.get(groupId)
+    // Every consumer group has an entry, even if its offsets could not be read.
     const isShareGroup = offsetsOrError === undefined
     if (isShareGroup) return await readShareGroup(context, groupId)
     if (offsetsOrError instanceof KafkaClientError) throw offsetsOrError

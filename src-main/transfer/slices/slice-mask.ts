@@ -1,12 +1,14 @@
+// Masks the records of a slice (an extract of a cluster), which is stored as whole record batches. Masking needs two passes: a survey
+// first reads all selected records to learn their fields, and each batch is then rewritten with pseudonyms in place of private values.
 import type { BatchCodecs } from '../../../broker-core/kafka/records/batch-writer.ts'
 import { batchBaseOffset } from '../../../broker-core/kafka/records/batch-header.ts'
 import { openRecords } from '../../../broker-core/kafka/records/record-reader.ts'
 import { Unmaskable } from '../masking/unmaskable.ts'
 import type { TopicMasker } from '../masking/topic-masker.ts'
 import type { SurveyedRecord } from '../masking/topic-parts.ts'
-import { openMasker, type MaskSource, type MaskRequest } from '../masking/open-masker.ts'
+import { openMasker, type MaskSource, type MaskRequest, type TopicScan } from '../masking/open-masker.ts'
 import { countDataRecords } from './read-topic.ts'
-import { headersOf, rewriteBatch } from './rewrite-batch.ts'
+import { headersOf, type Rewrite, rewriteBatch } from './rewrite-batch.ts'
 import type { SliceMask, SliceScan } from './take-slice.ts'
 import type { SchemaSources } from '../../formats/decoders/decoding.ts'
 import type { Schemas } from '../../formats/decoders/schemas/schemas.ts'
@@ -21,12 +23,11 @@ import { hasSchemasTopic, readStoredRegistry } from './stored-schemas.ts'
 /** Reads the slice once to survey it. Rejects rules that match nothing before any record is written. */
 export async function createSliceMask(source: MaskSource, request: MaskRequest, { topics, read }: SliceScan): Promise<SliceMask> {
   const codecs = source.client.env
-  const masker = await openMasker(source, request, topics, (topic, onRecords) =>
-    read(
-      topic,
-      async ({ partition, batches }) => await onRecords(batches.flatMap(batch => readRecords(batch, partition, codecs))),
-    ),
-  )
+  const scanTopic: TopicScan = (topic, addToSurvey) =>
+    read(topic, async ({ partition, batches }) => {
+      await addToSurvey(batches.flatMap(batch => readRecords(batch, partition, codecs)))
+    })
+  const masker = await openMasker(source, request, topics, scanTopic)
   // All topics shift their timestamps by the same amount, so any of their maskers will do for `moveTimestamp`.
   const [firstTopicMasker] = masker.topics.values()
   return {
@@ -40,24 +41,24 @@ export async function createSliceMask(source: MaskSource, request: MaskRequest, 
 
 async function maskBatch(batch: Uint8Array, partition: number, masker: TopicMasker, codecs: BatchCodecs): Promise<Uint8Array> {
   const { decoding } = masker.survey.parts
-  // Transaction markers and empty batches have nothing to mask, but are rewritten because their timestamps may be shifted.
-  const hasRecords = countDataRecords(batch) > 0
+  const hasDataRecords = countDataRecords(batch) > 0
   if (decoding.needsSchemas) await decoding.prepare(readRecords(batch, partition, codecs))
-  return rewriteBatch(
-    // Keys and values are then Buffers too, which saves converting each.
-    toBuffer(batch),
-    record => {
-      // The callback returns the parts of the record that change.
-      if (!hasRecords) return {}
-      const masked = masker.mask(record, partition)
-      if (masked instanceof Unmaskable) return 'dropped'
-      const { key, value, headers } = masked
-      return headers === record.headers ? { key, value } : { key, value, headerValues: headers.map(it => it.value) }
-    },
-    codecs,
-    masker.moveTimestamp,
-  )
+  const maskRecord: Rewrite = record => {
+    const masked = masker.mask(record, partition)
+    if (masked instanceof Unmaskable) return 'dropped'
+    const { key, value, headers } = masked
+    // If the masker has returned the record's own array, the headers need not be written again.
+    const areHeadersUnchanged = headers === record.headers
+    return areHeadersUnchanged ? { key, value } : { key, value, headerValues: headers.map(it => it.value) }
+  }
+  // Transaction markers and empty batches have nothing to mask, but are still rewritten, because their timestamps may be shifted.
+  const rewriteRecord = hasDataRecords ? maskRecord : keepContent
+  // If the batch is a Buffer, so are its keys and values, and they need not be converted one by one.
+  return rewriteBatch(toBuffer(batch), rewriteRecord, codecs, masker.moveTimestamp)
 }
+
+/** A rewrite returns the parts of a record that change. */
+const keepContent: Rewrite = () => ({})
 
 function readRecords(batch: Uint8Array, partition: number, codecs: BatchCodecs): SurveyedRecord[] {
   const records: SurveyedRecord[] = []
@@ -81,6 +82,7 @@ export async function openMaskSource(
   signal: AbortSignal,
   schemaSources: SchemaSources = { schemas: source.registry === null ? undefined : registrySchemas(source.registry) },
 ): Promise<MaskSource> {
+  // The `_schemas` topic is read with the functions of a slice, which need its context. Their notes are discarded.
   const context = { name: 'the source', directory: null, ...source, signal, note: () => undefined }
   const usesSchemasTopic = source.registry === null && (await hasSchemasTopic(context))
   return {
@@ -97,7 +99,7 @@ function storedSchemas(context: SliceContext): Schemas {
     async key => {
       registry ??= readStoredRegistry(context)
       const { schemas } = (await registry).named([key])
-      // The schemas that it references come first in the list.
+      // The list has the referenced schemas first, and the requested one last.
       const requestedSchema = schemas.at(-1)
       if (requestedSchema === undefined) throw new HttpError('missing', 'it is not there')
       return await buildSchema(requestedSchema, schemas)

@@ -34,12 +34,13 @@ export interface SliceRequest extends SliceSelection, Pick<ParsedOf<'slices.take
 export interface SliceMask {
   /** Called for each batch. Must preserve its offsets, as `rewriteBatch` does. */
   batch(topic: string, partition: number, batch: Uint8Array): Promise<Uint8Array>
-  /** Describes the batches so far. */
+  /** Reports to the user what has been masked so far. */
   summarize(): MaskSummary
+  /** A report that reveals less, to be stored in the slice. */
   summarizeForSharing(): MaskSummary
   /** True if everything is masked, not just the fields that rules name. */
   readonly masksEverything: boolean
-  /** Moves a time along with the timestamps of the records. */
+  /** Masking may shift all timestamps by a secret amount. This applies the same shift to another time. */
   moveTimestamp(timestampMs: number): number
 }
 
@@ -51,16 +52,45 @@ export interface SliceScan {
 
 export interface TakeOptions extends MeterOptions {
   readonly signal: AbortSignal
-  /** Called before the first record is written. May throw to reject the slice. */
+  /** Sets up masking, before the first record is written. Returns undefined for no masking, and may throw to reject the slice. */
   readonly maskFor?: (scan: SliceScan) => Promise<SliceMask | undefined>
   /** The slice fails if the source doesn't respond for this long. Default: 30 s. */
   readonly timeoutMs?: number
 }
 
 export interface TakenSlice {
-  /** Its masking report may have names that the stored table of contents omits. */
+  /** The table of contents for the user. The one stored in the slice may be shared, so it reveals less about what was masked. */
   readonly contents: SliceContents
   readonly notes: readonly string[]
+}
+
+/** Either the path of a bundle, or a folder. */
+type SliceFiles = { readonly path: string; readonly overwrite: boolean } | { readonly stagingFolder: string }
+
+/** Writes a slice to a bundle or a staging folder. Resolves with the final progress, which includes the report. */
+export async function writeSlice(
+  request: SliceRequest,
+  source: SliceSource,
+  files: SliceFiles,
+  options: TakeOptions,
+): Promise<SliceProgress> {
+  if ('path' in files) assertWritable(files.path, files.overwrite)
+  const writer = 'path' in files ? await createBundleWriter(files.path) : createStagingWriter(files.stagingFolder)
+  let lastProgress = noProgress
+  const onProgress = (progress: SliceProgress) => {
+    lastProgress = progress
+    options.onProgress?.(progress)
+  }
+  const { contents, notes } = await takeSlice(request, source, writer, { ...options, onProgress })
+  const bundle = 'path' in files ? { path: files.path, sizeBytes: statSync(files.path).size } : null
+  return { ...lastProgress, phase: 'done', fraction: 1, report: { ...summarizeSlice(contents), bundle, notes } }
+}
+
+/** Fails before the source is read, because the bundle is only renamed into place at the very end. */
+function assertWritable(path: string, overwrite: boolean): void {
+  if (!existsSync(path)) return
+  if (statSync(path).isDirectory()) throw refused(`cannot write ${path}: it is a folder`, 'Name a file.')
+  if (!overwrite) throw fileExists(path)
 }
 
 /** Reads a slice into `writer` and finishes it, or abandons the writer on failure. Never modifies the source. */
@@ -104,17 +134,21 @@ async function readSlice(
   const takenAtMs = clock.nowMs()
   const takesAllTopics = request.topics === null
   const resolvedNames = await resolveTopics(context, request.topics)
+  // The config topic of Kafka Connect has the passwords of connectors, so it is only taken if the user names it.
   const topicNames = takesAllTopics ? await withoutConnectConfigs(context, resolvedNames) : resolvedNames
   // Read committed offsets before end offsets, so that none is beyond the end of its partition.
   const groups = await readGroups(context, topicNames, request.groups)
   const settings = await readTopicSettings(context, topicNames)
   const plannedTopics = await planTopics(context, topicNames, request)
+
   const reader = { context, request, meter, timeoutMs: options.timeoutMs ?? defaultTimeoutMs }
   const mask = await options.maskFor?.(createScan(reader, plannedTopics))
   const schemas = await createSchemaCollector(context, takesAllTopics)
+
   const isUnfiltered = (request.filter ?? null) === null
   meter.beginReading(offsetsIn(plannedTopics.flatMap(it => it.ranges)), isUnfiltered)
   const { topics, damagedRecords } = await writeTopics({ ...reader, writer, mask, schemas, secrets }, plannedTopics, settings)
+
   meter.beginDescribing()
   const usedSchemas = await schemas.fetch()
   // Records that are not masked may contain passwords or keys, so the user is warned about those that were found.
@@ -145,7 +179,7 @@ async function writeTopics(
 }
 
 function selectsAllRecords({ start, untilMs, untilOffset, newest, filter }: SliceRequest): boolean {
-  const hasLimitOrFilter = (untilMs ?? untilOffset ?? newest ?? filter ?? null) !== null
+  const hasLimitOrFilter = [untilMs, untilOffset, newest, filter].some(it => it !== undefined && it !== null)
   return start.kind === 'oldest' && !hasLimitOrFilter
 }
 
@@ -161,18 +195,21 @@ function buildContents(
   damagedRecords: number,
   mask: SliceMask | undefined,
 ): TablesOfContents {
-  const { takenAtMs, groups } = taken
   const damagedEntries = damagedRecords === 0 ? [] : [{ reason: 'they are damaged at the source', records: damagedRecords }]
-  const withSummary = ({ masked = [], reports }: Partial<MaskSummary> = {}): SliceContents => ({
-    ...taken,
-    groups: mask?.masksEverything === true ? groups.map(withoutMetadata) : groups,
+  const unmaskedContents: SliceContents = { ...taken, masked: [], leftOut: damagedEntries }
+  if (mask === undefined) return { contents: unmaskedContents, storedContents: unmaskedContents }
+
+  const groups = mask.masksEverything ? taken.groups.map(withoutMetadata) : taken.groups
+  const withSummary = ({ masked, reports }: MaskSummary): SliceContents => ({
+    ...unmaskedContents,
+    groups,
     masked,
-    leftOut: [...damagedEntries, ...(reports ?? []).flatMap(it => it.dropped)],
-    ...(reports && { masking: reports }),
+    leftOut: [...damagedEntries, ...reports.flatMap(it => it.dropped)],
+    masking: reports,
   })
   // The real time of the slice, compared with its newest shifted timestamp, would reveal the shift.
-  const storedContents = { ...withSummary(mask?.summarizeForSharing()), takenAtMs: mask?.moveTimestamp(takenAtMs) ?? takenAtMs }
-  return { contents: withSummary(mask?.summarize()), storedContents }
+  const storedContents = { ...withSummary(mask.summarizeForSharing()), takenAtMs: mask.moveTimestamp(taken.takenAtMs) }
+  return { contents: withSummary(mask.summarize()), storedContents }
 }
 
 /** Applications may store anything in the metadata of a committed offset, including private data. */
@@ -243,6 +280,7 @@ const createBatchSink =
   async (taken: TakenBatches): Promise<number> => {
     const { topic, partition } = taken
     const batches = mask === undefined ? taken.batches : await maskBatches(taken, mask)
+    // Both collect what they find in the batches: the ids of the schemas to include, and passwords or keys to warn about.
     schemas.see(topic, batches)
     if (mask === undefined) await secrets.see(taken)
     if (batches.length > 0) await writer.write(topic, partition, batches)
@@ -264,45 +302,18 @@ const topicDeletedCodes: ReadonlySet<string> = new Set([
   'UNKNOWN_TOPIC_OR_PARTITION',
 ])
 
-/** Replaces the default hints, which promise retries that a slice doesn't make. */
+/** Describes an error of the source for the user. The default hint for a temporary error promises retries, which a slice doesn't make. */
 function toSourceFailure(error: unknown, source: string): unknown {
   if (!(error instanceof KafkaClientError)) return error
   const failure = toFailure(error)
   const { topic, partition } = error.context
   if (topicDeletedCodes.has(error.code) && topic !== undefined)
     return new FailureError({ code: 'NOT_FOUND', message: `${topic} was deleted at the source while it was read` })
-  if (failure.clusterChange !== undefined) return new FailureError(failure)
-  if (failure.code !== 'UNREACHABLE' && !error.retriable) return new FailureError(failure)
+  const wasClusterReplaced = failure.clusterChange !== undefined
+  const isTemporary = failure.code === 'UNREACHABLE' || error.retriable
+  if (wasClusterReplaced || !isTemporary) return new FailureError(failure)
   const partitionSuffix = partition === undefined ? '' : `-${partition}`
   const location = topic === undefined ? source : `${topic}${partitionSuffix} of ${source}`
   const hint = 'Nothing was kept. Try again when the source answers.'
   return new FailureError({ code: 'UNREACHABLE', message: `cannot read ${location}: ${reasonOf(error)}`, hint })
-}
-
-type SliceFiles = { readonly path: string; readonly overwrite: boolean } | { readonly stagingFolder: string }
-
-/** Writes a slice to a bundle or a staging folder. Resolves with the final progress, which includes the report. */
-export async function writeSlice(
-  request: SliceRequest,
-  source: SliceSource,
-  files: SliceFiles,
-  options: TakeOptions,
-): Promise<SliceProgress> {
-  if ('path' in files) assertWritable(files.path, files.overwrite)
-  const writer = 'path' in files ? await createBundleWriter(files.path) : createStagingWriter(files.stagingFolder)
-  let lastProgress = noProgress
-  const onProgress = (progress: SliceProgress) => {
-    lastProgress = progress
-    options.onProgress?.(progress)
-  }
-  const { contents, notes } = await takeSlice(request, source, writer, { ...options, onProgress })
-  const bundle = 'path' in files ? { path: files.path, sizeBytes: statSync(files.path).size } : null
-  return { ...lastProgress, phase: 'done', fraction: 1, report: { ...summarizeSlice(contents), bundle, notes } }
-}
-
-/** Fails before the source is read, because the bundle is only renamed into place at the very end. */
-function assertWritable(path: string, overwrite: boolean): void {
-  if (!existsSync(path)) return
-  if (statSync(path).isDirectory()) throw refused(`cannot write ${path}: it is a folder`, 'Name a file.')
-  if (!overwrite) throw fileExists(path)
 }

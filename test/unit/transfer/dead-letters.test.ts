@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { parseStackTrace } from '../../../src-main/shared/text/stack-trace.ts'
-import { normalizeMessage } from '../../../src-main/transfer/dead-letters/read-dead-letters.ts'
+import { normalizeMessage } from '../../../src-main/transfer/dead-letters/describe-cause.ts'
 import { parseDeadLetter } from '../../../src-main/transfer/dead-letters/error-headers.ts'
 import { ReplayJournal } from '../../../src-main/transfer/dead-letters/replay-journal.ts'
 import {

@@ -14,23 +14,23 @@ function toAvroType(shape: Shape, name: string, usedNames: Set<string>): Avro {
   const types: Avro[] = []
   if (shape.nullCount > 0) types.push('null')
   if (shape.booleanCount > 0) types.push('boolean')
-  // In a union of both, the type of a whole number would be ambiguous.
+  // If any number has a fraction, all become `double`: in a union of `long` and `double`, a whole number would match both.
   if (shape.doubleCount > 0) types.push('double')
   else if (shape.integerCount > 0) types.push('long')
   if (shape.stringCount > 0) types.push(toAvroStringType(shape))
   if (shape.arrayCount > 0) types.push({ type: 'array', items: toAvroItemType(shape, name, usedNames) })
   if (shape.objectCount > 0) types.push(toAvroObjectType(shape, name, usedNames))
-  const [first = 'null'] = types
-  return types.length > 1 ? types : first
+  return types.length > 1 ? types : (types[0] ?? 'null')
 }
 
 function toAvroStringType({ stringFormat, integerCount, doubleCount }: Shape): Avro {
-  // In a union with numbers, the type of a timestamp would be ambiguous, because it is stored as a number, too.
-  const hasNoNumbers = integerCount + doubleCount === 0
   if (stringFormat === 'uuid') return { type: 'string', logicalType: 'uuid' }
-  if (stringFormat === 'date' && hasNoNumbers) return { type: 'int', logicalType: 'date' }
-  if (stringFormat === 'timestamp-millis' && hasNoNumbers) return { type: 'long', logicalType: 'timestamp-millis' }
-  return stringFormat === 'timestamp-micros' && hasNoNumbers ? { type: 'long', logicalType: 'timestamp-micros' } : 'string'
+  // Avro stores dates and timestamps as numbers. If the field also has real numbers, a union could not tell them apart.
+  if (integerCount + doubleCount > 0) return 'string'
+  if (stringFormat === 'date') return { type: 'int', logicalType: 'date' }
+  if (stringFormat === 'timestamp-millis' || stringFormat === 'timestamp-micros')
+    return { type: 'long', logicalType: stringFormat }
+  return 'string'
 }
 
 /** If all arrays were empty, their item type is unknown, and strings are assumed. */
@@ -38,7 +38,8 @@ const toAvroItemType = ({ items }: Shape, name: string, usedNames: Set<string>):
   items === undefined ? 'string' : toAvroType(items, toSingular(name), usedNames)
 
 function toAvroObjectType(shape: Shape, name: string, usedNames: Set<string>): Avro {
-  if (isMap(shape) || [...shape.fields.keys()].some(field => !avroName.test(field)))
+  const hasInvalidFieldName = [...shape.fields.keys()].some(field => !avroName.test(field))
+  if (isMap(shape) || hasInvalidFieldName)
     return { type: 'map', values: toAvroType(mergeFieldShapes(shape), toSingular(name), usedNames) }
   const uniqueName = reserveUniqueName(name, usedNames)
   const fields = [...shape.fields].map(([field, fieldShape]) => toAvroField(field, fieldShape, shape.objectCount, usedNames))

@@ -20,7 +20,10 @@ function toSubschema(shape: Shape): JsonSchema {
   return alternatives.length > 1 ? toUnion(alternatives) : (alternatives[0] ?? {})
 }
 
-/** Alternatives can share one `type` list, unless several of them have further keywords, such as `format` or `items`. */
+/**
+ * Prefers the short form with a list of types, such as `{ "type": ["null", "string"], "format": "uuid" }`. That is only used if at most one
+ * alternative has keywords besides `type`.
+ */
 function toUnion(alternatives: readonly JsonSchema[]): JsonSchema {
   const withKeywords = alternatives.filter(it => Object.keys(it).length > 1)
   if (withKeywords.length > 1) return { anyOf: alternatives }
@@ -28,19 +31,20 @@ function toUnion(alternatives: readonly JsonSchema[]): JsonSchema {
 }
 
 function listScalarSchemas(shape: Shape): JsonSchema[] {
-  const formats: Readonly<Record<string, string>> = {
-    date: 'date',
-    'timestamp-millis': 'date-time',
-    'timestamp-micros': 'date-time',
-    uuid: 'uuid',
-  }
-  const format = formats[shape.stringFormat ?? '']
-  return [
-    ...(shape.nullCount > 0 ? [{ type: 'null' }] : []),
-    ...(shape.booleanCount > 0 ? [{ type: 'boolean' }] : []),
-    ...(shape.doubleCount + shape.integerCount > 0 ? [{ type: shape.doubleCount > 0 ? 'number' : 'integer' }] : []),
-    ...(shape.stringCount > 0 ? [{ type: 'string', ...(format === undefined ? {} : { format }) }] : []),
-  ]
+  const schemas: JsonSchema[] = []
+  if (shape.nullCount > 0) schemas.push({ type: 'null' })
+  if (shape.booleanCount > 0) schemas.push({ type: 'boolean' })
+  // `number` includes the integers.
+  if (shape.doubleCount > 0) schemas.push({ type: 'number' })
+  else if (shape.integerCount > 0) schemas.push({ type: 'integer' })
+  if (shape.stringCount > 0) schemas.push(toStringSchema(shape))
+  return schemas
+}
+
+function toStringSchema({ stringFormat }: Shape): JsonSchema {
+  if (stringFormat === 'date' || stringFormat === 'uuid') return { type: 'string', format: stringFormat }
+  if (stringFormat === 'timestamp-millis' || stringFormat === 'timestamp-micros') return { type: 'string', format: 'date-time' }
+  return { type: 'string' }
 }
 
 const toArraySchema = ({ items }: Shape): JsonSchema => ({

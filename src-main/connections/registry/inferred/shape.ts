@@ -1,4 +1,5 @@
-// Merges JSON values into a tree that counts which types occur at each position.
+// Merges sample JSON values into a `Shape`: a tree that counts which types occur in each field. Schemas are inferred from it.
+// For example, `{"id":1}` and `{"id":null}` give a shape with two objects, whose field `id` has one integer and one null.
 import { type ExactJson, LongNumber } from '../../../formats/json/exact-json.ts'
 
 /** The common structure of the values so far. Each type is counted separately, because a field may have several. */
@@ -17,6 +18,7 @@ export interface Shape {
   objectCount: number
   readonly fields: Map<string, Shape>
   arrayCount: number
+  /** The shape of the items of all arrays. Undefined if the arrays were empty. */
   items: Shape | undefined
 }
 
@@ -51,9 +53,14 @@ export function addValue(shape: Shape, json: ExactJson, depth = 0): void {
 }
 
 function addString(shape: Shape, text: string): void {
-  const stringFormat = detectStringFormat(text)
-  shape.stringFormat = shape.stringCount === 0 || shape.stringFormat === stringFormat ? stringFormat : 'plain'
+  shape.stringFormat = findCommonFormat(shape, detectStringFormat(text))
   shape.stringCount += 1
+}
+
+/** Returns the format that the shape's strings have in common with a further string. */
+function findCommonFormat(shape: Shape, newFormat: StringFormat | undefined): StringFormat | undefined {
+  const isFirstString = shape.stringCount === 0
+  return isFirstString || shape.stringFormat === newFormat ? newFormat : 'plain'
 }
 
 const longMax = 2n ** 63n
@@ -86,17 +93,23 @@ function addArray(shape: Shape, json: readonly ExactJson[], depth: number): void
   }
 }
 
-/** An object is a map if it has at least this many different names, and on average each is in less than this share of the objects. */
 const mapNamesMin = 20
 const mapPresenceMax = 0.2
 
-/** True if the names are data, such as ids or days, and not field names. The object is then a map with values of one type. */
-export function isMap({ objectCount, fields }: Shape): boolean {
-  if (fields.size === 0) return false
-  const names = [...fields.keys()]
-  if (names.every(name => /^\d+$/.test(name) || detectStringFormat(name) !== 'plain')) return true
+/** Whether the objects are maps, whose names are data, such as ids or days, instead of the fields of a record. */
+export function isMap(shape: Shape): boolean {
+  if (shape.fields.size === 0) return false
+  return [...shape.fields.keys()].every(looksLikeData) || hasManyRareNames(shape)
+}
+
+/** Matches numbers, dates, timestamps and UUIDs. */
+const looksLikeData = (name: string): boolean => /^\d+$/.test(name) || detectStringFormat(name) !== 'plain'
+
+/** Records repeat the same few names, whereas each name of a map occurs in only a small share of the objects. */
+function hasManyRareNames({ objectCount, fields }: Shape): boolean {
   const occurrences = [...fields.values()].reduce((sum, field) => sum + field.count, 0)
-  return fields.size >= mapNamesMin && occurrences / (fields.size * objectCount) < mapPresenceMax
+  const averagePresence = occurrences / (fields.size * objectCount)
+  return fields.size >= mapNamesMin && averagePresence < mapPresenceMax
 }
 
 /** Merges the shapes of all fields into one. */
@@ -107,8 +120,7 @@ export function mergeFieldShapes({ fields }: Shape): Shape {
 }
 
 function merge(into: Shape, other: Shape): void {
-  if (other.stringCount > 0)
-    into.stringFormat = into.stringCount === 0 || into.stringFormat === other.stringFormat ? other.stringFormat : 'plain'
+  if (other.stringCount > 0) into.stringFormat = findCommonFormat(into, other.stringFormat)
   for (const count of [
     'count',
     'nullCount',
@@ -143,5 +155,8 @@ const formatPatterns: readonly (readonly [StringFormat, RegExp])[] = [
 /** Longer texts have none of these formats. */
 const charsMax = 40
 
-const detectStringFormat = (text: string): StringFormat =>
-  text.length > charsMax ? 'plain' : (formatPatterns.find(([, pattern]) => pattern.test(text))?.[0] ?? 'plain')
+function detectStringFormat(text: string): StringFormat {
+  if (text.length > charsMax) return 'plain'
+  for (const [format, pattern] of formatPatterns) if (pattern.test(text)) return format
+  return 'plain'
+}

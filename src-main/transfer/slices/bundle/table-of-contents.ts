@@ -28,8 +28,8 @@ export type BundlePiece = z.output<typeof piece>
 export type TableOfContents = z.output<typeof tableOfContents>
 
 /**
- * Matches a partition or a piece in the indented JSON: an object of only scalars whose first key is `from`, `path` or `topic`. It
- * cannot match inside a string, because JSON strings have no raw line breaks.
+ * Matches an object without nested objects in the indented JSON, if its first key is `from` (a partition's offset range), `path` (a piece)
+ * or `topic` (such as a group's offset). It cannot match inside a string, because JSON strings have no raw line breaks.
  */
 const flatObjectPattern = /\{\n +"(?:from|path|topic)":.*\n(?: +".*\n)+ +\}/g
 
@@ -40,6 +40,7 @@ export function formatContents(contents: SliceContents, pieces: readonly BundleP
 }
 
 const compressionRatioMax = 500
+/** Up to this size, any compression ratio is accepted. */
 export const unpackedBytesAlwaysAllowed = 67_108_864
 
 /** Guards against zip bombs: whether a file of this size is allowed to expand to `unpackedBytes`. */

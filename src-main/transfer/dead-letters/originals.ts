@@ -1,0 +1,67 @@
+// Finds the original of a dead-letter record: the record that failed, at the topic, partition and offset that the error headers name.
+// That offset may hold another record by now, for example if the topic was recreated, so each candidate is verified.
+import { describeTopics } from '../../../broker-core/client/admin/topics.ts'
+import type { LogRecord } from '../../formats/log-record.ts'
+import type { PartitionOffset } from '../../records/reading/topic-reader.ts'
+import { type DeadLetterReader, type DeadLetterRecord, findRecords, isSystemTopic } from './dead-letter-records.ts'
+import type { DeadLetter } from './error-headers.ts'
+
+/** The clock skew that is tolerated between two machines. */
+export const clockSkewMs = 60_000
+
+type Cluster = Omit<DeadLetterReader, 'topic'>
+
+/** Returns undefined if the original is gone, or if the headers don't say where it is. */
+export async function findOriginal(cluster: Cluster, deadLetter: DeadLetterRecord): Promise<LogRecord | undefined> {
+  for await (const { original } of withOriginals(cluster, [deadLetter])) if (original !== undefined) return original
+  return undefined
+}
+
+/** Like `findOriginal`, for many dead-letter records. Their originals must all be in the same topic. */
+export async function* withOriginals<T extends DeadLetterRecord>(
+  { client, signal }: Cluster,
+  deadLetters: readonly T[],
+): AsyncGenerator<{ readonly deadLetter: T; readonly original: LogRecord | undefined }> {
+  const topic = deadLetters[0]?.origin.topic ?? null
+  const mayReadTopic = topic !== null && !isSystemTopic(topic)
+  const [originTopic] = mayReadTopic ? await describeTopics(client, [topic], { signal }) : []
+  if (originTopic === undefined) {
+    for (const deadLetter of deadLetters) yield { deadLetter, original: undefined }
+    return
+  }
+
+  const positions: (PartitionOffset & { readonly deadLetter: T })[] = []
+  for (const deadLetter of deadLetters) {
+    const { partition, offset } = deadLetter.origin
+    if (partition === null || offset === null) yield { deadLetter, original: undefined }
+    else positions.push({ partition, offset, deadLetter })
+  }
+  for await (const [{ deadLetter }, candidate] of findRecords({ client, signal, topic: originTopic.name }, positions)) {
+    const isVerified = candidate !== undefined && isOriginal(candidate, deadLetter)
+    yield { deadLetter, original: isVerified ? candidate : undefined }
+  }
+}
+
+/**
+ * In a recreated topic, the candidate is newer than the dead-letter record, whereas a real original is older. Equal bytes cannot always be
+ * required instead, because Spring serializes the value again.
+ */
+function isOriginal(candidate: LogRecord, deadLetter: DeadLetterRecord): boolean {
+  // A share group copies the key and value exactly, if it copies them at all.
+  if (isFromShareGroup(deadLetter) && hasOwnContent(deadLetter)) return hasSameKeyAndValue(candidate, deadLetter.record)
+  const isOlder = candidate.timestampMs <= deadLetter.record.timestampMs + clockSkewMs
+  return isOlder || (hasOwnContent(deadLetter) && hasSameKeyAndValue(candidate, deadLetter.record))
+}
+
+/** A share group's dead-letter record lacks the original headers, and may lack the key and value too. A replay needs the original. */
+export const isFromShareGroup = ({ writer: framework }: DeadLetter): boolean => framework === 'Share group'
+
+/** Whether the dead-letter record itself has a key or value to replay. */
+export const hasOwnContent = (deadLetter: DeadLetterRecord): boolean =>
+  !isFromShareGroup(deadLetter) || deadLetter.record.key !== null || deadLetter.record.value !== null
+
+export const hasSameKeyAndValue = (one: LogRecord, other: LogRecord): boolean =>
+  haveEqualBytes(one.key, other.key) && haveEqualBytes(one.value, other.value)
+
+export const haveEqualBytes = (one: Uint8Array | null, other: Uint8Array | null): boolean =>
+  one === null || other === null ? one === other : Buffer.compare(one, other) === 0

@@ -1,0 +1,72 @@
+// Guesses how to read a CSV file from its first chunk: whether it has a header, which column holds the key, the value and so on, and
+// whether its dates begin with the day or the month.
+import { CsvParser } from '../../shared/csv/csv-parser.ts'
+import type { TableLayout } from '../../shared/csv/table.ts'
+import { formatQuotedList } from '../../shared/text/lists.ts'
+import type { DateOrder } from '../../shared/time/parse-date.ts'
+import { findFields, type ImportedFields } from './known-fields.ts'
+
+/** Starts with a letter or an underscore, is short, and does not look like JSON. */
+const columnNamePattern = /^[\p{L}_][^{}"]{0,99}$/u
+
+/** The first row counts as a header if its cells look like names, and are all different. */
+export function startsWithHeader({ head: firstRow }: TableLayout): boolean {
+  const texts = firstRow?.cells.map(cell => cell.text.trim()).filter(text => text !== '') ?? []
+  return texts.every(text => columnNamePattern.test(text)) && new Set(texts).size === texts.length
+}
+
+interface DetectedFields {
+  readonly fields: ImportedFields
+  /** Why the fields are only a guess. Null if they are certain. */
+  readonly ambiguity: string | null
+  /** The columns that are not imported. */
+  readonly unused: readonly string[]
+}
+
+export function detectFields(names: readonly string[], { head: firstRow }: TableLayout, firstChunk: string): DetectedFields {
+  /** The fallback, in which the whole row becomes the value. */
+  const useWholeRow = (ambiguity: string, key: string | null = null): DetectedFields => ({
+    fields: { key, value: 'whole', headers: null, partition: null, timestamp: null },
+    ambiguity,
+    unused: [],
+  })
+  if (firstRow === null) return useWholeRow('the file is empty')
+  if (/^\s*\{"/.test(firstChunk))
+    return useWholeRow(`line ${firstRow.number} is JSON, not a table header: import the file as JSON lines`)
+  const matched = findFields(names)
+  if (matched === undefined)
+    return useWholeRow(
+      `there is no column “value” (line ${firstRow.number} has ${formatQuotedList(names)})`,
+      names.find(it => it.toLowerCase() === 'key') ?? null,
+    )
+  const { fields, unknown: unused } = matched
+  // Redpanda Console replaces commas by semicolons in its CSV, and the original text cannot be restored.
+  const isRedpandaExport = names.includes('partitionID') && names.includes('valueSize')
+  if (isRedpandaExport) {
+    const ambiguity = 'Redpanda Console replaces every comma with a semicolon in CSV: export as JSON instead'
+    return { fields, ambiguity, unused }
+  }
+  // A column with a name such as "message" may be the value, or just one field of it.
+  if (matched.isAmbiguous && unused.length > 0) {
+    const valueColumn = (fields.value as { field: string }).field
+    const ambiguity = `the value could be ${formatQuotedList([valueColumn])}, or the whole row with ${formatQuotedList(unused)}`
+    return { fields, ambiguity, unused }
+  }
+  return { fields, ambiguity: null, unused }
+}
+
+/** Such as `31/12/2026` or `12-31-26`. */
+const numericDate = /^\s*(?<first>\d{1,2})(?<separator>[/-])(?<second>\d{1,2})\k<separator>\d{2,4}\b/
+
+/** Finds the order of day and month in the first rows; null when they allow both, or contradict each other. */
+export function detectDateOrder(firstChunk: string, { separator }: TableLayout, column: number): DateOrder | null {
+  const orders = new Set<DateOrder>()
+  for (const { cells } of new CsvParser(separator).take(firstChunk)) {
+    const date = numericDate.exec(cells[column]?.text ?? '')?.groups
+    if (date === undefined) continue
+    // A number above 12 cannot be a month.
+    if (Number(date['first']) > 12) orders.add('day-first')
+    if (Number(date['second']) > 12) orders.add('month-first')
+  }
+  return orders.size === 1 ? ([...orders][0] ?? null) : null
+}

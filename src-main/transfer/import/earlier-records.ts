@@ -1,0 +1,87 @@
+// Finds out where a failed import can resume. Its position has the number of acknowledged records and their checksum for each partition.
+// Example: 500 records of partition 0 were acknowledged, and the broker turns out to have 520. The file's first 500 records for that
+// partition must then still have the same checksum, and the resumed import skips the first 520.
+import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import type { Crc32c } from '../../../broker-core/kafka/env/codec.ts'
+import { refused } from '../../base/failures.ts'
+import type { ImportPosition } from '../../contract/views/transfer.ts'
+import { assertSameCluster, countWrittenRecords } from '../arrived-records.ts'
+import type { ImportedRecord } from '../imported-record.ts'
+import { assertNotRolledBack, marksOfWritten } from '../log-marks.ts'
+import { recordSum } from '../written-records.ts'
+
+/** Counts the records of the failed import that have arrived in the topic. Throws REFUSED if that cannot be determined. */
+export async function findEarlierRecords(
+  client: KafkaClient,
+  topic: string,
+  continueFrom: ImportPosition,
+  signal: AbortSignal,
+): Promise<EarlierRecords> {
+  await assertSameCluster(client, { role: 'target', clusterId: continueFrom.clusterId }, signal)
+  await assertNotRolledBack({ client, topic, role: 'target', signal }, marksOfWritten(continueFrom))
+  const arrivedCounts = await countWrittenRecords({
+    client,
+    topic,
+    position: continueFrom,
+    signal,
+    unknownOutcome: createUnknownOutcomeError,
+  })
+  return new EarlierRecords(client.env.crc32c, continueFrom.partitions, arrivedCounts)
+}
+
+type PartitionPositions = ImportPosition['partitions']
+
+const createUnknownOutcomeError = (partition: number, reason = 'its leader no longer remembers the import'): Error =>
+  refused(
+    `cannot tell which records of the import arrived in partition ${partition}: ${reason}`,
+    'Compare the end of the topic with the file before importing the rest.',
+  )
+
+/** The first records of the file for one partition, which an earlier attempt has already written. */
+interface WrittenPrefix {
+  /** The records that were acknowledged in the failed attempt, with their checksum. */
+  readonly acknowledged: PartitionPositions[number]
+  /** The number of records that the partition has received. It also includes those whose acknowledgement was lost. */
+  readonly arrived: number
+  /** The number and the checksum of the records that have been read from the file so far, up to `arrived`. */
+  readCount: number
+  checksum: number
+}
+
+/** Checks that the file still begins with the records that were already written. */
+class EarlierRecords {
+  readonly #crc32c: Crc32c
+  readonly #partitions: ReadonlyMap<number, WrittenPrefix>
+
+  constructor(crc32c: Crc32c, partitions: PartitionPositions, arrivedCounts: ReadonlyMap<number, number>) {
+    this.#crc32c = crc32c
+    this.#partitions = new Map(
+      partitions.map(acknowledged => [
+        acknowledged.partition,
+        { acknowledged, arrived: arrivedCounts.get(acknowledged.partition) ?? acknowledged.records, readCount: 0, checksum: 0 },
+      ]),
+    )
+  }
+
+  /** Must be called for each record of the file, in order. Throws REFUSED if the record differs from the one that was written. */
+  observe(partition: number, record: ImportedRecord): void {
+    const prefix = this.#partitions.get(partition)
+    if (prefix === undefined || prefix.readCount === prefix.arrived) return
+    prefix.readCount += 1
+    prefix.checksum = recordSum(this.#crc32c, record, prefix.checksum)
+    const hasReadAllAcknowledged = prefix.readCount === prefix.acknowledged.records
+    if (hasReadAllAcknowledged && prefix.checksum !== prefix.acknowledged.sum) throw createChangedFileError()
+  }
+
+  /** Call it after the last record. Returns the verified positions. Throws REFUSED if the file has become shorter. */
+  finish(): PartitionPositions {
+    return [...this.#partitions.values()].map(({ acknowledged, readCount, arrived, checksum }) => {
+      if (readCount < arrived) throw createChangedFileError()
+      // The number of records is now exact, so no part of it is unsure any more.
+      return { ...acknowledged, records: arrived, sum: checksum, unsureAfter: null }
+    })
+  }
+}
+
+const createChangedFileError = (): Error =>
+  refused('the imported part of the file has changed in the meantime', 'Restore the file, or import it again from the beginning.')

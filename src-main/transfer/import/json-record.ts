@@ -1,0 +1,177 @@
+// Converts one JSON value of an imported file into a record. It is either an exported record, such as `{"key":"A-1","value":{"total":5}}`,
+// or is itself the whole value of a record. `fields` says which member holds the key, the value and so on. Exports of kcat and Redpanda
+// Console are understood too. Members are kept as their JSON text instead of being parsed, so that no digit of a number is lost.
+import { isObject } from '../../shared/json/is-object.ts'
+import { minifyJson, splitChildren } from '../../shared/json/json-scanner.ts'
+import { formatQuotedList } from '../../shared/text/lists.ts'
+import {
+  type TimesOfFile,
+  base64Bytes,
+  partitionNumber,
+  importedTime,
+  utf8,
+  type ImportedHeader,
+  type ImportedRecord,
+} from '../imported-record.ts'
+import { findHeaderFields, type ImportedFields, isBase64Name, isMillisecondsName } from './known-fields.ts'
+
+/** The JSON text of each member of an object, by name. */
+export type Members = ReadonlyMap<string, string>
+
+/** Returns the JSON text of each field. Throws if the text is not a JSON object. */
+export function splitObject(text: string): Members {
+  if (!isObject(JSON.parse(text))) throw new Error('not a JSON object')
+  return splitChildren(text)
+}
+
+export function parseExportedRecord(members: Members, fields: ImportedFields, times: TimesOfFile): ImportedRecord {
+  rejectKcatErrors(members)
+  return { ...readAllButValue(members, fields, times), value: readValue(members, fields), ...readEnvelopes(members, fields) }
+}
+
+/**
+ * An export may have a `keyEnvelope` and a `valueEnvelope`, which say how the key and the value were encoded. They only apply if
+ * the import takes the key from "key", and the value from "value".
+ */
+function readEnvelopes(members: Members, fields: ImportedFields): Pick<ImportedRecord, 'envelopes'> | undefined {
+  const key = fields.key === 'key' ? members.get('keyEnvelope') : undefined
+  const value = typeof fields.value === 'object' && fields.value.field === 'value' ? members.get('valueEnvelope') : undefined
+  return key === undefined && value === undefined ? undefined : { envelopes: { key, value } }
+}
+
+/** Makes the JSON text the value of a record. Its members may still provide the key, the timestamp and so on. */
+export function parseWholeValue(text: string, fields: ImportedFields, times: TimesOfFile): ImportedRecord {
+  const isObjectText = text.startsWith('{')
+  // Throws for invalid JSON. An object is validated when it is split.
+  if (!isObjectText) JSON.parse(text)
+  const members = isObjectText ? splitObject(text) : new Map<string, string>()
+  return { ...readAllButValue(members, fields, times), value: utf8(toSingleLine(text)) }
+}
+
+const toSingleLine = (json: string): string => (/[\r\n]/.test(json) ? minifyJson(json) : json)
+
+const splitArray = (text: string): string[] => [...splitChildren(text).values()]
+
+function readAllButValue(members: Members, fields: ImportedFields, times: TimesOfFile): Omit<ImportedRecord, 'value'> {
+  const headers = fields.headers === null ? undefined : members.get(fields.headers)
+  const isTimeInMilliseconds = fields.timestamp !== null && isMillisecondsName(fields.timestamp)
+  return {
+    partition: partitionNumber(readMemberText(members, fields.partition)),
+    timestampMs: importedTime(readMemberText(members, fields.timestamp), isTimeInMilliseconds, times),
+    key: fields.key === null ? null : readMemberBytes(members, fields.key),
+    headers: headers === undefined ? [] : parseHeaders(headers, detectHeaderStyle(members, fields)),
+  }
+}
+
+function readValue(members: Members, { value }: ImportedFields): Uint8Array | null {
+  const hasNoValueField = typeof value === 'string'
+  if (hasNoValueField) return null
+  if (!members.has(value.field)) throw new Error(`“${value.field}” is missing. For a tombstone, write "${value.field}":null`)
+  return readMemberBytes(members, value.field)
+}
+
+/** If kcat could not decode a key or value, it writes null and the reason. */
+function rejectKcatErrors(members: Members): void {
+  for (const name of ['key_error', 'payload_error'])
+    if (members.has(name)) throw new Error(`kcat could not read this record: ${toPlainText(members.get(name))}`)
+}
+
+/** Returns an empty string if the member is missing or null, or if the file has no such field. */
+export const readMemberText = (members: Members, name: string | null): string =>
+  toPlainText(name === null ? undefined : members.get(name))
+
+/** Returns the content of a string, the JSON of any other value, and an empty string for null. */
+function toPlainText(text: string | undefined): string {
+  if (text === undefined || text === 'null') return ''
+  return text.startsWith('"') ? String(JSON.parse(text)) : text
+}
+
+function readMemberBytes(members: Members, name: string): Uint8Array | null {
+  const text = members.get(name)
+  if (text === undefined || text === 'null') return null
+  if (isBase64Name(name)) return base64Bytes(toPlainText(text))
+  if (isRedpandaExport(members) && text.startsWith('{')) return readRedpandaPayload(splitChildren(text))
+  return toBytes(text)
+}
+
+/** Only Redpanda Console calls the partition `partitionID`. */
+const isRedpandaExport = (members: Members): boolean => members.has('partitionID')
+
+/** Redpanda Console wraps a key or value in an object, which has its decoded `payload`, and may have its bytes in Base64. */
+function readRedpandaPayload(payload: Members): Uint8Array | null {
+  const rawPayload = payload.get('rawPayload')
+  if (rawPayload !== undefined && rawPayload !== 'null') return base64Bytes(toPlainText(rawPayload))
+  if (payload.get('isPayloadNull') === 'true') return null
+  return toBytes(payload.get('payload'))
+}
+
+/** A JSON string becomes its content, `{"$base64": …}` becomes the decoded bytes, and any other JSON stays JSON. */
+function toBytes(text: string | undefined): Uint8Array | null {
+  if (text === undefined || text === 'null') return null
+  if (text.startsWith('"')) return utf8(String(JSON.parse(text)))
+  if (!text.startsWith('{"$base64"')) return utf8(toSingleLine(text))
+  const { $base64 } = JSON.parse(text) as { $base64: unknown }
+  return base64Bytes(String($base64))
+}
+
+/** How the values of headers are written. */
+type HeaderStyle = 'plain' | 'base64' | 'redpanda'
+
+function detectHeaderStyle(members: Members, { value }: ImportedFields): HeaderStyle {
+  if (isRedpandaExport(members)) return 'redpanda'
+  return typeof value === 'object' && isBase64Name(value.field) ? 'base64' : 'plain'
+}
+
+/** Parses `[[name, value], …]`, `{name: value}`, `[{key, value}, …]`, or kcat's `[name, value, name, value]`. */
+function parseHeaders(text: string, style: HeaderStyle): ImportedHeader[] {
+  if (text === 'null') return []
+  if (text.startsWith('{')) return [...splitChildren(text)].map(([key, value]) => ({ key, value: toHeaderBytes(value, style) }))
+  if (!text.startsWith('[')) throw new Error('the headers are not pairs of a name and a value')
+  const items = splitArray(text)
+  const isFlatList = items.length % 2 === 0 && items.every(item => item === 'null' || item.startsWith('"'))
+  if (isFlatList) return splitIntoPairs(items).map(pair => parseHeaderPair(pair, style))
+  return items.map(item => {
+    if (item.startsWith('{')) return parseHeaderObject(splitChildren(item), style)
+    if (item.startsWith('[')) return parseHeaderPair(splitArray(item), style)
+    throw new Error(notAPairMessage)
+  })
+}
+
+const notAPairMessage = 'a header is not a pair of a name and a value'
+
+function splitIntoPairs(items: readonly string[]): string[][] {
+  const pairs: string[][] = []
+  for (let start = 0; start < items.length; start += 2) pairs.push(items.slice(start, start + 2))
+  return pairs
+}
+
+function parseHeaderPair(pair: readonly string[], style: HeaderStyle): ImportedHeader {
+  const [name, value = 'null'] = pair
+  if (name === undefined || !name.startsWith('"') || pair.length > 2) throw new Error(notAPairMessage)
+  return { key: toPlainText(name), value: toHeaderBytes(value, style) }
+}
+
+/** A header without a value is null, unless it has an unknown field: that may be the value, and must not be dropped silently. */
+function parseHeaderObject(members: Members, style: HeaderStyle): ImportedHeader {
+  const nonNullFields = [...members].filter(([, text]) => text !== 'null').map(([field]) => field)
+  const { name: nameField, value: valueField, unknown: unknownFields } = findHeaderFields(nonNullFields)
+  const isBase64 = valueField !== undefined && isBase64Name(valueField)
+  const nameJson = members.get(nameField ?? '') ?? ''
+  const valueJson = members.get(valueField ?? '') ?? 'null'
+  const header = parseHeaderPair([nameJson, valueJson], isBase64 ? 'base64' : style)
+  // `"value":null` is believed, unless another field has "value" in its name too.
+  const isExplicitlyNull = members.get('value') === 'null' && !unknownFields.some(field => /value/i.test(field))
+  const mayHaveValueInUnknownField = valueField === undefined && unknownFields.length > 0 && !isExplicitlyNull
+  if (mayHaveValueInUnknownField)
+    throw new Error(
+      `the header “${header.key}” has ${formatQuotedList(unknownFields)}, but no “value”. Rename the field that holds its value`,
+    )
+  return header
+}
+
+/** Takes the JSON text of the value, so that no digit of a number is lost. */
+function toHeaderBytes(text: string, style: HeaderStyle): Uint8Array | null {
+  if (style === 'base64' && text.startsWith('"')) return base64Bytes(toPlainText(text))
+  const compactText = /^[{[]/.test(text) ? minifyJson(text) : text
+  return style === 'redpanda' && text.startsWith('{') ? readRedpandaPayload(splitChildren(compactText)) : toBytes(compactText)
+}
