@@ -17,7 +17,10 @@ export interface EndsResponse {
   readonly requestNumber: number
   /** The offsets of each topic by partition, with NaN for those without a response. */
   readonly ends: ReadonlyMap<string, readonly number[]>
-  /** Whether the sampler has been busy with other topics since this time. A long interval is then no interruption of the sampling. */
+  /**
+   * Takes the time of a topic's previous sample, and returns whether the topic has only been waiting for its turn since then. If so, its
+   * rate is measured across the interval, however long that is.
+   */
   readonly wasQueuedSince?: (asOfMs: number) => boolean
 }
 
@@ -28,7 +31,7 @@ export interface ProduceRates {
   readonly brokers: RateSample['brokers']
 }
 
-const pollWindowMs = 3_000
+const rateWindowMs = 3_000
 
 /** The start and end offsets of all partitions, and the rates at which they grow. */
 export class ClusterOffsets {
@@ -37,8 +40,8 @@ export class ClusterOffsets {
   #requestCount = 0
   /** The brokers that reported no partition in their last response. */
   readonly #unresponsiveBrokers = new Set<number>()
-  /** Has only the times of the recent polls, and no counters. */
-  readonly #pollTimes = new RateWindow(pollWindowMs)
+  /** Tells whether the recent polls span enough time for a rate. It needs no counters, because each topic measures its own rates. */
+  readonly #pollTimes = new RateWindow(rateWindowMs)
   /** The rate of each topic over the last minutes, for charts. */
   readonly #rateHistory = new TopicRateLines()
   /** The topics whose growth is ignored. Each entry lasts for the given number of further samples of its topic. */
@@ -46,12 +49,14 @@ export class ClusterOffsets {
 
   /** `lastFullListingMs` is when the previous metadata was read, if that had all topics. New topics were created after that time. */
   setMetadata(cluster: ClusterMetadata, lastFullListingMs?: number): void {
-    const isChanged = cluster.topics !== this.#cluster?.topics
+    // The client reuses its map of topics for as long as none of them changes.
+    const haveTopicsChanged = cluster.topics !== this.#cluster?.topics
     this.#cluster = cluster
-    if (!isChanged) return
+    if (!haveTopicsChanged) return
     for (const name of this.topics.keys()) if (!cluster.topics.has(name)) this.topics.delete(name)
     for (const [name, metadata] of cluster.topics) {
       const knownTopic = this.topics.get(name)
+      // A topic that was recreated has a new id, and starts over.
       if (knownTopic?.metadata.topicId === metadata.topicId) knownTopic.metadata = metadata
       else this.topics.set(name, new TopicOffsets(metadata, lastFullListingMs))
     }
@@ -67,7 +72,9 @@ export class ClusterOffsets {
     const brokersWithMissingOffsets = new Set<number>()
     for (const [name, offsets] of ends) {
       const topic = this.topics.get(name)
-      if (topic === undefined || topic.requestNumber > requestNumber) continue
+      if (topic === undefined) continue
+      const hasNewerSample = topic.requestNumber > requestNumber
+      if (hasNewerSample) continue
       topic.requestNumber = requestNumber
       topic.sampledAtMs = monotonicMs
       const wasQueued = topic.asOfMs !== null && wasQueuedSince?.(topic.asOfMs) === true
@@ -77,37 +84,41 @@ export class ClusterOffsets {
         else respondingBrokers.add(leaderId)
       }
     }
+    // A broker only counts as unresponsive if it has reported none of its partitions.
     for (const brokerId of brokersWithMissingOffsets) this.#unresponsiveBrokers.add(brokerId)
     for (const brokerId of respondingBrokers) this.#unresponsiveBrokers.delete(brokerId)
   }
 
-  /** Sums up the last known rate of each topic. Call it once per poll. */
+  /** Sums up the last known rate of each topic, and adds those rates to their history. Call it once per poll. */
   sumRates(atMs: number): ProduceRates {
     this.#pollTimes.add(atMs, [])
     this.#rateHistory.add(atMs, this.topics)
     if (!this.#pollTimes.hasEnoughSamples) return { total: null, brokers: [] }
-    const byBroker = new Map([...(this.#cluster?.brokers.keys() ?? [])].map(brokerId => [brokerId, 0]))
+    const { total, byLeader } = this.#sumPartitionRates()
+    const brokers = [...byLeader]
+      .filter(([brokerId]) => !this.#unresponsiveBrokers.has(brokerId))
+      .map(([brokerId, recordsInPerSecond]) => ({ brokerId, recordsInPerSecond, bytesInPerSecond: null }))
+    return { total, brokers }
+  }
+
+  /** Returns the records per second of the whole cluster, and of the partitions that each broker leads. */
+  #sumPartitionRates(): { readonly total: number; readonly byLeader: ReadonlyMap<number, number> } {
+    const brokerIds = [...(this.#cluster?.brokers.keys() ?? [])]
+    const byLeader = new Map(brokerIds.map(brokerId => [brokerId, 0]))
     let total = 0
     for (const { metadata, partitionRates, rate } of this.topics.values()) {
       // Offset commits and transaction states are records too, but not application traffic.
       if (metadata.isInternal || rate === 0) continue
       for (let partition = 0; partition < partitionRates.length; partition++) {
         const perSecond = partitionRates[partition] as number
-        const leaderId = metadata.partitions[partition]?.leaderId ?? -1
-        const sum = byBroker.get(leaderId)
-        if (sum !== undefined) byBroker.set(leaderId, sum + perSecond)
         total += perSecond
+        const leaderId = metadata.partitions[partition]?.leaderId
+        if (leaderId === undefined) continue
+        const leaderSum = byLeader.get(leaderId)
+        if (leaderSum !== undefined) byLeader.set(leaderId, leaderSum + perSecond)
       }
     }
-    const respondingBrokers = [...byBroker].filter(([brokerId]) => !this.#unresponsiveBrokers.has(brokerId))
-    return {
-      total,
-      brokers: respondingBrokers.map(([brokerId, recordsInPerSecond]) => ({
-        brokerId,
-        recordsInPerSecond,
-        bytesInPerSecond: null,
-      })),
-    }
+    return { total, byLeader }
   }
 
   /** The rates of the last five minutes, for these topics or for all. */
@@ -123,7 +134,7 @@ export class ClusterOffsets {
     const entries = topics.map(topic => ({ topic, samplesLeft: Number.POSITIVE_INFINITY }))
     for (const entry of entries) this.#ignoredTopics.set(entry.topic, entry)
     return () => {
-      // A poll that is already running may not see the last offsets, so the one after it is skipped too.
+      // Two more samples are ignored: a poll that is already running may miss the end of the import, and then the next one sees it.
       for (const entry of entries) entry.samplesLeft = 2
     }
   }
@@ -134,7 +145,7 @@ export class ClusterOffsets {
     return false
   }
 
-  /** Undefined unless the topic's last sample has it. */
+  /** Returns a partition's end offset, or undefined if the topic's last sample lacks it. */
   end({ topic, partition }: TopicPartition): number | undefined {
     return this.topics.get(topic)?.end(partition)
   }

@@ -1,3 +1,5 @@
+// `ClusterSample` is what the sampler publishes after each poll of a cluster: its metadata, its groups, and totals such as the lag of
+// all groups. The functions below compute those totals.
 import { type ClusterMetadata, noMetadata } from '../../broker-core/client/metadata/cluster-metadata.ts'
 import type { Failure } from '../contract/failure.ts'
 import { isConsumerProtocol, type Lag, sumLags, unknownLag } from '../contract/lag.ts'
@@ -13,8 +15,8 @@ export interface ListedSampledGroup extends SampledGroup {
   readonly revision: number
 }
 
-/** The state of a cluster after the poll at `asOfMs`. While that is 0, only `cluster` and the names of `groups` may be known. */
 export interface ClusterSample extends ConsumeRates {
+  /** The time of the last successful poll, or 0 before the first. Until then, at most `cluster` and the names of `groups` are known. */
   readonly asOfMs: number
   /** Why the last poll failed, or null. The other fields, except `lag` and the consume rates, are from the last successful poll. */
   readonly failure: Failure | null
@@ -28,7 +30,7 @@ export interface ClusterSample extends ConsumeRates {
   /** The total of all groups. */
   readonly lag: Lag
   readonly recordsInPerSecond: number | null
-  /** Null if the poll has read the whole cluster. */
+  /** How complete and how old the figures are, in a cluster that is too large to be read in one poll. Otherwise null. */
   readonly progress: SamplingProgress | null
 }
 
@@ -47,44 +49,54 @@ export const emptySample: ClusterSample = {
   progress: null,
 }
 
-/** Sums the lag of all groups. A group that is known to have no committed offsets counts only while it has consumers. */
 export function sumClusterLag(groups: readonly TrackedGroup[], areAllListed: boolean): Lag {
-  // Groups that could not be listed make the total a lower bound.
-  const lags = areAllListed ? [] : [unknownLag]
-  for (const { state, protocolType, lag } of groups) {
-    const { now } = lag
-    const isUnknown = now.asOfMs === null || now.isStale
-    const hasConsumers = state !== 'Empty' && isConsumerProtocol(protocolType)
-    if (now.topics.length > 0 || isUnknown || hasConsumers) lags.push(now.lag)
-  }
-  return sumLags(lags)
+  const lags = groups.filter(countsTowardsClusterLag).map(group => group.lag.now.lag)
+  // Adding an unknown lag for the groups that could not be listed makes the total a lower bound.
+  return sumLags(areAllListed ? lags : [unknownLag, ...lags])
 }
+
+/** A group that is known to have no committed offsets counts only while it has consumers. */
+function countsTowardsClusterLag({ state, protocolType, lag }: TrackedGroup): boolean {
+  const { topics, asOfMs, isStale } = lag.now
+  const hasCommittedOffsets = topics.length > 0
+  const areOffsetsUnknown = asOfMs === null || isStale
+  const hasConsumers = state !== 'Empty' && isConsumerProtocol(protocolType)
+  return hasCommittedOffsets || areOffsetsUnknown || hasConsumers
+}
+
+type GroupRates = Pick<GroupTotals, 'committedPerSecond' | 'topics' | 'topicRates'>
 
 /**
  * `recordsOutPerSecond` is the sum of all groups' commit rates. For `recordsReadPerSecond`, each topic counts once, with the mean of its
- * groups, so that it equals the produce rate while all groups keep up. Two groups that each commit 100 records/s in one topic → 200 and 100.
+ * groups, so that it equals the produce rate while all groups keep up. For example, if two groups each commit 100 records/s in the same
+ * topic, `recordsOutPerSecond` is 200 and `recordsReadPerSecond` is 100.
  */
-export function sumConsumeRates(
-  groups: readonly Pick<GroupTotals, 'committedPerSecond' | 'topics' | 'topicRates'>[],
-): ConsumeRates {
-  let recordsOutPerSecond: number | null = null
-  const byTopic = new Map<string, { sum: number; count: number }>()
-  for (const { committedPerSecond, topics, topicRates } of groups) {
-    if (committedPerSecond !== null) recordsOutPerSecond = (recordsOutPerSecond ?? 0) + committedPerSecond
+export function sumConsumeRates(groups: readonly GroupRates[]): ConsumeRates {
+  return {
+    recordsOutPerSecond: sumKnownRates(groups.map(it => it.committedPerSecond)),
+    recordsReadPerSecond: sumKnownRates(listMeanRatePerTopic(groups)),
+  }
+}
+
+/** Returns null if none of the rates is known. */
+function sumKnownRates(rates: readonly (number | null)[]): number | null {
+  const knownRates = rates.filter(rate => rate !== null)
+  return knownRates.length === 0 ? null : knownRates.reduce((sum, rate) => sum + rate, 0)
+}
+
+/** Returns, for each topic, the mean commit rate of the groups whose rate in it is known. */
+function listMeanRatePerTopic(groups: readonly GroupRates[]): number[] {
+  const totalsByTopic = new Map<string, { sum: number; groupCount: number }>()
+  for (const { topics, topicRates } of groups)
     for (const [index, topic] of topics.entries()) {
       const perSecond = topicRates[index] ?? null
       if (perSecond === null) continue
-      const total = byTopic.get(topic)
-      if (total === undefined) byTopic.set(topic, { sum: perSecond, count: 1 })
-      else {
-        total.sum += perSecond
-        total.count += 1
-      }
+      const total = totalsByTopic.get(topic) ?? { sum: 0, groupCount: 0 }
+      total.sum += perSecond
+      total.groupCount += 1
+      totalsByTopic.set(topic, total)
     }
-  }
-  let recordsReadPerSecond: number | null = null
-  for (const { sum, count } of byTopic.values()) recordsReadPerSecond = (recordsReadPerSecond ?? 0) + sum / count
-  return { recordsOutPerSecond, recordsReadPerSecond }
+  return [...totalsByTopic.values()].map(({ sum, groupCount }) => sum / groupCount)
 }
 
 /** Says how complete and how old the figures of a large cluster are. */

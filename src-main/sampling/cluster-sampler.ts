@@ -1,7 +1,7 @@
 // The sampler polls one cluster's metadata, end offsets and groups in the background. Every rate, lag and event in the app comes from it.
-// A small cluster is read completely in each poll. A large one has a traffic "budget" (`budget.isLimited`), so its groups and topics take
-// turns, and only some polls renew the totals. Those that the UI is showing (`onScreen`) are sampled first.
-// A `Watched` is a current value that can be followed, and a `Feed` is a stream of items that keeps its newest ones.
+// This file has its public interface and the loop that repeats the polls. `ClusterPoller` does the work of each poll.
+// A small cluster is read completely in each poll. In a large one, traffic is limited (`budget.isLimited`): the groups and topics that the
+// UI is showing are sampled first, and the others take turns.
 import { setMaxListeners } from 'node:events'
 import type { Timers } from '../../broker-core/kafka/env/clock.ts'
 import type { TopicPartition } from '../../broker-core/kafka/model/ids.ts'
@@ -37,21 +37,26 @@ type SampledTopic = Readonly<
 >
 
 export interface ClusterSampler {
+  /** The result of the latest poll, and a way to follow later ones. */
   readonly now: Watched<ClusterSample>
+  /** The cluster's rates and total lag at each recent poll. */
   readonly rates: Feed<RateSample>
+  /** Recent changes in the cluster, such as a broker that went down. */
   readonly events: Feed<ClusterEvent>
   readonly rebalances: Feed<NoticedRebalance>
+  /** Recent resets of committed offsets. */
   readonly resets: Feed<NoticedReset>
   /** `events` and `rebalances` contain nothing from before this time. */
   readonly startedAtMs: number
-  /** All repeated requests to a large cluster must stay within it. */
+  /** The traffic limit for all repeated requests to a large cluster. */
   readonly budget: PollingBudget
   readonly onScreen: OnScreen
-  /** How often the totals of all groups and topics are renewed. 0 if each poll does that. */
+  /** How often the cluster-wide totals, such as the lag of all groups, are recomputed. 0 if each poll does that. */
   surveyIntervalMs(): number
   /** Declares that these groups and topics are on screen, so that they are sampled first for the next few seconds. */
   show(request: ShowRequest): void
-  /** Null until the group has been described. */
+
+  /** Null until DescribeGroups has returned the group's members. */
   memberCount(group: string): number | null
   /** A group's last description with its members, the time of that description, and a way to request a new one. */
   readonly description: RebalanceTracker['description']
@@ -60,24 +65,29 @@ export interface ClusterSampler {
   /** Brings the group's next turn forward. */
   sampleSoon(group: string): void
   readonly recentRebalances: RebalanceTracker['recent']
+
   topic(topic: string): SampledTopic | undefined
   /** The last known end offset, which may be outdated. */
   end(topic: string, partition: number): number | undefined
-  /** Undefined unless the topic's last sample has it. */
+  /** The end offset from the topic's last sample. Undefined if that sample lacks it, or if the last poll has failed. */
   currentEnd(topic: string, partition: number): number | undefined
   /** Reads log start offsets within the budget, and makes them available through `topic()`. Polls read only those that a lag depends on. */
   readStarts(partitions: readonly TopicPartition[]): Promise<void>
   topicRate(topic: string): number | null
   /** The rates of the last five minutes, for these topics or for all. */
   topicRates(topics?: Iterable<string>): TopicRates
+  /** Keeps topics out of the produce rates, for example during an import. */
   readonly ignoreGrowth: ClusterOffsets['ignoreGrowth']
+
+  /** The group's current lag and its recent history. */
   group(group: string): GroupLagTracker | undefined
   /** The group's entry in the list of groups, with its state. */
   listed(group: string): ListedSampledGroup | undefined
   /** The groups with committed offsets in a topic, sorted by name. In a large cluster, a group is missing until it has been read. */
   groupsOf(topic: string): readonly ListedSampledGroup[]
-  /** Yields the history first, then every new sample. */
+  /** Yields the group's lag history first, then every new sample. */
   lag(group: string, signal: AbortSignal): AsyncGenerator<LagItem, void>
+
   /** Resolves after the next poll, or after `withinMs` at the latest. */
   nextRound(withinMs: number): Promise<void>
   /** Resolves when every group has been read once or a poll has failed, or after `withinMs` at the latest. */
@@ -157,7 +167,7 @@ export function startSampler(options: SamplerOptions): ClusterSampler {
     nextRound,
     untilRead: withinMs => waitForFirstRead({ now, nextRound, stopped: abort.signal }, clock, withinMs),
     sampleNow() {
-      // The user is waiting, so the groups may be listed again even if that has used up its budget.
+      // The user is waiting, so the next poll may send ListGroups even if earlier ones have overdrawn the budget.
       budget.forgive('listing')
       loop.wakeUp.abort()
     },
@@ -173,20 +183,67 @@ export function startSampler(options: SamplerOptions): ClusterSampler {
   }
 }
 
+async function repeatPolls(poller: ClusterPoller, loop: PollLoop, options: SamplerOptions, signal: AbortSignal): Promise<void> {
+  const { clock, timers, pause = (ms, wakeSignal) => pauseUntilWoken(timers, ms, wakeSignal) } = options
+  for (let isFirst = true; !signal.aborted; isFirst = false) {
+    loop.wakeUp = new AbortController()
+    const startMs = clock.monotonicMs()
+    const hadFaults = options.hasFaults?.() === true
+    await poller.poll()
+    for (const notify of [...loop.pollWaiters]) notify()
+    const tookMs = clock.monotonicMs() - startMs
+    const hasInjectedFaults = hadFaults || options.hasFaults?.() === true
+    const pauseMs = hasInjectedFaults ? pollIntervalMs : choosePauseMs(poller, tookMs, isFirst)
+    await pause(pauseMs, loop.wakeUp.signal)
+  }
+}
+
+function choosePauseMs({ budget, intervalMs }: ClusterPoller, tookMs: number, isFirstPoll: boolean): number {
+  // A large cluster's first poll has only read the names, so the user is still waiting for everything else.
+  if (isFirstPoll && budget.isLimited) return pollIntervalMs
+  // The first poll is slow because it opens the connections, and in a large cluster the budget already limits the load.
+  const isBackoffShort = isFirstPoll || budget.isLimited
+  return pauseAfter(tookMs, isBackoffShort, intervalMs)
+}
+
+/** Returns the pause after a poll that took `tookMs`: the rest of the interval, or a backoff if the poll was slow. */
+export function pauseAfter(tookMs: number, isBackoffShort: boolean, intervalMs = pollIntervalMs): number {
+  const restOfIntervalMs = intervalMs - tookMs
+  const backoffMs = isBackoffShort ? tookMs : tookMs * pauseFactor
+  return Math.min(pauseMaxMs, Math.max(restOfIntervalMs, backoffMs))
+}
+
+/** Always yields to the event loop, even if the signal has already aborted. */
+function pauseUntilWoken(timers: Timers, ms: number, signal: AbortSignal): Promise<void> {
+  return new Promise(resolve => {
+    const cancelTimer = timers.after(signal.aborted ? 0 : ms, done)
+    signal.addEventListener('abort', done, { once: true })
+    function done() {
+      cancelTimer()
+      signal.removeEventListener('abort', done)
+      resolve()
+    }
+  })
+}
+
 /**
  * Marks the names as shown, and returns whether any was not shown in that way before. A name is either a row of a list (`isListed`), or
  * the subject of an open page, which is sampled more often.
  */
 function addToScreen(onScreen: OnScreen, { groups = [], topics = [], isListed = false }: ShowRequest): boolean {
-  const isShown = (shownNames: ShownNames) => (name: string) => (isListed ? shownNames.has(name) : shownNames.isOpen(name))
-  const hasNewNames = !groups.every(isShown(onScreen.groups)) || !topics.every(isShown(onScreen.topics))
+  const isShown = (shownNames: ShownNames, name: string) => (isListed ? shownNames.has(name) : shownNames.isOpen(name))
+  const hasNewNames = groups.some(name => !isShown(onScreen.groups, name)) || topics.some(name => !isShown(onScreen.topics, name))
   onScreen.groups.add(groups, isListed)
   onScreen.topics.add(topics, isListed)
   return hasNewNames
 }
 
-const isFirstReadOver = ({ asOfMs, failure, progress }: ClusterSample): boolean =>
-  failure !== null || (asOfMs > 0 && (progress?.unreadGroups ?? 0) === 0)
+function isFirstReadOver({ asOfMs, failure, progress }: ClusterSample): boolean {
+  if (failure !== null) return true
+  const hasBeenPolled = asOfMs > 0
+  const areAllGroupsRead = progress === null || progress.unreadGroups === 0
+  return hasBeenPolled && areAllGroupsRead
+}
 
 async function waitForFirstRead(
   { now, nextRound, stopped }: Pick<ClusterSampler, 'now' | 'nextRound' | 'stopped'>,
@@ -210,72 +267,29 @@ function waitForPoll({ pollWaiters }: PollLoop, timers: Timers, withinMs: number
   })
 }
 
-/**
- * Returns the pause after a poll that took `tookMs`. With `isBackoffShort`, a slow poll causes hardly any backoff. That applies to the first poll,
- * which also opens the connections, and to a large cluster, where the budget already limits the load.
- */
-export function pauseAfter(tookMs: number, isBackoffShort: boolean, intervalMs = pollIntervalMs): number {
-  const backoffMs = isBackoffShort ? tookMs : tookMs * pauseFactor
-  return Math.min(pauseMaxMs, Math.max(intervalMs - tookMs, backoffMs))
-}
-
-function choosePauseMs({ budget, intervalMs }: ClusterPoller, tookMs: number, isFirstPoll: boolean): number {
-  // A large cluster's first poll has only read the names, so the user is still waiting for everything else.
-  if (isFirstPoll && budget.isLimited) return pollIntervalMs
-  const isBackoffShort = isFirstPoll || budget.isLimited
-  return pauseAfter(tookMs, isBackoffShort, intervalMs)
-}
-
-async function repeatPolls(poller: ClusterPoller, loop: PollLoop, options: SamplerOptions, signal: AbortSignal): Promise<void> {
-  const { clock, timers, pause = (ms, wakeSignal) => pauseUntilWoken(timers, ms, wakeSignal) } = options
-  for (let isFirst = true; !signal.aborted; isFirst = false) {
-    loop.wakeUp = new AbortController()
-    const startMs = clock.monotonicMs()
-    const hadFaults = options.hasFaults?.() === true
-    await poller.poll()
-    for (const notify of [...loop.pollWaiters]) notify()
-    const tookMs = clock.monotonicMs() - startMs
-    const hasInjectedFaults = hadFaults || options.hasFaults?.() === true
-    const pauseMs = hasInjectedFaults ? pollIntervalMs : choosePauseMs(poller, tookMs, isFirst)
-    await pause(pauseMs, loop.wakeUp.signal)
-  }
-}
-
 interface LagSource {
   readonly signal: AbortSignal
   readonly tracker: () => GroupLagTracker | undefined
   readonly now: Watched<ClusterSample>
+  /** Renews the group's entry in `onScreen`, which would otherwise expire. */
   readonly keepShown: () => void
 }
 
 /** Yields the whole history when the list of partitions has changed, otherwise each new sample. */
 async function* streamLagItems(source: LagSource): AsyncGenerator<LagItem, void> {
-  /** The tracker keeps the same array for as long as the partitions are unchanged. */
-  let lastPartitions: unknown
-  let lastSampleMs = -1
+  let lastPartitions: readonly TopicPartition[] | undefined
+  let lastSampleMs: number | undefined
   for await (const { failure, asOfMs } of source.now.read(source.signal)) {
     source.keepShown()
     const tracker = source.tracker()
     const newestSample = tracker?.latest
     if (tracker !== undefined && newestSample !== undefined && newestSample.atMs !== lastSampleMs) {
-      const isSameList = tracker.now.lags.partitions === lastPartitions
+      // The tracker keeps the same array for as long as the partitions are unchanged.
+      const hasSamePartitions = tracker.now.lags.partitions === lastPartitions
       lastSampleMs = newestSample.atMs
       lastPartitions = tracker.now.lags.partitions
-      yield isSameList ? { kind: 'sample', sample: newestSample } : { kind: 'history', history: tracker.history }
+      yield hasSamePartitions ? { kind: 'sample', sample: newestSample } : { kind: 'history', history: tracker.history }
     }
     if (failure !== null) yield { kind: 'failure', failure, atMs: asOfMs }
   }
-}
-
-/** Always yields to the event loop, even if the signal has already aborted. */
-function pauseUntilWoken(timers: Timers, ms: number, signal: AbortSignal): Promise<void> {
-  return new Promise(resolve => {
-    const cancelTimer = timers.after(signal.aborted ? 0 : ms, done)
-    signal.addEventListener('abort', done, { once: true })
-    function done() {
-      cancelTimer()
-      signal.removeEventListener('abort', done)
-      resolve()
-    }
-  })
 }

@@ -18,7 +18,7 @@ import { repeatEvery, type Time } from '../base/scheduling/time.ts'
 /** The clients, sampler and caches of a connection that is in use. */
 export interface ConnectionMonitor {
   readonly client: KafkaClient
-  /** The client for repeated requests that may be partly denied. It caches denials, and has a budget for Fetch requests. */
+  /** The client for repeated requests. It leaves out the resources that ACLs have recently denied, and limits its Fetch traffic. */
   readonly polling: KafkaClient
   /** The client for histograms, which get a smaller part of the budget for Fetch requests. */
   readonly histogramClient: KafkaClient
@@ -48,7 +48,7 @@ interface MonitorOptions extends Time {
   readonly isStopped: (connection: string) => boolean
   readonly hasFaults: (connection: string) => boolean
   readonly connections: Pick<Connections, 'get' | 'list'>
-  /** A lease is held for as long as a connection is in use. */
+  /** Each call or stream that uses a connection holds a lease on it. */
   readonly leases: Pick<PollingLeases, 'isHeld'>
   /** Called when sampling starts for a connection. */
   readonly onBegin: (connection: string, monitor: ConnectionMonitor) => void
@@ -57,7 +57,7 @@ interface MonitorOptions extends Time {
 const demandCheckMs = 2_000
 
 export function createConnectionMonitors(options: MonitorOptions): ConnectionMonitors {
-  const { clusters, clock, timers, lagStoreOf, isStopped, hasFaults, connections, onBegin } = options
+  const { clusters, timers, onBegin } = options
   const monitors = new Map<string, ConnectionMonitor>()
   const stopMonitor = (connection: string) => {
     monitors.get(connection)?.sampler.stop()
@@ -68,33 +68,7 @@ export function createConnectionMonitors(options: MonitorOptions): ConnectionMon
     of(connection) {
       const runningMonitor = monitors.get(connection)
       if (runningMonitor !== undefined) return runningMonitor
-      const { kind } = connections.get(connection)
-      const client = clusters.client(connection)
-      const denials = createDenialCache(() => clock.nowMs())
-      const getBackgroundClient = kind === 'foreign' ? createBackgroundClients(client) : () => client
-      const polling = createPollingClient(getBackgroundClient('monitoring'), denials)
-      const budget = new PollingBudget(clock)
-      const sampler = startSampler({
-        probe: createKafkaProbe(() => polling, denials, budget),
-        budget,
-        clock,
-        timers,
-        isStopped: () => isStopped(connection),
-        hasFaults: () => hasFaults(connection),
-      })
-      const lagStore = lagStoreOf(connection)
-      sampler.onSample(lagStore.add)
-      sampler.stopped.addEventListener('abort', lagStore.close)
-      const topicDetails = createTopicDetailsCache({ client: polling, sampler, clock, timers, hasConfigs: kind !== 'directory' })
-      const monitor = {
-        client,
-        polling,
-        histogramClient: getBackgroundClient('histogram'),
-        refusals: denials,
-        sampler,
-        facts: topicDetails,
-        lagStore,
-      }
+      const monitor = startMonitor(connection, options)
       monitors.set(connection, monitor)
       onBegin(connection, monitor)
       return monitor
@@ -116,6 +90,44 @@ export function createConnectionMonitors(options: MonitorOptions): ConnectionMon
   return connectionMonitors
 }
 
+/** Creates the clients and caches of a connection, and starts its sampler. */
+function startMonitor(connection: string, options: MonitorOptions): ConnectionMonitor {
+  const { clusters, clock, timers, lagStoreOf, isStopped, hasFaults, connections } = options
+  const { kind } = connections.get(connection)
+  const isRemote = kind === 'foreign'
+  const isLogDirectory = kind === 'directory'
+
+  const client = clusters.client(connection)
+  const denials = createDenialCache(() => clock.nowMs())
+  // Only the background Fetch requests to a remote cluster have a budget.
+  const getBackgroundClient = isRemote ? createBackgroundClients(client) : () => client
+  const pollingClient = createPollingClient(getBackgroundClient('monitoring'), denials)
+
+  const budget = new PollingBudget(clock)
+  const sampler = startSampler({
+    probe: createKafkaProbe(() => pollingClient, denials, budget),
+    budget,
+    clock,
+    timers,
+    isStopped: () => isStopped(connection),
+    hasFaults: () => hasFaults(connection),
+  })
+  const lagStore = lagStoreOf(connection)
+  sampler.onSample(lagStore.add)
+  sampler.stopped.addEventListener('abort', lagStore.close)
+
+  const topicDetails = createTopicDetailsCache({ client: pollingClient, sampler, clock, timers, hasConfigs: !isLogDirectory })
+  return {
+    client,
+    polling: pollingClient,
+    histogramClient: getBackgroundClient('histogram'),
+    refusals: denials,
+    sampler,
+    facts: topicDetails,
+    lagStore,
+  }
+}
+
 /**
  * Returns a periodic check that starts and stops monitors. A remote cluster is polled only while it is in use, or if background lag
  * history is turned on for it. Its monitor is discarded in between, so that no rate or chart can span the pause.
@@ -128,13 +140,21 @@ function createDemandCheck(
   // Retrying a wrong password unattended could lock the account.
   const failedAuthentications = new Set<string>()
   clusters.onClosed(connection => failedAuthentications.delete(connection))
+  const trackAuthentication = (connection: string) => {
+    const sample = monitors.find(connection)?.sampler.now.value
+    if (sample === undefined) return
+    const hasEverSucceeded = sample.asOfMs > 0
+    if (sample.failure?.kafkaError === 'SASL_AUTHENTICATION_FAILED') failedAuthentications.add(connection)
+    else if (hasEverSucceeded) failedAuthentications.delete(connection)
+  }
   return () => {
     for (const { id, kind, backgroundLagHistory } of connections.list.value) {
-      const sample = monitors.find(id)?.sampler.now.value
-      if (sample?.failure?.kafkaError === 'SASL_AUTHENTICATION_FAILED') failedAuthentications.add(id)
-      else if (sample !== undefined && sample.asOfMs > 0) failedAuthentications.delete(id)
-      if (kind !== 'foreign' || leases.isHeld(id)) continue
-      if (backgroundLagHistory === true && !failedAuthentications.has(id)) monitors.of(id)
+      trackAuthentication(id)
+      const isUnusedRemoteCluster = kind === 'foreign' && !leases.isHeld(id)
+      if (!isUnusedRemoteCluster) continue
+      const needsBackgroundPolling = backgroundLagHistory === true && !failedAuthentications.has(id)
+      // `of` starts the monitor unless it is already running.
+      if (needsBackgroundPolling) monitors.of(id)
       else stopMonitor(id)
     }
   }

@@ -7,9 +7,9 @@ import type { LagSample } from '../contract/views/groups.ts'
 import { findPartitionIndex } from './groups/partition-rows.ts'
 
 /** Expired samples are only dropped while at least this many samples remain. */
-const totalsMin = 8
-/** The interval between the samples that are kept when memory is short. The stored history has the same. */
-const thinnedStepMs = 15_000
+const samplesMin = 8
+/** The interval between the samples that are kept when memory is short. The history on disk uses the same interval. */
+const sparseIntervalMs = 15_000
 const noLags: readonly (number | null)[] = []
 
 /** The recent samples of one group's lag. */
@@ -37,19 +37,22 @@ export class LiveHistory {
     return this.#samples
   }
 
-  /** `isThinned` saves memory: the sample then replaces the latest one if that is less than `thinnedStepMs` after its predecessor. */
-  add(sample: LagSample, isThinned: boolean): void {
-    const isReplacing = isThinned && this.#canReplaceLatest(sample)
-    const earlierSamples = isReplacing ? this.#samples.slice(0, -1) : this.#samples
-    const firstRecentIndex = earlierSamples.findIndex(it => Math.abs(sample.atMs - it.atMs) <= liveHistoryMs)
-    const expiredCount = firstRecentIndex === -1 ? earlierSamples.length : firstRecentIndex
-    const count = earlierSamples.length + 1
-    const excessCount = count - this.#samplesMax
-    const droppableExpiredCount = Math.min(expiredCount, count - totalsMin)
-    const droppedCount = Math.max(0, excessCount, droppableExpiredCount)
-    this.#samples = earlierSamples.slice(droppedCount).concat(sample)
+  /** With `keepsFewerSamples`, the new sample usually replaces the latest one, so that only one remains for each `sparseIntervalMs`. */
+  add(sample: LagSample, keepsFewerSamples: boolean): void {
+    const replacesLatest = keepsFewerSamples && this.#canReplaceLatest(sample)
+    const samples = (replacesLatest ? this.#samples.slice(0, -1) : this.#samples).concat(sample)
+    const expiredCount = countExpired(samples, sample.atMs)
+    const droppedCount = this.#countSamplesToDrop(samples.length, expiredCount)
+    this.#samples = samples.slice(droppedCount)
     this.#expiredCount = Math.max(0, expiredCount - droppedCount)
     this.#stripExpiredSamples()
+  }
+
+  /** The oldest samples are dropped if there are too many, or if they have expired and enough others remain. */
+  #countSamplesToDrop(sampleCount: number, expiredCount: number): number {
+    const excessCount = sampleCount - this.#samplesMax
+    const droppableExpiredCount = Math.min(expiredCount, sampleCount - samplesMin)
+    return Math.max(0, excessCount, droppableExpiredCount)
   }
 
   /** Removes the per-partition lags from the expired samples. */
@@ -69,12 +72,19 @@ export class LiveHistory {
     )
   }
 
-  /** A sample is never replaced next to a gap, or where the lag becomes known or unknown. */
+  /** The latest sample stays once it is `sparseIntervalMs` after its predecessor, or if a chart needs it for a gap or an unknown lag. */
   #canReplaceLatest(next: LagSample): boolean {
-    const before = this.#samples.at(-2)
+    const previous = this.#samples.at(-2)
     const latest = this.#samples.at(-1)
-    if (before === undefined || latest === undefined || latest.atMs - before.atMs >= thinnedStepMs) return false
-    const isSameKind = before.lag.kind === latest.lag.kind && latest.lag.kind === next.lag.kind
-    return isSameKind && latest.gapSinceMs === undefined && next.gapSinceMs === undefined
+    if (previous === undefined || latest === undefined) return false
+    if (latest.atMs - previous.atMs >= sparseIntervalMs) return false
+    const isNextToGap = latest.gapSinceMs !== undefined || next.gapSinceMs !== undefined
+    // A lag's kind tells whether it is exact, a lower bound or unknown.
+    const doesKindChange = previous.lag.kind !== latest.lag.kind || latest.lag.kind !== next.lag.kind
+    return !isNextToGap && !doesKindChange
   }
 }
+
+/** Counts the samples before the first recent one. The clock may have gone back, so a sample far in the future has also expired. */
+const countExpired = (samples: readonly LagSample[], nowMs: number): number =>
+  samples.findIndex(it => Math.abs(nowMs - it.atMs) <= liveHistoryMs)

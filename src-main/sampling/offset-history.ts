@@ -42,7 +42,7 @@ export class OffsetHistory {
     if (this.#times.length % thinEverySamples === 0) this.#thin(atMs)
   }
 
-  /** For a log that was truncated or replaced. */
+  /** Forgets a partition's end offsets, because its log was truncated or replaced. */
   forget(partition: number): void {
     this.#samples = this.#samples.map(ends => (partition < ends.length ? ends.with(partition, Number.NaN) : ends))
   }
@@ -52,15 +52,11 @@ export class OffsetHistory {
    * the history, or if the samples are so far apart that the result could make the record look much older than it is.
    */
   appendedAtMs(partition: number, offset: number): number | undefined {
-    // Searches backwards for the last sample without the record. `afterIndex` is the earliest sample so far that has the record.
-    let afterIndex = -1
-    for (let index = this.#times.length - 1; index >= 0; index--) {
-      const end = this.#samples[index]?.[partition] ?? Number.NaN
-      // An unknown end offset is NaN, so it fails both comparisons and is skipped.
-      if (end > offset) afterIndex = index
-      else if (end <= offset) return afterIndex === -1 ? undefined : this.#interpolate(partition, offset, index, afterIndex)
-    }
-    return undefined
+    const beforeIndex = this.#findLastSampleWithout(partition, offset)
+    if (beforeIndex === undefined) return undefined
+    const afterIndex = this.#findFirstSampleWith(partition, offset, beforeIndex)
+    if (afterIndex === undefined) return undefined
+    return this.#interpolate(partition, offset, beforeIndex, afterIndex)
   }
 
   /**
@@ -68,37 +64,55 @@ export class OffsetHistory {
    * ahead, or the timestamp is not the time at which the record was produced.
    */
   contradicts(partition: number, offset: number, timestampMs: number): boolean {
-    const firstIndexWithRecord = this.#samples.findIndex(ends => (ends[partition] ?? Number.NaN) > offset)
-    return timestampMs > (this.#times[firstIndexWithRecord] ?? Number.POSITIVE_INFINITY) + toleranceMs
+    const index = this.#findFirstSampleWith(partition, offset, 0)
+    if (index === undefined) return false
+    const firstSeenAtMs = this.#times[index] as number
+    return timestampMs > firstSeenAtMs + toleranceMs
+  }
+
+  /** Returns the index of the last sample in which the record at this offset did not exist yet. */
+  #findLastSampleWithout(partition: number, offset: number): number | undefined {
+    for (let index = this.#samples.length - 1; index >= 0; index--) if (this.#readEnd(index, partition) <= offset) return index
+    return undefined
+  }
+
+  /** Returns the index of the first sample, from `fromIndex` on, in which the record at this offset existed. */
+  #findFirstSampleWith(partition: number, offset: number, fromIndex: number): number | undefined {
+    for (let index = fromIndex; index < this.#samples.length; index++) if (this.#readEnd(index, partition) > offset) return index
+    return undefined
+  }
+
+  /** An unknown end offset is NaN, which fails every comparison, so the searches above skip that sample. */
+  #readEnd(index: number, partition: number): number {
+    return this.#samples[index]?.[partition] ?? Number.NaN
   }
 
   #interpolate(partition: number, offset: number, beforeIndex: number, afterIndex: number): number | undefined {
     const fromMs = this.#times[beforeIndex] as number
     const untilMs = this.#times[afterIndex] as number
-    const fromOffset = this.#samples[beforeIndex]?.[partition] as number
-    const untilOffset = this.#samples[afterIndex]?.[partition] as number
-    const estimateMs = fromMs + ((offset + 1 - fromOffset) / (untilOffset - fromOffset)) * (untilMs - fromMs)
-    // The record is certainly as old as the later sample. If the samples are far apart, the estimate may only add a little to that age.
+    const fromOffset = this.#readEnd(beforeIndex, partition)
+    const untilOffset = this.#readEnd(afterIndex, partition)
+    // Appending the record moved the end offset to `offset + 1`.
+    const fraction = (offset + 1 - fromOffset) / (untilOffset - fromOffset)
+    const estimateMs = fromMs + fraction * (untilMs - fromMs)
+    if (untilMs - fromMs <= closeSamplesMs) return estimateMs
+
+    // The samples are far apart, so only the later one proves anything. The estimate may add just a little to the age that it proves.
     const provenAgeMs = (this.#times.at(-1) as number) - untilMs
-    const areSamplesClose = untilMs - fromMs <= closeSamplesMs
-    const estimatedExtraAgeMs = untilMs - estimateMs
-    const isReliable = areSamplesClose || estimatedExtraAgeMs <= Math.max(toleranceMs, provenAgeMs / 4)
-    return isReliable ? estimateMs : undefined
+    const unprovenAgeMs = untilMs - estimateMs
+    return unprovenAgeMs <= Math.max(toleranceMs, provenAgeMs / 4) ? estimateMs : undefined
   }
 
+  /** Goes from the oldest sample to the newest, and drops each old one whose neighbors are close enough together without it. */
   #thin(nowMs: number): void {
     const times = this.#times
     let lastKeptMs = Number.NEGATIVE_INFINITY
     this.#filterSamples(index => {
       const atMs = times[index] as number
       const nextMs = times[index + 1] ?? nowMs
-      const nextAgeMs = nowMs - nextMs
-      if (nextAgeMs > ageMaxMs) return false
-      const isRecent = nowMs - atMs <= unthinnedAgeMs
-      const wouldLeaveWideGap = nextMs - lastKeptMs > nextAgeMs * spacingPerAge
-      if (!isRecent && !wouldLeaveWideGap) return false
-      lastKeptMs = atMs
-      return true
+      const isKept = isSampleNeeded({ previousMs: lastKeptMs, atMs, nextMs }, nowMs)
+      if (isKept) lastKeptMs = atMs
+      return isKept
     })
   }
 
@@ -109,5 +123,22 @@ export class OffsetHistory {
   }
 }
 
+/** The time of a sample, and those of the samples before and after it. */
+interface SampleTimes {
+  readonly previousMs: number
+  readonly atMs: number
+  readonly nextMs: number
+}
+
+function isSampleNeeded({ previousMs, atMs, nextMs }: SampleTimes, nowMs: number): boolean {
+  const nextAgeMs = nowMs - nextMs
+  // Of the samples beyond the maximum age, only the newest is kept.
+  if (nextAgeMs > ageMaxMs) return false
+  const isRecent = nowMs - atMs <= unthinnedAgeMs
+  const gapWithoutItMs = nextMs - previousMs
+  return isRecent || gapWithoutItMs > nextAgeMs * spacingPerAge
+}
+
+/** `Object.is` makes two unknown offsets (NaN) equal. */
 const haveSameEnds = (left: EndOffsets | undefined, right: EndOffsets): boolean =>
   left?.length === right.length && left.every((end, partition) => Object.is(end, right[partition]))

@@ -1,19 +1,25 @@
-/** A longer interval between two samples is a gap, unless the sampler chose to wait that long. */
-export const gapAlwaysMs = 60_000
+// Turns growing counters, such as offsets, into rates per second. Several counters that are sampled together share one window, and are
+// identified by their index.
+// Example: after `add(0, [100, 5])` and `add(2_000, [160, 5])`, `perSecond(0)` is 30 and `perSecond(1)` is 0.
+
+/** A longer interval between two samples means that sampling was interrupted, unless the sampler chose to wait that long. */
+export const certainGapMs = 60_000
+/** A rate needs two samples that are at least this far apart. */
 const spanMinMs = 500
 
-/** A row has the time of a sample, followed by its counters. */
+/** To save memory, each sample is one flat array of numbers: its time, followed by its counters. */
 const timeIndex = 0
 const firstCounterIndex = 1
 
-const readTimeMs = (row: readonly number[]): number => row[timeIndex] as number
-const readCounter = (row: readonly number[], counter: number): number => row[firstCounterIndex + counter] ?? Number.NaN
+const readTimeMs = (sample: readonly number[]): number => sample[timeIndex] as number
+const readCounter = (sample: readonly number[], counterIndex: number): number =>
+  sample[firstCounterIndex + counterIndex] ?? Number.NaN
 
 /** Measures how fast several counters grow, on average over about the last `windowMs`, or between the last two samples. */
 export class RateWindow {
   readonly #windowMs: number
-  /** One row for each sample, oldest first. */
-  #rows: number[][] = []
+  /** Oldest first. */
+  #samples: number[][] = []
 
   constructor(windowMs: number) {
     this.#windowMs = windowMs
@@ -21,38 +27,40 @@ export class RateWindow {
 
   /**
    * Adds a sample of all counters. `wasQueued` is true if the sampler was busy with other groups or topics since the previous
-   * sample. A long interval is then no gap.
+   * sample. A long interval then does not count as an interruption.
    */
   add(atMs: number, counters: readonly number[], wasQueued = false): void {
-    const stepMs = atMs - (this.#rows.at(-1)?.[timeIndex] ?? atMs)
+    const previous = this.#samples.at(-1)
+    const intervalMs = previous === undefined ? 0 : atMs - readTimeMs(previous)
+    const hasClockGoneBack = intervalMs < 0
     // An average across a gap, such as a night's sleep, says nothing about the current rate.
-    const isAfterGap = stepMs < 0 || (stepMs > gapAlwaysMs && !wasQueued)
-    const earlierRows = isAfterGap ? [] : this.#rows
-    // The last row before the window is kept, so that the rows span all of it.
-    const firstKeptIndex = earlierRows.findLastIndex(row => readTimeMs(row) <= atMs - this.#windowMs)
-    const newRow = [atMs].concat(counters)
-    this.#rows = earlierRows.slice(Math.max(0, firstKeptIndex)).concat([newRow])
+    const isAfterGap = intervalMs > certainGapMs && !wasQueued
+    const earlierSamples = hasClockGoneBack || isAfterGap ? [] : this.#samples
+    // The last sample before the window is kept, so that the samples span all of it.
+    const firstKeptIndex = earlierSamples.findLastIndex(sample => readTimeMs(sample) <= atMs - this.#windowMs)
+    const newSample = [atMs].concat(counters)
+    this.#samples = earlierSamples.slice(Math.max(0, firstKeptIndex)).concat([newSample])
   }
 
-  /** Forgets the earlier values of the counters from this index on. */
-  restartFrom(counter: number): void {
-    for (const row of this.#rows) row.fill(Number.NaN, firstCounterIndex + counter)
+  /** Forgets the earlier values of the counters from this index on, by setting them to NaN. Their rates start over. */
+  restartFrom(counterIndex: number): void {
+    for (const sample of this.#samples) sample.fill(Number.NaN, firstCounterIndex + counterIndex)
   }
 
   /** Whether the samples span enough time for a rate. */
   get hasEnoughSamples(): boolean {
-    const first = this.#rows[0]
-    const last = this.#rows.at(-1)
+    const first = this.#samples[0]
+    const last = this.#samples.at(-1)
     return first !== undefined && last !== undefined && readTimeMs(last) - readTimeMs(first) >= spanMinMs
   }
 
   /** Never negative. Null until two samples are at least half a second apart. */
-  perSecond(counter: number): number | null {
-    const first = this.#rows.find(row => !Number.isNaN(readCounter(row, counter)))
-    const last = this.#rows.at(-1)
+  perSecond(counterIndex: number): number | null {
+    const first = this.#samples.find(sample => !Number.isNaN(readCounter(sample, counterIndex)))
+    const last = this.#samples.at(-1)
     if (first === undefined || last === undefined) return null
     const spanMs = readTimeMs(last) - readTimeMs(first)
-    const growth = readCounter(last, counter) - readCounter(first, counter)
+    const growth = readCounter(last, counterIndex) - readCounter(first, counterIndex)
     return spanMs < spanMinMs ? null : (Math.max(0, growth) / spanMs) * 1_000
   }
 }

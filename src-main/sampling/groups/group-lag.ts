@@ -6,26 +6,16 @@ import { type Lag, knownRecords, secondsToCatchUp, sumLags, unknownLag } from '.
 import type { LagHistory, LagSample, PastEnd } from '../../contract/views/groups.ts'
 import { LiveHistory } from '../live-history.ts'
 import { closeSamplesMs } from '../offset-history.ts'
-import { type OffsetJump, type OffsetReset, ResetDetector } from './offset-resets.ts'
-import {
-  computePartitionLag,
-  type Ends,
-  findUncommitted,
-  type PartitionLag,
-  PartitionLags,
-  summarizePastEnd,
-  sumGroupLag,
-} from './partition-lag.ts'
+import { type OffsetJump, type OffsetReset, type PartitionOffset, ResetDetector } from './offset-resets.ts'
+import { computePartitionLag, findUncommitted, type PartitionLogs } from './compute-lag.ts'
+import { type PartitionLag, PartitionLags, summarizePastEnd, sumGroupLag } from './partition-lag.ts'
 import { areSamePartitions } from './partition-rows.ts'
 import type { Committed } from '../polling/probe.ts'
-import { gapAlwaysMs, RateWindow } from '../rate-window.ts'
+import { certainGapMs, RateWindow } from '../rate-window.ts'
 
 /** Rates are averages over this period. */
 const rateWindowMs = 10_000
-/**
- * A longer interval between two samples is a gap in the sampling, as when the computer sleeps, unless sampling is always that slow.
- * Even a slow cluster is polled every 30 s.
- */
+/** A shorter interval between two samples never counts as a gap in the sampling. */
 const gapMinMs = 10_000
 
 /** The totals of a group's last sample. */
@@ -34,7 +24,7 @@ export interface GroupTotals {
   readonly asOfMs: number | null
   /** The time since the sample before; Infinity if there was none. */
   readonly stepMs: number
-  /** True if the group spent that time waiting for its turn, as in a large cluster. A long interval is then no gap in the sampling. */
+  /** True if the group spent that time waiting for its turn, as in a large cluster. A long interval is then expected. */
   readonly wasQueued: boolean
   /** The non-empty partitions of its topics that have no committed offset. Their lag is unknown. */
   readonly uncommitted: readonly TopicPartition[]
@@ -73,8 +63,8 @@ export interface GroupLag extends GroupTotals {
 export interface LagSampleOptions {
   /** True if the sampler has been serving other groups since the previous sample. */
   readonly wasQueued?: boolean
-  /** Keeps fewer samples in the live history. */
-  readonly isThinned?: boolean
+  /** Saves memory in the recent history. */
+  readonly keepsFewerSamples?: boolean
   /** Assigned topics that this user may not describe. Kafka leaves their offsets out without an error. */
   readonly hiddenTopics?: readonly string[]
 }
@@ -101,9 +91,12 @@ const noLag: GroupLag = {
   reset: null,
 }
 
-const noEnds: Ends = { end: () => undefined, history: () => undefined }
+const unknownLogs: PartitionLogs = { end: () => undefined, history: () => undefined }
 
-/** The indexes of the counters in a group's `RateWindow`. From `firstTopic` on, each topic has one. */
+/**
+ * A group's `RateWindow` measures how fast these counters grow: the sum of the committed offsets, the sum of the end offsets, and then,
+ * from the index `firstTopic` on, the sum of the committed offsets in each topic.
+ */
 const counter = { committed: 0, appended: 1, firstTopic: 2 } as const
 
 /** Tracks the lag of one group: the current values, the rates, and the recent samples. */
@@ -143,7 +136,7 @@ export class GroupLagTracker {
     return this.#now.lags.partitions.length
   }
 
-  /** The samples of `history`, and older ones if those are few, without the lags of their partitions. */
+  /** Returns the recent total lags. For a group that is rarely sampled, they reach further back than `history`. */
   listTotals(): readonly Omit<LagSample, 'lags'>[] {
     return this.#history.listTotals()
   }
@@ -154,53 +147,62 @@ export class GroupLagTracker {
   }
 
   /** Announces offsets that the app is about to set. Otherwise, a jump forward would look like consumption. */
-  expectReset(targets: Parameters<ResetDetector['expect']>[0]): void {
+  expectReset(targets: readonly PartitionOffset[]): void {
     this.#resets.expect(targets)
   }
 
-  /** Returns the new history entry, or undefined if the list of partitions has changed and with it the whole history. */
-  add(atMs: number, committed: readonly Committed[], ends: Ends, options: LagSampleOptions = {}): LagSample | undefined {
-    const previous = this.#now
-    const sortedOffsets = committed.toSorted(comparePartitions)
-    // Each partition's lag in the previous sample. The index is a hint for where to find it.
-    const previousLags = sortedOffsets.map((it, index) => previous.lags.find(it, index))
-    const lags = sortedOffsets.map((it, index) =>
-      computePartitionLag(atMs, it, ends, findAppendedAtMs(previous, previousLags[index], it)),
-    )
-    // Where possible, all groups share one object per partition, which saves memory.
-    const intern = ends.intern ?? toTopicPartition
-    const havePartitionsChanged = !areSamePartitions(previous.lags.partitions, lags)
+  /** Adds a sample. Returns its history entry, or undefined if the list of partitions has changed and with it the whole history. */
+  add(atMs: number, committed: readonly Committed[], logs: PartitionLogs, options: LagSampleOptions = {}): LagSample | undefined {
+    const { lags, previousLags } = this.#computePartitionLags(atMs, committed, logs)
+    const havePartitionsChanged = !areSamePartitions(this.#now.lags.partitions, lags)
     const { partitions, topics } = havePartitionsChanged
-      ? this.#switchPartitions(lags.map(intern))
-      : { partitions: previous.lags.partitions, topics: previous.topics }
+      ? this.#switchPartitions(internPartitions(lags, logs))
+      : { partitions: this.#now.lags.partitions, topics: this.#now.topics }
 
-    const reset = this.#resets.between(previousLags, lags, { fromMs: this.#readAtMs, toMs: atMs })
+    const reset = this.#resets.compareSamples(previousLags, lags, { fromMs: this.#readAtMs, toMs: atMs })
     this.#readAtMs = atMs
-    this.#addToRates(atMs, lags, { havePartitionsChanged, reset, wasQueued: options.wasQueued === true })
 
-    const uncommitted = findUncommitted(lags, ends).map(intern)
-    // The lag in a topic that the user may not describe is unknown, so the total is only a lower bound.
+    this.#restartRatesIfNeeded(lags, havePartitionsChanged)
+    if (reset !== null) this.#excludeFromRates(reset)
+    this.#addToRates(atMs, lags, options)
+
+    const uncommitted = internPartitions(findUncommitted(lags, logs), logs)
     const hasHiddenTopics = options.hiddenTopics?.some(topic => !topics.includes(topic)) === true
-    const totals = { ...computeTotals(lags, uncommitted, this.#rates, hasHiddenTopics), ...this.#describeStep(atMs, options) }
-    const topicRates = topics.map((_, index) => this.#rates.perSecond(counter.firstTopic + index))
-    const sample = this.#storeSample(
-      { ...noLag, ...totals, lags: new PartitionLags(partitions, lags), topics, topicRates, reset },
-      lags,
-      options,
-    )
+    const groupLag: GroupLag = {
+      ...noLag,
+      ...computeTotals(lags, uncommitted, this.#rates, hasHiddenTopics),
+      ...this.#describeStep(atMs, options),
+      lags: new PartitionLags(partitions, lags),
+      topics,
+      topicRates: topics.map((_, index) => this.#rates.perSecond(counter.firstTopic + index)),
+      reset,
+    }
+    const sample = this.#storeSample(groupLag, lags, options)
     return havePartitionsChanged ? undefined : sample
   }
 
   /** Adds a sample in which the committed offsets could not be read. */
   addFailure(atMs: number, options: LagSampleOptions = {}): void {
     const { lags: lastLags, topics } = this.#now
-    const lags = lastLags.list().map(it => computePartitionLag(atMs, it, noEnds))
+    const lags = lastLags.list().map(it => computePartitionLag(atMs, it, unknownLogs))
     const step = this.#describeStep(atMs, options)
     this.#storeSample(
       { ...noLag, ...step, isStale: true, lags: new PartitionLags(lastLags.partitions, lags), topics },
       lags,
       options,
     )
+  }
+
+  /** Returns the lag of each partition, sorted, and in the same order its lag in the previous sample. */
+  #computePartitionLags(atMs: number, committed: readonly Committed[], logs: PartitionLogs) {
+    const previous = this.#now
+    const sortedOffsets = committed.toSorted(comparePartitions)
+    const previousLags = sortedOffsets.map((offset, likelyRow) => previous.lags.find(offset, likelyRow))
+    const lags = sortedOffsets.map((offset, index) => {
+      const committedRecordAtMs = recallAppendTime(offset, previousLags[index], previous.asOfMs)
+      return computePartitionLag(atMs, offset, logs, committedRecordAtMs)
+    })
+    return { lags, previousLags }
   }
 
   /** Rearranges the history for a new list of partitions, and returns that list with its topics. */
@@ -213,30 +215,31 @@ export class GroupLagTracker {
     return { asOfMs: atMs, stepMs: atMs - (this.#now.asOfMs ?? Number.NEGATIVE_INFINITY), wasQueued }
   }
 
-  #addToRates(
-    atMs: number,
-    lags: readonly PartitionLag[],
-    change: { havePartitionsChanged: boolean; reset: OffsetReset | null; wasQueued: boolean },
-  ): void {
-    const { reset } = change
-    // The counters are sums over the partitions. They jump when a partition or its end offset appears or disappears, so the rates restart.
+  /** The counters are sums over the partitions, so they jump when a partition or its end offset appears or disappears. */
+  #restartRatesIfNeeded(lags: readonly PartitionLag[], havePartitionsChanged: boolean): void {
     const knownEndCount = lags.filter(it => it.endOffset !== null).length
-    if (change.havePartitionsChanged || knownEndCount !== this.#knownEndCount) this.#rates = new RateWindow(rateWindowMs)
+    if (havePartitionsChanged || knownEndCount !== this.#knownEndCount) this.#rates = new RateWindow(rateWindowMs)
     this.#knownEndCount = knownEndCount
-    if (reset !== null) {
-      this.#resetDistance += reset.forward - reset.back
-      this.#rates.restartFrom(counter.firstTopic)
-    }
+  }
+
+  /** A reset is not consumption. Its distance is subtracted from the group's counter, and the rates of the topics start over. */
+  #excludeFromRates({ forward, back }: OffsetReset): void {
+    this.#resetDistance += forward - back
+    this.#rates.restartFrom(counter.firstTopic)
+  }
+
+  #addToRates(atMs: number, lags: readonly PartitionLag[], { wasQueued = false }: LagSampleOptions): void {
     const offsetsByTopic = sumConsumedOffsetsByTopic(lags)
     const appended = sum(lags.map(it => it.endOffset ?? it.offset))
     const committed = sum(offsetsByTopic) - this.#resetDistance
     // In the order of `counter`.
-    this.#rates.add(atMs, [committed, appended].concat(offsetsByTopic), change.wasQueued)
+    this.#rates.add(atMs, [committed, appended].concat(offsetsByTopic), wasQueued)
   }
 
   /** Makes this the current lag, and adds it to the history. */
-  #storeSample(now: GroupLag, lags: readonly PartitionLag[], { isThinned = false }: LagSampleOptions): LagSample {
+  #storeSample(now: GroupLag, lags: readonly PartitionLag[], { keepsFewerSamples = false }: LagSampleOptions): LagSample {
     const { asOfMs: previousMs, stepMs: previousStepMs } = this.#now
+    // A chart must not draw a line across an interruption, such as the computer's sleep.
     const isAfterGap = previousMs !== null && !now.wasQueued && isSamplingGap(now.stepMs, previousStepMs)
     const sample = {
       atMs: now.asOfMs as number,
@@ -249,7 +252,7 @@ export class GroupLagTracker {
     }
     const storedSample = isAfterGap ? { ...sample, gapSinceMs: previousMs } : sample
     this.#now = now
-    this.#history.add(storedSample, isThinned)
+    this.#history.add(storedSample, keepsFewerSamples)
     return storedSample
   }
 }
@@ -258,31 +261,43 @@ export const createGroupLagTracker = (group: string, samplesMax: number): GroupL
   new GroupLagTracker(group, samplesMax)
 
 /**
- * The groups of a large cluster are sampled in turn, so their time lag is only interpolated. They count as late from this time lag on,
- * which is two usual commit intervals.
+ * In a large cluster, the groups take turns being sampled, so their time lag is only an estimate. Such a group may be falling behind once
+ * its time lag exceeds two of the usual 5 s commit intervals.
  */
 export const lateInTurnMs = 10_500
 
-/** Whether a group that is rarely sampled has only a small time lag. The commits of its single partitions need not be tracked then. */
-export const isKeepingUpInTurn = ({ wasQueued, stepMs, lagMs }: GroupTotals): boolean =>
-  wasQueued && stepMs > closeSamplesMs && lagMs !== null && lagMs < lateInTurnMs
+/** Whether a group that has waited long for its turn has only a small time lag. Its single partitions need not be tracked then. */
+export function isKeepingUpInTurn({ wasQueued, stepMs, lagMs }: GroupTotals): boolean {
+  const isRarelySampled = wasQueued && stepMs > closeSamplesMs
+  return isRarelySampled && lagMs !== null && lagMs < lateInTurnMs
+}
 
-/** An interval is a gap if it is far longer than the one before (`previousStepMs`, or Infinity if there was none). */
+/**
+ * Whether the interval between two samples shows that sampling was interrupted. A slow cluster is polled less often, so the interval is
+ * compared with the one before it (`previousStepMs`, or Infinity if there was none).
+ */
 export function isSamplingGap(stepMs: number, previousStepMs: number): boolean {
   const usualMs = Number.isFinite(previousStepMs) ? previousStepMs : 0
-  return stepMs > Math.min(gapAlwaysMs, Math.max(gapMinMs, 3 * usualMs))
+  const isUnusuallyLong = stepMs > gapMinMs && stepMs > 3 * usualMs
+  return isUnusuallyLong || stepMs > certainGapMs
 }
+
+/** Where possible, all groups share one object per partition, which saves memory. */
+const internPartitions = (partitions: readonly TopicPartition[], { intern }: PartitionLogs): TopicPartition[] =>
+  partitions.map(intern ?? toTopicPartition)
 
 const toTopicPartition = ({ topic, partition }: TopicPartition): TopicPartition => ({ topic, partition })
 
-/** Returns when the group's next record was appended, if the previous sample knew that and the committed offset has not changed. */
-function findAppendedAtMs(
-  { asOfMs }: GroupLag,
+/** Returns when the record at the committed offset was appended, if the previous sample knew the age of that same record. */
+function recallAppendTime(
+  committed: Committed,
   previousLag: PartitionLag | undefined,
-  { offset }: Committed,
+  previousAtMs: number | null,
 ): number | undefined {
-  const isSameRecord = previousLag?.offset === offset && previousLag.isBehind && previousLag.removed === 0
-  return isSameRecord && previousLag.lagMs !== null && asOfMs !== null ? asOfMs - previousLag.lagMs : undefined
+  if (previousLag === undefined || previousAtMs === null) return undefined
+  const { offset, isBehind, removed, lagMs } = previousLag
+  const wasWaitingForSameRecord = isBehind && offset === committed.offset && removed === 0
+  return wasWaitingForSameRecord && lagMs !== null ? previousAtMs - lagMs : undefined
 }
 
 /** A share group keeps consuming past an unfinished record, so its position is derived from its lag. */
@@ -311,6 +326,7 @@ function computeTotals(
   const committedPerSecond = rates.perSecond(counter.committed)
   const appendedPerSecond = lags.some(it => it.endOffset === null) ? null : rates.perSecond(counter.appended)
   const visibleLag = sumGroupLag(lags, uncommitted)
+  // The lag in a topic that the user may not describe is unknown, so the total is then only a lower bound.
   const lag = hasHiddenTopics ? sumLags([visibleLag, unknownLag]) : visibleLag
   const growthPerSecond =
     committedPerSecond === null || appendedPerSecond === null ? null : appendedPerSecond - committedPerSecond
@@ -332,7 +348,7 @@ function computeTotals(
 
 function findHighestLag(lags: readonly PartitionLag[]): PartitionLag | undefined {
   let highest: PartitionLag | undefined
-  for (const candidate of lags) if ((candidate.lag ?? 0) > (highest?.lag ?? -1)) highest = candidate
+  for (const candidate of lags) if (highest === undefined || (candidate.lag ?? 0) > (highest.lag ?? 0)) highest = candidate
   return highest
 }
 

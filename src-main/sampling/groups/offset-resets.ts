@@ -10,12 +10,14 @@ export interface OffsetReset {
   /** True if the app made the reset. Otherwise the offsets were only seen to move back, which a consumer can also cause. */
   readonly isRequested: boolean
   readonly topics: readonly string[]
+  /** The number of partitions whose offset was reset. */
   readonly partitions: number
-  /** Offsets, summed over the partitions that moved in this direction. */
+  /** The total distance by which offsets moved back, and forward. */
   readonly back: number
   readonly forward: number
 }
 
+/** A reset as an event, with its group and time. */
 export interface NoticedReset extends OffsetReset {
   readonly group: string
   readonly atMs: number
@@ -25,6 +27,7 @@ export interface NoticedReset extends OffsetReset {
 
 /** A change of one committed offset that was not consumption, or records that were deleted before the group committed them. */
 export interface OffsetJump extends TopicPartition {
+  /** 'app': this app set the offset. 'rewind': someone else moved it back. 'deletion': the log start offset overtook it. */
   readonly cause: 'app' | 'rewind' | 'deletion'
   readonly from: number
   /** For a deletion, the new start of the log. */
@@ -36,7 +39,7 @@ export interface OffsetJump extends TopicPartition {
 
 const jumpsMax = 200
 
-type PartitionOffset = Pick<Committed, 'topic' | 'partition' | 'offset'>
+export type PartitionOffset = Pick<Committed, 'topic' | 'partition' | 'offset'>
 /** `removed` counts the records after the offset that were deleted before the group consumed them. */
 type SampledOffset = PartitionOffset & { readonly removed?: number }
 type SampleTimes = Pick<OffsetJump, 'fromMs' | 'toMs'>
@@ -64,25 +67,34 @@ export class ResetDetector {
    * Records the jumps between two samples, and returns their summary, or null if no offset was reset. `before` has the previous
    * sample of each partition in `after`, at the same index.
    */
-  between(
+  compareSamples(
     before: readonly (SampledOffset | undefined)[],
     after: readonly SampledOffset[],
     times: SampleTimes = { fromMs: 0, toMs: 0 },
   ): OffsetReset | null {
     const jumps: OffsetJump[] = []
-    for (const [index, { topic, partition, offset }] of after.entries()) {
-      const from = before[index]?.offset ?? offset
-      const removed = before[index]?.removed ?? 0
-      const hasMoved = offset !== from
-      const isAnnounced = this.#takeAnnouncement({ topic, partition, offset }, hasMoved)
-      // The start offset is read after the committed one, so only a second sample proves that the group had not moved on by then.
-      if (!hasMoved && removed > 0) jumps.push({ topic, partition, cause: 'deletion', from, to: from + removed, ...times })
-      const isReset = offset < from || (offset > from && isAnnounced)
-      if (isReset) jumps.push({ topic, partition, cause: isAnnounced ? 'app' : 'rewind', from, to: offset, ...times })
+    for (const [index, current] of after.entries()) {
+      const jump = this.#findJump(before[index], current)
+      if (jump !== undefined) jumps.push({ topic: current.topic, partition: current.partition, ...jump, ...times })
     }
     if (jumps.length === 0) return null
     this.#remember(jumps)
     return summarizeMoves(jumps.filter(it => it.cause !== 'deletion'))
+  }
+
+  #findJump(before: SampledOffset | undefined, after: SampledOffset): Pick<OffsetJump, 'cause' | 'from' | 'to'> | undefined {
+    const from = before?.offset ?? after.offset
+    const to = after.offset
+    const hasMoved = to !== from
+    const isAnnounced = this.#takeAnnouncement(after, hasMoved)
+    if (hasMoved) {
+      if (isAnnounced) return { cause: 'app', from, to }
+      return to < from ? { cause: 'rewind', from, to } : undefined
+    }
+    // A sample reads the start offset after the committed offset, so the group may have consumed the records in between. A deletion is
+    // therefore taken from the previous sample, now that this one shows that the group had not moved.
+    const removed = before?.removed ?? 0
+    return removed > 0 ? { cause: 'deletion', from, to: from + removed } : undefined
   }
 
   /** Returns whether this offset was announced. An announcement ends when its offset is reached, or when the offset moves elsewhere. */
@@ -94,7 +106,10 @@ export class ResetDetector {
     return isAnnounced
   }
 
-  /** A deletion that continues replaces its earlier entry. All jumps of the newest sample are kept, however many partitions it has. */
+  /**
+   * Appends the jumps of a sample to at most `jumpsMax` earlier ones. While a group is stuck and retention keeps deleting, each sample
+   * reports a deletion from the same offset, which replaces the previous report.
+   */
   #remember(jumps: readonly OffsetJump[]): void {
     const toKey = ({ topic, partition, from }: OffsetJump) => `${toPartitionKey(topic, partition)} ${from}`
     const continuedDeletions = new Set(jumps.filter(it => it.cause === 'deletion').map(toKey))

@@ -34,11 +34,13 @@ const column = { offset: 0, fromMs: 1, untilMs: 2 } as const
 type Column = (typeof column)[keyof typeof column]
 const columnCount = Object.keys(column).length
 
+/** The current wait in each of a group's partitions. */
 interface GroupWaits {
+  /** The time of the group's last sample. */
   readonly atMs: number
   /** A compact table of numbers, with one row for each partition. */
   readonly rows: PartitionRows<Column>
-  /** By row, how long records waited for each of the last commits. */
+  /** For each row, the lengths of the last waits that ended with a commit. */
   readonly recentWaitsMs: (readonly number[] | undefined)[]
 }
 
@@ -75,50 +77,64 @@ function applySample(
   { latest, now }: GroupLagTracker,
   endedStalls: Stall[],
 ): GroupWaits {
+  const lags = now.lags.list()
+  const after = startWaits(now.asOfMs as number, now.lags.partitions, lags)
+  if (before === undefined) return after
   const isAfterGap = latest?.gapSinceMs !== undefined
-  const next: GroupWaits = {
-    atMs: now.asOfMs as number,
-    rows: new PartitionRows(now.lags.partitions, columnCount),
-    recentWaitsMs: [],
-  }
-  for (const [row, current] of now.lags.list().entries()) {
-    const earlierRow = before?.rows.find(current, row) ?? -1
-    initializeRow(next, row, current)
-    if (before === undefined || earlierRow === -1) continue
-    const recentWaitsMs = before.recentWaitsMs[earlierRow]
-    if (recentWaitsMs !== undefined) next.recentWaitsMs[row] = recentWaitsMs
+  for (const [row, current] of lags.entries()) {
+    const rowBefore = before.rows.find(current, row)
+    const isNewPartition = rowBefore === -1
+    if (isNewPartition) continue
+    const recentWaitsMs = before.recentWaitsMs[rowBefore]
+    if (recentWaitsMs !== undefined) after.recentWaitsMs[row] = recentWaitsMs
 
-    if (!isAfterGap && isWaitUnchanged(before, earlierRow, current)) {
-      next.rows.set(row, column.fromMs, before.rows.get(earlierRow, column.fromMs))
-      // A sample in which the lag is unknown does not extend the wait.
-      if (current.lag === null) next.rows.set(row, column.untilMs, before.rows.get(earlierRow, column.untilMs))
+    const progress = isAfterGap ? 'wait-ended' : classifyProgress(before, rowBefore, current)
+    if (progress === 'still-waiting' || progress === 'lag-unknown') {
+      after.rows.set(row, column.fromMs, before.rows.get(rowBefore, column.fromMs))
+      if (progress === 'lag-unknown') after.rows.set(row, column.untilMs, before.rows.get(rowBefore, column.untilMs))
       continue
     }
-    if (isStalled(before, earlierRow)) endedStalls.push(toStall(group, before, earlierRow))
-    const hasCommitted = !isAfterGap && current.offset > readOffset(before, earlierRow)
-    if (hasCommitted) rememberWait(next, row, measureWaitMs(before, earlierRow), now.stepMs)
+    if (isStalled(before, rowBefore)) endedStalls.push(toStall(group, before, rowBefore))
+    if (progress === 'committed') rememberWait(after, row, measureWaitMs(before, rowBefore), now.stepMs)
   }
-  return next
+  return after
 }
 
-/** Whether the current sample neither starts nor ends a wait. Without a commit, that includes a sample in which the lag is unknown. */
-function isWaitUnchanged(before: GroupWaits, row: number, current: PartitionLag): boolean {
-  if (current.offset !== readOffset(before, row)) return false
-  return current.lag === null || (current.isBehind && isWaiting(before, row))
+/** Returns a table in which each partition with lag has just started to wait. */
+function startWaits(atMs: number, partitions: readonly TopicPartition[], lags: readonly PartitionLag[]): GroupWaits {
+  const rows = new PartitionRows<Column>(partitions, columnCount)
+  for (const [row, { offset, isBehind }] of lags.entries()) {
+    rows.set(row, column.offset, offset)
+    rows.set(row, column.fromMs, isBehind ? atMs : null)
+    rows.set(row, column.untilMs, isBehind ? atMs : null)
+  }
+  return { atMs, rows, recentWaitsMs: [] }
+}
+
+/** What has happened in a partition since the previous sample. */
+type Progress =
+  /** The committed offset has advanced, which ends any wait. */
+  | 'committed'
+  /** The offset is the same, and both samples have lag, so the wait gets longer. */
+  | 'still-waiting'
+  /** The offset is the same, but the lag could not be read. Any wait is kept as it was. */
+  | 'lag-unknown'
+  /** Any earlier wait is over without a commit, for example because the offset was moved back. */
+  | 'wait-ended'
+
+function classifyProgress(before: GroupWaits, row: number, current: PartitionLag): Progress {
+  const offsetBefore = readOffset(before, row)
+  if (current.offset > offsetBefore) return 'committed'
+  if (current.offset < offsetBefore) return 'wait-ended'
+  if (current.lag === null) return 'lag-unknown'
+  return current.isBehind && isWaiting(before, row) ? 'still-waiting' : 'wait-ended'
 }
 
 /** Adds a wait that a commit has ended to the partition's recent ones. */
 function rememberWait({ recentWaitsMs }: GroupWaits, row: number, waitedMs: number, sampleIntervalMs: number): void {
-  // A wait of zero says nothing about the commit interval if the samples are far apart.
+  // A wait that only one sample saw has a length of zero. That suggests frequent commits, but only if the samples are close together.
   const isMeaningful = waitedMs > 0 || sampleIntervalMs <= closeSamplesMs
   if (isMeaningful) recentWaitsMs[row] = (recentWaitsMs[row] ?? []).slice(-(recentWaitsMax - 1)).concat(waitedMs)
-}
-
-/** Writes the committed offset into a row, and starts a new wait if the partition has lag. */
-function initializeRow({ atMs, rows }: GroupWaits, row: number, { offset, isBehind }: PartitionLag): void {
-  rows.set(row, column.offset, offset)
-  rows.set(row, column.fromMs, isBehind ? atMs : null)
-  rows.set(row, column.untilMs, isBehind ? atMs : null)
 }
 
 const readOffset = ({ rows }: GroupWaits, row: number): number => rows.get(row, column.offset) as number

@@ -1,8 +1,11 @@
+// The sampler's registry of a cluster's groups. ListGroups responses add and remove groups, each sample of committed offsets updates a
+// group's lag, and `takeChanges` collects the changes for the sampler's listeners.
 import { liveHistoryMs } from '../../contract/limits.ts'
 import { GroupLagTracker } from './group-lag.ts'
 import type { Committed, ProbedGroup, ListedGroups, SampledGroup } from '../polling/probe.ts'
 
 export const pollIntervalMs = 1_000
+/** The number of polls that the in-memory history covers. */
 export const liveSamplesMax = liveHistoryMs / pollIntervalMs
 
 /** A group that the cluster lists, with its lag and what the scheduler needs to know about it. Only the sampler changes it. */
@@ -12,6 +15,7 @@ export class TrackedGroup implements SampledGroup {
   type = ''
   protocolType = ''
   coordinatorId: number | null = null
+  /** Why its committed offsets could not be read. */
   error: string | null = null
   readonly lag: GroupLagTracker
   /** Increases with every change, so that callers can skip unchanged groups. */
@@ -20,15 +24,15 @@ export class TrackedGroup implements SampledGroup {
   sampleCount = 0
   /** When it was last sampled, on the monotonic clock. */
   sampledAtMs = Number.NEGATIVE_INFINITY
-  /** The position of the last sample in the sequence of requests. Responses to requests with a lower number are outdated. */
+  /** The sampler numbers its requests in order. This is the number at the last sample, so responses to lower ones are outdated. */
   requestNumber = 0
   /** The number of committed offsets; undefined until a response has shown it. */
   committedCount: number | undefined
-  /** True if another sample in a few seconds would tell the age of its lag. */
+  /** True if the age of its oldest unconsumed record is unknown, and another sample in a few seconds would tell it. */
   needsSampleForLagAge = false
   /** True if a finding (a diagnosed problem) cannot be decided until the group's next sample. */
   isAwaitedByDiagnosis = false
-  /** The topics in its members' assignments that the cluster's metadata did not have. */
+  /** Topics that are assigned to its members but missing from the metadata, probably because the user may not describe them. */
   hiddenTopics: readonly string[] | undefined
   /** True if the group has lag, and the timestamps of its next records may still have to be read. */
   needsTimestamps = false
@@ -47,8 +51,9 @@ export class TrackedGroup implements SampledGroup {
   }
 
   update({ state, type, protocolType, coordinatorId }: Omit<ProbedGroup, 'group'>): void {
-    if (state === this.state && type === this.type && protocolType === this.protocolType && coordinatorId === this.coordinatorId)
-      return
+    const isUnchanged =
+      state === this.state && type === this.type && protocolType === this.protocolType && coordinatorId === this.coordinatorId
+    if (isUnchanged) return
     this.state = state
     this.type = type
     this.protocolType = protocolType
@@ -82,32 +87,34 @@ export class TrackedGroups {
   }
 
   /** The known groups that the listing lacks, although their coordinator has responded. */
-  findMissing({ groups, silent }: ListedGroups): TrackedGroup[] {
+  findMissing({ groups, unresponsiveBrokers }: ListedGroups): TrackedGroup[] {
     const listedNames = new Set(groups.map(it => it.group))
-    return this.#all.filter(it => !listedNames.has(it.group) && !silent.has(it.coordinatorId ?? -1))
+    const isCoordinatorUnresponsive = ({ coordinatorId }: TrackedGroup) =>
+      coordinatorId !== null && unresponsiveBrokers.has(coordinatorId)
+    return this.#all.filter(it => !listedNames.has(it.group) && !isCoordinatorUnresponsive(it))
   }
 
   /** Adds, updates and removes groups to match a ListGroups result. Keeps the groups whose coordinator did not respond. */
   applyListing(listing: ListedGroups): void {
     const missingGroups = this.findMissing(listing)
     for (const group of missingGroups) this.#remove(group)
-    let hasListChanged = missingGroups.length > 0
+    const countBeforeAdding = this.#byName.size
     for (const listedGroup of listing.groups) {
-      const existingGroup = this.#byName.get(listedGroup.group)
-      const group = existingGroup ?? new TrackedGroup(listedGroup.group)
+      const group = this.#byName.get(listedGroup.group) ?? new TrackedGroup(listedGroup.group)
       group.update(listedGroup)
-      if (existingGroup !== undefined) continue
       this.#byName.set(group.group, group)
-      hasListChanged = true
     }
-    if (hasListChanged) this.#all = [...this.#byName.values()].sort(compareNames)
+    const hasNewGroups = this.#byName.size > countBeforeAdding
+    if (hasNewGroups || missingGroups.length > 0) this.#all = [...this.#byName.values()].sort(compareNames)
   }
 
-  /** Lets `addSample` add a sample to a group's lag, unless the group has been removed meanwhile. */
+  /** Calls `addSample` with the group's lag tracker, then updates the index by topic and notes the change for `takeChanges`. */
   sample(group: TrackedGroup, monotonicMs: number, addSample: (lag: GroupLagTracker) => void): void {
-    if (this.#byName.get(group.group) !== group) return
+    const wasRemoved = this.#byName.get(group.group) !== group
+    if (wasRemoved) return
     const topicsBefore = group.topics
     addSample(group.lag)
+    // The tracker keeps the same array for as long as the group's partitions are unchanged.
     if (group.topics !== topicsBefore) {
       this.#removeFromTopicIndex(group, topicsBefore)
       this.#addToTopicIndex(group)
@@ -118,8 +125,8 @@ export class TrackedGroups {
     this.#newlySampled.set(group.group, group.lag)
   }
 
-  /** The groups with a sample that `takeChanges` has not returned yet. */
-  get sampledCount(): number {
+  /** The number of groups with a sample that `takeChanges` has not returned yet. */
+  get unreportedGroupCount(): number {
     return this.#newlySampled.size
   }
 

@@ -12,18 +12,22 @@ import type { Probe } from '../polling/probe.ts'
 import type { TrackedGroup } from './tracked-groups.ts'
 
 const readsPerPoll = 32
-/** How often to check whether a topic's exhausted budget has been renewed. */
+/** Background fetches have a traffic budget for each topic. A fetch that finds it exhausted is retried after this long. */
 const retryMs = 60_000
 /** A longer lag is assumed to contain records, not just transaction markers. */
 const markersMax = 50
 
-/** The result of a fetch at one offset. No field is set if the fetch failed. */
-interface NextRecord {
-  readonly timestampMs?: number
-  /** Set if there are only transaction markers up to this offset. */
-  readonly markersUpTo?: number
-  /** Set if the topic's read budget was exhausted. */
-  readonly retryAtMs?: number
+/** The result of a fetch at one offset. */
+type FetchResult =
+  | { readonly kind: 'record'; readonly timestampMs: number }
+  | { readonly kind: 'only-markers'; readonly untilOffset: number }
+  | { readonly kind: 'budget-exhausted'; readonly retryAtMs: number }
+  /** The fetch failed, or the record has no timestamp. It is not tried again. */
+  | { readonly kind: 'unknown' }
+
+interface PlannedRead {
+  readonly group: TrackedGroup
+  readonly partitionLag: PartitionLag
 }
 
 export interface TimestampsRequest {
@@ -33,18 +37,18 @@ export interface TimestampsRequest {
   readonly probe: Pick<Probe, 'timeOfNext'>
   readonly signal: AbortSignal
   readonly concurrency: number
-  /** Checked before each read. */
+  /** Whether the traffic budget allows a read for this group. Checked before each read. */
   readonly mayRead: (group: TrackedGroup) => boolean
   /** A small lag that is younger than this is not checked for transaction markers. */
   readonly markersAfterMs: number
 }
 
-/** Reads these records a few at a time, and caches the results. */
+/** Fetches the next records of lagging groups, a few per poll, and caches the results. */
 export class UnreadRecords {
   readonly #offsets: ClusterOffsets
   /** Least recently used first. */
-  readonly #nextRecords = new Map<string, NextRecord>()
-  /** The size of the cache. The owner raises it above the number of committed offsets, so that no needed entry is evicted. */
+  readonly #results = new Map<string, FetchResult>()
+  /** The size of the cache. The caller raises it above the number of committed offsets, so that no needed entry is evicted. */
   entriesMax = 1_000
 
   constructor(offsets: ClusterOffsets) {
@@ -52,39 +56,41 @@ export class UnreadRecords {
   }
 
   timestampMs(at: TopicPartition, offset: number): number | undefined {
-    return this.#find(at, offset)?.timestampMs
+    const result = this.#find(at, offset)
+    return result?.kind === 'record' ? result.timestampMs : undefined
   }
 
   /** Returns the offset itself, or a later one if only transaction markers are known to lie between them. */
   pastMarkers(at: TopicPartition, offset: number): number {
-    return this.#find(at, offset)?.markersUpTo ?? offset
+    const result = this.#find(at, offset)
+    return result?.kind === 'only-markers' ? result.untilOffset : offset
   }
 
   /** Reads a few records. Groups that still lack some keep `needsTimestamps`, and get them in later polls. */
   async readTimestamps(request: TimestampsRequest): Promise<void> {
     const { atMs, probe, signal, concurrency, mayRead } = request
-    await mapConcurrently([...this.#chooseReads(request)], concurrency, async ([key, { group, at: partitionLag }]) => {
+    await mapConcurrently([...this.#chooseReads(request)], concurrency, async ([key, { group, partitionLag }]) => {
       if (!mayRead(group)) return
       const { topic, partition } = partitionLag
       const position = { topic, partition, offset: findNextOffset(partitionLag), endOffset: partitionLag.endOffset ?? 0 }
-      const nextRecord = await probe.timeOfNext(position, signal).then(
-        time => toNextRecord(time, position.endOffset),
-        (error: unknown): NextRecord => (error instanceof BudgetExhausted ? { retryAtMs: atMs + retryMs } : {}),
+      const result = await probe.timeOfNext(position, signal).then(
+        time => toFetchResult(time, position.endOffset),
+        (error: unknown) => toFailedResult(error, atMs),
       )
-      setNewest(this.#nextRecords, key, nextRecord, this.entriesMax)
-      // The result only counts from the group's next sample on.
+      setNewest(this.#results, key, result, this.entriesMax)
+      // A lag is only computed when its group is sampled, so the group needs another sample to make use of the result.
       group.needsSampleForLagAge = true
     })
   }
 
   /** Returns the reads for this poll, by cache key. Also updates `needsTimestamps` of each group that it checks. */
-  #chooseReads(request: TimestampsRequest): Map<string, { readonly group: TrackedGroup; readonly at: PartitionLag }> {
-    const reads = new Map<string, { readonly group: TrackedGroup; readonly at: PartitionLag }>()
+  #chooseReads(request: TimestampsRequest): Map<string, PlannedRead> {
+    const reads = new Map<string, PlannedRead>()
     for (const group of request.groups.filter(request.mayRead)) {
-      const unreadPartitions = group.lag.now.lags.list().filter(at => this.#needsRead(at, request))
-      group.needsTimestamps = unreadPartitions.length > 0
-      for (const at of unreadPartitions) {
-        reads.set(this.#toKey(at, findNextOffset(at)), { group, at })
+      const lagsToRead = group.lag.now.lags.list().filter(it => this.#needsRead(it, request))
+      group.needsTimestamps = lagsToRead.length > 0
+      for (const partitionLag of lagsToRead) {
+        reads.set(this.#toKey(partitionLag, findNextOffset(partitionLag)), { group, partitionLag })
         if (reads.size === readsPerPoll) return reads
       }
     }
@@ -93,24 +99,20 @@ export class UnreadRecords {
 
   #needsRead(partitionLag: PartitionLag, { atMs, markersAfterMs }: TimestampsRequest): boolean {
     if (!partitionLag.isBehind) return false
-    const nextOffset = findNextOffset(partitionLag)
-    // Only a lag that has lasted is checked for markers. A busy group has a new offset in every poll, and would use up the read budget.
-    const isLagSmall = (partitionLag.endOffset ?? 0) - nextOffset <= markersMax
-    const mayBeMarkers = isLagSmall && (partitionLag.lagMs ?? 0) >= markersAfterMs
     const isAgeKnown = partitionLag.lagMs !== null
-    if (isAgeKnown && !mayBeMarkers) return false
-    const nextRecord = this.#find(partitionLag, nextOffset)
-    if (nextRecord === undefined) return true
-    return nextRecord.retryAtMs !== undefined && nextRecord.retryAtMs <= atMs
+    if (isAgeKnown && !mayBeOnlyMarkers(partitionLag, markersAfterMs)) return false
+    const cachedResult = this.#find(partitionLag, findNextOffset(partitionLag))
+    if (cachedResult === undefined) return true
+    return cachedResult.kind === 'budget-exhausted' && cachedResult.retryAtMs <= atMs
   }
 
   /** Looks up a cached result, and marks it as recently used. */
-  #find(at: TopicPartition, offset: number): NextRecord | undefined {
-    if (this.#nextRecords.size === 0) return undefined
+  #find(at: TopicPartition, offset: number): FetchResult | undefined {
+    if (this.#results.size === 0) return undefined
     const key = this.#toKey(at, offset)
-    const nextRecord = this.#nextRecords.get(key)
-    if (nextRecord !== undefined) setNewest(this.#nextRecords, key, nextRecord, this.entriesMax)
-    return nextRecord
+    const result = this.#results.get(key)
+    if (result !== undefined) setNewest(this.#results, key, result, this.entriesMax)
+    return result
   }
 
   /** The key changes when the topic is recreated or a log is truncated, because the offset then refers to another record. */
@@ -120,10 +122,19 @@ export class UnreadRecords {
   }
 }
 
-function toNextRecord(time: number | 'no record' | null, endOffset: number): NextRecord {
-  if (time === null) return {}
-  return time === 'no record' ? { markersUpTo: endOffset } : { timestampMs: time }
+/** Only a small lag that has lasted is suspected. A busy group has a new offset in every poll, and would use up the read budget. */
+function mayBeOnlyMarkers(partitionLag: PartitionLag, markersAfterMs: number): boolean {
+  const isLagSmall = (partitionLag.endOffset ?? 0) - findNextOffset(partitionLag) <= markersMax
+  return isLagSmall && (partitionLag.lagMs ?? 0) >= markersAfterMs
 }
+
+function toFetchResult(time: number | 'no record' | null, endOffset: number): FetchResult {
+  if (time === null) return { kind: 'unknown' }
+  return time === 'no record' ? { kind: 'only-markers', untilOffset: endOffset } : { kind: 'record', timestampMs: time }
+}
+
+const toFailedResult = (error: unknown, atMs: number): FetchResult =>
+  error instanceof BudgetExhausted ? { kind: 'budget-exhausted', retryAtMs: atMs + retryMs } : { kind: 'unknown' }
 
 /** The committed offset, or the log start offset if retention has removed the records in between. */
 const findNextOffset = ({ offset, removed }: PartitionLag): number => offset + removed

@@ -6,8 +6,9 @@ import { findHighest, isContinuedBy, isKnown } from './lag-series.ts'
 import { MemorySegment, type YieldPoint, type LagSegment } from './segment.ts'
 import { decodeSamples, type StoredSample } from './series-codec.ts'
 
-/** The size of a batch. Likewise, of this many samples that have per-partition lags, only one keeps them. */
-const samplesPerPeak = 8
+const batchSize = 8
+/** Some samples also have the lag of each partition, which takes much more space. Only about one in this many keeps those lags. */
+const keepPartitionsEvery = 8
 
 /** Merges the hours of a day. Each series is downsampled on its own, and all stalls and restarts are kept. */
 export async function downsampleDay(hours: readonly LagSegment[], pause: YieldPoint): Promise<MemorySegment> {
@@ -21,12 +22,14 @@ export async function downsampleDay(hours: readonly LagSegment[], pause: YieldPo
     return pause()
   }
   for (const hour of hours) {
+    // A segment stores a group's total lags and its per-partition lags as two series, which are joined when they are decoded.
     const partitionSeriesByGroup = new Map<string, Uint8Array>()
     for await (const { key, bytes } of hour.scan('partitions')) partitionSeriesByGroup.set(key, bytes)
     for await (const { key, bytes } of hour.scan('group'))
       await addSamples(key, decodeSamples(bytes, partitionSeriesByGroup.get(key)))
     for await (const { bytes } of hour.scan('cluster')) await addSamples(null, decodeSamples(bytes))
-    for (const kind of ['stalls', 'restarts'] as const) for await (const series of hour.scan(kind)) day.append(kind, series)
+    for await (const series of hour.scan('stalls')) day.append('stalls', series)
+    for await (const series of hour.scan('restarts')) day.append('restarts', series)
   }
   for (const filter of filters.values()) {
     filter.end()
@@ -45,16 +48,16 @@ function createPeakFilter(keep: (sample: StoredSample) => void): PeakFilter {
   let batch: StoredSample[] = []
   /** The time of the last sample that was kept in this run. Undefined at the start of a run. */
   let lastKeptMs: number | undefined
-  /** How many samples have had per-partition lags since those were last kept. It starts full, so that the first batch keeps them. */
-  let partitionSampleCount = samplesPerPeak
+  /** Counts the samples with per-partition lags since one last kept them. It starts at the limit, so that the first batch keeps them. */
+  let partitionSampleCount = keepPartitionsEvery
 
   /** Returns the sample of the batch that keeps its per-partition lags, if one is due. */
   function takeSampleWithPartitions(): StoredSample | undefined {
     const candidates = batch.filter(it => it.partitions !== undefined)
     partitionSampleCount += candidates.length
-    const sample = partitionSampleCount >= samplesPerPeak ? findHighest(candidates) : undefined
-    if (sample !== undefined) partitionSampleCount = 0
-    return sample
+    if (candidates.length === 0 || partitionSampleCount < keepPartitionsEvery) return undefined
+    partitionSampleCount = 0
+    return findHighest(candidates)
   }
 
   function flushBatch({ endsRun }: { readonly endsRun: boolean }): void {
@@ -64,7 +67,7 @@ function createPeakFilter(keep: (sample: StoredSample) => void): PeakFilter {
     const keptSamples = [findHighest(batch), sampleWithPartitions, firstOfRun, lastOfRun]
     for (const sample of batch.filter(it => keptSamples.includes(it))) {
       const partitions = sample === sampleWithPartitions ? sample.partitions : undefined
-      // Linking to the last kept sample prevents readers from taking the dropped ones for a gap.
+      // Each sample names its predecessor in `previousMs`. If that one were missing, a chart would show a gap.
       keep({ ...sample, previousMs: lastKeptMs ?? sample.previousMs, partitions })
       lastKeptMs = sample.atMs
     }
@@ -75,11 +78,13 @@ function createPeakFilter(keep: (sample: StoredSample) => void): PeakFilter {
   return {
     add(sample) {
       const last = batch.at(-1)
-      const startsNewRun = last !== undefined && (!isContinuedBy(last, sample) || isKnown(last) !== isKnown(sample))
-      if (startsNewRun) flushBatch({ endsRun: true })
-      else if (batch.length === samplesPerPeak) flushBatch({ endsRun: false })
+      if (last !== undefined && !areInSameRun(last, sample)) flushBatch({ endsRun: true })
+      else if (batch.length === batchSize) flushBatch({ endsRun: false })
       batch.push(sample)
     },
     end: () => flushBatch({ endsRun: true }),
   }
 }
+
+const areInSameRun = (previous: StoredSample, next: StoredSample): boolean =>
+  isContinuedBy(previous, next) && isKnown(previous) === isKnown(next)

@@ -1,4 +1,5 @@
-/* Journals and segment files consist of frames: the length and the xxHash32 of a payload, as big-endian int32, and the payload. */
+// The files of the lag history consist of frames, so that a reader can detect a torn or damaged block. A frame is the length of its
+// payload and the payload's xxHash32, both as big-endian int32, followed by the payload.
 import { getUint32, setInt32 } from '../../../broker-core/kafka/base/bytes/big-endian.ts'
 import { xxh32 } from '../../../broker-core/kafka/base/bytes/hashes.ts'
 import type { Reader } from '../../../broker-core/kafka/base/bytes/reader.ts'
@@ -29,6 +30,7 @@ export function decodeFrame(bytes: Uint8Array, position = 0): Uint8Array | undef
   return payload.length === length && xxh32(payload) === hash ? payload : undefined
 }
 
+/** Writes a series, such as the lag samples of one group, into a payload: its key, its highest value, and its encoded entries. */
 export function writeSeries(writer: Writer, { key, peak, bytes }: Series): void {
   writer.compactString(key)
   writeAmount(writer, peak)

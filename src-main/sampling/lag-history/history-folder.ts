@@ -13,7 +13,7 @@ import { createJournal, type LagJournal, replayJournal } from './journal.ts'
 import { formatLegacyName, importLegacyDay, parseLegacyName } from './legacy-days.ts'
 import type { MemorySegment, YieldPoint, LagSegment } from './segment.ts'
 import { openSegmentFile, writeSegmentFile } from './segment-file.ts'
-import { findCurrent, findDaysToDownsample, findExpiredDays, formatHour, formatName } from './segment-names.ts'
+import { omitReplacedFiles, findDaysToDownsample, findExpiredDays, formatHour, formatName } from './segment-names.ts'
 import { parseName, parsePeriod, type SegmentName, toDay } from './segment-names.ts'
 
 /** Earlier releases ignore this subfolder. Its name is the number of the format. */
@@ -67,7 +67,7 @@ export class HistoryFolder {
     // The number of an imported file is the size of its legacy file, not a sequence number.
     const sequencedFiles = names.filter(it => it.type !== 'imported')
     this.lastNumber = sequencedFiles.reduce((last, it) => Math.max(last, it.number), 0)
-    const unreplacedFiles = findCurrent(names)
+    const unreplacedFiles = omitReplacedFiles(names)
     this.recovery = this.convertEarlierFiles(unreplacedFiles)
     this.maintenance = this.recovery
   }
@@ -108,6 +108,7 @@ export class HistoryFolder {
     this.abort.abort()
   }
 
+  /** Lets other tasks run, and ends the background work once the folder is closed. */
   private readonly pause: YieldPoint = async () => {
     await this.options.pause()
     this.abort.signal.throwIfAborted()
@@ -115,9 +116,12 @@ export class HistoryFolder {
 
   /** Returns the current journal. Starts a new one if the hour has changed, or if the current one has grown too large. */
   private openJournal(period: string): UnsavedSegment & LagJournal {
-    if (this.activeSegment?.period === period && this.activeSegment.segment.sizeBytes <= journalBytesMax)
-      return this.activeSegment
-    if (this.activeSegment !== undefined) this.queueForSaving(this.activeSegment)
+    const current = this.activeSegment
+    if (current !== undefined) {
+      const isFull = current.segment.sizeBytes > journalBytesMax
+      if (current.period === period && !isFull) return current
+      this.queueForSaving(current)
+    }
     this.lastNumber += 1
     const name = { period, number: this.lastNumber }
     // The type is that of the file to which the segment will be saved once it is finished.
@@ -143,8 +147,8 @@ export class HistoryFolder {
     const inMemory = [...this.unsavedSegments, ...(this.activeSegment === undefined ? [] : [this.activeSegment])]
     const memorySegmentsByName = new Map(inMemory.map(it => [formatName(it), it.segment]))
     const files = this.listFiles().filter(it => it.type !== 'journal' && !memorySegmentsByName.has(formatName(it)))
-    return findCurrent([...files, ...inMemory])
-      .sort((a, b) => parsePeriod(a.period).startMs - parsePeriod(b.period).startMs || a.number - b.number)
+    return omitReplacedFiles([...files, ...inMemory])
+      .sort(compareOldestFirst)
       .map(name => {
         const segment = memorySegmentsByName.get(formatName(name)) ?? this.openFile(name)
         return {
@@ -166,27 +170,27 @@ export class HistoryFolder {
 
   /** Deletes temporary files, and converts the journals of earlier runs and the legacy files. */
   private async convertEarlierFiles(names: readonly SegmentName[]): Promise<void> {
-    const { folder } = this.options
     for (const name of listFolder(this.path)) if (name.endsWith('.tmp')) await discardPath(join(this.path, name))
-    for (const name of names.filter(it => it.type === 'journal'))
-      await this.runReportingErrors(async () => {
-        this.queueForSaving({ ...name, type: 'samples', segment: await replayJournal(this.toPath(name), this.pause) })
-        await this.saveUnsaved()
-      })
-    for (const period of this.listLegacyDays())
-      await this.runReportingErrors(async () => {
-        // A legacy file grows if the earlier release runs again, so the name of an imported file records the size that it had.
-        const { size } = statSync(join(folder, formatLegacyName(period)))
-        const isAlreadyImported = names.some(it => it.type === 'imported' && it.period === period && it.number >= size)
-        if (isAlreadyImported) return
-        this.queueForSaving({
-          period,
-          number: size,
-          type: 'imported',
-          segment: await importLegacyDay(folder, period, this.pause),
-        })
-        await this.saveUnsaved()
-      })
+    for (const journal of names.filter(it => it.type === 'journal'))
+      await this.runReportingErrors(() => this.convertJournal(journal))
+    for (const day of this.listLegacyDays()) await this.runReportingErrors(() => this.convertLegacyDay(day, names))
+  }
+
+  private async convertJournal(name: SegmentName): Promise<void> {
+    const segment = await replayJournal(this.toPath(name), this.pause)
+    this.queueForSaving({ ...name, type: 'samples', segment })
+    await this.saveUnsaved()
+  }
+
+  /** A legacy file grows if the earlier release runs again. So the number in an imported file's name is the size of its legacy file. */
+  private async convertLegacyDay(day: string, existingFiles: readonly SegmentName[]): Promise<void> {
+    const { folder } = this.options
+    const legacyBytes = statSync(join(folder, formatLegacyName(day))).size
+    const isAlreadyImported = existingFiles.some(it => it.type === 'imported' && it.period === day && it.number >= legacyBytes)
+    if (isAlreadyImported) return
+    const segment = await importLegacyDay(folder, day, this.pause)
+    this.queueForSaving({ period: day, number: legacyBytes, type: 'imported', segment })
+    await this.saveUnsaved()
   }
 
   /** Keeps a segment in memory until `saveUnsaved` has written it. */
@@ -220,30 +224,32 @@ export class HistoryFolder {
     await this.saveUnsaved()
     // The journals of the segments that were just saved are now obsolete too.
     await this.removeObsolete()
-    for (const hours of findDaysToDownsample(this.listFiles(), this.findToday())) {
-      const { period, number } = hours.at(-1) as SegmentName
-      // The new file would replace an hour that has not been saved yet.
-      if (this.unsavedSegments.some(it => toDay(it.period) === toDay(period))) continue
-      const day = await downsampleDay(
-        hours.map(it => this.openFile(it)),
-        this.pause,
-      )
-      await writeSegmentFile(this.toPath({ period: toDay(period), number, type: 'peaks' }), day, this.pause)
-      await this.removeObsolete()
-    }
+    for (const hours of findDaysToDownsample(this.listFiles(), this.findToday())) await this.replaceWithPeaks(hours)
     this.isMaintenanceFailing = false
+  }
+
+  /** Replaces the `samples` files of one day with a `peaks` file. */
+  private async replaceWithPeaks(hours: readonly SegmentName[]): Promise<void> {
+    const lastHour = hours.at(-1) as SegmentName
+    const day = toDay(lastHour.period)
+    // The new file would also count as replacing an hour that is still in memory, and that hour would be lost.
+    const hasUnsavedHour = this.unsavedSegments.some(it => toDay(it.period) === day)
+    if (hasUnsavedHour) return
+    const segments = hours.map(it => this.openFile(it))
+    const peaks = await downsampleDay(segments, this.pause)
+    await writeSegmentFile(this.toPath({ period: day, number: lastHour.number, type: 'peaks' }), peaks, this.pause)
+    await this.removeObsolete()
   }
 
   /** Deletes the files that have been replaced or have expired, after the running reads have finished. */
   private async removeObsolete(): Promise<void> {
     const names = this.listFiles()
     const legacyDays = this.listLegacyDays()
-    const unreplacedFiles = new Set(findCurrent(names))
+    const unreplacedFiles = new Set(omitReplacedFiles(names))
     const expiredDays = findExpiredDays([...names.map(it => it.period), ...legacyDays], this.findToday())
-    const paths = [
-      ...legacyDays.filter(day => expiredDays.has(day)).map(day => join(this.options.folder, formatLegacyName(day))),
-      ...names.filter(it => !unreplacedFiles.has(it) || expiredDays.has(toDay(it.period))).map(it => this.toPath(it)),
-    ]
+    const expiredLegacyFiles = legacyDays.filter(day => expiredDays.has(day)).map(formatLegacyName)
+    const obsoleteFiles = names.filter(it => !unreplacedFiles.has(it) || expiredDays.has(toDay(it.period)))
+    const paths = [...expiredLegacyFiles.map(it => join(this.options.folder, it)), ...obsoleteFiles.map(it => this.toPath(it))]
     if (paths.length > 0) await Promise.allSettled(this.runningReads)
     for (const path of paths) {
       await this.pause()
@@ -251,6 +257,7 @@ export class HistoryFolder {
     }
   }
 
+  /** Returns the day that is being written. Maintenance only runs after the first write, so there is one. */
   private findToday(): string {
     return toDay(this.activeSegment?.period ?? '')
   }
@@ -271,6 +278,9 @@ export class HistoryFolder {
     this.options.reportProblem(`could not write the lag history: ${messageOf(error)}`)
   }
 }
+
+const compareOldestFirst = (a: SegmentName, b: SegmentName): number =>
+  parsePeriod(a.period).startMs - parsePeriod(b.period).startMs || a.number - b.number
 
 function listFolder(path: string): string[] {
   try {

@@ -11,31 +11,41 @@ import { type SeriesKind, seriesKinds } from './series-codec.ts'
 /** The segment that is being written. Its file is only read at the next start of the app. */
 export interface LagJournal {
   readonly segment: MemorySegment
-  /** Writes what was added to the segment, and returns false if there was nothing. If it throws, the next poll's call catches up. */
+  /** Writes what was added to the segment, and returns false if there was nothing. Throws if the disk rejects the write. */
   flush(): boolean
 }
 
+/** Encoded entries that were appended to one series of the segment. */
+interface Addition {
+  readonly kind: SeriesKind
+  readonly series: Series
+}
+
 export function createJournal(path: string): LagJournal {
-  const newEntries: [SeriesKind, Series][] = []
+  const additions: Addition[] = []
+  /** Frames stay here until they are written, so a write that has failed is repeated with the next one. */
   const unwrittenFrames: Uint8Array[] = []
   let writtenBytes = 0
-  return {
-    segment: new MemorySegment((kind, records) => newEntries.push([kind, records])),
-    flush() {
-      if (newEntries.length === 0) return false
-      unwrittenFrames.push(encodeEntries(newEntries.splice(0)))
-      mkdirSync(dirname(path), { recursive: true })
-      const file = openSync(path, constants.O_WRONLY | constants.O_CREAT, 0o600)
-      try {
-        for (const frame of unwrittenFrames.slice()) {
-          // Writing at an explicit position overwrites a partial frame, which a full disk may have left.
-          writeFully(file, frame, writtenBytes)
-          writtenBytes += frame.length
-          unwrittenFrames.shift()
-        }
-      } finally {
-        closeSync(file)
+  function writeFrames(): void {
+    mkdirSync(dirname(path), { recursive: true })
+    const file = openSync(path, constants.O_WRONLY | constants.O_CREAT, 0o600)
+    try {
+      for (const frame of unwrittenFrames.slice()) {
+        // Writing at an explicit position overwrites a partial frame, which a full disk may have left.
+        writeFully(file, frame, writtenBytes)
+        writtenBytes += frame.length
+        unwrittenFrames.shift()
       }
+    } finally {
+      closeSync(file)
+    }
+  }
+  return {
+    segment: new MemorySegment((kind, series) => additions.push({ kind, series })),
+    flush() {
+      if (additions.length === 0) return false
+      unwrittenFrames.push(encodeAdditions(additions.splice(0)))
+      writeFrames()
       return true
     },
   }
@@ -46,23 +56,30 @@ function writeFully(file: number, bytes: Uint8Array, position: number): void {
   while (done < bytes.length) done += writeSync(file, bytes, done, bytes.length - done, position + done)
 }
 
-function encodeEntries(entries: readonly (readonly [SeriesKind, Series])[]): Uint8Array {
+function encodeAdditions(additions: readonly Addition[]): Uint8Array {
   return encodeFrame(writer => {
-    for (const [kind, records] of entries) {
+    for (const { kind, series } of additions) {
       writer.int8(seriesKinds.indexOf(kind))
-      writeSeries(writer, records)
+      writeSeries(writer, series)
     }
   })
 }
 
-/** Reads the journal of an earlier run, up to the first torn or damaged frame: later records may depend on that one. */
+function* decodeAdditions(payload: Uint8Array): Generator<Addition, void> {
+  const reader = new Reader(payload)
+  while (reader.remaining() > 0) {
+    const kind = seriesKinds[reader.uint8()] as SeriesKind
+    yield { kind, series: readSeries(reader) }
+  }
+}
+
+/** Reads the journal of an earlier run. It stops at the first torn or damaged frame, because later entries may depend on that one. */
 export async function replayJournal(path: string, pause: YieldPoint): Promise<MemorySegment> {
   const bytes = await readFile(path)
   const segment = new MemorySegment()
   let position = 0
   for (let payload = decodeFrame(bytes); payload !== undefined; payload = decodeFrame(bytes, position)) {
-    const reader = new Reader(payload)
-    while (reader.remaining() > 0) segment.append(seriesKinds[reader.uint8()] as SeriesKind, readSeries(reader))
+    for (const { kind, series } of decodeAdditions(payload)) segment.append(kind, series)
     position += frameHeaderBytes + payload.length
     await pause()
   }

@@ -10,8 +10,8 @@ import type { TimelineLag } from '../../contract/views/timeline.ts'
 import type { ListedSegment } from './history-folder.ts'
 import { buildLine, downsample, isKnown, markGaps, type LagPeriod, sortByTime, type LagTimeRange } from './lag-series.ts'
 import { tabulatePartitions } from './partition-table.ts'
-import type { YieldPoint } from './segment.ts'
-import { clusterKey, decodeRestarts, decodeSamples, decodeStalls, type StoredSample } from './series-codec.ts'
+import type { Series, YieldPoint } from './segment.ts'
+import { clusterKey, decodeRestarts, decodeSamples, decodeStalls, type SeriesKind, type StoredSample } from './series-codec.ts'
 import { createTopGroups, type TopGroups } from './top-groups.ts'
 
 const samplesMax = 2_000
@@ -29,19 +29,25 @@ const selectSegments = ({ segments }: LagSegments, { fromMs, toMs }: LagTimeRang
 
 const isWithin = ({ fromMs, toMs }: LagTimeRange, atMs: number): boolean => atMs >= fromMs && atMs <= toMs
 
+async function findSeries(segment: ListedSegment, kind: SeriesKind, key: string): Promise<Uint8Array | undefined> {
+  const seriesByKey = await segment.find(kind, [key])
+  return seriesByKey.get(key)
+}
+
 const toGapField = ({ gapSinceMs }: StoredSample): Pick<LagSample, 'gapSinceMs'> =>
   gapSinceMs === undefined ? {} : { gapSinceMs }
 
-/** A null group means the cluster's total. */
+/** Returns the total lag of one group over time, or that of the whole cluster if `group` is null. */
 export async function readTotals(history: LagSegments, group: string | null, period: LagPeriod): Promise<TimelineLag['samples']> {
-  const key = group ?? clusterKey
+  const kind = group === null ? 'cluster' : 'group'
   const samplesBySegment: StoredSample[][] = []
   for (const segment of selectSegments(history, period)) {
-    const series = (await segment.find(group === null ? 'cluster' : 'group', [key])).get(key)
+    const series = await findSeries(segment, kind, group ?? clusterKey)
     if (series !== undefined) samplesBySegment.push(decodeSamples(series).filter(it => isWithin(period, it.atMs)))
     await history.pause()
   }
-  return downsample(markGaps(sortByTime(samplesBySegment.flat())), period.max).map(sample => ({
+  const samples = markGaps(sortByTime(samplesBySegment.flat()))
+  return downsample(samples, period.max).map(sample => ({
     atMs: sample.atMs,
     lag: sample.lag,
     totalLag: knownRecords(sample.lag),
@@ -49,16 +55,17 @@ export async function readTotals(history: LagSegments, group: string | null, per
   }))
 }
 
+/** Returns a group's samples with the lag of each partition, and the times at which the app was started. */
 export async function readGroupHistory(history: LagSegments, group: string, range: LagTimeRange): Promise<LagHistory> {
   const samplesBySegment: StoredSample[][] = []
   const restartsAtMs: number[] = []
   let hasDownsampledDays = false
   for (const segment of selectSegments(history, range)) {
-    const restarts = (await segment.find('restarts', [clusterKey])).get(clusterKey)
+    const restarts = await findSeries(segment, 'restarts', clusterKey)
     if (restarts !== undefined) restartsAtMs.push(...decodeRestarts(restarts).filter(atMs => isWithin(range, atMs)))
-    const series = (await segment.find('group', [group])).get(group)
+    const series = await findSeries(segment, 'group', group)
     if (series === undefined) continue
-    const partitions = (await segment.find('partitions', [group])).get(group)
+    const partitions = await findSeries(segment, 'partitions', group)
     const samplesInRange = decodeSamples(series, partitions).filter(it => isWithin(range, it.atMs))
     samplesBySegment.push(samplesInRange)
     hasDownsampledDays ||= segment.isDownsampled && samplesInRange.length > 0
@@ -69,16 +76,18 @@ export async function readGroupHistory(history: LagSegments, group: string, rang
   const samples = downsample(allSamples, samplesMax)
   const { partitions, omittedPartitions, rows } = await tabulatePartitions(samples, history.pause)
   const unknownLags = partitions.map(() => null)
+  const isDownsampled = hasDownsampledDays || samples.length < allSamples.length
   return {
     group,
     partitions,
     samples: samples.map((sample, index) => toLagSample(sample, rows[index], unknownLags)),
     restartsAtMs: restartsAtMs.sort((a, b) => a - b),
     ...(omittedPartitions > 0 && { omittedPartitions }),
-    ...((hasDownsampledDays || samples.length < allSamples.length) && { isDownsampled: true }),
+    ...(isDownsampled && { isDownsampled: true }),
   }
 }
 
+/** `lags` is undefined if only the sample's total was stored. */
 function toLagSample(sample: StoredSample, lags: LagSample['lags'] | undefined, unknownLags: readonly null[]): LagSample {
   const { atMs, lag, lagMs, committedPerSecond, appendedPerSecond } = sample
   return {
@@ -107,7 +116,7 @@ export async function readLines(history: LagSegments, period: LagPeriod, groupsM
     lines.push(buildLine(group, markGaps(sortByTime(samples)), period))
     await history.pause()
   }
-  return topGroups.markLimit(lines)
+  return topGroups.flagOmittedGroups(lines)
 }
 
 /** Finds the groups with the highest lag in the period. Each segment is read only until its remaining series are too low to qualify. */
@@ -120,6 +129,7 @@ async function rankGroups({ segments, pause }: LagSegments, period: LagPeriod, g
   const orderedSegments = [...candidates.filter(isInsidePeriod), ...candidates.filter(it => !isInsidePeriod(it))]
   for (const segment of orderedSegments)
     for await (const series of segment.scan('group')) {
+      // The scan starts with the highest peak, so no further series can qualify either.
       if (!topGroups.accepts(series)) break
       const peak = findPeak(decodeSamples(series.bytes), period)
       if (peak !== undefined) topGroups.offer({ key: series.key, peak })
@@ -129,12 +139,12 @@ async function rankGroups({ segments, pause }: LagSegments, period: LagPeriod, g
 }
 
 /**
- * Returns the highest lag in the period. The first sample after the period counts too if it continues an earlier one, because a
- * rarely polled group may have no sample within the period.
+ * Returns the highest lag in the period. A rarely polled group may have no sample within the period, so a later sample also
+ * counts if the line that leads to it starts before the period ends.
  */
 function findPeak(samples: readonly StoredSample[], { fromMs, toMs }: LagTimeRange): number | undefined {
-  const continuesSampleBeforeEnd = ({ previousMs }: StoredSample) => previousMs !== undefined && previousMs < toMs
-  const visibleSamples = samples.filter(it => it.atMs >= fromMs && (it.atMs <= toMs || continuesSampleBeforeEnd(it)))
+  const hasLineFromBeforeEnd = ({ previousMs }: StoredSample) => previousMs !== undefined && previousMs < toMs
+  const visibleSamples = samples.filter(it => it.atMs >= fromMs && (it.atMs <= toMs || hasLineFromBeforeEnd(it)))
   return visibleSamples.length === 0
     ? undefined
     : visibleSamples.reduce((peak, it) => Math.max(peak, knownRecords(it.lag) ?? 0), 0)
@@ -149,35 +159,54 @@ export interface StallsRequest extends LagTimeRange {
 
 /** Returns the newest stalls that overlap the range, in the order of their end. The first one says how many older ones were omitted. */
 export async function readStalls(history: LagSegments, { group, ongoing, fromMs, toMs }: StallsRequest): Promise<Stall[]> {
-  let matchingStalls: Stall[] = []
-  let matchCount = 0
-  const selectNewest = () => matchingStalls.sort((a, b) => a.untilMs - b.untilMs).slice(-stallsMax)
-  const collectMatches = async (stalls: Iterable<Stall>) => {
+  const newestStalls = new NewestStalls()
+  const collectOverlapping = async (stalls: Iterable<Stall>) => {
     for (const stall of stalls) {
-      if (stall.untilMs >= fromMs && stall.fromMs <= toMs) {
-        matchCount += 1
-        matchingStalls.push(stall)
-        // Trimming only now and then limits both the memory and the cost of sorting.
-        if (matchingStalls.length > 2 * stallsMax) matchingStalls = selectNewest()
-      }
+      if (stall.untilMs >= fromMs && stall.fromMs <= toMs) newestStalls.add(stall)
       await history.pause()
     }
   }
   // A stall is stored when it ends, which can be days after the period.
   for (const segment of selectSegments(history, { fromMs, toMs: Number.POSITIVE_INFINITY })) {
-    if (group !== null) {
-      const bytes = (await segment.find('stalls', [group])).get(group)
-      if (bytes !== undefined) await collectMatches(decodeStalls(group, bytes))
-      continue
-    }
-    // A series of stalls is ranked by the end of its last stall, which is stored as its `peak`. So all further series end even earlier.
-    for await (const series of segment.scan('stalls')) {
-      const hasEndedBeforeRange = series.peak < fromMs
-      if (hasEndedBeforeRange) break
-      await collectMatches(decodeStalls(series.key, series.bytes))
+    if (group === null) {
+      for await (const { key, bytes } of scanStallsEndingFrom(segment, fromMs)) await collectOverlapping(decodeStalls(key, bytes))
+    } else {
+      const bytes = await findSeries(segment, 'stalls', group)
+      if (bytes !== undefined) await collectOverlapping(decodeStalls(group, bytes))
     }
   }
-  await collectMatches(ongoing)
-  const omittedBefore = matchCount - stallsMax
-  return selectNewest().map((stall, index) => (index === 0 && omittedBefore > 0 ? { ...stall, omittedBefore } : stall))
+  await collectOverlapping(ongoing)
+  return newestStalls.list()
+}
+
+/** Yields the stalls of each group whose last stall in this segment ended at or after `fromMs`. */
+async function* scanStallsEndingFrom(segment: ListedSegment, fromMs: number): AsyncGenerator<Series, void> {
+  for await (const series of segment.scan('stalls')) {
+    // For stalls, `peak` is the end of the last one. The scan is sorted by it, so all further series have ended even earlier.
+    if (series.peak < fromMs) return
+    yield series
+  }
+}
+
+/** Keeps the `stallsMax` stalls that have ended last, and counts the others. */
+class NewestStalls {
+  #stalls: Stall[] = []
+  #totalCount = 0
+
+  add(stall: Stall): void {
+    this.#totalCount += 1
+    this.#stalls.push(stall)
+    // Trimming only now and then limits both the memory and the cost of sorting.
+    if (this.#stalls.length > 2 * stallsMax) this.#trim()
+  }
+
+  list(): Stall[] {
+    this.#trim()
+    const omittedBefore = this.#totalCount - stallsMax
+    return this.#stalls.map((stall, index) => (index === 0 && omittedBefore > 0 ? { ...stall, omittedBefore } : stall))
+  }
+
+  #trim(): void {
+    this.#stalls = this.#stalls.sort((a, b) => a.untilMs - b.untilMs).slice(-stallsMax)
+  }
 }

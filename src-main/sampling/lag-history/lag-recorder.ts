@@ -11,9 +11,9 @@ import { encodePartitionLags, encodePartitionList, type EncodedPartitions, type 
 
 /** The shortest time between two stored samples of a series, except after a gap. */
 export const storedEveryMs = 15_000
-/** The allowance that a group earns with each poll. So the history grows with the polling, which is itself limited. */
+/** The allowance that a group earns with each poll. Polling is limited in a large cluster, so this also limits the size of its history. */
 const partitionsPerPoll = 8
-/** Even an unresponsive cluster is polled more often than this, unless the computer was asleep. */
+/** A longer time between two polls is a gap, such as the computer's sleep. Even an unresponsive cluster is polled more often. */
 const pollIntervalMaxMs = 60_000
 
 interface GroupState {
@@ -28,13 +28,13 @@ interface GroupState {
   peaks: { readonly minute: number; readonly records: number }[]
 }
 
-/** Decides which samples are stored. What it stores of a group depends only on that group's samples. */
 export interface LagRecorder {
-  /** Returns the group's newest sample if it is due. */
+  /** Returns the group's newest sample if it should be stored. */
   recordGroup(group: string, tracker: GroupLagTracker): StoredSample | undefined
+  /** Returns a sample of the cluster's total lag if it should be stored. */
   recordTotal(atMs: number, lag: Lag): StoredSample | undefined
   forget(group: string): void
-  /** The highest lag of each group in the live history, to the minute. */
+  /** Returns each group's highest lag within the last `liveHistoryMs`, so that the live chart can choose the groups to show. */
   listRecentPeaks(nowMs: number): Iterable<Ranked>
 }
 
@@ -57,17 +57,18 @@ export function createLagRecorder(): LagRecorder {
       }
       const atMs = Math.round(sample.atMs)
       const state = groups.get(group) ?? createGroupState()
-      if (state.lastPolledMs === atMs) return undefined
+      const isAlreadySeen = state.lastPolledMs === atMs
+      if (isAlreadySeen) return undefined
       groups.set(group, state)
       state.lastPolledMs = atMs
       state.partitionAllowance += partitionsPerPoll
       updatePeaks(state, atMs, knownRecords(sample.lag) ?? 0)
+
       const { lag, lagMs, committedPerSecond, appendedPerSecond, gapSinceMs } = sample
-      const previousMs = findContinuedMs(state.lastStoredMs, atMs, gapSinceMs)
-      if (previousMs !== undefined && atMs - previousMs < storedEveryMs) return undefined
+      const previousMs = findPredecessorMs(state.lastStoredMs, atMs, gapSinceMs)
+      if (isTooSoon(previousMs, atMs)) return undefined
       state.lastStoredMs = atMs
-      const partitions = state.partitionAllowance >= partitionCount ? encodePartitions(tracker) : undefined
-      if (partitions !== undefined) state.partitionAllowance = 0
+      const partitions = takePartitionsIfAllowed(state, tracker)
       return { atMs, lag, lagMs, committedPerSecond, appendedPerSecond, previousMs, gapSinceMs, partitions }
     },
     recordTotal: createTotalRecorder(),
@@ -77,6 +78,7 @@ export function createLagRecorder(): LagRecorder {
     *listRecentPeaks(nowMs) {
       const firstMinute = Math.floor((nowMs - liveHistoryMs) / minuteMs)
       for (const [key, { peaks }] of groups) {
+        // A group that has not been sampled within that period is ranked by its newest entry.
         const highest = peaks.find(it => it.minute >= firstMinute) ?? peaks.at(-1)
         yield { key, peak: highest?.records ?? 0 }
       }
@@ -84,12 +86,23 @@ export function createLagRecorder(): LagRecorder {
   }
 }
 
-/** Returns the time of the last stored sample if the new one continues it, that is, unless there was a gap or the clock has gone back. */
-const findContinuedMs = (lastStoredMs: number | undefined, atMs: number, gapSinceMs: number | undefined): number | undefined =>
-  lastStoredMs !== undefined && lastStoredMs <= atMs && gapSinceMs === undefined ? lastStoredMs : undefined
+/** Returns the time of the stored sample that a new one follows without interruption, or undefined if there is no such sample. */
+function findPredecessorMs(lastStoredMs: number | undefined, atMs: number, gapSinceMs: number | undefined): number | undefined {
+  if (lastStoredMs === undefined || gapSinceMs !== undefined) return undefined
+  const hasClockGoneBack = atMs < lastStoredMs
+  return hasClockGoneBack ? undefined : lastStoredMs
+}
 
-function encodePartitions({ now, latest }: GroupLagTracker): EncodedPartitions | undefined {
+/** A sample without a predecessor is always stored. */
+const isTooSoon = (previousMs: number | undefined, atMs: number): boolean =>
+  previousMs !== undefined && atMs - previousMs < storedEveryMs
+
+/** Encodes the lags of a group's partitions if its allowance covers them, and then resets the allowance. */
+function takePartitionsIfAllowed(state: GroupState, tracker: GroupLagTracker): EncodedPartitions | undefined {
+  if (state.partitionAllowance < tracker.partitionCount) return undefined
+  const { now, latest } = tracker
   if (now.isStale || latest === undefined) return undefined
+  state.partitionAllowance = 0
   return { list: encodePartitionList(now.lags.partitions), lags: encodePartitionLags(latest.lags) }
 }
 
@@ -112,10 +125,11 @@ function createTotalRecorder(): LagRecorder['recordTotal'] {
     const atMs = Math.round(exactMs)
     const gapSinceMs = lastPolledMs !== undefined && atMs - lastPolledMs > pollIntervalMaxMs ? lastPolledMs : undefined
     lastPolledMs = atMs
-    // A cluster without groups has no total, and so writes nothing.
-    if (lag.kind === 'unknown' && (lastStoredSample === undefined || lastStoredSample.lag.kind === 'unknown')) return undefined
-    const previousMs = findContinuedMs(lastStoredSample?.atMs, atMs, gapSinceMs)
-    if (previousMs !== undefined && atMs - previousMs < storedEveryMs) return undefined
+    // An unknown total is only stored where it ends a known one. So a cluster without groups writes nothing.
+    const wasKnown = lastStoredSample !== undefined && lastStoredSample.lag.kind !== 'unknown'
+    if (lag.kind === 'unknown' && !wasKnown) return undefined
+    const previousMs = findPredecessorMs(lastStoredSample?.atMs, atMs, gapSinceMs)
+    if (isTooSoon(previousMs, atMs)) return undefined
     lastStoredSample = { atMs, lag, lagMs: null, committedPerSecond: null, appendedPerSecond: null, previousMs, gapSinceMs }
     return lastStoredSample
   }

@@ -29,11 +29,14 @@ export function findHighest<T extends Sample>(samples: readonly T[]): T | undefi
   return samples.reduce((highest, it) => (toSortValue(it) > toSortValue(highest) ? it : highest))
 }
 
-/** Whether there is no gap between two samples. The time between them does not matter: a large cluster samples some groups only every few minutes. */
+/**
+ * Whether there is no gap between two samples. A stored sample names the time of its predecessor, and that decides. The distance does
+ * not matter, because a large cluster samples some groups only every few minutes.
+ */
 export const isContinuedBy = (last: StoredSample, next: StoredSample): boolean =>
   next.previousMs !== undefined && next.previousMs <= last.atMs
 
-/** A clock that went back has left samples out of order. */
+/** Samples are out of order if the clock has gone back. */
 export const sortByTime = <T extends Sample>(samples: readonly T[]): T[] => samples.toSorted((a, b) => a.atMs - b.atMs)
 
 /** Sets `gapSinceMs` on every sample that does not continue the one before it. */
@@ -41,29 +44,37 @@ export function markGaps(sorted: readonly StoredSample[]): StoredSample[] {
   return sorted.map((sample, index) => {
     const last = sorted[index - 1]
     if (last === undefined || isContinuedBy(last, sample)) return sample
-    return { ...sample, gapSinceMs: Math.min(sample.atMs, Math.max(last.atMs, sample.gapSinceMs ?? 0)) }
+    // The gap starts when the sample says so, but always between the two samples.
+    const gapStartMs = Math.max(last.atMs, sample.gapSinceMs ?? 0)
+    return { ...sample, gapSinceMs: Math.min(sample.atMs, gapStartMs) }
   })
 }
 
-/**
- * Returns at most `max` samples: the highest of each time interval, and those on both sides of each break. If the latter would
- * use more than half of `max`, only the last sample is added to the highest ones. Gaps then look wider, but never disappear.
- */
+/** Returns at most `max` samples, and preserves the peaks and the gaps. A gap may look wider afterwards, but never disappears. */
 export function downsample<T extends Sample>(sorted: readonly T[], max: number): readonly T[] {
   if (sorted.length <= max) return sorted
+  const boundarySamples = selectBoundarySamples(sorted, max)
+  const peaks = selectPeaks(sorted, max - boundarySamples.length)
+  return keepWithGaps(sorted, new Set([...boundarySamples, ...peaks]))
+}
+
+/** Returns the samples on both sides of each break. If they would use more than half of `max`, returns only the last sample. */
+function selectBoundarySamples<T extends Sample>(sorted: readonly T[], max: number): T[] {
   const samplesAtBreaks = sorted.filter(
     (sample, index) => isBreak(sorted[index - 1], sample) || isBreak(sample, sorted[index + 1]),
   )
-  const alwaysKeptSamples = samplesAtBreaks.length <= max / 2 ? samplesAtBreaks : sorted.slice(-1)
-  // If only some samples have per-partition lags, each interval also keeps the highest of those.
-  const samplesWithPartitions = sorted.filter(it => it.partitions !== undefined)
-  const haveOnlySomePartitions = samplesWithPartitions.length > 0 && samplesWithPartitions.length < sorted.length
-  const peakSources = haveOnlySomePartitions ? [sorted, samplesWithPartitions] : [sorted]
-  const intervalCount = Math.floor((max - alwaysKeptSamples.length) / peakSources.length)
+  return samplesAtBreaks.length <= max / 2 ? samplesAtBreaks : sorted.slice(-1)
+}
+
+/** Divides the time into equal intervals, and returns the highest sample of each, at most `max` in total. */
+function selectPeaks<T extends Sample>(sorted: readonly T[], max: number): T[] {
   const spanMs = (sorted.at(-1)?.atMs ?? 0) - (sorted[0]?.atMs ?? 0)
-  const stepMs = chooseStepMs(spanMs, intervalCount)
-  const peaks = peakSources.flatMap(list => findHighestPerStep(list, stepMs))
-  return keepWithGaps(sorted, new Set([...alwaysKeptSamples, ...peaks]))
+  const samplesWithPartitions = sorted.filter(it => it.partitions !== undefined)
+  const isMixed = samplesWithPartitions.length > 0 && samplesWithPartitions.length < sorted.length
+  if (!isMixed) return findHighestPerStep(sorted, chooseStepMs(spanMs, Math.floor(max)))
+  // The highest sample may lack the lags of the partitions, so each interval also keeps the highest one that has them.
+  const stepMs = chooseStepMs(spanMs, Math.floor(max / 2))
+  return [...findHighestPerStep(sorted, stepMs), ...findHighestPerStep(samplesWithPartitions, stepMs)]
 }
 
 /**
@@ -114,11 +125,8 @@ export function buildLine(group: string, sorted: readonly Sample[], { fromMs, to
   const points: Sample[] = []
   for (const sample of [sampleBefore, ...downsample(samplesInPeriod, max), sampleAfter]) {
     if (sample === undefined) continue
-    const last = points.at(-1)
-    if (last !== undefined && isKnown(last) && isKnown(sample) && sample.gapSinceMs !== undefined) {
-      const gapStartMs = Math.max(last.atMs, sample.gapSinceMs) + 1
-      points.push({ atMs: Math.min(sample.atMs, gapStartMs), lag: unknownLag, lagMs: null })
-    }
+    const gapPoint = createGapPoint(points.at(-1), sample)
+    if (gapPoint !== undefined) points.push(gapPoint)
     points.push(sample)
   }
   return {
@@ -128,4 +136,12 @@ export function buildLine(group: string, sorted: readonly Sample[], { fromMs, to
     lowerBounds: points.flatMap((it, index) => (it.lag.kind === 'at-least' ? [index] : [])),
     ages: points.map(it => it.lagMs),
   }
+}
+
+/** Returns a point of unknown lag if there is a gap between two known ones, so that the chart does not connect them. */
+function createGapPoint(previous: Sample | undefined, next: Sample): Sample | undefined {
+  if (previous === undefined || next.gapSinceMs === undefined) return undefined
+  if (!isKnown(previous) || !isKnown(next)) return undefined
+  const gapStartMs = Math.max(previous.atMs, next.gapSinceMs) + 1
+  return { atMs: Math.min(next.atMs, gapStartMs), lag: unknownLag, lagMs: null }
 }

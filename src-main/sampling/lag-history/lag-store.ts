@@ -18,14 +18,15 @@ import { createTopGroups } from './top-groups.ts'
 export interface LagStore {
   /** Called after each poll, with the groups that it has sampled and those that no longer exist. */
   add(atMs: number, groups: ReadonlyMap<string, GroupLagTracker>, total: Lag, removed: readonly string[]): void
+  /** The samples of one group, with the lag of each partition. */
   read(group: string, range: LagTimeRange): Promise<LagHistory>
-  /** The lag of one group or of all groups. */
+  /** The total lag of one group over time, or of all groups together if `group` is null. */
   total(group: string | null, period: LagPeriod): Promise<TimelineLag['samples']>
   /** The lines of the groups with the highest lag in the period. */
   lines(period: LagPeriod): Promise<readonly GroupLagLine[]>
   /** Like `lines`, but for the live history. `max` limits the samples of each line. */
   liveLines(max: number, findTracker: (group: string) => Pick<GroupLagTracker, 'listTotals'> | undefined): readonly GroupLagLine[]
-  /** The stalls of one group or of all groups that overlap the range, in the order of their end. */
+  /** The stalls that overlap the range, in the order of their end. If `group` is null, the finished stalls of all groups. */
   stalls(group: string | null, range: LagTimeRange): Promise<Stall[]>
   /** The partitions in which a group currently has lag and is not advancing, by `toPartitionKey`. */
   currentWaits(group: string): ReadonlyMap<string, Stall>
@@ -50,9 +51,9 @@ export function openLagStore({ nowMs, ...options }: HistoryOptions & { readonly 
           const sample = recorder.recordGroup(group, tracker)
           if (sample !== undefined) segment.addSample(group, sample)
         }
-        const sample = recorder.recordTotal(atMs, total)
+        const totalSample = recorder.recordTotal(atMs, total)
         // The null group stands for the cluster's total.
-        if (sample !== undefined) segment.addSample(null, sample)
+        if (totalSample !== undefined) segment.addSample(null, totalSample)
         for (const [group, stalls] of groupedBy(endedStalls, it => it.group)) segment.addStalls(group, stalls)
       })
     },
@@ -62,14 +63,15 @@ export function openLagStore({ nowMs, ...options }: HistoryOptions & { readonly 
     liveLines(max, findTracker) {
       const toMs = nowMs()
       const topGroups = createTopGroups(lagLinesMax)
+      const doesGroupExist = (group: string) => findTracker(group) !== undefined
       for (const groupPeak of recorder.listRecentPeaks(toMs))
-        if (topGroups.accepts(groupPeak) && findTracker(groupPeak.key) !== undefined) topGroups.offer(groupPeak)
+        if (topGroups.accepts(groupPeak) && doesGroupExist(groupPeak.key)) topGroups.offer(groupPeak)
       const period = { fromMs: toMs - liveHistoryMs, toMs, max }
       const lines = topGroups.list().map(group => {
         const totals = findTracker(group)?.listTotals() ?? []
         return buildLine(group, sortByTime(totals), period)
       })
-      return topGroups.markLimit(lines)
+      return topGroups.flagOmittedGroups(lines)
     },
     stalls(group, range) {
       const ongoing = group === null ? [] : stallTracker.stalls(group)

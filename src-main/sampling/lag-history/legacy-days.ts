@@ -16,7 +16,7 @@ export const formatLegacyName = (day: string): string => `${day}.jsonl`
 /** Returns the day of a file in format 1. */
 export const parseLegacyName = (name: string): string | undefined => /^(?<day>\d{4}-\d\d-\d\d)\.jsonl$/.exec(name)?.groups?.day
 
-/** Leaves the file as it is, so that the earlier release can still use it. */
+/** Converts one day. Its file is left as it is, so that the earlier release can still use it. */
 export async function importLegacyDay(folder: string, day: string, pause: YieldPoint): Promise<MemorySegment> {
   const { endMs } = parsePeriod(day)
   const lines: Line[] = []
@@ -54,7 +54,7 @@ async function readFirstPoll(folder: string, day: string, pause: YieldPoint): Pr
 
 const gapMinMs = 160_000
 /** With fewer intervals between polls than this, their usual length cannot be estimated. */
-const estimatedStepsMin = 8
+const intervalsForEstimateMin = 8
 /** An interval is only a gap if it is this many times as long as the usual one. */
 const gapFactor = 6
 
@@ -64,14 +64,11 @@ const gapFactor = 6
  */
 function estimateGapMs(lines: readonly Line[]): number {
   const times = [...new Set(lines.flatMap(line => (isPollLine(line) ? line.atMs : [])))]
-  const steps = times.slice(1).map((atMs, index) => atMs - (times[index] ?? atMs))
-  if (steps.length < estimatedStepsMin) return gapMinMs
-  const lowerQuartileMs = steps.sort((a, b) => a - b)[Math.floor(steps.length / 4)] ?? 0
+  const intervals = times.slice(1).map((atMs, index) => atMs - (times[index] ?? atMs))
+  if (intervals.length < intervalsForEstimateMin) return gapMinMs
+  const lowerQuartileMs = intervals.sort((a, b) => a - b)[Math.floor(intervals.length / 4)] ?? 0
   return Math.max(gapMinMs, gapFactor * lowerQuartileMs)
 }
-
-/** Before 0.3.0, no total was stored. A group with lag counts towards the sum until its sample is this old. */
-const staleMs = 120_000
 
 interface DayLimits {
   /** The end of the day that is being imported. */
@@ -89,13 +86,14 @@ interface EncodedList {
 /** Takes the lines of a file in order, and adds their content to `segment`. */
 function createImporter(segment: MemorySegment, limits: DayLimits): { add(line: Line): void; end(): void } {
   const partitionLists = new Map<string, EncodedList>()
-  /** The last sample of each group since the last start. Null is the cluster. */
+  /** The last sample of each group since the app was last started. The null key is for the cluster's total. */
   const latestSamples = new Map<string | null, StoredSample>()
   let hasRestarted = false
   /** The poll whose lines are being read. */
   let poll: { readonly atMs: number; total?: Lag; gapSinceMs?: number | undefined } | undefined
   function addSample(group: string | null, sample: StoredSample): void {
     const linkedSamples = linkSample(latestSamples.get(group), sample, { ...limits, hasRestarted })
+    // Samples of the next day are only read for the zeros that they add to this one.
     for (const it of linkedSamples) if (it.atMs < limits.endMs) segment.addSample(group, it)
     latestSamples.set(group, sample)
   }
@@ -148,6 +146,10 @@ function toStoredSample(line: Extract<Line, { kind: 'group-sample' }>, list: Enc
   }
 }
 
+/** A group with lag only counts towards the total until its sample is this old. */
+const staleMs = 120_000
+
+/** Computes the cluster's total, which releases before 0.3.0 did not store. An old zero still counts, since further zeros were skipped. */
 function sumGroups(latestSamples: ReadonlyMap<string | null, StoredSample>, atMs: number): Lag {
   const countedGroups = [...latestSamples].filter(
     ([group, last]) => group !== null && (isCaughtUp(last.lag) || atMs - last.atMs <= staleMs),
@@ -161,26 +163,39 @@ function linkSample(
   sample: StoredSample,
   { endMs, gapMs, hasRestarted }: DayLimits & { readonly hasRestarted: boolean },
 ): StoredSample[] {
-  const { atMs, gapSinceMs } = sample
-  /** Returns the sample as continuing the one at `previousMs`, unless the file itself says that there was a gap. */
-  const linkTo = (previousMs: number | undefined) => ({
-    ...sample,
-    previousMs: gapSinceMs === undefined ? previousMs : undefined,
-  })
   // Unless the app has restarted on this day, a group's first sample continues any recent one of the day before.
-  if (last === undefined) return [linkTo(hasRestarted ? undefined : atMs - gapMs)]
-  const hasClockGoneBack = atMs < last.atMs
+  if (last === undefined) return [linkTo(sample, hasRestarted ? undefined : sample.atMs - gapMs)]
+  const hasClockGoneBack = sample.atMs < last.atMs
   if (hasClockGoneBack) return [sample]
-  if (!isCaughtUp(last.lag)) {
-    const isGap = atMs - last.atMs > gapMs
-    return [linkTo(isGap ? undefined : last.atMs)]
-  }
-
-  // The last sample was a zero. The group stayed caught up until the gap began, or else until one interval before this sample.
-  const hasSkippedZeros = atMs - last.atMs > 2 * storedEveryMs
-  const lastSkippedMs = hasSkippedZeros ? atMs - storedEveryMs : last.atMs
-  const zeroUntilMs = Math.min(endMs - 1, gapSinceMs ?? lastSkippedMs)
-  if (zeroUntilMs <= last.atMs) return [linkTo(last.atMs)]
-  const lastZero = { ...last, atMs: zeroUntilMs, previousMs: last.atMs, gapSinceMs: undefined }
-  return [{ ...lastZero, committedPerSecond: null, appendedPerSecond: null }, linkTo(zeroUntilMs)]
+  if (isCaughtUp(last.lag)) return linkAfterZero(last, sample, endMs)
+  const isGap = sample.atMs - last.atMs > gapMs
+  return [linkTo(sample, isGap ? undefined : last.atMs)]
 }
+
+/** Restores the end of a period without lag, so that the chart stays at zero instead of rising slowly towards the next sample. */
+function linkAfterZero(zero: StoredSample, sample: StoredSample, dayEndMs: number): StoredSample[] {
+  const caughtUpUntilMs = Math.min(dayEndMs - 1, findCaughtUpUntilMs(zero, sample))
+  if (caughtUpUntilMs <= zero.atMs) return [linkTo(sample, zero.atMs)]
+  const lastZero = {
+    ...zero,
+    atMs: caughtUpUntilMs,
+    previousMs: zero.atMs,
+    gapSinceMs: undefined,
+    committedPerSecond: null,
+    appendedPerSecond: null,
+  }
+  return [lastZero, linkTo(sample, caughtUpUntilMs)]
+}
+
+/** The group stayed caught up until sampling was interrupted, or else until one interval before its next stored sample. */
+function findCaughtUpUntilMs(zero: StoredSample, next: StoredSample): number {
+  if (next.gapSinceMs !== undefined) return next.gapSinceMs
+  const hasSkippedZeros = next.atMs - zero.atMs > 2 * storedEveryMs
+  return hasSkippedZeros ? next.atMs - storedEveryMs : zero.atMs
+}
+
+/** Returns the sample as continuing the one at `previousMs`, unless the file itself says that there was a gap. */
+const linkTo = (sample: StoredSample, previousMs: number | undefined): StoredSample => ({
+  ...sample,
+  previousMs: sample.gapSinceMs === undefined ? previousMs : undefined,
+})

@@ -65,7 +65,7 @@ const lineSchemas = {
 
 export type Line = z.output<(typeof lineSchemas)[keyof typeof lineSchemas]>
 
-/** All lines of one poll have the same time. */
+/** A line that was written by a poll of the cluster. All lines of one poll have the same time. */
 export type PollLine = Extract<Line, { kind: 'group-sample' | 'cluster-total' }>
 
 export const isPollLine = (line: Line): line is PollLine => line.kind === 'group-sample' || line.kind === 'cluster-total'
@@ -78,14 +78,19 @@ function findSchema(json: unknown) {
 
 /** Skips invalid lines. */
 export function* parseLines(bytes: Buffer): Generator<Line, void> {
-  for (let start = 0, end = 0; start < bytes.length; start = end + 1) {
-    end = bytes.indexOf('\n', start)
-    if (end === -1) end = bytes.length
-    const text = bytes.toString('utf8', start, end)
-    // After a crash, the line for the next start of the app may follow an incomplete line without a line break.
-    const jsonStart = Math.max(0, text.lastIndexOf('{"start":'))
-    const json = tryParseJson(text.slice(jsonStart))
-    const line = findSchema(json)?.safeParse(json).data
+  let start = 0
+  while (start < bytes.length) {
+    const lineBreak = bytes.indexOf('\n', start)
+    const end = lineBreak === -1 ? bytes.length : lineBreak
+    const line = parseLine(bytes.toString('utf8', start, end))
     if (line !== undefined) yield line
+    start = end + 1
   }
+}
+
+function parseLine(text: string): Line | undefined {
+  // A crash may leave an incomplete line without a line break. The app's next start then appends its own line directly to it.
+  const appStartIndex = text.lastIndexOf('{"start":')
+  const json = tryParseJson(appStartIndex === -1 ? text : text.slice(appStartIndex))
+  return findSchema(json)?.safeParse(json).data
 }

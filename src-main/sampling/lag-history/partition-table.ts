@@ -37,32 +37,37 @@ const noColumn = -1
 /** If the table would be too large, it has only the partitions with the highest lag. */
 export async function tabulatePartitions(samples: readonly StoredSample[], pause: YieldPoint): Promise<LagPartitionTable> {
   const { lagsBySample, partitionsById, peaksById } = await decodeAll(samples, pause)
-  const columns = selectPartitions(peaksById, samples.length)
-    .map(id => {
-      const at = partitionsById[id] as TopicPartition
-      return { id, at, key: toPartitionKey(at.topic, at.partition) }
-    })
-    .sort((a, b) => (a.key < b.key ? -1 : 1))
+  const columns = chooseColumns(partitionsById, peaksById, samples.length)
   await pause()
   const columnsById = new Int32Array(peaksById.length).fill(noColumn)
   for (const [column, { id }] of columns.entries()) columnsById[id] = column
+  const layout = { columnsById, emptyRow: columns.map(() => null) }
 
-  const emptyRow = columns.map(() => null)
   const rows: (Row | undefined)[] = []
-  /** A lag of zero for each partition of the last sample that had partitions. */
+  /** A lag of zero for each partition that the group had when its partitions were last stored. */
   let zeroRow: Row | undefined
   for (const [index, { lag }] of samples.entries()) {
     const sampleLags = lagsBySample[index]
     if (sampleLags === undefined) {
-      // A total of exactly zero also gives the lag of each partition.
+      // Only the total was stored. If that is exactly zero, the lag of each partition was zero too.
       rows.push(isCaughtUp(lag) ? zeroRow : undefined)
     } else {
-      rows.push(toRow(sampleLags, columnsById, emptyRow))
-      zeroRow = toRow({ ids: sampleLags.ids, lags: new Float64Array(0) }, columnsById, emptyRow)
+      rows.push(toRow(sampleLags, layout))
+      zeroRow = toZeroRow(sampleLags.ids, layout)
     }
     await pause()
   }
-  return { partitions: columns.map(it => it.at), omittedPartitions: peaksById.length - columns.length, rows }
+  return { partitions: columns.map(it => it.partition), omittedPartitions: peaksById.length - columns.length, rows }
+}
+
+/** Returns the partitions with the highest lag that fit into a table with this many rows, sorted by name. */
+function chooseColumns(partitionsById: readonly TopicPartition[], peaksById: readonly number[], rowCount: number) {
+  return selectPartitions(peaksById, rowCount)
+    .map(id => {
+      const partition = partitionsById[id] as TopicPartition
+      return { id, partition, key: toPartitionKey(partition.topic, partition.partition) }
+    })
+    .sort((a, b) => (a.key < b.key ? -1 : 1))
 }
 
 async function decodeAll(samples: readonly StoredSample[], pause: YieldPoint): Promise<DecodedSamples> {
@@ -84,15 +89,30 @@ async function decodeAll(samples: readonly StoredSample[], pause: YieldPoint): P
   return { lagsBySample, partitionsById: numbering.partitionsById, peaksById }
 }
 
-/** If `lags` is shorter than `ids`, the remaining partitions have a lag of zero. */
-function toRow({ ids, lags }: NumberedLags, columnsById: Int32Array, emptyRow: Row): Row {
+interface RowLayout {
+  /** The column of each partition id, or `noColumn`. */
+  readonly columnsById: Int32Array
+  /** A null for each column. */
+  readonly emptyRow: Row
+}
+
+function toRow({ ids, lags }: NumberedLags, { columnsById, emptyRow }: RowLayout): Row {
   const row = [...emptyRow]
   ids.forEach((id, index) => {
     const column = columnsById[id] ?? noColumn
-    const lag = lags[index] ?? 0
+    const lag = lags[index] as number
     const isLagKnown = lag >= 0
     if (column !== noColumn && isLagKnown) row[column] = lag
   })
+  return row
+}
+
+function toZeroRow(ids: Int32Array, { columnsById, emptyRow }: RowLayout): Row {
+  const row = [...emptyRow]
+  for (const id of ids) {
+    const column = columnsById[id] ?? noColumn
+    if (column !== noColumn) row[column] = 0
+  }
   return row
 }
 

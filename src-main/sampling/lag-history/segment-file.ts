@@ -48,33 +48,73 @@ export async function writeSegmentFile(path: string, segment: LagSegment, pause:
   }
 }
 
+/** A section's entry in the header. */
+type SectionLocation = Readonly<Record<keyof typeof sectionField, number>>
+
+interface IndexEntry {
+  readonly keyHash: number
+  readonly frameLength: number
+}
+
 async function writeSections(file: FileHandle, segment: LagSegment, pause: YieldPoint): Promise<void> {
-  const headerFields: number[] = []
+  const sections: SectionLocation[] = []
   // The header is only known at the end, so a placeholder reserves its space.
   const unwrittenFrames: Uint8Array[] = [new Uint8Array(headerBytes)]
   let position = headerBytes
   let writtenBytes = 0
+  const addFrame = (frame: Uint8Array) => {
+    unwrittenFrames.push(frame)
+    position += frame.length
+  }
   for (const kind of seriesKinds) {
-    const indexFields: number[] = []
-    headerFields.push(position)
+    const start = position
+    const indexEntries: IndexEntry[] = []
     for await (const series of segment.scan(kind)) {
       const frame = encodeFrame(writer => writeSeries(writer, series))
-      indexFields.push(toSignedInt32(hashKey(series.key)), frame.length)
-      unwrittenFrames.push(frame)
-      position += frame.length
-      if (position - writtenBytes < chunkBytes) continue
-      await file.writeFile(Buffer.concat(unwrittenFrames.splice(0)))
-      writtenBytes = position
-      await pause()
+      indexEntries.push({ keyHash: hashKey(series.key), frameLength: frame.length })
+      addFrame(frame)
+      const isChunkFull = position - writtenBytes >= chunkBytes
+      if (isChunkFull) {
+        await file.writeFile(Buffer.concat(unwrittenFrames.splice(0)))
+        writtenBytes = position
+        await pause()
+      }
     }
-    const index = encodeFrame(writer => indexFields.forEach(value => writer.int32(value)))
-    headerFields.push(position, index.length)
-    unwrittenFrames.push(index)
-    position += index.length
+    const index = encodeIndex(indexEntries)
+    sections.push({ start, indexStart: position, indexLength: index.length })
+    addFrame(index)
   }
   await file.writeFile(Buffer.concat(unwrittenFrames))
-  const header = encodeFrame(writer => headerFields.forEach(value => writer.int64(value)))
-  await file.write(header, 0, headerBytes, 0)
+  await file.write(encodeHeader(sections), 0, headerBytes, 0)
+}
+
+function encodeIndex(entries: readonly IndexEntry[]): Uint8Array {
+  return encodeFrame(writer => {
+    for (const { keyHash, frameLength } of entries) {
+      writer.int32(toSignedInt32(keyHash))
+      writer.int32(frameLength)
+    }
+  })
+}
+
+function encodeHeader(sections: readonly SectionLocation[]): Uint8Array {
+  return encodeFrame(writer => {
+    for (const { start, indexStart, indexLength } of sections) {
+      writer.int64(start)
+      writer.int64(indexStart)
+      writer.int64(indexLength)
+    }
+  })
+}
+
+function findSection(header: Uint8Array, kind: SeriesKind): SectionLocation {
+  const entryStart = seriesKinds.indexOf(kind) * sectionBytes
+  const readField = (field: number) => getInt64(header, entryStart + field * sectionFieldBytes)
+  return {
+    start: readField(sectionField.start),
+    indexStart: readField(sectionField.indexStart),
+    indexLength: readField(sectionField.indexLength),
+  }
 }
 
 interface Section {
@@ -100,10 +140,10 @@ export function openSegmentFile(path: string, onDamage: () => void): LagSegment 
     try {
       const header = decodeOrReport(await readAt(file, 0, headerBytes))
       if (header === undefined) return
-      const readField = (field: number) => getInt64(header, seriesKinds.indexOf(kind) * sectionBytes + field * sectionFieldBytes)
-      const index = decodeOrReport(await readAt(file, readField(sectionField.indexStart), readField(sectionField.indexLength)))
+      const { start, indexStart, indexLength } = findSection(header, kind)
+      const index = decodeOrReport(await readAt(file, indexStart, indexLength))
       if (index === undefined) return
-      for await (const frame of selectFrames({ file, start: readField(sectionField.start), index })) {
+      for await (const frame of selectFrames({ file, start, index })) {
         const payload = decodeOrReport(frame)
         if (payload !== undefined) yield readSeries(new Reader(payload))
       }
@@ -138,6 +178,7 @@ async function* readAllFrames({ file, start, index }: Section): AsyncGenerator<U
   let bufferedBytes: Uint8Array = new Uint8Array(0)
   for (let entryStart = 0; entryStart < index.length; entryStart += indexEntryBytes) {
     const length = readFrameLength(index, entryStart)
+    // One read usually covers many frames. The next read starts at the first frame that the buffer does not hold completely.
     if (bufferedBytes.length < length) bufferedBytes = await readAt(file, position, Math.max(length, chunkBytes))
     yield bufferedBytes.subarray(0, length)
     bufferedBytes = bufferedBytes.subarray(length)

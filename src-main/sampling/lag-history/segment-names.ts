@@ -1,14 +1,12 @@
-/*
- * Decides from their names which files of the lag history are current, and which to downsample or delete. Days are counted among those
- * that have a history, not on the calendar, so a clock that jumps far ahead costs no more than one ordinary midnight.
- */
+// Formats and parses the names of the lag history's files, and decides from those names which files to downsample or delete.
+// Retention counts the days that have files, not calendar days. So if the clock jumps far ahead, only one old day is deleted.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { dayMs, hourMs } from '../../shared/time/time-units.ts'
 
 /** The longest chart shows 14 days, which touch 15 dates. One more is kept in case a wrong clock has added a date. */
 const daysKept = 16
-/** The newest days keep all their samples. */
-const daysInFull = 2
+/** This many of the newest days keep all their samples. */
+const daysNotDownsampled = 2
 
 /** The name of a file: `PERIOD.NUMBER.TYPE`. */
 export interface SegmentName {
@@ -48,30 +46,37 @@ export function parsePeriod(period: string): { readonly startMs: number; readonl
 function replaces(newer: SegmentName, older: SegmentName): boolean {
   if (newer.type === 'samples') return older.type === 'journal' && older.number === newer.number
   if (newer.type === 'imported') return older.type === 'imported' && older.number < newer.number
+  if (newer.type !== 'peaks') return false
   // The period of a `peaks` file is the whole day, so any other period is one of its hours.
-  return newer.type === 'peaks' && older.period !== newer.period && older.number <= newer.number
+  const isHourOfDay = older.period !== newer.period
+  return isHourOfDay && older.number <= newer.number
 }
 
-/** Leaves out the files whose content is in another one. They exist briefly, or after a crash. */
-export function findCurrent<T extends SegmentName>(names: readonly T[]): T[] {
+/** Leaves out the files whose content is in another one. Such files exist until maintenance deletes them. */
+export function omitReplacedFiles<T extends SegmentName>(names: readonly T[]): T[] {
   const days = groupedBy(names, it => toDay(it.period))
   return [...days.values()].flatMap(filesOfDay => filesOfDay.filter(name => !filesOfDay.some(other => replaces(other, name))))
 }
 
-/** Returns the days to delete. Days after today mean that the clock was wrong, either then or now, so they have a limit of their own. */
+/**
+ * Returns the days to delete. Files from after today mean that the clock was wrong, either then or now. Those days are counted
+ * separately, so that they neither displace the real history nor pile up.
+ */
 export function findExpiredDays(periods: readonly string[], today: string): ReadonlySet<string> {
   const days = [...new Set(periods.map(toDay))].sort()
   const pastDays = days.filter(day => day <= today)
   const futureDays = days.filter(day => day > today)
-  return new Set([...pastDays.slice(0, -daysKept), ...futureDays.slice(daysKept)])
+  const oldestPastDays = pastDays.slice(0, -daysKept)
+  const furthestFutureDays = futureDays.slice(daysKept)
+  return new Set([...oldestPastDays, ...furthestFutureDays])
 }
 
-/** Returns the `samples` of each day that is due, in the order of their creation. A day waits until its journals are converted. */
+/** For each day that is old enough, returns its `samples` files, oldest first. A day that still has a journal is skipped for now. */
 export function findDaysToDownsample(names: readonly SegmentName[], today: string): SegmentName[][] {
-  const currentFiles = findCurrent(names).sort((a, b) => a.number - b.number)
+  const currentFiles = omitReplacedFiles(names).sort((a, b) => a.number - b.number)
   const days = [...new Set(currentFiles.map(it => toDay(it.period)))].filter(day => day <= today).sort()
   return days
-    .slice(0, -daysInFull)
+    .slice(0, -daysNotDownsampled)
     .map(day => currentFiles.filter(it => toDay(it.period) === day))
     .filter(filesOfDay => filesOfDay.every(it => it.type !== 'journal'))
     .map(filesOfDay => filesOfDay.filter(it => it.type === 'samples'))

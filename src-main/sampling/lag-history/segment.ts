@@ -4,14 +4,14 @@
 // implementation in memory.
 import { knownRecords } from '../../contract/lag.ts'
 import type { Stall } from '../../contract/views/groups.ts'
-import { clusterKey, encodePartitionRecord, encodeRestart, encodeSample, encodeStalls, seriesKinds } from './series-codec.ts'
+import { clusterKey, encodePartitionEntry, encodeRestart, encodeSample, encodeStalls, seriesKinds } from './series-codec.ts'
 import type { EncodedPartitions, SeriesKind, StoredSample } from './series-codec.ts'
 
 /** Awaited often during long work. It lets other tasks run, and throws if the work is no longer wanted. */
 export type YieldPoint = () => Promise<void>
 
 export interface Ranked {
-  /** The name of a group, or `clusterKey`. */
+  /** The name of a group, or `clusterKey` for a series that belongs to the whole cluster. */
   readonly key: string
   /**
    * The value by which a series is ranked: the highest lag in a series of samples, or the latest end time in a series of stalls.
@@ -46,12 +46,12 @@ interface GrowingSeries extends Ranked {
   length: number
   /** In a series of samples, the time of the last one. */
   lastMs: number | undefined
-  /** In a series of partitions, where their current list is in `buffer`. */
+  /** In a series of the kind 'partitions', the range of `buffer` that holds the most recently stored list of partitions. */
   listStart: number
   listEnd: number
 }
 
-/** What the objects of one series need, besides its buffer. */
+/** The approximate memory use of one series, besides its buffer. */
 const seriesOverheadBytes = 300
 const bufferBytesMin = 64
 const bufferGrowthFactor = 1.5
@@ -63,6 +63,7 @@ export class MemorySegment implements LagSegment {
   private readonly series = new Map(seriesKinds.map(kind => [kind, new Map<string, GrowingSeries>()]))
   private readonly onAppend: ((kind: SeriesKind, entries: Series) => void) | undefined
 
+  /** `onAppend` is called with everything that is added, so that it can be written to a journal. */
   constructor(onAppend?: (kind: SeriesKind, entries: Series) => void) {
     this.onAppend = onAppend
   }
@@ -91,12 +92,7 @@ export class MemorySegment implements LagSegment {
   append(kind: SeriesKind, entries: Series): void {
     const series = this.openSeries(kind, entries.key)
     const length = series.length + entries.bytes.length
-    if (length > series.buffer.length) {
-      const grownBuffer = new Uint8Array(Math.max(bufferBytesMin, Math.ceil(length * bufferGrowthFactor)))
-      grownBuffer.set(series.buffer)
-      this.sizeBytes += grownBuffer.length - series.buffer.length
-      series.buffer = grownBuffer
-    }
+    if (length > series.buffer.length) this.growBuffer(series, length)
     series.buffer.set(entries.bytes, series.length)
     series.length = length
     series.peak = Math.max(series.peak, entries.peak)
@@ -123,12 +119,20 @@ export class MemorySegment implements LagSegment {
   /** Appends the lags of a group's partitions. The list of those partitions is only stored if it has changed. */
   private addPartitions(key: string, partitions: EncodedPartitions): void {
     const series = this.openSeries('partitions', key)
-    const isListUnchanged = Buffer.compare(series.buffer.subarray(series.listStart, series.listEnd), partitions.list) === 0
-    this.append('partitions', { key, peak: 0, bytes: encodePartitionRecord(partitions, isListUnchanged) })
+    const previousList = series.buffer.subarray(series.listStart, series.listEnd)
+    const isListUnchanged = Buffer.compare(previousList, partitions.list) === 0
+    this.append('partitions', { key, peak: 0, bytes: encodePartitionEntry(partitions, isListUnchanged) })
     if (isListUnchanged) return
-    // The list is the last field of a record.
+    // The list is the last field of the entry that was just appended.
     series.listStart = series.length - partitions.list.length
     series.listEnd = series.length
+  }
+
+  private growBuffer(series: GrowingSeries, lengthMin: number): void {
+    const grownBuffer = new Uint8Array(Math.max(bufferBytesMin, Math.ceil(lengthMin * bufferGrowthFactor)))
+    grownBuffer.set(series.buffer)
+    this.sizeBytes += grownBuffer.length - series.buffer.length
+    series.buffer = grownBuffer
   }
 
   /** Returns a series, and creates it if necessary. */

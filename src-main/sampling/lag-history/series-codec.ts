@@ -1,6 +1,12 @@
 /*
- * The records of the stored lag history. A series is a sequence of records of one kind, for one group or for the cluster. Numbers are
- * zig-zag varlongs, in which -1 means unknown.
+ * The binary format of the stored lag history. A series is a sequence of entries of one kind, for one group or for the whole cluster:
+ *
+ *   group, cluster   a sample of the total lag: a byte of flags, its time, the lag in records, the time lag, and two rates
+ *   partitions       the lag of each of a group's partitions in one sample, and the list of those partitions if it has changed
+ *   stalls           the periods that have just ended in which a partition had lag but no commit
+ *   restarts         a time at which the app was started
+ *
+ * Numbers are zig-zag varlongs, in which -1 means unknown.
  */
 import { Reader } from '../../../broker-core/kafka/base/bytes/reader.ts'
 import { Writer } from '../../../broker-core/kafka/base/bytes/writer.ts'
@@ -33,6 +39,7 @@ export interface StoredSample {
    * readers show a gap.
    */
   readonly previousMs?: number | undefined
+  /** If sampling was interrupted before this sample, the time of the last poll before the interruption. */
   readonly gapSinceMs?: number | undefined
   readonly partitions?: EncodedPartitions | undefined
 }
@@ -42,16 +49,17 @@ const lagKinds = ['exact', 'at-least', 'unknown'] as const
 const flags = {
   /** A mask for the index in `lagKinds`. */
   lagKind: 0b11,
-  /** The sample continues the previous record of the series, so its time is stored only as the difference from that one. */
+  /** The sample continues the previous entry of the series, so its time is stored only as the difference from that one. */
   isConsecutive: 0b100,
   /** The sample continues another one, for example in the previous hour. Both its time and the difference are stored. */
-  hasPrevious: 0b1000,
+  continuesOtherSample: 0b1000,
   hasGap: 0b1_0000,
-  /** The group's series of partitions has a record for this sample. */
+  /** The group's series of partitions has an entry for this sample. */
   hasPartitions: 0b10_0000,
 } as const
 /** Stored instead of a topic name that is the same as the previous one. */
 const sameTopic = ''
+const emptyList: Uint8Array = new Uint8Array(0)
 
 export function encode(write: (writer: Writer) => void): Uint8Array {
   const writer = new Writer()
@@ -83,12 +91,12 @@ function readAmount(reader: Reader, scale = 1): number | null {
 /** Rates keep two decimals. */
 const rateScale = 100
 
-/** `lastMs` is the time of the previous record in the series. Most samples continue that one, and store only the difference. */
+/** `lastMs` is the time of the previous entry in the series. Most samples continue that one, and store only the difference. */
 export function encodeSample(sample: StoredSample, lastMs: number | undefined): Uint8Array {
   const { atMs, lag, previousMs, gapSinceMs } = sample
   const isConsecutive = previousMs !== undefined && previousMs === lastMs
   let bits = lagKinds.indexOf(lag.kind)
-  if (previousMs !== undefined) bits |= isConsecutive ? flags.isConsecutive : flags.hasPrevious
+  if (previousMs !== undefined) bits |= isConsecutive ? flags.isConsecutive : flags.continuesOtherSample
   if (gapSinceMs !== undefined) bits |= flags.hasGap
   if (sample.partitions !== undefined) bits |= flags.hasPartitions
   return encode(writer => {
@@ -103,22 +111,14 @@ export function encodeSample(sample: StoredSample, lastMs: number | undefined): 
   })
 }
 
-/** If the group's series of partitions is given, its records are attached, in order, to the samples with the flag `hasPartitions`. */
+/** If the group's series of partitions is given, its entries are attached, in order, to the samples with the flag `hasPartitions`. */
 export function decodeSamples(series: Uint8Array, partitionSeries?: Uint8Array): StoredSample[] {
   const reader = new Reader(series)
   const partitions = partitionSeries === undefined ? undefined : decodePartitionSeries(partitionSeries)
   const samples: StoredSample[] = []
-  let atMs = 0
   while (reader.remaining() > 0) {
     const bits = reader.uint8()
-    let previousMs: number | undefined
-    if (bits & flags.isConsecutive) {
-      previousMs = atMs
-      atMs += reader.varlong()
-    } else {
-      atMs = reader.varlong()
-      if (bits & flags.hasPrevious) previousMs = atMs - reader.varlong()
-    }
+    const { atMs, previousMs } = readTimes(reader, bits, samples.at(-1)?.atMs ?? 0)
     const gapSinceMs = bits & flags.hasGap ? atMs - reader.varlong() : undefined
     const kind = lagKinds[bits & flags.lagKind] ?? 'unknown'
     samples.push({
@@ -135,17 +135,24 @@ export function decodeSamples(series: Uint8Array, partitionSeries?: Uint8Array):
   return samples
 }
 
-/** An empty list means that the previous record's list still applies. */
-export function encodePartitionRecord({ list, lags }: EncodedPartitions, isListUnchanged: boolean): Uint8Array {
+/** Reads the time of a sample, and that of the sample which it continues. `lastMs` is the time of the previous entry in the series. */
+function readTimes(reader: Reader, bits: number, lastMs: number): Pick<StoredSample, 'atMs' | 'previousMs'> {
+  if (bits & flags.isConsecutive) return { atMs: lastMs + reader.varlong(), previousMs: lastMs }
+  const atMs = reader.varlong()
+  return { atMs, previousMs: bits & flags.continuesOtherSample ? atMs - reader.varlong() : undefined }
+}
+
+/** An empty list means that the previous entry's list still applies. */
+export function encodePartitionEntry({ list, lags }: EncodedPartitions, isListUnchanged: boolean): Uint8Array {
   return encode(writer => {
     writeBytes(writer, lags)
-    writeBytes(writer, isListUnchanged ? list.subarray(0, 0) : list)
+    writeBytes(writer, isListUnchanged ? emptyList : list)
   })
 }
 
 function* decodePartitionSeries(series: Uint8Array): Generator<EncodedPartitions, undefined> {
   const reader = new Reader(series)
-  let list = series.subarray(0, 0)
+  let list = emptyList
   while (reader.remaining() > 0) {
     const lags = readBytes(reader)
     const storedList = readBytes(reader)
@@ -157,19 +164,24 @@ function* decodePartitionSeries(series: Uint8Array): Generator<EncodedPartitions
 /** Stores each range of consecutive partitions as topic, first and last. So a-0, a-1, a-2, a-5 becomes ("a", 0, 2), (`sameTopic`, 5, 5). */
 export function encodePartitionList(partitions: readonly TopicPartition[]): Uint8Array {
   return encode(writer => {
-    let rangeStart = 0
-    for (const [index, { topic, partition }] of partitions.entries()) {
-      const next = partitions[index + 1]
-      const doesRangeContinue = next?.topic === topic && next.partition === partition + 1
-      if (doesRangeContinue) continue
-      const previousTopic = partitions[rangeStart - 1]?.topic
-      const firstPartition = partition - (index - rangeStart)
+    let previousTopic: string | undefined
+    for (const { topic, first, last } of toRanges(partitions)) {
       writer.compactString(previousTopic === topic ? sameTopic : topic)
-      writer.varlong(firstPartition)
-      writer.varlong(partition)
-      rangeStart = index + 1
+      writer.varlong(first)
+      writer.varlong(last)
+      previousTopic = topic
     }
   })
+}
+
+function toRanges(partitions: readonly TopicPartition[]) {
+  const ranges: { readonly topic: string; readonly first: number; last: number }[] = []
+  for (const { topic, partition } of partitions) {
+    const range = ranges.at(-1)
+    if (range?.topic === topic && range.last + 1 === partition) range.last = partition
+    else ranges.push({ topic, first: partition, last: partition })
+  }
+  return ranges
 }
 
 function readTopic(reader: Reader, previousTopic: string): string {
@@ -206,7 +218,7 @@ export function decodePartitionLags(encoded: Uint8Array, partitionCount: number)
   return lags
 }
 
-/** Encodes stalls of one group as one record. Each has its topic, partition, offset, end (relative to the previous end) and duration. */
+/** Encodes stalls of one group as one entry. Each has its topic, partition, offset, end (relative to the previous end) and duration. */
 export function encodeStalls(stalls: readonly Stall[]): Uint8Array {
   return encode(writer => {
     writer.unsignedVarint(stalls.length)
@@ -231,7 +243,8 @@ export function* decodeStalls(group: string, series: Uint8Array): Generator<Stal
       const partition = reader.varlong()
       const offset = reader.varlong()
       untilMs += reader.varlong()
-      yield { group, topic, partition, offset, fromMs: untilMs - reader.varlong(), untilMs }
+      const durationMs = reader.varlong()
+      yield { group, topic, partition, offset, fromMs: untilMs - durationMs, untilMs }
     }
   }
 }

@@ -1,7 +1,7 @@
 import type { GroupLagLine } from '../../contract/views/groups.ts'
 import { compareRanks, type Ranked } from './segment.ts'
 
-/** Selects the groups with the highest lag, without sorting all of them. */
+/** Selects the groups with the highest lag for a chart, without sorting all of them. A group's `key` is its name, and `peak` its lag. */
 export interface TopGroups {
   /** Whether this group's peak lag is high enough to change the result. If not, no group with a lower rank can change it either. */
   accepts(group: Ranked): boolean
@@ -9,14 +9,18 @@ export interface TopGroups {
   offer(group: Ranked): void
   /** Highest first. */
   list(): string[]
-  /** Marks the last line if more groups were offered than are listed. */
-  markLimit(lines: readonly GroupLagLine[]): readonly GroupLagLine[]
+  /** Takes the chart lines of the listed groups, and sets `hasMoreGroups` on the last one if any group was left out. */
+  flagOmittedGroups(lines: readonly GroupLagLine[]): readonly GroupLagLine[]
 }
 
 export function createTopGroups(groupsMax: number): TopGroups {
   /** Holds one group more than is listed, to know whether any are omitted. */
   let top: readonly Ranked[] = []
-  const accepts = (group: Ranked) => top.length <= groupsMax || compareRanks(group, top[groupsMax] as Ranked) < 0
+  const accepts = (group: Ranked) => {
+    const bestOmittedGroup = top[groupsMax]
+    // `compareRanks` sorts the higher peak first.
+    return bestOmittedGroup === undefined || compareRanks(group, bestOmittedGroup) < 0
+  }
   return {
     accepts,
     offer(group) {
@@ -26,7 +30,9 @@ export function createTopGroups(groupsMax: number): TopGroups {
       top = [...top.filter(it => it.key !== group.key), group].sort(compareRanks).slice(0, groupsMax + 1)
     },
     list: () => top.slice(0, groupsMax).map(it => it.key),
-    markLimit: lines =>
-      lines.map(line => (line === lines.at(-1) && top.length > groupsMax ? { ...line, hasMoreGroups: true } : line)),
+    flagOmittedGroups(lines) {
+      const hasMoreGroups = top.length > groupsMax
+      return lines.map(line => (hasMoreGroups && line === lines.at(-1) ? { ...line, hasMoreGroups } : line))
+    },
   }
 }

@@ -1,7 +1,7 @@
 // Samples a batch of groups and topics: first the committed offsets, then the end offsets, then the start offsets that the lag depends on.
 // A lag is only right if the end offsets are read soon after the committed offsets. A background batch may need several rounds of
 // ListOffsets requests, so a `PairingWindow` decides which rounds are in time. Groups that depend on a later round wait for another batch.
-import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
+import type { PartitionMetadata, TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { comparePartitions, type TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import type { Time } from '../../base/scheduling/time.ts'
 import { createTimeSlicer } from '../../base/scheduling/time-slicer.ts'
@@ -12,15 +12,16 @@ import type { LagSampleOptions } from '../groups/group-lag.ts'
 import { closeSamplesMs } from '../offset-history.ts'
 import type { NoticedReset } from '../groups/offset-resets.ts'
 import { PairingWindow } from './pairing-window.ts'
-import { type Ends, findUncommitted } from '../groups/partition-lag.ts'
+import { findUncommitted, type PartitionLogs } from '../groups/compute-lag.ts'
 import type { Committed, CommittedResult, OffsetProbe } from './probe.ts'
-import type { Batch } from './schedule.ts'
-import { toKnownOffset } from '../topics/topic-offsets.ts'
+import type { Batch } from './batch-builder.ts'
+import { toKnownOffset, type TopicOffsets } from '../topics/topic-offsets.ts'
 import type { TrackedGroup, TrackedGroups } from '../groups/tracked-groups.ts'
 import type { UnreadRecords } from '../groups/unread-records.ts'
 
 /** More partitions in one round of ListOffsets requests to their leaders would block the process for too long. */
 const partitionsPerRound = 8_000
+/** A log start offset is read again when it is this old. */
 const startsRenewalMs = 10_000
 /** If a start offset cannot be renewed for this long, the lag that depends on it is unknown. */
 const startsValidMs = 60_000
@@ -34,7 +35,7 @@ export interface BatchTargets extends Time {
   /** Whether the time since a sample was spent on other groups and topics, so that it does not count as a gap in the sampling. */
   readonly wasQueuedSince: (asOfMs: number) => boolean
   /** Whether the group keeps fewer samples in memory. */
-  readonly isThinned: (group: TrackedGroup) => boolean
+  readonly keepsFewerSamples: (group: TrackedGroup) => boolean
 }
 
 export interface ReadOptions {
@@ -60,7 +61,7 @@ interface GroupResult {
 
 interface EndsRequest {
   readonly topics: ReadonlySet<string>
-  /** These topics are not requested once the pairing window has no room for another round. */
+  /** These topics are not requested once the pairing window has no time left for another round. */
   readonly skippableTopics: ReadonlySet<string>
   readonly window: PairingWindow | undefined
 }
@@ -73,46 +74,6 @@ interface FetchedEnds {
   readonly lateTopics: ReadonlySet<string>
 }
 
-const listCommitted = ({ result }: GroupResult): readonly Committed[] => (result.kind === 'offsets' ? result.committed : [])
-
-function listTopics(results: readonly GroupResult[]): Set<string> {
-  const topics = new Set<string>()
-  for (const result of results) for (const { topic } of listCommitted(result)) topics.add(topic)
-  return topics
-}
-
-/** `endOffsets` has one offset for each partition with a leader, in the order of `topics`. The other partitions get NaN. */
-function indexEnds(topics: readonly TopicMetadata[], endOffsets: readonly number[]): EndsByTopic {
-  let next = 0
-  const takeEnd = ({ leaderId }: { readonly leaderId: number }): number => {
-    if (leaderId < 0) return Number.NaN
-    const end = endOffsets[next] ?? Number.NaN
-    next += 1
-    return end
-  }
-  return new Map(topics.map(({ name, partitions }) => [name, partitions.map(takeEnd)]))
-}
-
-/** The groups in `mustSample` get their end offsets even after the window has closed. */
-function planEndsRequest(
-  batch: Batch,
-  groupResults: readonly GroupResult[],
-  mustSample: readonly GroupResult[],
-  window: PairingWindow | undefined,
-): EndsRequest {
-  const consumedTopics = listTopics(groupResults)
-  const skippableTopics = new Set(consumedTopics)
-  for (const topic of listTopics(mustSample)) skippableTopics.delete(topic)
-  // The topics are in the order of their groups, so that the first round completes the first groups.
-  return { topics: new Set([...consumedTopics, ...batch.topics]), skippableTopics, window }
-}
-
-const hasLateEnds = (result: GroupResult, { lateTopics }: FetchedEnds): boolean =>
-  listCommitted(result).some(({ topic }) => lateTopics.has(topic))
-
-const listUnresponsiveCoordinators = (results: readonly GroupResult[]): number[] =>
-  results.filter(it => it.result.kind === 'silent').flatMap(it => it.group.coordinatorId ?? [])
-
 export class BatchReader {
   readonly #targets: BatchTargets
   readonly #window: PairingWindow
@@ -124,38 +85,41 @@ export class BatchReader {
 
   async read(batch: Batch, options: ReadOptions): Promise<SampledBatch> {
     const { clock, offsets } = this.#targets
+    const isBackground = options.isBackground === true
     const requestNumber = offsets.nextRequestNumber()
-    const window = options.isBackground === true && batch.groups.length > 0 ? this.#window : undefined
+    const window = isBackground && batch.groups.length > 0 ? this.#window : undefined
+
     window?.open()
     const groupResults = await this.#readCommitted(batch.groups, options)
     const committedAtMs = clock.nowMs()
 
-    const mustSample = window === undefined ? [] : groupResults.filter(result => this.#fillsWholeRound(result))
-    const fetchedEnds = await this.#readEnds(planEndsRequest(batch, groupResults, mustSample, window), options)
-    const usableResults = groupResults.filter(it => mustSample.includes(it) || !hasLateEnds(it, fetchedEnds))
+    // The window does not apply to a group that fills a round on its own, because another batch would be no faster.
+    const exemptResults = window === undefined ? [] : groupResults.filter(result => this.#fillsWholeRound(result))
+    const fetchedEnds = await this.#readEnds(planEndsRequest(batch, groupResults, exemptResults, window), options)
+    const usableResults = groupResults.filter(it => exemptResults.includes(it) || !hasLateEnds(it, fetchedEnds))
 
-    const committed = usableResults.map(listCommitted)
-    const atMs = options.isBackground === true ? committedAtMs : fetchedEnds.atMs
-    const ends = this.#createLogsView(atMs, fetchedEnds.ends)
-    await this.readStarts(await this.#findDueStarts(committed, ends, atMs), options)
+    const atMs = isBackground ? committedAtMs : fetchedEnds.atMs
+    const logs = this.#createLogsView(atMs, fetchedEnds.ends)
+    const partitionsNeedingStart = await this.#findDueStarts(usableResults.map(listCommitted), logs, atMs)
+    await this.readStarts(partitionsNeedingStart, options)
 
     const pauseIfDue = createTimeSlicer(this.#targets)
     for (const { group, result } of usableResults) {
       // Another batch may have sampled the group in the meantime.
       const isNewestSample = group.requestNumber < requestNumber
-      if (isNewestSample) this.#addSample(group, result, atMs, ends)
-      if (options.isBackground === true) await pauseIfDue()
+      if (isNewestSample) this.#addSample(group, result, atMs, logs)
+      if (isBackground) await pauseIfDue()
     }
     return { atMs, unresponsiveCoordinators: listUnresponsiveCoordinators(usableResults) }
   }
 
   /** Records that the groups could not be read. */
   fail(groups: readonly TrackedGroup[], atMs: number): void {
-    const ends = this.#createLogsView(atMs, new Map())
-    for (const group of groups) this.#addSample(group, { kind: 'silent' }, atMs, ends)
+    const logs = this.#createLogsView(atMs, new Map())
+    for (const group of groups) this.#addSample(group, { kind: 'unresponsive' }, atMs, logs)
   }
 
-  /** Partitions without a response keep their last start offset. */
+  /** Reads and stores log start offsets. Partitions without a response keep their last one. */
   async readStarts(
     partitions: readonly TopicPartition[],
     { probe, signal }: Pick<ReadOptions, 'probe' | 'signal'>,
@@ -187,7 +151,6 @@ export class BatchReader {
     })
   }
 
-  /** A group whose topics alone fill a round is sampled even if its end offsets are late, because another batch would be no faster. */
   #fillsWholeRound(result: GroupResult): boolean {
     let partitions = 0
     for (const topic of listTopics([result]))
@@ -198,19 +161,19 @@ export class BatchReader {
   async #readEnds({ topics: names, skippableTopics, window }: EndsRequest, { probe, signal }: ReadOptions): Promise<FetchedEnds> {
     const { clock, offsets, wasQueuedSince } = this.#targets
     const endsByTopic = new Map<string, readonly number[]>()
-    let atMs = clock.nowMs()
     const lateTopics = new Set<string>()
+    let atMs = clock.nowMs()
     for (const plannedTopics of this.#splitIntoRounds(names)) {
-      const hasRoom = window?.hasRoom ?? true
-      const topics = hasRoom ? plannedTopics : plannedTopics.filter(({ name }) => !skippableTopics.has(name))
+      const startsInTime = window === undefined || window.hasTimeForRound
+      // A round that is too late is still sent for the topics whose end offsets are needed regardless.
+      const topics = startsInTime ? plannedTopics : plannedTopics.filter(({ name }) => !skippableTopics.has(name))
       const requestNumber = offsets.nextRequestNumber()
-      const partitionsWithLeader = topics.flatMap(({ name, partitions }) =>
-        partitions.filter(it => it.leaderId >= 0).map(({ partition }) => ({ topic: name, partition })),
-      )
-      const endOffsets = await probe.ends(partitionsWithLeader, signal)
-      const isInTime = hasRoom && (window?.finishLookup() ?? true)
-      if (!isInTime) for (const { name } of plannedTopics) lateTopics.add(name)
-      const ends = indexEnds(topics, endOffsets)
+      const endOffsets = await probe.ends(listPartitionsWithLeader(topics), signal)
+
+      const hasFinishedInTime = startsInTime && (window === undefined || window.finishRound())
+      if (!hasFinishedInTime) for (const { name } of plannedTopics) lateTopics.add(name)
+
+      const ends = groupEndsByTopic(topics, endOffsets)
       atMs = clock.nowMs()
       offsets.addEnds({ atMs, monotonicMs: clock.monotonicMs(), requestNumber, ends, wasQueuedSince })
       for (const [name, topicEnds] of ends) endsByTopic.set(name, topicEnds)
@@ -234,23 +197,28 @@ export class BatchReader {
     return rounds
   }
 
-  /** The partitions in which a group has lag or no commit, unless their start offset is recent. */
-  async #findDueStarts(committed: readonly (readonly Committed[])[], ends: Ends, atMs: number): Promise<TopicPartition[]> {
+  /** Returns the partitions in which a group has lag or no commit, and whose log start offset is outdated. */
+  async #findDueStarts(
+    committedByGroup: readonly (readonly Committed[])[],
+    logs: PartitionLogs,
+    atMs: number,
+  ): Promise<TopicPartition[]> {
     const { offsets } = this.#targets
+    // `topic.partition` always returns the same object for a partition, so this set has no duplicates.
     const duePartitions = new Set<TopicPartition>()
     const addIfDue = (at: TopicPartition) => {
       const topic = offsets.topics.get(at.topic)
-      const end = ends.end(at)
+      const end = logs.end(at)
       if (topic === undefined || end === undefined) return
-      const isRecent = Math.abs(atMs - (topic.startAsOfMs(at.partition) ?? Number.NEGATIVE_INFINITY)) < startsRenewalMs
-      // A start offset beyond the end belongs to a log that has since been replaced.
-      const isStartBeyondEnd = (topic.start(at.partition) ?? 0) > end
-      if (!isRecent || isStartBeyondEnd) duePartitions.add(topic.partition(at.partition))
+      if (isStartOutdated(topic, at.partition, end, atMs)) duePartitions.add(topic.partition(at.partition))
     }
     const pauseIfDue = createTimeSlicer(this.#targets)
-    for (const groupOffsets of committed) {
-      for (const at of groupOffsets) if (at.offset < (ends.end(at) ?? 0)) addIfDue(at)
-      for (const at of findUncommitted(groupOffsets, ends)) addIfDue(at)
+    for (const committed of committedByGroup) {
+      for (const commit of committed) {
+        const hasLag = commit.offset < (logs.end(commit) ?? 0)
+        if (hasLag) addIfDue(commit)
+      }
+      for (const partition of findUncommitted(committed, logs)) addIfDue(partition)
       await pauseIfDue()
     }
     return [...duePartitions]
@@ -260,7 +228,7 @@ export class BatchReader {
    * Returns what the lag calculation needs to know about the logs. It uses the end offsets of this batch, because another batch
    * may replace those in `offsets` before their start offsets are read.
    */
-  #createLogsView(atMs: number, ends: EndsByTopic): Ends {
+  #createLogsView(atMs: number, ends: EndsByTopic): PartitionLogs {
     const { offsets, unread } = this.#targets
     return {
       end: at => toKnownOffset(ends.get(at.topic)?.[at.partition]),
@@ -275,26 +243,78 @@ export class BatchReader {
     }
   }
 
-  #addSample(group: TrackedGroup, result: CommittedResult, atMs: number, ends: Ends): void {
-    const { clock, groups, offsets, resets, wasQueuedSince, isThinned } = this.#targets
+  #addSample(group: TrackedGroup, result: CommittedResult, atMs: number, logs: PartitionLogs): void {
+    const { clock, groups, offsets, resets, wasQueuedSince, keepsFewerSamples } = this.#targets
     const { asOfMs: previousMs } = group.lag.now
     const options: LagSampleOptions = {
       wasQueued: previousMs !== null && wasQueuedSince(previousMs),
-      isThinned: isThinned(group),
+      keepsFewerSamples: keepsFewerSamples(group),
       hiddenTopics: group.hiddenTopics?.filter(topic => !offsets.topics.has(topic)) ?? [],
     }
     groups.sample(group, clock.monotonicMs(), lag => {
-      if (result.kind === 'offsets') lag.add(atMs, result.committed, ends, options)
+      if (result.kind === 'offsets') lag.add(atMs, result.committed, logs, options)
       else lag.addFailure(atMs, options)
     })
-    // Without a response from the coordinator ('silent'), the last error may still apply.
-    if (result.kind !== 'silent') group.error = result.kind === 'error' ? result.reason : null
+    // Without a response from the coordinator, the last error may still apply.
+    if (result.kind !== 'unresponsive') group.error = result.kind === 'error' ? result.reason : null
     group.requestNumber = offsets.nextRequestNumber()
     updateSchedulingFlags(group)
     const { reset } = group.lag.now
     if (reset !== null) resets.push({ ...reset, group: group.group, atMs, sinceMs: previousMs ?? atMs })
   }
 }
+
+const listCommitted = ({ result }: GroupResult): readonly Committed[] => (result.kind === 'offsets' ? result.committed : [])
+
+function listTopics(results: readonly GroupResult[]): Set<string> {
+  const topics = new Set<string>()
+  for (const result of results) for (const { topic } of listCommitted(result)) topics.add(topic)
+  return topics
+}
+
+/** The groups in `exemptResults` get their end offsets even after the window has closed. */
+function planEndsRequest(
+  batch: Batch,
+  groupResults: readonly GroupResult[],
+  exemptResults: readonly GroupResult[],
+  window: PairingWindow | undefined,
+): EndsRequest {
+  const consumedTopics = listTopics(groupResults)
+  const skippableTopics = new Set(consumedTopics)
+  for (const topic of listTopics(exemptResults)) skippableTopics.delete(topic)
+  // The topics are in the order of their groups, so that the first round completes the first groups.
+  return { topics: new Set([...consumedTopics, ...batch.topics]), skippableTopics, window }
+}
+
+const hasLeader = ({ leaderId }: PartitionMetadata): boolean => leaderId >= 0
+
+const listPartitionsWithLeader = (topics: readonly TopicMetadata[]): TopicPartition[] =>
+  topics.flatMap(({ name, partitions }) => partitions.filter(hasLeader).map(({ partition }) => ({ topic: name, partition })))
+
+/** `endOffsets` is in the order of `listPartitionsWithLeader(topics)`. The partitions without a leader get NaN. */
+function groupEndsByTopic(topics: readonly TopicMetadata[], endOffsets: readonly number[]): EndsByTopic {
+  let nextIndex = 0
+  const takeEnd = (partition: PartitionMetadata): number => {
+    if (!hasLeader(partition)) return Number.NaN
+    const end = endOffsets[nextIndex] ?? Number.NaN
+    nextIndex += 1
+    return end
+  }
+  return new Map(topics.map(({ name, partitions }) => [name, partitions.map(takeEnd)]))
+}
+
+const hasLateEnds = (result: GroupResult, { lateTopics }: FetchedEnds): boolean =>
+  listCommitted(result).some(({ topic }) => lateTopics.has(topic))
+
+function isStartOutdated(topic: TopicOffsets, partition: number, endOffset: number, nowMs: number): boolean {
+  const readAtMs = topic.startAsOfMs(partition)
+  if (readAtMs === undefined || Math.abs(nowMs - readAtMs) >= startsRenewalMs) return true
+  // A start offset beyond the end belongs to a log that has since been replaced.
+  return (topic.start(partition) ?? 0) > endOffset
+}
+
+const listUnresponsiveCoordinators = (results: readonly GroupResult[]): number[] =>
+  results.filter(it => it.result.kind === 'unresponsive').flatMap(it => it.group.coordinatorId ?? [])
 
 /** Decides from a group's new sample what has to be read next for it. */
 function updateSchedulingFlags(group: TrackedGroup): void {

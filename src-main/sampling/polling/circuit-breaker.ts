@@ -15,8 +15,9 @@ const recoveryRetryMs = 300
 /** A broker that sends anything is responding, however slow the link is, so a single byte restarts the timeout. */
 const progressBytesMin = 1
 
-interface BrokerState {
-  /** The last response time, by API. */
+/** The state of one connection to a broker. */
+interface ConnectionState {
+  /** How long the last response took, by API. */
   readonly responseTimesMs: Map<string, number>
   inFlight: number
   receivedBytes: number
@@ -29,25 +30,23 @@ export interface CircuitBreaker {
    * Wraps the client so that requests to an unresponsive broker fail immediately with TIMED_OUT. One request stays in flight, and its
    * response marks the broker as responsive again.
    */
-  failingFast(client: KafkaClient): KafkaClient
+  wrapClient(client: KafkaClient): KafkaClient
   /** Whether this broker is not responding to group requests. */
   isCoordinatorUnresponsive(brokerId: number): boolean
   /**
-   * Shortens the retry period after a broker was unresponsive. Leaders and coordinators are moving then, and the next poll retries anyway.
+   * Returns for how long a request should be retried: `usualMs`, or much less if a broker has recently timed out. Leaders and
+   * coordinators are moving then, and the next poll tries again anyway.
    */
   chooseRetryMs(client: KafkaClient, usualMs: number): number
+  /** The total of all responses through this breaker. */
   readonly receivedBytes: number
 }
 
-/**
- * A request times out after the base timeout plus twice the broker's last response time, so that a slow broker is not skipped.
- */
 export function createCircuitBreaker(findBaseTimeoutMs: () => number): CircuitBreaker {
-  const statesByConnection = new Map<string, BrokerState>()
-  /** Group requests have their own connection to a broker, and so their own state. */
-  const toKey = (to: Destination, api: string) => `${to.to === 'broker' ? to.nodeId : to.to} ${connectionFor(api) ?? ''}`
-  function getState(key: string): BrokerState {
-    const state: BrokerState = statesByConnection.get(key) ?? {
+  const statesByConnection = new Map<string, ConnectionState>()
+  function getState(destination: Destination, api: string): ConnectionState {
+    const key = toConnectionKey(destination, api)
+    const state: ConnectionState = statesByConnection.get(key) ?? {
       responseTimesMs: new Map(),
       inFlight: 0,
       receivedBytes: 0,
@@ -60,15 +59,16 @@ export function createCircuitBreaker(findBaseTimeoutMs: () => number): CircuitBr
     get receivedBytes() {
       return [...statesByConnection.values()].reduce((bytes, state) => bytes + state.receivedBytes, 0)
     },
-    isCoordinatorUnresponsive: nodeId => getState(toKey({ to: 'broker', nodeId }, 'OffsetFetch')).isUnresponsive,
+    isCoordinatorUnresponsive: nodeId => getState({ to: 'broker', nodeId }, 'OffsetFetch').isUnresponsive,
     chooseRetryMs({ env }, usualMs) {
       const sinceMs = env.clock.monotonicMs() - recoveryPeriodMs
-      const hasRecentTimeout = ({ lastTimeoutAtMs }: BrokerState) => lastTimeoutAtMs !== undefined && lastTimeoutAtMs > sinceMs
+      const hasRecentTimeout = ({ lastTimeoutAtMs }: ConnectionState) =>
+        lastTimeoutAtMs !== undefined && lastTimeoutAtMs > sinceMs
       return [...statesByConnection.values()].some(hasRecentTimeout) ? recoveryRetryMs : usualMs
     },
-    failingFast: client =>
+    wrapClient: client =>
       withSend(client, (api, body, to, options) => {
-        const state = getState(toKey(to, api.name))
+        const state = getState(to, api.name)
         const onBytes: OnBytes = (bytes, direction) => {
           if (direction === 'received') state.receivedBytes += bytes
         }
@@ -80,6 +80,12 @@ export function createCircuitBreaker(findBaseTimeoutMs: () => number): CircuitBr
   }
 }
 
+/** Group requests have their own connection to a broker, so the key has both parts, as in "2 groups". */
+function toConnectionKey(destination: Destination, api: string): string {
+  const broker = destination.to === 'broker' ? destination.nodeId : destination.to
+  return `${broker} ${connectionFor(api) ?? ''}`
+}
+
 interface TimedRequest {
   readonly api: string
   readonly baseTimeoutMs: number
@@ -88,7 +94,7 @@ interface TimedRequest {
 /** Sends a request unless the broker is unresponsive, and updates `state` with the outcome. */
 function sendWithTimeout<T>(
   { env }: KafkaClient,
-  state: BrokerState,
+  state: ConnectionState,
   { api, baseTimeoutMs }: TimedRequest,
   send: () => Promise<T>,
 ): Promise<T> {
@@ -104,8 +110,10 @@ function sendWithTimeout<T>(
       if (state.inFlight > 0) return
     }
     const sentAtMs = env.clock.monotonicMs()
+    // The timeout grows with the broker's last response time, so that a slow broker is not skipped.
     const timeoutMs = baseTimeoutMs + 2 * (state.responseTimesMs.get(api) ?? 0)
     const timeout = { timers: env.timers, timeoutMs, countBytes: () => state.receivedBytes }
+    // The timer only fires once no byte has arrived for `timeoutMs`.
     const cancelTimer = afterStandstill(timeout, progressBytesMin, failWithTimeout)
     const finishRequest = ({ hasResponded }: { readonly hasResponded: boolean }) => {
       cancelTimer()

@@ -1,6 +1,7 @@
-// Polls a cluster for its topics, groups and offsets, and publishes the results. In a small cluster, each poll reads everything and
-// renews the cluster's totals. A large cluster (`budget.isLimited`) has a traffic budget: a poll reads little more than what is on
-// screen, only some polls renew the totals, and the other groups and topics are read in background batches.
+// Polls a cluster and publishes the results. Each poll reads the metadata and the list of groups, then the offsets, and then publishes a
+// `ClusterSample`. In a small cluster, it reads all offsets and recomputes the cluster's totals, such as the lag of all groups.
+// A large cluster (`budget.isLimited`) has a traffic budget: a poll reads little more than what is on screen, only some polls recompute
+// the totals, and the other groups and topics are read in background batches.
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { pauseUnlessAborted, type Time } from '../../base/scheduling/time.ts'
 import { createTimeSlicer } from '../../base/scheduling/time-slicer.ts'
@@ -8,6 +9,7 @@ import { feed, watched } from '../../base/scheduling/watch.ts'
 import type { Failure } from '../../contract/failure.ts'
 import { knownRecords, type Lag, unknownLag } from '../../contract/lag.ts'
 import type { ClusterEvent, RateSample } from '../../contract/views/cluster.ts'
+import { type Batch, listOffsetsBytesPerPartition } from './batch-builder.ts'
 import { BatchReader, type SampledBatch } from './batch-reader.ts'
 import { clusterStopped, diffCluster } from '../cluster-changes.ts'
 import { ClusterOffsets } from '../cluster-offsets.ts'
@@ -25,27 +27,25 @@ import { type GroupLagTracker, isSamplingGap } from '../groups/group-lag.ts'
 import { GroupLister } from './group-lister.ts'
 import type { NoticedReset } from '../groups/offset-resets.ts'
 import { type OnScreen, ShownNames } from './on-screen.ts'
-import { describePollFailure, describeSilentCoordinators, pollTimeoutMs, tooSlow } from './poll-failure.ts'
+import { describePollFailure, describeUnresponsiveCoordinators, pollTimeoutMs, pollTimeoutFailure } from './poll-failure.ts'
 import { PollingBudget } from './polling-budget.ts'
-import type { ListedTopics, Probe } from './probe.ts'
-import { gapAlwaysMs } from '../rate-window.ts'
+import { type ListedTopics, type Probe, unknownControllerId } from './probe.ts'
+import { certainGapMs } from '../rate-window.ts'
 import { createRebalanceTracker } from '../groups/rebalance-tracker.ts'
-import { type Batch, foregroundOffsetsMax, listedOffsetBytes, Schedule } from './schedule.ts'
-import { untilStandstill } from './standstill.ts'
+import { foregroundOffsetsMax, Schedule } from './schedule.ts'
+import { runWithIdleTimeout } from './standstill.ts'
 import { liveSamplesMax, pollIntervalMs, type TrackedGroup, TrackedGroups } from '../groups/tracked-groups.ts'
 import { UnreadRecords } from '../groups/unread-records.ts'
 
 const eventsMax = 1_000
-/**
- * A memory limit for the recent lag samples of all groups, counted in numbers. Above it, groups that are not on screen keep fewer samples.
- */
-const liveHistoryNumbersMax = 4_000_000
-/** The memory that a sample needs besides one number for each partition, in the same unit. */
+/** If the recent lag samples of all groups would hold more numbers than this, the groups that are not on screen keep fewer samples. */
+const historyNumbersMax = 4_000_000
+/** A sample holds one number for each partition. Its other fields take about as much memory as this many numbers. */
 const sampleOverheadNumbers = 27
 /** In a large cluster, each poll requests the metadata of a topic whose page is open, unless it has more partitions than this. */
 const refreshedPartitionsMax = 200
 /** The longest interval between polls while no page of a group or topic is open. It suffices for lists, and to notice a lost broker. */
-const quietIntervalMaxMs = 6_000
+const idleIntervalMaxMs = 6_000
 /** After a background batch, listeners are notified of this many groups at a time. */
 const groupsPerSlice = 50
 /** A slow broker may take this long for its part of a background batch. */
@@ -61,13 +61,28 @@ export interface PollerOptions extends Time {
   readonly isStopped?: () => boolean
 }
 
-/** `sampled` has the groups with a new sample, which are all of them in a small cluster. */
+/** `sampled` has the groups with a new sample, `total` is the lag of all groups, and `removed` names the groups that no longer exist. */
 export type OnSample = (
   atMs: number,
   sampled: ReadonlyMap<string, GroupLagTracker>,
   total: Lag,
   removed: readonly string[],
 ) => void
+
+interface PollResult {
+  readonly atMs: number
+  readonly cluster: ListedTopics
+  readonly controllerId: number | undefined
+  readonly groupsFailure: Failure | null
+  /** If false, the totals of the previous poll are repeated. */
+  readonly renewsTotals: boolean
+  /** False if reading the offsets took too long. */
+  readonly hasOffsets: boolean
+}
+
+type OffsetsOutcome = Pick<PollResult, 'atMs' | 'hasOffsets' | 'groupsFailure'>
+
+type Totals = Pick<RateSample, 'brokers'> & Pick<ClusterSample, 'lag' | 'recordsInPerSecond' | 'progress' | keyof ConsumeRates>
 
 /** Owns everything that is known about a cluster's topics and groups, and updates it with each poll. */
 export class ClusterPoller {
@@ -88,7 +103,7 @@ export class ClusterPoller {
   readonly #lister: GroupLister
   readonly #followUps: FollowUps
   #pollingWithoutGapSinceMs = 0
-  #areHistoriesLarge = false
+  #isHistoryMemoryShort = false
   #isReadingInBackground = false
   #totalsRenewedAtMs = Number.NEGATIVE_INFINITY
 
@@ -111,9 +126,8 @@ export class ClusterPoller {
       resets,
       clock,
       timers,
-      // Waiting for a turn does not count as a gap in the sampling.
-      wasQueuedSince: asOfMs => budget.isLimited && asOfMs >= this.#pollingWithoutGapSinceMs && !this.#isAfterGap(),
-      isThinned: ({ group }) => this.#areHistoriesLarge && !onScreen.groups.has(group),
+      wasQueuedSince: asOfMs => this.#wasQueuedSince(asOfMs),
+      keepsFewerSamples: ({ group }) => this.#isHistoryMemoryShort && !onScreen.groups.has(group),
     })
   }
 
@@ -124,21 +138,21 @@ export class ClusterPoller {
   /** The shortest time between the starts of two polls. A large cluster needs frequent ones only for the page of a group or topic. */
   get intervalMs(): number {
     const { groups, topics } = this.onScreen
-    return groups.hasOpen || topics.hasOpen
-      ? pollIntervalMs
-      : Math.min(quietIntervalMaxMs, Math.max(pollIntervalMs, this.#schedule.totalsIntervalMs))
+    const isPageOpen = groups.hasOpen || topics.hasOpen
+    if (isPageOpen) return pollIntervalMs
+    return Math.min(idleIntervalMaxMs, Math.max(pollIntervalMs, this.#schedule.totalsIntervalMs))
   }
 
   /** Polls the cluster once, and publishes the result or the failure. */
   async poll(): Promise<void> {
-    await this.#runWithIdleTimeout(pollTimeoutMs, async signal => {
+    await this.#runUntilIdleOrStopped(pollTimeoutMs, async signal => {
       try {
         await this.#readAndPublish(signal)
       } catch (error) {
         if (this.#stopped.aborted) return
         const isStopped = this.#options.isStopped?.() === true
         if (isStopped) this.#publishFailure(clusterStopped)
-        else this.#publishFailure(signal.aborted ? tooSlow : describePollFailure(error))
+        else this.#publishFailure(signal.aborted ? pollTimeoutFailure : describePollFailure(error))
       }
     })
   }
@@ -146,8 +160,8 @@ export class ClusterPoller {
   /** Reads log start offsets for a topic's details. */
   async readStarts(partitions: readonly TopicPartition[]): Promise<void> {
     const { probe } = this.#options
-    // The probe charges all offset requests to one budget. These are for the topic details, so their cost is moved to 'details'.
-    this.#schedule.moveCharge('details', partitions.length * listedOffsetBytes)
+    // The probe charges all offset requests to 'backgroundOffsets', so the cost of these has to be moved.
+    this.#schedule.moveCharge('topicDetails', partitions.length * listOffsetsBytesPerPartition)
     await this.#reader.readStarts(partitions, {
       probe: this.budget.isLimited ? probe.inBackground : probe,
       signal: this.#stopped,
@@ -155,29 +169,34 @@ export class ClusterPoller {
   }
 
   async #readAndPublish(signal: AbortSignal): Promise<void> {
-    const { probe, clock } = this.#options
-    // A small cluster lists its groups together with the metadata. A large one does so in the background.
-    const wasLimited = this.budget.isLimited
-    const metadata = this.#readMetadata(signal)
-    const listing = wasLimited
-      ? undefined
-      : this.#lister.list(metadata, signal, () => this.#publishEarly({ groups: this.groups.all }))
-    const [cluster, controllerId] = await Promise.all([
-      metadata,
-      probe.controllerId(signal),
-      listing?.catch(error => this.#ignoreTimeout(error, signal)),
-    ])
-    if (this.#isAfterGap()) this.#pollingWithoutGapSinceMs = clock.nowMs()
-    this.#storeMetadata(cluster, wasLimited)
+    const wasLarge = this.budget.isLimited
+    const [cluster, controllerId] = await this.#readMetadataAndGroups(signal)
+    if (this.#isAfterGap()) this.#pollingWithoutGapSinceMs = this.#options.clock.nowMs()
+    this.#storeMetadata(cluster, wasLarge)
+
     const renewsTotals = this.#startTotalsIfDue()
-    if (renewsTotals) this.#adaptTo(cluster)
-    if (wasLimited) this.#lister.listInBackground(cluster, this.#stopped)
+    if (renewsTotals) this.#reassessClusterSize(cluster)
+    if (wasLarge) this.#lister.listInBackground(cluster, this.#stopped)
 
     const { batch, unreadable } = this.#splitOffUnreadable(this.#schedule.planPoll(renewsTotals))
     const sampled = signal.aborted ? undefined : await this.#readOffsets(batch, signal)
     const outcome = sampled === undefined ? this.#recordOffsetsTimeout(unreadable) : this.#recordOffsetsRead(sampled, unreadable)
+
     this.#publishSample({ ...outcome, cluster, controllerId, renewsTotals })
     this.#startBackgroundWork(outcome.atMs, renewsTotals)
+  }
+
+  /** Resolves to the metadata and the controller's id. In a small cluster, the groups are listed at the same time. */
+  #readMetadataAndGroups(signal: AbortSignal) {
+    const isSmall = !this.budget.isLimited
+    const metadata = this.#readMetadata(signal)
+    const publishFirstGroups = () => this.#publishEarly({ groups: this.groups.all })
+    const listing = isSmall ? this.#lister.list(metadata, signal, publishFirstGroups) : undefined
+    return Promise.all([
+      metadata,
+      this.#options.probe.controllerId(signal),
+      listing?.catch(error => this.#ignoreTimeout(error, signal)),
+    ])
   }
 
   /** The cluster can be reached if its metadata arrives, so a timeout of the other requests does not fail the poll. */
@@ -200,15 +219,15 @@ export class ClusterPoller {
 
   #recordOffsetsTimeout(unreadable: readonly TrackedGroup[]): OffsetsOutcome {
     const atMs = this.#options.clock.nowMs()
-    // A large cluster keeps its older figures, because it shows the age of each.
+    // In a large cluster, the groups keep their older figures, because the UI shows how old each one is.
     this.#reader.fail(this.budget.isLimited ? unreadable : this.groups.all, atMs)
-    return { atMs, hasOffsets: false, groupsFailure: tooSlow }
+    return { atMs, hasOffsets: false, groupsFailure: pollTimeoutFailure }
   }
 
-  #storeMetadata(cluster: ListedTopics, wasLimited: boolean): void {
+  #storeMetadata(cluster: ListedTopics, wasLarge: boolean): void {
     const { asOfMs: previousMs, failure: previousFailure } = this.now.value
     // If the previous poll listed all topics, any topic that it lacked has been created since then.
-    const hadAllTopics = !wasLimited && previousMs !== neverPolledMs && previousFailure === null
+    const hadAllTopics = !wasLarge && previousMs !== neverPolledMs && previousFailure === null
     this.offsets.setMetadata(cluster, hadAllTopics ? previousMs : undefined)
   }
 
@@ -220,9 +239,11 @@ export class ClusterPoller {
   }
 
   /** Why the groups may be incomplete: their listing failed, or some coordinators did not respond to it or to OffsetFetch. */
-  #findGroupsFailure(silentCoordinators: readonly number[]): Failure | null {
-    const withReasons = silentCoordinators.map(brokerId => [brokerId, 'it is silent'] as const)
-    return this.#lister.failure ?? describeSilentCoordinators(new Map([...withReasons, ...this.#lister.silent]))
+  #findGroupsFailure(unresponsiveCoordinators: readonly number[]): Failure | null {
+    if (this.#lister.failure !== null) return this.#lister.failure
+    const reasonsByBroker = new Map(unresponsiveCoordinators.map(brokerId => [brokerId, 'it is silent']))
+    for (const [brokerId, reason] of this.#lister.unresponsiveBrokers) reasonsByBroker.set(brokerId, reason)
+    return describeUnresponsiveCoordinators(reasonsByBroker)
   }
 
   #startBackgroundBatches(): void {
@@ -247,26 +268,29 @@ export class ClusterPoller {
   #startTotalsIfDue(): boolean {
     const nowMs = this.#options.clock.monotonicMs()
     const { failure, groupsFailure } = this.now.value
-    // Polls don't start exactly on time.
+    // Polls don't start exactly on time, so the totals may be renewed up to one poll early.
     const isDue = nowMs - this.#totalsRenewedAtMs >= this.#schedule.totalsIntervalMs - pollIntervalMs
-    const hasLastPollFailed = failure !== null || groupsFailure === tooSlow
+    const hasLastPollFailed = failure !== null || groupsFailure === pollTimeoutFailure
     if (!isDue && !hasLastPollFailed) return false
     this.#totalsRenewedAtMs = nowMs
     return true
   }
 
   /** Decides whether the cluster counts as large, and whether the samples of its groups need too much memory. */
-  #adaptTo(cluster: ListedTopics): void {
+  #reassessClusterSize(cluster: ListedTopics): void {
     this.#schedule.adaptTo(cluster)
     const numbersPerPoll = this.groups.all.reduce((sum, group) => sum + sampleOverheadNumbers + (group.committedCount ?? 0), 0)
-    this.#areHistoriesLarge = numbersPerPoll * liveSamplesMax > liveHistoryNumbersMax
+    this.#isHistoryMemoryShort = numbersPerPoll * liveSamplesMax > historyNumbersMax
   }
 
   /** In a small cluster, the offsets of a group are not requested if this poll could not list the group. */
   #splitOffUnreadable(planned: Batch): { readonly batch: Batch; readonly unreadable: readonly TrackedGroup[] } {
-    const { failure, silent } = this.#lister
-    const isUnreadable = ({ coordinatorId }: TrackedGroup) =>
-      !this.budget.isLimited && (failure !== null || silent.has(coordinatorId ?? -1))
+    const { failure, unresponsiveBrokers } = this.#lister
+    const isUnreadable = ({ coordinatorId }: TrackedGroup) => {
+      if (this.budget.isLimited) return false
+      const isCoordinatorUnresponsive = coordinatorId !== null && unresponsiveBrokers.has(coordinatorId)
+      return failure !== null || isCoordinatorUnresponsive
+    }
     return {
       batch: { groups: planned.groups.filter(it => !isUnreadable(it)), topics: planned.topics },
       unreadable: planned.groups.filter(isUnreadable),
@@ -281,7 +305,7 @@ export class ClusterPoller {
       if (batch === undefined) return
       const startMs = clock.monotonicMs()
       const read = (signal: AbortSignal) => this.#reader.read(batch, { probe: probe.inBackground, signal, isBackground: true })
-      const result = await this.#runWithIdleTimeout(backgroundTimeoutMs, read).catch(() => undefined)
+      const result = await this.#runUntilIdleOrStopped(backgroundTimeoutMs, read).catch(() => undefined)
       // The polls report a cluster that cannot be reached. The batch is planned again after the next poll.
       if (result === undefined) return
       await this.#notifyInSlices()
@@ -293,7 +317,7 @@ export class ClusterPoller {
   /** The listeners do some work for each partition, which would block the process for a whole batch at once. */
   async #notifyInSlices(): Promise<void> {
     const pauseIfDue = createTimeSlicer(this.#options)
-    while (this.groups.sampledCount > 0 && !this.#stopped.aborted) {
+    while (this.groups.unreportedGroupCount > 0 && !this.#stopped.aborted) {
       await pauseIfDue()
       this.#notifyListeners(this.now.value.asOfMs, this.now.value.lag, groupsPerSlice)
     }
@@ -305,14 +329,20 @@ export class ClusterPoller {
   }
 
   /** The timeout only expires if next to nothing is transferred, so that a large response can cross a slow link. */
-  #runWithIdleTimeout<T>(timeoutMs: number, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  #runUntilIdleOrStopped<T>(timeoutMs: number, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const { probe, timers } = this.#options
-    return untilStandstill({ timers, timeoutMs, countBytes: () => probe.transferredBytes() }, this.#stopped, work)
+    return runWithIdleTimeout({ timers, timeoutMs, countBytes: () => probe.transferredBytes() }, this.#stopped, work)
+  }
+
+  /** In a large cluster, a group or topic with an old sample has just been waiting for its turn, unless polling was interrupted. */
+  #wasQueuedSince(sampledAtMs: number): boolean {
+    if (!this.budget.isLimited) return false
+    return sampledAtMs >= this.#pollingWithoutGapSinceMs && !this.#isAfterGap()
   }
 
   /** Whether the last successful poll is so long ago that the sampler has not been watching, for example during sleep. */
   #isAfterGap(): boolean {
-    return Math.abs(this.#options.clock.nowMs() - this.now.value.asOfMs) > gapAlwaysMs
+    return Math.abs(this.#options.clock.nowMs() - this.now.value.asOfMs) > certainGapMs
   }
 
   /** The first poll is slow with thousands of topics or groups, so their names are published as soon as they arrive. */
@@ -323,9 +353,10 @@ export class ClusterPoller {
 
   #publishSample(result: PollResult): void {
     const { atMs, cluster, controllerId, groupsFailure, renewsTotals } = result
-    const lastBrokers = this.rates.items.at(-1)?.brokers ?? []
-    const { brokers, ...totals } = renewsTotals ? this.#computeTotals(result) : { brokers: lastBrokers }
-    this.#publish(atMs, brokers, {
+    const lastBrokerRates = this.rates.items.at(-1)?.brokers ?? []
+    const { brokers: brokerRates, ...totals } = renewsTotals ? this.#computeTotals(result) : { brokers: lastBrokerRates }
+    // Without new totals, those of the previous sample stay.
+    this.#publish(atMs, brokerRates, {
       ...this.now.value,
       ...totals,
       asOfMs: atMs,
@@ -339,13 +370,12 @@ export class ClusterPoller {
 
   #computeTotals({ atMs, cluster, controllerId, groupsFailure, hasOffsets }: PollResult): Totals {
     const groups = this.groups.all
-    // A cluster hides the topics that its user may not describe, and then also its controller. Without any end offset, the
-    // produce rate is only zero if the cluster really has no topics.
-    const areTopicsHidden = !this.offsets.hasAnyEnd() && (cluster.topics.size > 0 || controllerId === -1)
-    // If only some topics and groups have been sampled, their rates must not be shown as those of the whole cluster.
-    // `isWarmingUp` is true until each of them has two samples.
+    // A user who may not describe the controller may not see any topics either, so an empty list then proves nothing.
+    const mayHaveTopics = cluster.topics.size > 0 || controllerId === unknownControllerId
+    const areEndOffsetsMissing = mayHaveTopics && !this.offsets.hasAnyEnd()
+    // Until every topic and group has the two samples that a rate needs, the sums are not those of the whole cluster.
     const isPartial = this.#schedule.isWarmingUp || !hasOffsets
-    const produced = areTopicsHidden || isPartial ? { total: null, brokers: [] } : this.offsets.sumRates(atMs)
+    const produced = areEndOffsetsMissing || isPartial ? { total: null, brokers: [] } : this.offsets.sumRates(atMs)
     return {
       brokers: produced.brokers,
       lag: sumClusterLag(groups, groupsFailure === null),
@@ -386,25 +416,10 @@ export class ClusterPoller {
     this.#notifyListeners(atMs, lag)
     const { items } = this.rates
     const lastMs = items.at(-1)?.atMs ?? atMs
-    const previousStepMs = lastMs - (items.at(-2)?.atMs ?? lastMs)
-    // Without a sample of unknown values, charts would draw a line across the gap.
-    if (isSamplingGap(atMs - lastMs, previousStepMs))
+    const previousIntervalMs = lastMs - (items.at(-2)?.atMs ?? lastMs)
+    // After an interruption, a sample of unknown values is inserted, or charts would draw a line across the gap.
+    if (isSamplingGap(atMs - lastMs, previousIntervalMs))
       this.rates.push({ atMs: lastMs + 1, lag: unknownLag, lagTotal: null, brokers: [], ...noConsumeRates })
     this.rates.push({ atMs, lag, lagTotal: knownRecords(lag), brokers, recordsOutPerSecond, recordsReadPerSecond })
   }
 }
-
-interface PollResult {
-  readonly atMs: number
-  readonly cluster: ListedTopics
-  readonly controllerId: number | undefined
-  readonly groupsFailure: Failure | null
-  /** If false, the totals of the previous poll are repeated. */
-  readonly renewsTotals: boolean
-  /** False if reading the offsets took too long. */
-  readonly hasOffsets: boolean
-}
-
-type OffsetsOutcome = Pick<PollResult, 'atMs' | 'hasOffsets' | 'groupsFailure'>
-
-type Totals = Pick<RateSample, 'brokers'> & Pick<ClusterSample, 'lag' | 'recordsInPerSecond' | 'progress' | keyof ConsumeRates>

@@ -1,7 +1,7 @@
-// The two jobs that follow each poll: describing groups, to learn their members, and reading the timestamps of the records that
-// lagging groups will consume next, to learn the age of their lag. Each job has its own traffic budget ('members' and 'ages'), which
-// only applies in a large cluster (`budget.isLimited`). There, the groups on screen come first: an open group, whose page the user is
-// on, and then those in the visible rows of a list.
+// Runs two jobs after each poll:
+// - 'members' describes groups, to learn their members and to detect rebalances.
+// - 'timestamps' fetches the records that lagging groups will consume next, to learn the age of their lag.
+// In a large cluster (`budget.isLimited`), each job has a traffic budget of the same name, and the groups on screen come first.
 import { mapConcurrently } from '../../base/scheduling/async.ts'
 import { takeHighest } from '../../base/take-highest.ts'
 import type { Time } from '../../base/scheduling/time.ts'
@@ -14,7 +14,7 @@ import type { PollingBudget } from './polling-budget.ts'
 import type { DescribedGroup, Probe } from './probe.ts'
 import type { RebalanceTracker } from '../groups/rebalance-tracker.ts'
 import { foregroundOffsetsMax } from './schedule.ts'
-import { untilStandstill } from './standstill.ts'
+import { runWithIdleTimeout } from './standstill.ts'
 import type { TrackedGroup, TrackedGroups } from '../groups/tracked-groups.ts'
 import type { UnreadRecords } from '../groups/unread-records.ts'
 
@@ -23,17 +23,33 @@ const concurrency = 8
 const limitedConcurrency = 2
 /** In a large cluster, one poll reads timestamps for at most this many groups. */
 const timestampGroupsMax = 64
-/** A group whose page is open, and one in a visible row, may overdraw the budget for timestamps by this much. */
-const openOverdraftBytes = 20_000_000
-const listedOverdraftBytes = 4_000_000
+/** How far the budget for timestamps may be overdrawn for a group whose page is open, and for one in a visible row of a list. */
+const openPageOverdraftBytes = 20_000_000
+const visibleRowOverdraftBytes = 4_000_000
 /** With less budget than this, only urgent groups are described, such as those that are rebalancing. */
 const membersReserveBytes = 20_000
 /** In a large cluster, a small lag is only suspected to consist of transaction markers when it has lasted this long. */
 const markersAfterMs = 10_000
 /** The cache of timestamps has an entry for each committed offset, and this many more. */
 const spareCacheEntries = 1_000
-/** Ranks for reading timestamps. Groups that are not on screen are ranked by their lag: from 1 up with members, and below 1 if empty. */
-const ranks = { open: 2 * Number.MAX_SAFE_INTEGER, listed: Number.MAX_SAFE_INTEGER, withMembersMin: 1, skipped: 0 } as const
+/** The groups with the highest rank get their timestamps first. */
+const ranks = {
+  pageIsOpen: 2 * Number.MAX_SAFE_INTEGER,
+  inVisibleRow: Number.MAX_SAFE_INTEGER,
+  /** Other groups with members rank from here upwards, by their lag. Empty groups rank between `skipped` and this. */
+  withMembersMin: 1,
+  /** `takeHighest` leaves these groups out. */
+  skipped: 0,
+} as const
+
+type Job = 'members' | 'timestamps'
+
+interface FinishedPoll {
+  /** True if the poll has recomputed the totals of all groups. The jobs then consider all groups too, not only those on screen. */
+  readonly renewsTotals: boolean
+  /** True while a large cluster is getting its first samples. The user is waiting for those, so the budget for members is ignored. */
+  readonly isWarmingUp: boolean
+}
 
 export interface FollowUpSources extends Time {
   readonly probe: Probe
@@ -49,37 +65,33 @@ export interface FollowUpSources extends Time {
 /** The poll does not await these jobs, because one unresponsive broker must not delay polling. */
 export class FollowUps {
   readonly #sources: FollowUpSources
-  readonly #running = new Set<'members' | 'ages'>()
+  readonly #running = new Set<Job>()
 
   constructor(sources: FollowUpSources) {
     this.#sources = sources
   }
 
-  /**
-   * After a poll that `renewsTotals`, all groups are considered, not only those on screen. `isWarmingUp` is true while a large
-   * cluster gets its first samples. The user is waiting for those, so an overdrawn budget does not delay the descriptions.
-   */
-  start(atMs: number, { renewsTotals, isWarmingUp }: { readonly renewsTotals: boolean; readonly isWarmingUp: boolean }): void {
+  start(atMs: number, { renewsTotals, isWarmingUp }: FinishedPoll): void {
     const { budget, groups, onScreen, unread } = this.#sources
     const candidates = renewsTotals ? groups.all : onScreen.groups.list().flatMap(name => groups.get(name) ?? [])
     if (isWarmingUp) budget.forgive('members')
     if (renewsTotals)
       unread.entriesMax = groups.all.reduce((count, group) => count + (group.committedCount ?? 0), spareCacheEntries)
     this.#startUnlessRunning('members', () => this.#describeGroups(atMs, candidates))
-    this.#startUnlessRunning('ages', () => this.#readTimestamps(atMs, candidates))
+    this.#startUnlessRunning('timestamps', () => this.#readTimestamps(atMs, candidates))
   }
 
-  #startUnlessRunning(kind: 'members' | 'ages', work: () => Promise<void>): void {
-    if (this.#running.has(kind)) return
-    this.#running.add(kind)
-    void work().finally(() => this.#running.delete(kind))
+  #startUnlessRunning(job: Job, work: () => Promise<void>): void {
+    if (this.#running.has(job)) return
+    this.#running.add(job)
+    void work().finally(() => this.#running.delete(job))
   }
 
   async #describeGroups(atMs: number, candidates: readonly TrackedGroup[]): Promise<void> {
     const { probe, budget, groups, onScreen, rebalances, timers, stopped } = this.#sources
     const availableBytes = budget.available('members')
     if (availableBytes < 0) return
-    // An open group is described in every poll, unless it has thousands of partitions, which would use up the budget of all others.
+    // A group whose page is open is described after every poll, unless its thousands of partitions would use up the budget.
     const isAlwaysDue = (group: string) =>
       onScreen.groups.isOpen(group) && (groups.get(group)?.committedCount ?? 0) <= foregroundOffsetsMax
     const dueGroups = rebalances.startRound(groups.all, {
@@ -88,8 +100,7 @@ export class FollowUps {
       candidates,
     })
     const timeout = { timers, timeoutMs: pollTimeoutMs, countBytes: () => probe.transferredBytes() }
-    // The requests are aborted only once almost nothing has been transferred for `timeoutMs`.
-    await untilStandstill(timeout, stopped, signal =>
+    await runWithIdleTimeout(timeout, stopped, signal =>
       mapConcurrently(dueGroups, concurrency, async group => {
         const description = await probe.describeGroup(group, signal).catch(() => undefined)
         if (description !== undefined) this.#addDescription(atMs, group, description)
@@ -109,7 +120,7 @@ export class FollowUps {
     const hiddenPartitions = members.flatMap(member => member.assignment.filter(at => !offsets.topics.has(at.topic)))
     group.hiddenTopics = hiddenPartitions.length === 0 ? undefined : [...new Set(hiddenPartitions.map(at => at.topic))]
     group.revision += 1
-    // A large cluster's groups are listed less often than they are described.
+    // In a large cluster, ListGroups is sent rarely, so the description has the more recent state.
     const { type, protocolType, coordinatorId } = group
     if (budget.isLimited) group.update({ type, protocolType, coordinatorId, state: description.state })
   }
@@ -117,33 +128,37 @@ export class FollowUps {
   async #readTimestamps(atMs: number, candidates: readonly TrackedGroup[]): Promise<void> {
     const { probe, budget, onScreen, unread, stopped } = this.#sources
     const { isLimited } = budget
-    const findOverdraftBytes = (group: string): number => {
-      if (onScreen.groups.isOpen(group)) return openOverdraftBytes
-      return onScreen.groups.has(group) ? listedOverdraftBytes : 0
-    }
-    const mayRead = (group: string) => budget.available('ages') > -findOverdraftBytes(group)
-    const mayReadAny = budget.available('ages') > 0 || onScreen.groups.list().some(mayRead)
+    const mayReadAny = budget.available('timestamps') > 0 || onScreen.groups.list().some(name => this.#mayReadTimestamps(name))
     if (!mayReadAny) return
+    const groupsMax = isLimited ? timestampGroupsMax : candidates.length
     await unread.readTimestamps({
       atMs,
-      groups: takeHighest(candidates, isLimited ? timestampGroupsMax : candidates.length, group =>
-        this.#rankForTimestamps(group),
-      ),
+      groups: takeHighest(candidates, groupsMax, group => this.#rankForTimestamps(group)),
       probe,
       signal: stopped,
       concurrency: isLimited ? limitedConcurrency : concurrency,
-      mayRead: ({ group }) => mayRead(group),
+      mayRead: ({ group }) => this.#mayReadTimestamps(group),
       markersAfterMs: isLimited ? markersAfterMs : 0,
     })
+  }
+
+  #mayReadTimestamps(group: string): boolean {
+    return this.#sources.budget.available('timestamps') + this.#findOverdraftBytes(group) > 0
+  }
+
+  #findOverdraftBytes(group: string): number {
+    const { groups } = this.#sources.onScreen
+    if (groups.isOpen(group)) return openPageOverdraftBytes
+    return groups.has(group) ? visibleRowOverdraftBytes : 0
   }
 
   /** Groups with a higher rank get their timestamps first: those on screen, then those with members, then the empty ones. */
   #rankForTimestamps({ group, needsTimestamps, needsSampleForLagAge, lag, state }: TrackedGroup): number {
     const { budget, onScreen } = this.#sources
     if (!needsTimestamps) return ranks.skipped
-    if (onScreen.groups.isOpen(group)) return ranks.open
-    if (onScreen.groups.has(group)) return ranks.listed
-    // A second sample soon also tells the age of a healthy group's lag, and is much cheaper than a fetch from each partition.
+    if (onScreen.groups.isOpen(group)) return ranks.pageIsOpen
+    if (onScreen.groups.has(group)) return ranks.inVisibleRow
+    // If the group is about to be sampled again, that will tell the age of its lag much more cheaply than a fetch from each partition.
     const isSamplePending = needsSampleForLagAge && state !== 'Empty' && lag.now.stepMs > closeSamplesMs
     if (budget.isLimited && isSamplePending) return ranks.skipped
     const lagPerRead = measureLagPerRead(lag)
@@ -151,7 +166,10 @@ export class FollowUps {
   }
 }
 
-/** A group's age needs a read from each partition. Dividing by their number keeps a group with thousands from holding up the others. */
+/**
+ * Weighs the benefit of reading a group's timestamps, its mean lag, against the cost, which is one fetch for each partition. So a group
+ * with thousands of partitions does not hold up the others.
+ */
 function measureLagPerRead({ now, partitionCount }: TrackedGroup['lag']): number {
   const meanLag = (knownRecords(now.lag) ?? 0) / partitionCount
   return meanLag / partitionCount

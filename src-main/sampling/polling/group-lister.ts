@@ -1,3 +1,5 @@
+// Sends ListGroups to all brokers (a "listing") and applies the result to the tracked groups. A group that a listing lacks only counts as
+// deleted if its coordinator has responded and is not offline.
 import type { ClusterMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { toFailure } from '../../base/failures.ts'
 import type { Failure } from '../../contract/failure.ts'
@@ -6,7 +8,7 @@ import type { PollingBudget } from './polling-budget.ts'
 import type { ListedGroups, Probe } from './probe.ts'
 import type { TrackedGroups } from '../groups/tracked-groups.ts'
 
-/** While no listing has included all brokers, many groups are missing. So up to this many retries may ignore the traffic budget. */
+/** Until all brokers have responded to one listing, many groups are missing. So up to this many retries may ignore the traffic budget. */
 const unbudgetedRetriesMax = 3
 
 /** Keeps the list of groups up to date, and knows why it may not be. */
@@ -19,7 +21,7 @@ export class GroupLister {
   /** Why the last listing failed altogether. */
   failure: Failure | null = null
   /** The coordinators that were missing from the last listing, with the reasons. */
-  silent: ReadonlyMap<number, string> = new Map()
+  unresponsiveBrokers: ReadonlyMap<number, string> = new Map()
 
   constructor(probe: Probe, groups: TrackedGroups, budget: PollingBudget) {
     this.#probe = probe
@@ -34,13 +36,10 @@ export class GroupLister {
   async list(metadata: Promise<ClusterMetadata>, signal: AbortSignal, onFirstGroups?: () => void): Promise<void> {
     const response = await this.#probe.groups(signal).catch((error: unknown) => {
       signal.throwIfAborted()
-      return toFailure(error)
+      this.failure = toFailure(error)
+      return undefined
     })
-    const hasFailed = 'code' in response
-    if (hasFailed) {
-      this.failure = response
-      return
-    }
+    if (response === undefined) return
     // With thousands of topics, the first metadata takes much longer. It is only needed to tell whether a known group was
     // deleted, so the first groups are applied without waiting for it.
     if (this.#groups.all.length === 0) {
@@ -49,7 +48,7 @@ export class GroupLister {
     }
     const cluster = await metadata
     let listing = withOfflineCoordinators(response, cluster)
-    // A coordinator may have resigned after the metadata was read. Its groups would then count as deleted.
+    // Before any group counts as deleted, the metadata is read again, because its coordinator may have gone offline just now.
     if (this.#groups.findMissing(listing).length > 0) {
       const topicsToRefresh = cluster.topics.has(offsetsTopic) ? [offsetsTopic] : []
       const refreshedCluster = await this.#probe.metadata(signal, { isLimited: this.#budget.isLimited, current: topicsToRefresh })
@@ -57,14 +56,17 @@ export class GroupLister {
     }
     this.#groups.applyListing(listing)
     this.failure = null
-    this.silent = listing.silent
-    if (listing.silent.size === 0) this.#unbudgetedRetriesLeft = 0
+    this.unresponsiveBrokers = listing.unresponsiveBrokers
+    const haveAllBrokersResponded = listing.unresponsiveBrokers.size === 0
+    if (haveAllBrokersResponded) this.#unbudgetedRetriesLeft = 0
   }
 
   /** Starts a listing if the budget allows it and none is running. */
   listInBackground(cluster: ClusterMetadata, signal: AbortSignal): void {
     if (this.#isRunning) return
-    if (this.#unbudgetedRetriesLeft > 0) this.#budget.forgive('listing')
+    const mayIgnoreBudget = this.#unbudgetedRetriesLeft > 0
+    // `forgive` raises a negative balance to zero, so that the check below passes.
+    if (mayIgnoreBudget) this.#budget.forgive('listing')
     if (this.#budget.available('listing') < 0) return
     this.#unbudgetedRetriesLeft -= 1
     this.#isRunning = true
@@ -76,7 +78,8 @@ export class GroupLister {
 }
 
 /** Adds the coordinators that the metadata shows as offline to those that did not respond, so that their groups are kept. */
-function withOfflineCoordinators({ groups, silent }: ListedGroups, cluster: ClusterMetadata): ListedGroups {
-  const offline = Array.from(findOfflineCoordinators(cluster), ([brokerId, state]) => [brokerId, `it ${state}`] as const)
-  return { groups, silent: new Map([...offline, ...silent]) }
+function withOfflineCoordinators({ groups, unresponsiveBrokers }: ListedGroups, cluster: ClusterMetadata): ListedGroups {
+  // The reason becomes part of a message, as in "broker 2 (it is offline)".
+  const offline = Array.from(findOfflineCoordinators(cluster), ([brokerId, problem]) => [brokerId, `it ${problem}`] as const)
+  return { groups, unresponsiveBrokers: new Map([...offline, ...unresponsiveBrokers]) }
 }

@@ -19,23 +19,25 @@ import { withSend } from '../../base/with-send.ts'
 import { fetchAllTopics, findTopicsAsOfMs, paceAllTopics } from '../topics/all-topics.ts'
 import type { PollingBudget, Purpose } from './polling-budget.ts'
 import { connectionFor } from './polling-client.ts'
-import type { Committed, CommittedResult, DescribedGroup, ProbedGroup, OffsetProbe, Probe } from './probe.ts'
+import type { Committed, CommittedResult, DescribedGroup, ListedGroups, OffsetProbe, Probe, ProbedGroup } from './probe.ts'
+import { unknownControllerId } from './probe.ts'
 import { createDenialCache, type DenialCache } from './denial-cache.ts'
 import { type CircuitBreaker, createCircuitBreaker } from './circuit-breaker.ts'
 
-/** How many groups are requested at the same time. */
+/** How many requests for the offsets of a single group run at the same time. */
 const groupsAtOnce = 16
 /** How many groups are in one request to their coordinator. */
 const groupsPerRequest = 200
 /** A broker that sends nothing for this long is skipped. In a large cluster, the sampler's other requests may be filling the link. */
-const idleTimeoutMs = { small: 1_000, large: 10_000 }
-/** Errors reveal a leader that has moved, so its metadata need not be requested again before each ListOffsets. */
+const idleTimeoutMs = { smallCluster: 1_000, largeCluster: 10_000 }
+/** ListOffsets may use old metadata, because it fails with an error if a leader has moved. */
 const metadataMaxAgeMs = 3_600_000
 /** How long each kind of request is retried. */
 const retryMs = { metadata: 10_000, listGroups: 5_000, offsetFetch: 3_000, listOffsets: 1_500, describe: 1_500 } as const
-/** An OffsetFetch for many groups is retried for this many times the `idleTimeoutMs`. */
+/** An OffsetFetch for many groups is retried for this multiple of `idleTimeoutMs`. */
 const batchRetryFactor = 3
-const unknownLeaderId = -1
+/** Used for a group whose coordinator is unknown. No broker has this id. */
+const noCoordinatorId = -1
 
 /** Uses only the Kafka protocol, so that it works with every cluster. The traffic is charged to the budget. */
 export function createKafkaProbe(
@@ -43,7 +45,8 @@ export function createKafkaProbe(
   denials: DenialCache = createDenialCache(() => baseClient().env.clock.nowMs()),
   budget?: PollingBudget,
 ): Probe {
-  const findIdleTimeoutMs = () => (budget?.isLimited === true ? idleTimeoutMs.large : idleTimeoutMs.small)
+  const isLargeCluster = () => budget?.isLimited === true
+  const findIdleTimeoutMs = () => (isLargeCluster() ? idleTimeoutMs.largeCluster : idleTimeoutMs.smallCluster)
   const breaker = createCircuitBreaker(findIdleTimeoutMs)
   const backgroundBreaker = createCircuitBreaker(findIdleTimeoutMs)
   const chargedTo = (purpose: Purpose) => budget?.meter(baseClient(), purpose) ?? baseClient()
@@ -51,12 +54,16 @@ export function createKafkaProbe(
     signal,
     timeoutMs: breaker.chooseRetryMs(baseClient(), usualMs),
   })
-  // One offset request may serve several purposes, so all of them are charged to 'turn', the budget for the background work.
-  const backgroundClient = () => withOwnConnections(chargedTo('turn'), 'background')
+  // All offset requests are charged to one purpose. The schedule knows what each was for, and moves its estimated cost from there.
+  const offsetsClient = () => chargedTo('backgroundOffsets')
+  const backgroundClient = () => withOwnConnections(offsetsClient(), 'background')
   // On the shared connection, a large response to another part of the app would make a broker look unresponsive.
-  const foregroundClient = () =>
-    budget?.isLimited === true ? withOwnConnections(chargedTo('turn'), 'foreground') : chargedTo('turn')
-  let quorumLeaderId = unknownLeaderId
+  const foregroundClient = () => (isLargeCluster() ? withOwnConnections(offsetsClient(), 'foreground') : offsetsClient())
+  const listGroupsClient = () =>
+    isLargeCluster()
+      ? backgroundBreaker.wrapClient(withOwnConnections(chargedTo('listing'), 'background'))
+      : breaker.wrapClient(chargedTo('listing'))
+  let quorumLeaderId = unknownControllerId
   return {
     ...createOffsetProbe(foregroundClient, breaker, findIdleTimeoutMs),
     inBackground: createOffsetProbe(backgroundClient, backgroundBreaker, findIdleTimeoutMs),
@@ -67,48 +74,47 @@ export function createKafkaProbe(
       const cluster = await fetchAllTopics(client, { signal, timeoutMs: retryMs.metadata, current })
       return isLimited ? { ...cluster, asOfMs: findTopicsAsOfMs(client) } : cluster
     },
+    // `guard` does not repeat a request that the cluster has recently denied.
     timeOfNext: (position, signal) =>
-      denials.guard(`Fetch ${position.topic}`, () => timeOfNextRecord(chargedTo('ages'), position, signal)),
+      denials.guard(`Fetch ${position.topic}`, () => timeOfNextRecord(chargedTo('timestamps'), position, signal)),
     async controllerId(signal) {
       try {
-        const quorum = await describeQuorum(breaker.failingFast(baseClient()), toRetryOptions(retryMs.describe, signal))
+        const quorum = await describeQuorum(breaker.wrapClient(baseClient()), toRetryOptions(retryMs.describe, signal))
         quorumLeaderId = quorum.leaderId
       } catch (error) {
         if (isUnsupported(error)) return undefined
-        // After other errors, keep the last leader so that the next response can be compared with it.
-        if (isDenial(error)) quorumLeaderId = unknownLeaderId
+        // Only a denial makes the leader unknown. After other errors, the last one is kept, so that a later change is noticed.
+        if (isDenial(error)) quorumLeaderId = unknownControllerId
       }
       return quorumLeaderId
     },
     describeGroup: (group, signal) => fetchDescription(chargedTo('members'), group, signal),
-    async groups(signal) {
-      const client =
-        budget?.isLimited === true
-          ? backgroundBreaker.failingFast(withOwnConnections(chargedTo('listing'), 'background'))
-          : breaker.failingFast(chargedTo('listing'))
-      const { groups, silentBrokers } = await listGroups(client, toRetryOptions(retryMs.listGroups, signal))
-      return {
-        groups: groups.map(({ groupId, state, type, protocolType, coordinatorId }) => ({
-          group: groupId,
-          state,
-          type,
-          protocolType,
-          coordinatorId,
-        })),
-        silent: new Map(silentBrokers.map(it => [it.brokerId, reasonOf(it.error)])),
-      }
-    },
+    groups: async signal => await fetchGroupList(listGroupsClient(), toRetryOptions(retryMs.listGroups, signal)),
   }
 }
 
-/** Sends requests on connections with this name: one for each kind of request, as the polling client does. */
+async function fetchGroupList(client: KafkaClient, options: RetryOptions): Promise<ListedGroups> {
+  const { groups, silentBrokers } = await listGroups(client, options)
+  return {
+    groups: groups.map(({ groupId, state, type, protocolType, coordinatorId }) => ({
+      group: groupId,
+      state,
+      type,
+      protocolType,
+      coordinatorId,
+    })),
+    unresponsiveBrokers: new Map(silentBrokers.map(it => [it.brokerId, reasonOf(it.error)])),
+  }
+}
+
+/** Sends requests on separate connections, named for example "background groups" and "background offsets". */
 const withOwnConnections = (client: KafkaClient, name: string): KafkaClient =>
   withSend(client, (api, body, to, options) =>
     client.send(api, body, to, { ...options, connectionName: `${name} ${connectionFor(api.name) ?? 'offsets'}` }),
   )
 
 function createOffsetProbe(baseClient: () => KafkaClient, breaker: CircuitBreaker, findIdleTimeoutMs: () => number): OffsetProbe {
-  const client = () => breaker.failingFast(baseClient())
+  const client = () => breaker.wrapClient(baseClient())
   const toRetryOptions = (usualMs: number, signal: AbortSignal) => ({
     signal,
     timeoutMs: breaker.chooseRetryMs(baseClient(), usualMs),
@@ -125,7 +131,7 @@ function createOffsetProbe(baseClient: () => KafkaClient, breaker: CircuitBreake
         const batchedOffsets = offsetsByGroup.get(group.group)
         if (batchedOffsets !== undefined) return { kind: 'offsets', committed: toCommitted(batchedOffsets) }
         // The batches did not return this group, so it is requested on its own, unless its coordinator is not responding.
-        if (breaker.isCoordinatorUnresponsive(group.coordinatorId ?? -1)) return { kind: 'silent' }
+        if (breaker.isCoordinatorUnresponsive(group.coordinatorId ?? noCoordinatorId)) return { kind: 'unresponsive' }
         return await fetchCommitted(client(), group, toRetryOptions(retryMs.offsetFetch, signal))
       })
     },
@@ -180,10 +186,11 @@ async function fetchOffsetsInBatches(
   groups: readonly ProbedGroup[],
   options: RetryOptions & { readonly signal: AbortSignal },
 ): Promise<ReadonlyMap<string, readonly CommittedOffset[]>> {
+  // The offsets of share groups need a different request.
   const nonShareGroups = groups.filter(it => it.type !== 'share')
   const byCoordinator = groupValues(
     nonShareGroups,
-    it => it.coordinatorId ?? -1,
+    it => it.coordinatorId ?? noCoordinatorId,
     it => it.group,
   )
   const offsetsByGroup = new Map<string, readonly CommittedOffset[]>()

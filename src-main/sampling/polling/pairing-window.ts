@@ -1,22 +1,22 @@
-// A lag is an end offset minus a committed offset. If the end offset is read much later, the lag wrongly includes everything
-// that was produced in between. So a batch of groups only uses the end offsets that arrive within a window after it requested the committed ones.
-// A large batch reads its end offsets in several lookups (rounds of ListOffsets requests). Example: the first lookup ends after
-// 2 s, so a second one may start. That one ends after 4 s and is still in time, but less than half of the window is left, so
-// there is no room for a third.
+// A lag is an end offset minus a committed offset. If the end offset is read much later, the lag wrongly includes everything that
+// was produced in between. So a batch of groups only uses the end offsets that arrive within 5 s of its request for the committed ones.
+// A large batch needs several rounds of ListOffsets requests, and this class tells which of them are in time.
+// Example: the first round ends after 2 s, so a second one may start. That one ends after 4 s and is still in time, but less than
+// half of the window is left, so there is no third round.
 import type { Clock } from '../../../broker-core/kafka/env/clock.ts'
 
 /** The length of the window, which is the usual commit interval. */
 const windowMs = 5_000
-/** A first lookup that is this much slower than that of the previous batch was held up, for example by a new connection. */
+/** A first round that is this much slower than that of the previous batch was held up, for example by a new connection. */
 const outlierFactor = 1.5
 
-/** Decides which end offsets are close enough in time to the committed offsets of a batch. Batches must not overlap. */
+/** Decides which end offsets are close enough in time to the committed offsets of a batch. It serves one batch at a time. */
 export class PairingWindow {
   readonly #clock: Pick<Clock, 'monotonicMs'>
   #openedAtMs = 0
-  #isFirstLookup = true
-  /** How long the previous batch took until the end of its first lookup. */
-  #previousFirstLookupMs = 0
+  #isFirstRound = true
+  /** How long the previous batch took until the end of its first round. */
+  #previousFirstRoundMs = 0
 
   constructor(clock: Pick<Clock, 'monotonicMs'>) {
     this.#clock = clock
@@ -25,24 +25,24 @@ export class PairingWindow {
   /** Call this just before requesting the committed offsets. */
   open(): void {
     this.#openedAtMs = this.#clock.monotonicMs()
-    this.#isFirstLookup = true
+    this.#isFirstRound = true
   }
 
-  /** Whether another lookup of end offsets is likely to finish in time. */
-  get hasRoom(): boolean {
-    return this.#isFirstLookup || this.#elapsedMs <= windowMs / 2
+  /** Whether another round of end offsets is likely to finish in time. */
+  get hasTimeForRound(): boolean {
+    return this.#isFirstRound || this.#elapsedMs <= windowMs / 2
   }
 
   /**
-   * Call this after each lookup. Returns whether it was in time. A first lookup may exceed the window if that of the previous
+   * Call this after each round. Returns whether it was in time. A first round may exceed the window if that of the previous
    * batch was about as slow, because a retry would be no faster.
    */
-  finishLookup(): boolean {
+  finishRound(): boolean {
     const elapsedMs = this.#elapsedMs
-    if (!this.#isFirstLookup) return elapsedMs <= windowMs
-    const limitMs = Math.max(windowMs, outlierFactor * this.#previousFirstLookupMs)
-    this.#isFirstLookup = false
-    this.#previousFirstLookupMs = elapsedMs
+    if (!this.#isFirstRound) return elapsedMs <= windowMs
+    const limitMs = Math.max(windowMs, outlierFactor * this.#previousFirstRoundMs)
+    this.#isFirstRound = false
+    this.#previousFirstRoundMs = elapsedMs
     return elapsedMs <= limitMs
   }
 

@@ -1,3 +1,4 @@
+// The messages that tell the user why a poll of the cluster has failed, or why its list of groups is incomplete.
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import { NetworkError, type NetworkErrorKind } from '../../../broker-core/kafka/env/network.ts'
 import { toFailure } from '../../base/failures.ts'
@@ -14,28 +15,35 @@ const networkErrorTexts: Readonly<Partial<Record<NetworkErrorKind, string>>> = {
 /** Explains why a poll failed. If no broker was reachable, names the last one that was tried, with a short reason. */
 export function describePollFailure(error: unknown): Failure {
   const failure = toFailure(error)
-  // Headlines and the status bar show this short message. A banner shows the cluster ids.
+  // The cluster id has changed. The UI shows both ids in a banner, so the message can be short enough for the status bar.
   if (failure.clusterChange !== undefined) return { ...failure, message: 'Its address now leads to a different cluster.' }
-  // After retries, the client's error has that of the last attempt as its cause.
-  const lastAttemptError = error instanceof KafkaClientError && error.cause instanceof KafkaClientError ? error.cause : error
-  if (!(lastAttemptError instanceof KafkaClientError) || !(lastAttemptError.cause instanceof NetworkError)) return failure
-  const reason = networkErrorTexts[lastAttemptError.cause.kind]
-  return reason === undefined ? failure : { ...failure, message: `${lastAttemptError.context.broker ?? 'the broker'} ${reason}` }
+  const message = describeNetworkError(error)
+  return message === undefined ? failure : { ...failure, message }
+}
+
+/** Returns a message such as "localhost:9092 refuses connections", or undefined if the error has another cause. */
+function describeNetworkError(error: unknown): string | undefined {
+  if (!(error instanceof KafkaClientError)) return undefined
+  // If the client has retried the request, its error wraps the error of the last attempt.
+  const lastAttempt = error.cause instanceof KafkaClientError ? error.cause : error
+  if (!(lastAttempt.cause instanceof NetworkError)) return undefined
+  const reason = networkErrorTexts[lastAttempt.cause.kind]
+  return reason === undefined ? undefined : `${lastAttempt.context.broker ?? 'the broker'} ${reason}`
 }
 
 /** A poll is given up if next to nothing arrives for this long. */
 export const pollTimeoutMs = 15_000
 
-export const tooSlow: Failure = {
+export const pollTimeoutFailure: Failure = {
   code: 'UNREACHABLE',
   message: `the cluster did not answer all requests within ${pollTimeoutMs / 1_000} s`,
   retriable: true,
 }
 
-/** `silent` has the reason for each coordinator that did not respond. */
-export function describeSilentCoordinators(silent: ReadonlyMap<number, string>): Failure | null {
-  if (silent.size === 0) return null
-  const brokers = [...silent].map(([brokerId, reason]) => `broker ${brokerId} (${reason})`).join(', ')
+/** `unresponsiveBrokers` has the reason for each coordinator that did not respond. */
+export function describeUnresponsiveCoordinators(unresponsiveBrokers: ReadonlyMap<number, string>): Failure | null {
+  if (unresponsiveBrokers.size === 0) return null
+  const brokers = [...unresponsiveBrokers].map(([brokerId, reason]) => `broker ${brokerId} (${reason})`).join(', ')
   return {
     code: 'UNREACHABLE',
     message: `no answer from ${brokers}: groups coordinated there may be outdated or missing`,

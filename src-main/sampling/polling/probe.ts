@@ -1,27 +1,36 @@
+// The interface between the sampler and a cluster, with the types of its results. `kafka-probe.ts` implements it.
 import type { ClusterMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 
+export const unknownControllerId = -1
+
 /** The requests that the sampler sends to a cluster. They join no group and change nothing. */
 export interface Probe extends OffsetProbe {
-  /** All topics. If `isLimited`, only those in `current` are sure to be up to date. */
+  /**
+   * Returns the brokers and all topics. In a large cluster (`isLimited`), most topics come from a cache, and only those named in
+   * `current` are requested anew.
+   */
   metadata(
     signal: AbortSignal,
     request?: { readonly isLimited: boolean; readonly current: readonly string[] },
   ): Promise<ListedTopics>
-  /** The time of the first record at or after `offset`; null if it is unknown. */
+  /**
+   * Fetches the timestamp of the first record at or after `offset`. Returns 'no record' if only transaction markers follow, and null if
+   * the timestamp cannot be determined.
+   */
   timeOfNext(
     position: TopicPartition & { readonly offset: number; readonly endOffset: number },
     signal: AbortSignal,
   ): Promise<number | null | 'no record'>
   /**
    * Queries the quorum, because in KRaft the cluster metadata names an arbitrary broker as the controller. Returns undefined if there is
-   * no quorum, and -1 if its leader is unknown, for example to a user who may not describe it.
+   * no quorum, and `unknownControllerId` if its leader is unknown, for example to a user who may not describe it.
    */
   controllerId(signal: AbortSignal): Promise<number | undefined>
   groups(signal: AbortSignal): Promise<ListedGroups>
   /** Undefined if the coordinator does not respond. */
   describeGroup(group: ProbedGroup, signal: AbortSignal): Promise<DescribedGroup | undefined>
-  /** Has its own connections, so that large responses do not delay what is on screen. */
+  /** The same offset requests on separate connections, so that large responses do not delay what is on screen. */
   readonly inBackground: OffsetProbe
   /** The traffic so far. It grows while a large response is arriving. */
   transferredBytes(): number
@@ -39,8 +48,7 @@ export interface OffsetProbe {
 export type CommittedResult =
   | { readonly kind: 'offsets'; readonly committed: readonly Committed[] }
   | { readonly kind: 'error'; readonly reason: string }
-  /** The coordinator is not responding. */
-  | { readonly kind: 'silent' }
+  | { readonly kind: 'unresponsive' }
 
 export const toPartitionKey = (topic: string, partition: number): string => `${topic}/${partition}`
 
@@ -52,9 +60,10 @@ export interface ListedTopics extends ClusterMetadata {
 export interface ListedGroups {
   readonly groups: readonly ProbedGroup[]
   /** Brokers that did not respond to ListGroups, with the reason. */
-  readonly silent: ReadonlyMap<number, string>
+  readonly unresponsiveBrokers: ReadonlyMap<number, string>
 }
 
+/** A group as ListGroups reports it. */
 export interface ProbedGroup {
   readonly group: string
   readonly state: string
@@ -63,6 +72,7 @@ export interface ProbedGroup {
   readonly coordinatorId: number | null
 }
 
+/** A group with the result of its last OffsetFetch. */
 export interface SampledGroup extends ProbedGroup {
   /** The topics with committed offsets, sorted. */
   readonly topics: readonly string[]

@@ -17,37 +17,10 @@ const allTopics = null
 /** When a broker leaves or joins, leaders move. The interval until the next listing is then multiplied by this. */
 const brokerChangeFactor = 0.05
 
-/** The sizes in a Metadata response. A replica appears both in the list of replicas and in the ISR. */
-const wireBytes = { topic: 26, partition: 18, replica: 8 } as const
-
-/** Estimates the size of the Metadata response about these topics. */
-export const estimateMetadataBytes = oncePer((topics: Topics): { readonly bytes: number; readonly partitions: number } => {
-  let bytes = 0
-  let partitions = 0
-  for (const topic of topics.values()) {
-    const replicas = topic.partitions[0]?.replicas.length ?? 0
-    bytes += wireBytes.topic + topic.name.length + topic.partitions.length * (wireBytes.partition + wireBytes.replica * replicas)
-    partitions += topic.partitions.length
-  }
-  return { bytes, partitions }
-})
-
-/** A request for a topic by name leaves an entry with one of these errors, which a list of all topics would not contain. */
-const unlistedErrors: ReadonlySet<KafkaErrorName> = new Set([
-  'UNKNOWN_TOPIC_OR_PARTITION',
-  'TOPIC_AUTHORIZATION_FAILED',
-  'INVALID_TOPIC_EXCEPTION',
-])
-
-const withoutUnlisted = oncePer((topics: Topics): Topics => {
-  const listedTopics = [...topics].filter(([, topic]) => !unlistedErrors.has(topic.error))
-  return listedTopics.length === topics.size ? topics : new Map(listedTopics)
-})
-
 interface ListingState {
   /** When the last list of all topics arrived: on the monotonic clock, and as a time to show. */
-  monotonicMs?: number
-  asOfMs?: number
+  listedAtMonotonicMs?: number
+  listedAtMs?: number
   /** The brokers in the last listing, as in "1,2,3". */
   brokerIds?: string
   /** True if listings are paced even though the metadata is small. */
@@ -55,7 +28,7 @@ interface ListingState {
   running?: Promise<ClusterMetadata> | undefined
 }
 
-/** Returns the state of one client. Its settings are the key, because all wrappers of a client share that object. */
+/** Returns the state of one client, and creates it on first use. The key is its `settings` object, which all wrappers of a client share. */
 const getListingState = oncePer((_settings: KafkaClient['settings']): ListingState => ({}))
 
 const listBrokerIds = ({ brokers }: ClusterMetadata): string => [...brokers.keys()].sort((a, b) => a - b).join()
@@ -74,35 +47,70 @@ export async function fetchAllTopics(
   { current = [], ...options }: AllTopicsOptions = {},
 ): Promise<ClusterMetadata> {
   const state = getListingState(client.settings)
-  const { monotonicMs: lastListedMs, isPaced = false } = state
-  if (lastListedMs === undefined) return await listAll(client, state, options)
+  const { listedAtMonotonicMs, isPaced = false } = state
+  if (listedAtMonotonicMs === undefined) return await listAll(client, state, options)
   const { bytes } = estimateMetadataBytes(client.cluster().topics)
-  if (!isPaced && bytes <= largeMetadataBytes) return await listAll(client, state, options)
+  const needsPacing = isPaced || bytes > largeMetadataBytes
+  if (!needsPacing) return await listAll(client, state, options)
+
   const cluster = await client.refresh(current, options)
-  const haveBrokersChanged = listBrokerIds(cluster) !== state.brokerIds
-  const intervalMs = (1_000 * bytes * (haveBrokersChanged ? brokerChangeFactor : 1)) / bytesPerSecond
-  const isListingDue = client.env.clock.monotonicMs() - lastListedMs >= intervalMs
-  if (state.running === undefined && isListingDue) {
-    state.running = listAll(client, state, { timeoutMs: 0 }).finally(() => (state.running = undefined))
-    // The next call reports a cluster that cannot be reached, and tries again.
-    state.running.catch(() => undefined)
-  }
-  return { ...cluster, topics: withoutUnlisted(cluster.topics) }
+  const intervalMs = chooseIntervalMs(bytes, { haveBrokersChanged: listBrokerIds(cluster) !== state.brokerIds })
+  const isListingDue = client.env.clock.monotonicMs() - listedAtMonotonicMs >= intervalMs
+  if (isListingDue) listInBackground(client, state)
+  return { ...cluster, topics: withoutInaccessibleTopics(cluster.topics) }
+}
+
+/** Returns the time between two listings of this size that keeps their traffic at `bytesPerSecond`. */
+const chooseIntervalMs = (bytes: number, { haveBrokersChanged }: { readonly haveBrokersChanged: boolean }): number =>
+  (1_000 * bytes * (haveBrokersChanged ? brokerChangeFactor : 1)) / bytesPerSecond
+
+/** Starts a listing unless one is running. It is not retried: the next call reports a cluster that cannot be reached, and tries again. */
+function listInBackground(client: KafkaClient, state: ListingState): void {
+  if (state.running !== undefined) return
+  state.running = listAll(client, state, { timeoutMs: 0 }).finally(() => (state.running = undefined))
+  state.running.catch(() => undefined)
 }
 
 /** Requests the metadata of all topics, and records that in `state`. */
 async function listAll(client: KafkaClient, state: ListingState, options: RetryOptions): Promise<ClusterMetadata> {
   const cluster = await client.refresh(allTopics, options)
-  state.monotonicMs = client.env.clock.monotonicMs()
-  state.asOfMs = client.env.clock.nowMs()
+  state.listedAtMonotonicMs = client.env.clock.monotonicMs()
+  state.listedAtMs = client.env.clock.nowMs()
   state.brokerIds = listBrokerIds(cluster)
   return cluster
 }
 
 /** When the cluster last listed all its topics; undefined before that. */
-export const findTopicsAsOfMs = (client: KafkaClient): number | undefined => getListingState(client.settings).asOfMs
+export const findTopicsAsOfMs = (client: KafkaClient): number | undefined => getListingState(client.settings).listedAtMs
 
 /** Limits the pace even if the metadata is small, for a cluster whose groups need the budget. */
 export function paceAllTopics(client: KafkaClient, isPaced: boolean): void {
   getListingState(client.settings).isPaced = isPaced
 }
+
+/** The sizes in a Metadata response. A replica appears both in the list of replicas and in the ISR. */
+const wireBytes = { topic: 26, partition: 18, replica: 8 } as const
+
+/** Estimates the size of the Metadata response about these topics. `oncePer` caches the result for each map of topics. */
+export const estimateMetadataBytes = oncePer((topics: Topics): { readonly bytes: number; readonly partitions: number } => {
+  let bytes = 0
+  let partitions = 0
+  for (const topic of topics.values()) {
+    const replicas = topic.partitions[0]?.replicas.length ?? 0
+    bytes += wireBytes.topic + topic.name.length + topic.partitions.length * (wireBytes.partition + wireBytes.replica * replicas)
+    partitions += topic.partitions.length
+  }
+  return { bytes, partitions }
+})
+
+/** The client also caches topics that were requested by name and failed with these errors. A listing would not contain them. */
+const inaccessibleTopicErrors: ReadonlySet<KafkaErrorName> = new Set([
+  'UNKNOWN_TOPIC_OR_PARTITION',
+  'TOPIC_AUTHORIZATION_FAILED',
+  'INVALID_TOPIC_EXCEPTION',
+])
+
+const withoutInaccessibleTopics = oncePer((topics: Topics): Topics => {
+  const listedTopics = [...topics].filter(([, topic]) => !inaccessibleTopicErrors.has(topic.error))
+  return listedTopics.length === topics.size ? topics : new Map(listedTopics)
+})

@@ -1,3 +1,5 @@
+// The details of a small cluster's topics: their start offsets, sizes and configs. `refresh` reads them for all topics at once, and the
+// other methods return the cached values.
 import { describeLogDirectories, type DescribedLogDir } from '../../../broker-core/client/admin/log-directories.ts'
 import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -28,7 +30,9 @@ export interface CompleteDetailsSources extends Time {
   readonly hasConfigs: boolean
 }
 
-/** Reads the start offsets, sizes and configs of all topics of a small cluster at once, and caches them. */
+/** Numbers by topic name and partition. They are all looked up after each poll, and a concatenated key would be slower. */
+type ByPartition = Map<string, number[]>
+
 export class CompleteTopicDetails implements TopicDetails {
   /** Describes the details that could not be read, each with the reason. */
   missing: readonly string[] = []
@@ -79,9 +83,10 @@ export class CompleteTopicDetails implements TopicDetails {
   async refresh(topics: Topics, maxAgeMs: number, withinMs: number): Promise<void> {
     const { clock, timers } = this.#sources
     const hasNewTopic = [...topics.keys()].some(name => !this.#configs.has(name))
-    const isFresh = clock.nowMs() - this.#refreshedAtMs <= Math.max(maxAgeMs, this.#lastDurationMs * pauseFactor)
+    const cacheForMs = Math.max(maxAgeMs, this.#lastDurationMs * pauseFactor)
+    const isFresh = clock.nowMs() - this.#refreshedAtMs <= cacheForMs
     if (isFresh && !hasNewTopic) return
-    this.#running ??= this.#request([...topics.values()]).finally(() => (this.#running = undefined))
+    this.#running ??= this.#readAllDetails([...topics.values()]).finally(() => (this.#running = undefined))
     await resultWithin(timers, withinMs, this.#running)
   }
 
@@ -89,11 +94,11 @@ export class CompleteTopicDetails implements TopicDetails {
     this.#refreshedAtMs = Number.NEGATIVE_INFINITY
   }
 
-  async #request(topics: readonly TopicMetadata[]): Promise<void> {
+  async #readAllDetails(topics: readonly TopicMetadata[]): Promise<void> {
     const { client, clock, transactional, hasConfigs } = this.#sources
     const startMs = clock.monotonicMs()
     const problems: string[] = []
-    // Not awaited: an unresponsive leader must not delay the more important values.
+    // Checks which topics have transactions. This is not awaited, so that an unresponsive leader does not delay the other details.
     void transactional.poll(client, topics)
     /** Runs one request. A failure is added to `problems`, so that the other details are still shown. */
     const readDetail = async (what: string, action: () => Promise<void>) => {
@@ -112,7 +117,7 @@ export class CompleteTopicDetails implements TopicDetails {
       readDetail('configurations', async () => {
         if (!hasConfigs) return
         this.#configs = await fetchConfigs(client, topics)
-        const deniedTopics = [...this.#configs].flatMap(([name, { isDenied }]) => (isDenied ? name : []))
+        const deniedTopics = [...this.#configs].filter(([, configs]) => configs.isDenied).map(([name]) => name)
         problems.push(...describeDeniedConfigs(deniedTopics))
       }),
     ])
@@ -121,9 +126,6 @@ export class CompleteTopicDetails implements TopicDetails {
     this.#refreshedAtMs = clock.nowMs()
   }
 }
-
-/** Numbers by topic and partition. Every open window looks them all up after each poll, and a concatenated key would be slower. */
-type ByPartition = Map<string, number[]>
 
 function setValue(numbers: ByPartition, { topic, partition }: TopicPartition, value: number): void {
   const topicValues = numbers.get(topic) ?? []

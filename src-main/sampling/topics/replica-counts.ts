@@ -1,3 +1,4 @@
+// Counts the partitions, leaders and replicas in a cluster's metadata, in total and for each broker.
 import {
   type ClusterMetadata,
   isElsewhere,
@@ -30,24 +31,29 @@ export interface ReplicaCounts {
   readonly underReplicatedTopics: readonly TopicMetadata[]
 }
 
-/** Walks the partitions only once for as long as no topic changes. */
+/** The result is cached for as long as the client keeps the same map of topics, that is, until a topic changes. */
 export const countReplicas = oncePer((topics: ClusterMetadata['topics']): ReplicaCounts => {
   const brokers = new Map<number, BrokerCounts>()
   const counts = { topicCount: 0, internalTopicCount: 0, partitionCount: 0, underReplicated: 0, offline: 0, notPreferred: 0 }
   const underReplicatedTopics: TopicMetadata[] = []
   for (const topic of topics.values()) {
-    const underReplicatedBefore = counts.underReplicated
-    counts[isInternal(topic) ? 'internalTopicCount' : 'topicCount'] += 1
+    if (isInternal(topic)) counts.internalTopicCount += 1
+    else counts.topicCount += 1
     counts.partitionCount += topic.partitions.length
+    let isTopicUnderReplicated = false
     for (const partition of topic.partitions) {
       addToBrokers(brokers, partition)
       // An opened log directory has only one broker's partitions. Those of other brokers are not counted as offline.
       if (isElsewhere(partition)) continue
-      if (partition.isr.length < partition.replicas.length) counts.underReplicated += 1
-      if (partition.leaderId < 0) counts.offline += 1
-      else if (partition.leaderId !== partition.replicas[0]) counts.notPreferred += 1
+      const { leaderId, replicas, isr } = partition
+      if (isr.length < replicas.length) {
+        counts.underReplicated += 1
+        isTopicUnderReplicated = true
+      }
+      if (leaderId < 0) counts.offline += 1
+      else if (leaderId !== replicas[0]) counts.notPreferred += 1
     }
-    if (counts.underReplicated > underReplicatedBefore) underReplicatedTopics.push(topic)
+    if (isTopicUnderReplicated) underReplicatedTopics.push(topic)
   }
   return { ...counts, brokers, underReplicatedTopics }
 })

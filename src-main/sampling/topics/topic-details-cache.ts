@@ -4,7 +4,7 @@
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { estimateMetadataBytes } from './all-topics.ts'
 import { CompleteTopicDetails } from './complete-topic-details.ts'
-import { listedOffsetBytes } from '../polling/schedule.ts'
+import { listOffsetsBytesPerPartition } from '../polling/batch-builder.ts'
 import { ScheduledTopicDetails } from './scheduled-topic-details.ts'
 import type { TopicDetails, Topics } from './topic-details.ts'
 import type { DetailsSources } from './topic-details-reader.ts'
@@ -18,13 +18,13 @@ export interface TopicDetailsCache extends TopicDetails {
   prioritize(topics: Iterable<string>): void
 }
 
-/** Up to this size of a poll, the sampler does not limit its budget, and `fetchAllTopics` does not return cached topics. */
+/** If the metadata and end offsets of all topics fit into this many bytes, the topics alone never make a cluster count as large. */
 const smallClusterBytesMax = 250_000
 
-/** False if the topics alone cannot make a cluster large. */
+/** Whether there are so many topics and partitions that the sampler's first poll may classify the cluster as large. */
 export function mayBeLarge(topics: Topics): boolean {
   const { bytes, partitions } = estimateMetadataBytes(topics)
-  return bytes + partitions * listedOffsetBytes > smallClusterBytesMax
+  return bytes + partitions * listOffsetsBytesPerPartition > smallClusterBytesMax
 }
 
 export function createTopicDetailsCache(baseSources: Omit<DetailsSources, 'transactional'>): TopicDetailsCache {
@@ -33,9 +33,9 @@ export function createTopicDetailsCache(baseSources: Omit<DetailsSources, 'trans
   let details: TopicDetails = new CompleteTopicDetails(sources)
   /** Switches to an empty cache when the cluster becomes large or small, so that no old value is mistaken for a recent one. */
   const getDetails = (): TopicDetails => {
-    const { isLimited } = sampler.budget
-    const isScheduled = details instanceof ScheduledTopicDetails
-    if (isLimited !== isScheduled) details = isLimited ? new ScheduledTopicDetails(sources) : new CompleteTopicDetails(sources)
+    const isLarge = sampler.budget.isLimited
+    const wasLarge = details instanceof ScheduledTopicDetails
+    if (isLarge !== wasLarge) details = isLarge ? new ScheduledTopicDetails(sources) : new CompleteTopicDetails(sources)
     return details
   }
   return {
@@ -50,7 +50,7 @@ export function createTopicDetailsCache(baseSources: Omit<DetailsSources, 'trans
       return getDetails().missing
     },
     async refresh(topics, maxAgeMs, withinMs) {
-      // Only the first poll tells whether everything may be read at once.
+      // Before the first poll, every cluster counts as small. Reading everything at once could then flood a large one.
       const hasBeenPolled = sampler.now.value.asOfMs !== 0
       if (!hasBeenPolled && mayBeLarge(topics)) return
       await getDetails().refresh(topics, maxAgeMs, withinMs)

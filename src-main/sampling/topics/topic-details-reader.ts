@@ -1,5 +1,5 @@
 // Sends the requests for the details of a large cluster's topics (configs, sizes, start offsets and producers), and stores the
-// results. `ScheduledTopicDetails` decides what to read when.
+// results. `ScheduledTopicDetails` and `BackgroundDetails` decide what to read when.
 import { describeLogDirectories, type DescribedLogDir } from '../../../broker-core/client/admin/log-directories.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
@@ -8,7 +8,7 @@ import { reasonOf } from '../../base/failures.ts'
 import { withSend } from '../../base/with-send.ts'
 import type { ClusterSampler } from '../cluster-sampler.ts'
 import type { CompleteDetailsSources } from './complete-topic-details.ts'
-import { listedOffsetBytes } from '../polling/schedule.ts'
+import { listOffsetsBytesPerPartition } from '../polling/batch-builder.ts'
 import { fetchConfigs, type SampledLogDirectory, sumDirectory, type TopicConfigs, type Topics } from './topic-details.ts'
 
 const requestTimeoutMs = 5_000
@@ -16,14 +16,15 @@ const requestTimeoutMs = 5_000
 const brokerTimeoutMs = 120_000
 /** What a topic's entry in a request or response needs besides its name. */
 const topicFramingBytes = 4
-const neverMs = Number.NEGATIVE_INFINITY
+/** The time of a value that has not been read yet. */
+export const neverMs = Number.NEGATIVE_INFINITY
 
 export interface DetailsSources extends CompleteDetailsSources {
   readonly sampler: ClusterSampler
 }
 
-/** The traffic budget that pays for a request: 'shown' for the topics on screen, and 'details' for those read in the background. */
-type Purpose = 'shown' | 'details'
+/** The traffic budget that pays for a request: 'onScreen' for the topics on screen, and 'topicDetails' for those read in the background. */
+type Purpose = 'onScreen' | 'topicDetails'
 
 /** What is known about a topic of a large cluster. Its start offsets are in the sampler. */
 export class TopicEntry {
@@ -33,7 +34,7 @@ export class TopicEntry {
   /** The size of each partition's leader, and when it was read. */
   readonly sizes: number[] = []
   readonly sizesAtMs: number[] = []
-  /** When these were last requested, even if the response had an error for this topic. */
+  /** When the configs, start offsets and producers were last requested, even if the response had an error for this topic. */
   configsAtMs = neverMs
   startsAtMs = neverMs
   producersAtMs = neverMs
@@ -45,7 +46,7 @@ export class TopicEntry {
   }
 }
 
-/** No method rejects. A method that returns a boolean tells whether its request succeeded. */
+/** The read methods never reject. Those that resolve to a boolean tell whether their request has succeeded. */
 export class TopicDetailsReader {
   readonly entries = new Map<string, TopicEntry>()
   /** The reason why the last request for the sizes or configurations failed. */
@@ -55,21 +56,22 @@ export class TopicDetailsReader {
   readonly #sources: DetailsSources
   readonly #clients: Readonly<Record<Purpose, KafkaClient>>
   #topics: Topics | undefined
-  /** Only their state and free space, without replicas. */
+  /** The state and free space of all brokers' log directories. Their lists of replicas are empty. */
   #logDirectories: readonly DescribedLogDir[] | undefined
   /** Each broker's log directories with the total size of their replicas, and when that was read. */
   readonly #diskUsageByBroker = new Map<number, { readonly atMs: number; readonly directories: readonly SampledLogDirectory[] }>()
 
   constructor(sources: DetailsSources) {
-    // Each has its own connections, so that a large response delays neither the polls nor what is on screen.
-    const createClient = (purpose: Purpose) => {
+    // Each purpose has its own connections, so that a large response delays neither the polls nor what is on screen.
+    const createClient = (purpose: Purpose, connectionName: string) => {
       const metered = sources.sampler.budget.meter(sources.client, purpose)
-      return withSend(metered, (api, body, to, options) =>
-        metered.send(api, body, to, { ...options, connectionName: `topic ${purpose}` }),
-      )
+      return withSend(metered, (api, body, to, options) => metered.send(api, body, to, { ...options, connectionName }))
     }
     this.#sources = sources
-    this.#clients = { shown: createClient('shown'), details: createClient('details') }
+    this.#clients = {
+      onScreen: createClient('onScreen', 'topic shown'),
+      topicDetails: createClient('topicDetails', 'topic details'),
+    }
   }
 
   /** Adds entries for new topics, and drops those of topics that were deleted or recreated. */
@@ -98,7 +100,7 @@ export class TopicDetailsReader {
     })
   }
 
-  /** The brokers that have described their log directories, with the time at which the sizes of all their replicas were read. */
+  /** Returns the brokers that have log directories. `atMs` is when the sizes of all their replicas were last read. */
   listBrokers(): { readonly brokerId: number; readonly atMs: number }[] {
     const brokerIds = new Set(this.#logDirectories?.map(it => it.brokerId))
     return [...brokerIds].map(brokerId => ({ brokerId, atMs: this.#diskUsageByBroker.get(brokerId)?.atMs ?? neverMs }))
@@ -107,7 +109,7 @@ export class TopicDetailsReader {
   /** Reads the state and free space of all log directories. That is cheap, because no replicas are listed. */
   async readLogDirectories(): Promise<void> {
     const options = { partitions: [], timeoutMs: requestTimeoutMs, signal: this.#sources.sampler.stopped }
-    const logDirectories = await this.#recordOutcome('sizes', describeLogDirectories(this.#clients.shown, options))
+    const logDirectories = await this.#recordOutcome('sizes', describeLogDirectories(this.#clients.onScreen, options))
     if (logDirectories !== undefined) this.#logDirectories = logDirectories
   }
 
@@ -115,7 +117,7 @@ export class TopicDetailsReader {
   async readBrokerSizes(brokerId: number): Promise<boolean> {
     const { clock, sampler } = this.#sources
     const options = { brokerIds: [brokerId], timeoutMs: brokerTimeoutMs, signal: sampler.stopped }
-    const directories = await describeLogDirectories(this.#clients.details, options).catch(() => undefined)
+    const directories = await describeLogDirectories(this.#clients.topicDetails, options).catch(() => undefined)
     if (directories === undefined) return false
     this.#diskUsageByBroker.set(brokerId, { atMs: clock.nowMs(), directories: directories.map(sumDirectory) })
     this.#storeSizes(directories)
@@ -127,7 +129,7 @@ export class TopicDetailsReader {
     const options = { timeoutMs: requestTimeoutMs, signal: this.#sources.sampler.stopped }
     await Promise.all(
       [...groupedBy(listPartitionsWithLeader(entries), it => it.leaderId)].map(async ([leaderId, partitions]) => {
-        const request = describeLogDirectories(this.#clients.shown, { ...options, brokerIds: [leaderId], partitions })
+        const request = describeLogDirectories(this.#clients.onScreen, { ...options, brokerIds: [leaderId], partitions })
         this.#storeSizes(await request.catch(() => []))
       }),
     )
@@ -152,13 +154,7 @@ export class TopicDetailsReader {
   async readStarts(entries: readonly TopicEntry[], purpose: Purpose): Promise<void> {
     const { clock, sampler } = this.#sources
     const partitions = listPartitionsWithLeader(entries)
-    // `sampler.readStarts` charges the bytes for the offsets to 'details', and those for the topic names to the sampler's own
-    // budget, 'turn'. Both amounts are refunded here, and charged to `purpose` instead.
-    const offsetBytes = partitions.length * listedOffsetBytes
-    const nameBytes = entries.reduce((sum, entry) => sum + this.estimateNameBytes(entry), 0)
-    sampler.budget.charge(purpose, offsetBytes + nameBytes)
-    sampler.budget.charge('details', -offsetBytes)
-    sampler.budget.charge('turn', -nameBytes)
+    this.#moveStartsCharge(purpose, entries, partitions.length)
     await sampler.readStarts(partitions)
     for (const entry of entries) {
       entry.startsAtMs = clock.nowMs()
@@ -170,7 +166,7 @@ export class TopicDetailsReader {
   async readProducers(entries: readonly TopicEntry[]): Promise<void> {
     const { clock, transactional } = this.#sources
     await transactional.check(
-      this.#clients.shown,
+      this.#clients.onScreen,
       entries.map(it => it.metadata),
     )
     for (const entry of entries) {
@@ -179,9 +175,22 @@ export class TopicDetailsReader {
     }
   }
 
-  /** Each leader's request and response repeat the name of the topic. */
+  /** Estimates the traffic for a topic's name, which appears in the request to each of its leaders, and again in the response. */
   estimateNameBytes({ metadata: { name, partitions } }: TopicEntry): number {
     return 2 * (name.length + topicFramingBytes) * Math.min(partitions.length, this.#sources.client.cluster().brokers.size)
+  }
+
+  /**
+   * `sampler.readStarts` does not know who is calling: it charges the partitions to 'topicDetails', and the topic names to
+   * 'backgroundOffsets'. This refunds both estimates in advance, and charges them to `purpose` instead.
+   */
+  #moveStartsCharge(purpose: Purpose, entries: readonly TopicEntry[], partitionCount: number): void {
+    const { budget } = this.#sources.sampler
+    const partitionBytes = partitionCount * listOffsetsBytesPerPartition
+    const nameBytes = entries.reduce((sum, entry) => sum + this.estimateNameBytes(entry), 0)
+    budget.charge(purpose, partitionBytes + nameBytes)
+    budget.charge('topicDetails', -partitionBytes)
+    budget.charge('backgroundOffsets', -nameBytes)
   }
 
   #storeSizes(directories: readonly DescribedLogDir[]): void {
@@ -189,7 +198,10 @@ export class TopicDetailsReader {
     for (const { brokerId, replicas } of directories)
       for (const { topic, partition, sizeBytes, isFuture } of replicas) {
         const entry = this.entries.get(topic)
-        if (isFuture || entry?.metadata.partitions[partition]?.leaderId !== brokerId) continue
+        if (entry === undefined) continue
+        // A future replica is an incomplete copy that is being moved to another log directory.
+        const isLeaderReplica = !isFuture && entry.metadata.partitions[partition]?.leaderId === brokerId
+        if (!isLeaderReplica) continue
         entry.sizes[partition] = sizeBytes
         entry.sizesAtMs[partition] = atMs
         entry.revision += 1

@@ -1,3 +1,5 @@
+// The details of a topic are what the topic list shows besides its metadata: start offsets, sizes and a few configs. This file has the
+// interface of their cache, and the helpers that its implementations for small and for large clusters share.
 import { describeConfigs } from '../../../broker-core/client/admin/configs.ts'
 import type { DescribedLogDir } from '../../../broker-core/client/admin/log-directories.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
@@ -14,14 +16,14 @@ export interface SampledLogDirectory extends Omit<DescribedLogDir, 'replicas'> {
   readonly logBytesAsOfMs?: number
 }
 
-/** The topic properties that lists show in addition to the metadata. */
 export interface TopicDetails {
   startOffset(topic: string, partition: number): number | undefined
   /** The size of the leader's replica; undefined while it is unknown. */
   sizeBytes(topic: string, partition: number, leaderId: number): number | undefined
+  /** Null if the config has no value, and undefined if it has not been read. */
   config(topic: string, name: string): string | null | undefined
   directories(): readonly SampledLogDirectory[] | undefined
-  /** Whether transactions have written to this topic, as far as its leaders remember. Also true in a large cluster until that has been checked. */
+  /** Whether the topic is known to have transactional records. In a large cluster, also true until that has been checked. */
   mayHaveTransactions(topic: TopicMetadata): boolean
   /** When the oldest of the topic's start offsets and sizes was read. Undefined in a small cluster, where all are recent. */
   asOfMs(topic: TopicMetadata): number | undefined
@@ -52,8 +54,8 @@ export const findConfig = (configs: TopicConfigs | undefined, name: string): str
 
 export async function fetchConfigs(client: KafkaClient, topics: readonly TopicMetadata[]): Promise<Map<string, TopicConfigs>> {
   const configsByTopic = new Map<string, TopicConfigs>()
-  for (let at = 0; at < topics.length; at += topicsPerRequest) {
-    const resources = topics.slice(at, at + topicsPerRequest).map(topic => ({ type: 'topic' as const, name: topic.name }))
+  for (let start = 0; start < topics.length; start += topicsPerRequest) {
+    const resources = topics.slice(start, start + topicsPerRequest).map(topic => ({ type: 'topic' as const, name: topic.name }))
     const described = await describeConfigs(client, resources, { names: shownConfigs, synonyms: false, timeoutMs: 5_000 })
     for (const { resource, configs, error } of described) {
       const values = shownConfigs.map(name => configs.find(config => config.name === name)?.value)
@@ -63,11 +65,12 @@ export async function fetchConfigs(client: KafkaClient, topics: readonly TopicMe
   return configsByTopic
 }
 
-/** Returns an entry for `missing`, or none without topics. */
+/** Returns one entry for `TopicDetails.missing` that covers all these topics, or no entry if there are none. */
 export function describeDeniedConfigs([topic, ...otherTopics]: readonly string[]): string[] {
   if (topic === undefined) return []
   const reason = reasonOf(new KafkaClientError('TOPIC_AUTHORIZATION_FAILED', { api: 'DescribeConfigs', topic }))
-  return [`configurations (${reason}${otherTopics.length === 0 ? '' : ` and ${otherTopics.length} more`})`]
+  const others = otherTopics.length === 0 ? '' : ` and ${otherTopics.length} more`
+  return [`configurations (${reason}${others})`]
 }
 
 export const sumDirectory = ({ replicas, ...directory }: DescribedLogDir): SampledLogDirectory => ({

@@ -1,3 +1,5 @@
+// Stores the start and end offsets of one topic's partitions, and derives its produce rate from successive samples of the end offsets.
+// The offsets are kept in arrays of numbers, indexed by partition, in which NaN means unknown.
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { OffsetHistory } from '../offset-history.ts'
@@ -17,7 +19,7 @@ export interface EndsSample {
 
 export const toKnownOffset = (offset: number | undefined): number | undefined => (Number.isNaN(offset) ? undefined : offset)
 
-/** The offsets of one topic's partitions, and the rates at which they grow. However many groups consume it, they are stored only here. */
+/** All groups that consume the topic share this object. */
 export class TopicOffsets {
   metadata: TopicMetadata
   readonly history = new OffsetHistory()
@@ -41,7 +43,7 @@ export class TopicOffsets {
   #appendedByPartition: number[] = []
   readonly #rates = new RateWindow(rateWindowMs)
   #partitionRates: readonly number[] = []
-  /** The end offsets in the last sample, by partition. In all these arrays, NaN means unknown. */
+  /** The end offsets in the last sample, by partition. */
   #ends: readonly number[] = []
   /** Like `#ends`, but a partition that did not respond keeps its earlier end offset. */
   #lastKnownEnds: readonly number[] = []
@@ -64,7 +66,7 @@ export class TopicOffsets {
     return this.#partitions[partition] as TopicPartition
   }
 
-  /** Undefined unless the last sample has it. */
+  /** Returns the end offset from the last sample, or undefined if the partition did not respond then. */
   end(partition: number): number | undefined {
     return toKnownOffset(this.#ends[partition])
   }
@@ -75,11 +77,14 @@ export class TopicOffsets {
 
   /** The log start offset; undefined if it is unknown, or was read before `sinceMs`. */
   start(partition: number, sinceMs = Number.NEGATIVE_INFINITY): number | undefined {
-    return (this.#startsAtMs[partition] ?? Number.NaN) >= sinceMs ? toKnownOffset(this.#starts[partition]) : undefined
+    const readAtMs = this.startAsOfMs(partition)
+    if (readAtMs === undefined || readAtMs < sinceMs) return undefined
+    return toKnownOffset(this.#starts[partition])
   }
 
   startAsOfMs(partition: number): number | undefined {
-    return toKnownOffset(this.#startsAtMs[partition])
+    const readAtMs = this.#startsAtMs[partition]
+    return Number.isNaN(readAtMs) ? undefined : readAtMs
   }
 
   setStart(partition: number, offset: number, atMs: number): void {
@@ -103,19 +108,9 @@ export class TopicOffsets {
   }
 
   add({ atMs, ends, wasQueued, isGrowthIgnored }: EndsSample): void {
-    const previousEnds = this.#lastKnownEnds
-    this.#appendedByPartition = ends.map((end, partition) => {
-      // The first end offset of a partition does not show any growth yet.
-      const growth = end - (previousEnds[partition] ?? Number.NaN)
-      return (this.#appendedByPartition[partition] ?? 0) + (growth > 0 && !isGrowthIgnored ? growth : 0)
-    })
-    // An end offset only falls if the log was truncated or replaced.
-    for (const [partition, end] of ends.entries()) if (end < (previousEnds[partition] ?? 0)) this.#forgetLog(partition)
-    const isComplete = !ends.some(Number.isNaN)
-    this.#ends = ends
-    this.#lastKnownEnds = isComplete
-      ? ends
-      : ends.map((end, partition) => toKnownOffset(end) ?? previousEnds[partition] ?? Number.NaN)
+    this.#countAppended(ends, isGrowthIgnored)
+    this.#forgetTruncatedLogs(ends)
+    this.#storeEnds(ends)
     this.history.add(atMs, ends)
     this.#updateRates(atMs, ends, wasQueued)
     this.asOfMs = atMs
@@ -123,18 +118,40 @@ export class TopicOffsets {
     this.revision += 1
   }
 
+  #countAppended(ends: readonly number[], isGrowthIgnored: boolean): void {
+    this.#appendedByPartition = ends.map((end, partition) => {
+      const appendedBefore = this.#appendedByPartition[partition] ?? 0
+      const previousEnd = this.lastKnownEnd(partition)
+      if (isGrowthIgnored || previousEnd === undefined) return appendedBefore
+      return end > previousEnd ? appendedBefore + (end - previousEnd) : appendedBefore
+    })
+  }
+
+  /** An end offset only falls if the log was truncated or replaced. Its earlier offsets then refer to other records. */
+  #forgetTruncatedLogs(ends: readonly number[]): void {
+    for (const [partition, end] of ends.entries()) {
+      const hasFallen = end < (this.#lastKnownEnds[partition] ?? 0)
+      if (!hasFallen) continue
+      this.history.forget(partition)
+      this.setStart(partition, Number.NaN, Number.NaN)
+      this.truncations += 1
+    }
+  }
+
+  #storeEnds(ends: readonly number[]): void {
+    const haveAllResponded = !ends.some(Number.isNaN)
+    this.#ends = ends
+    this.#lastKnownEnds = haveAllResponded
+      ? ends
+      : ends.map((end, partition) => toKnownOffset(end) ?? this.#lastKnownEnds[partition] ?? Number.NaN)
+  }
+
   #updateRates(atMs: number, ends: readonly number[], wasQueued: boolean): void {
     this.#rates.add(atMs, this.#appendedByPartition, wasQueued)
-    // If the samples span enough time for a rate of partition 0, they do so for the whole topic.
+    // All partitions are sampled together, so if partition 0 has enough samples for a rate, the whole topic has.
     const hasEnoughSamples = this.#rates.perSecond(0) !== null
     this.#partitionRates = hasEnoughSamples ? ends.map((_, partition) => this.#rates.perSecond(partition) ?? 0) : []
     const isRateKnown = this.#partitionRates.length > 0 && !ends.every(Number.isNaN)
     this.rate = isRateKnown ? this.#partitionRates.reduce((sum, rate) => sum + rate, 0) : null
-  }
-
-  #forgetLog(partition: number): void {
-    this.history.forget(partition)
-    this.setStart(partition, Number.NaN, Number.NaN)
-    this.truncations += 1
   }
 }

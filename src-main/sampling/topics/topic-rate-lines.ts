@@ -18,9 +18,8 @@ interface Line {
   /** `appended` and `asOfMs` are those of the last sample that the line includes. */
   appended: number
   asOfMs: number
-  /** The steps since the topic's last sample. */
-  waitedSteps: number
-  /** Undefined while the topic has been idle for the whole period. */
+  stepsSinceSample: number
+  /** The rate at each step. Undefined while the topic has been idle for the whole five minutes, which saves memory. */
   perSecond?: number[] | undefined
 }
 
@@ -36,19 +35,19 @@ export class TopicRateLines {
     this.#lastStepMs = atMs
     if (previousStepMs !== undefined) this.#stepTimes = [...this.#stepTimes, atMs].slice(-stepsMax)
     for (const topic of this.#lines.keys()) if (!counts.has(topic)) this.#lines.delete(topic)
-    for (const [topic, count] of counts) {
-      if (count.asOfMs === null) continue
-      const line = this.#lines.get(topic)
-      if (line !== undefined) this.#addStep(line, count.asOfMs, count)
-      else if (previousStepMs === undefined) {
+    for (const [topic, { appended, asOfMs }] of counts) {
+      if (asOfMs === null) continue
+      if (previousStepMs === undefined) {
         // The very first call only records where each topic starts.
-        this.#lines.set(topic, { appended: count.appended, asOfMs: count.asOfMs, waitedSteps: 0 })
-      } else {
-        // The topic is new since the previous step, so its first sample may already have growth.
-        const newLine = { appended: 0, asOfMs: previousStepMs, waitedSteps: 0 }
-        this.#lines.set(topic, newLine)
-        this.#addStep(newLine, count.asOfMs, count)
+        this.#lines.set(topic, { appended, asOfMs, stepsSinceSample: 0 })
+        continue
       }
+      // A topic without a line is new since the previous step, so all its records count as growth since then.
+      const line = this.#lines.get(topic) ?? { appended: 0, asOfMs: previousStepMs, stepsSinceSample: 0 }
+      this.#lines.set(topic, line)
+      this.#repeatLastRate(line)
+      const hasNewSample = asOfMs !== line.asOfMs
+      if (hasNewSample) this.#applySample(line, appended, asOfMs)
     }
   }
 
@@ -61,29 +60,29 @@ export class TopicRateLines {
     return { atMs: this.#stepTimes, topics: lines }
   }
 
-  /** Extends `line` by one step, in place. `asOfMs` is the time of the topic's last sample. */
-  #addStep(line: Line, asOfMs: number, { appended }: TopicCount): void {
-    const { perSecond: rates } = line
-    if (rates !== undefined) {
-      rates.push(rates.at(-1) ?? 0)
-      if (rates.length > this.#stepTimes.length) rates.shift()
-    }
-    line.waitedSteps += 1
-    const hasNewSample = asOfMs !== line.asOfMs
-    if (!hasNewSample) return
+  /** Extends the line by one step. */
+  #repeatLastRate(line: Line): void {
+    line.stepsSinceSample += 1
+    const rates = line.perSecond
+    if (rates === undefined) return
+    rates.push(rates.at(-1) ?? 0)
+    if (rates.length > this.#stepTimes.length) rates.shift()
+  }
 
+  /** Sets all steps since the topic's previous sample to the average rate between the two samples. */
+  #applySample(line: Line, appended: number, asOfMs: number): void {
     const elapsedSeconds = (asOfMs - line.asOfMs) / 1_000
     const hasClockGoneBack = elapsedSeconds < 0
     const averageRate = hasClockGoneBack ? 0 : Math.max(0, appended - line.appended) / elapsedSeconds
-    const stepsSincePreviousSample = line.waitedSteps
-    line.waitedSteps = 0
+    const isStillIdle = line.perSecond === undefined && averageRate === 0
+    if (!isStillIdle) {
+      const rates = line.perSecond ?? this.#stepTimes.map(() => 0)
+      // The negative start index counts from the end.
+      rates.fill(averageRate, -line.stepsSinceSample)
+      line.perSecond = rates.some(it => it > 0) ? rates : undefined
+    }
+    line.stepsSinceSample = 0
     line.appended = appended
     line.asOfMs = asOfMs
-
-    const isStillIdle = rates === undefined && averageRate === 0
-    if (isStillIdle) return
-    const correctedRates = rates ?? this.#stepTimes.map(() => 0)
-    correctedRates.fill(averageRate, -stepsSincePreviousSample)
-    line.perSecond = correctedRates.some(it => it > 0) ? correctedRates : undefined
   }
 }

@@ -44,7 +44,7 @@ it('samples the other brokers while one is stalled, and that one again when it r
   for (let round = 0; round < 3; round++) {
     expect((await probe.metadata(never)).brokers.size).toBe(2)
     await soon(answering).toEqual(['orders/0'])
-    await soon(async () => [...(await probe.groups(never)).silent.keys()]).toEqual([2])
+    await soon(async () => [...(await probe.groups(never)).unresponsiveBrokers.keys()]).toEqual([2])
   }
   goOn()
   await soon(answering).toEqual(['orders/0', 'orders/1'])

@@ -28,7 +28,7 @@ function createPoller(groupCount: number, changes: Partial<Probe> = {}) {
   const probe = createFakeProbe({
     metadata: async () => cluster,
     controllerId: async () => 1,
-    groups: async () => ({ groups, silent: new Map() }),
+    groups: async () => ({ groups, unresponsiveBrokers: new Map() }),
     committed: async requested => requested.map(({ group }) => toResult(Number(group))),
     ends: async () => [endOffset],
     starts: async () => [0],
@@ -59,7 +59,7 @@ describe('the lag of a group', () => {
       clock: time,
       timers: time,
       wasQueuedSince: () => false,
-      isThinned: () => false,
+      keepsFewerSamples: () => false,
     })
     const committed = () => new Promise<CommittedResult[]>(resolve => time.after(2_000, () => resolve([toResult(500)])))
     const reading = reader.read({ groups: groups.all, topics: [] }, { probe: { ...probe, committed }, signal })

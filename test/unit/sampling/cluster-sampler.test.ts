@@ -32,7 +32,7 @@ const probe = (changes: Partial<Probe> = {}): Probe =>
     starts: async () => [0],
     timeOfNext: async () => null,
     controllerId: async () => 3,
-    groups: async () => ({ groups: [groupOf('g', 1)], silent: new Map() }),
+    groups: async () => ({ groups: [groupOf('g', 1)], unresponsiveBrokers: new Map() }),
     describeGroup: async () => undefined,
     ...changes,
   })
@@ -76,7 +76,7 @@ describe('the sampler', () => {
   ])('with a %s %s group that has no commits, the total lag is %s', async (state, protocolType, total) => {
     const groups = [groupOf('a', 1), { ...groupOf('new', 1), state, protocolType }]
     const sampler = startSampler({
-      probe: probe({ groups: async () => ({ groups, silent: new Map() }) }),
+      probe: probe({ groups: async () => ({ groups, unresponsiveBrokers: new Map() }) }),
       ...timeAt(() => 5_000),
     })
     await sampler.nextRound(2_000)
@@ -90,7 +90,7 @@ describe('the sampler', () => {
     const sampler = startSampler({
       probe: probe({
         metadata: async () => (listings >= (when === 'before' ? 1 : 2) ? leaderless : cluster),
-        groups: async () => ({ groups: ++listings === 1 ? [groupOf('g', 1)] : [], silent: new Map() }),
+        groups: async () => ({ groups: ++listings === 1 ? [groupOf('g', 1)] : [], unresponsiveBrokers: new Map() }),
       }),
       ...timeAt(() => 5_000),
     })
@@ -214,10 +214,11 @@ describe('the sampler', () => {
   it('keeps the groups of an unresponsive broker, with an unknown lag, and reports it', async () => {
     let round = 0
     const results = [
-      { groups: [groupOf('a', 1), groupOf('b', 2), groupOf('gone', 1)], silent: new Map<number, string>() },
-      { groups: [groupOf('a', 1)], silent: new Map([[2, 'TIMED_OUT']]) },
+      { groups: [groupOf('a', 1), groupOf('b', 2), groupOf('gone', 1)], unresponsiveBrokers: new Map<number, string>() },
+      { groups: [groupOf('a', 1)], unresponsiveBrokers: new Map([[2, 'TIMED_OUT']]) },
     ]
-    const groups: Probe['groups'] = () => Promise.resolve(results[Math.min(round++, 1)] ?? { groups: [], silent: new Map() })
+    const groups: Probe['groups'] = () =>
+      Promise.resolve(results[Math.min(round++, 1)] ?? { groups: [], unresponsiveBrokers: new Map() })
     const sampler = startSampler({ probe: probe({ groups }), ...timeAt(() => round) })
     await sampler.nextRound(2_000)
     sampler.sampleNow()

@@ -168,7 +168,8 @@ describe('lag of a group', () => {
 
   it('keeps a sample every 15 s and the newest one, if the history is thinned', () => {
     const tracker = createGroupLagTracker('g', 900)
-    for (let second = 0; second < 40; second += 1) tracker.add(second * 1_000, [committed(0)], ends(second), { isThinned: true })
+    for (let second = 0; second < 40; second += 1)
+      tracker.add(second * 1_000, [committed(0)], ends(second), { keepsFewerSamples: true })
     expect(tracker.history.samples.map(it => it.totalLag)).toEqual([0, 15, 30, 39])
   })
 

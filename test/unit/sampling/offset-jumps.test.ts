@@ -13,6 +13,6 @@ it.each<[string, Sample[], string[]]>([
   const detector = new ResetDetector()
   const sampled = samples.map(([offset, removed = 0]) => [{ topic: 'orders', partition: 0, offset, removed }])
   detector.expect([{ topic: 'orders', partition: 0, offset: 9 }])
-  for (const [index, after] of sampled.entries()) detector.between(sampled[index - 1] ?? [], after)
+  for (const [index, after] of sampled.entries()) detector.compareSamples(sampled[index - 1] ?? [], after)
   expect(detector.jumps.map(({ cause, from, to }) => `${cause} ${from} ${to}`)).toEqual(expected)
 })

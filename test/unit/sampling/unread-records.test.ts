@@ -29,7 +29,7 @@ function sample({ partitions = 1, start = 0, end, committed = () => 100, timeOfN
     controllerId: async () => 1,
     groups: async () => ({
       groups: [{ group: 'nightly', state: 'Empty', type: 'classic', protocolType: '', coordinatorId: 1 }],
-      silent: new Map(),
+      unresponsiveBrokers: new Map(),
     }),
     describeGroup: async () => undefined,
     committed: async () => [

@@ -1,0 +1,141 @@
+// Computes a group's lag in one partition, in records (`lag`) and as the age of the next unconsumed record (`lagMs`).
+// Example: the committed offset is 100, the log starts at 120 and ends at 150. Then 20 records were `removed` unread, the next
+// offset to consume is 120, and the lag is 30. If offsets 120 to 149 are all transaction markers, `isBehind` is false and `lagMs` is 0.
+import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
+import type { OffsetHistory } from '../offset-history.ts'
+import type { Committed } from '../polling/probe.ts'
+import type { PartitionLag } from './partition-lag.ts'
+
+/** What is known about the logs that a group consumes. */
+export interface PartitionLogs {
+  /** The end offset. It must have been read after the committed offsets, or the lag would be too small. */
+  end(at: TopicPartition): number | undefined
+  /** The earlier samples of the topic's end offsets, which tell when a record was appended. */
+  history(at: TopicPartition): (Pick<OffsetHistory, 'appendedAtMs'> & Partial<Pick<OffsetHistory, 'contradicts'>>) | undefined
+  readonly partitionCount?: ((topic: string) => number) | undefined
+  /** Returns the one object that all groups share for a partition, which saves memory. */
+  readonly intern?: (at: TopicPartition) => TopicPartition
+  /** Details of the records that the group has not consumed. If absent, all logs are taken to start at offset 0. */
+  readonly unread?: UnreadOffsets
+}
+
+interface UnreadOffsets {
+  /** The log start offset. Undefined while unknown. */
+  startOffset(at: TopicPartition): number | undefined
+  /** The time of the record at this offset, if it has been read. */
+  timestampMs(at: TopicPartition, offset: number): number | undefined
+  /** The offset itself, or a later one if only transaction markers are known to lie between them. */
+  pastMarkers(at: TopicPartition, offset: number): number
+}
+
+/** `committedRecordAtMs` is when the record at the committed offset was appended, if an earlier sample has found that out. */
+export function computePartitionLag(
+  atMs: number,
+  committed: Committed,
+  logs: PartitionLogs,
+  committedRecordAtMs?: number,
+): PartitionLag {
+  const { topic, partition, offset, shareLag } = committed
+  const endOffset = logs.end(committed) ?? null
+  const startOffset = findRelevantStartOffset(committed, endOffset, logs)
+  const nextOffset = Math.max(offset, startOffset ?? 0)
+  // Without the start offset, deleted records would count as lag.
+  const lag = startOffset === undefined ? null : countLag(committed, nextOffset, endOffset)
+  const { isBehind, lagMs } =
+    lag === null ? unknownTimeLag : measureTimeLag({ atMs, committed, committedRecordAtMs, lag, nextOffset, endOffset }, logs)
+  return {
+    topic,
+    partition,
+    offset,
+    metadata: null,
+    ...(shareLag !== undefined && { shareLag }),
+    endOffset,
+    lag,
+    isBehind,
+    lagMs,
+    recordsPastEnd: endOffset === null ? 0 : Math.max(0, offset - endOffset),
+    removed: endOffset === null ? 0 : Math.max(0, Math.min(nextOffset, endOffset) - offset),
+  }
+}
+
+/** The log start offset only matters to a group that has not reached the end, and counts as 0 otherwise. Undefined if it is unknown. */
+function findRelevantStartOffset(committed: Committed, endOffset: number | null, { unread }: PartitionLogs): number | undefined {
+  const isBeforeEnd = committed.offset < (endOffset ?? 0)
+  return isBeforeEnd && unread !== undefined ? unread.startOffset(committed) : 0
+}
+
+/** Null if the end offset is unknown, or if the commit is past it. */
+function countLag({ offset, shareLag }: Committed, nextOffset: number, endOffset: number | null): number | null {
+  const isCommitWithinLog = endOffset !== null && offset <= endOffset
+  if (!isCommitWithinLog) return null
+  // The broker reports a share group's lag itself. It can be lower, because records are acknowledged out of order.
+  return Math.max(0, Math.min(endOffset - nextOffset, shareLag ?? Number.POSITIVE_INFINITY))
+}
+
+type TimeLag = Pick<PartitionLag, 'isBehind' | 'lagMs'>
+
+const unknownTimeLag: TimeLag = { isBehind: false, lagMs: null }
+const caughtUp: TimeLag = { isBehind: false, lagMs: 0 }
+
+/** A partition whose lag in records is known. */
+interface CountedLag {
+  readonly atMs: number
+  readonly committed: Committed
+  readonly committedRecordAtMs: number | undefined
+  readonly lag: number
+  /** The committed offset, or the log start offset if retention has removed the records in between. */
+  readonly nextOffset: number
+  readonly endOffset: number | null
+}
+
+function measureTimeLag(counted: CountedLag, logs: PartitionLogs): TimeLag {
+  const { atMs, committed, lag, nextOffset, endOffset } = counted
+  if (lag === 0 || endOffset === null) return caughtUp
+  const firstRecordOffset = logs.unread?.pastMarkers(committed, nextOffset) ?? nextOffset
+  const hasOnlyMarkers = firstRecordOffset >= endOffset
+  if (hasOnlyMarkers) return caughtUp
+  const appendedAtMs = findAppendedAtMs(firstRecordOffset, counted, logs)
+  return { isBehind: true, lagMs: appendedAtMs === undefined ? null : Math.max(0, atMs - appendedAtMs) }
+}
+
+/** Returns when the first unconsumed record was appended, preferably from the sampled end offsets, and otherwise from its timestamp. */
+function findAppendedAtMs(
+  firstRecordOffset: number,
+  { committed, committedRecordAtMs, nextOffset }: CountedLag,
+  logs: PartitionLogs,
+): number | undefined {
+  const history = logs.history(committed)
+  const estimatedMs = history?.appendedAtMs(committed.partition, firstRecordOffset)
+  if (estimatedMs !== undefined) return estimatedMs
+
+  const fetchedTimestampMs = logs.unread?.timestampMs(committed, nextOffset)
+  const rememberedMs = firstRecordOffset === committed.offset ? committedRecordAtMs : undefined
+  const timestampMs = fetchedTimestampMs ?? rememberedMs
+  if (timestampMs === undefined) return undefined
+  // A timestamp that is later than a sample that already had the record would make a stuck group's records look new.
+  const isImplausible = history?.contradicts?.(committed.partition, firstRecordOffset, timestampMs) === true
+  return isImplausible ? undefined : timestampMs
+}
+
+/**
+ * Returns the partitions that a group has no commit for, although it has one for their topic. Partitions that are known to be empty are
+ * left out. `committed` must be sorted.
+ */
+export function findUncommitted(committed: readonly TopicPartition[], logs: PartitionLogs): TopicPartition[] {
+  const uncommitted: TopicPartition[] = []
+  // The commits and the partition numbers are both sorted, so one pass compares them. `nextCommit` is the first commit not yet matched.
+  let nextCommit = 0
+  while (nextCommit < committed.length) {
+    const { topic } = committed[nextCommit] as TopicPartition
+    const partitionCount = logs.partitionCount?.(topic) ?? 0
+    for (let partition = 0; partition < partitionCount; partition++) {
+      const commit = committed[nextCommit]
+      if (commit?.topic === topic && commit.partition === partition) nextCommit += 1
+      else uncommitted.push({ topic, partition })
+    }
+    // The topic's remaining commits are for partitions that the metadata does not have.
+    while (committed[nextCommit]?.topic === topic) nextCommit += 1
+  }
+  const isEmpty = (at: TopicPartition) => logs.end(at) === (logs.unread?.startOffset(at) ?? 0)
+  return uncommitted.filter(it => !isEmpty(it))
+}

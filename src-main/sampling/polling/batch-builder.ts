@@ -1,0 +1,89 @@
+// A batch is a set of groups and topics whose offsets are read together. `BatchBuilder` fills one up to a number of bytes, by estimating
+// the traffic that each group and topic will cause.
+import { knownRecords } from '../../contract/lag.ts'
+import type { ClusterOffsets } from '../cluster-offsets.ts'
+import type { TrackedGroup } from '../groups/tracked-groups.ts'
+import type { TopicOffsets } from '../topics/topic-offsets.ts'
+
+/** The sizes on the wire, request and response together. They only size the batches; the budget is charged with the real traffic. */
+const offsetFetchBytesPerPartition = 21
+export const listOffsetsBytesPerPartition = 44
+/** More than a group's name and framing take, because each group also costs CPU time and memory. */
+const groupBytes = 300
+/** Assumed for a group that has not been read yet. */
+const usualOffsetCount = 10
+/** Assumed for the start and end offsets of the topics of such a group. */
+const unknownTopicsBytes = 3 * usualOffsetCount * listOffsetsBytesPerPartition
+/** The number of ListOffsets requests for each partition. */
+const requestsForEnds = 1
+const requestsForEndsAndStarts = 2
+/** What a topic's entry in a request or response needs besides its name. */
+const topicFramingBytes = 4
+
+export interface Batch {
+  readonly groups: readonly TrackedGroup[]
+  /** The topics that the groups consume are always read, whether or not they are listed here. */
+  readonly topics: readonly string[]
+}
+
+export type GroupOrTopic = TrackedGroup | TopicOffsets
+
+export const isGroup = (item: GroupOrTopic): item is TrackedGroup => 'group' in item
+
+export const estimateCommittedBytes = (group: TrackedGroup): number =>
+  groupBytes + (group.committedCount ?? usualOffsetCount) * offsetFetchBytesPerPartition
+
+/** Collects groups and topics, and estimates their traffic. A topic counts once, however many of the groups consume it. */
+export class BatchBuilder {
+  readonly #offsets: ClusterOffsets
+  readonly #brokerCount: number
+  readonly #groups = new Set<TrackedGroup>()
+  readonly #topics = new Set<string>()
+  #bytes = 0
+
+  constructor(offsets: ClusterOffsets, brokerCount: number) {
+    this.#offsets = offsets
+    this.#brokerCount = brokerCount
+  }
+
+  /** Adds items until their traffic reaches `bytesMax`, and returns that traffic. The last one may exceed it. */
+  addUpTo(bytesMax: number, items: readonly GroupOrTopic[]): number {
+    const bytesBefore = this.#bytes
+    for (const item of items) {
+      if (this.#bytes - bytesBefore >= bytesMax) break
+      if (isGroup(item)) this.#addGroup(item)
+      else this.#addTopic(item.metadata.name, requestsForEnds)
+    }
+    return this.#bytes - bytesBefore
+  }
+
+  get isEmpty(): boolean {
+    return this.#groups.size === 0 && this.#topics.size === 0
+  }
+
+  finish(): Batch {
+    return { groups: [...this.#groups], topics: [...this.#topics] }
+  }
+
+  #addGroup(group: TrackedGroup): void {
+    if (this.#groups.has(group)) return
+    this.#groups.add(group)
+    this.#bytes += estimateCommittedBytes(group)
+    const areTopicsUnknown = group.committedCount === undefined || group.sampleCount === 0
+    if (areTopicsUnknown) this.#bytes += unknownTopicsBytes
+    // A group with lag also needs the start offsets.
+    const isCaughtUp = knownRecords(group.lag.now.lag) === 0
+    const requestCount = isCaughtUp ? requestsForEnds : requestsForEndsAndStarts
+    for (const topic of group.topics) this.#addTopic(topic, requestCount)
+  }
+
+  #addTopic(topic: string, requestCount: number): void {
+    if (this.#topics.has(topic)) return
+    this.#topics.add(topic)
+    const partitions = this.#offsets.topics.get(topic)?.metadata.partitions.length ?? 0
+    // The topic's name appears in the request to each of its leaders, and again in the response.
+    const nameBytes = 2 * (topic.length + topicFramingBytes) * Math.min(partitions, this.#brokerCount)
+    // The extra byte gives a cost even to a topic whose partitions are unknown.
+    this.#bytes += requestCount * (partitions * listOffsetsBytesPerPartition + nameBytes) + 1
+  }
+}
