@@ -12,16 +12,16 @@ export interface Row {
 }
 
 /** One of `count` parts of every table. A row never moves to another page. */
-export interface Page {
+export interface TablePage {
   readonly index: number
   readonly count: number
 }
 
-const wholeTable: Page = { index: 0, count: 1 }
+const wholeTable: TablePage = { index: 0, count: 1 }
 let page = wholeTable
 
 /** Restricts all tables to the rows of one page while `read` runs, so that the trackers need not know about paging. */
-export function readPage<T>(selected: Page, read: () => T): T {
+export function readPage<T>(selected: TablePage, read: () => T): T {
   page = selected
   try {
     return read()

@@ -25,7 +25,7 @@ import type { HitRequest } from './faults/matched-request.ts'
 import { PauseDetector } from './pause-detector.ts'
 import { CommitTracker } from './commits.ts'
 import type { Connection, Exchange, Peer, ApiObserver } from './exchange.ts'
-import { readPage, type Page, truncateText } from './activity-table.ts'
+import { readPage, type TablePage, truncateText } from './activity-table.ts'
 import { GroupIncidentTracker } from './group-incidents.ts'
 import { StreamsTopologies } from './heartbeats.ts'
 import { MetadataTracker } from './metadata-requests.ts'
@@ -62,7 +62,7 @@ export interface TrafficQueries {
   /** Reading full tables at once would block a broker for a third of a second, so they are read in this many pages. */
   pageCount(): number
   /** `mergeActivity` puts the pages together. */
-  activityPage(scope: Scope, page: Page): ClientActivity
+  activityPage(scope: Scope, page: TablePage): ClientActivity
   /** Clears the activity, when a test cluster is reset. */
   forget(): void
   /**
@@ -280,7 +280,7 @@ export class Traffic implements TrafficQueries {
     return 1 + Math.floor(largeTrackers.reduce((sum, { table }) => sum + table.size, 0) / rowsPerPage)
   }
 
-  activityPage(scope: Scope, page: Page): ClientActivity {
+  activityPage(scope: Scope, page: TablePage): ClientActivity {
     const activity = readPage(page, () => this.activity(scope))
     // Only the first page reports the evicted rows, because merging adds up the pages.
     return page.index === 0 ? activity : { ...activity, forgotten: 0 }

@@ -8,8 +8,6 @@ export const headersShownMax = 8
 export const detailCharsMax = 262_144
 /** The number of notices for the user that are kept. */
 export const noticesMax = 200
-/** The number of payload fields that can be shown as columns. The Settings page displays this limit. */
-export const fieldsMax = 16
 /** The length of a payload field's value in a column. */
 export const fieldCharsMax = 200
 /** The number of entries that the audit log keeps. */

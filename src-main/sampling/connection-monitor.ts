@@ -23,10 +23,10 @@ export interface ConnectionMonitor {
   /** The client for histograms, which get a smaller part of the budget for Fetch requests. */
   readonly histogramClient: KafkaClient
   /** The requests that ACLs have denied, so that they are not repeated at every poll. */
-  readonly refusals: DenialCache
+  readonly denials: DenialCache
   readonly sampler: ClusterSampler
   /** The configs, sizes and start offsets of the topics. */
-  readonly facts: TopicDetailsCache
+  readonly topicDetails: TopicDetailsCache
   /** The stored lag history. */
   readonly lagStore: LagStore
 }
@@ -37,7 +37,7 @@ export interface ConnectionMonitors {
   /** Returns the monitor if it is already running. */
   find(connection: string): ConnectionMonitor | undefined
   /** Clears the cached denials of all connections, because several may point to the same cluster. */
-  forgetRefusals(): void
+  forgetDenials(): void
   close(): void
 }
 
@@ -74,8 +74,8 @@ export function createConnectionMonitors(options: MonitorOptions): ConnectionMon
       return monitor
     },
     find: connection => monitors.get(connection),
-    forgetRefusals() {
-      for (const { refusals: denials, facts: topicDetails, sampler } of monitors.values()) {
+    forgetDenials() {
+      for (const { denials, topicDetails, sampler } of monitors.values()) {
         denials.forget()
         topicDetails.expire()
         sampler.sampleNow()
@@ -121,9 +121,9 @@ function startMonitor(connection: string, options: MonitorOptions): ConnectionMo
     client,
     polling: pollingClient,
     histogramClient: getBackgroundClient('histogram'),
-    refusals: denials,
+    denials,
     sampler,
-    facts: topicDetails,
+    topicDetails,
     lagStore,
   }
 }

@@ -16,7 +16,7 @@ import {
   parseAsText,
   readLists,
 } from './saved-format.ts'
-import { formatRecord, type YamlEntry } from './saved-record-format.ts'
+import { formatSavedRecord, type YamlEntry } from './saved-record-format.ts'
 import { formatView, readView } from './saved-view-format.ts'
 
 /** `before` is null to add an entry, and `after` is null to delete one. */
@@ -30,7 +30,7 @@ export type SavedChange = Change<'records', SavedRecord> | Change<'searches', Sa
 
 /** Returns the text with one entry added, changed or deleted. The other entries and the comments stay. */
 export function changeSaved(text: string, { list, before, after }: SavedChange): string {
-  if (list === 'records') return changeEntry(text, list, before && formatRecord(before), after && formatRecord(after))
+  if (list === 'records') return changeEntry(text, list, before && formatSavedRecord(before), after && formatSavedRecord(after))
   if (list === 'views') return changeView(text, before, after)
   return changeEntry(text, list, before && formatView(searchToView(before)), after && formatView(searchToView(after)))
 }
@@ -80,7 +80,7 @@ function changeEntry(text: string, list: keyof Lists, before: YamlEntry | null, 
 }
 
 const formatAll = ({ records, searches, views }: Lists): YamlLists => ({
-  records: records.map(formatRecord),
+  records: records.map(formatSavedRecord),
   searches: searches.map(formatView),
   views: views.map(formatView),
 })

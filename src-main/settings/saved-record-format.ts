@@ -68,7 +68,7 @@ const formatKeyOrValue = (name: 'key' | 'value', part: KeyOrValue): YamlEntry =>
   [name]: part?.text,
 })
 
-export function formatRecord(entry: SavedRecord): YamlEntry {
+export function formatSavedRecord(entry: SavedRecord): YamlEntry {
   const headers = entry.headers.map(({ name, value }) => ({ name, ...formatKeyOrValue('value', value) }))
   return {
     name: entry.name,

@@ -64,7 +64,7 @@ export const checkDynamicQuorum = (membership: QuorumMembership, verb: string): 
       )
 
 type VotersOrRejection = { readonly voters: VoterSet } | ChangeOutcome
-export const isRejection = (result: VotersOrRejection): result is ChangeOutcome => 'error' in result
+export const isRejectedChange = (result: VotersOrRejection): result is ChangeOutcome => 'error' in result
 
 export function tryAddVoter({ voters, kraftVersion }: QuorumMembership, voter: Voter): VotersOrRejection {
   const nextVoters = withVoter(voters, voter)

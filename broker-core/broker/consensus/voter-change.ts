@@ -10,7 +10,7 @@ import { clusterMismatch, replicaKeyOf, leaderEndpoints } from './replies.ts'
 import {
   type ChangeOutcome,
   acceptedChange,
-  isRejection,
+  isRejectedChange,
   tryAddVoter,
   tryRemoveVoter,
   tryUpdateVoter,
@@ -99,7 +99,7 @@ export function addVoter(core: Core, request: RequestOf<typeof addRaftVoter>): P
     const voter: Voter = { ...key, listeners: request.listeners, kraftVersions: { min: 0, max: 0 } }
     return await exclusively(core, leading, async () => {
       const known = tryAddVoter(core.members.latest, { ...voter, kraftVersions: { min: 0, max: 99 } })
-      if (isRejection(known)) return known
+      if (isRejectedChange(known)) return known
       const kraftVersions = await core.options.peers.kraftVersionsAt(listener).catch(() => undefined)
       if (core.leading !== leading) return rejectChange('NOT_CONTROLLER', 'The leader has lost its role.')
       if (kraftVersions === undefined)
@@ -112,7 +112,7 @@ export function addVoter(core: Core, request: RequestOf<typeof addRaftVoter>): P
       if (!isCaughtUp)
         return rejectChange('REQUEST_TIMED_OUT', `${keyText(key)} lags behind the leader, or does not fetch from it.`)
       const judged = tryAddVoter(core.members.latest, { ...voter, kraftVersions })
-      if (isRejection(judged)) return judged
+      if (isRejectedChange(judged)) return judged
       if (request.ackWhenCommitted) return await commitVoters(core, leading, judged.voters, timeoutMs)
       appendVoters(core, leading, judged.voters)
       return acceptedChange
@@ -143,7 +143,7 @@ export function removeVoter(core: Core, request: RequestOf<typeof removeRaftVote
     if (never !== undefined) return never
     return await exclusively(core, leading, async () => {
       const judged = tryRemoveVoter(core.members.latest, key)
-      return isRejection(judged) ? judged : await commitVoters(core, leading, judged.voters, timeoutMsDefault)
+      return isRejectedChange(judged) ? judged : await commitVoters(core, leading, judged.voters, timeoutMsDefault)
     })
   })
 }
@@ -182,7 +182,7 @@ export async function updateVoter(
 
 async function takeUpdate(core: Core, leading: Leading, voter: Voter): Promise<ChangeOutcome> {
   const judged = tryUpdateVoter(core.members.latest, voter)
-  if (isRejection(judged)) return judged
+  if (isRejectedChange(judged)) return judged
   if (core.members.latest.kraftVersion === 0) {
     leading.reportedVoters.set(voter.id, voter)
     return acceptedChange

@@ -6,7 +6,7 @@ import type { SpareBatches } from './spare-batches.ts'
 
 const partitionBytesMin = 16_384
 export const partitionBytesMax = 1_048_576
-export const responseBytesMax = 8_388_608
+export const fetchResponseBytesMax = 8_388_608
 /** The estimate until a batch has been received. */
 const initialBytesPerOffset = 1_024
 /**
@@ -61,7 +61,7 @@ export function chooseFetchBytes(range: RangeToFetch, sizes: BatchSizes): number
   const expectedBytes = spare?.estimateBytesBefore(range) ?? estimateBytes(fetchEnd - next, sizes)
   // Without a margin, a batch that is cut off by a few bytes would be received twice.
   const marginBytes = Math.min(expectedBytes / 10, batchBytesMax)
-  const bytesMax = Math.min(responseBytesMax, Math.max(partitionBytesMax, batchesAtOnce * batchBytesMax))
+  const bytesMax = Math.min(fetchResponseBytesMax, Math.max(partitionBytesMax, batchesAtOnce * batchBytesMax))
   return Math.min(bytesMax, Math.max(partitionBytesMin, Math.ceil(expectedBytes + marginBytes)))
 }
 

@@ -14,7 +14,7 @@ import {
   getSharedSizes,
   noteSizes,
   partitionBytesMax,
-  responseBytesMax,
+  fetchResponseBytesMax,
 } from './fetch-size.ts'
 import { type AnswerBatch, isDamaged, readAnswer } from './fetched-batch.ts'
 import { isOtherTopic, type KnownTopic, type PartitionAnswer, topicRecreated, readPartition } from './read-partition.ts'
@@ -202,7 +202,7 @@ function createRequester(
     const options = {
       isolation: 'read_committed',
       waitMs,
-      bytesMax: responseBytesMax,
+      bytesMax: fetchResponseBytesMax,
       connectionName: scanConnectionName,
       signal: reading.signal,
     } as const

@@ -86,7 +86,7 @@ const refusals = new Map([
 ])
 
 /** Builds a response that fails everything in the request with this error code. */
-export function errorResponse(api: Api, version: number, request: unknown, errorCode: number): Record<string, unknown> {
+export function buildInjectedError(api: Api, version: number, request: unknown, errorCode: number): Record<string, unknown> {
   const refuse = refusals.get(api)
   return { ...api.response.zero, ...(refuse?.(request, { errorCode, errorMessage: null }, version) ?? { errorCode }) }
 }

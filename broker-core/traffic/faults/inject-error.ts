@@ -6,7 +6,7 @@ import { leaveGroup } from '../../kafka/protocol/messages/13-leave-group.ts'
 import { initProducerId } from '../../kafka/protocol/messages/22-init-producer-id.ts'
 import type { ReplyChunks } from '../../kafka/wire/reply-slots.ts'
 import { acknowledgementErrors } from './api-errors.ts'
-import { errorResponse } from './error-responses.ts'
+import { buildInjectedError } from './error-responses.ts'
 import { isAlwaysApplied, resolveError } from './error-rules.ts'
 import { failedReads } from './failed-reads.ts'
 import type { Fault } from './fault.ts'
@@ -26,7 +26,7 @@ export function injectError(request: MatchedRequest, fault: Fault): Promise<Repl
   if (isRead) return failRead(request, fault, error)
   // Share session errors apply to the whole request.
   const topics = lists === undefined || api.name.startsWith('Share') ? undefined : splitTopics(request, lists)
-  const refusal = errorResponse(api, header.apiVersion, topics === undefined ? body : selected, errorCode(error))
+  const refusal = buildInjectedError(api, header.apiVersion, topics === undefined ? body : selected, errorCode(error))
   if (isAcknowledgement) return request.takeHit() ? failAcknowledgements(request, error) : null
   if (fault.applied === true || isAlwaysApplied(api.name, error)) return failAfterwards(request, refusal, topics)
   if (!request.takeHit()) return null

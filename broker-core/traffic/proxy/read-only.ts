@@ -6,7 +6,7 @@ import { fetch } from '../../kafka/protocol/messages/01-fetch.ts'
 import { metadata } from '../../kafka/protocol/messages/03-metadata.ts'
 import { isReadRequest } from '../../kafka/protocol/read-requests.ts'
 import { errorsOfApi } from '../faults/api-errors.ts'
-import { errorResponse } from '../faults/error-responses.ts'
+import { buildInjectedError } from '../faults/error-responses.ts'
 
 /** Returns false for any request that could not be decoded. */
 export function onlyReads(decoded: DecodedRequest): boolean {
@@ -30,7 +30,7 @@ export function authorizationError(decoded: DecodedRequest): unknown {
   const { api, header, body } = decoded
   const topLevelError = 'errorCode' in api.response.zero ? 'CLUSTER_AUTHORIZATION_FAILED' : undefined
   const error = notAllowed.find(name => errorsOfApi(api.name).includes(name)) ?? topLevelError
-  return error && errorResponse(api, header.apiVersion, body, errorCode(error))
+  return error && buildInjectedError(api, header.apiVersion, body, errorCode(error))
 }
 
 /** Older versions have no `allowAutoTopicCreation` field. */

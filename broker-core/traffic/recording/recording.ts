@@ -19,7 +19,7 @@ import {
   withheld,
 } from './recorded-request.ts'
 import { type Summary, summarizeRequest } from './summary.ts'
-import { type RecordedRequests, type Sender, Watcher } from './watcher.ts'
+import { type RecordedRequests, type RequestSender, Watcher } from './watcher.ts'
 
 interface RecordingOptions {
   readonly clock: Clock
@@ -159,7 +159,7 @@ export class Recording {
   }
 
   /** Runs for every request even under heavy load, so it allocates nothing for requests that no watcher samples. */
-  #selectWatchers(sender: Sender, state: ConnectionState): Watcher[] | undefined {
+  #selectWatchers(sender: RequestSender, state: ConnectionState): Watcher[] | undefined {
     const nowMs = this.#options.clock.monotonicMs()
     const isQuiet = nowMs - state.recordedMs >= quietMs
     let selected: Watcher[] | undefined
@@ -221,5 +221,5 @@ export class Recording {
 const describeCloseReason = (reason: string, header: RequestHeader | undefined): string =>
   header === undefined ? 'the broker has refused it' : truncateText(reason)
 
-const identifySender = (connection: Connection | null | undefined, { clientId }: ConnectionState, peer: Peer): Sender =>
+const identifySender = (connection: Connection | null | undefined, { clientId }: ConnectionState, peer: Peer): RequestSender =>
   connection?.client?.identity ?? { clientId, host: ipOf(peer.remoteAddress) }

@@ -14,7 +14,7 @@ export interface RecordedRequests {
 }
 
 /** The sender of a request. Its client key is unknown until the connection has identified its library and user. */
-export type Sender = { readonly key: string } | { readonly clientId: string; readonly host: string }
+export type RequestSender = { readonly key: string } | { readonly clientId: string; readonly host: string }
 
 /** A watcher that has not polled for this long is dropped. */
 export const leaseMs = 10_000
@@ -48,7 +48,7 @@ export class Watcher {
     return nowMs - this.#polledMs > leaseMs
   }
 
-  wants(sender: Sender): boolean {
+  wants(sender: RequestSender): boolean {
     if (this.#keys === null) return true
     if ('key' in sender) return this.#keys.includes(sender.key)
     // A key is a JSON array such as ["billing","10.0.0.1","alice","java"], so it must begin with ["billing","10.0.0.1",

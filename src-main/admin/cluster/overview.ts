@@ -22,14 +22,14 @@ export interface OverviewSources {
   readonly connection: ConnectionView
   readonly client: KafkaClient
   /** The cache of topic configs and log directory sizes. */
-  readonly facts: TopicDetailsCache
+  readonly topicDetails: TopicDetailsCache
   readonly nowMs: () => number
   readonly signal: AbortSignal
 }
 
 /** Reads the current state of the cluster. Throws only if it cannot be reached at all. */
 export async function fetchClusterOverview(sources: OverviewSources): Promise<ClusterOverview> {
-  const { client, facts: topicDetails, signal } = sources
+  const { client, topicDetails, signal } = sources
   const [{ topics }, clusterDescription, quorumResult] = await Promise.all([
     fetchAllTopics(client, { signal, timeoutMs: 10_000 }),
     describeCluster(client, { signal, timeoutMs: 10_000 }),

@@ -27,11 +27,11 @@ const largeClusterRefreshTimeoutMs = 1_000
 const listTimeoutMs = 700
 
 type UpdateFields = Pick<TopicListPart, 'asOfMs' | 'missing' | 'failure' | 'removed'>
-type Monitor = Pick<ConnectionMonitor, 'client' | 'sampler' | 'facts'>
+type Monitor = Pick<ConnectionMonitor, 'client' | 'sampler' | 'topicDetails'>
 
 /** Yields the list of topics, then its changes after each poll of the sampler, until the signal aborts. */
 export async function* watchTopics(monitor: Monitor, signal: AbortSignal): AsyncGenerator<TopicListPart, void> {
-  const { sampler, facts: topicDetails } = monitor
+  const { sampler, topicDetails } = monitor
   const changes = new TopicListChanges(monitor)
   for await (const sample of sampler.now.read(signal)) {
     const { topics } = sample.cluster
@@ -64,7 +64,7 @@ export async function listTopicSummaries(
   monitor: ConnectionMonitor,
   { includeInternal, signal }: { readonly includeInternal: boolean; readonly signal: AbortSignal },
 ): Promise<Omit<TopicList, 'asOfMs'>> {
-  const { client, sampler, facts: topicDetails } = monitor
+  const { client, sampler, topicDetails } = monitor
   const { topics } = await fetchAllTopics(client, { signal, timeoutMs: 10_000 })
   const listedTopics = sortTopics(topics).filter(topic => includeInternal || !isInternal(topic))
   const isUnsampled = listedTopics.length > 0 && sampler.now.value.asOfMs === 0
@@ -106,7 +106,7 @@ class TopicListChanges {
 
   /** Yields the parts with the changes since the last call, and remembers them as sent. */
   async *takeParts({ cluster: { topics }, asOfMs, failure }: ClusterSample): AsyncGenerator<TopicListPart, void> {
-    const { client, sampler, facts: topicDetails } = this.#monitor
+    const { client, sampler, topicDetails } = this.#monitor
     const pauseIfDue = createTimeSlicer(client.env)
     const isSameMetadata = topics === this.#previousTopics
     const removed = isSameMetadata ? [] : [...this.#sent.keys()].filter(name => !topics.has(name))

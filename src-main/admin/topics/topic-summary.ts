@@ -8,7 +8,7 @@ interface SummarySources {
   /** Polls end offsets and rates in the background. */
   readonly sampler: ConnectionMonitor['sampler']
   /** The cache of configs, sizes and start offsets. */
-  readonly topicDetails: ConnectionMonitor['facts']
+  readonly topicDetails: ConnectionMonitor['topicDetails']
 }
 
 export function summarizeTopic(topic: TopicMetadata, sources: SummarySources): TopicSummary {

@@ -21,7 +21,7 @@ import { describeHolder, findLastWrites, lookUpTransactions } from './holder-tra
 import { findHolders, findUnstablePartitions, type PartitionEnds, toPartitionName } from './partition-holders.ts'
 import { TopicRotation } from './topic-rotation.ts'
 import { describeRows, toUndescribedRow } from './transaction-rows.ts'
-import { findWaitingGroups, hasRecords, indexCommits, readCommitted } from './waiting-groups.ts'
+import { findWaitingGroups, hasRecords, indexCommits, readCommittedBatches } from './waiting-groups.ts'
 
 /** At most this many transactional ids are described, since a cluster can have tens of thousands of idle ones. */
 const describedMax = 2_000
@@ -142,7 +142,7 @@ export async function hasRecordsFrom(
   end: number,
   signal: AbortSignal,
 ): Promise<boolean | undefined> {
-  const { batches, nextOffset } = await readCommitted(client, { topic, partition, offset }, end, signal)
+  const { batches, nextOffset } = await readCommittedBatches(client, { topic, partition, offset }, end, signal)
   if (batches.some(hasRecords)) return true
   return nextOffset >= end ? false : undefined
 }

@@ -55,7 +55,7 @@ export async function findWaitingGroups(
 /** The offset after the last record that read_committed consumers can get, or `from` if there is no such record after it. */
 async function findEndOfRecords(client: KafkaClient, ends: PartitionEnds, from: number, signal: AbortSignal): Promise<number> {
   const { topic, partition, lastStableOffset } = ends
-  const { batches, nextOffset } = await readCommitted(client, { topic, partition, offset: from }, lastStableOffset, signal)
+  const { batches, nextOffset } = await readCommittedBatches(client, { topic, partition, offset: from }, lastStableOffset, signal)
   // The part that could not be read may have records.
   if (nextOffset < lastStableOffset) return lastStableOffset
   const lastBatchWithRecords = batches.findLast(hasRecords)
@@ -66,7 +66,7 @@ async function findEndOfRecords(client: KafkaClient, ends: PartitionEnds, from: 
  * Reads batches with read_committed isolation until it reaches `end`, has read `readBytesMax`, or exceeds the app's limit on background
  * traffic. It may take several reads, because the reader can return a cached response that ends early.
  */
-export async function readCommitted(
+export async function readCommittedBatches(
   client: KafkaClient,
   from: TopicPartition & { readonly offset: number },
   end: number,

@@ -44,11 +44,11 @@ export const accessHandlers = ({ clusters, host, monitors }: Workbench): Handler
   },
   async 'access.changeRules'({ connection, ...changes }, { signal }) {
     await changeAcls(clusters.client(connection), changes, { signal })
-    monitors.forgetRefusals()
+    monitors.forgetDenials()
     return null
   },
-  async 'access.forgetRefusals'() {
-    monitors.forgetRefusals()
+  async 'access.forgetDenials'() {
+    monitors.forgetDenials()
     return null
   },
   'access.evaluate': async request => evaluateAcls(request),

@@ -54,8 +54,8 @@ export function clusterHandlers(workbench: Workbench): HandlersOf<'cluster' | 't
   const { clusters, connections, monitors, nowMs, memoryBytes = () => process.memoryUsage.rss() } = workbench
   return {
     async 'cluster.overview'({ connection }, { signal }) {
-      const { polling: pollingClient, facts: topicDetailsCache } = monitors.of(connection)
-      const sources = { connection: connections.get(connection), client: pollingClient, facts: topicDetailsCache }
+      const { polling: pollingClient, topicDetails } = monitors.of(connection)
+      const sources = { connection: connections.get(connection), client: pollingClient, topicDetails }
       return await fetchClusterOverview({ ...sources, nowMs, signal })
     },
     'cluster.features': ({ connection }, { signal }) =>
@@ -132,13 +132,13 @@ async function changeTopics<T>(
   topics: readonly string[],
   change: (client: KafkaClient) => Promise<T>,
 ): Promise<T> {
-  const { client, sampler, facts: topicDetailsCache } = monitor
+  const { client, sampler, topicDetails } = monitor
   const result = await change(client)
   // The polls of a large cluster rarely fetch the metadata of all topics, so they could miss the change for a long time.
   const isLargeCluster = sampler.budget.isLimited || mayBeLarge(client.cluster().topics)
   if (isLargeCluster) await refreshTopicMetadata(monitor, topics)
   sampler.show({ topics, isListed: true })
-  topicDetailsCache.expire()
+  topicDetails.expire()
   sampler.sampleNow()
   return result
 }
@@ -235,7 +235,7 @@ async function* watchStatus(
       failure,
       brokersUp: failure === null ? cluster.brokers.size : 0,
       brokersTotal: seenBrokerIds.size,
-      health: computeClusterHealth(cluster.topics, monitor.facts),
+      health: computeClusterHealth(cluster.topics, monitor.topicDetails),
       controllerId: sample.controllerId,
       recordsInPerSecond: sample.recordsInPerSecond,
       recordsOutPerSecond: sample.recordsOutPerSecond,

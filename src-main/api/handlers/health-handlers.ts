@@ -104,7 +104,7 @@ function computeFigures(
 ): Omit<ClusterFigures, 'brief'> {
   const counts = countReplicas(topics)
   // Only a connection that is being monitored has cached topic configs.
-  const topicConfigs = monitor?.facts ?? { config: () => undefined }
+  const topicConfigs = monitor?.topicDetails ?? { config: () => undefined }
   const hasBeenPolled = monitor !== undefined && monitor.sampler.now.value.asOfMs !== 0
   return {
     brokersUp: brokers.size,

@@ -60,9 +60,9 @@ export function searchHandlers(workbench: Workbench): SearchHandlers {
     },
     'records.tail': (request, { signal }) => streamWithinLimit(acquireTailSlot, () => streamTail(workers, request, signal)),
     async 'records.histogram'(request, { signal }) {
-      const { facts: topicDetailsCache, histogramClient } = monitors.of(request.connection)
+      const { topicDetails, histogramClient } = monitors.of(request.connection)
       // Transaction markers take up offsets, so a topic that has any cannot show an exact record count. The cache is told about them.
-      const onTransactionMarker = topicDetailsCache.noteMarker
+      const onTransactionMarker = topicDetails.noteMarker
       const histogram = await computeHistogram(histogramClient, request, signal, onTransactionMarker, histograms)
       // A scan is likely to follow, so its worker is started now.
       workers.prepare()

@@ -18,9 +18,9 @@ export async function exportKeys(exporting: ExportContext, keys: NewestOfKeyRequ
     decoding,
     signal,
     seed,
-    onProgress({ counts, found, coverage }) {
+    onProgress({ counts, keyRanges, coverage }) {
       read = counts.records
-      const recordsTotal = found.offsetsTotal * 2
+      const recordsTotal = keyRanges.offsetsTotal * 2
       emit({
         path,
         records: 0,

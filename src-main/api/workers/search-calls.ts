@@ -17,7 +17,7 @@ import { computeStats } from '../../records/stats/compute-stats.ts'
 import { traceTopics } from '../../records/trace/trace-topics.ts'
 import { autoDecoders, createRequestDecoding, newSeed, runScan, scanClientId, type WorkerContext } from './worker-context.ts'
 
-export const searchCalls = (context: WorkerContext) => {
+export const searchWorkerCalls = (context: WorkerContext) => {
   const { sources } = context
   const keyTables = createKeyTables({ nowMs: Date.now, busy: context.announceSlowStep })
   return {

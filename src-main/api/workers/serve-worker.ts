@@ -17,7 +17,7 @@ import { remember, type FromWorker, type ToWorker } from './messages.ts'
 import { pageCalls } from './page-calls.ts'
 import type { ParentPort } from './parent-port.ts'
 import { schemaCalls } from './schema-calls.ts'
-import { searchCalls } from './search-calls.ts'
+import { searchWorkerCalls } from './search-calls.ts'
 import { openSources } from './sources.ts'
 import { copyWorkerCalls, deadLetterCalls, sliceCalls, transferWorkerCalls } from './transfer-calls.ts'
 import type { WorkerContext } from './worker-context.ts'
@@ -51,7 +51,7 @@ export function serveWorker(parent: ParentPort): void {
     ...pageCalls(context),
     ...schemaCalls(context),
     ...maskingWorkerCalls(context),
-    ...searchCalls(context),
+    ...searchWorkerCalls(context),
     ...deadLetterCalls(context),
     ...transferWorkerCalls(context),
     ...sliceCalls(context),

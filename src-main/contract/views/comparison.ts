@@ -40,7 +40,10 @@ export interface ComparedTopic {
 /** Advice for the user, which does not affect the result. The CLI and the UI both show `message`, so it names no option of either. */
 export type ComparisonHint = {
   readonly message: string
-} /** Suggests matching by other fields: `link` names the field in the first topic, and `toLink` the one in the second. */ & (
+} & HintDetails
+
+type HintDetails =
+  /** Suggests matching by other fields: `link` names the field in the first topic, and `toLink` the one in the second. */
   | { readonly kind: 'link'; readonly link: string; readonly toLink: string }
   /** Schemas are missing for the records of one topic. */
   | { readonly kind: 'registry'; readonly side: 'first' | 'second' }
@@ -50,7 +53,6 @@ export type ComparisonHint = {
    */
   | { readonly kind: 'compaction'; readonly keys: Readonly<Record<'current' | 'absent' | 'stale' | 'different', number>> }
   | { readonly kind: 'note' }
-)
 
 export interface Comparison {
   /** `different` if a difference is proven, even if some records could not be checked. */

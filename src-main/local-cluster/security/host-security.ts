@@ -14,8 +14,6 @@ import { writeFaultyCertificate, type ClusterSecurity, type SecurityRequest } fr
 import { mergeReports } from './merge-reports.ts'
 import type { HostFault } from './secured-properties.ts'
 
-export { mergeAccess } from './merge-reports.ts'
-
 export interface SecurityActions extends Pick<MembersOptions, 'secure' | 'nowMs'> {
   /** Creates users that a secured cluster does not have yet. */
   readonly createUsers: (running: readonly Endpoint[], security: ClusterSecurity) => Promise<void>

@@ -122,7 +122,7 @@ export const gzip: LibrarySettings = {
   '@platformatic/kafka': "compression: 'gzip'",
 }
 
-export const readCommitted: LibrarySettings = {
+export const readCommittedSetting: LibrarySettings = {
   ...property('isolation.level', 'read_committed'),
   kafkajs: remove('readUncommitted'),
   'franz-go': 'kgo.FetchIsolationLevel(kgo.ReadCommitted())',

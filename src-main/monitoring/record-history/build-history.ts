@@ -8,7 +8,7 @@ import { isConsumerOf, type JudgedGroup, judgeGroup } from './group-outcome.ts'
 import { groupWordings } from './headline-wordings.ts'
 import { listOtherConsumers } from './other-consumers.ts'
 import { createDeadLetterEvent, type RecordEvidence } from './record-evidence.ts'
-import { isInLog, judgeRecord, type RecordStatus } from './record-outcome.ts'
+import { isInLog, judgeRecord, type RecordLogStatus } from './record-outcome.ts'
 
 const toneRanks: Readonly<Record<HistoryHeadline['tone'], number>> = { bad: 0, warn: 1, info: 2, muted: 2, good: 3 }
 /** `groupWordings` lists the most severe outcome first. */
@@ -57,7 +57,7 @@ const sourceNotes: Readonly<Record<HistoryBasis['source'], string>> = {
   samples: 'Only the log and the offsets of the groups that you may describe are known. A commit does not prove delivery.',
 }
 
-function describeBasis(evidence: RecordEvidence, { isFullyObserved, outcome }: RecordStatus): HistoryBasis {
+function describeBasis(evidence: RecordEvidence, { isFullyObserved, outcome }: RecordLogStatus): HistoryBasis {
   const { source, observed, matches, position } = evidence
   const isPartial = source === 'requests' && position !== null && outcome !== 'not-found' && !isFullyObserved
   const partial = isPartial ? ['Not all requests since it was produced are known, so some deliveries may be missing.'] : []

@@ -10,13 +10,13 @@ import type { JudgedGroup } from './group-outcome.ts'
 import { withFinding } from './group-wording.ts'
 import { groupWordings, recordCauseWordings, recordWordings, type Wording } from './headline-wordings.ts'
 import type { RecordEvidence } from './record-evidence.ts'
-import type { RecordStatus } from './record-outcome.ts'
+import type { RecordLogStatus } from './record-outcome.ts'
 
 const acksAll = -1
 
 interface Conclusions {
   readonly evidence: RecordEvidence
-  readonly status: RecordStatus
+  readonly status: RecordLogStatus
   /** The worst outcome first. */
   readonly judgedGroups: readonly JudgedGroup[]
   /** The consumers that none of the groups accounts for. */
@@ -62,7 +62,7 @@ function chooseRecordWording(outcome: keyof typeof recordWordings, { evidence, s
   return outcome === 'lost' ? chooseLossWording(evidence, status) : wording
 }
 
-function chooseLossWording(evidence: RecordEvidence, status: RecordStatus): Wording {
+function chooseLossWording(evidence: RecordEvidence, status: RecordLogStatus): Wording {
   const wording = recordWordings.lost
   if (status.acks === acksAll) return recordCauseWordings['lost-despite-acks']
   if (status.acks !== null) return wording
@@ -117,7 +117,7 @@ function describeNoMatch(evidence: RecordEvidence): string {
   return `${result} It may have been deleted: ${topic}-${first.partition} now starts at offset ${formatCount(first.offset)}${others}.`
 }
 
-function summarizeRecordOutcome(evidence: RecordEvidence, { outcome, events }: RecordStatus): string {
+function summarizeRecordOutcome(evidence: RecordEvidence, { outcome, events }: RecordLogStatus): string {
   if (outcome === 'marker') return 'Applications never receive it.'
   if (outcome === 'open-transaction' || outcome === 'behind-transaction')
     return 'Consumers with read_committed cannot receive it yet.'
@@ -126,7 +126,7 @@ function summarizeRecordOutcome(evidence: RecordEvidence, { outcome, events }: R
   return events.at(-1)?.text ?? ''
 }
 
-function explainMissingRecord(evidence: RecordEvidence, events: RecordStatus['events']): string {
+function explainMissingRecord(evidence: RecordEvidence, events: RecordLogStatus['events']): string {
   const { topic, position, log } = evidence
   if (position === null) return describeNoMatch(evidence)
   if (log === null) return 'The partition could not be read.'

@@ -22,7 +22,7 @@ export interface DeliveryPeriod {
   readonly resumeOffset: number | null
 }
 
-export interface Explanation {
+export interface InterruptionExplanation {
   readonly cause: InterruptionCause
   /** One sentence that starts with a client's name. */
   readonly text: string
@@ -31,7 +31,7 @@ export interface Explanation {
 }
 
 /** Returns undefined if the rule does not explain the period. */
-export type Rule = (period: DeliveryPeriod) => Explanation | undefined
+export type Rule = (period: DeliveryPeriod) => InterruptionExplanation | undefined
 
 /** A process that exits closes all its connections within this time. */
 export const exitWithinMs = 1_000

@@ -3,7 +3,14 @@
 import type { Departure, Eviction } from '../../../broker-core/traffic/members.ts'
 import { formatDuration } from '../../shared/text/numbers.ts'
 import type { ObservedGroupMember } from './partition-traffic.ts'
-import { type DeliveryPeriod, exitWithinMs, type Explanation, findDeparture, isDuring, type Rule } from './delivery-period.ts'
+import {
+  type DeliveryPeriod,
+  exitWithinMs,
+  type InterruptionExplanation,
+  findDeparture,
+  isDuring,
+  type Rule,
+} from './delivery-period.ts'
 
 export const explainEviction: Rule = period => {
   const { member } = period.delivery
@@ -32,7 +39,7 @@ function confirmEviction({ disconnectedMs }: ObservedGroupMember, { eviction, at
 }
 
 /** `eviction` is null if it is unknown which timeout the member has exceeded. */
-function describeEviction(name: string, eviction: Eviction | null, atMs: number | null): Explanation {
+function describeEviction(name: string, eviction: Eviction | null, atMs: number | null): InterruptionExplanation {
   const evictedText = `${name} was ${eviction?.isInferred === true ? 'probably ' : ''}evicted before it committed`
   const limitText = eviction?.limitMs ? ` of ${formatDuration(eviction.limitMs)}` : ''
   if (eviction?.limit === 'poll-interval')

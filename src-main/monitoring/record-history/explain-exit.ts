@@ -7,7 +7,7 @@ import type { ObservedGroupMember } from './partition-traffic.ts'
 import {
   type DeliveryPeriod,
   exitWithinMs,
-  type Explanation,
+  type InterruptionExplanation,
   findDeparture,
   isDuring,
   listGroupCommits,
@@ -60,7 +60,7 @@ const describeCommit = ({ resumeOffset }: DeliveryPeriod): string =>
   resumeOffset === null ? 'committed' : `committed offset ${formatCount(resumeOffset)}`
 
 /** A consumer that commits as it closes has probably only prefetched the record. One that does not may have processed it. */
-function explainOrderlyExit(period: DeliveryPeriod, atMs: number): Explanation {
+function explainOrderlyExit(period: DeliveryPeriod, atMs: number): InterruptionExplanation {
   const { name, resumeOffset, record } = period
   const resumesAtRecord = resumeOffset === record.offset
   const committedText = describeCommit(period)

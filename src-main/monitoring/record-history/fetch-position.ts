@@ -6,7 +6,7 @@ import { listConsumers, type ObservedRecord } from './observed-record.ts'
 import type { FetchConnection } from './partition-traffic.ts'
 
 /** What the group's connections have requested. */
-export interface FetchPosition {
+export interface GroupFetchPosition {
   /** The connection that began after the record, when the group had no committed offset. */
   readonly connectionStartedAfterRecord: FetchConnection | undefined
   /** The offset that the group is fetching now, if that is after the record. */
@@ -24,7 +24,7 @@ export function findFetchPosition(
   groupId: string,
   commitSeries: readonly CommitSeries[],
   { mayBeDelivered }: { readonly mayBeDelivered: boolean },
-): FetchPosition {
+): GroupFetchPosition {
   const { offset } = record
   const consumers = listConsumers(record, groupId)
   const latestConsumer = consumers.at(-1)

@@ -4,7 +4,7 @@ import type { ObservedRecord } from './observed-record.ts'
 import { type GroupObservation, observeGroup } from './observe-group.ts'
 import type { GroupState } from './record-evidence.ts'
 
-export interface GroupContext {
+export interface GroupHistoryContext {
   readonly record: ObservedRecord
   readonly state: GroupState
   readonly observation: GroupObservation
@@ -12,7 +12,7 @@ export interface GroupContext {
   readonly isCommittedPast: boolean
 }
 
-export const createGroupContext = (record: ObservedRecord, state: GroupState): GroupContext => ({
+export const createGroupContext = (record: ObservedRecord, state: GroupState): GroupHistoryContext => ({
   record,
   state,
   observation: observeGroup(record, state),
@@ -20,5 +20,5 @@ export const createGroupContext = (record: ObservedRecord, state: GroupState): G
 })
 
 /** False if the committed offset could not be read, or refers to another record because this one was lost in a truncation. */
-export const canJudgeByCommit = ({ record, state }: GroupContext): boolean =>
+export const canJudgeByCommit = ({ record, state }: GroupHistoryContext): boolean =>
   state.committedOffset !== undefined && record.status.outcome !== 'lost'

@@ -2,9 +2,9 @@
 // The inputs are the group's committed offset and what the brokers have observed of it (`observe-group.ts`).
 import { formatCount } from '../../shared/text/numbers.ts'
 import type { GroupHistory, GroupOutcome, HistoryEvent } from '../../contract/views/record-history.ts'
-import { summarize } from './group-summary.ts'
+import { summarizeGroupOutcome } from './group-summary.ts'
 import { chooseGroupWording } from './group-wording.ts'
-import { canJudgeByCommit, createGroupContext, type GroupContext } from './group-context.ts'
+import { canJudgeByCommit, createGroupContext, type GroupHistoryContext } from './group-context.ts'
 import type { ObservedRecord } from './observed-record.ts'
 import { byTime } from './delivery-events.ts'
 import type { GroupObservation } from './observe-group.ts'
@@ -40,7 +40,7 @@ export function judgeGroup(record: ObservedRecord, state: GroupState): JudgedGro
     deliveries: isMarker ? { atLeast: 0, atMost: 0 } : observation.deliveries,
     committedOffset,
     etaMs,
-    summary: `${group} ${summarize(outcome, context, etaMs)}`,
+    summary: `${group} ${summarizeGroupOutcome(outcome, context, etaMs)}`,
     events: isMarker ? [] : events.sort(byTime),
   }
   return { history, wording, listedResponses: observation.listedResponses }
@@ -50,7 +50,7 @@ export function judgeGroup(record: ObservedRecord, state: GroupState): JudgedGro
 export const isConsumerOf = (group: string, consumer: string | null): boolean =>
   consumer !== null && (group === consumer || group === `connect-${consumer}`)
 
-function findOutcome(context: GroupContext): GroupOutcome {
+function findOutcome(context: GroupHistoryContext): GroupOutcome {
   const { record, observation, isCommittedPast } = context
   const { status, evidence } = record
   const deliveryOutcome = findDeliveryOutcome(observation)
@@ -60,7 +60,12 @@ function findOutcome(context: GroupContext): GroupOutcome {
   return findStuckOutcome(context) ?? deliveryOutcome ?? findOutcomeWithoutDelivery(context, evidence.log.startOffset)
 }
 
-function findStuckOutcome({ record, state: { stall }, observation, isCommittedPast }: GroupContext): GroupOutcome | undefined {
+function findStuckOutcome({
+  record,
+  state: { stall },
+  observation,
+  isCommittedPast,
+}: GroupHistoryContext): GroupOutcome | undefined {
   if (stall === null || isCommittedPast || !isInLog(record.status.outcome)) return undefined
   // A group that is not authorized to fetch is held up by the ACLs, not by a record.
   if (observation.isDenied) return undefined
@@ -75,7 +80,7 @@ function findDeliveryOutcome({ deliveries }: GroupObservation): GroupOutcome | u
 }
 
 /** For a group that is not known to have received the record. */
-function findOutcomeWithoutDelivery(context: GroupContext, logStartOffset: number): GroupOutcome {
+function findOutcomeWithoutDelivery(context: GroupHistoryContext, logStartOffset: number): GroupOutcome {
   const { record, state, observation, isCommittedPast } = context
   const { status } = record
   const startOffset = observation.connectionStartedAfterRecord?.firstOffset
@@ -91,7 +96,7 @@ function findOutcomeWithoutDelivery(context: GroupContext, logStartOffset: numbe
 }
 
 /** Either polling saw the committed offset jump over deleted records, or the commit past the record came after its deletion. */
-function wasDeletedBeforeCommit({ record: { status, offset, evidence }, state, observation }: GroupContext): boolean {
+function wasDeletedBeforeCommit({ record: { status, offset, evidence }, state, observation }: GroupHistoryContext): boolean {
   const hasJumpedOverDeletion = state.jumps.some(
     it => it.cause === 'deletion' && it.fromMs >= evidence.createdMs && it.from <= offset && offset < it.to,
   )
@@ -101,7 +106,10 @@ function wasDeletedBeforeCommit({ record: { status, offset, evidence }, state, o
 }
 
 /** Adds an event about the current committed offset, if the observed events don't explain it or the group is stuck. */
-function describeOffset(outcome: GroupOutcome, { record, state, observation, isCommittedPast }: GroupContext): HistoryEvent[] {
+function describeOffset(
+  outcome: GroupOutcome,
+  { record, state, observation, isCommittedPast }: GroupHistoryContext,
+): HistoryEvent[] {
   const { group, committedOffset = null, stall } = state
   const link = { kind: 'group', group } as const
   const offset = formatCount(committedOffset)
@@ -116,7 +124,10 @@ function describeOffset(outcome: GroupOutcome, { record, state, observation, isC
   return [createEvent('stuck', text, { time, link })]
 }
 
-function estimateWaitMs({ record, state: { hasMembers, offsetsPerSecond, committedOffset } }: GroupContext): number | null {
+function estimateWaitMs({
+  record,
+  state: { hasMembers, offsetsPerSecond, committedOffset },
+}: GroupHistoryContext): number | null {
   if (record.status.outcome !== 'visible' || !hasMembers) return null
   if (!offsetsPerSecond || typeof committedOffset !== 'number') return null
   return Math.round(((record.offset + 1 - committedOffset) / offsetsPerSecond) * 1_000)

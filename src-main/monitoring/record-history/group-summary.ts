@@ -3,12 +3,12 @@ import { formatList } from '../../shared/text/lists.ts'
 import { formatCount } from '../../shared/text/numbers.ts'
 import type { GroupOutcome } from '../../contract/views/record-history.ts'
 import { formatSeconds, formatTimes, joinSentences } from '../diagnosis/wording.ts'
-import { canJudgeByCommit, type GroupContext } from './group-context.ts'
+import { canJudgeByCommit, type GroupHistoryContext } from './group-context.ts'
 import type { GroupObservation } from './observe-group.ts'
 import { isInLog } from './record-outcome.ts'
 
 /** Returns the summary without its subject, which is the group's name. */
-export function summarize(outcome: GroupOutcome, context: GroupContext, etaMs: number | null): string {
+export function summarizeGroupOutcome(outcome: GroupOutcome, context: GroupHistoryContext, etaMs: number | null): string {
   const { record, state, observation } = context
   const { pastEnd, stall } = state
   const isUndelivered = observation.deliveries.atMost === 0
@@ -59,7 +59,7 @@ export function summarize(outcome: GroupOutcome, context: GroupContext, etaMs: n
 const describeReceivers = ({ possibleReceivers }: GroupObservation): string =>
   `${formatList(possibleReceivers)} fetched it, possibly for this group.`
 
-function summarizeDelivery(context: GroupContext): string {
+function summarizeDelivery(context: GroupHistoryContext): string {
   const { observation, isCommittedPast } = context
   const { fetchCount, deliveries } = observation
   const verb = fetchCount === 1 && deliveries.atLeast === 1 ? 'received' : 'fetched'
@@ -71,7 +71,7 @@ function summarizeDelivery(context: GroupContext): string {
   return isCommittedPast ? `${count}, and has committed it.` : `${count}, but has not committed it.`
 }
 
-function summarizeWait({ record, state, observation }: GroupContext, etaMs: number | null): string {
+function summarizeWait({ record, state, observation }: GroupHistoryContext, etaMs: number | null): string {
   const { committedOffset = null, hasMembers } = state
   const verb = observation.deliveries.atMost === 0 ? 'received' : 'committed'
   return joinSentences(

@@ -8,7 +8,7 @@ import { toVerdict } from '../diagnosis/finding.ts'
 import { identifyLibrary } from '../diagnosis/libraries.ts'
 import { resetToEarliest } from '../diagnosis/library-settings.ts'
 import { joinSentences } from '../diagnosis/wording.ts'
-import { canJudgeByCommit, type GroupContext } from './group-context.ts'
+import { canJudgeByCommit, type GroupHistoryContext } from './group-context.ts'
 import { listConsumers } from './observed-record.ts'
 import type { GroupObservation } from './observe-group.ts'
 import {
@@ -22,12 +22,12 @@ import { type InterruptionCause, interruptionCauses } from './interruption-cause
 import type { Interruption } from './interruptions.ts'
 import { namesRecord } from './related-findings.ts'
 
-export function chooseGroupWording(outcome: GroupOutcome, context: GroupContext): Wording {
+export function chooseGroupWording(outcome: GroupOutcome, context: GroupHistoryContext): Wording {
   const latestConsumer = listConsumers(context.record, context.state.group).at(-1)
   return adaptSettingToLibrary(chooseWording(outcome, context), latestConsumer?.client)
 }
 
-function chooseWording(outcome: GroupOutcome, context: GroupContext): Wording {
+function chooseWording(outcome: GroupOutcome, context: GroupHistoryContext): Wording {
   const { record, state, observation } = context
   const defaultWording = groupWordings[outcome]
   // A group can have fetched the record without a confirmed delivery, if it is unknown whether the response arrived.
@@ -67,7 +67,7 @@ function adaptSettingToLibrary(wording: Wording, client: Author | undefined): Wo
 }
 
 /** The tone is `good` only for one delivery with a commit and no sign of trouble. */
-function explainDelivery(context: GroupContext): Wording {
+function explainDelivery(context: GroupHistoryContext): Wording {
   const { state, observation, isCommittedPast } = context
   const interruption = findWorstInterruption(observation)
   if (interruption !== undefined) return explainInterruption(interruption, context)
@@ -83,7 +83,7 @@ function findWorstInterruption({ interruptions }: GroupObservation): Interruptio
 }
 
 /** For a record that the group has committed, and is known to have fetched at most once. */
-function explainCommittedDelivery(context: GroupContext): Wording {
+function explainCommittedDelivery(context: GroupHistoryContext): Wording {
   const { observation } = context
   const recordFinding = findRecordFinding(context)
   if (observation.stopAfterCommitText !== undefined) {
@@ -102,7 +102,7 @@ function explainCommittedDelivery(context: GroupContext): Wording {
   return withFinding({ ...groupWordings.delivered, consequence }, recordFinding)
 }
 
-function explainInterruption({ cause, text }: Interruption, context: GroupContext): Wording {
+function explainInterruption({ cause, text }: Interruption, context: GroupHistoryContext): Wording {
   const { state, observation } = context
   const wording = interruptionWordings[cause]
   // Except for `restart-at-end`, these headlines say that the record was delivered again, which may not have happened yet.
@@ -124,7 +124,7 @@ const stallCauses = new Set<InterruptionCause | undefined>([
   'off-by-one',
 ])
 
-function explainStall(defaultWording: Wording, { state, observation }: GroupContext): Wording {
+function explainStall(defaultWording: Wording, { state, observation }: GroupHistoryContext): Wording {
   const worst = findWorstInterruption(observation)
   // A harmless interruption, such as a prefetch, does not explain a stall.
   const interruption = worst && interruptionWordings[worst.cause].tone === 'warn' ? worst : undefined
@@ -137,13 +137,13 @@ function explainStall(defaultWording: Wording, { state, observation }: GroupCont
   return { ...wording, tone: defaultWording.tone }
 }
 
-function findRecordFinding({ record: { evidence, offset }, state }: GroupContext): Finding | undefined {
+function findRecordFinding({ record: { evidence, offset }, state }: GroupHistoryContext): Finding | undefined {
   const at = { topic: evidence.topic, partition: evidence.position?.partition ?? -1, offset }
   return state.findings.find(it => namesRecord(it, at))
 }
 
 /** Finds what keeps the group from consuming. A finding about a missing permission names no group, so it is matched by client id. */
-function findObstacle({ record: { evidence, traffic, consumers }, state }: GroupContext): Finding | undefined {
+function findObstacle({ record: { evidence, traffic, consumers }, state }: GroupHistoryContext): Finding | undefined {
   const clientIds = new Set(traffic.members.filter(it => it.groupId === state.group).map(it => it.client.clientId))
   const isDenial = ({ id, clients }: Finding) => id === 'permission-refused' && clients.some(it => clientIds.has(it))
   // Client ids can be shared, so the match only counts if none of the group's consumers was seen fetching.

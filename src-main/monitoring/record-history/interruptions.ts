@@ -7,7 +7,7 @@ import { parseStreamsClientId } from '../applications/client-ids.ts'
 import { clientName } from '../diagnosis/libraries.ts'
 import {
   type DeliveryPeriod,
-  type Explanation,
+  type InterruptionExplanation,
   isDuring,
   listGroupCommits,
   listOffsetFetches,
@@ -20,7 +20,7 @@ import type { GroupDelivery } from './attribute-deliveries.ts'
 import { listConsumers, type ObservedRecord } from './observed-record.ts'
 import type { GroupState } from './record-evidence.ts'
 
-export interface Interruption extends Explanation {
+export interface Interruption extends InterruptionExplanation {
   readonly delivery: GroupDelivery
 }
 
@@ -50,7 +50,7 @@ export function listInterruptions(
 }
 
 /** The last delivery needs no explanation if the group has committed the record, unless a restart merely skipped it. */
-function explainLastPeriod(period: DeliveryPeriod): Explanation | undefined {
+function explainLastPeriod(period: DeliveryPeriod): InterruptionExplanation | undefined {
   const restart = explainRestartAtEnd(period)
   if (restart !== undefined) return restart
   return isPast(period.committedOffset, period.record.offset) ? undefined : applyRules(period)
@@ -78,7 +78,7 @@ function nameConsumer({ fetcher: { client } }: GroupDelivery): string {
 }
 
 /** The first rule that applies explains the period. */
-function applyRules(period: DeliveryPeriod): Explanation | undefined {
+function applyRules(period: DeliveryPeriod): InterruptionExplanation | undefined {
   const rules = [
     explainRelease,
     explainRewind,

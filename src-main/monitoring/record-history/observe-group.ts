@@ -5,7 +5,7 @@ import { isPast, nonMemberId, type PassingCommit } from './commit-series.ts'
 import { attributeDeliveries, type DeliveryAttribution, type GroupDelivery } from './attribute-deliveries.ts'
 import type { ObservedRecord } from './observed-record.ts'
 import { describeDelivery, describeStart, limitEvents } from './delivery-events.ts'
-import { type FetchPosition, findFetchPosition } from './fetch-position.ts'
+import { type GroupFetchPosition, findFetchPosition } from './fetch-position.ts'
 import { type Interruption, listInterruptions } from './interruptions.ts'
 import { findStopAfterCommit } from './stop-after-commit.ts'
 import { isDroppedByClient, mayBeDroppedByClient, type ObservedGroupMember, type RecordResponse } from './partition-traffic.ts'
@@ -13,7 +13,7 @@ import { attributeToClient, createEvent, type GroupState } from './record-eviden
 import { listPassingCommits, describeOffsetChanges } from './offset-changes.ts'
 
 /** What the requests and samples show of one group and the record. */
-export interface GroupObservation extends FetchPosition {
+export interface GroupObservation extends GroupFetchPosition {
   readonly deliveries: DeliveryCount
   /** The number of responses that took the record to the group, even if their arrival is not confirmed. */
   readonly fetchCount: number

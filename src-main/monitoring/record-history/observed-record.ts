@@ -3,12 +3,12 @@ import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { type GroupConsumer, matchConsumers } from './match-consumers.ts'
 import { type FetchConnection, mergeTraffic, type PartitionTraffic } from './partition-traffic.ts'
 import type { RecordEvidence } from './record-evidence.ts'
-import type { RecordStatus } from './record-outcome.ts'
+import type { RecordLogStatus } from './record-outcome.ts'
 
 /** The evidence about a record, with the traffic of its partition and the connections that belong to each group. */
 export interface ObservedRecord {
   readonly evidence: RecordEvidence
-  readonly status: RecordStatus
+  readonly status: RecordLogStatus
   readonly offset: number
   readonly traffic: PartitionTraffic
   /** The consumers whose connections are known, by group id. */
@@ -17,7 +17,7 @@ export interface ObservedRecord {
   readonly matchedConnections: ReadonlySet<FetchConnection>
 }
 
-export function observeRecord(evidence: RecordEvidence, status: RecordStatus): ObservedRecord {
+export function observeRecord(evidence: RecordEvidence, status: RecordLogStatus): ObservedRecord {
   const offset = evidence.position?.offset ?? 0
   const traffic = mergeTraffic(evidence, status, offset)
   const consumers = matchConsumers(traffic, evidence.asOfMs)

@@ -11,7 +11,7 @@ import { ApplicationModel } from '../applications/application-model.ts'
 import { isOurOwn } from '../diagnosis/libraries.ts'
 import { type CommitSeries, toCommitSeries } from './commit-series.ts'
 import type { RecordEvidence } from './record-evidence.ts'
-import { isInLog, type RecordStatus } from './record-outcome.ts'
+import { isInLog, type RecordLogStatus } from './record-outcome.ts'
 
 /** Connection ids are unique only within one incarnation of a broker, from its start until it stops. */
 interface AtBroker {
@@ -54,17 +54,17 @@ export interface PartitionTraffic {
 const readWithinMs = 1_000
 
 /** A read_committed consumer is sent aborted records too, and drops them. */
-export const isDroppedByClient = ({ outcome }: RecordStatus, { fetcher }: RecordResponse): boolean =>
+export const isDroppedByClient = ({ outcome }: RecordLogStatus, { fetcher }: RecordResponse): boolean =>
   outcome === 'aborted' && fetcher.isReadCommitted
 
 /**
  * A read_committed consumer is only sent records below the last stable offset. If it got one that a transaction still held back when the
  * log was read, that transaction has ended since, perhaps with an abort.
  */
-export const mayBeDroppedByClient = ({ outcome }: RecordStatus, { fetcher }: RecordResponse): boolean =>
+export const mayBeDroppedByClient = ({ outcome }: RecordLogStatus, { fetcher }: RecordResponse): boolean =>
   fetcher.isReadCommitted && (outcome === 'open-transaction' || outcome === 'behind-transaction')
 
-export function mergeTraffic(evidence: RecordEvidence, status: RecordStatus, offset: number): PartitionTraffic {
+export function mergeTraffic(evidence: RecordEvidence, status: RecordLogStatus, offset: number): PartitionTraffic {
   const { brokers } = evidence.observed
   // A proxy cannot tell a recreated topic from its predecessor, so older requests are dropped.
   const notBeforeMs = evidence.source === 'proxy' ? evidence.createdMs : 0
@@ -87,7 +87,7 @@ export function mergeTraffic(evidence: RecordEvidence, status: RecordStatus, off
 
 function listDeliveries(
   evidence: RecordEvidence,
-  status: RecordStatus,
+  status: RecordLogStatus,
   offset: number,
 ): Pick<PartitionTraffic, 'fetchers' | 'responses'> {
   const { brokers } = evidence.observed
@@ -111,7 +111,7 @@ function listDeliveries(
 
 interface RecordAtBroker {
   readonly evidence: RecordEvidence
-  readonly status: RecordStatus
+  readonly status: RecordLogStatus
   readonly offset: number
   readonly brokerId: number
 }
@@ -134,7 +134,7 @@ function judgeDelivery(run: Run<Delivery>, record: RecordAtBroker): Omit<RecordR
   }
 }
 
-const areEpochsKnown = (delivery: Delivery, status: RecordStatus): boolean =>
+const areEpochsKnown = (delivery: Delivery, status: RecordLogStatus): boolean =>
   delivery.leaderEpoch >= 0 && status.leaderEpoch !== null
 
 /** Whether the offset may have belonged to a different record when the response was sent. */

@@ -10,7 +10,7 @@ import { abortAfter } from '../../base/scheduling/abort-after.ts'
 import { withSend } from '../../base/with-send.ts'
 import { toSentence } from '../../contract/coverage.ts'
 import type { ClusterSampler } from '../../sampling/cluster-sampler.ts'
-import { afterStandstill } from '../../sampling/polling/standstill.ts'
+import { startIdleTimeout } from '../../sampling/polling/idle-timeout.ts'
 import { formatDuration, plural } from '../../shared/text/numbers.ts'
 import { findReusableSurvey, type GroupSurvey, startSurvey, type SurveyedGroup } from './group-survey.ts'
 
@@ -141,7 +141,7 @@ function withResponseTimeout(client: KafkaClient): KafkaClient {
     const response = client.send(api, body, to, { ...options, onBytes })
     return new Promise((resolve, reject) => {
       const giveUp = () => reject(new KafkaClientError('TIMED_OUT', { api: api.name }))
-      const cancelTimeout = afterStandstill(timeout, progressBytesMin, giveUp)
+      const cancelTimeout = startIdleTimeout(timeout, progressBytesMin, giveUp)
       response.then(resolve, reject).finally(cancelTimeout)
     })
   })

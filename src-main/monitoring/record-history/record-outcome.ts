@@ -13,7 +13,7 @@ import { findRejection, listRejections } from './find-rejection.ts'
 import { attributeToClient, createEvent, type LogAtOffset, type RecordEvidence } from './record-evidence.ts'
 
 /** What has happened to the record itself. The outcomes of groups build on it. */
-export interface RecordStatus {
+export interface RecordLogStatus {
   readonly outcome: RecordOutcome
   readonly events: readonly HistoryEvent[]
   readonly leaderEpoch: number | null
@@ -32,7 +32,7 @@ const rejectionsShown = 5
 const acksAll = -1
 const unobserved = { leaderEpoch: null, acks: null, isFullyObserved: false, deletedByMs: null }
 
-export function judgeRecord(evidence: RecordEvidence): RecordStatus {
+export function judgeRecord(evidence: RecordEvidence): RecordLogStatus {
   const { position, log, lostEpochs } = evidence
   if (position === null) return judgeMissing(evidence)
   const { offset } = position
@@ -138,7 +138,7 @@ function describeOutcome(evidence: RecordEvidence, outcome: RecordOutcome, appen
 }
 
 /** For a record that has no known partition and offset, for example because a search by key found nothing. */
-function judgeMissing(evidence: RecordEvidence): RecordStatus {
+function judgeMissing(evidence: RecordEvidence): RecordLogStatus {
   const describe = ({ client, error, atMs, partition }: RejectedBatch, what: string) =>
     createEvent('rejected', `${evidence.topic}-${partition} rejected ${what} from ${clientName(client)} with ${error}.`, {
       ...attributeToClient(client),

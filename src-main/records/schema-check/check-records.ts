@@ -8,7 +8,7 @@ import { isSchema, type Schemas } from '../../formats/decoders/schemas/schemas.t
 import { sampleNewestByPartition } from '../reading/newest-records.ts'
 import type { RegistryClient } from '../../connections/registry/client.ts'
 import { schemaReader } from '../../connections/registry/schema-reader.ts'
-import { findFramedParts, schemaIdOf, type CheckedPart, findVersionsByIds } from './framed-parts.ts'
+import { findFramedParts, schemaIdOf, type RecordPartToCheck, findVersionsByIds } from './framed-parts.ts'
 import { createValueCheck, type ValueCheck } from './check-value.ts'
 
 const examplesMax = 20
@@ -57,7 +57,7 @@ export async function checkRecords(
   }
 }
 
-interface Failed extends CheckedPart {
+interface Failed extends RecordPartToCheck {
   readonly misfits: readonly Violation[]
 }
 
@@ -90,9 +90,9 @@ async function loadValueCheck(registry: RegistryClient, request: ParsedOf<'regis
 async function filterBySubject(
   registry: RegistryClient,
   subject: string,
-  framed: readonly CheckedPart[],
+  framed: readonly RecordPartToCheck[],
   signal: AbortSignal,
-): Promise<readonly CheckedPart[]> {
+): Promise<readonly RecordPartToCheck[]> {
   const versions = await findVersionsByIds(registry, subject, new Set(framed.flatMap(it => schemaIdOf(it.framing) ?? [])), signal)
   return framed.filter(({ framing }) => versions.has(schemaIdOf(framing) ?? -1))
 }

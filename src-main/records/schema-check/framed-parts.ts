@@ -30,7 +30,7 @@ export async function findVersionsByIds(
   return found
 }
 
-export interface CheckedPart {
+export interface RecordPartToCheck {
   readonly taken: MergedRecord
   readonly part: 'key' | 'value'
   readonly framing: Framing
@@ -45,7 +45,7 @@ export function findFramedParts(
     parts,
     hasGlobalIds,
   }: { readonly topic: string; readonly parts: readonly ('key' | 'value')[]; readonly hasGlobalIds: boolean },
-): readonly CheckedPart[] {
+): readonly RecordPartToCheck[] {
   return taken.flatMap(one =>
     parts.flatMap(part => {
       const bytes = one.record[part]

@@ -3,7 +3,7 @@ import type { SchemaUse, SchemaUses } from '../../contract/views/registry.ts'
 import { reasonOf } from '../../base/failures.ts'
 import { mapConcurrently } from '../../base/scheduling/async.ts'
 import { sampleNewestByPartition } from '../reading/newest-records.ts'
-import { findFramedParts, schemaIdOf, type CheckedPart, findVersionsByIds } from './framed-parts.ts'
+import { findFramedParts, schemaIdOf, type RecordPartToCheck, findVersionsByIds } from './framed-parts.ts'
 import type { CheckSources } from './check-records.ts'
 
 const recordsPerTopic = 100
@@ -34,7 +34,11 @@ export async function findSchemaUses(
   return { uses: uses.filter(use => version === null || use.version === version), topics: topics.length, missing }
 }
 
-function usesIn(topic: string, framed: readonly CheckedPart[], versions: ReadonlyMap<number, number>): readonly SchemaUse[] {
+function usesIn(
+  topic: string,
+  framed: readonly RecordPartToCheck[],
+  versions: ReadonlyMap<number, number>,
+): readonly SchemaUse[] {
   const uses = new Map<string, SchemaUse>()
   for (const { part, framing, taken } of framed) {
     const version = versions.get(schemaIdOf(framing) ?? -1)

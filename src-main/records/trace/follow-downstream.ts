@@ -10,14 +10,14 @@ import {
   checkCommit,
   type DownstreamContext,
   type DownstreamSources,
-  type FollowedRecord,
+  type UpstreamRecord,
   judgeAbsence,
   type Judgement,
   mayBeWaitingIn,
   nameLink,
   searchRepartition,
   searchTopic,
-  toPosition,
+  toRecordPosition,
   toUnknown,
   type UnfinishedWork,
 } from './judge-downstream-topic.ts'
@@ -72,7 +72,7 @@ async function listHops(context: DownstreamContext): Promise<DownstreamHop[]> {
 
 /** The progress of following one record. */
 interface Walk {
-  readonly followedRecords: FollowedRecord[]
+  readonly followedRecords: UpstreamRecord[]
   /** Each hop leads from a topic, through a consumer, to an output topic. */
   readonly hops: DownstreamHop[]
   /** Those of the hops that lead to repartition topics. */
@@ -82,11 +82,11 @@ interface Walk {
 
 /** A followed record, and one of the applications that consume it. */
 interface Consumption {
-  readonly followed: FollowedRecord
+  readonly followed: UpstreamRecord
   readonly consumer: string
 }
 
-const isBeyondLimit = (walk: Walk, followed: FollowedRecord): boolean =>
+const isBeyondLimit = (walk: Walk, followed: UpstreamRecord): boolean =>
   followed.path.length > depthMax || walk.searches >= searchesMax
 
 /** Adds a hop for each repartition topic that has the record. Returns the first reason why the output may not exist yet. */
@@ -97,7 +97,7 @@ async function searchRepartitionTopics(
   repartitions: readonly string[],
 ): Promise<UnfinishedWork | undefined> {
   // The commit is checked before any search. If the consumer had committed by then, the search is certain to see its output.
-  let unfinishedWork = checkCommit(context, consumer, toPosition(followed))
+  let unfinishedWork = checkCommit(context, consumer, toRecordPosition(followed))
   for (const topic of repartitions) {
     if (isBeyondLimit(walk, followed) || walk.searches >= repartitionSearchesMax) return unfinishedWork ?? mayBeWaitingIn(topic)
     walk.searches += 1

@@ -28,11 +28,11 @@ export interface DownstreamContext extends DownstreamSources {
   /** The link's value in the record that the user follows, such as `A-1`. */
   readonly value: string
   /** The record that the user follows. */
-  readonly origin: FollowedRecord
+  readonly origin: UpstreamRecord
 }
 
 /** A record that is followed, with the topics that led to it. */
-export interface FollowedRecord {
+export interface UpstreamRecord {
   readonly topic: string
   readonly row: RecordRow
   readonly path: readonly string[]
@@ -50,7 +50,7 @@ const abortedShownMax = 2
 /** A lagging consumer produces the output of much older records, so this many earlier offsets are searched for the same link. */
 const earlierOffsetsMax = 100_000
 
-export const toPosition = ({ topic, row }: Pick<FollowedRecord, 'topic' | 'row'>): PartitionPosition => ({
+export const toRecordPosition = ({ topic, row }: Pick<UpstreamRecord, 'topic' | 'row'>): PartitionPosition => ({
   topic,
   partition: row.partition,
   offset: row.offset,
@@ -80,12 +80,12 @@ export const mayBeWaitingIn = (topic: string): UnfinishedWork => ({
  * Searches a repartition topic. Kafka Streams changes the keys there and purges what it has consumed, so an absent record is never
  * missing. It may still be waiting there under another key, unless the application has committed the whole searched range.
  */
-export async function searchRepartition(context: DownstreamContext, followed: FollowedRecord, consumer: string, topic: string) {
+export async function searchRepartition(context: DownstreamContext, followed: UpstreamRecord, consumer: string, topic: string) {
   const { match, incompleteReason, ranges } = await searchTopic(context, followed, topic)
   const row = match?.rows.at(-1)
   if (match?.outcome === 'unknown') return { match, unfinishedWork: mayBeWaitingIn(topic) }
   if (row !== undefined)
-    return { match, unfinishedWork: checkCommit(context, consumer, toPosition({ topic, row }), ` in ${topic}`) }
+    return { match, unfinishedWork: checkCommit(context, consumer, toRecordPosition({ topic, row }), ` in ${topic}`) }
   const isConsumed = ({ partition, fromOffset, toOffset }: OffsetRange) =>
     toOffset <= fromOffset || checkCommit(context, consumer, { topic, partition, offset: toOffset - 1 }) === undefined
   const isDrained = incompleteReason === undefined && ranges.every(isConsumed)
@@ -107,7 +107,7 @@ interface TopicSearch extends SearchResult {
 }
 
 /** Searches a topic for the output that a followed record has caused. */
-export async function searchTopic(context: DownstreamContext, followed: FollowedRecord, topic: string): Promise<TopicSearch> {
+export async function searchTopic(context: DownstreamContext, followed: UpstreamRecord, topic: string): Promise<TopicSearch> {
   const { link, value } = context
   // A timestamp in the future says nothing about when the output was produced.
   const isInFuture = followed.row.timestampMs > context.map.asOfMs + clockSkewMs
@@ -132,7 +132,7 @@ export const nameLink = ({ field }: RecordLink): string => field ?? 'trace ID'
 /** Judges a record that has the link. The outcome is `found` unless another record may have caused it. */
 async function judgeOutput(
   context: DownstreamContext,
-  followed: FollowedRecord,
+  followed: UpstreamRecord,
   result: TopicSearch,
   outputRow: RecordRow,
 ): Promise<Judgement> {
@@ -152,7 +152,7 @@ async function judgeOutput(
 /** Judges a topic in which the record was not found. The outcome is `missing` only if every harmless explanation has been ruled out. */
 export async function judgeAbsence(
   context: DownstreamContext,
-  followed: FollowedRecord,
+  followed: UpstreamRecord,
   consumer: string,
   result: TopicSearch,
   unfinishedWork: UnfinishedWork | undefined,
@@ -172,7 +172,7 @@ export async function judgeAbsence(
   if (await context.mayHaveRemoved(topic, result.ranges)) return toUncertainAbsence('retention or compaction may have removed it')
   const hasAbortedMatch = rows.length > 0
   if (hasAbortedMatch) return { outcome: 'missing', text: `${topic} has it only in an aborted transaction.`, rows }
-  if (!(await hasNeighboursInTopic(context, toPosition(followed), topic)))
+  if (!(await hasNeighboursInTopic(context, toRecordPosition(followed), topic)))
     return toUncertainAbsence(`neither are its neighbours, so ${topic} may not keep the ${linkName}`)
   return { outcome: 'missing', text: `${topic} lacks it, although ${consumer} has committed past it.`, rows }
 }

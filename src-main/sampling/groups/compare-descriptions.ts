@@ -7,13 +7,13 @@ const movedMax = 100
 const memberNamesMax = 3
 
 /** The fields of a rebalance event that follow from two descriptions alone. */
-export interface GroupChange extends Omit<RebalanceEvent, 'id' | 'atMs' | 'sinceMs' | 'group' | 'unsettledMs'> {
+export interface RebalanceChange extends Omit<RebalanceEvent, 'id' | 'atMs' | 'sinceMs' | 'group' | 'unsettledMs'> {
   readonly membersBefore: number
   readonly membersAfter: number
 }
 
 /** Undefined if nothing has changed. */
-export function compareDescriptions(before: DescribedGroup, after: DescribedGroup): GroupChange | undefined {
+export function compareDescriptions(before: DescribedGroup, after: DescribedGroup): RebalanceChange | undefined {
   const idsBefore = new Set(before.members.map(it => it.memberId))
   const idsAfter = new Set(after.members.map(it => it.memberId))
   const joined = after.members.filter(it => !idsBefore.has(it.memberId)).map(toRebalanceMember)

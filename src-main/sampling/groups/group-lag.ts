@@ -264,12 +264,12 @@ export const createGroupLagTracker = (group: string, samplesMax: number): GroupL
  * In a large cluster, the groups take turns being sampled, so their time lag is only an estimate. Such a group may be falling behind once
  * its time lag exceeds two of the usual 5 s commit intervals.
  */
-export const lateInTurnMs = 10_500
+export const fallingBehindLagMs = 10_500
 
 /** Whether a group that has waited long for its turn has only a small time lag. Its single partitions need not be tracked then. */
 export function isKeepingUpInTurn({ wasQueued, stepMs, lagMs }: GroupTotals): boolean {
   const isRarelySampled = wasQueued && stepMs > closeSamplesMs
-  return isRarelySampled && lagMs !== null && lagMs < lateInTurnMs
+  return isRarelySampled && lagMs !== null && lagMs < fallingBehindLagMs
 }
 
 /**

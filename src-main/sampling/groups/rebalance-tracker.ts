@@ -6,7 +6,7 @@ import type { RebalanceEvent } from '../../contract/views/groups.ts'
 import { takeHighest } from '../../base/take-highest.ts'
 import { feed, type Feed } from '../../base/scheduling/watch.ts'
 import type { DescribedGroup, SampledGroup } from '../polling/probe.ts'
-import { compareDescriptions, type GroupChange } from './compare-descriptions.ts'
+import { compareDescriptions, type RebalanceChange } from './compare-descriptions.ts'
 
 /** How many groups are described per round. If there are more, they take turns. */
 const describedPerRound = 32
@@ -139,7 +139,7 @@ function finishRebalance(
   history: GroupHistory,
   description: DescribedGroup,
   atMs: number,
-): (GroupChange & Pick<NoticedRebalance, 'unsettledMs'>) | undefined {
+): (RebalanceChange & Pick<NoticedRebalance, 'unsettledMs'>) | undefined {
   const { lastStable, rebalancingSinceMs } = history
   history.lastStable = description
   history.rebalancingSinceMs = undefined
@@ -150,7 +150,7 @@ function finishRebalance(
   return { unsettledMs: durationMs, ...change }
 }
 
-function rememberRebalance(history: GroupHistory, atMs: number, { reason, joined, left, membersAfter }: GroupChange): void {
+function rememberRebalance(history: GroupHistory, atMs: number, { reason, joined, left, membersAfter }: RebalanceChange): void {
   const earlierRebalances = history.recent?.filter(it => atMs - it.atMs < recentPeriodMs) ?? []
   history.recent = [...earlierRebalances.slice(-(recentMax - 1)), { atMs, reason, joined, left, membersAfter }]
 }

@@ -6,7 +6,7 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type Lag, isCaughtUp, sumLags, toLag, unknownLag } from '../../contract/lag.ts'
 import { storedEveryMs } from './lag-recorder.ts'
-import { isPollLine, type Line, parseLines, type PollLine } from './legacy-lines.ts'
+import { isPollLine, type LegacyLine, parseLines, type PollLine } from './legacy-lines.ts'
 import { MemorySegment, type YieldPoint } from './segment.ts'
 import { formatHour, parsePeriod, toDay } from './segment-names.ts'
 import { encodePartitionLags, encodePartitionList, type StoredSample } from './series-codec.ts'
@@ -19,7 +19,7 @@ export const parseLegacyName = (name: string): string | undefined => /^(?<day>\d
 /** Converts one day. Its file is left as it is, so that the earlier release can still use it. */
 export async function importLegacyDay(folder: string, day: string, pause: YieldPoint): Promise<MemorySegment> {
   const { endMs } = parsePeriod(day)
-  const lines: Line[] = []
+  const lines: LegacyLine[] = []
   for (const line of parseLines(await readFile(join(folder, formatLegacyName(day))))) {
     lines.push(line)
     await pause()
@@ -37,7 +37,7 @@ export async function importLegacyDay(folder: string, day: string, pause: YieldP
 }
 
 /** If the app ran past midnight, the first poll of the next day shows which zeros lasted until then. */
-async function readFirstPoll(folder: string, day: string, pause: YieldPoint): Promise<Line[]> {
+async function readFirstPoll(folder: string, day: string, pause: YieldPoint): Promise<LegacyLine[]> {
   const samples: PollLine[] = []
   const bytes = await readFile(join(folder, formatLegacyName(day))).catch(() => Buffer.alloc(0))
   for (const line of parseLines(bytes)) {
@@ -62,7 +62,7 @@ const gapFactor = 6
  * Returns the interval beyond which two samples with lag have a gap between them. It depends on the usual interval between the
  * stored polls, because format 1 stored fewer polls once a file had grown large.
  */
-function estimateGapMs(lines: readonly Line[]): number {
+function estimateGapMs(lines: readonly LegacyLine[]): number {
   const times = [...new Set(lines.flatMap(line => (isPollLine(line) ? line.atMs : [])))]
   const intervals = times.slice(1).map((atMs, index) => atMs - (times[index] ?? atMs))
   if (intervals.length < intervalsForEstimateMin) return gapMinMs
@@ -84,7 +84,7 @@ interface EncodedList {
 }
 
 /** Takes the lines of a file in order, and adds their content to `segment`. */
-function createImporter(segment: MemorySegment, limits: DayLimits): { add(line: Line): void; end(): void } {
+function createImporter(segment: MemorySegment, limits: DayLimits): { add(line: LegacyLine): void; end(): void } {
   const partitionLists = new Map<string, EncodedList>()
   /** The last sample of each group since the app was last started. The null key is for the cluster's total. */
   const latestSamples = new Map<string | null, StoredSample>()
@@ -133,7 +133,7 @@ function createImporter(segment: MemorySegment, limits: DayLimits): { add(line: 
 }
 
 /** The lags of the partitions are only kept if they match the group's latest list of partitions. */
-function toStoredSample(line: Extract<Line, { kind: 'group-sample' }>, list: EncodedList | undefined): StoredSample {
+function toStoredSample(line: Extract<LegacyLine, { kind: 'group-sample' }>, list: EncodedList | undefined): StoredSample {
   const { atMs, partitionLags, lagMs, committedPerSecond, appendedPerSecond, gapSinceMs } = line
   return {
     atMs,

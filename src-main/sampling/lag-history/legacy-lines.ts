@@ -63,12 +63,12 @@ const lineSchemas = {
   start: appStartSchema,
 }
 
-export type Line = z.output<(typeof lineSchemas)[keyof typeof lineSchemas]>
+export type LegacyLine = z.output<(typeof lineSchemas)[keyof typeof lineSchemas]>
 
 /** A line that was written by a poll of the cluster. All lines of one poll have the same time. */
-export type PollLine = Extract<Line, { kind: 'group-sample' | 'cluster-total' }>
+export type PollLine = Extract<LegacyLine, { kind: 'group-sample' | 'cluster-total' }>
 
-export const isPollLine = (line: Line): line is PollLine => line.kind === 'group-sample' || line.kind === 'cluster-total'
+export const isPollLine = (line: LegacyLine): line is PollLine => line.kind === 'group-sample' || line.kind === 'cluster-total'
 
 function findSchema(json: unknown) {
   if (!(json instanceof Object)) return undefined
@@ -77,7 +77,7 @@ function findSchema(json: unknown) {
 }
 
 /** Skips invalid lines. */
-export function* parseLines(bytes: Buffer): Generator<Line, void> {
+export function* parseLines(bytes: Buffer): Generator<LegacyLine, void> {
   let start = 0
   while (start < bytes.length) {
     const lineBreak = bytes.indexOf('\n', start)
@@ -88,7 +88,7 @@ export function* parseLines(bytes: Buffer): Generator<Line, void> {
   }
 }
 
-function parseLine(text: string): Line | undefined {
+function parseLine(text: string): LegacyLine | undefined {
   // A crash may leave an incomplete line without a line break. The app's next start then appends its own line directly to it.
   const appStartIndex = text.lastIndexOf('{"start":')
   const json = tryParseJson(appStartIndex === -1 ? text : text.slice(appStartIndex))

@@ -1,4 +1,4 @@
-// A batch is a set of groups and topics whose offsets are read together. `BatchBuilder` fills one up to a number of bytes, by estimating
+// A batch is a set of groups and topics whose offsets are read together. `PollBatchBuilder` fills one up to a number of bytes, by estimating
 // the traffic that each group and topic will cause.
 import { knownRecords } from '../../contract/lag.ts'
 import type { ClusterOffsets } from '../cluster-offsets.ts'
@@ -34,7 +34,7 @@ export const estimateCommittedBytes = (group: TrackedGroup): number =>
   groupBytes + (group.committedCount ?? usualOffsetCount) * offsetFetchBytesPerPartition
 
 /** Collects groups and topics, and estimates their traffic. A topic counts once, however many of the groups consume it. */
-export class BatchBuilder {
+export class PollBatchBuilder {
   readonly #offsets: ClusterOffsets
   readonly #brokerCount: number
   readonly #groups = new Set<TrackedGroup>()

@@ -6,7 +6,7 @@ import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { Destination, KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { OnBytes } from '../../../broker-core/kafka/wire/request-queue.ts'
 import { withSend } from '../../base/with-send.ts'
-import { afterStandstill } from './standstill.ts'
+import { startIdleTimeout } from './idle-timeout.ts'
 import { connectionFor } from './polling-client.ts'
 
 /** For this long after a broker was unresponsive, requests are retried for only `recoveryRetryMs`. */
@@ -114,7 +114,7 @@ function sendWithTimeout<T>(
     const timeoutMs = baseTimeoutMs + 2 * (state.responseTimesMs.get(api) ?? 0)
     const timeout = { timers: env.timers, timeoutMs, countBytes: () => state.receivedBytes }
     // The timer only fires once no byte has arrived for `timeoutMs`.
-    const cancelTimer = afterStandstill(timeout, progressBytesMin, failWithTimeout)
+    const cancelTimer = startIdleTimeout(timeout, progressBytesMin, failWithTimeout)
     const finishRequest = ({ hasResponded }: { readonly hasResponded: boolean }) => {
       cancelTimer()
       state.inFlight--

@@ -33,7 +33,7 @@ import { type ListedTopics, type Probe, unknownControllerId } from './probe.ts'
 import { certainGapMs } from '../rate-window.ts'
 import { createRebalanceTracker } from '../groups/rebalance-tracker.ts'
 import { foregroundOffsetsMax, Schedule } from './schedule.ts'
-import { runWithIdleTimeout } from './standstill.ts'
+import { runWithIdleTimeout } from './idle-timeout.ts'
 import { liveSamplesMax, pollIntervalMs, type TrackedGroup, TrackedGroups } from '../groups/tracked-groups.ts'
 import { UnreadRecords } from '../groups/unread-records.ts'
 

@@ -14,7 +14,7 @@ import type { PollingBudget } from './polling-budget.ts'
 import type { DescribedGroup, Probe } from './probe.ts'
 import type { RebalanceTracker } from '../groups/rebalance-tracker.ts'
 import { foregroundOffsetsMax } from './schedule.ts'
-import { runWithIdleTimeout } from './standstill.ts'
+import { runWithIdleTimeout } from './idle-timeout.ts'
 import type { TrackedGroup, TrackedGroups } from '../groups/tracked-groups.ts'
 import type { UnreadRecords } from '../groups/unread-records.ts'
 

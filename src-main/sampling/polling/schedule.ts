@@ -10,10 +10,10 @@ import { takeHighest } from '../../base/take-highest.ts'
 import { knownRecords } from '../../contract/lag.ts'
 import { estimateMetadataBytes } from '../topics/all-topics.ts'
 import type { ClusterOffsets } from '../cluster-offsets.ts'
-import { lateInTurnMs } from '../groups/group-lag.ts'
+import { fallingBehindLagMs } from '../groups/group-lag.ts'
 import {
   type Batch,
-  BatchBuilder,
+  PollBatchBuilder,
   estimateCommittedBytes,
   type GroupOrTopic,
   isGroup,
@@ -111,7 +111,7 @@ export class Schedule {
   planPoll(renewsTotals: boolean): Batch {
     const { budget, groups, offsets } = this.#sources
     if (!budget.isLimited) return { groups: groups.all, topics: [...offsets.topics.keys()] }
-    const batch = new BatchBuilder(offsets, this.#brokerCount)
+    const batch = new PollBatchBuilder(offsets, this.#brokerCount)
     this.#addWithinBudget(batch, 'onScreen', this.#listDueOnScreen())
     if (renewsTotals) this.#addWithinBudget(batch, 'highestLag', this.#listLagging())
     return batch.finish()
@@ -125,7 +125,7 @@ export class Schedule {
     this.#pruneItemsWithoutRate()
     const bytesMax = this.isWarmingUp ? warmUpBatchBytes : budget.available('backgroundOffsets')
     if (!budget.isLimited || bytesMax < backgroundBatchBytesMin) return undefined
-    const batch = new BatchBuilder(offsets, this.#brokerCount)
+    const batch = new PollBatchBuilder(offsets, this.#brokerCount)
     batch.addUpTo(bytesMax, this.isWarmingUp ? this.#listWarmUpItems() : this.#listLongestWaiting())
     return batch.isEmpty ? undefined : batch.finish()
   }
@@ -154,7 +154,7 @@ export class Schedule {
     this.#itemsWithoutRate = this.#itemsWithoutRate.filter(item => !hasRate(item) && exists(item))
   }
 
-  #addWithinBudget(batch: BatchBuilder, purpose: Purpose, items: readonly GroupOrTopic[]): void {
+  #addWithinBudget(batch: PollBatchBuilder, purpose: Purpose, items: readonly GroupOrTopic[]): void {
     const addedBytes = batch.addUpTo(this.#sources.budget.available(purpose), items)
     this.moveCharge(purpose, addedBytes)
   }
@@ -234,7 +234,7 @@ export class Schedule {
     const { now } = item.lag
     // The last sample failed. An unresponsive broker may soon be back, but an error such as a missing permission will last.
     if (now.isStale) return item.error === null ? failedWeight : 1
-    const mayBeLate = now.lagMs === null || now.lagMs >= lateInTurnMs
+    const mayBeLate = now.lagMs === null || now.lagMs >= fallingBehindLagMs
     return mayBeLate && item.state !== 'Empty' ? lateWeight : 1
   }
 }

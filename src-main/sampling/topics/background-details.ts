@@ -5,7 +5,7 @@ import { takeHighest } from '../../base/take-highest.ts'
 import {
   estimateConfigBytes,
   estimateStartOffsetBytes,
-  findOldestMs,
+  findOldestPartitionMs,
   intervalMinMs,
   measureAgeMs,
   takeUpTo,
@@ -99,7 +99,7 @@ export class BackgroundDetails {
     // The sampler also reads start offsets, wherever a lag depends on them. The more recent of the two reads counts.
     const measureUrgency = ({ metadata, startsAtMs }: TopicEntry) => {
       const sampledTopic = this.#sources.sampler.topic(metadata.name)
-      const sampledAtMs = findOldestMs(metadata.partitions.length, partition => sampledTopic?.startAsOfMs(partition))
+      const sampledAtMs = findOldestPartitionMs(metadata.partitions.length, partition => sampledTopic?.startAsOfMs(partition))
       return Math.min(this.#toUrgency(startsAtMs), this.#toUrgency(sampledAtMs))
     }
     const estimateBytes = (entry: TopicEntry) => estimateStartOffsetBytes(entry, this.#reader)

@@ -11,7 +11,7 @@ const neverReadAgeMs = 2 ** 45
 export const measureAgeMs = (nowMs: number, readAtMs: number): number => Math.min(neverReadAgeMs, Math.abs(nowMs - readAtMs))
 
 /** Returns the oldest of the times of a topic's partitions, or `neverMs` if one of them has no time. */
-export function findOldestMs(partitionCount: number, findAtMs: (partition: number) => number | undefined): number {
+export function findOldestPartitionMs(partitionCount: number, findAtMs: (partition: number) => number | undefined): number {
   let oldestMs = Number.POSITIVE_INFINITY
   for (let partition = 0; partition < partitionCount; partition++) oldestMs = Math.min(oldestMs, findAtMs(partition) ?? neverMs)
   return oldestMs

@@ -3,7 +3,7 @@
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { resultWithin } from '../../base/scheduling/time.ts'
 import { BackgroundDetails } from './background-details.ts'
-import { estimateAllDetailsBytes, findOldestMs, intervalMinMs, measureAgeMs, takeUpTo } from './details-planning.ts'
+import { estimateAllDetailsBytes, findOldestPartitionMs, intervalMinMs, measureAgeMs, takeUpTo } from './details-planning.ts'
 import { describeDeniedConfigs, findConfig, type SampledLogDirectory, type TopicDetails, type Topics } from './topic-details.ts'
 import { type DetailsSources, neverMs, TopicDetailsReader, type TopicEntry } from './topic-details-reader.ts'
 
@@ -79,8 +79,8 @@ export class ScheduledTopicDetails implements TopicDetails {
   asOfMs({ name, partitions }: TopicMetadata): number | undefined {
     const sampledTopic = this.#sources.sampler.topic(name)
     const sizesAtMs = this.#reader.entries.get(name)?.sizesAtMs
-    const oldestStartMs = findOldestMs(partitions.length, partition => sampledTopic?.startAsOfMs(partition))
-    const oldestSizeMs = findOldestMs(partitions.length, partition => sizesAtMs?.[partition])
+    const oldestStartMs = findOldestPartitionMs(partitions.length, partition => sampledTopic?.startAsOfMs(partition))
+    const oldestSizeMs = findOldestPartitionMs(partitions.length, partition => sizesAtMs?.[partition])
     // If one partition's value was never read, the UI shows no total for the topic, so the age of that total does not count.
     const times = [oldestStartMs, oldestSizeMs].filter(Number.isFinite)
     return times.length === 0 ? undefined : Math.min(...times)

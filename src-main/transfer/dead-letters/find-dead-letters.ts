@@ -8,7 +8,7 @@ import { readRange } from '../../records/search/record-selection.ts'
 import { createChunkHandler, type DeadLetterReader, type DeadLetterRecord, selectCommitted } from './dead-letter-records.ts'
 import { describeCause } from './describe-cause.ts'
 import { type DeadLetter, parseDeadLetter } from './error-headers.ts'
-import { clockSkewMs, findOriginal, hasSameKeyAndValue } from './originals.ts'
+import { toleratedClockSkewMs, findOriginal, hasSameKeyAndValue } from './originals.ts'
 
 const deadLetterTopicPattern = /(^|[-._])(dl[qt]|dead[-._]?letters?|errors?)($|[-._])/i
 const topicsMax = 8
@@ -53,7 +53,7 @@ function listCandidateTopics(cluster: ClusterMetadata, originTopic: string): str
 async function searchTopic(source: DeadLetterReader, origin: Origin, copies: DeadLetterCopy[]): Promise<{ isComplete: boolean }> {
   const { client, topic } = source
   const selection = await selectCommitted(source, {
-    start: { kind: 'time', timestampMs: Math.max(0, origin.timestampMs - clockSkewMs) },
+    start: { kind: 'time', timestampMs: Math.max(0, origin.timestampMs - toleratedClockSkewMs) },
   })
   const onChunk = createChunkHandler(client, async (partition, records) => {
     for (const record of records) {

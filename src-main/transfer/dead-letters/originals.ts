@@ -7,7 +7,7 @@ import { type DeadLetterReader, type DeadLetterRecord, findRecords, isSystemTopi
 import type { DeadLetter } from './error-headers.ts'
 
 /** The clock skew that is tolerated between two machines. */
-export const clockSkewMs = 60_000
+export const toleratedClockSkewMs = 60_000
 
 type Cluster = Omit<DeadLetterReader, 'topic'>
 
@@ -49,7 +49,7 @@ export async function* withOriginals<T extends DeadLetterRecord>(
 function isOriginal(candidate: LogRecord, deadLetter: DeadLetterRecord): boolean {
   // A share group copies the key and value exactly, if it copies them at all.
   if (isFromShareGroup(deadLetter) && hasOwnContent(deadLetter)) return hasSameKeyAndValue(candidate, deadLetter.record)
-  const isOlder = candidate.timestampMs <= deadLetter.record.timestampMs + clockSkewMs
+  const isOlder = candidate.timestampMs <= deadLetter.record.timestampMs + toleratedClockSkewMs
   return isOlder || (hasOwnContent(deadLetter) && hasSameKeyAndValue(candidate, deadLetter.record))
 }
 

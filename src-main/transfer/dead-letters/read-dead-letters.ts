@@ -30,7 +30,14 @@ import {
 } from './dead-letter-records.ts'
 import { countOffsets, readRange } from '../../records/search/record-selection.ts'
 import { describeCause, findRootFailure } from './describe-cause.ts'
-import { clockSkewMs, findOriginal, hasOwnContent, hasSameKeyAndValue, isFromShareGroup, withOriginals } from './originals.ts'
+import {
+  toleratedClockSkewMs,
+  findOriginal,
+  hasOwnContent,
+  hasSameKeyAndValue,
+  isFromShareGroup,
+  withOriginals,
+} from './originals.ts'
 import { BudgetExhausted } from '../../records/reading/background-reads.ts'
 import { CountingFilter } from '../../records/search/counting-filter.ts'
 
@@ -158,7 +165,7 @@ class DeadLetterCollector {
 
   /** A share group does not copy headers to its dead-letter records, so only the original can show that it was a replay. */
   #mayBeShareGroupReplay(deadLetter: DeadLetter, record: LogRecord): boolean {
-    return isFromShareGroup(deadLetter) && record.timestampMs >= this.#source.firstReplayAtMs - clockSkewMs
+    return isFromShareGroup(deadLetter) && record.timestampMs >= this.#source.firstReplayAtMs - toleratedClockSkewMs
   }
 
   #addPossibleReplay(deadLetter: FoundDeadLetter): void {

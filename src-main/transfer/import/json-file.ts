@@ -8,7 +8,7 @@ import { FailureError } from '../../contract/failure.ts'
 import { badInput } from '../../base/failures.ts'
 import type { TextFile, TextLine } from '../../base/files/text-file.ts'
 import type { TimesOfFile } from '../imported-record.ts'
-import { type Members, parseExportedRecord, parseWholeValue, readMemberText, splitObject } from './json-record.ts'
+import { type JsonMembers, parseExportedRecord, parseWholeValue, readMemberText, splitObject } from './json-record.ts'
 import { readJsonValues } from './json-values.ts'
 import { findFields, dropUnusedFields, type KeepOptions, type ImportedFields } from './known-fields.ts'
 import { OffsetOrderCheck } from './offset-order.ts'
@@ -29,7 +29,7 @@ export async function openJsonRecords(file: TextFile, options: ImportParseOption
   const acceptedNames = new Set(names)
   const fields = dropUnusedFields(detected.fields, keep)
   const offsetOrder = new OffsetOrderCheck()
-  const checkOffsetOrder = (members: Members, line: number) => {
+  const checkOffsetOrder = (members: JsonMembers, line: number) => {
     const partition = readMemberText(members, detected.fields.partition ?? '')
     offsetOrder.observe(partition, readMemberText(members, 'offset'), line)
   }

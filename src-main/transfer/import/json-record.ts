@@ -16,15 +16,15 @@ import {
 import { findHeaderFields, type ImportedFields, isBase64Name, isMillisecondsName } from './known-fields.ts'
 
 /** The JSON text of each member of an object, by name. */
-export type Members = ReadonlyMap<string, string>
+export type JsonMembers = ReadonlyMap<string, string>
 
 /** Returns the JSON text of each field. Throws if the text is not a JSON object. */
-export function splitObject(text: string): Members {
+export function splitObject(text: string): JsonMembers {
   if (!isObject(JSON.parse(text))) throw new Error('not a JSON object')
   return splitChildren(text)
 }
 
-export function parseExportedRecord(members: Members, fields: ImportedFields, times: TimesOfFile): ImportedRecord {
+export function parseExportedRecord(members: JsonMembers, fields: ImportedFields, times: TimesOfFile): ImportedRecord {
   rejectKcatErrors(members)
   return { ...readAllButValue(members, fields, times), value: readValue(members, fields), ...readEnvelopes(members, fields) }
 }
@@ -33,7 +33,7 @@ export function parseExportedRecord(members: Members, fields: ImportedFields, ti
  * An export may have a `keyEnvelope` and a `valueEnvelope`, which say how the key and the value were encoded. They only apply if
  * the import takes the key from "key", and the value from "value".
  */
-function readEnvelopes(members: Members, fields: ImportedFields): Pick<ImportedRecord, 'envelopes'> | undefined {
+function readEnvelopes(members: JsonMembers, fields: ImportedFields): Pick<ImportedRecord, 'envelopes'> | undefined {
   const key = fields.key === 'key' ? members.get('keyEnvelope') : undefined
   const value = typeof fields.value === 'object' && fields.value.field === 'value' ? members.get('valueEnvelope') : undefined
   return key === undefined && value === undefined ? undefined : { envelopes: { key, value } }
@@ -52,7 +52,7 @@ const toSingleLine = (json: string): string => (/[\r\n]/.test(json) ? minifyJson
 
 const splitArray = (text: string): string[] => [...splitChildren(text).values()]
 
-function readAllButValue(members: Members, fields: ImportedFields, times: TimesOfFile): Omit<ImportedRecord, 'value'> {
+function readAllButValue(members: JsonMembers, fields: ImportedFields, times: TimesOfFile): Omit<ImportedRecord, 'value'> {
   const headers = fields.headers === null ? undefined : members.get(fields.headers)
   const isTimeInMilliseconds = fields.timestamp !== null && isMillisecondsName(fields.timestamp)
   return {
@@ -63,7 +63,7 @@ function readAllButValue(members: Members, fields: ImportedFields, times: TimesO
   }
 }
 
-function readValue(members: Members, { value }: ImportedFields): Uint8Array | null {
+function readValue(members: JsonMembers, { value }: ImportedFields): Uint8Array | null {
   const hasNoValueField = typeof value === 'string'
   if (hasNoValueField) return null
   if (!members.has(value.field)) throw new Error(`“${value.field}” is missing. For a tombstone, write "${value.field}":null`)
@@ -71,13 +71,13 @@ function readValue(members: Members, { value }: ImportedFields): Uint8Array | nu
 }
 
 /** If kcat could not decode a key or value, it writes null and the reason. */
-function rejectKcatErrors(members: Members): void {
+function rejectKcatErrors(members: JsonMembers): void {
   for (const name of ['key_error', 'payload_error'])
     if (members.has(name)) throw new Error(`kcat could not read this record: ${toPlainText(members.get(name))}`)
 }
 
 /** Returns an empty string if the member is missing or null, or if the file has no such field. */
-export const readMemberText = (members: Members, name: string | null): string =>
+export const readMemberText = (members: JsonMembers, name: string | null): string =>
   toPlainText(name === null ? undefined : members.get(name))
 
 /** Returns the content of a string, the JSON of any other value, and an empty string for null. */
@@ -86,7 +86,7 @@ function toPlainText(text: string | undefined): string {
   return text.startsWith('"') ? String(JSON.parse(text)) : text
 }
 
-function readMemberBytes(members: Members, name: string): Uint8Array | null {
+function readMemberBytes(members: JsonMembers, name: string): Uint8Array | null {
   const text = members.get(name)
   if (text === undefined || text === 'null') return null
   if (isBase64Name(name)) return base64Bytes(toPlainText(text))
@@ -95,10 +95,10 @@ function readMemberBytes(members: Members, name: string): Uint8Array | null {
 }
 
 /** Only Redpanda Console calls the partition `partitionID`. */
-const isRedpandaExport = (members: Members): boolean => members.has('partitionID')
+const isRedpandaExport = (members: JsonMembers): boolean => members.has('partitionID')
 
 /** Redpanda Console wraps a key or value in an object, which has its decoded `payload`, and may have its bytes in Base64. */
-function readRedpandaPayload(payload: Members): Uint8Array | null {
+function readRedpandaPayload(payload: JsonMembers): Uint8Array | null {
   const rawPayload = payload.get('rawPayload')
   if (rawPayload !== undefined && rawPayload !== 'null') return base64Bytes(toPlainText(rawPayload))
   if (payload.get('isPayloadNull') === 'true') return null
@@ -117,7 +117,7 @@ function toBytes(text: string | undefined): Uint8Array | null {
 /** How the values of headers are written. */
 type HeaderStyle = 'plain' | 'base64' | 'redpanda'
 
-function detectHeaderStyle(members: Members, { value }: ImportedFields): HeaderStyle {
+function detectHeaderStyle(members: JsonMembers, { value }: ImportedFields): HeaderStyle {
   if (isRedpandaExport(members)) return 'redpanda'
   return typeof value === 'object' && isBase64Name(value.field) ? 'base64' : 'plain'
 }
@@ -152,7 +152,7 @@ function parseHeaderPair(pair: readonly string[], style: HeaderStyle): ImportedH
 }
 
 /** A header without a value is null, unless it has an unknown field: that may be the value, and must not be dropped silently. */
-function parseHeaderObject(members: Members, style: HeaderStyle): ImportedHeader {
+function parseHeaderObject(members: JsonMembers, style: HeaderStyle): ImportedHeader {
   const nonNullFields = [...members].filter(([, text]) => text !== 'null').map(([field]) => field)
   const { name: nameField, value: valueField, unknown: unknownFields } = findHeaderFields(nonNullFields)
   const isBase64 = valueField !== undefined && isBase64Name(valueField)

@@ -88,7 +88,7 @@ const readOriginal = (outcome: MaskingOutcome): string =>
 function readKeptText(outcome: MaskingOutcome): string {
   if (outcome.type === 'hex') return Buffer.from(outcome.before, 'hex').toString()
   const text = readOriginal(outcome)
-  if (outcome.type === 'number' || !isBase64(text)) return text
+  if (outcome.type === 'number' || !looksLikeBase64(text)) return text
   return `${text}\n${Buffer.from(text, 'base64').toString()}`
 }
 
@@ -107,7 +107,7 @@ const shortWordPattern = /^\p{L}{3}$|[^\p{ASCII}]{2}/u
 
 /** The Base64 of four bytes, without padding. */
 const base64CharsMin = 6
-export const isBase64 = (text: string): boolean => text.length >= base64CharsMin && /^[A-Za-z\d+/]+={0,2}$/.test(text)
+export const looksLikeBase64 = (text: string): boolean => text.length >= base64CharsMin && /^[A-Za-z\d+/]+={0,2}$/.test(text)
 const isBase64Byte = Uint8Array.from({ length: 256 }, (_, byte) => Number(/[A-Za-z\d+/=]/.test(String.fromCharCode(byte))))
 
 /** Whether ASCII text may be Base64 or URL-encoded. Such a value must be decoded, because a copy in it would have other bytes. */

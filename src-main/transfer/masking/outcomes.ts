@@ -49,7 +49,7 @@ const emailPseudonymPattern = /[a-z]{15}@example\.invalid/g
 /** A kept value in which a copy was replaced counts as both masked and kept. */
 function countDecoded({ node, before, after, type }: DecodedOutcome, tally: FieldTally): void {
   if (after !== undefined) tally.masked += 1
-  const isFullyMasked = node.isMasked && (after !== undefined || isPunctuation(before))
+  const isFullyMasked = node.isMasked && (after !== undefined || hasOnlyPunctuation(before))
   // A schema id is always kept, even in a masked field.
   if (isFullyMasked && type !== 'schema id') return
   tally.kept += 1
@@ -59,4 +59,4 @@ function countDecoded({ node, before, after, type }: DecodedOutcome, tally: Fiel
 }
 
 /** A text without letters and digits has no pseudonym, and reveals nothing. */
-export const isPunctuation = (text: string): boolean => !/[\p{L}\d]/u.test(text)
+export const hasOnlyPunctuation = (text: string): boolean => !/[\p{L}\d]/u.test(text)

@@ -1,7 +1,7 @@
 // Replaces the masked values that a record repeats in a field that is kept. For example, if `name` is masked from "Ada" to "Kim",
 // the kept field `error`, "no account for Ada", becomes "no account for Kim". Copies are also found in URLs, JSON strings and Base64.
 import { escape as escapeQuery } from 'node:querystring'
-import { isBase64, listSpellings, type MaskedValue } from './copies.ts'
+import { looksLikeBase64, listSpellings, type MaskedValue } from './copies.ts'
 import { decodeReadableText } from './formats/mask-json.ts'
 import type { LeafType } from './pseudonyms/domain.ts'
 import type { FieldNode } from './survey/field-node.ts'
@@ -74,7 +74,7 @@ function replaceCopies(text: string, copies: readonly MaskedValue[]): string | u
       result = result.replaceAll(createSearchPattern(spelling), () => replacement)
     }
   if (result !== text) return result
-  return isBase64(text) ? replaceCopiesInBase64(text, copies) : undefined
+  return looksLikeBase64(text) ? replaceCopiesInBase64(text, copies) : undefined
 }
 
 /** Longer values are searched without a regular expression, whose size is limited. */

@@ -10,7 +10,7 @@ import { findCopies, mayBeEncoded, type MaskedValue } from './copies.ts'
 import type { Domains } from './domains.ts'
 import type { Splices } from './formats/splices.ts'
 import { keyHashes, type KeyHash } from './key-partitioning.ts'
-import { countOutcome, isPunctuation, type MaskingOutcome } from './outcomes.ts'
+import { countOutcome, hasOnlyPunctuation, type MaskingOutcome } from './outcomes.ts'
 import { createPlaceholder } from './placeholders.ts'
 import { shiftTimestamp } from './pseudonyms/dates.ts'
 import type { Domain, LeafType } from './pseudonyms/domain.ts'
@@ -261,7 +261,7 @@ export class TopicMasker implements FieldVisitor {
   /** Returns a pseudonym that the field's schema accepts, or undefined to keep the value. */
   #findValidPseudonym(node: FieldNode, text: string, type: LeafType, constraint: Constraint | undefined): string | undefined {
     const pseudonym = this.#getPseudonym(node, text, type)
-    if (pseudonym === text && isPunctuation(text)) return undefined
+    if (pseudonym === text && hasOnlyPunctuation(text)) return undefined
     if (constraint === undefined || constraint.accepts(pseudonym)) return pseudonym
     return this.#generateFromSchema(node, text, constraint)
   }

@@ -77,7 +77,7 @@ export interface PlannedTopic {
 export const offsetsIn = (ranges: readonly PlannedRange[]): number => ranges.reduce((sum, { from, to }) => sum + to - from, 0)
 
 /** Returns the names of the selected topics. Throws if one is internal or doesn't exist. */
-export async function resolveTopics(
+export async function resolveSliceTopics(
   { client, name, signal }: SliceContext,
   requested: SliceSelection['topics'],
 ): Promise<string[]> {
@@ -141,7 +141,7 @@ async function planTopic(context: SliceContext, name: string, sliceSelection: Sl
 export async function previewSlice(selection: SliceSelection, source: SliceSource, signal: AbortSignal): Promise<SlicePreview> {
   const notes = createNotes()
   const context = { ...source, signal, note: notes.add }
-  const names = await resolveTopics(context, selection.topics)
+  const names = await resolveSliceTopics(context, selection.topics)
   const topics: SlicePreview['topics'][number][] = []
   for (const topic of await planTopics(context, names, selection)) {
     const { name, ranges } = topic

@@ -6,7 +6,7 @@ import { findMetadataLog } from '../../log-files/metadata/find-metadata-log.ts'
 import { storedTopicSettings } from '../../storage-inspection/forecast/stored-settings.ts'
 import type { SliceContext } from './slice-source.ts'
 
-export type Settings = Record<string, string>
+export type TopicConfigValues = Record<string, string>
 
 /** Configs that affect applications, and are therefore included even if the topic inherits them from its brokers. */
 const clientVisibleSettings: ReadonlySet<string> = new Set([
@@ -28,7 +28,7 @@ function isIncluded({ name, source, isSensitive }: ConfigValue): boolean {
 export async function readTopicSettings(
   context: SliceContext,
   topics: readonly string[],
-): Promise<ReadonlyMap<string, Settings>> {
+): Promise<ReadonlyMap<string, TopicConfigValues>> {
   const { client, directory, signal, note } = context
   if (directory !== null) return readStoredSettings(context, directory, topics)
   const resources = topics.map(name => ({ type: 'topic', name }) as const)
@@ -46,7 +46,11 @@ export async function readTopicSettings(
   )
 }
 
-function readStoredSettings({ note }: SliceContext, directory: string, topics: readonly string[]): ReadonlyMap<string, Settings> {
+function readStoredSettings(
+  { note }: SliceContext,
+  directory: string,
+  topics: readonly string[],
+): ReadonlyMap<string, TopicConfigValues> {
   const metadataLog = findMetadataLog(directory)
   if (metadataLog === undefined) note('The settings of the topics are not in the slice: the directory has no metadata log.')
   const findSettings = storedTopicSettings(metadataLog)

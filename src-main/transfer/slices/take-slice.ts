@@ -12,8 +12,8 @@ import { FailureError } from '../../contract/failure.ts'
 import type { SliceContents, SlicedGroup, SlicedTopic } from '../../contract/slice-contents.ts'
 import type { SliceWriter } from './bundle/slice.ts'
 import { countDataRecords, readTopic, type TakenBatches, type TopicReadOptions } from './read-topic.ts'
-import { resolveTopics, offsetsIn, planTopics, type PlannedTopic, selectionIn, type SliceSelection } from './plan-slice.ts'
-import { readTopicSettings, type Settings } from './slice-configs.ts'
+import { resolveSliceTopics, offsetsIn, planTopics, type PlannedTopic, selectionIn, type SliceSelection } from './plan-slice.ts'
+import { readTopicSettings, type TopicConfigValues } from './slice-configs.ts'
 import { readGroups } from './slice-groups.ts'
 import { SecretFinder, withoutConnectConfigs } from './slice-secrets.ts'
 import type { MaskSummary } from '../masking/shared-summary.ts'
@@ -133,7 +133,7 @@ async function readSlice(
   const meter = new SliceMeter(context.client.env, options)
   const takenAtMs = clock.nowMs()
   const takesAllTopics = request.topics === null
-  const resolvedNames = await resolveTopics(context, request.topics)
+  const resolvedNames = await resolveSliceTopics(context, request.topics)
   // The config topic of Kafka Connect has the passwords of connectors, so it is only taken if the user names it.
   const topicNames = takesAllTopics ? await withoutConnectConfigs(context, resolvedNames) : resolvedNames
   // Read committed offsets before end offsets, so that none is beyond the end of its partition.
@@ -159,7 +159,7 @@ async function readSlice(
 async function writeTopics(
   options: SinkOptions,
   plannedTopics: readonly PlannedTopic[],
-  settings: ReadonlyMap<string, Settings>,
+  settings: ReadonlyMap<string, TopicConfigValues>,
 ): Promise<{ topics: SlicedTopic[]; damagedRecords: number }> {
   const { context, request, mask } = options
   const writeBatches = createBatchSink(options)

@@ -40,10 +40,10 @@ const paletteTexts = texts.palette
 export const itemsPerSectionMax = 40
 
 /** A heading of the palette with the items below it. */
-export type Section = readonly [heading: string, actions: readonly Action[]]
+export type PaletteSection = readonly [heading: string, actions: readonly Action[]]
 
 /** Returns the sections for the typed text. Rare actions, and those for a single topic, group and so on, appear only during a search. */
-export function usePaletteSections(text: string): readonly Section[] {
+export function usePaletteSections(text: string): readonly PaletteSection[] {
   const activeRoute = useTabs(({ tabs, activeId }) => tabs.find(tab => tab.id === activeId)?.route)
   const connection = useCurrentConnection()
   const connections = useConnections(state => state.connections)
@@ -61,7 +61,7 @@ export function usePaletteSections(text: string): readonly Section[] {
   const rareActions = isSearching ? [...otherActions(cluster), ...rareAppActions] : []
   const actions = [...commonActions(cluster), ...appActions, ...rareActions]
   const otherClusterLinks = connections.filter(other => other !== connectionView).map(linkToCluster)
-  const mainSections: readonly Section[] = [
+  const mainSections: readonly PaletteSection[] = [
     [paletteTexts.topics, topics.links],
     [paletteTexts.views, savedViewActions(saved, connection, topics.names, activeRoute)],
     [paletteTexts.groups, groups.links],
@@ -87,7 +87,7 @@ export function usePaletteSections(text: string): readonly Section[] {
   ]
 }
 
-const listSectionsWithoutCluster = (): readonly Section[] => [
+const listSectionsWithoutCluster = (): readonly PaletteSection[] => [
   [paletteTexts.goTo, pageLinks(undefined)],
   [paletteTexts.actions, [...appActions, ...rareAppActions]],
 ]

@@ -10,7 +10,7 @@ import { useTabs } from '../../navigation/tabs.ts'
 import { useCurrentConnection } from '../current-connection.ts'
 import { setPaletteOpen, useOverlays } from '../overlays.ts'
 import { type Action, linkAction } from './palette-actions.ts'
-import { itemsPerSectionMax, type Section, usePaletteSections, useRecentActions } from './palette-sections.ts'
+import { itemsPerSectionMax, type PaletteSection, usePaletteSections, useRecentActions } from './palette-sections.ts'
 import { linkedPage } from '../pages/page-links.ts'
 import { ConfirmSend } from './saved-record-actions.tsx'
 import { texts } from '../texts.ts'
@@ -64,7 +64,7 @@ export function Palette() {
 /** The value by which `cmdk` identifies an item. */
 const toItemValue = (heading: string, { label, hint }: Action): string => `${heading} ${label} ${hint}`.trim()
 
-function findFirstValue(sections: readonly Section[]): string {
+function findFirstValue(sections: readonly PaletteSection[]): string {
   for (const [heading, [first]] of sections) if (first !== undefined) return toItemValue(heading, first)
   return ''
 }
@@ -86,9 +86,10 @@ function PaletteList({ onRun }: { readonly onRun: (action: Action) => void }) {
   // The user may have pasted a link to a page.
   const link = linkedPage(text, connections, useCurrentConnection())
   // Recent pages are hidden during a search, because the other sections list them too.
-  const matchingSections: readonly Section[] =
+  const matchingSections: readonly PaletteSection[] =
     text === '' ? [[paletteTexts.recent, recentActions], ...sections] : bestFirst(sections, text)
-  const shownSections: readonly Section[] = link === undefined ? matchingSections : [[paletteTexts.link, [linkAction(link)]]]
+  const shownSections: readonly PaletteSection[] =
+    link === undefined ? matchingSections : [[paletteTexts.link, [linkAction(link)]]]
   const selection = useSelection(findFirstValue(shownSections))
   return (
     <Command shouldFilter={false} label={paletteTexts.label} {...selection}>

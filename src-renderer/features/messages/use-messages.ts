@@ -15,7 +15,7 @@ import { totals } from './scan/scan-state.ts'
 import { hasCode, mustWaitForEnter } from './scan/search.ts'
 import { texts } from './texts.ts'
 import { type RowSource, useRowSource } from './reading/use-row-source.ts'
-import { type TopicPage, useSavedChoices } from './reading/use-saved-choices.ts'
+import { type TopicPageState, useSavedChoices } from './reading/use-saved-choices.ts'
 import { type OnInspect, useInspectorReset, useSelectedMatch, useSelection } from './use-selected-record.ts'
 
 /**
@@ -31,7 +31,7 @@ export interface SidePane {
   readonly onStats: ShowStats
 }
 
-export interface MessagesViewProps extends TopicPage {
+export interface MessagesViewProps extends TopicPageState {
   readonly onInspect: OnInspect
   /** Lays out the inspector beside the list. */
   readonly withInspector: (list: ReactNode, side: SidePane) => ReactNode

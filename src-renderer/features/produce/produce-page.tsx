@@ -24,7 +24,7 @@ import { loadingStatus, type FormFix, type FormStatus } from './form-status.ts'
 import type { TypeMismatch } from './value-warning.ts'
 import { useMonaco } from '../../editor/monaco.ts'
 import { HeaderFields } from './header-fields.tsx'
-import { type Mode, useSending } from './use-sending.ts'
+import { type ProduceMode, useSending } from './use-sending.ts'
 
 /**
  * The Produce page. It sends a single record (mode `one`), or uses the form as a template for many records (mode `many`). Above
@@ -40,7 +40,7 @@ interface ProducePageProps {
 /** Produces a single record, or many from a template. */
 export function ProducePage({ connection, topic }: ProducePageProps) {
   const { isLoading, ...formState } = useProduceForm(connection, topic)
-  const [mode, setMode] = useState<Mode>('one')
+  const [mode, setMode] = useState<ProduceMode>('one')
   // The editor loads at the same time as the record.
   useMonaco()
   return (
@@ -60,7 +60,7 @@ export function ProducePage({ connection, topic }: ProducePageProps) {
   )
 }
 
-type ComposerProps = ProducePageProps & Omit<ReturnType<typeof useProduceForm>, 'isLoading'> & { readonly mode: Mode }
+type ComposerProps = ProducePageProps & Omit<ReturnType<typeof useProduceForm>, 'isLoading'> & { readonly mode: ProduceMode }
 
 /** The loaded form: its status and buttons, the record's fields, and beside them the delivery options. */
 function Composer({ connection, topic, mode, form, setForm, clear, isRestored, isTooLarge }: ComposerProps) {
@@ -174,8 +174,8 @@ const RecordButtons = ({ isSingleRecord, disabledReason, fix, hasWarning, onFix,
 interface ProduceBarProps {
   readonly connection: string
   readonly topic: string
-  readonly mode: Mode
-  readonly onMode: (mode: Mode) => void
+  readonly mode: ProduceMode
+  readonly onMode: (mode: ProduceMode) => void
 }
 
 const modes = [
@@ -197,7 +197,7 @@ const ProduceBar = ({ connection, topic, mode, onMode }: ProduceBarProps) => (
     </Button>
     <Title>{texts.produce}</Title>
     <div className={styles.modes}>
-      <SubTabs<Mode> label={texts.mode} value={mode} onChange={onMode} tabs={modes} />
+      <SubTabs<ProduceMode> label={texts.mode} value={mode} onChange={onMode} tabs={modes} />
     </div>
   </Bar>
 )

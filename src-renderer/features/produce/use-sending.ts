@@ -10,7 +10,7 @@ import { useCall } from '../../bridge/use-call.ts'
 import { useWriteCheck } from './use-write-check.ts'
 
 /** Whether the form is sent as a single record, or is the template for many. */
-export type Mode = 'one' | 'many'
+export type ProduceMode = 'one' | 'many'
 
 /** The number of recent records that are examined to learn the usual format of a topic. */
 const formatSampleRecords = 1_000
@@ -18,7 +18,7 @@ const formatSampleRecords = 1_000
 interface SendingInput {
   readonly connection: string
   readonly topic: string
-  readonly mode: Mode
+  readonly mode: ProduceMode
   readonly form: ProduceForm
 }
 

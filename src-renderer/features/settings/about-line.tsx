@@ -3,11 +3,11 @@ import {
   auditMax,
   detailCharsMax,
   fieldCharsMax,
-  fieldsMax,
   jobsMax,
   noticesMax,
   previewCharsMax,
 } from '../../../src-main/contract/limits.ts'
+import { columnsMax } from '../../../src-main/shared/fields/column-path.ts'
 import type { AppInfo, Notice } from '../../../src-main/contract/views/app.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { usePageAction } from '../../navigation/page-actions.ts'
@@ -117,7 +117,7 @@ const limits = [
   [texts.limits.jobs, formatCount(jobsMax)],
   [texts.limits.preview, formatCount(previewCharsMax)],
   [texts.limits.detail, formatCount(detailCharsMax)],
-  [texts.limits.fields, texts.limits.fieldsOf(formatCount(fieldsMax), formatCount(fieldCharsMax))],
+  [texts.limits.fields, texts.limits.fieldsOf(formatCount(columnsMax), formatCount(fieldCharsMax))],
   [texts.limits.audit, formatCount(auditMax)],
   [texts.limits.notices, formatCount(noticesMax)],
 ] as const

@@ -157,7 +157,7 @@ function startDoctor(cluster: RecordedCluster, traffic: Traffic, clock: VirtualC
     nextRound: withinMs => (pollsLeft-- > 0 ? real.nextRound(withinMs) : Promise.resolve()),
   }
   const facts = createTopicDetailsCache({ client, sampler, clock: env.clock, timers: env.timers, hasConfigs: true })
-  const monitor = { client, polling: client, refusals, sampler, facts }
+  const monitor = { client, polling: client, denials: refusals, sampler, topicDetails: facts }
   const host = createHost(traffic, nowMs)
   const records: RecordSources = {
     registry: () => null,

@@ -210,7 +210,7 @@ export class Stage {
       pause: () => pause(env, lookEveryMs),
     })
     const facts = createTopicDetailsCache({ client: polling, sampler, ...time, hasConfigs: true })
-    const groups = new GroupFindings({ polling, refusals, sampler, facts }, nowMs)
+    const groups = new GroupFindings({ polling, denials: refusals, sampler, topicDetails: facts }, nowMs)
     void (async () => {
       while (!sampler.stopped.aborted) {
         await pause(env, lookEveryMs)

@@ -69,7 +69,7 @@ export function startWorkbench(apps: Applications, cluster: SimCluster, traffic:
     pause: () => pause(env, 1_000),
   })
   const facts = createTopicDetailsCache({ client, sampler, clock: env.clock, timers: env.timers, hasConfigs: true })
-  const findings = new GroupFindings({ polling: client, refusals, sampler, facts }, nowMs)
+  const findings = new GroupFindings({ polling: client, denials: refusals, sampler, topicDetails: facts }, nowMs)
   const diagnose = async () => {
     for (;;) {
       await pause(env, 1_000)

@@ -13,7 +13,7 @@ import { resolveError } from '../../../broker-core/traffic/faults/error-rules.ts
 import { validateFault } from '../../../broker-core/traffic/faults/validate-fault.ts'
 import { matchesClient } from '../../../broker-core/traffic/faults/fault.ts'
 import { ClosedByFault, type PassOn } from '../../../broker-core/traffic/faults/matched-request.ts'
-import { errorResponse } from '../../../broker-core/traffic/faults/error-responses.ts'
+import { buildInjectedError } from '../../../broker-core/traffic/faults/error-responses.ts'
 import { FaultList } from '../../../broker-core/traffic/faults/fault-list.ts'
 import { describeFault } from '../../../broker-core/traffic/faults/describe-fault.ts'
 import { RequestFaults } from '../../../broker-core/traffic/faults/request-faults.ts'
@@ -107,7 +107,9 @@ describe('an error fault', () => {
     frame => {
       const { body } = decodeRequest(frame, apisByKey) as { body: ReturnType<typeof twoTopics> }
       written.push(body.topicData.length)
-      return body.acks === 0 ? undefined : encodeResponse(produce as Api, version, 7, errorResponse(produce, version, body, 0))
+      return body.acks === 0
+        ? undefined
+        : encodeResponse(produce as Api, version, 7, buildInjectedError(produce, version, body, 0))
     }
 
   it.each([
@@ -160,7 +162,7 @@ describe('an error fault', () => {
   it('keeps the real error of a request that was not appended', async () => {
     const { faults, ask } = setUp()
     await faults.add({ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS_AFTER_APPEND' })
-    const notLeader = () => encodeResponse(produce as Api, 9, 7, errorResponse(produce, 9, twoTopics(-1), 6))
+    const notLeader = () => encodeResponse(produce as Api, 9, 7, buildInjectedError(produce, 9, twoTopics(-1), 6))
     expect((await ask(produce, 9, twoTopics(-1), notLeader)).responses[0].partitionResponses[0].errorCode).toBe(6)
   })
 

@@ -26,11 +26,11 @@ export async function runDeleteOffsets(context: GroupsContext): Promise<void> {
   if (given.topic.length === 0) throw new UsageFailure('Option [delete-offsets] takes the following option: [topic]')
   const client = await context.connect(withAllTopics)
   const partitionsOf = () => Promise.resolve(parsePartitions(client, given.topic))
-  await deleteOffsets(client, { groups: await selectGroups(client, context), partitionsOf }, context)
+  await deleteOffsetsAndPrint(client, { groups: await selectGroups(client, context), partitionsOf }, context)
 }
 
 /** Prints the result for each partition. */
-export async function deleteOffsets(
+export async function deleteOffsetsAndPrint(
   client: KafkaClient,
   scope: GroupScope,
   { given, io }: CommandContext<typeof groupOptions>,

@@ -27,7 +27,7 @@ import {
   table,
   type TextColumn,
 } from './group-tables.ts'
-import { deleteOffsets, partitionsWithOffsets, parsePartitions, resetGroups } from './groups-reset.ts'
+import { deleteOffsetsAndPrint, partitionsWithOffsets, parsePartitions, resetGroups } from './groups-reset.ts'
 import { flag, texts } from '../../shell/options.ts'
 import { resetOptions, resetTarget } from './reset-target.ts'
 import { isTopicOfApplication } from './streams-application-reset.ts'
@@ -184,7 +184,7 @@ async function deleteStreamsOffsets(context: StreamsContext): Promise<void> {
       ? fetchCommittedInputPartitions(client, group)
       : parsePartitions(client, given['input-topic'])
   }
-  await deleteOffsets(client, { groups: given.group, partitionsOf }, context)
+  await deleteOffsetsAndPrint(client, { groups: given.group, partitionsOf }, context)
 }
 
 async function deleteStreamsGroups(context: StreamsContext): Promise<void> {

@@ -7,7 +7,7 @@ import { partitionName, type TopicPartition } from '../../../../broker-core/kafk
 import { type Lag, sumLags, toLag, unknownLag } from '../../../contract/lag.ts'
 import { type FailedGroup, type GroupOffset, lookUpOffsets, readGroupOffsets } from '../../kafka/groups/read-groups.ts'
 
-export interface PartitionLag extends GroupOffset {
+export interface OffsetWithLag extends GroupOffset {
   /** The unread records that retention has deleted. */
   readonly removed: number
   /** True if the partition may have records, but its lag is unknown, for example because nothing is committed. */
@@ -16,7 +16,7 @@ export interface PartitionLag extends GroupOffset {
 
 interface GroupLags {
   readonly groupId: string
-  readonly lags: readonly PartitionLag[]
+  readonly lags: readonly OffsetWithLag[]
 }
 
 /** A partition without a leader would otherwise delay the result for a minute. */
@@ -60,7 +60,7 @@ async function fetchLogBounds(client: KafkaClient, groups: readonly GroupPartiti
   return { startOffsets, endOffsetsOfUnconsumed }
 }
 
-function computeLags({ offsets, unconsumedPartitions }: GroupPartitions, bounds: LogBounds): PartitionLag[] {
+function computeLags({ offsets, unconsumedPartitions }: GroupPartitions, bounds: LogBounds): OffsetWithLag[] {
   const findStartOffset = (partition: TopicPartition) => bounds.startOffsets.get(toPartitionName(partition))
   const unconsumedOffsets = unconsumedPartitions.map(partition => {
     const end = bounds.endOffsetsOfUnconsumed.get(toPartitionName(partition)) ?? null
@@ -70,7 +70,7 @@ function computeLags({ offsets, unconsumedPartitions }: GroupPartitions, bounds:
   return [...offsets, ...nonEmptyUnconsumed].map(it => toPartitionLag(it, findStartOffset(it)))
 }
 
-export async function fetchLags(client: KafkaClient, group: GroupDescription): Promise<readonly PartitionLag[]> {
+export async function fetchLags(client: KafkaClient, group: GroupDescription): Promise<readonly OffsetWithLag[]> {
   const [result] = await fetchLagsOfGroups(client, [group])
   if (result !== undefined && 'error' in result) throw result.error
   return result?.lags ?? []
@@ -85,7 +85,7 @@ function listUnconsumedPartitions(client: KafkaClient, consumedPartitions: reado
     .filter(it => !consumedNames.has(toPartitionName(it)))
 }
 
-function toPartitionLag(offset: GroupOffset, startOffset: number | undefined): PartitionLag {
+function toPartitionLag(offset: GroupOffset, startOffset: number | undefined): OffsetWithLag {
   const { lag, committed, end } = offset
   if (lag === 0) return { ...offset, removed: 0, isUnknown: false }
   // Without a commit or an end offset, the lag is unknown, unless the partition is empty.
@@ -96,7 +96,7 @@ function toPartitionLag(offset: GroupOffset, startOffset: number | undefined): P
   return { ...offset, lag: Math.max(0, lag - removed), removed, isUnknown: false }
 }
 
-export const sumPartitionLags = (lags: readonly PartitionLag[]): Lag =>
+export const sumPartitionLags = (lags: readonly OffsetWithLag[]): Lag =>
   sumLags(lags.map(it => (it.isUnknown ? unknownLag : toLag(it.lag ?? 0))))
 
 const toPartitionName = ({ topic, partition }: TopicPartition): string => partitionName(topic, partition)

@@ -11,7 +11,7 @@ import { command } from '../../shell/command.ts'
 import type { CommandIo } from '../../shell/io.ts'
 import { listConsumerGroups } from '../../kafka/groups/consumer-groups.ts'
 import { describeGroupsInBatches } from '../../kafka/groups/read-groups.ts'
-import { fetchLagsOfGroups, type PartitionLag, sumPartitionLags } from './fetch-lags.ts'
+import { fetchLagsOfGroups, type OffsetWithLag, sumPartitionLags } from './fetch-lags.ts'
 import { GroupDiagnoses, formatVerdict } from './group-diagnoses.ts'
 import { flag, texts, typedInteger } from '../../shell/options.ts'
 import type { GroupDiagnosis, Verdict } from '../../../contract/views/findings.ts'
@@ -112,7 +112,7 @@ function reportRemovedRecords(rows: readonly TopicLag[], io: CommandIo): void {
     if (removed !== undefined) io.printError(`${group} never consumed ${removed} records of ${topic} that have been removed`)
 }
 
-function sumByTopic(group: string, offsets: readonly PartitionLag[]): readonly TopicLag[] {
+function sumByTopic(group: string, offsets: readonly OffsetWithLag[]): readonly TopicLag[] {
   return groupByTopic(offsets).map(([topic, partitionLags]) => {
     const removed = partitionLags.reduce((total, it) => total + it.removed, 0)
     const unknownPartitions = partitionLags.filter(it => it.isUnknown).length

@@ -1,5 +1,5 @@
 // Derives an Avro schema from the shape of sample values: the counts of the types that occur at each position.
-import { isMap, mergeFieldShapes, type Shape } from './shape.ts'
+import { isMap, mergeFieldShapes, type InferredShape } from './shape.ts'
 
 /** The names that Avro allows. */
 const avroName = /^[A-Za-z_]\w*$/
@@ -7,10 +7,10 @@ const avroName = /^[A-Za-z_]\w*$/
 type Avro = string | Readonly<Record<string, unknown>> | readonly Avro[]
 
 /** Creates an Avro schema that all values match. Numbers are always `long` or `double`, because later values may be larger. */
-export const toAvroSchema = (shape: Shape, name: string): Avro => toAvroType(shape, name, new Set())
+export const toAvroSchema = (shape: InferredShape, name: string): Avro => toAvroType(shape, name, new Set())
 
 /** Returns a union if the values had several types. Null comes first, so that it can be the default. */
-function toAvroType(shape: Shape, name: string, usedNames: Set<string>): Avro {
+function toAvroType(shape: InferredShape, name: string, usedNames: Set<string>): Avro {
   const types: Avro[] = []
   if (shape.nullCount > 0) types.push('null')
   if (shape.booleanCount > 0) types.push('boolean')
@@ -23,7 +23,7 @@ function toAvroType(shape: Shape, name: string, usedNames: Set<string>): Avro {
   return types.length > 1 ? types : (types[0] ?? 'null')
 }
 
-function toAvroStringType({ stringFormat, integerCount, doubleCount }: Shape): Avro {
+function toAvroStringType({ stringFormat, integerCount, doubleCount }: InferredShape): Avro {
   if (stringFormat === 'uuid') return { type: 'string', logicalType: 'uuid' }
   // Avro stores dates and timestamps as numbers. If the field also has real numbers, a union could not tell them apart.
   if (integerCount + doubleCount > 0) return 'string'
@@ -34,10 +34,10 @@ function toAvroStringType({ stringFormat, integerCount, doubleCount }: Shape): A
 }
 
 /** If all arrays were empty, their item type is unknown, and strings are assumed. */
-const toAvroItemType = ({ items }: Shape, name: string, usedNames: Set<string>): Avro =>
+const toAvroItemType = ({ items }: InferredShape, name: string, usedNames: Set<string>): Avro =>
   items === undefined ? 'string' : toAvroType(items, toSingular(name), usedNames)
 
-function toAvroObjectType(shape: Shape, name: string, usedNames: Set<string>): Avro {
+function toAvroObjectType(shape: InferredShape, name: string, usedNames: Set<string>): Avro {
   const hasInvalidFieldName = [...shape.fields.keys()].some(field => !avroName.test(field))
   if (isMap(shape) || hasInvalidFieldName)
     return { type: 'map', values: toAvroType(mergeFieldShapes(shape), toSingular(name), usedNames) }
@@ -47,7 +47,7 @@ function toAvroObjectType(shape: Shape, name: string, usedNames: Set<string>): A
 }
 
 /** Makes a field optional if it was missing or null in any of the `parentCount` objects. */
-function toAvroField(name: string, shape: Shape, parentCount: number, usedNames: Set<string>): object {
+function toAvroField(name: string, shape: InferredShape, parentCount: number, usedNames: Set<string>): object {
   const type = toAvroType(shape, toRecordName(name), usedNames)
   const isOptional = shape.nullCount > 0 || shape.count < parentCount
   if (!isOptional) return { name, type }

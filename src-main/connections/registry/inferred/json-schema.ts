@@ -1,17 +1,17 @@
 // Derives a JSON schema from the shape of sample values: the counts of the types that occur at each position.
-import { isMap, mergeFieldShapes, type Shape } from './shape.ts'
+import { isMap, mergeFieldShapes, type InferredShape } from './shape.ts'
 
 /** A JSON schema, or one of its subschemas. */
 type JsonSchema = Readonly<Record<string, unknown>>
 
 /** Creates a JSON schema that all values match. Properties that every object had are required. Others are allowed. */
-export const toJsonSchema = (shape: Shape, title: string): JsonSchema => ({
+export const toJsonSchema = (shape: InferredShape, title: string): JsonSchema => ({
   $schema: 'http://json-schema.org/draft-07/schema#',
   title,
   ...toSubschema(shape),
 })
 
-function toSubschema(shape: Shape): JsonSchema {
+function toSubschema(shape: InferredShape): JsonSchema {
   const alternatives = [
     ...listScalarSchemas(shape),
     ...(shape.arrayCount > 0 ? [toArraySchema(shape)] : []),
@@ -30,7 +30,7 @@ function toUnion(alternatives: readonly JsonSchema[]): JsonSchema {
   return { ...withKeywords[0], type: alternatives.map(it => it['type']) }
 }
 
-function listScalarSchemas(shape: Shape): JsonSchema[] {
+function listScalarSchemas(shape: InferredShape): JsonSchema[] {
   const schemas: JsonSchema[] = []
   if (shape.nullCount > 0) schemas.push({ type: 'null' })
   if (shape.booleanCount > 0) schemas.push({ type: 'boolean' })
@@ -41,18 +41,18 @@ function listScalarSchemas(shape: Shape): JsonSchema[] {
   return schemas
 }
 
-function toStringSchema({ stringFormat }: Shape): JsonSchema {
+function toStringSchema({ stringFormat }: InferredShape): JsonSchema {
   if (stringFormat === 'date' || stringFormat === 'uuid') return { type: 'string', format: stringFormat }
   if (stringFormat === 'timestamp-millis' || stringFormat === 'timestamp-micros') return { type: 'string', format: 'date-time' }
   return { type: 'string' }
 }
 
-const toArraySchema = ({ items }: Shape): JsonSchema => ({
+const toArraySchema = ({ items }: InferredShape): JsonSchema => ({
   type: 'array',
   ...(items === undefined ? {} : { items: toSubschema(items) }),
 })
 
-function toObjectSchema(shape: Shape): JsonSchema {
+function toObjectSchema(shape: InferredShape): JsonSchema {
   if (isMap(shape)) return { type: 'object', additionalProperties: toSubschema(mergeFieldShapes(shape)) }
   const fields = [...shape.fields]
   const required = fields.filter(([, field]) => field.count === shape.objectCount).map(([name]) => name)

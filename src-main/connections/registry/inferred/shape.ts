@@ -1,9 +1,9 @@
-// Merges sample JSON values into a `Shape`: a tree that counts which types occur in each field. Schemas are inferred from it.
+// Merges sample JSON values into a `InferredShape`: a tree that counts which types occur in each field. Schemas are inferred from it.
 // For example, `{"id":1}` and `{"id":null}` give a shape with two objects, whose field `id` has one integer and one null.
 import { type ExactJson, LongNumber } from '../../../formats/json/exact-json.ts'
 
 /** The common structure of the values so far. Each type is counted separately, because a field may have several. */
-export interface Shape {
+export interface InferredShape {
   /** The number of values of any type. */
   count: number
   nullCount: number
@@ -16,10 +16,10 @@ export interface Shape {
   /** The format that all strings share; `plain` as soon as one differs. */
   stringFormat: StringFormat | undefined
   objectCount: number
-  readonly fields: Map<string, Shape>
+  readonly fields: Map<string, InferredShape>
   arrayCount: number
   /** The shape of the items of all arrays. Undefined if the arrays were empty. */
-  items: Shape | undefined
+  items: InferredShape | undefined
 }
 
 /** Deeper parts are ignored. */
@@ -27,7 +27,7 @@ const depthMax = 40
 /** The maximum number of names per object. Further names are ignored, but an object with so many counts as a map anyway. */
 const fieldsMax = 1_000
 
-export const createShape = (): Shape => ({
+export const createShape = (): InferredShape => ({
   count: 0,
   nullCount: 0,
   booleanCount: 0,
@@ -36,13 +36,13 @@ export const createShape = (): Shape => ({
   stringCount: 0,
   stringFormat: undefined,
   objectCount: 0,
-  fields: new Map<string, Shape>(),
+  fields: new Map<string, InferredShape>(),
   arrayCount: 0,
   items: undefined,
 })
 
 /** Adds a value to the shape. */
-export function addValue(shape: Shape, json: ExactJson, depth = 0): void {
+export function addValue(shape: InferredShape, json: ExactJson, depth = 0): void {
   shape.count += 1
   if (json === null) shape.nullCount += 1
   else if (typeof json === 'boolean') shape.booleanCount += 1
@@ -52,27 +52,27 @@ export function addValue(shape: Shape, json: ExactJson, depth = 0): void {
   else addArray(shape, json as readonly ExactJson[], depth)
 }
 
-function addString(shape: Shape, text: string): void {
+function addString(shape: InferredShape, text: string): void {
   shape.stringFormat = findCommonFormat(shape, detectStringFormat(text))
   shape.stringCount += 1
 }
 
 /** Returns the format that the shape's strings have in common with a further string. */
-function findCommonFormat(shape: Shape, newFormat: StringFormat | undefined): StringFormat | undefined {
+function findCommonFormat(shape: InferredShape, newFormat: StringFormat | undefined): StringFormat | undefined {
   const isFirstString = shape.stringCount === 0
   return isFirstString || shape.stringFormat === newFormat ? newFormat : 'plain'
 }
 
 const longMax = 2n ** 63n
 
-function addNumber(shape: Shape, json: number | LongNumber): void {
+function addNumber(shape: InferredShape, json: number | LongNumber): void {
   const text = json instanceof LongNumber ? json.text : String(json)
   const isLong = /^-?\d{1,19}$/.test(text) && BigInt(text) < longMax && BigInt(text) >= -longMax
   if (isLong) shape.integerCount += 1
   else shape.doubleCount += 1
 }
 
-function addObject(shape: Shape, json: ReadonlyMap<string, ExactJson>, depth: number): void {
+function addObject(shape: InferredShape, json: ReadonlyMap<string, ExactJson>, depth: number): void {
   shape.objectCount += 1
   if (depth >= depthMax) return
   for (const [name, value] of json) {
@@ -84,7 +84,7 @@ function addObject(shape: Shape, json: ReadonlyMap<string, ExactJson>, depth: nu
   }
 }
 
-function addArray(shape: Shape, json: readonly ExactJson[], depth: number): void {
+function addArray(shape: InferredShape, json: readonly ExactJson[], depth: number): void {
   shape.arrayCount += 1
   if (depth >= depthMax) return
   for (const item of json) {
@@ -97,7 +97,7 @@ const mapNamesMin = 20
 const mapPresenceMax = 0.2
 
 /** Whether the objects are maps, whose names are data, such as ids or days, instead of the fields of a record. */
-export function isMap(shape: Shape): boolean {
+export function isMap(shape: InferredShape): boolean {
   if (shape.fields.size === 0) return false
   return [...shape.fields.keys()].every(looksLikeData) || hasManyRareNames(shape)
 }
@@ -106,20 +106,20 @@ export function isMap(shape: Shape): boolean {
 const looksLikeData = (name: string): boolean => /^\d+$/.test(name) || detectStringFormat(name) !== 'plain'
 
 /** Records repeat the same few names, whereas each name of a map occurs in only a small share of the objects. */
-function hasManyRareNames({ objectCount, fields }: Shape): boolean {
+function hasManyRareNames({ objectCount, fields }: InferredShape): boolean {
   const occurrences = [...fields.values()].reduce((sum, field) => sum + field.count, 0)
   const averagePresence = occurrences / (fields.size * objectCount)
   return fields.size >= mapNamesMin && averagePresence < mapPresenceMax
 }
 
 /** Merges the shapes of all fields into one. */
-export function mergeFieldShapes({ fields }: Shape): Shape {
+export function mergeFieldShapes({ fields }: InferredShape): InferredShape {
   const merged = createShape()
   for (const field of fields.values()) merge(merged, field)
   return merged
 }
 
-function merge(into: Shape, other: Shape): void {
+function merge(into: InferredShape, other: InferredShape): void {
   if (other.stringCount > 0) into.stringFormat = findCommonFormat(into, other.stringFormat)
   for (const count of [
     'count',

@@ -1,14 +1,14 @@
 // Checks whether one JSON schema, the reader, accepts every value that another one, the writer, allows. In the messages, the reader is
-// "now" and the writer is "before". Each node of a schema is first reduced to a `Shape`: it allows everything or nothing,
+// "now" and the writer is "before". Each node of a schema is first reduced to a `SchemaShape`: it allows everything or nothing,
 // combines other nodes (all of them, or any of them), or is `simple`, with only keywords of its own. Then the shapes are compared.
 import { isDeepStrictEqual } from 'node:util'
 import type { Problem } from '../problem.ts'
 import { findLimitProblems } from './limit-compatibility.ts'
 import type { JsonMembers, JsonNode, JsonSchema } from './json-schema.ts'
 import { type Compare, ObjectComparison } from './object-compatibility.ts'
-import { type Shape, Shapes } from './schema-shapes.ts'
+import { type SchemaShape, Shapes } from './schema-shapes.ts'
 
-type SimpleShape = Extract<Shape, { readonly kind: 'simple' }>
+type SimpleShape = Extract<SchemaShape, { readonly kind: 'simple' }>
 
 /** Bounds the comparison, which could otherwise take very long for schemas with many references. */
 const stepsMax = 100_000

@@ -3,7 +3,7 @@
 import type { JsonMembers, JsonNode, JsonSchema } from './json-schema.ts'
 
 /** What a schema requires of a value: all of several schemas, any one of several, or only its own keywords (`simple`). */
-export type Shape =
+export type SchemaShape =
   | { readonly kind: 'everything' }
   | { readonly kind: 'nothing' }
   | { readonly kind: 'all'; readonly parts: readonly JsonNode[] }
@@ -42,13 +42,13 @@ const constrainingKeywords = new Set([...genericKeywords, ...keywordsByType.flat
 /** Caches the shapes. Their parts are then the same objects each time, by which the comparison recognizes pairs that it has seen. */
 export class Shapes {
   readonly schema: JsonSchema
-  readonly #known = new WeakMap<object, Shape>()
+  readonly #known = new WeakMap<object, SchemaShape>()
 
   constructor(schema: JsonSchema) {
     this.schema = schema
   }
 
-  get(node: JsonNode): Shape {
+  get(node: JsonNode): SchemaShape {
     if (typeof node === 'boolean') return { kind: node ? 'everything' : 'nothing' }
     const known = this.#known.get(node)
     if (known !== undefined) return known
@@ -59,7 +59,7 @@ export class Shapes {
     return shape
   }
 
-  #reduce(node: JsonMembers): Shape {
+  #reduce(node: JsonMembers): SchemaShape {
     const names = Object.keys(node).filter(name => constrainingKeywords.has(name) || combiningKeywords.has(name))
     const [firstName] = names
     if (firstName === undefined) return { kind: 'everything' }
@@ -83,7 +83,7 @@ const isReference = (name: string): boolean => name.startsWith('$')
 const listSubschemas = (node: JsonMembers, name: string): readonly JsonNode[] => (node[name] ?? []) as readonly JsonNode[]
 
 /** For a node that combines no others. A list of types is a choice between copies of the node with one type each. */
-function toShapeOfOwnKeywords(keywords: JsonMembers): Shape {
+function toShapeOfOwnKeywords(keywords: JsonMembers): SchemaShape {
   const { type } = keywords
   if (Array.isArray(type)) {
     if (type.length === 1) return toShapeOfOwnKeywords({ ...keywords, type: type[0] as unknown })

@@ -59,12 +59,12 @@ const instant = (ticksPerSecond: times.TicksPerSecond): NumberLogical =>
       const text = times.timestampText(value, ticksPerSecond)
       return text === undefined ? undefined : `${text}Z`
     },
-    text => times.parseTimestamp(text, ticksPerSecond, { isLocal: false }),
+    text => times.parseAvroTimestamp(text, ticksPerSecond, { isLocal: false }),
   )
 const localTime = (ticksPerSecond: times.TicksPerSecond): NumberLogical =>
   textLogical(
     value => times.timestampText(value, ticksPerSecond),
-    text => times.parseTimestamp(text, ticksPerSecond, { isLocal: true }),
+    text => times.parseAvroTimestamp(text, ticksPerSecond, { isLocal: true }),
   )
 
 const intTypes: ReadonlyMap<unknown, NumberLogical> = new Map([

@@ -73,7 +73,11 @@ export function parseTimeOfDay(text: string, ticksPerSecond: TicksPerSecond): bi
 const timestampPattern = /^(?<date>\d{4}-\d\d-\d\d)[Tt ](?<time>[\d:.,]+) ?(?<zone>Z|z|UTC|[+-]\d\d(?::?\d\d)?)?$/
 
 /** Returns the ticks since 1970. A local timestamp has no time zone. Any other timestamp needs one, because a guess could be hours off. */
-export function parseTimestamp(text: string, ticksPerSecond: TicksPerSecond, { isLocal }: { readonly isLocal: boolean }): bigint {
+export function parseAvroTimestamp(
+  text: string,
+  ticksPerSecond: TicksPerSecond,
+  { isLocal }: { readonly isLocal: boolean },
+): bigint {
   const example = isLocal ? '2024-08-13T09:42:00' : '2024-08-13T09:42:00Z'
   const { date = '', time = '', zone } = timestampPattern.exec(text)?.groups ?? {}
   const days = tryParseDate(date)

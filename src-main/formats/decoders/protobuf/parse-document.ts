@@ -1,6 +1,6 @@
 // A recursive-descent parser for .proto files, with one method for each construct of the grammar.
 // `tokens.skip(x)` consumes the next token only if it is x, and returns whether it did. Arguments such as 'a field' go into errors.
-import { isIdentifier, isQuoted, parseFieldOptions, parseOption, parseStringLiteral } from './parse-options.ts'
+import { isIdentifierToken, isQuoted, parseFieldOptions, parseOption, parseStringLiteral } from './parse-options.ts'
 import { ProtoTokens } from './proto-tokens.ts'
 import {
   parseDottedName,
@@ -224,7 +224,7 @@ class DocumentParser {
   #parseRangeOrName(): Reserved {
     const next = this.#tokens.peek()
     if (isQuoted(next)) return parseStringLiteral(this.#tokens)
-    if (isIdentifier(next)) return this.#tokens.take()
+    if (isIdentifierToken(next)) return this.#tokens.take()
     const from = this.#parseSignedInteger()
     if (!this.#tokens.skip('to')) return from
     return [from, this.#tokens.skip('max') ? numberMax : this.#parseSignedInteger()]

@@ -38,11 +38,11 @@ function parseValue(tokens: ProtoTokens, depth: number): OptionValue {
   if (next === '{' || next === '<') return parseMessageLiteral(tokens, depth)
   if (next === '[') return parseList(tokens, depth)
   if (isQuoted(next)) return { kind: 'text', text: parseStringLiteral(tokens) }
-  return { kind: 'plain', text: isIdentifier(next) ? parseDottedName(tokens, 'a value') : parseNumber(tokens) }
+  return { kind: 'plain', text: isIdentifierToken(next) ? parseDottedName(tokens, 'a value') : parseNumber(tokens) }
 }
 
 export const isQuoted = (token: string): boolean => /^["']/.test(token)
-export const isIdentifier = (token: string): boolean => /^[A-Za-z_]/.test(token)
+export const isIdentifierToken = (token: string): boolean => /^[A-Za-z_]/.test(token)
 
 /** Adjacent string literals are concatenated. */
 export function parseStringLiteral(tokens: ProtoTokens): string {

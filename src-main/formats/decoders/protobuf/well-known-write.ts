@@ -1,6 +1,6 @@
 import { rescale, encodeDecimal, parseDecimalDigits } from '../avro/avro-decimal.ts'
 import { LongNumber, abbreviateJson, type ExactJson } from '../../json/exact-json.ts'
-import { parseTimestamp } from '../avro/avro-times.ts'
+import { parseAvroTimestamp } from '../avro/avro-times.ts'
 import { durationSecondsMax, hasSpecialJsonForm } from './well-known-types.ts'
 import type { MessageType } from './proto-types.ts'
 
@@ -33,7 +33,7 @@ const parsers: ReadonlyMap<string, Parse> = new Map<string, Parse>([
 ])
 
 function timestamp(text: string): Fields {
-  const nanos = parseTimestamp(text, 1_000_000_000, { isLocal: false })
+  const nanos = parseAvroTimestamp(text, 1_000_000_000, { isLocal: false })
   const fraction = ((nanos % 1_000_000_000n) + 1_000_000_000n) % 1_000_000_000n
   return fields(['seconds', Number((nanos - fraction) / 1_000_000_000n)], ['nanos', Number(fraction)])
 }

@@ -36,7 +36,7 @@ export const abortedRecordsRead: Check = context =>
       cure: consumed.isReadCommitted
         ? 'Its latest fetch used read_committed. Check what was done with the aborted records, and whether another consumer shares this client id.'
         : 'Consume only committed records. The consumer then waits for the end of each transaction.',
-      settings: consumed.isReadCommitted ? {} : settings.readCommitted,
+      settings: consumed.isReadCommitted ? {} : settings.readCommittedSetting,
       groups: listGroupIds(context, consumed),
       topics: [consumed.topic],
       ...toOccurrences(aborted),

@@ -10,7 +10,7 @@ import type { Draft } from '../finding.ts'
 import { clientName, identifyLibrary } from '../libraries.ts'
 import * as settings from '../library-settings.ts'
 import { clientDraft, type Check, type ClientContext, rowsOfClient } from './client-context.ts'
-import { listTopics, roundRate } from './producer-costs.ts'
+import { listProducedTopics, roundRate } from './producer-costs.ts'
 
 /** A request follows right after the previous response if no more than this time lies between them. */
 const backToBackMs = 2
@@ -136,7 +136,7 @@ function describeOneAtATime(producer: ProducerActivity, { activity, clientOf }: 
   const { requests } = producer.counts
   return clientDraft([clientOf(producer)], {
     id: 'one-record-at-a-time',
-    topics: listTopics(producer, activity),
+    topics: listProducedTopics(producer, activity),
     role: 'advice',
     level: 'hint',
     sentence: `${clientName(clientOf(producer))} sends one record at a time.`,
@@ -156,7 +156,7 @@ function describeSmallBatches(producer: ProducerActivity, expectedRate: number, 
   const { batches, records, requests } = producer.counts
   return clientDraft([clientOf(producer)], {
     id: 'small-batches',
-    topics: listTopics(producer, activity),
+    topics: listProducedTopics(producer, activity),
     role: 'advice',
     level: 'hint',
     sentence: `${clientName(clientOf(producer))} sends many small batches.`,
@@ -193,7 +193,7 @@ export const batchTimeout: Check = ({ activity, clientOf }) =>
       evidence: `${waits.length} of its last ${gapsMs.length} requests followed the previous response by 1 s, kafka-go's default BatchTimeout.`,
       cure: 'Lower the batch timeout, or pass many records to each write.',
       settings: settings.shortBatchTimeout,
-      topics: listTopics(producer, activity),
+      topics: listProducedTopics(producer, activity),
       sinceMs: counts.requests.firstMs,
     })
   })

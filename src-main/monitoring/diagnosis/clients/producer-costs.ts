@@ -20,7 +20,7 @@ import {
 /** The rate per second, over the seconds in which there was any activity. */
 export const roundRate = (count: Count): number => Math.round(perActiveSecond(count))
 
-export const listTopics = ({ client }: ProducerActivity, { produced }: ClientContext['activity']): string[] =>
+export const listProducedTopics = ({ client }: ProducerActivity, { produced }: ClientContext['activity']): string[] =>
   distinct(rowsOfClient(produced, client).map(it => it.topic))
 
 const reconnectingSecondsMin = 7
@@ -36,7 +36,7 @@ export const producerPerRecord: Check = context =>
     const producerIdNote = describeProducerIdRequests(application.clients, connections)
     return applicationDraft(application, {
       id: 'producer-per-record',
-      topics: distinct(application.rows.flatMap(it => listTopics(it, activity))),
+      topics: distinct(application.rows.flatMap(it => listProducedTopics(it, activity))),
       role: 'advice',
       level: 'hint',
       sentence: `${application.name} reconnects for nearly every record.`,

@@ -9,7 +9,7 @@ import {
 } from '../../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
 import type { Scope } from '../../../../broker-core/traffic/tally.ts'
-import { mergeAccess } from '../../../local-cluster/security/host-security.ts'
+import { mergeAccess } from '../../../local-cluster/security/merge-reports.ts'
 import type { PermissionReport } from '../../../../broker-core/broker/security/usage.ts'
 import { reasonOf } from '../../../base/failures.ts'
 import type { ConnectionView } from '../../../contract/views/app.ts'
@@ -78,7 +78,7 @@ export class ClusterStateCollector {
     | undefined
 
   constructor(sources: DiagnosisSources) {
-    const { client, facts: clusterDetails, polling, sampler } = sources.monitor
+    const { client, topicDetails, polling, sampler } = sources.monitor
     const signal = sampler.stopped
     const cached = <T>(options: CacheOptions<T>, request: () => Promise<T>) => cachedRequest(options, client.env, request)
     this.#sources = sources
@@ -86,7 +86,7 @@ export class ClusterStateCollector {
       fetchAllTopics(client, { signal, timeoutMs: probeTimeoutMs }).then(() => null, reasonOf),
     )
     this.#refreshConfigs = cached({ maxAgeMs: 1_000, fallback: undefined }, () =>
-      clusterDetails.refresh(client.cluster().topics, configsMaxAgeMs, configsTimeoutMs),
+      topicDetails.refresh(client.cluster().topics, configsMaxAgeMs, configsTimeoutMs),
     )
     this.#fetchConnectors = cached({ maxAgeMs: 5_000, fallback: [] }, () => sources.connectors(signal))
     this.#fetchPermissions = cached({ maxAgeMs: 0, fallback: undefined }, async () => await sources.host?.permissions())
@@ -98,7 +98,7 @@ export class ClusterStateCollector {
 
   async collect(scope: Scope, activity: ClientActivity | undefined): Promise<ClusterState> {
     const { host, kind, monitor, nowMs } = this.#sources
-    const { client, facts: clusterDetails, sampler } = monitor
+    const { client, topicDetails, sampler } = monitor
     this.#sampleIfBrokersChanged()
     const canReadConfigs = sampler.now.value.failure === null && kind !== 'directory'
     const [failure, connectors, access] = await Promise.all([
@@ -114,7 +114,7 @@ export class ClusterStateCollector {
     const areGroupsKnown = sample.failure === null && nowMs() - sample.asOfMs < groupsFreshMs
     // A user without Describe on the cluster cannot see its controller.
     const isControllerHidden = sample.controllerId < 0
-    const isAnythingUnreadable = clusterDetails.missing.length > 0 || isControllerHidden || sample.groupsFailure !== null
+    const isAnythingUnreadable = topicDetails.missing.length > 0 || isControllerHidden || sample.groupsFailure !== null
     return {
       nowMs: nowMs(),
       local: host === undefined ? null : { ...host.view.value, securityFault: findSecurityFault(host.faults) },
@@ -160,7 +160,7 @@ export class ClusterStateCollector {
   }
 
   #listBrokersWithLostDisk({ brokers }: ClusterMetadata): number[] {
-    const logDirectories = this.#sources.monitor.facts.directories() ?? []
+    const logDirectories = this.#sources.monitor.topicDetails.directories() ?? []
     const failedDirectories = logDirectories.filter(it => it.error === 'KAFKA_STORAGE_ERROR' && brokers.has(it.brokerId))
     return [...new Set(failedDirectories.map(it => it.brokerId))]
   }
@@ -214,7 +214,7 @@ export class ClusterStateCollector {
     { name, partitions }: TopicMetadata,
     addingByPartition: ReadonlyMap<string, readonly number[]> | undefined,
   ): TopicState {
-    const minInSync = this.#sources.monitor.facts.config(name, 'min.insync.replicas') ?? null
+    const minInSync = this.#sources.monitor.topicDetails.config(name, 'min.insync.replicas') ?? null
     // An opened log directory has only the partitions of its own broker.
     const presentPartitions = partitions.filter(it => !isElsewhere(it))
     // A replica that is being added is not expected to be in sync yet.

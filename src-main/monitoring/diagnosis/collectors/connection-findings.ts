@@ -251,7 +251,7 @@ export class ConnectionFindings {
 
   /** Describes the topics from the last sample. Fetches new metadata if a topic that is being produced to is not in the sample yet. */
   async #describeTopics({ produced, consumed }: ClientActivity): Promise<ReadonlyMap<string, TopicShape>> {
-    const { client, facts: details, sampler } = this.#sources.monitor
+    const { client, topicDetails: details, sampler } = this.#sources.monitor
     const sampledCluster = sampler.now.value.cluster
     const unsampledTopics = [...new Set(produced.map(it => it.topic))].filter(topic => !sampledCluster.topics.has(topic))
     const fetchTopics = () => fetchAllTopics(client, { current: unsampledTopics, timeoutMs: 1_000 }).catch(() => sampledCluster)

@@ -13,7 +13,7 @@ import { indexByPartition } from '../groups/partition-index.ts'
 import { GroupProgress, isRebalancing } from '../groups/progress.ts'
 import { GroupObstacles, markersMax } from './group-obstacles.ts'
 
-type Sources = Pick<ConnectionMonitor, 'polling' | 'refusals' | 'sampler'>
+type Sources = Pick<ConnectionMonitor, 'polling' | 'denials' | 'sampler'>
 
 /** Checking for obstacles costs requests, so it waits until records have been uncommitted for longer than the usual 5 s. */
 const obstacleCheckAfterMs = 7_000
@@ -41,11 +41,11 @@ export class FollowedGroups {
   readonly #followed = new Map<string, { readonly progress: GroupProgress; lastSample: GroupLag | undefined }>()
 
   constructor(sources: Sources, nowMs: () => number) {
-    const { polling, refusals, sampler } = sources
+    const { polling, denials, sampler } = sources
     this.#sources = sources
     this.obstacles = new GroupObstacles({
       client: sampler.budget.meter(polling, 'findings'),
-      denials: refusals,
+      denials,
       endOffset: sampler.end,
       nowMs,
       fetchesMax: obstacleFetchesPerRound,

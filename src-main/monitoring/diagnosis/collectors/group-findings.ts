@@ -28,7 +28,7 @@ import { buildSampledDetail } from './sampled-detail.ts'
 import { isTroubled } from './share-group-collector.ts'
 import { findGroupsWithMemberIssues, hasLostPosition, isIncomplete, mayHaveFindings } from './suspect-groups.ts'
 
-type Sources = Pick<ConnectionMonitor, 'facts' | 'polling' | 'refusals' | 'sampler'>
+type Sources = Pick<ConnectionMonitor, 'topicDetails' | 'polling' | 'denials' | 'sampler'>
 
 /** What one round of diagnoses has in common. */
 interface Round {
@@ -282,7 +282,7 @@ export class GroupFindings {
 
   /** Looks for open transactions and transaction markers ahead of stalled groups. Waiting behind those is not a stall. */
   async #checkObstacles(groups: readonly SampledGroup[]): Promise<void> {
-    const { facts: topicDetails, sampler } = this.#sources
+    const { topicDetails, sampler } = this.#sources
     const { cluster, failure } = sampler.now.value
     if (failure !== null) return
     const hasOldRecords = ({ group }: SampledGroup) => {
@@ -324,7 +324,7 @@ export class GroupFindings {
   }
 
   #examineAnew(group: SampledGroup, { sample, activity, shareGroups, clientDrafts }: Round): Examination {
-    const { facts: topicDetails, sampler } = this.#sources
+    const { topicDetails, sampler } = this.#sources
     const { group: name, type, protocolType, coordinatorId, topics, error } = group
     const tracker = sampler.group(name)
     if (error !== null) return createUnknownResult(sample, `Its offsets could not be read: ${error}`)
@@ -370,7 +370,7 @@ const notChecked = 'It has not been checked yet.'
 const hasOnlyMarkers = (at: PartitionLag | undefined): boolean => at !== undefined && (at.lag ?? 0) > 0 && !at.isBehind
 
 /** Undefined if it is unknown, or if the topic keeps its records. */
-export function findRetentionMs(details: Pick<Sources['facts'], 'config'>, topic: string): number | undefined {
+export function findRetentionMs(details: Pick<Sources['topicDetails'], 'config'>, topic: string): number | undefined {
   const limitMs = Number.parseInt(details.config(topic, 'retention.ms') ?? '', 10)
   return details.config(topic, 'cleanup.policy')?.includes('delete') === true && limitMs >= 0 ? limitMs : undefined
 }

@@ -1,4 +1,4 @@
-import { type GroupLag, lateInTurnMs } from '../../../sampling/groups/group-lag.ts'
+import { type GroupLag, fallingBehindLagMs } from '../../../sampling/groups/group-lag.ts'
 import type { PartitionLag } from '../../../sampling/groups/partition-lag.ts'
 import type { SampledGroup } from '../../../sampling/polling/probe.ts'
 import type { GroupProgress, PartitionProgress } from '../groups/progress.ts'
@@ -23,7 +23,7 @@ export function mayBeStalled(
 
 /** A record of unknown age may be old. */
 function mayHaveOldRecords({ isBehind: hasWaitingRecords, lagMs: oldestRecordAgeMs }: PartitionLag): boolean {
-  return hasWaitingRecords && (oldestRecordAgeMs === null || oldestRecordAgeMs >= lateInTurnMs)
+  return hasWaitingRecords && (oldestRecordAgeMs === null || oldestRecordAgeMs >= fallingBehindLagMs)
 }
 
 /** Whether the partition's next commit is overdue, or none was ever seen, but for less than the threshold. */

@@ -13,7 +13,7 @@ type PartitionRow = { -readonly [Field in keyof GroupPartition]: GroupPartition[
  * for each partition that has a committed offset, is known to lack one, or is assigned to a member.
  */
 export function buildSampledDetail(
-  { facts: topicDetails, sampler }: Pick<ConnectionMonitor, 'facts' | 'sampler'>,
+  { topicDetails, sampler }: Pick<ConnectionMonitor, 'topicDetails' | 'sampler'>,
   group: Omit<SampledGroup, 'committed'>,
   tracker: GroupLagTracker,
   members: readonly DescribedMember[],

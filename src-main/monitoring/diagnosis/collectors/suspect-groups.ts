@@ -2,7 +2,7 @@
 import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
 import { knownRecords } from '../../../contract/lag.ts'
 import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
-import { type GroupLag, lateInTurnMs } from '../../../sampling/groups/group-lag.ts'
+import { type GroupLag, fallingBehindLagMs } from '../../../sampling/groups/group-lag.ts'
 import type { SampledGroup } from '../../../sampling/polling/probe.ts'
 import { churnWindowMs } from '../groups/rebalances.ts'
 import { isNotReady } from '../groups/progress.ts'
@@ -36,7 +36,7 @@ function isLate(sampler: Sampler, group: string, { lag, lagMs }: GroupLag): bool
   if (lagMs === null) return true
   // With rare samples, the age is only interpolated, so the limit is higher. A group whose page is open is sampled often.
   const isSampledInTurns = isLargeCluster(sampler) && !sampler.onScreen.groups.isOpen(group)
-  return lagMs >= (isSampledInTurns ? lateInTurnMs : lateMs)
+  return lagMs >= (isSampledInTurns ? fallingBehindLagMs : lateMs)
 }
 
 /** In a large cluster, only a rebalance that is recent enough to be one of a series counts. */

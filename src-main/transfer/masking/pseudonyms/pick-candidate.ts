@@ -5,7 +5,7 @@
 import { digitZero } from '../ascii.ts'
 import { anyPartition, type CandidateFilter, type Domain, type LeafType, type PartitionFilter } from './domain.ts'
 import type { DomainKey } from './keyed.ts'
-import { createCandidates, createTextShape, usesFf1, type Candidates, type Shape } from './same-shape.ts'
+import { createCandidates, createTextShape, usesFf1, type Candidates, type TextShape } from './same-shape.ts'
 
 /** A value, with everything that its pseudonym depends on. */
 export interface Original {
@@ -37,7 +37,7 @@ const ff1TriesMax = 1_000
 
 export function pickFromShape(
   original: Original,
-  shape: Shape,
+  shape: TextShape,
   { mustBeUnique }: Pick<Domain, 'mustBeUnique'> = original.domain,
 ): string {
   const { text, secretKey, partitionFilter } = original
@@ -72,7 +72,7 @@ export const drawTexts = ({ text, secretKey }: Original, alphabets: readonly str
   createTextShape(text, alphabets).draw(bytes => secretKey.random(text, bytes))
 
 /** Picks a longer pseudonym if the shape is too small to hide a key among the others of its partition. */
-export function pickWidenedIfNeeded(original: Original, shape: Shape, listAlphabets: (text: string) => string[]): string {
+export function pickWidenedIfNeeded(original: Original, shape: TextShape, listAlphabets: (text: string) => string[]): string {
   if (!isTooNarrow(shape, original)) return pickFromShape(original, shape)
   const widened = widen(original.text)
   return pickFromShape(original, createTextShape(widened, listAlphabets(widened)))
@@ -82,7 +82,7 @@ export function pickWidenedIfNeeded(original: Original, shape: Shape, listAlphab
 const valuesPerPartitionMin = 100
 
 /** Whether the shape of a key has too few values per partition, and no schema forbids a longer pseudonym. */
-export const isTooNarrow = ({ size }: Shape, { partitionFilter, domain }: Original): boolean =>
+export const isTooNarrow = ({ size }: TextShape, { partitionFilter, domain }: Original): boolean =>
   mustKeepPartition(partitionFilter) &&
   size < partitionFilter.expectedTries * valuesPerPartitionMin &&
   domain.hasSchemaLimits !== true

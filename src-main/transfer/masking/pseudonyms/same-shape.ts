@@ -9,7 +9,7 @@ import { firstNonAscii, isDigitCode, isLowercaseCode, isUppercaseCode } from '..
 import { ff1SizeMin, remainder, type DomainKey } from './keyed.ts'
 
 /** The set of texts that look like a given one, and from which its pseudonym is chosen. */
-export interface Shape {
+export interface TextShape {
   readonly size: number
   /** Tells shapes of the same size apart, so that they get different permutations. */
   name(): string
@@ -27,14 +27,14 @@ export type Candidates = () => string
 const smallSizeMax = 20_000
 
 /** Whether candidates are permuted with FF1, a format-preserving cipher. That takes about twenty times as long as drawing. */
-export const usesFf1 = ({ size }: Shape, mustBeUnique: boolean): boolean =>
+export const usesFf1 = ({ size }: TextShape, mustBeUnique: boolean): boolean =>
   mustBeUnique && size >= ff1SizeMin && size <= Number.MAX_SAFE_INTEGER
 
 /**
  * Permutes or draws the candidates. `mustBeUnique` means that different originals need different pseudonyms. Candidates are then
  * drawn only from shapes that are so large that collisions are improbable.
  */
-export function createCandidates(shape: Shape, text: string, secretKey: DomainKey, mustBeUnique: boolean): Candidates {
+export function createCandidates(shape: TextShape, text: string, secretKey: DomainKey, mustBeUnique: boolean): Candidates {
   const permutedSizeMax = mustBeUnique ? Number.MAX_SAFE_INTEGER : smallSizeMax
   if (shape.size > permutedSizeMax) return shape.draw(bytes => secretKey.random(text, bytes))
   // Only FF1 takes a tweak. Smaller shapes are permuted with a shuffled table.
@@ -51,7 +51,12 @@ export function createCandidates(shape: Shape, text: string, secretKey: DomainKe
 const surplusRandomBytes = 8
 
 /** The integers from `low` to `high`, inclusive. */
-export function createRangeShape(value: bigint, low: bigint, high: bigint, format: (value: bigint) => string = String): Shape {
+export function createRangeShape(
+  value: bigint,
+  low: bigint,
+  high: bigint,
+  format: (value: bigint) => string = String,
+): TextShape {
   const size = high - low + 1n
   return {
     size: Number(size),
@@ -97,10 +102,10 @@ export const integerPattern = /^(?:0|-?[1-9]\d{0,39})$/
 const decimalPattern = /^(?<sign>-?)(?<whole>0|[1-9]\d{0,39})\.(?<fraction>\d{1,40})$/
 
 /** Numbers keep their sign and their number of digits. Undefined for any other text. */
-export const createNumberShape = (text: string): Shape | undefined =>
+export const createNumberShape = (text: string): TextShape | undefined =>
   integerPattern.test(text) ? createIntegerShape(BigInt(text)) : createDecimalShape(text)
 
-function createIntegerShape(value: bigint): Shape {
+function createIntegerShape(value: bigint): TextShape {
   if (value < 0n) {
     const { low, high } = findBounds(-value, negativeTypeLimits)
     return createRangeShape(value, -high, -low)
@@ -111,7 +116,7 @@ function createIntegerShape(value: bigint): Shape {
 }
 
 /** A decimal is treated as the integer of all its digits. */
-function createDecimalShape(text: string): Shape | undefined {
+function createDecimalShape(text: string): TextShape | undefined {
   const match = decimalPattern.exec(text)
   if (match === null) return undefined
   const { sign, whole, fraction } = match.groups as Record<'sign' | 'whole' | 'fraction', string>
@@ -130,7 +135,7 @@ const hexDigits = `${digits}abcdef`
 const counterSizeMin = 2 ** 24
 
 /** `alphabets` has the possible characters for each position of the text. */
-export function createTextShape(text: string, alphabets: readonly string[]): Shape {
+export function createTextShape(text: string, alphabets: readonly string[]): TextShape {
   let size = 1
   for (const { length } of alphabets) size *= length
   return {

@@ -1,6 +1,6 @@
 import { detachString } from '../detach-string.ts'
 import type { FieldNode } from './field-node.ts'
-import { enumSymbolsMax, repeatsMin, valueCharsMax } from './safe-fields.ts'
+import { enumSymbolsMax, enumRepeatsMin, valueCharsMax } from './safe-fields.ts'
 
 /** Such as `PAID`, `NOT FOUND` or `in_progress`. */
 const enumColumnValue = /^(?:[A-Z][A-Z_ -]*|[A-Za-z][A-Za-z_-]*)$/
@@ -28,6 +28,6 @@ export class EnumColumns {
     const countedValues = counts.reduce((sum, [, count]) => sum + count, 0)
     // `count` skips long values, and stops at too many different ones. Either shows that the column is not an enum.
     const hasCountedAll = countedValues === node.stats.values
-    return hasCountedAll && counts.every(([text, count]) => count >= repeatsMin && enumColumnValue.test(text))
+    return hasCountedAll && counts.every(([text, count]) => count >= enumRepeatsMin && enumColumnValue.test(text))
   }
 }

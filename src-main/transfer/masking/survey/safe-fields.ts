@@ -34,7 +34,7 @@ const standardCodes: readonly { readonly name: RegExp; readonly codes: RegExp }[
 ]
 
 /** To count as an enum's symbol, a value must be in at least this many records. */
-export const repeatsMin = 5
+export const enumRepeatsMin = 5
 /** A field with more different values than this is not an enum. */
 export const enumSymbolsMax = 30
 export const valueCharsMax = 120
@@ -180,7 +180,7 @@ const positionHeaderPath = /^header\..*(?:partition|offset)$/
 
 function isFrequentSymbol(text: string, { counts }: FieldProfile): boolean {
   const records = counts.get(text)?.records ?? 0
-  return counts.size <= enumSymbolsMax && records >= repeatsMin && isSymbol(text)
+  return counts.size <= enumSymbolsMax && records >= enumRepeatsMin && isSymbol(text)
 }
 
 function createProfile(path: string): FieldProfile {

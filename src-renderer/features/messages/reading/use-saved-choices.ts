@@ -11,7 +11,7 @@ import { useOpenView } from '../views/open-view.tsx'
 import type { RowSource } from './use-row-source.ts'
 
 /** The page that contains the Messages view. */
-export interface TopicPage extends TopicTab {
+export interface TopicPageState extends TopicTab {
   readonly isInspecting: boolean
   /** The view state from the URL. See `useInitialState` for when it takes precedence over the tab's own. */
   readonly shown: MessagesShown | undefined
@@ -26,7 +26,7 @@ interface ListState {
 }
 
 /** Saves the user's choices twice: in the URL, for links, and in the tab's state, for returning to the tab. */
-export function useSavedChoices(props: TopicPage, source: RowSource, { selected, isFollowing }: ListState) {
+export function useSavedChoices(props: TopicPageState, source: RowSource, { selected, isFollowing }: ListState) {
   const [openView] = useOpenView()
   const { choice, partitions, isolation, showControl, sorting } = source.reading
   const { search, fieldFilters } = source.searching
@@ -50,7 +50,7 @@ export function useSavedChoices(props: TopicPage, source: RowSource, { selected,
 const typingPauseMs = 400
 
 /** Writes the view state to the URL at once, so that a copied link is current. While the user is typing a search, it waits for a pause. */
-function useUrlSync(urlState: MessagesShown | undefined, search: object, props: TopicPage): void {
+function useUrlSync(urlState: MessagesShown | undefined, search: object, props: TopicPageState): void {
   // `useDebounced` returns null until the value has stopped changing.
   const isTyping = useDebounced(search, typingPauseMs) === null
   const stateJson = isTyping ? null : JSON.stringify(urlState ?? null)

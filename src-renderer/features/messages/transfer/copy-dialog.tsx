@@ -23,7 +23,7 @@ import {
 import styles from './transfer.module.css'
 import { parseRecordRate } from '../../../../src-main/shared/text/typed-number.ts'
 import { EncodeChoice } from '../../../common/records/encode-choice.tsx'
-import { CopiedRecords, CopyMasking, CopyOptions, CopyTarget } from './copy-fields.tsx'
+import { CopiedRecords, CopyMasking, CopyOptions, CopyTargetFields } from './copy-fields.tsx'
 
 const copyTexts = texts.copy
 /** The debounce delay between typing and loading the preview. */
@@ -71,7 +71,7 @@ export function CopyDialog({ onClose, ...origin }: CopyOrigin & { readonly onClo
       }
     >
       <CopiedRecords origin={origin} {...fieldProps} />
-      <CopyTarget writableConnections={writableConnections} {...fieldProps} />
+      <CopyTargetFields writableConnections={writableConnections} {...fieldProps} />
       <CopyOptions hasRejectedRecords={(preview.data?.refused ?? 0) > 0} {...fieldProps} />
       <EncodeChoice
         encodeAs={preview.data?.encodeAs}

@@ -60,7 +60,7 @@ export function CopiedRecords({ origin, form, onChange }: FieldsProps & { readon
 }
 
 /** Asks where the records go, and how fast. */
-export function CopyTarget({
+export function CopyTargetFields({
   writableConnections,
   form,
   onChange,

@@ -39,7 +39,7 @@ it('starts sending a long list before the offsets of its topics are known', asyn
   const ports = { clock: time, timers: time }
   const sampler = startSampler({ probe, ...ports })
   const facts = createTopicDetailsCache({ client: {} as KafkaClient, sampler, ...ports, hasConfigs: true })
-  const monitor = { client: { env: ports }, sampler, facts } as unknown as ConnectionMonitor
+  const monitor = { client: { env: ports }, sampler, topicDetails: facts } as unknown as ConnectionMonitor
   const { value } = await watchTopics(monitor, sampler.stopped).next()
   sampler.stop()
   expect([value?.changed.map(({ name }) => name), value?.isWhole]).toEqual([names.toSorted().slice(0, topicsPerPart), false])

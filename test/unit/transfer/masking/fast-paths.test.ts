@@ -103,7 +103,7 @@ describe('values in ASCII', () => {
         return recordOf(spell(JSON.stringify(value)))
       })
       const { tree, safeFields: safe } = surveyOf(topicOf('t', 1, records), rulesOf(['anonymize', 'keep-safe']))
-      return Array.from(tree.root.descendants(), node => ({ ...node.stats, isKept: safe?.keeps(node, 'LATE') }))
+      return Array.from(tree.root.descendants(), node => ({ ...node.stats, isKept: safe?.isSafeValue(node, 'LATE') }))
     }
     const escape = (json: string) => json.replace(/(?<=:")./g, first => `\\u00${first.charCodeAt(0).toString(16)}`)
     expect(survey(json => json)).toEqual(survey(escape))

@@ -15,7 +15,7 @@ interface IdleTimeout {
 }
 
 /** Calls `callback` after the timeout. If at least `bytesMin` were transferred in that time, the timeout starts again. */
-export function afterStandstill(
+export function startIdleTimeout(
   { timers, timeoutMs, countBytes }: IdleTimeout,
   bytesMin: number,
   callback: () => void,
@@ -43,7 +43,7 @@ export async function runWithIdleTimeout<T>(
   setMaxListeners(0, controller.signal)
   if (parent.aborted) controller.abort(parent.reason)
   const stopFollowing = onCancel(parent, () => controller.abort(parent.reason))
-  const cancelTimer = afterStandstill(timeout, progressBytesPerMs * timeout.timeoutMs, () => controller.abort())
+  const cancelTimer = startIdleTimeout(timeout, progressBytesPerMs * timeout.timeoutMs, () => controller.abort())
   try {
     return await work(controller.signal)
   } finally {
