@@ -1,6 +1,6 @@
 import { plural } from '../../shared/text/numbers.ts'
 import type { TimelineEvent, TimelineKind } from '../../contract/views/timeline.ts'
-import { eventTopicsMax, type ReportedEvent, type NewEvent, type CombineRule } from './reported-event.ts'
+import { eventTopicsMax, neverCombined, type ReportedEvent, type NewEvent, type CombineRule } from './reported-event.ts'
 
 /** Up to this many similar events within a minute stay separate. */
 const similarMax = 4
@@ -68,9 +68,10 @@ export function createEventCombiner(numbered: Numbered): EventCombiner {
 
   function takeMoment(reports: readonly ReportedEvent[], isOverBudget: boolean): TimelineEvent[] {
     const changed: TimelineEvent[] = []
-    const separate = groupsOf(reports, it => it.similar).flatMap(group =>
-      combine(group, group.similar.always === true ? 0 : similarMax, changed),
-    )
+    const separate = groupsOf(reports, it => it.similar).flatMap(group => {
+      if (group.similar === neverCombined) return group.reports
+      return combine(group, group.similar.always === true ? 0 : similarMax, changed)
+    })
     const left = groupsOf(separate, it => ofKind(it.event)).flatMap(group =>
       combine(group, isOverBudget ? 0 : ofKindMax, changed),
     )

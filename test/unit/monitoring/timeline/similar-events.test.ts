@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { TimelineEvent } from '../../../../src-main/contract/views/timeline.ts'
+import { neverCombined } from '../../../../src-main/monitoring/timeline/reported-event.ts'
 import { createEventCombiner } from '../../../../src-main/monitoring/timeline/similar-events.ts'
 import { happeningAt, noon } from './some-events.ts'
 
@@ -27,6 +28,12 @@ describe('many similar events', () => {
     const it = collector()
     it.take(partitions(4).map(partition => happeningAt(noon, partition)))
     expect(it.texts()).toEqual(partitions(4).map(partition => `orders-${partition}: leader 1 → 2`))
+  })
+
+  it('stay separate if they have no sentence in common', () => {
+    const it = collector()
+    it.take(partitions(6).map(partition => ({ ...happeningAt(noon, partition), similar: neverCombined })))
+    expect(it.texts()).toEqual(partitions(6).map(partition => `orders-${partition}: leader 1 → 2`))
   })
 
   it('become one event with what they have in common', () => {
