@@ -108,6 +108,15 @@ it('warns before it sends a value that does not fit the topic, and offers to enc
   expect(bridge.inputs('records.produce')).toMatchObject([{ value: { encoding: 'cbor' } }])
 })
 
+it('drops the problem of a short value once the value is too long to be checked while typing', async () => {
+  const { user } = await renderPage({ 'records.checkWrite': { problem: 'The value is not an order.', warnings: [] } })
+  await fill(user, 'Value', 'short')
+  await screen.findAllByText('The value is not an order.')
+  expect(isDisabled('Send record')).toBe(true)
+  await fill(user, 'Value', 'x'.repeat(300_000))
+  expect(isDisabled('Send record')).toBe(false)
+})
+
 it('offers 10,000 subjects and partitions without rendering or loading them all', async () => {
   const { bridge, user } = await renderPage({
     'registry.subjects': listNames('events'),

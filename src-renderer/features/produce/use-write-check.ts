@@ -24,6 +24,8 @@ interface VerdictState {
   readonly lastLoaded?: WriteVerdict
   /** The verdict on screen, which `confirm` may have replaced or `forget` removed. */
   readonly displayed?: WriteVerdict
+  /** The key and value that `confirm` has checked, if `displayed` is its result. */
+  readonly confirmedContent?: string
 }
 
 /** Has the main process check the record while it is being typed. The verdict may have warnings, or a problem that prevents sending. */
@@ -33,17 +35,22 @@ export function useWriteCheck(input: CheckInput | null): WriteCheck {
   // The last verdict stays while the next one loads, to avoid flicker.
   const [state, setState] = useState<VerdictState>({})
   if (data !== undefined && data !== state.lastLoaded) setState({ lastLoaded: data, displayed: data })
-  const verdict = input === null ? undefined : state.displayed
+  // A long record is not checked while it is being typed, so a verdict about any other content would stay forever.
+  const isVerdictCurrent = input !== null && (isShort || state.confirmedContent === serializeContent(input))
+  const verdict = isVerdictCurrent ? state.displayed : undefined
   const confirm = async (recordToSend: CheckInput): Promise<boolean> => {
     // If this call fails, the record is sent anyway, because the produce call enforces the same rules and reports the cause.
     const newVerdict = await bridge.call('records.checkWrite', recordToSend).catch(() => undefined)
-    if (newVerdict !== undefined) setState(previous => ({ ...previous, displayed: newVerdict }))
+    const confirmedContent = serializeContent(recordToSend)
+    if (newVerdict !== undefined) setState(previous => ({ ...previous, displayed: newVerdict, confirmedContent }))
     const seenMessages = listMessages(verdict)
     return listMessages(newVerdict).every(text => seenMessages.includes(text))
   }
   const forget = () => setState(({ lastLoaded }) => (lastLoaded === undefined ? {} : { lastLoaded }))
   return { verdict, confirm, forget }
 }
+
+const serializeContent = ({ key, value }: CheckInput): string => JSON.stringify([key, value])
 
 function listMessages(verdict: WriteVerdict | undefined): string[] {
   if (verdict === undefined) return []
