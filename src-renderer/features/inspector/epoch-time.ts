@@ -2,7 +2,7 @@ import { detectOddTime } from '../../../src-main/shared/time/record-time.ts'
 
 const timeWord =
   /^(?:at|on|ts|time|timestamp|date|datetime|epoch|since|until|deadline|created|updated|modified|expires|expiry|expiration|exp|iat|nbf)$/
-/** 1.5 s in nanoseconds looks like a date in 2017. */
+/** Followed by `time`, these words name a duration. A duration must not be shown as a date, although it can be just as large a number. */
 const durationWord = /^(?:elapsed|duration|latency|cpu|wait|total|response|processing|execution|run|up)$/
 
 /** Words that may follow a time's name, and the unit that each implies. `long` is the branch of an Avro union. */
@@ -20,11 +20,28 @@ const suffixes = new Map([
  */
 export function detectEpochMs(path: string, text: string): number | undefined {
   if (!/^\d{9,19}(?:\.\d+)?$/.test(text)) return undefined
-  const words = (path.match(/[A-Z]+(?![a-z])|[A-Z]?[a-z]+|[^\P{L}A-Za-z]+/gu) ?? []).map(word => word.toLowerCase())
-  const nameEnd = words.findLastIndex(word => !suffixes.has(word))
-  if (!timeWord.test(words[nameEnd] ?? '') || durationWord.test(words[nameEnd - 1] ?? '')) return undefined
-  const number = Number(text)
-  const { unit, atMs } = detectOddTime(number)?.likely ?? { unit: 'milliseconds', atMs: number }
-  const hasOtherUnit = words.slice(nameEnd + 1).some(word => (suffixes.get(word) ?? unit) !== unit)
-  return hasOtherUnit || atMs < Date.UTC(2000, 0) || atMs >= Date.UTC(2100, 0) ? undefined : atMs
+  const words = splitIntoWords(path)
+  const lastNameIndex = words.findLastIndex(word => !suffixes.has(word))
+  if (!namesTime(words[lastNameIndex - 1] ?? '', words[lastNameIndex] ?? '')) return undefined
+  const { unit, atMs } = guessUnit(Number(text))
+  const unitsInName = words.slice(lastNameIndex + 1).flatMap(word => suffixes.get(word) ?? [])
+  if (unitsInName.some(unitInName => unitInName !== unit)) return undefined
+  return atMs >= Date.UTC(2000, 0) && atMs < Date.UTC(2100, 0) ? atMs : undefined
 }
+
+const acronym = /[A-Z]+(?![a-z])/u
+const asciiWord = /[A-Z]?[a-z]+/u
+/** A run of letters outside ASCII. */
+const otherWord = /[^\P{L}A-Za-z]+/u
+const anyWord = new RegExp([acronym, asciiWord, otherWord].map(it => it.source).join('|'), 'gu')
+
+/** Splits `order.createdAtUTC` into `order`, `created`, `at` and `utc`. */
+const splitIntoWords = (path: string): string[] => (path.match(anyWord) ?? []).map(word => word.toLowerCase())
+
+function namesTime(previousWord: string, lastWord: string): boolean {
+  const isDuration = lastWord === 'time' && durationWord.test(previousWord)
+  return timeWord.test(lastWord) && !isDuration
+}
+
+/** `detectOddTime` recognizes seconds, microseconds and nanoseconds by their magnitude. Any other number is taken as milliseconds. */
+const guessUnit = (number: number) => detectOddTime(number)?.likely ?? { unit: 'milliseconds', atMs: number }

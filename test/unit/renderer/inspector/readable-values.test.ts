@@ -27,6 +27,10 @@ it.each([
   expect(detectEpochMs(path, text)).toBeUndefined()
 })
 
+it.each(['response.timestamp', 'run.created'])('dates %s, although its parent could begin the name of a duration', path => {
+  expect(detectEpochMs(path, '1767225600000')).toBe(1_767_225_600_000)
+})
+
 const xmlCases = [
   [
     '<?xml version="1.0"?><a x="1>2"><b>1</b><c/><!-- <d> --></a>',
