@@ -1,3 +1,6 @@
+// Enforces the quota `controller_mutation_rate` (KIP-599), which limits how many partitions a client may create or delete per second.
+// A request lists topics, and each topic costs as many tokens as it has partitions to change. While the client's token bucket is in
+// debt, its topics are rejected with THROTTLING_QUOTA_EXCEEDED. The others are passed on to the controller.
 import { zeroUuid } from '../../../kafka/base/bytes/uuid.ts'
 import { errorCode, errorMessage } from '../../../kafka/model/kafka-errors.ts'
 import type { MetadataImage } from '../../controller/image.ts'
@@ -20,31 +23,33 @@ interface MutationDeps {
   nowMs(): number
 }
 
-/** Buckets in memory. Beyond it, the one unused for longest is dropped. */
+/** Beyond this many token buckets, the least recently used one is dropped. */
 const bucketsMax = 10_000
 
-/** Describes an API that changes partitions: its items, their cost, and how to remove and refuse some of them. */
+/** How the quota applies to one API. */
 interface Mutation {
-  /** In older versions nothing is refused, only delayed. */
-  readonly strictSince: number
-  items(request: RequestOf<Api>, version: number): readonly Item[]
-  /** The request with only these items. */
-  keep(request: RequestOf<Api>, items: readonly Item[], version: number): RequestOf<Api>
-  readonly nothing: ResponseOf<Api>
-  refuse(response: ResponseOf<Api>, items: readonly Item[]): ResponseOf<Api>
+  /** The first version that can be rejected. Older clients don't know the error, so they are only told to wait. */
+  readonly rejectsSince: number
+  listTopics(request: RequestOf<Api>, version: number): readonly RequestedTopic[]
+  /** Returns the request with only these topics. */
+  keepTopics(request: RequestOf<Api>, topics: readonly RequestedTopic[], version: number): RequestOf<Api>
+  readonly emptyResponse: ResponseOf<Api>
+  /** Returns the response with an error for each of these topics. */
+  addErrors(response: ResponseOf<Api>, topics: readonly RequestedTopic[]): ResponseOf<Api>
 }
 
-interface Item {
+interface RequestedTopic {
   readonly name: string | null
   readonly topicId?: string
-  readonly partitions: number
+  /** The number of partitions that would be created or deleted. */
+  readonly cost: number
+  /** The topic's entry in the request. */
   readonly requested: unknown
 }
 
 /**
- * QUO-06: partitions created and deleted within `controller_mutation_rate`. They are counted by the broker that received the
- * request, because forwarded requests do not contain the principal. A client that asks several brokers has the rate at each
- * (QUO-05).
+ * QUO-06: the broker that receives a request enforces the quota, because a request that is forwarded to the controller does not contain
+ * the principal. A client that uses several brokers therefore gets the full rate from each of them (QUO-05).
  */
 export class ControllerMutations {
   readonly #deps: MutationDeps
@@ -54,80 +59,82 @@ export class ControllerMutations {
   constructor(deps: MutationDeps) {
     this.#deps = deps
     this.#mutations = new Map([
-      [createTopics.key, creation(deps)],
-      [deleteTopics.key, deletion(deps)],
-      [createPartitions.key, growth(deps)],
+      [createTopics.key, forCreateTopics(deps)],
+      [deleteTopics.key, forDeleteTopics(deps)],
+      [createPartitions.key, forCreatePartitions(deps)],
     ])
   }
 
-  counts(api: Api): boolean {
+  appliesTo(api: Api): boolean {
     return this.#mutations.has(api.key)
   }
 
-  /** Forwards what the quota allows and refuses the rest. The response contains the time to wait. */
+  /** Forwards what the quota allows and rejects the rest. The response contains the time to wait. */
   async handle(
     api: Api,
     request: RequestOf<Api>,
     version: number,
     client: QuotaClient,
-    inner: (request: RequestOf<Api>) => Promise<ResponseOf<Api> | undefined> | ResponseOf<Api> | undefined,
+    forward: (request: RequestOf<Api>) => Promise<ResponseOf<Api> | undefined> | ResponseOf<Api> | undefined,
   ): Promise<ResponseOf<Api> | undefined> {
     const mutation = this.#mutations.get(api.key)
     const limit = this.#deps.quotas.limitOf('controller_mutation_rate', client)
-    if (mutation === undefined || limit === undefined || request.validateOnly === true) return inner(request)
-    const bucket = this.#bucket(limit.share)
-    const refused: Item[] = []
-    const allowed: Item[] = []
-    for (const item of mutation.items(request, version)) {
+    if (mutation === undefined || limit === undefined || request.validateOnly === true) return forward(request)
+    const bucket = this.#getBucket(limit.share)
+    const canReject = version >= mutation.rejectsSince
+    const rejected: RequestedTopic[] = []
+    const allowed: RequestedTopic[] = []
+    for (const topic of mutation.listTopics(request, version)) {
       const nowMs = this.#deps.nowMs()
-      const isFree = item.partitions === 0
-      if (!isFree && version >= mutation.strictSince && bucket.isInDebt(limit.perSecond, nowMs)) refused.push(item)
+      if (canReject && topic.cost > 0 && bucket.isInDebt(limit.perSecond, nowMs)) rejected.push(topic)
       else {
-        allowed.push(item)
-        bucket.take(item.partitions, limit.perSecond, nowMs)
+        allowed.push(topic)
+        bucket.take(topic.cost, limit.perSecond, nowMs)
       }
     }
-    const passed = refused.length === 0 ? request : mutation.keep(request, allowed, version)
-    const response = allowed.length === 0 && refused.length > 0 ? mutation.nothing : await inner(passed)
+    const allowedRequest = rejected.length === 0 ? request : mutation.keepTopics(request, allowed, version)
+    const areAllRejected = allowed.length === 0 && rejected.length > 0
+    const response = areAllRejected ? mutation.emptyResponse : await forward(allowedRequest)
     if (response === undefined) return undefined
     const waitMs = bucket.waitMs(limit.perSecond, this.#deps.nowMs())
-    return { ...mutation.refuse(response, refused), throttleTimeMs: Math.max(response.throttleTimeMs, waitMs) }
+    return { ...mutation.addErrors(response, rejected), throttleTimeMs: Math.max(response.throttleTimeMs, waitMs) }
   }
 
-  #bucket(share: string): TokenBucket {
+  /** `share` identifies the clients that share one quota, such as all clients of a user. */
+  #getBucket(share: string): TokenBucket {
     const bucket = this.#buckets.get(share) ?? new TokenBucket(this.#deps.window)
     setNewest(this.#buckets, share, bucket, bucketsMax)
     return bucket
   }
 }
 
-const refusal = {
+const throttlingError = {
   errorCode: errorCode('THROTTLING_QUOTA_EXCEEDED'),
   errorMessage: errorMessage('THROTTLING_QUOTA_EXCEEDED'),
 }
 
-function creation(deps: MutationDeps): Mutation {
+function forCreateTopics(deps: MutationDeps): Mutation {
   type Request = RequestOf<typeof createTopics>
-  /** Existing topics cost nothing, because the controller refuses them. */
-  const cost = ({ name, assignments, numPartitions }: Request['topics'][number]) => {
+  /** Existing topics cost nothing, because the controller rejects them. */
+  const countPartitions = ({ name, assignments, numPartitions }: Request['topics'][number]) => {
     if (deps.image().topicsByName.has(name)) return 0
     if (assignments.length > 0) return assignments.length
     return numPartitions < 0 ? deps.partitionsDefault : numPartitions
   }
   return {
-    strictSince: 6,
-    items: (request: Request) =>
-      request.topics.map(requested => ({ name: requested.name, partitions: cost(requested), requested })),
-    keep: (request, items) => ({ ...request, topics: items.map(item => item.requested) }),
-    nothing: createTopics.response.zero,
-    refuse: (response: ResponseOf<typeof createTopics>, items) => ({
+    rejectsSince: 6,
+    listTopics: (request: Request) =>
+      request.topics.map(requested => ({ name: requested.name, cost: countPartitions(requested), requested })),
+    keepTopics: (request, topics) => ({ ...request, topics: topics.map(topic => topic.requested) }),
+    emptyResponse: createTopics.response.zero,
+    addErrors: (response: ResponseOf<typeof createTopics>, topics) => ({
       ...response,
       topics: [
         ...response.topics,
-        ...items.map(({ name }) => ({
+        ...topics.map(({ name }) => ({
           name: name ?? '',
           topicId: zeroUuid,
-          ...refusal,
+          ...throttlingError,
           topicConfigErrorCode: 0,
           numPartitions: -1,
           replicationFactor: -1,
@@ -138,30 +145,30 @@ function creation(deps: MutationDeps): Mutation {
   }
 }
 
-function deletion(deps: MutationDeps): Mutation {
+function forDeleteTopics(deps: MutationDeps): Mutation {
   type Request = RequestOf<typeof deleteTopics>
   const byName = (name: string) => deps.image().topicsByName.get(name)
   const byId = (topicId: string) => deps.image().topicsById.get(topicId)
-  const named = (name: string): Item => ({ name, partitions: byName(name)?.partitions.length ?? 0, requested: name })
+  const fromName = (name: string): RequestedTopic => ({ name, cost: byName(name)?.partitions.length ?? 0, requested: name })
   return {
-    strictSince: 5,
-    items: (request: Request, version) =>
+    rejectsSince: 5,
+    listTopics: (request: Request, version) =>
       version < topicsSince
-        ? request.topicNames.map(named)
+        ? request.topicNames.map(fromName)
         : request.topics.map(requested => {
             const topic = requested.name === null ? byId(requested.topicId) : byName(requested.name)
-            return { name: requested.name, topicId: requested.topicId, partitions: topic?.partitions.length ?? 0, requested }
+            return { name: requested.name, topicId: requested.topicId, cost: topic?.partitions.length ?? 0, requested }
           }),
-    keep: (request, items, version) => ({
+    keepTopics: (request, topics, version) => ({
       ...request,
-      [version < topicsSince ? 'topicNames' : 'topics']: items.map(item => item.requested),
+      [version < topicsSince ? 'topicNames' : 'topics']: topics.map(topic => topic.requested),
     }),
-    nothing: deleteTopics.response.zero,
-    refuse: (response: ResponseOf<typeof deleteTopics>, items) => ({
+    emptyResponse: deleteTopics.response.zero,
+    addErrors: (response: ResponseOf<typeof deleteTopics>, topics) => ({
       ...response,
       responses: [
         ...response.responses,
-        ...items.map(({ name, topicId }) => ({ name, topicId: topicId ?? zeroUuid, ...refusal })),
+        ...topics.map(({ name, topicId }) => ({ name, topicId: topicId ?? zeroUuid, ...throttlingError })),
       ],
     }),
   }
@@ -170,21 +177,25 @@ function deletion(deps: MutationDeps): Mutation {
 /** DeleteTopics: from this version on, names and ids are in one list. */
 const topicsSince = 6
 
-function growth(deps: MutationDeps): Mutation {
+function forCreatePartitions(deps: MutationDeps): Mutation {
   type Request = RequestOf<typeof createPartitions>
-  const cost = (name: string, count: number) => {
+  const countPartitions = (name: string, count: number) => {
     const topic = deps.image().topicsByName.get(name)
     return topic === undefined ? 0 : Math.max(0, count - topic.partitions.length)
   }
   return {
-    strictSince: 3,
-    items: (request: Request) =>
-      request.topics.map(requested => ({ name: requested.name, partitions: cost(requested.name, requested.count), requested })),
-    keep: (request, items) => ({ ...request, topics: items.map(item => item.requested) }),
-    nothing: createPartitions.response.zero,
-    refuse: (response: ResponseOf<typeof createPartitions>, items) => ({
+    rejectsSince: 3,
+    listTopics: (request: Request) =>
+      request.topics.map(requested => ({
+        name: requested.name,
+        cost: countPartitions(requested.name, requested.count),
+        requested,
+      })),
+    keepTopics: (request, topics) => ({ ...request, topics: topics.map(topic => topic.requested) }),
+    emptyResponse: createPartitions.response.zero,
+    addErrors: (response: ResponseOf<typeof createPartitions>, topics) => ({
       ...response,
-      results: [...response.results, ...items.map(({ name }) => ({ name: name ?? '', ...refusal }))],
+      results: [...response.results, ...topics.map(({ name }) => ({ name: name ?? '', ...throttlingError }))],
     }),
   }
 }

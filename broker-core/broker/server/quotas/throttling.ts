@@ -51,7 +51,7 @@ export class Throttling {
   #counted(inner: Handler): Handler {
     if (inner.api.key === produce.key) return this.#produce(inner)
     if (inner.api.key === shareFetch.key) return this.#shareFetch(inner)
-    return this.#deps.mutations.counts(inner.api) ? this.#mutating(inner) : inner
+    return this.#deps.mutations.appliesTo(inner.api) ? this.#mutating(inner) : inner
   }
 
   dispatch(dispatch: Dispatch): Dispatch {
