@@ -47,7 +47,7 @@ export const accessHandlers = ({ clusters, host, monitors }: Workbench): Handler
     monitors.forgetDenials()
     return null
   },
-  async 'access.forgetDenials'() {
+  async 'access.forgetRefusals'() {
     monitors.forgetDenials()
     return null
   },

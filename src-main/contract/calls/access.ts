@@ -72,7 +72,7 @@ export const accessCalls = {
   /** Evaluates the ACLs for each user and resource as a broker would, without contacting a cluster. */
   'access.evaluate': call<readonly UserVerdicts[]>()(evaluate, { writes: false }),
   /** Requests that a cluster has denied are only retried after a backoff. This clears the backoff on all connections. */
-  'access.forgetDenials': call<null>()(noInput, { writes: false }),
+  'access.forgetRefusals': call<null>()(noInput, { writes: false }),
   /** Creates the user if there is none. The password leaves this machine only as a salted hash. */
   'access.setPassword': call<null>()(setPassword, { writes: true }),
   'access.removeUser': call<null>()(onUser, { writes: true }),

@@ -139,7 +139,7 @@ export const RetryButton = ({ onRetry }: Pick<MissingProps, 'onRetry'>) => (
 )
 
 /** Clears the cached authorization failures first, which would otherwise delay the retry. */
-const clearDenialsAndRetry = (retry: () => void): void => void bridge.call('access.forgetDenials', undefined).then(retry, retry)
+const clearDenialsAndRetry = (retry: () => void): void => void bridge.call('access.forgetRefusals', undefined).then(retry, retry)
 
 /** The current time, updated every `everyMs` while the tab is active. */
 export function useNow(everyMs: number): number {
