@@ -8,15 +8,15 @@ export interface Notices extends Pick<Feed<Notice>, 'items' | 'read'> {
 
 /** Notices for the user, shown in the terminal and in the UI. The last `noticesMax` are kept. */
 export function newNotices(nowMs: () => number, onNotice: (notice: Notice) => void): Notices {
-  const kept = feed<Notice>(noticesMax)
+  const recentNotices = feed<Notice>(noticesMax)
   return {
     get items() {
-      return kept.items
+      return recentNotices.items
     },
-    read: kept.read,
+    read: recentNotices.read,
     add(level, title, detail, connection, cause) {
       const notice: Notice = {
-        id: kept.pushed + 1,
+        id: recentNotices.pushed + 1,
         atMs: nowMs(),
         level,
         title,
@@ -24,7 +24,7 @@ export function newNotices(nowMs: () => number, onNotice: (notice: Notice) => vo
         connection: connection ?? null,
         ...(cause && { cause }),
       }
-      kept.push(notice)
+      recentNotices.push(notice)
       onNotice(notice)
     },
   }

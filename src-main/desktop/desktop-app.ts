@@ -1,3 +1,4 @@
+// Starts and shuts down the desktop app in Electron's main process.
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { BrowserWindow, Menu, app, dialog } from 'electron'
@@ -28,41 +29,44 @@ import { parseServeOptions } from '../cli/own/program-options.ts'
  * the built entry points.
  */
 export function startDesktop(mainFolder: string, request: WindowRequest): void {
-  let running: RunningApp | undefined
+  let runningApp: RunningApp | undefined
   let isClosed = false
+  // True when Windows is logging off or shutting down.
   let isSessionEnding = false
-  let lastStep: ExitStep | undefined
-  const ending = endWith(async () => {
+  // Runs just before the process exits, for example to install an update.
+  let exitStep: ExitStep | undefined
+  // `shutdown.end(status)` runs this callback once, and then exits the process. A stop signal does the same.
+  const shutdown = endWith(async () => {
     // At log-off, Windows waits only for apps with a visible window.
     if (!isSessionEnding) for (const window of BrowserWindow.getAllWindows()) window.hide()
-    await running?.close()
+    await runningApp?.close()
     isClosed = true
-    await lastStep?.()
+    await exitStep?.()
   })
   const quit = (step: ExitStep) => {
-    lastStep = step
-    ending.end(0)
+    exitStep = step
+    shutdown.end(0)
   }
   app.on('before-quit', event => {
     if (isClosed) return
     event.preventDefault()
-    ending.end(0)
+    shutdown.end(0)
   })
   // Windows logs off and shuts down without `before-quit`. It continues when the app has exited.
   app.on('browser-window-created', (_event, window) =>
     window.on('query-session-end', event => {
       event.preventDefault()
       isSessionEnding = true
-      ending.end(0)
+      shutdown.end(0)
     }),
   )
-  start(mainFolder, request, { isEnding: () => ending.isEnding, quit, onOpened: opened => (running = opened) }).catch(
+  start(mainFolder, request, { isEnding: () => shutdown.isEnding, quit, onOpened: opened => (runningApp = opened) }).catch(
     async (error: unknown) => {
-      if (ending.isEnding) return
+      if (shutdown.isEnding) return
       printError(messageOf(error))
       for (const window of BrowserWindow.getAllWindows()) window.hide()
       await showFailure(messageOf(error), process.argv.slice(1))
-      ending.end(error instanceof UsageFailure ? 2 : 1)
+      shutdown.end(error instanceof UsageFailure ? 2 : 1)
     },
   )
 }
@@ -80,17 +84,19 @@ async function showFailure(detail: string, args: readonly string[]): Promise<voi
 
 interface StartCallbacks {
   readonly isEnding: () => boolean
-  readonly quit: (lastStep: ExitStep) => void
+  readonly quit: (exitStep: ExitStep) => void
   readonly onOpened: (app: RunningApp) => void
 }
 
 async function start(mainFolder: string, request: WindowRequest, { isEnding, quit, onOpened }: StartCallbacks): Promise<void> {
   const log = openAppLog(join(app.getPath('userData'), 'logs', 'brokerbench.log'), Date.now)
+  // Errors and warnings also go to the log file, because an app that was started from its icon has no terminal.
   onComplaint(log.add)
   onFallbackWarning(log.add)
   const packageInfo = readPackageInfo(mainFolder)
   const icon = join(mainFolder, '..', '..', 'assets', 'icon.png')
   logStartup(packageInfo, log)
+  // `open` is a cluster address or a log directory to show instead of the local cluster.
   const options = {
     ...parseServeOptions(request.args),
     open: request.open === undefined ? undefined : parseOpenTarget(request.open),
@@ -104,37 +110,51 @@ async function start(mainFolder: string, request: WindowRequest, { isEnding, qui
   // Load the brokers' code on other cores while Electron starts.
   if (options.open === undefined) threads.prepare(options.brokers ?? defaultBrokers)
   await app.whenReady()
+  // Restrict what pages may do before the first one loads.
   confinePages()
   servePage(join(mainFolder, '..', 'renderer'))
+  // The page loads before the rest of the app, so its message port and any warnings wait for this promise.
   const running = deferred<RunningApp>()
   providePorts(port => void running.promise.then(({ serveUi }) => serveUi(port)))
   const warn = (problem: string) => void running.promise.then(({ notices }) => notices.add('warning', 'Window', problem))
-  const memory = openDesktopState(join(app.getPath('userData'), 'program.json'), warn)
+  const stateStore = openDesktopState(join(app.getPath('userData'), 'program.json'), warn)
   const files = { preload: join(mainFolder, '..', 'preload', 'preload.cjs'), icon: existsSync(icon) ? icon : undefined }
   const dataDirectory = dataDirectoryOf(options)
-  const window = mainWindow({ files, stateStore: memory, program: instanceName(request, dataDirectory) })
-  await showFirst(window, await firstHash(request))
+  const window = mainWindow({ files, stateStore, program: toInstanceName(request, dataDirectory) })
+  await showWindowAndWait(window, await findInitialHash(request))
   if (isEnding()) return
   const [{ openDesktop }, { runWindow }] = await Promise.all([import('./open-desktop.ts'), import('./run-window.ts')])
   const opened = await openDesktop({ ...options, mainFolder, version: packageInfo.version, threads })
   onOpened(opened)
   running.resolve(opened)
   const { secondInstances } = claim
-  runWindow({ running: opened, window, memory, files, request, packageInfo, isEnding, quit, log, secondInstances, dataDirectory })
+  runWindow({
+    running: opened,
+    window,
+    memory: stateStore,
+    files,
+    request,
+    packageInfo,
+    isEnding,
+    quit,
+    log,
+    secondInstances,
+    dataDirectory,
+  })
   // The window shows the error. Brokers that did start keep running.
   await opened.startCluster().catch((error: unknown) => opened.notices.add('error', 'Cluster', messageOf(error), 'local'))
   await opened.api.startMonitoring()
 }
 
 /** A page that does not load must not keep the brokers from starting. */
-const pageWithinMs = 3_000
+const pageLoadTimeoutMs = 3_000
 
 /** Resolves when the page has loaded. Serving the page needs this thread, which would otherwise be busy loading the rest of the app. */
-function showFirst(window: MainWindow, hash: string | undefined): Promise<void> {
+function showWindowAndWait(window: MainWindow, hash: string | undefined): Promise<void> {
   Menu.setApplicationMenu(Menu.buildFromTemplate(emptyMenus(process.platform)))
   window.show(hash)
   return new Promise(resolve => {
-    setTimeout(resolve, pageWithinMs)
+    setTimeout(resolve, pageLoadTimeoutMs)
     BrowserWindow.getAllWindows()[0]?.webContents.once('dom-ready', () => resolve())
   })
 }
@@ -154,10 +174,11 @@ function logStartup({ version }: PackageInfo, log: AppLog): void {
 }
 
 /** Identifies the instance for its saved window positions. Empty for the default cluster, whose position older releases also use. */
-const instanceName = ({ open, args }: WindowRequest, dataDirectory: string): string =>
+const toInstanceName = ({ open, args }: WindowRequest, dataDirectory: string): string =>
   open === undefined && !args.some(argument => argument.startsWith('--data')) ? '' : `${dataDirectory} ${open ?? ''}`
 
-async function firstHash({ open, connection }: WindowRequest): Promise<string | undefined> {
+/** Returns the URL hash of the page to show first, or undefined if the request names no connection and nothing to open. */
+async function findInitialHash({ open, connection }: WindowRequest): Promise<string | undefined> {
   if (open === undefined) return connection === undefined ? undefined : connectionHash(connection)
   const { openedConnection } = await import('../connections/connections.ts')
   return connectionHash(openedConnection, pageOfTarget(parseOpenTarget(open)))

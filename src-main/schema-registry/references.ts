@@ -1,3 +1,5 @@
+// Resolves the references from one schema to others, such as a Protobuf import. A reference names a subject and a version.
+// A context is a namespace of subjects. A reference that names no context refers to that of the schema that contains it.
 import type { SchemaReference, ReferencedSchema } from '../formats/decoders/schemas/schema-references.ts'
 import { registryCodes, RegistryError } from './registry-error.ts'
 import type { StoredVersion } from './storage/records.ts'
@@ -6,54 +8,59 @@ import { contextOfSubject, inContext } from './subject-name.ts'
 
 const referencesMax = 200
 const charactersMax = 8_388_608
+/** In a reference, this version number means the latest version. */
+const latestVersion = -1
 
-/** Resolves version -1 in references to the latest version. Rejects references that do not exist. */
+/** Replaces `latestVersion` in references with the actual number. Rejects references that do not exist. */
 export const withVersions = (
   state: RegistryView,
   references: readonly SchemaReference[],
   context: string,
 ): readonly SchemaReference[] =>
-  references.map(reference => ({ ...reference, version: targetOf(state, reference, context).version }))
+  references.map(reference => ({ ...reference, version: resolveReference(state, reference, context).version }))
 
-/** Returns all directly and indirectly referenced schemas, in dependency order. A new schema may not reference deleted ones. */
+/** Returns all directly and indirectly referenced schemas, in dependency order. With `isNew`, deleted ones are rejected. */
 export function referencedTexts(
   state: RegistryView,
   references: readonly SchemaReference[],
   context: string,
   isNew = false,
 ): readonly ReferencedSchema[] {
-  const found = new Map<string, ReferencedSchema>()
-  const seen = new Set<StoredVersion>()
+  const schemasByVersion = new Map<string, ReferencedSchema>()
+  const visited = new Set<StoredVersion>()
   let characters = 0
-  const visit = (list: readonly SchemaReference[], from: string): void => {
-    for (const reference of list) {
-      const version = targetOf(state, reference, from, isNew)
-      if (seen.has(version)) continue
-      seen.add(version)
+  const visit = (directReferences: readonly SchemaReference[], referrerContext: string): void => {
+    for (const reference of directReferences) {
+      const version = resolveReference(state, reference, referrerContext, isNew)
+      if (visited.has(version)) continue
+      visited.add(version)
       characters += version.content.schema.length
-      if (seen.size > referencesMax || characters > charactersMax)
+      if (visited.size > referencesMax || characters > charactersMax)
         throw new RegistryError(registryCodes.invalidSchema, 'The schema refers to too many others.')
       visit(version.content.references, contextOfSubject(version.subject))
-      found.set(`${version.subject}/${version.version}`, { name: reference.name, schema: version.content.schema })
+      schemasByVersion.set(`${version.subject}/${version.version}`, { name: reference.name, schema: version.content.schema })
     }
   }
   visit(references, context)
-  return [...found.values()]
+  return [...schemasByVersion.values()]
 }
 
-function targetOf(
+function resolveReference(
   state: RegistryView,
   { name, subject, version }: SchemaReference,
   context: string,
   isNew = false,
 ): StoredVersion {
-  const full = inContext(subject, context)
-  const found = version === -1 ? state.versionsOf(full).findLast(it => !it.isDeleted) : state.version(full, version)
+  const qualifiedSubject = inContext(subject, context)
+  const found =
+    version === latestVersion
+      ? state.versionsOf(qualifiedSubject).findLast(it => !it.isDeleted)
+      : state.version(qualifiedSubject, version)
   if (found !== undefined && !(isNew && found.isDeleted)) return found
-  const which = version === -1 ? '' : ` with version ${version}`
+  const versionText = version === latestVersion ? '' : ` with version ${version}`
   throw new RegistryError(
     registryCodes.invalidSchema,
-    `Reference '${name}' leads nowhere: there is no subject '${full}'${which}.`,
+    `Reference '${name}' leads nowhere: there is no subject '${qualifiedSubject}'${versionText}.`,
   )
 }
 
@@ -63,10 +70,12 @@ export function listReferringVersions(
   { subject, version }: StoredVersion,
   withDeleted = false,
 ): readonly StoredVersion[] {
-  const isSame = (it: SchemaReference, from: string) =>
-    it.version === version && inContext(it.subject, contextOfSubject(from)) === subject
+  const refersToThisVersion = (it: SchemaReference, referrerSubject: string) =>
+    it.version === version && inContext(it.subject, contextOfSubject(referrerSubject)) === subject
   return state
     .subjects()
     .flatMap(it => state.versionsOf(it))
-    .filter(it => (withDeleted || !it.isDeleted) && it.content.references.some(reference => isSame(reference, it.subject)))
+    .filter(
+      it => (withDeleted || !it.isDeleted) && it.content.references.some(reference => refersToThisVersion(reference, it.subject)),
+    )
 }

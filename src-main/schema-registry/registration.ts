@@ -1,3 +1,5 @@
+// Decides what registering a schema under a subject changes, by the rules of Confluent's registry. The caller writes those changes.
+// A request normally leaves the id and the version number to the registry. In IMPORT mode, which is for migrations, it names them itself.
 import { describeIncompatibilities } from './compatibility-check.ts'
 import { modeFor, settingsFor } from './find.ts'
 import { computeGuid } from './guid.ts'
@@ -11,37 +13,44 @@ import type { RegistryView } from './storage/registry-state.ts'
 import type { RegistryDecision } from './storage/schema-writer.ts'
 import { contextOfSubject, defaultContext } from './subject-name.ts'
 
+/** Special version numbers in a request. Both let the registry choose the number of a new version. */
+const anyVersion = 0
+const latestVersion = -1
+
 /** Registers a schema. If it already exists, it keeps its id and version. Rejects a schema that is incompatible with earlier versions. */
 export function register(
   state: RegistryView,
-  parsed: ParsedVersions,
+  parsedVersions: ParsedVersions,
   subject: string,
-  given: SchemaRequest,
+  request: SchemaRequest,
   isNormalized: boolean,
 ): RegistryDecision<StoredVersion> {
-  const known = findExisting(state, parsed, subject, given, isNormalized)
-  if (known !== undefined) return { changes: [], result: known }
+  const existingVersion = findExisting(state, parsedVersions, subject, request, isNormalized)
+  if (existingVersion !== undefined) return { changes: [], result: existingVersion }
   const mode = modeFor(state, subject)
-  checkMode(subject, mode, given)
+  checkMode(subject, mode, request)
   const isImport = mode === 'IMPORT'
   const versions = state.versionsOf(subject)
-  const next = (versions.at(-1)?.version ?? 0) + 1
-  const full = isImport ? given : withInherited(state, subject, given, versions, next)
-  const isNew = given.id === undefined && settingsFor(state, subject).validateNewSchemas !== false
-  const own = parseSchemaRequest(state, subject, full, { isNormalized, isNew })
+  const nextVersion = (versions.at(-1)?.version ?? 0) + 1
+  const completedRequest = isImport ? request : completeRequest(state, subject, request, versions, nextVersion)
+  // A new schema is validated more strictly than an imported one.
+  const isNew = request.id === undefined && settingsFor(state, subject).validateNewSchemas !== false
+  const newSchema = parseSchemaRequest(state, subject, completedRequest, { isNormalized, isNew })
   const context = contextOfSubject(subject)
-  const sameId = state.idOf(context, own.content)
-  if ((given.version ?? 0) === 0 && (given.id === undefined || given.id === sameId)) {
-    const same = findSameSchema(state, parsed, subject, own, { isNormalized })
-    if (same !== undefined) return { changes: [], result: same }
+  const existingId = state.idOf(context, newSchema.content)
+  // With the defaults filled in, the schema may turn out to exist after all.
+  const acceptsExistingId = request.id === undefined || request.id === existingId
+  if ((request.version ?? anyVersion) === anyVersion && acceptsExistingId) {
+    const sameVersion = findSameSchema(state, parsedVersions, subject, newSchema, { isNormalized })
+    if (sameVersion !== undefined) return { changes: [], result: sameVersion }
   }
-  checkCapacity(state, subject, own.content.schema)
+  checkCapacity(state, subject, newSchema.content.schema)
   if (!isImport) {
     const problems = describeIncompatibilities(
       state,
-      parsed,
+      parsedVersions,
       subject,
-      own,
+      newSchema,
       versions.filter(it => !it.isDeleted),
     )
     if (problems.length > 0)
@@ -51,32 +60,35 @@ export function register(
         problems[0],
       )
   }
-  const number = versionNumberFor(given, next, isImport)
-  const id = given.id ?? sameId ?? state.highestId(context) + 1
-  if (given.id !== undefined) checkId(state, context, id, own.content)
-  return addVersion(state, { subject, version: number, id, content: own.content, isDeleted: false })
+  const version = chooseVersionNumber(request, nextVersion, isImport)
+  const id = request.id ?? existingId ?? state.highestId(context) + 1
+  if (request.id !== undefined) checkId(state, context, id, newSchema.content)
+  return addVersion(state, { subject, version, id, content: newSchema.content, isDeleted: false })
 }
 
 /** Finds the existing version with this schema, and with the requested id and version number, if any. */
 function findExisting(
   state: RegistryView,
-  parsed: ParsedVersions,
+  parsedVersions: ParsedVersions,
   subject: string,
-  given: SchemaRequest,
+  request: SchemaRequest,
   isNormalized: boolean,
 ): StoredVersion | undefined {
   const { defaultMetadata, overrideMetadata, defaultRuleSet, overrideRuleSet } = settingsFor(state, subject)
-  const hasPrescribed = [defaultMetadata, overrideMetadata, defaultRuleSet, overrideRuleSet].some(it => it !== undefined)
-  if (given.schema.trim() === '' || hasPrescribed) return undefined
-  const found = findSameSchema(state, parsed, subject, parseSchemaRequest(state, subject, given, { isNormalized }), {
+  // If the subject's settings add metadata or rules, the request cannot be compared until those have been applied.
+  const hasConfiguredAdditions = [defaultMetadata, overrideMetadata, defaultRuleSet, overrideRuleSet].some(it => it !== undefined)
+  if (request.schema.trim() === '' || hasConfiguredAdditions) return undefined
+  const found = findSameSchema(state, parsedVersions, subject, parseSchemaRequest(state, subject, request, { isNormalized }), {
     isNormalized,
   })
-  if (found === undefined || (given.id !== undefined && given.id !== found.id)) return undefined
-  const requested = given.version ?? 0
-  if (requested === 0) return found
-  if (requested === -1) return found === state.versionsOf(subject).findLast(it => !it.isDeleted) ? found : undefined
-  if (given.id === undefined) return undefined
-  const stored = state.version(subject, requested)
+  if (found === undefined || (request.id !== undefined && request.id !== found.id)) return undefined
+  const requestedVersion = request.version ?? anyVersion
+  if (requestedVersion === anyVersion) return found
+  if (requestedVersion === latestVersion)
+    return found === state.versionsOf(subject).findLast(it => !it.isDeleted) ? found : undefined
+  // What remains is a specific version number. It only matches for an import that repeats the stored id and content.
+  if (request.id === undefined) return undefined
+  const stored = state.version(subject, requestedVersion)
   return stored?.isDeleted === false && stored.id === found.id && computeGuid(stored.content) === computeGuid(found.content)
     ? stored
     : undefined
@@ -92,32 +104,34 @@ function checkMode(subject: string, mode: string, { id }: SchemaRequest): void {
 }
 
 /** Fills in defaults. A request without a schema text applies its metadata or rules to the previous version's schema. */
-function withInherited(
+function completeRequest(
   state: RegistryView,
   subject: string,
-  given: SchemaRequest,
+  request: SchemaRequest,
   versions: readonly StoredVersion[],
-  next: number,
+  nextVersion: number,
 ): SchemaRequest {
   const previous = versions.findLast(it => !it.isDeleted)?.content
-  const isEmpty = given.schema.trim() === '' && previous !== undefined
-  const own = isEmpty ? { ...given, type: previous.type, schema: previous.schema, references: previous.references } : given
-  return withDefaults(state, subject, own, previous, next)
+  const reusesPreviousSchema = request.schema.trim() === '' && previous !== undefined
+  const requestWithSchema = reusesPreviousSchema
+    ? { ...request, type: previous.type, schema: previous.schema, references: previous.references }
+    : request
+  return withDefaults(state, subject, requestWithSchema, previous, nextVersion)
 }
 
-function versionNumberFor({ version = 0 }: SchemaRequest, next: number, isImport: boolean): number {
-  if (version > 0 && version !== next && !isImport)
+function chooseVersionNumber({ version = anyVersion }: SchemaRequest, nextVersion: number, isImport: boolean): number {
+  if (version > 0 && version !== nextVersion && !isImport)
     throw new RegistryError(
       registryCodes.invalidSchema,
-      `Version is not one more than previous version: it is ${version}, not ${next}`,
+      `Version is not one more than previous version: it is ${version}, not ${nextVersion}`,
     )
-  return version > 0 ? version : next
+  return version > 0 ? version : nextVersion
 }
 
 /** An id may be reused only for the same schema. */
 function checkId(state: RegistryView, context: string, id: number, content: SchemaContent): void {
-  const [known] = state.withId(context, id)
-  if (known !== undefined && computeGuid(known.content) !== computeGuid(content))
+  const [versionWithId] = state.withId(context, id)
+  if (versionWithId !== undefined && computeGuid(versionWithId.content) !== computeGuid(content))
     throw new RegistryError(
       registryCodes.notPermitted,
       `Overwrite new schema with id ${id} in context ${context} is not permitted.`,
@@ -128,14 +142,16 @@ function checkId(state: RegistryView, context: string, id: number, content: Sche
 function addVersion(state: RegistryView, version: StoredVersion): RegistryDecision<StoredVersion> {
   const { subject, id } = version
   const context = contextOfSubject(subject)
-  const replaced = state
+  const withDeleted = true
+  const isReferenced = (it: StoredVersion) => listReferringVersions(state, it, withDeleted).length > 0
+  const obsoleteVersions = state
     .versionsOf(subject)
-    .filter(
-      it => it.isDeleted && it.id === id && it.version < version.version && listReferringVersions(state, it, true).length === 0,
-    )
+    .filter(it => it.isDeleted && it.id === id && it.version < version.version && !isReferenced(it))
+  // A context is a namespace of subjects. It is created together with its first subject.
+  const isKnownContext = context === defaultContext || state.isListed(context)
   const changes: RegistryChange[] = [
-    ...(context === defaultContext || state.isListed(context) ? [] : [{ kind: 'context', context, isListed: true } as const]),
-    ...replaced.map(it => ({ kind: 'version removed', subject, version: it.version }) as const),
+    ...(isKnownContext ? [] : [{ kind: 'context', context, isListed: true } as const]),
+    ...obsoleteVersions.map(it => ({ kind: 'version removed', subject, version: it.version }) as const),
     { kind: 'version', version },
   ]
   return { changes, result: version }

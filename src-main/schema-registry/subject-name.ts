@@ -1,18 +1,22 @@
-/** The default context. Each context has its own ids and subjects. */
+// A context is a namespace of the schema registry, with its own ids and subjects. A qualified subject name starts with its context:
+// `:.shop:orders-value` is the subject `orders-value` in the context `.shop`.
+// A scope is what a setting applies to: a subject, a whole context (`:.shop:`), or the whole registry (null).
+
 export const defaultContext = '.'
 
-const withContext = /^:(\.[^:]*):(.*)$/s
+const qualifiedNamePattern = /^:(\.[^:]*):(.*)$/s
 
 /** For `:.shop:orders-value`, this is `.shop`. */
-export const contextOfSubject = (subject: string): string => withContext.exec(subject)?.[1] ?? defaultContext
+export const contextOfSubject = (subject: string): string => qualifiedNamePattern.exec(subject)?.[1] ?? defaultContext
 
-export const bareSubject = (subject: string): string => withContext.exec(subject)?.[2] ?? subject
+/** For `:.shop:orders-value`, this is `orders-value`. */
+export const bareSubject = (subject: string): string => qualifiedNamePattern.exec(subject)?.[2] ?? subject
 
-/** Normalizes a subject name: subjects of the default context have no prefix. */
+/** Qualifies a subject with `context`, unless it already names one. Subjects of the default context get no prefix. */
 export function inContext(subject: string, context: string): string {
-  const own = withContext.exec(subject)
-  const [name, where] = own === null ? [subject, context] : [own[2] ?? '', own[1] ?? defaultContext]
-  return where === defaultContext ? name : `:${where}:${name}`
+  const match = qualifiedNamePattern.exec(subject)
+  const [name, effectiveContext] = match === null ? [subject, context] : [match[2] ?? '', match[1] ?? defaultContext]
+  return effectiveContext === defaultContext ? name : `:${effectiveContext}:${name}`
 }
 
 /** This context's settings apply wherever no others are set. It has no subjects. */

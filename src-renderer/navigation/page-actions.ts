@@ -38,6 +38,7 @@ export type PageAction =
   | `${'add' | 'edit' | 'stop' | 'delete'}-connector`
 
 interface PendingAction {
+  /** The `routeId` of the page, which is also the id of its tab. */
   readonly page: string
   readonly action: PageAction
   /** The action's target, if the route does not identify it: a connection id, a broker id or a name. */
@@ -47,6 +48,7 @@ interface PendingAction {
 /** The latest requested action, until its page handles it. */
 const usePendingAction = create<{ readonly pending: PendingAction | null }>(() => ({ pending: null }))
 
+/** Opens a page, and leaves the action pending until that page's `usePageAction` runs it. */
 export function openWithAction(route: Route, action: PageAction, subject = ''): void {
   openPage(route)
   usePendingAction.setState({ pending: { page: routeId(route), action, subject } })

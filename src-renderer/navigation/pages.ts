@@ -58,14 +58,16 @@ interface Page {
   readonly worksOn?: readonly ConnectionKind[]
   /** Converts the page's state to and from the URL segments after its name. Absent if it has no such state. */
   readonly address?: {
-    readonly write: (choice: never) => string[]
+    readonly write: (state: never) => string[]
     readonly read: (parts: readonly string[]) => object | undefined
   }
 }
 
+// The kinds of connection: `local` is the app's own cluster, `foreign` any other cluster, `practice` the cluster that the labs run on, and
+// `directory` a log directory that is read without a broker.
 const runningClusters = ['local', 'foreign'] as const
-const withClients = [...runningClusters, 'practice'] as const
-const withFiles = ['local', 'directory'] as const
+const withObservableClients = [...runningClusters, 'practice'] as const
+const withLogDirectories = ['local', 'directory'] as const
 
 /**
  * Every page of the UI. Routes, URLs and titles are derived from this table. `entries.ts` arranges the pages in the sidebar, and
@@ -92,7 +94,7 @@ export const pages = {
     title: 'Findings',
     icon: Stethoscope,
     words: 'client problems that the doctor detected',
-    worksOn: withClients,
+    worksOn: withObservableClients,
     address: clientsAddress,
   },
   wire: {
@@ -100,7 +102,7 @@ export const pages = {
     icon: ArrowLeftRight,
     words: 'live client requests and responses',
     formerName: 'Wire',
-    worksOn: withClients,
+    worksOn: withObservableClients,
     address: clientsAddress,
   },
   proxy: { title: 'Proxy', icon: Plug, words: 'observe the clients of this cluster', worksOn: ['foreign'] },
@@ -137,8 +139,8 @@ export const pages = {
     worksOn: runningClusters,
   },
   connector: { title: 'Connector', icon: Cable, words: 'connector', address: connectorAddress },
-  'log-directories': { title: 'Log directories', icon: HardDrive, words: 'disk usage', worksOn: withFiles },
-  metadata: { title: 'Metadata', icon: Database, words: 'the KRaft metadata log', worksOn: withFiles },
+  'log-directories': { title: 'Log directories', icon: HardDrive, words: 'disk usage', worksOn: withLogDirectories },
+  metadata: { title: 'Metadata', icon: Database, words: 'the KRaft metadata log', worksOn: withLogDirectories },
   topics: { title: 'Topics', icon: List, words: 'all topics' },
   topic: { title: 'Topic', icon: List, words: 'topic', address: topicAddress },
   produce: { title: 'Produce', icon: Send, words: 'produce records', address: produceAddress },
@@ -159,14 +161,16 @@ export const pages = {
 type Pages = typeof pages
 export type PageKind = keyof Pages
 
-type ChoiceOf<Kind extends PageKind> = Pages[Kind] extends { readonly address: Address<infer Choice> } ? Choice : object
+// The next two types supply the fields of a page's route. `object` adds no fields.
+type PageStateOf<Kind extends PageKind> = Pages[Kind] extends { readonly address: Address<infer State> } ? State : object
 type ConnectionOf<Kind extends PageKind> = Pages[Kind] extends { readonly isGlobal: true }
   ? object
   : { readonly connection: string }
+/** Merges an intersection into one object type. */
 type Flat<T> = { [Name in keyof T]: T[Name] }
 
 /** The page that a tab shows, and what it shows there. Plain data only, since it is written to the address bar and to the preferences. */
-export type RouteOf<Kind extends PageKind> = Flat<{ readonly kind: Kind } & ConnectionOf<Kind> & ChoiceOf<Kind>>
+export type RouteOf<Kind extends PageKind> = Flat<{ readonly kind: Kind } & ConnectionOf<Kind> & PageStateOf<Kind>>
 export type Route = { [Kind in PageKind]: RouteOf<Kind> }[PageKind]
 
 export const pageOf = (kind: PageKind): Page => pages[kind]

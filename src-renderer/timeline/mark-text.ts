@@ -1,3 +1,5 @@
+// Chooses the labels on the timeline. A *mark* is a point or bar that stands for one or more overlapping *items*. An item is an event,
+// or, if its `event` is null, just a count of events that are not loaded. A *problem* is an event with the level warning or error.
 import type { TimelineEvent } from '../../src-main/contract/views/timeline.ts'
 import { shownKind, timelineKinds } from '../common/monitoring/timeline-kinds.ts'
 import { texts } from './texts.ts'
@@ -5,19 +7,23 @@ import { severity, type AxisItem, type TrackMark, type MarkBox } from './track-m
 
 /** A mark's label: the text of its only event, the number of events if they are of one kind, or otherwise the main event. */
 export function markText({ items, kind, count }: Pick<TrackMark, 'items' | 'kind' | 'count'>): string {
-  const only = items.length === 1 ? items[0]?.event : null
-  if (only !== null && only !== undefined) return only.text
+  const onlyEvent = items.length === 1 ? items[0]?.event : null
+  if (onlyEvent !== null && onlyEvent !== undefined) return onlyEvent.text
   if (kind !== null) return texts.several[kind](count)
-  const main = mainItem(items).event
+  const mainEvent = mainItem(items).event
   const total = items.reduce((sum, item) => sum + (item.event === null ? item.count : 1), 0)
-  return main === null ? texts.events(total) : texts.withOthers(main.text, total - 1)
+  return mainEvent === null ? texts.events(total) : texts.withOthers(mainEvent.text, total - 1)
 }
 
 /** The most severe item. Of several problems, the one whose kind usually causes the others; otherwise the newest. */
 export const mainItem = (items: readonly AxisItem[]): AxisItem =>
-  items.reduce((main, item) => ((rankOf(item) - rankOf(main) || item.atMs - main.atMs) > 0 ? item : main))
+  items.reduce((main, item) => (compareImportance(item, main) > 0 ? item : main))
 
-const rankOf = ({ kind, level }: AxisItem): number =>
+const compareImportance = (one: AxisItem, other: AxisItem): number =>
+  rankBySeverity(one) - rankBySeverity(other) || one.atMs - other.atMs
+
+/** Among problems of the same level, a kind ranks higher the earlier it is in `timelineKinds`, which lists causes before their effects. */
+const rankBySeverity = ({ kind, level }: AxisItem): number =>
   severity[level] * timelineKinds.length - (level === 'info' ? 0 : timelineKinds.indexOf(kind))
 
 /** Summarizes a list of events: the text of a single event, or otherwise a count. */
@@ -30,32 +36,42 @@ export function eventsText(events: readonly TimelineEvent[]): string {
 
 /** A problem that ended longer ago than this no longer outranks newer events. */
 const problemMattersMs = 300_000
-/** These happen all the time, so one of them would always be the newest. */
-const routine: readonly AxisItem['kind'][] = ['retention', 'compaction', 'transaction']
+/** These rank lowest, because they happen all the time, and one of them would always be the newest. */
+const routineKinds: readonly AxisItem['kind'][] = ['retention', 'compaction', 'transaction']
+/** Events this soon after a broker problem are usually its consequence, so the broker problem counts as the newer event. */
+const brokerEffectsMs = 30_000
+/** The space between a mark and its label. */
 const gapPx = 5
 
 /** Picks the event to label: an ongoing problem, else a recent one (the most severe first), else the newest event. */
 export function pickMainEvent(items: readonly AxisItem[], nowMs: number): TimelineEvent | undefined {
-  const rankOf = ({ kind, level, endMs }: AxisItem): number => {
-    if (level === 'info' || nowMs - endMs > problemMattersMs) return routine.includes(kind) ? -1 : 0
-    return severity[level] + (endMs === Number.POSITIVE_INFINITY ? severity.error : 0)
+  const rankByUrgency = ({ kind, level, endMs }: AxisItem): number => {
+    if (level === 'info' || nowMs - endMs > problemMattersMs) return routineKinds.includes(kind) ? -1 : 0
+    // The bonus puts an ongoing warning above an error that has ended.
+    const ongoingBonus = endMs === Number.POSITIVE_INFINITY ? severity.error : 0
+    return severity[level] + ongoingBonus
   }
-  // Partition events shortly after a broker problem are usually its consequence.
-  const timeOf = (item: AxisItem): number => (rankOf(item) > 0 && item.kind === 'broker' ? item.atMs + 30_000 : item.atMs)
-  return (
-    items.toSorted((a, b) => rankOf(a) - rankOf(b) || timeOf(a) - timeOf(b)).findLast(it => it.event !== null)?.event ?? undefined
-  )
+  const getSortTimeMs = (item: AxisItem): number => {
+    const isBrokerProblem = rankByUrgency(item) > 0 && item.kind === 'broker'
+    return isBrokerProblem ? item.atMs + brokerEffectsMs : item.atMs
+  }
+  const sortedItems = items.toSorted((a, b) => rankByUrgency(a) - rankByUrgency(b) || getSortTimeMs(a) - getSortTimeMs(b))
+  return sortedItems.findLast(it => it.event !== null)?.event ?? undefined
 }
 
-/** Labels only this event's mark, on the side that has room, covering other marks if necessary. */
+/**
+ * Labels only this event's mark, on the side that has room, covering other marks if necessary. A box is a mark's position in pixels.
+ * `textPx` is the width of the event's text, and `widthPx` that of the timeline.
+ */
 export function withOneLabel(boxes: readonly MarkBox[], event: TimelineEvent, textPx: number, widthPx: number): MarkBox[] {
   return boxes.map(box => {
     if (!box.mark.items.some(it => it.event === event)) return { ...box, label: null }
-    const right = box.x + (box.mark.isBar ? 0 : box.widthPx) + gapPx
-    const roomLeft = box.x - gapPx
-    const roomRight = widthPx - right
-    const fitPx = Math.min(textPx, Math.max(roomLeft, roomRight))
-    const x = roomLeft >= fitPx ? roomLeft - fitPx : right
-    return { ...box, label: { x, widthPx: fitPx, text: event.text, textPx } }
+    // On the right, a label starts after a point, but inside a bar.
+    const rightX = box.x + (box.mark.isBar ? 0 : box.widthPx) + gapPx
+    const leftSpacePx = box.x - gapPx
+    const rightSpacePx = widthPx - rightX
+    const labelPx = Math.min(textPx, Math.max(leftSpacePx, rightSpacePx))
+    const x = leftSpacePx >= labelPx ? leftSpacePx - labelPx : rightX
+    return { ...box, label: { x, widthPx: labelPx, text: event.text, textPx } }
   })
 }

@@ -1,3 +1,5 @@
+// React hooks for drawing the timeline on a canvas. An `AxisView` holds the visible time range, which changes as the user pans and zooms,
+// and as time passes. A `TimelineBrush` is a canvas context together with the colours of the current theme.
 import { useEffect, useLayoutEffect, useMemo, useRef, type RefObject } from 'react'
 import { useIsActiveTab } from '../bridge/active.ts'
 import { useLatestValue } from '../bridge/use-latest-value.ts'
@@ -7,6 +9,8 @@ import { AxisView, type AxisState } from './axis-view.ts'
 import { createBrush, type TimelineBrush } from './paint.ts'
 
 const tickMinMs = 100
+/** A typical width of the axis, from which the time per pixel is estimated. */
+const assumedWidthPx = 1_000
 
 /** A view of the last `spanMs` that follows the current time, one pixel at a time. */
 export function useAxisView(spanMs: number, tickMaxMs = 1_000): AxisView {
@@ -18,7 +22,8 @@ export function useAxisView(spanMs: number, tickMaxMs = 1_000): AxisView {
     const tick = () => {
       view.tick()
       const { fromMs, toMs } = view.store.getState().range
-      timer = setTimeout(tick, Math.min(tickMaxMs, Math.max(tickMinMs, (toMs - fromMs) / widthGuessPx)))
+      const msPerPx = (toMs - fromMs) / assumedWidthPx
+      timer = setTimeout(tick, Math.min(tickMaxMs, Math.max(tickMinMs, msPerPx)))
     }
     tick()
     return () => {
@@ -28,7 +33,6 @@ export function useAxisView(spanMs: number, tickMaxMs = 1_000): AxisView {
   }, [view, isActive, tickMaxMs])
   return view
 }
-const widthGuessPx = 1_000
 
 const browserClock = { ...browserFrames, nowMs: () => Date.now() }
 
@@ -48,17 +52,17 @@ export function useAxisCanvas(
   return canvas
 }
 
-/** A canvas that is repainted when the component renders. */
+/** A canvas that is repainted when the component renders. Calling `schedule.current()` requests another repaint. */
 export function useCanvas({ widthPx, heightPx }: CanvasSize, paint: (brush: TimelineBrush) => void) {
   const canvas = useRef<HTMLCanvasElement>(null)
-  const latest = useLatestValue(paint)
+  const latestCallback = useLatestValue(paint)
   // Subscribe, so that a change of theme causes a repaint.
   useTheme()
   const schedule = useRef(() => {})
   useEffect(() => {
-    schedule.current = oncePerFrame(() => draw(canvas.current, brush => latest.current(brush)))
-  }, [latest])
-  useEffect(() => fit(canvas.current, widthPx, heightPx), [widthPx, heightPx])
+    schedule.current = oncePerFrame(() => draw(canvas.current, brush => latestCallback.current(brush)))
+  }, [latestCallback])
+  useEffect(() => resizeBitmap(canvas.current, widthPx, heightPx), [widthPx, heightPx])
   useEffect(() => schedule.current())
   return { canvas, schedule }
 }
@@ -77,7 +81,7 @@ function oncePerFrame(run: () => void): () => void {
 }
 
 /** Sizes the canvas's bitmap in device pixels. */
-function fit(canvas: HTMLCanvasElement | null, widthPx: number, heightPx: number): void {
+function resizeBitmap(canvas: HTMLCanvasElement | null, widthPx: number, heightPx: number): void {
   if (canvas === null) return
   canvas.width = Math.round(widthPx * devicePixelRatio)
   canvas.height = Math.round(heightPx * devicePixelRatio)
@@ -96,7 +100,7 @@ function draw(canvas: HTMLCanvasElement | null, paint: (brush: TimelineBrush) =>
  * re-rendering them with React would take too much of each frame.
  */
 export function useWithView(view: AxisView, apply: (state: AxisState) => void): void {
-  const latest = useLatestValue(apply)
-  useLayoutEffect(() => latest.current(view.store.getState()))
-  useEffect(() => view.store.subscribe(state => latest.current(state)), [view, latest])
+  const latestCallback = useLatestValue(apply)
+  useLayoutEffect(() => latestCallback.current(view.store.getState()))
+  useEffect(() => view.store.subscribe(state => latestCallback.current(state)), [view, latestCallback])
 }

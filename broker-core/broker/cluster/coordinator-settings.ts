@@ -13,60 +13,61 @@ import { wrongValue } from '../config/config-error.ts'
  * gives the values that can change while the broker runs.
  */
 export function coordinatorSettings(config: BrokerConfig, layers?: BrokerLayers): CoordinatorSettings {
-  const number = (name: string) => configNumber(config, name)
-  const chosenOrZero = (name: string) => () =>
+  const readNumber = (name: string) => configNumber(config, name)
+  // Returns a getter for a property that can change at runtime. If the property is not set, the result is 0, not Kafka's default.
+  const createLiveReader = (name: string) => () =>
     Number((layers === undefined ? config.given.get(name) : chosenValue(layers, name)) ?? 0)
   const protocols = listItemsOf(configValue(config, 'group.coordinator.rebalance.protocols'))
   return {
     groups: {
       ...defaultGroupSettings,
-      offsetsTopicPartitions: number('offsets.topic.num.partitions'),
-      offsetsTopicReplicationFactor: number('offsets.topic.replication.factor'),
-      offsetsTopicSegmentBytes: number('offsets.topic.segment.bytes'),
-      sessionTimeoutMsMin: number('group.min.session.timeout.ms'),
-      sessionTimeoutMsMax: number('group.max.session.timeout.ms'),
-      initialRebalanceDelayMs: number('group.initial.rebalance.delay.ms'),
-      groupSizeMax: number('group.max.size'),
-      offsetMetadataBytesMax: number('offset.metadata.max.bytes'),
-      offsetsRetentionMs: number('offsets.retention.minutes') * 60_000,
-      offsetsRetentionCheckIntervalMs: number('offsets.retention.check.interval.ms'),
-      consumerSessionTimeoutMs: number('group.consumer.session.timeout.ms'),
-      consumerHeartbeatIntervalMs: number('group.consumer.heartbeat.interval.ms'),
-      consumerSessionTimeoutMsMin: number('group.consumer.min.session.timeout.ms'),
-      consumerSessionTimeoutMsMax: number('group.consumer.max.session.timeout.ms'),
-      consumerHeartbeatIntervalMsMin: number('group.consumer.min.heartbeat.interval.ms'),
-      consumerHeartbeatIntervalMsMax: number('group.consumer.max.heartbeat.interval.ms'),
-      consumerGroupSizeMax: number('group.consumer.max.size'),
-      consumerAssignors: assignors(config),
-      consumerMigrationPolicy: migrationPolicy(config),
-      consumerAssignmentIntervalMs: chosenOrZero('group.consumer.assignment.interval.ms'),
-      consumerAssignmentIntervalMsMin: number('group.consumer.min.assignment.interval.ms'),
-      consumerAssignmentIntervalMsMax: number('group.consumer.max.assignment.interval.ms'),
+      offsetsTopicPartitions: readNumber('offsets.topic.num.partitions'),
+      offsetsTopicReplicationFactor: readNumber('offsets.topic.replication.factor'),
+      offsetsTopicSegmentBytes: readNumber('offsets.topic.segment.bytes'),
+      sessionTimeoutMsMin: readNumber('group.min.session.timeout.ms'),
+      sessionTimeoutMsMax: readNumber('group.max.session.timeout.ms'),
+      initialRebalanceDelayMs: readNumber('group.initial.rebalance.delay.ms'),
+      groupSizeMax: readNumber('group.max.size'),
+      offsetMetadataBytesMax: readNumber('offset.metadata.max.bytes'),
+      offsetsRetentionMs: readNumber('offsets.retention.minutes') * 60_000,
+      offsetsRetentionCheckIntervalMs: readNumber('offsets.retention.check.interval.ms'),
+      consumerSessionTimeoutMs: readNumber('group.consumer.session.timeout.ms'),
+      consumerHeartbeatIntervalMs: readNumber('group.consumer.heartbeat.interval.ms'),
+      consumerSessionTimeoutMsMin: readNumber('group.consumer.min.session.timeout.ms'),
+      consumerSessionTimeoutMsMax: readNumber('group.consumer.max.session.timeout.ms'),
+      consumerHeartbeatIntervalMsMin: readNumber('group.consumer.min.heartbeat.interval.ms'),
+      consumerHeartbeatIntervalMsMax: readNumber('group.consumer.max.heartbeat.interval.ms'),
+      consumerGroupSizeMax: readNumber('group.consumer.max.size'),
+      consumerAssignors: readAssignors(config),
+      consumerMigrationPolicy: readMigrationPolicy(config),
+      consumerAssignmentIntervalMs: createLiveReader('group.consumer.assignment.interval.ms'),
+      consumerAssignmentIntervalMsMin: readNumber('group.consumer.min.assignment.interval.ms'),
+      consumerAssignmentIntervalMsMax: readNumber('group.consumer.max.assignment.interval.ms'),
       hasConsumerProtocol: protocols.includes('consumer'),
-      shareGroupSizeMax: number('group.share.max.size'),
-      shareTimes: shareTimes(config, chosenOrZero('group.share.assignment.interval.ms')),
+      shareGroupSizeMax: readNumber('group.share.max.size'),
+      shareTimes: readShareTimes(config, createLiveReader('group.share.assignment.interval.ms')),
       hasStreamsProtocol: protocols.includes('streams'),
-      streamsGroupSizeMax: number('group.streams.max.size'),
+      streamsGroupSizeMax: readNumber('group.streams.max.size'),
       streamsRackAwareTags: listItemsOf(configValue(config, 'group.streams.rack.aware.assignment.tags')),
-      streams: streamsSettings(config, chosenOrZero('group.streams.assignment.interval.ms')),
-      commitTimeoutMs: number('offsets.commit.timeout.ms'),
+      streams: readStreamsSettings(config, createLiveReader('group.streams.assignment.interval.ms')),
+      commitTimeoutMs: readNumber('offsets.commit.timeout.ms'),
     },
     transactions: {
       ...defaultTransactionSettings,
-      stateTopicPartitions: number('transaction.state.log.num.partitions'),
-      stateTopicReplicationFactor: number('transaction.state.log.replication.factor'),
-      stateTopicSegmentBytes: number('transaction.state.log.segment.bytes'),
-      stateTopicInSyncReplicasMin: number('transaction.state.log.min.isr'),
-      timeoutMsMax: number('transaction.max.timeout.ms'),
-      transactionalIdExpirationMs: number('transactional.id.expiration.ms'),
-      timeoutCheckIntervalMs: number('transaction.abort.timed.out.transaction.cleanup.interval.ms'),
-      expirationCheckIntervalMs: number('transaction.remove.expired.transaction.cleanup.interval.ms'),
+      stateTopicPartitions: readNumber('transaction.state.log.num.partitions'),
+      stateTopicReplicationFactor: readNumber('transaction.state.log.replication.factor'),
+      stateTopicSegmentBytes: readNumber('transaction.state.log.segment.bytes'),
+      stateTopicInSyncReplicasMin: readNumber('transaction.state.log.min.isr'),
+      timeoutMsMax: readNumber('transaction.max.timeout.ms'),
+      transactionalIdExpirationMs: readNumber('transactional.id.expiration.ms'),
+      timeoutCheckIntervalMs: readNumber('transaction.abort.timed.out.transaction.cleanup.interval.ms'),
+      expirationCheckIntervalMs: readNumber('transaction.remove.expired.transaction.cleanup.interval.ms'),
     },
-    shareState: shareStateSettings(config),
+    shareState: readShareStateSettings(config),
   }
 }
 
-/** Reads a property and those with its limits. */
+/** Reads a setting that a group may override: the broker's default from `name`, and the allowed range from the properties in `limits`. */
 function readBounded(
   config: BrokerConfig,
   name: string,
@@ -80,7 +81,7 @@ function readBounded(
   }
 }
 
-const shareTimes = (config: BrokerConfig, assignmentIntervalMs: () => number): GroupSettings['shareTimes'] => ({
+const readShareTimes = (config: BrokerConfig, assignmentIntervalMs: () => number): GroupSettings['shareTimes'] => ({
   'session.timeout.ms': readBounded(config, 'group.share.session.timeout.ms', {
     min: 'group.share.min.session.timeout.ms',
     max: 'group.share.max.session.timeout.ms',
@@ -98,7 +99,7 @@ const shareTimes = (config: BrokerConfig, assignmentIntervalMs: () => number): G
   },
 })
 
-const streamsSettings = (config: BrokerConfig, assignmentIntervalMs: () => number): GroupSettings['streams'] => ({
+const readStreamsSettings = (config: BrokerConfig, assignmentIntervalMs: () => number): GroupSettings['streams'] => ({
   'session.timeout.ms': readBounded(config, 'group.streams.session.timeout.ms', {
     min: 'group.streams.min.session.timeout.ms',
     max: 'group.streams.max.session.timeout.ms',
@@ -125,27 +126,30 @@ const streamsSettings = (config: BrokerConfig, assignmentIntervalMs: () => numbe
 })
 
 /**
- * Kafka's defaults need three brokers. A cluster that was set up without a thought of share groups has them all the same, because
- * what is not given follows `__consumer_offsets`.
+ * Unless they are set, the state topic's partition count and replication factor are those of `__consumer_offsets`. Kafka's defaults need
+ * three brokers, so share groups would not work on a smaller cluster that was not configured for them.
  */
-function shareStateSettings(config: BrokerConfig): ShareStateSettings {
-  const number = (name: string) => configNumber(config, name)
-  const givenOr = (name: string, otherwise: number) => (config.given.has(name) ? number(name) : otherwise)
-  const factor = givenOr('share.coordinator.state.topic.replication.factor', number('offsets.topic.replication.factor'))
+function readShareStateSettings(config: BrokerConfig): ShareStateSettings {
+  const readNumber = (name: string) => configNumber(config, name)
+  const readOr = (name: string, fallback: number) => (config.given.has(name) ? readNumber(name) : fallback)
+  const replicationFactor = readOr(
+    'share.coordinator.state.topic.replication.factor',
+    readNumber('offsets.topic.replication.factor'),
+  )
   return {
-    stateTopicPartitions: givenOr('share.coordinator.state.topic.num.partitions', number('offsets.topic.num.partitions')),
-    stateTopicReplicationFactor: factor,
-    stateTopicSegmentBytes: number('share.coordinator.state.topic.segment.bytes'),
-    stateTopicInSyncReplicasMin: Math.min(factor, number('share.coordinator.state.topic.min.isr')),
-    updatesPerSnapshot: number('share.coordinator.snapshot.update.records.per.snapshot'),
-    pruneIntervalMs: number('share.coordinator.state.topic.prune.interval.ms'),
-    writeTimeoutMs: number('share.coordinator.write.timeout.ms'),
+    stateTopicPartitions: readOr('share.coordinator.state.topic.num.partitions', readNumber('offsets.topic.num.partitions')),
+    stateTopicReplicationFactor: replicationFactor,
+    stateTopicSegmentBytes: readNumber('share.coordinator.state.topic.segment.bytes'),
+    stateTopicInSyncReplicasMin: Math.min(replicationFactor, readNumber('share.coordinator.state.topic.min.isr')),
+    updatesPerSnapshot: readNumber('share.coordinator.snapshot.update.records.per.snapshot'),
+    pruneIntervalMs: readNumber('share.coordinator.state.topic.prune.interval.ms'),
+    writeTimeoutMs: readNumber('share.coordinator.write.timeout.ms'),
   }
 }
 
 const migrationPolicies = ['disabled', 'upgrade', 'downgrade', 'bidirectional'] as const
 
-function migrationPolicy(config: BrokerConfig): (typeof migrationPolicies)[number] {
+function readMigrationPolicy(config: BrokerConfig): (typeof migrationPolicies)[number] {
   const given = (configValue(config, 'group.consumer.migration.policy') ?? '').toLowerCase()
   const policy = migrationPolicies.find(known => known === given)
   if (policy === undefined)
@@ -157,7 +161,7 @@ function migrationPolicy(config: BrokerConfig): (typeof migrationPolicies)[numbe
 }
 
 /** Kafka's own assignors can also be given as class names. */
-function assignors(config: BrokerConfig): readonly ServerAssignorName[] {
+function readAssignors(config: BrokerConfig): readonly ServerAssignorName[] {
   const names = (configValue(config, 'group.consumer.assignors') ?? '')
     .split(',')
     .map(name => name.trim())

@@ -1,3 +1,6 @@
+// A broker's listener: it accepts connections on one port, and passes their requests to a `Dispatch`, which handles them.
+// A connection that exceeds a limit, such as `max.connections`, is *held*: it is read, but not served. Its first request shows whether it
+// comes from a broker of this cluster, which is admitted despite the limits. Any other held connection is delayed or closed.
 import type { Env } from '../../kafka/env/env.ts'
 import type { Dialled, Endpoint, ServerIdentity, Socket } from '../../kafka/env/network.ts'
 import type { ListenerSecurity } from '../security/broker-security.ts'
@@ -14,11 +17,13 @@ interface ListenerOptions {
   readonly frameBytesMax: number
   /** `connections.max.idle.ms`. */
   readonly idleMs: number
-  /** Without it, the listener speaks plain text with anybody. */
+  /** Without it, the listener uses PLAINTEXT and does not authenticate clients. */
   readonly security?: ListenerSecurity
+  /** Returns the entry of `advertised.host.aliases` through which the client connected, so that responses can advertise that host. */
   hostAliasOf?(dialled: Dialled): string | undefined
 }
 
+/** `verdict` decides about a new connection. `letPast` admits a broker beyond the limits, and `wentPast` reports that it has left. */
 type Limits = Pick<ConnectionLimits, 'verdict' | 'opened' | 'closed' | 'letPast' | 'wentPast'>
 
 /** A bound port. Requests wait until `serve` is called. */
@@ -31,7 +36,7 @@ export interface OpenListener {
   serve(dispatch: Dispatch, limits?: Limits): void
   /** Closes the open connections, and lets this dispatch answer new ones. */
   switchTo(dispatch: Dispatch): void
-  /** Where the listener speaks TLS: new connections get this certificate. */
+  /** Only for TLS listeners. New connections get this certificate. */
   renew?(identity: ServerIdentity): void
   connections(): Iterable<InboundConnection>
   /** One entry for each connection that has sent a request. */
@@ -40,12 +45,12 @@ export interface OpenListener {
   close(): Promise<void>
 }
 
-/** Connections that wait to be served or closed. Further ones are closed at once. */
-const heldMax = 1_000
-/** Longer client ids are cut, because they come from clients that may not have signed in. */
-const clientIdMax = 200
+/** While this many connections are held, further ones that exceed a limit are closed at once. */
+const heldConnectionsMax = 1_000
+/** Longer client ids are truncated, because they come from clients that may not be authenticated. */
+const clientIdLengthMax = 200
 
-/** Rejects with NetworkError when the port cannot be had. */
+/** Rejects with NetworkError if the port cannot be bound. */
 export async function openListener(options: ListenerOptions, env: Env): Promise<OpenListener> {
   const bound = new BoundListener(options, env)
   const listener = await env.network.listen(options.endpoint, socket => bound.take(socket), options.security?.tls)
@@ -65,26 +70,29 @@ export async function openListener(options: ListenerOptions, env: Env): Promise<
   }
 }
 
-/** A connection that is not served yet. */
-interface Held {
-  /** Its first request shows whether it belongs to a broker. */
+interface HeldConnection {
+  /** Admits the connection if the request comes from a broker. Otherwise closes it if its verdict was `refused`. */
   judge(frame: Uint8Array): void
+  /** Resolves when the connection has been admitted or closed. */
   readonly admitted: Promise<void>
+  /** Cancels the timer, and resolves `admitted`. */
   end(): void
 }
 
-/** By node, because quotas tell connections of all listeners apart by their id. */
+/** All listeners of a node, which has one `Env`, share a counter, because quotas need connection ids that are unique in the node. */
 const lastConnectionIds = new WeakMap<Env, number>()
 
 class BoundListener {
+  /** The admitted connections. */
   readonly open = new Set<InboundConnection>()
-  /** From the first request of each connection. */
+  /** The client id in the first request of each connection. */
   readonly clientIds = new Map<InboundConnection, string>()
   readonly #options: ListenerOptions
   readonly #env: Env
-  readonly #held = new Map<InboundConnection, Held>()
+  readonly #held = new Map<InboundConnection, HeldConnection>()
   /** Brokers' connections that were accepted beyond the limits, with the broker's id. */
-  readonly #past = new Map<InboundConnection, number>()
+  readonly #brokerIdsBeyondLimits = new Map<InboundConnection, number>()
+  /** Resolves when `serve` is called. */
   readonly #serving: Promise<void>
   #startServing: () => void = () => {}
   #isClosed = false
@@ -107,7 +115,7 @@ class BoundListener {
   take(socket: Socket): void {
     if (this.#isClosed) return socket.destroy()
     const verdict: ConnectionVerdict = this.#limits?.verdict(socket.remoteAddress) ?? { kind: 'welcome' }
-    if (verdict.kind !== 'welcome' && this.#held.size >= heldMax) return socket.destroy()
+    if (verdict.kind !== 'welcome' && this.#held.size >= heldConnectionsMax) return socket.destroy()
     const { name, frameBytesMax, idleMs, security } = this.#options
     const connectionId = (lastConnectionIds.get(this.#env) ?? 0) + 1
     lastConnectionIds.set(this.#env, connectionId)
@@ -122,8 +130,8 @@ class BoundListener {
         signInMs: security?.signInMs(),
         refused: (reason, isSilent) => security?.refused(socket.remoteAddress, reason, isSilent),
         principal: security?.principalOf(socket),
-        dispatch: (frame, from) => this.#answer(frame, from),
-        closed: closed => this.#closed(closed),
+        dispatch: (frame, from) => this.#handleRequest(frame, from),
+        closed: closed => this.#onClosed(closed),
       },
       this.#env,
     )
@@ -133,29 +141,31 @@ class BoundListener {
 
   close(): void {
     this.#isClosed = true
-    this.#disconnect()
+    this.#closeConnections()
   }
 
   switchTo(dispatch: Dispatch): void {
     // A listener that does not serve yet gets its dispatch from `serve`.
     if (this.#dispatch !== undefined) this.#dispatch = dispatch
-    this.#disconnect()
+    this.#closeConnections()
   }
 
-  #disconnect(): void {
+  #closeConnections(): void {
     for (const connection of [...this.open, ...this.#held.keys()]) connection.close()
   }
 
-  #answer(frame: Uint8Array, from: InboundConnection) {
-    if (!this.clientIds.has(from) && !from.isClosed()) this.clientIds.set(from, clientIdOf(frame)?.slice(0, clientIdMax) ?? '')
+  #handleRequest(frame: Uint8Array, from: InboundConnection) {
+    if (!this.clientIds.has(from) && !from.isClosed())
+      this.clientIds.set(from, clientIdOf(frame)?.slice(0, clientIdLengthMax) ?? '')
     const held = this.#held.get(from)
     held?.judge(frame)
-    if (this.#dispatch !== undefined && (held === undefined || this.open.has(from))) return this.#dispatch.handle(frame, from)
-    return this.#later(frame, from, held?.admitted ?? this.#serving)
+    const isAdmitted = held === undefined || this.open.has(from)
+    if (this.#dispatch !== undefined && isAdmitted) return this.#dispatch.handle(frame, from)
+    return this.#handleWhenReady(frame, from, held?.admitted ?? this.#serving)
   }
 
-  async #later(frame: Uint8Array, from: InboundConnection, admitted: Promise<void>) {
-    await admitted
+  async #handleWhenReady(frame: Uint8Array, from: InboundConnection, ready: Promise<void>) {
+    await ready
     return from.isClosed() ? undefined : this.#dispatch?.handle(frame, from)
   }
 
@@ -166,38 +176,38 @@ class BoundListener {
     this.#limits?.opened(connection.remoteAddress)
   }
 
-  #closed(connection: InboundConnection): void {
+  #onClosed(connection: InboundConnection): void {
     this.#held.get(connection)?.end()
     this.#held.delete(connection)
     this.clientIds.delete(connection)
     if (this.open.delete(connection)) this.#limits?.closed(connection.remoteAddress)
-    const brokerId = this.#past.get(connection)
-    if (this.#past.delete(connection) && brokerId !== undefined) this.#limits?.wentPast(brokerId)
+    const brokerId = this.#brokerIdsBeyondLimits.get(connection)
+    if (this.#brokerIdsBeyondLimits.delete(connection) && brokerId !== undefined) this.#limits?.wentPast(brokerId)
   }
 
-  /** Keeps reading, because brokers of this cluster are accepted beyond any limit. Other connections wait for `verdict`. */
-  #hold(connection: InboundConnection, verdict: Exclude<ConnectionVerdict, { kind: 'welcome' }>): Held {
-    let admitted: () => void = () => {}
-    const admission = new Promise<void>(resolve => (admitted = resolve))
+  /** Holds a connection for `verdict.forMs`. A delayed connection is then admitted, and any other is closed. */
+  #hold(connection: InboundConnection, verdict: Exclude<ConnectionVerdict, { kind: 'welcome' }>): HeldConnection {
+    let resolveAdmission: () => void = () => {}
+    const admission = new Promise<void>(resolve => (resolveAdmission = resolve))
     const admit = () => {
       this.#admit(connection)
-      admitted()
+      resolveAdmission()
     }
-    const cancel = this.#env.timers.after(verdict.forMs, () => (verdict.kind === 'delayed' ? admit() : connection.close()))
+    const cancelTimer = this.#env.timers.after(verdict.forMs, () => (verdict.kind === 'delayed' ? admit() : connection.close()))
     return {
       judge: frame => {
         if (connection.isInternal === true) return admit()
         const brokerId = this.open.has(connection) ? undefined : this.#limits?.letPast(frame, connection.remoteAddress)
         if (brokerId !== undefined) {
-          this.#past.set(connection, brokerId)
+          this.#brokerIdsBeyondLimits.set(connection, brokerId)
           admit()
         } else if (verdict.kind === 'refused') connection.close()
       },
       admitted: admission,
       end: () => {
-        cancel()
-        // Everyone who waits finds the connection closed or served.
-        admitted()
+        cancelTimer()
+        // This wakes the waiting requests, which then find the connection either closed or admitted.
+        resolveAdmission()
       },
     }
   }

@@ -9,7 +9,10 @@ import {
 } from './metadata-version.ts'
 
 interface Feature extends FeatureRange {
-  /** For level 1, 2 and so on: the metadata.version from which new clusters have it. Undefined: they start without it. */
+  /**
+   * The metadata.version from which each level is the default of a new cluster. `[28, 31]` means level 1 from metadata.version 28 on, and
+   * level 2 from 31 on. Without this field, a new cluster starts at level 0.
+   */
   readonly defaultSince?: readonly number[]
   /** Below this metadata.version only level 0 is possible. */
   readonly needs?: number
@@ -18,7 +21,7 @@ interface Feature extends FeatureRange {
 export const metadataFeature = 'metadata.version'
 export const kraftFeature = 'kraft.version'
 export const elrFeature = 'eligible.leader.replicas.version'
-/** Level 1 has share groups (KIP-932), level 2 their dead letters (KIP-1191). */
+/** Level 1 has share groups (KIP-932), level 2 their dead-letter topics (KIP-1191). */
 export const shareFeature = 'share.version'
 
 /**
@@ -37,14 +40,14 @@ const features: Readonly<Record<string, Feature>> = {
 
 export const supportedFeatures: ReadonlyMap<string, FeatureRange> = new Map(Object.entries(features))
 
-/** The same as brokers register it. */
+/** The supported features in the form in which a broker or controller sends them when it registers. */
 export const registeredFeatures: readonly RecordFeature[] = Object.entries(features).map(([name, { min, max }]) => ({
   name,
   minSupportedVersion: min,
   maxSupportedVersion: max,
 }))
 
-/** Before the first record of a cluster, the newest level applies. */
+/** Returns the cluster's metadata.version. Until the metadata log has set one, the newest level applies. */
 export const metadataVersionOf = ({ features: levels }: Pick<MetadataImage, 'features'>): number =>
   levels.get(metadataFeature) ?? newestMetadataVersion
 
@@ -54,9 +57,9 @@ export const requiredMetadataLevel = (feature: string, level: number): number | 
 
 /** Why `feature` cannot be set to `level`, in Kafka's words; undefined when the `levels` of the others allow it. */
 export function unmetNeed(feature: string, level: number, levels: ReadonlyMap<string, number>): string | undefined {
-  const needs = requiredMetadataLevel(feature, level)
-  if (needs === undefined || (levels.get(metadataFeature) ?? 0) >= needs) return undefined
-  return `${feature} could not be set to ${level} because it depends on ${metadataFeature} level ${needs}`
+  const minMetadataLevel = requiredMetadataLevel(feature, level)
+  if (minMetadataLevel === undefined || (levels.get(metadataFeature) ?? 0) >= minMetadataLevel) return undefined
+  return `${feature} could not be set to ${level} because it depends on ${metadataFeature} level ${minMetadataLevel}`
 }
 
 /** The features requested for a new cluster, as for `kafka-storage format`: a release such as `4.1`, and single levels. */
@@ -67,27 +70,28 @@ export interface RequestedFeatures {
 
 /** The finalized levels of a new cluster, without those at 0. Throws RangeError with the reason when the request is invalid. */
 export function newClusterLevels({ release, levels: requested = new Map() }: RequestedFeatures = {}): Map<string, number> {
-  const metadataVersion = requested.get(metadataFeature) ?? levelOfRelease(release)
+  const metadataVersion = requested.get(metadataFeature) ?? findReleaseLevel(release)
   const levels = new Map([[metadataFeature, metadataVersion]])
   for (const [name, { defaultSince = [] }] of Object.entries(features)) {
-    const level = requested.get(name) ?? defaultSince.filter(since => metadataVersion >= since).length
+    const defaultLevel = defaultSince.filter(since => metadataVersion >= since).length
+    const level = requested.get(name) ?? defaultLevel
     if (name !== metadataFeature && level > 0) levels.set(name, level)
   }
   for (const [name, level] of requested) {
-    const problem = levelProblem(name, level) ?? unmetNeed(name, level, levels)
+    const problem = findLevelProblem(name, level) ?? unmetNeed(name, level, levels)
     if (problem !== undefined) throw new RangeError(problem)
   }
   return levels
 }
 
-function levelOfRelease(release: string | undefined): number {
+function findReleaseLevel(release: string | undefined): number {
   if (release === undefined) return newestMetadataVersion
   const version = metadataVersionNamed(release)
   if (version !== undefined) return version.level
   throw new RangeError(`unknown release version ${release}: there are ${metadataVersions.map(({ name }) => name).join(', ')}`)
 }
 
-function levelProblem(name: string, level: number): string | undefined {
+function findLevelProblem(name: string, level: number): string | undefined {
   const range = supportedFeatures.get(name)
   if (range === undefined) return `unknown feature ${name}: there are ${[...supportedFeatures.keys()].join(', ')}`
   if (name === kraftFeature) return 'kraft.version follows from whether the voters are given when formatting'

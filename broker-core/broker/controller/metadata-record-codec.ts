@@ -12,19 +12,23 @@ import { recordVersion } from './metadata-version.ts'
  * Encodes records for the metadata log in the versions of the given `metadata.version`. A record that changes it applies to the
  * records after it.
  */
-export function encodeMetadataRecords(records: readonly MetadataRecord[], level: number): Uint8Array[] {
-  let present = level
+export function encodeMetadataRecords(records: readonly MetadataRecord[], metadataVersion: number): Uint8Array[] {
+  let currentMetadataVersion = metadataVersion
   return records.map(record => {
-    if (record.type === 'FeatureLevelRecord' && record.name === metadataFeature) present = record.featureLevel
-    return encodeMetadataRecord(record, present)
+    if (record.type === 'FeatureLevelRecord' && record.name === metadataFeature) currentMetadataVersion = record.featureLevel
+    return encodeMetadataRecord(record, currentMetadataVersion)
   })
 }
 
 /** Encodes one record. Fields that its version does not have are left out. */
-export function encodeMetadataRecord(record: MetadataRecord, level: number): Uint8Array {
+export function encodeMetadataRecord(record: MetadataRecord, metadataVersion: number): Uint8Array {
   const { type } = record
-  // The data of a record is the record without its type. The schema ignores unknown fields.
-  return encodeVersionedRecord({ type, version: recordVersion(type, level), data: record } as unknown as VersionedMetadataRecord)
+  // The whole record can be passed as `data`, because the encoder ignores its extra `type` field.
+  return encodeVersionedRecord({
+    type,
+    version: recordVersion(type, metadataVersion),
+    data: record,
+  } as unknown as VersionedMetadataRecord)
 }
 
 /** Throws WireFormatError: a metadata log that is not completely understood must not be used. */

@@ -11,14 +11,14 @@ interface ControllerRegistrationOptions {
   readonly env: Pick<Env, 'random' | 'timers' | 'logger'>
 }
 
-const againMs = 5_000
+const retryDelayMs = 5_000
 
 /**
- * KIP-919: registers this controller with the active controller, and retries until it succeeds. Returns a function that gives up.
+ * KIP-919: registers this controller with the active controller, and retries until it succeeds. Returns a function that stops the retries.
  */
 export function registerController(options: ControllerRegistrationOptions): () => void {
   const { channel, env, listener, nodeId } = options
-  let isOver = false
+  let isCancelled = false
   const request = {
     controllerId: nodeId,
     incarnationId: uuidFromRandom(env.random.bytes(16)),
@@ -26,17 +26,17 @@ export function registerController(options: ControllerRegistrationOptions): () =
     listeners: [listener],
     features: registeredFeatures,
   }
-  const ask = async (): Promise<void> => {
+  const tryToRegister = async (): Promise<void> => {
     try {
       const { errorCode } = await channel.send(controllerRegistration, request)
       if (errorCode === 0) return
     } catch (error) {
-      if (!isOver) env.logger.write('warn', 'controller.registration-failed', { node: nodeId, error: String(error) })
+      if (!isCancelled) env.logger.write('warn', 'controller.registration-failed', { node: nodeId, error: String(error) })
     }
-    if (!isOver) env.timers.after(againMs, () => void ask())
+    if (!isCancelled) env.timers.after(retryDelayMs, () => void tryToRegister())
   }
-  void ask()
+  void tryToRegister()
   return () => {
-    isOver = true
+    isCancelled = true
   }
 }

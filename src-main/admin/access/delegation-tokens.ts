@@ -57,10 +57,13 @@ interface TokenRequest {
   readonly lifeMs: number | null
 }
 
-/** Without an owner, the token belongs to the requester. Versions before 3 lack the fields, which must then keep their empty default. */
+/**
+ * Returns the owner fields of a CreateDelegationToken request. Without an owner, they are null, and the token belongs to the requester.
+ * Versions before 3 lack these fields, so there they must keep their default, the empty string.
+ */
 export function ownerFields(owner: ReturnType<typeof parsePrincipal> | undefined, version: number) {
-  const none = version < 3 ? '' : null
-  return { ownerPrincipalType: owner?.principalType ?? none, ownerPrincipalName: owner?.principalName ?? none }
+  const noOwner = version < 3 ? '' : null
+  return { ownerPrincipalType: owner?.principalType ?? noOwner, ownerPrincipalName: owner?.principalName ?? noOwner }
 }
 
 /** Returns the token id. The request is not retried after a disconnect, because that could create a second token. */

@@ -1,4 +1,4 @@
-import { isElsewhere, type ClusterMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
+import { isElsewhere as isUnavailable, type ClusterMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { LocalClusterView } from '../../contract/views/local-cluster.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import type { ConnectionMonitor } from '../../sampling/connection-monitor.ts'
@@ -13,14 +13,19 @@ export async function rebalanceLeadersAfterStart(
   { view }: Pick<ClusterHost, 'view'>,
   { sampler, client }: Pick<ConnectionMonitor, 'sampler' | 'client'>,
 ): Promise<void> {
-  let balancedUpToMs = 0
+  // When the last broker came up in the most recent cluster start that has been rebalanced.
+  let rebalancedStartMs = 0
+  // The sampler yields the cluster's metadata after each poll.
   for await (const { asOfMs, failure, cluster } of sampler.now.read(sampler.stopped)) {
-    const started = brokerStartTimes(view.value)
-    if (failure !== null || started === undefined || started.firstMs <= balancedUpToMs || asOfMs <= started.lastMs) continue
-    const next = nextBalanceStep(cluster)
-    if (next === 'done') balancedUpToMs = started.lastMs
-    // A failed election is retried after the next poll.
-    else if (next === 'elect') await electPreferred(client, { topics: null }, sampler.stopped).catch(() => undefined)
+    const startTimes = brokerStartTimes(view.value)
+    if (failure !== null || startTimes === undefined) continue
+    const haveAllRestarted = startTimes.firstMs > rebalancedStartMs
+    const isPollAfterStart = asOfMs > startTimes.lastMs
+    if (!haveAllRestarted || !isPollAfterStart) continue
+    const nextStep = nextBalanceStep(cluster)
+    if (nextStep === 'done') rebalancedStartMs = startTimes.lastMs
+    // `topics: null` selects all topics. A failed election is retried after the next poll.
+    else if (nextStep === 'elect') await electPreferred(client, { topics: null }, sampler.stopped).catch(() => undefined)
   }
 }
 
@@ -33,11 +38,11 @@ export function brokerStartTimes({
   return { firstMs: Math.min(...times), lastMs: Math.max(...times) }
 }
 
-/** `wait`: the preferred replicas have not caught up yet. */
+/** Returns `done` if all partitions are led by their preferred replica, `elect` if such a replica is ready to take over, or else `wait`. */
 export function nextBalanceStep({ topics }: Pick<ClusterMetadata, 'topics'>): 'elect' | 'wait' | 'done' {
-  const misplaced = [...topics.values()]
+  const ledByOtherReplica = [...topics.values()]
     .flatMap(topic => topic.partitions)
-    .filter(it => !isElsewhere(it) && it.leaderId !== it.replicas[0])
-  if (misplaced.length === 0) return 'done'
-  return misplaced.some(({ isr, replicas }) => isr.includes(replicas[0] ?? -1)) ? 'elect' : 'wait'
+    .filter(it => !isUnavailable(it) && it.leaderId !== it.replicas[0])
+  if (ledByOtherReplica.length === 0) return 'done'
+  return ledByOtherReplica.some(({ isr, replicas }) => isr.includes(replicas[0] ?? -1)) ? 'elect' : 'wait'
 }

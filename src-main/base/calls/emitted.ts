@@ -1,47 +1,48 @@
 import { setMaxListeners } from 'node:events'
 import { FailureError } from '../../contract/failure.ts'
 
-/** Replaces two items that nobody has taken yet by one. Undefined: both are needed. */
-export type Merge<Item> = (before: Item, next: Item) => Item | undefined
+/** Combines the last queued item and a new one into a single item. Returns undefined if both must be kept. */
+export type Merge<Item> = (previous: Item, next: Item) => Item | undefined
 
 /** A `Merge` that keeps only the newer item. Suits progress reports, where each one supersedes the last. */
-export const newest = <Item>(_before: Item, next: Item): Item => next
+export const newest = <Item>(_previous: Item, next: Item): Item => next
 
 /**
- * The items that `work` emits, as a stream. A slow reader does not stop the work; with `merge`, it does not fill the memory either. If the
- * reader leaves, the work is cancelled, and the stream ends when the work has.
+ * Runs `work`, and yields the items that it emits. Items are queued while the reader is busy, and `merge` can keep that queue short. If the
+ * reader stops early, the work is cancelled, and the generator waits for it to end.
  */
 export async function* emitted<Item>(
   signal: AbortSignal,
   work: (emit: (item: Item) => void, signal: AbortSignal) => Promise<void>,
   merge: Merge<Item> = () => undefined,
 ): AsyncGenerator<Item, void> {
-  const waiting: Item[] = []
-  const left = new AbortController()
-  const both = AbortSignal.any([signal, left.signal])
+  const queue: Item[] = []
+  const readerLeft = new AbortController()
+  const workSignal = AbortSignal.any([signal, readerLeft.signal])
   // One call can send requests to many brokers, and each of them adds a listener. This disables Node's warning about a leak.
-  setMaxListeners(0, signal, both)
+  setMaxListeners(0, signal, workSignal)
   const state = { isOver: false }
-  let wake = () => {}
+  let wakeReader = () => {}
   const emit = (item: Item) => {
-    const merged = waiting.length === 0 ? undefined : merge(waiting.at(-1) as Item, item)
-    if (merged !== undefined) waiting.pop()
-    waiting.push(merged ?? item)
-    wake()
+    const merged = queue.length === 0 ? undefined : merge(queue.at(-1) as Item, item)
+    if (merged !== undefined) queue.pop()
+    queue.push(merged ?? item)
+    wakeReader()
   }
-  const working = work(emit, both).finally(() => {
+  const workResult = work(emit, workSignal).finally(() => {
     state.isOver = true
-    wake()
+    wakeReader()
   })
-  working.catch(() => undefined)
+  // This prevents an unhandled rejection. The error is thrown below, once the queue is empty.
+  workResult.catch(() => undefined)
   try {
-    while (waiting.length > 0 || !state.isOver) {
-      if (waiting.length > 0) yield waiting.shift() as Item
-      else await new Promise<void>(resolve => (wake = resolve))
+    while (queue.length > 0 || !state.isOver) {
+      if (queue.length > 0) yield queue.shift() as Item
+      else await new Promise<void>(resolve => (wakeReader = resolve))
     }
-    await working
+    await workResult
   } finally {
-    left.abort(new FailureError({ code: 'CANCELLED', message: 'cancelled' }))
-    await working.catch(() => undefined)
+    readerLeft.abort(new FailureError({ code: 'CANCELLED', message: 'cancelled' }))
+    await workResult.catch(() => undefined)
   }
 }

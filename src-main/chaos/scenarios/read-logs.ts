@@ -54,7 +54,7 @@ export async function readAllEndOffsets(client: KafkaClient): Promise<Offsets> {
 
 /**
  * Reads all partitions from `startOffsets` to their current end. Throws if a partition is unreadable or damaged, or if there is more than a
- * run may produce. The verdicts find deleted records by their missing offsets.
+ * run may produce. Records that retention or compaction has deleted are no error here: later checks notice their missing offsets.
  */
 export async function readLogs(
   source: LogSource,
@@ -77,6 +77,7 @@ export async function readLogs(
       ranges: topicLogs.map(({ partition, from, end }) => readRange({ partition, fromOffset: from, toOffset: end })),
       signal,
       async onChunk({ partition, from, to, batches }) {
+        // The records are appended to the partition's entry in `topicLogs`.
         const records = topicLogs.find(log => log.partition === partition)?.records ?? []
         for (const batch of batches) {
           if (isDamaged(batch)) throw new Error(`${partitionName(topic, partition)} is damaged at ${batch.firstOffset}`)

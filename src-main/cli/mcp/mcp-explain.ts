@@ -1,3 +1,4 @@
+// The MCP tool `explain_record`, with which an AI agent finds out what happened to one record.
 import { z } from 'zod'
 import { parseRecordChoice, readDownstream, readHistory } from '../own/records/read-history.ts'
 import { tool } from './mcp-tool.ts'
@@ -19,17 +20,20 @@ export const explainRecordTool = tool({
     keyDecoder: z.string().optional().describe('as in read_records'),
   },
   effect: 'reads',
-  async run({ topic, keyDecoder, valueDecoder, downstream: follows, link, ...choice }, context) {
-    const request = { topic, keyDecoder, valueDecoder, record: parseRecordChoice(choice) }
+  async run({ topic, keyDecoder, valueDecoder, downstream: wantsDownstream, link, ...recordChoice }, context) {
+    const request = { topic, keyDecoder, valueDecoder, record: parseRecordChoice(recordChoice) }
+    // The running app is preferred, because its brokers have observed the deliveries. Otherwise the cluster is read directly.
     const app = await context.running().catch(() => undefined)
     const client = await context.client()
     const source = app
       ? { app }
       : { client, decoding: context.decoders.decoding({ topic, client: () => client }, keyDecoder, valueDecoder) }
-    const whole = await readHistory(request, source, context.signal)
-    const { groups, matches, ...history } = whole
-    const downstream = follows || link !== undefined ? await readDownstream(whole, link, source, context.signal) : undefined
+    const fullHistory = await readHistory(request, source, context.signal)
+    const { groups, matches, ...history } = fullHistory
+    const downstream =
+      wantsDownstream || link !== undefined ? await readDownstream(fullHistory, link, source, context.signal) : undefined
     const olderMatches = matches?.others.map(({ partition, offset }) => ({ partition, offset }))
+    // `rows` is the list that is truncated if the response gets too long, and `rowsAre` is its name in the JSON.
     return { about: { ...history, downstream, olderMatches, hasMoreMatches: matches?.hasMore }, rows: groups, rowsAre: 'groups' }
   },
 })

@@ -1,3 +1,4 @@
+// Creates, reconfigures and controls connectors, and reads and changes their offsets, through the REST API of a Kafka Connect worker.
 import { everyElement } from '../../shared/fields/field-path.ts'
 import { badInput } from '../../base/failures.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
@@ -41,30 +42,33 @@ export function controlChange({ connector, action }: ParsedOf<'connect.control'>
 
 type ConfigRequest = ParsedOf<'connect.save'>
 
-/** The worker trims the name of a new connector but not the `name` in its config, and then rejects the mismatch. */
-const nameOf = ({ connector, isNew }: ConfigRequest): string => (isNew ? connector.trim() : connector)
+/** Trims a new connector's name. The worker would trim it too, but not the `name` in its config, and then reject the mismatch. */
+const normalizeName = ({ connector, isNew }: ConfigRequest): string => (isNew ? connector.trim() : connector)
 
-/** Returns the config with its secrets restored, and a function that redacts them from the worker's responses. */
+/**
+ * The UI only gets `[hidden]` in place of a secret. This returns the config with the stored secrets put back, and a function `hide` that
+ * redacts them from the worker's responses.
+ */
 function prepareConfig(client: HttpClient, request: ConfigRequest, signal: AbortSignal) {
-  const { connector, isNew, config: typed } = request
-  const className = typed['connector.class']?.trim()
+  const { connector, isNew, config: enteredConfig } = request
+  const className = enteredConfig['connector.class']?.trim()
   if (!className) throw badInput('connector.class is missing', 'It names the plugin, such as FileStreamSink.')
   return orConnectFailure('read the settings', async () => {
-    const stored = isNew ? {} : await storedConfig(client, connector, signal)
-    const config = { ...withSecrets(typed, stored), 'connector.class': className, name: nameOf(request) }
+    const storedSettings = isNew ? {} : await storedConfig(client, connector, signal)
+    const config = { ...withSecrets(enteredConfig, storedSettings), 'connector.class': className, name: normalizeName(request) }
     return { config, hide: createRedactor(config, await passwordNames(client, config, signal)) }
   })
 }
 
 export async function checkConnector(client: HttpClient, request: ConfigRequest, signal: AbortSignal): Promise<ConfigCheck> {
-  const { config, hide } = await prepareConfig(client, request, signal)
-  return await orConnectFailure('check the settings', () => validateConfig(client, config, hide, signal), hide)
+  const { config, hide: redact } = await prepareConfig(client, request, signal)
+  return await orConnectFailure('check the settings', () => validateConfig(client, config, redact, signal), redact)
 }
 
 /** Creating never replaces a connector of the same name, and updating never recreates a deleted one. */
 export async function saveConnector(client: HttpClient, request: ConfigRequest, signal: AbortSignal): Promise<null> {
   const { isNew, initialState } = request
-  const connector = nameOf(request)
+  const connector = normalizeName(request)
   if (connector.trim() === '') throw badInput('the connector needs a name')
   if (isNew && /[/\\%]/.test(connector))
     throw badInput(
@@ -75,27 +79,30 @@ export async function saveConnector(client: HttpClient, request: ConfigRequest, 
     throw badInput('the name cannot contain { or }', 'The worker creates such a connector, but reports an error.')
   if (!isNew && initialState !== undefined)
     throw badInput('only a new connector has an initial state', 'Pause, stop or resume the connector instead.')
-  const { config, hide } = await prepareConfig(client, request, signal)
+  const { config, hide: redact } = await prepareConfig(client, request, signal)
   const change: ConnectorChange = isNew
     ? { method: 'POST', path: '/connectors', body: { name: connector, config, initial_state: initialState } }
     : { method: 'PUT', path: `${connectorPath(connector)}/config`, body: config }
-  return await orConnectFailure(`${isNew ? 'create' : 'change'} ${connector}`, () => sendChange(client, change, signal), hide)
+  return await orConnectFailure(`${isNew ? 'create' : 'change'} ${connector}`, () => sendChange(client, change, signal), redact)
 }
 
 export const offsetsPath = (connector: string): string => `${connectorPath(connector)}/offsets`
 
-const offsetEntries = buildPathTree([['offsets', everyElement]])
-const offsetParts = buildPathTree([['partition'], ['offset']])
+const offsetEntriesPath = buildPathTree([['offsets', everyElement]])
+const entryFieldPaths = buildPathTree([['partition'], ['offset']])
 
 /** Offsets in a database log may be 64-bit integers, so the values are extracted as text instead of being parsed. */
 export async function readOffsets(client: HttpClient, connector: string, signal: AbortSignal): Promise<ConnectorOffset[]> {
   const text = await client.request(offsetsPath(connector), { timeoutMs: slowRequestTimeoutMs, signal })
-  return (findExactValues(text, offsetEntries, 1)[0] ?? []).map(entry => {
-    const [partition, offset] = findExactValues(entry, offsetParts, 2)
+  // `findExactValues` takes the number of paths, and returns a list of JSON texts for each path.
+  const [entries = []] = findExactValues(text, offsetEntriesPath, 1)
+  return entries.map(entry => {
+    const [partition, offset] = findExactValues(entry, entryFieldPaths, 2)
     return { partition: partition?.[0] ?? 'null', offset: offset?.[0] ?? 'null' }
   })
 }
 
+/** Builds the body as text, so that 64-bit integers keep their digits. */
 export function offsetsChange({ connector, offsets }: ParsedOf<'connect.alterOffsets'>): ConnectorChange {
   const entries = offsets.map(
     ({ partition, offset }) =>
@@ -104,6 +111,7 @@ export function offsetsChange({ connector, offsets }: ParsedOf<'connect.alterOff
   return { method: 'PATCH', path: offsetsPath(connector), body: `{"offsets":[${entries.join(',')}]}` }
 }
 
+/** Returns the text if it is a JSON object or `null`, and throws otherwise. */
 function requireJsonObject(part: string, text: string): string {
   try {
     JSON.parse(text)

@@ -1,25 +1,26 @@
+// Asks a Kafka Connect worker about its plugins: which are installed, which of their settings are passwords, and whether a config is valid.
 import { z } from 'zod'
 import type { ConnectorConfig, ConfigCheck, ConnectorField, ConnectorPlugin } from '../../contract/views/connect.ts'
 import type { HttpClient } from '../http/http-client.ts'
 import { HttpError } from '../http/http-error.ts'
 import { parseConnectResponse } from './connect-client.ts'
 
-/** A connector's own checks may try to reach a database, and requests wait for a rebalance. The worker gives up after 90 s. */
+/** Just above the worker's own timeout of 90 s. A request may be that slow if it waits for a rebalance, or for a connector's database. */
 export const slowRequestTimeoutMs = 95_000
 
 const pluginPath = (className: string): string => `/connector-plugins/${encodeURIComponent(className)}`
 
-const plugins = z.array(z.object({ class: z.string(), type: z.string().nullish(), version: z.string().nullish() }))
+const pluginListSchema = z.array(z.object({ class: z.string(), type: z.string().nullish(), version: z.string().nullish() }))
 
 export async function listPlugins(client: HttpClient, signal: AbortSignal): Promise<ConnectorPlugin[]> {
-  return parseConnectResponse(await client.request('/connector-plugins', { signal }), plugins).map(plugin => ({
+  return parseConnectResponse(await client.request('/connector-plugins', { signal }), pluginListSchema).map(plugin => ({
     className: plugin.class,
     type: plugin.type ?? 'unknown',
     version: plugin.version ?? null,
   }))
 }
 
-const definition = z.object({
+const definitionSchema = z.object({
   name: z.string(),
   type: z.string(),
   required: z.boolean(),
@@ -30,26 +31,28 @@ const definition = z.object({
 })
 
 /** The cache of password settings is cleared when it reaches this many plugins. */
-const knownPluginsMax = 500
+const cachedPluginsMax = 500
 /** An unknown plugin is cached only briefly, because it may be installed later. */
 const unknownPluginTtlMs = 30_000
 
 interface PluginPasswords {
   readonly names: readonly string[]
+  /** When this cache entry expires, in the time of `performance.now()`. */
   readonly untilMs: number
 }
 
-const knownPasswords = new WeakMap<HttpClient, Map<string, PluginPasswords>>()
+const passwordCachesByClient = new WeakMap<HttpClient, Map<string, PluginPasswords>>()
 
 /** The connector, its converters, transformations and predicates, each with the prefix of its settings. */
-const pluginsOf = (config: ConnectorConfig): { readonly prefix: string; readonly className: string }[] =>
+const listConfiguredPlugins = (config: ConnectorConfig): { readonly prefix: string; readonly className: string }[] =>
   Object.entries(config).flatMap(([name, value]) => {
     const className = value.trim()
     if (className === '') return []
     if (name === 'connector.class') return [{ prefix: '', className }]
     if (/^(key|value|header)\.converter$/.test(name)) return [{ prefix: `${name}.`, className }]
     const [, kind = '', alias] = /^(transforms|predicates)\.(.+)\.type$/.exec(name) ?? []
-    // An alias may have dots, and a transformation may have a setting of its own that ends in `.type`.
+    // `transforms.a.b.type` is either the class of the alias `a.b`, or the setting `b.type` of the alias `a`. So an alias with a dot only
+    // counts if it is listed in `transforms` or `predicates`.
     const isPlugin = alias !== undefined && (!alias.includes('.') || config[kind]?.split(',').some(it => it.trim() === alias))
     return isPlugin ? [{ prefix: `${kind}.${alias}.`, className }] : []
   })
@@ -60,23 +63,26 @@ export async function passwordNames(
   config: ConnectorConfig,
   signal: AbortSignal,
 ): Promise<ReadonlySet<string>> {
-  const known = knownPasswords.get(client) ?? new Map<string, PluginPasswords>()
-  knownPasswords.set(client, known)
-  const all = new Set<string>()
-  for (const { prefix, className } of pluginsOf(config)) {
-    const kept = known.get(className)
-    const passwords = kept && kept.untilMs > performance.now() ? kept : await fetchPasswordNames(client, className, signal)
-    if (known.size >= knownPluginsMax) known.clear()
-    known.set(className, passwords)
-    for (const name of passwords.names) all.add(`${prefix}${name}`)
+  const cache = passwordCachesByClient.get(client) ?? new Map<string, PluginPasswords>()
+  passwordCachesByClient.set(client, cache)
+  const settingNames = new Set<string>()
+  for (const { prefix, className } of listConfiguredPlugins(config)) {
+    const cached = cache.get(className)
+    const passwords = cached && cached.untilMs > performance.now() ? cached : await fetchPasswordNames(client, className, signal)
+    if (cache.size >= cachedPluginsMax) cache.clear()
+    cache.set(className, passwords)
+    for (const name of passwords.names) settingNames.add(`${prefix}${name}`)
   }
-  return all
+  return settingNames
 }
 
 async function fetchPasswordNames(client: HttpClient, className: string, signal: AbortSignal): Promise<PluginPasswords> {
   try {
-    const all = parseConnectResponse(await client.request(`${pluginPath(className)}/config`, { signal }), z.array(definition))
-    return { names: all.filter(({ type }) => type === 'PASSWORD').map(({ name }) => name), untilMs: Infinity }
+    const definitions = parseConnectResponse(
+      await client.request(`${pluginPath(className)}/config`, { signal }),
+      z.array(definitionSchema),
+    )
+    return { names: definitions.filter(({ type }) => type === 'PASSWORD').map(({ name }) => name), untilMs: Infinity }
   } catch (error) {
     if (error instanceof HttpError && error.kind !== 'outage')
       return { names: [], untilMs: performance.now() + unknownPluginTtlMs }
@@ -84,52 +90,55 @@ async function fetchPasswordNames(client: HttpClient, className: string, signal:
   }
 }
 
-const checkedValue = z.object({
+const validatedValueSchema = z.object({
   name: z.string(),
   recommended_values: z.array(z.string().nullable()).nullish(),
   errors: z.array(z.string().nullable()).nullish(),
   visible: z.boolean().nullish(),
 })
 /** Connectors may report errors for settings that they don't define, and define settings without reporting a value. */
-const checked = z.object({ definition: definition.nullish(), value: checkedValue.nullish() })
+const validatedSettingSchema = z.object({ definition: definitionSchema.nullish(), value: validatedValueSchema.nullish() })
 
 export async function validateConfig(
   client: HttpClient,
   config: ConnectorConfig,
-  hide: (text: string) => string,
+  redact: (text: string) => string,
   signal: AbortSignal,
 ): Promise<ConfigCheck> {
   const path = `${pluginPath(config['connector.class'] ?? '')}/config/validate`
   const text = await client.request(path, { method: 'PUT', body: config, timeoutMs: slowRequestTimeoutMs, signal })
   const fields = new Map<string, ConnectorField>()
-  for (const one of parseConnectResponse(text, z.object({ configs: z.array(checked) })).configs) {
-    const field = fieldOf(one, hide)
-    // A connector may redefine one of the worker's settings.
+  for (const setting of parseConnectResponse(text, z.object({ configs: z.array(validatedSettingSchema) })).configs) {
+    const field = toConnectorField(setting, redact)
+    // A setting appears twice if the connector redefines one of the worker's. The errors of both are kept.
     const errors = [...new Set([...(fields.get(field.name)?.errors ?? []), ...field.errors])]
     if (field.name !== '') fields.set(field.name, { ...field, errors })
   }
   return { fields: [...fields.values()] }
 }
 
-/** Descriptions are written for Kafka's web pages. Placeholders such as `<topic>` stay. */
-const withoutTags = (html: string): string =>
+/** Descriptions contain HTML for Kafka's website. Only known tags are removed, so that placeholders such as `<topic>` stay. */
+const stripHtmlTags = (html: string): string =>
   html
     .replace(/<\/?(?:code|b|i|em|strong|tt|pre|a)(?: href=[^<>]*)?>/g, '')
     .replace(/(?:\s?<\/?(?:p|br|ul|ol|li) ?\/?>)+\s?/g, ' ')
     .trim()
 
-function fieldOf({ definition: defined, value }: z.output<typeof checked>, hide: (text: string) => string): ConnectorField {
-  const texts = (list: readonly (string | null)[] | null | undefined) => (list ?? []).filter(text => text !== null)
+function toConnectorField(
+  { definition, value }: z.output<typeof validatedSettingSchema>,
+  redact: (text: string) => string,
+): ConnectorField {
+  const dropNulls = (list: readonly (string | null)[] | null | undefined) => (list ?? []).filter(text => text !== null)
   return {
-    name: defined?.name ?? value?.name ?? '',
-    type: defined?.type ?? 'STRING',
-    group: defined?.group ?? null,
-    isRequired: defined?.required ?? false,
-    isImportant: defined?.importance === 'HIGH',
+    name: definition?.name ?? value?.name ?? '',
+    type: definition?.type ?? 'STRING',
+    group: definition?.group ?? null,
+    isRequired: definition?.required ?? false,
+    isImportant: definition?.importance === 'HIGH',
     isVisible: value?.visible ?? true,
-    defaultValue: defined?.default_value ?? null,
-    documentation: withoutTags(defined?.documentation ?? ''),
-    recommended: texts(value?.recommended_values),
-    errors: texts(value?.errors).map(hide),
+    defaultValue: definition?.default_value ?? null,
+    documentation: stripHtmlTags(definition?.documentation ?? ''),
+    recommended: dropNulls(value?.recommended_values),
+    errors: dropNulls(value?.errors).map(redact),
   }
 }

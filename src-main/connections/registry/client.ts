@@ -1,3 +1,4 @@
+// The HTTP client for schema registries, Confluent's and Apicurio's, and the translation of their errors into messages for the user.
 import { unescape } from 'node:querystring'
 import { type HttpAddress, serviceUrls } from '../http/http-address.ts'
 import { type RequestOptions, httpClient } from '../http/http-client.ts'
@@ -7,28 +8,30 @@ import { FailureError, type Failure } from '../../contract/failure.ts'
 const credentialsHint = 'Check the registry’s credentials in the connection settings.'
 
 /**
- * Runs a registry request, and converts an HttpError to a failure for the UI. `what` completes "cannot …", for example `list the
+ * Runs a registry request, and converts an HttpError to a failure for the UI. `action` completes "cannot …", for example `list the
  * subjects`.
  */
-export async function orFailure<T>(what: string, request: () => Promise<T>): Promise<T> {
+export async function orFailure<T>(action: string, request: () => Promise<T>): Promise<T> {
   try {
     return await request()
   } catch (error) {
-    throw error instanceof HttpError ? new FailureError(failureOf(error, what), { cause: error }) : error
+    throw error instanceof HttpError ? new FailureError(toFailure(error, action), { cause: error }) : error
   }
 }
 
-function failureOf({ kind, response, message }: HttpError, what: string): Failure {
+/** The kind `outage` means that no request can succeed for now, `missing` that the resource does not exist. */
+function toFailure({ kind, response, message }: HttpError, action: string): Failure {
   const status = response?.status
-  const said = `cannot ${what}: ${kind === 'outage' ? message : (response?.message ?? message)}`
-  if (status === 401 || status === 403) return { code: 'REFUSED', message: said, hint: credentialsHint }
-  if (kind === 'outage') return { code: 'UNREACHABLE', message: said, retriable: true }
-  return { code: kind === 'missing' ? 'NOT_FOUND' : 'REFUSED', message: said }
+  const fullMessage = `cannot ${action}: ${kind === 'outage' ? message : (response?.message ?? message)}`
+  if (status === 401 || status === 403) return { code: 'REFUSED', message: fullMessage, hint: credentialsHint }
+  if (kind === 'outage') return { code: 'UNREACHABLE', message: fullMessage, retriable: true }
+  return { code: kind === 'missing' ? 'NOT_FOUND' : 'REFUSED', message: fullMessage }
 }
 
 /** The APIs that a registry may have: Confluent's, and Apicurio's own, which is needed for ids that only Apicurio has. */
 type RegistryApi = 'confluent' | 'apicurio'
 
+/** Matches the end of an Apicurio URL: `/apis/ccompat/v7` for its Confluent-compatible API, or `/apis/registry/v3` for its own. */
 const apicurioPath = /\/apis\/(ccompat|registry)\/v(\d+)$/
 
 /** True when the registry also has Apicurio's own API, which is recognised by its fixed path. */
@@ -39,20 +42,20 @@ export const namesApicurioApi = ({ url }: Pick<HttpAddress, 'url'>): boolean =>
   serviceUrls(url).some(it => apicurioPath.exec(it)?.[1] === 'registry')
 
 /** Returns the base URL of an API. Apicurio serves both APIs side by side, so each can be derived from the URL of the other. */
-function baseUrl(url: string, api: RegistryApi): string {
-  const [, named, version] = apicurioPath.exec(url) ?? []
-  if (named === undefined) return url
-  if (api === 'confluent') return named === 'ccompat' ? url : url.replace(apicurioPath, '/apis/ccompat/v7')
+function toApiUrl(url: string, api: RegistryApi): string {
+  const [, apiInUrl, version] = apicurioPath.exec(url) ?? []
+  if (apiInUrl === undefined) return url
+  if (api === 'confluent') return apiInUrl === 'ccompat' ? url : url.replace(apicurioPath, '/apis/ccompat/v7')
   // Apicurio 3 still supports version 2 of its API.
-  return url.replace(apicurioPath, `/apis/registry/v${named === 'registry' ? version : 2}`)
+  return url.replace(apicurioPath, `/apis/registry/v${apiInUrl === 'registry' ? version : 2}`)
 }
 
-/** A registry that is named on the command line. User and password may be part of the address: `http://USER:PASSWORD@HOST:PORT`. */
+/** Parses a registry's address from the command line. It may include credentials: `http://USER:PASSWORD@HOST:PORT`. */
 export function addressInUrl(text: string): HttpAddress {
-  const login = /(?<=https?:\/\/)([^:/@,]*)(?::([^/@]*))?@/g
-  const [, username, password = ''] = [...text.matchAll(login)][0] ?? []
+  const credentialsPattern = /(?<=https?:\/\/)([^:/@,]*)(?::([^/@]*))?@/g
+  const [, username, password = ''] = [...text.matchAll(credentialsPattern)][0] ?? []
   if (username === undefined) return { url: text, username: null, password: null }
-  return { url: text.replaceAll(login, ''), username: unescape(username), password: unescape(password) }
+  return { url: text.replaceAll(credentialsPattern, ''), username: unescape(username), password: unescape(password) }
 }
 
 /** Returns what is wrong with a response, judging by its status and content. Undefined if it is a valid response. */
@@ -60,11 +63,11 @@ export function findRegistryError(response: HttpResponse, url: string, hasCreden
   const { status } = response
   const errorOptions = { response: parseErrorBody(response) }
   if (status >= 300 && status < 400) return redirectError(response, url)
-  const isPage = /^\s*<(!doctype|html)/i.test(response.text)
+  const isWebPage = /^\s*<(!doctype|html)/i.test(response.text)
   if (status === 401) return authenticationError(hasCredentials, errorOptions.response)
-  if (isPage) return new HttpError('outage', describeWebPage(response))
+  if (isWebPage) return new HttpError('outage', describeWebPage(response))
   const details = formatErrorDetails(errorOptions.response)
-  if (status === 404) return notFoundProblem(response, url, details, errorOptions)
+  if (status === 404) return explainNotFound(response, url, details, errorOptions)
   if (status === 403) return new HttpError('refused', `this user is not allowed to read it (403${details})`, errorOptions)
   if (status === 429) return new HttpError('outage', 'too many requests (429)')
   if (status >= 502 && status <= 504)
@@ -73,10 +76,10 @@ export function findRegistryError(response: HttpResponse, url: string, hasCreden
 }
 
 /**
- * A registry reports a missing schema in JSON. Any other text comes from a server without a registry at this path, and so does a
- * message about the path itself. GUIDs are an exception, because only newer registries support them.
+ * Tells a missing schema from a wrong URL. A registry reports a missing schema with JSON or an empty body. Any other text, or a message
+ * that the path is unknown, means a wrong URL. An unknown `/guids/` path counts as a missing schema, because older registries lack it.
  */
-function notFoundProblem(
+function explainNotFound(
   { text }: HttpResponse,
   url: string,
   details: string,
@@ -91,8 +94,8 @@ function notFoundProblem(
 
 function describeWebPage({ status, text }: HttpResponse): string {
   const title = /<title[^>]*>([^<]{1,200})/i.exec(text)?.[1]?.trim().replace(/\s+/g, ' ')
-  const called = title === undefined || title === '' ? '' : ` called “${title}”`
-  return `it returned a web page${called} (${status}): this may be a login page, a proxy or the registry’s web interface`
+  const titleText = title === undefined || title === '' ? '' : ` called “${title}”`
+  return `it returned a web page${titleText} (${status}): this may be a login page, a proxy or the registry’s web interface`
 }
 
 /** The registry's own error message, which it sends as JSON. */
@@ -110,8 +113,8 @@ function parseErrorBody({ status, text }: HttpResponse): ErrorResponse {
 }
 
 function formatErrorDetails({ code, message }: ErrorResponse): string {
-  const words = [...(code === undefined ? [] : [String(code)]), ...(message === undefined ? [] : [message.slice(0, 300)])]
-  return words.length === 0 ? '' : `: ${words.join(' ')}`
+  const parts = [...(code === undefined ? [] : [String(code)]), ...(message === undefined ? [] : [message.slice(0, 300)])]
+  return parts.length === 0 ? '' : `: ${parts.join(' ')}`
 }
 
 /** An HTTP client that also knows under which path a registry serves each of its APIs. */
@@ -137,7 +140,7 @@ export function registryClient(address: HttpAddress): RegistryClient {
   return {
     request(path, { api = 'confluent', ...options } = {}) {
       const defaults = (options.method ?? 'GET') === 'GET' ? {} : { timeoutMs: writeTimeoutMs }
-      return client.request(path, { ...defaults, ...options, baseUrl: url => baseUrl(url, api) })
+      return client.request(path, { ...defaults, ...options, baseUrl: url => toApiUrl(url, api) })
     },
   }
 }

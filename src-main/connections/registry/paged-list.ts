@@ -8,8 +8,8 @@ const itemsMax = 100_000
 const pagesMax = 200
 const pageItems = 10_000
 /**
- * A registry replaces a `limit` above its maximum with its default, so a page with fewer items than requested need not be the last one.
- * Confluent's lowest default is 1,000. Assuming no limit below this one saves a second request for nearly every list.
+ * A page with fewer items than this is taken to be the last one. Having fewer than `pageItems` proves nothing, because a registry replaces
+ * a `limit` above its maximum with its default. Confluent's lowest default is 1,000.
  */
 const fullPageItemsMin = 100
 
@@ -23,19 +23,20 @@ export interface PagedList<Item> {
 export async function fetchPagedList<Item>(
   client: Pick<RegistryClient, 'request'>,
   path: string,
-  page: z.ZodType<Item[]>,
+  pageSchema: z.ZodType<Item[]>,
   signal?: AbortSignal,
 ): Promise<PagedList<Item>> {
-  const found = new Map<string, Item>()
-  for (let pages = 0, offset = 0; pages < pagesMax && found.size <= itemsMax; pages += 1) {
+  const itemsByJson = new Map<string, Item>()
+  for (let pageCount = 0, offset = 0; pageCount < pagesMax && itemsByJson.size <= itemsMax; pageCount += 1) {
     const query = offset === 0 ? '' : `${path.includes('?') ? '&' : '?'}offset=${offset}&limit=${pageItems}`
-    const items = parseResponse(await client.request(`${path}${query}`, signal === undefined ? {} : { signal }), page)
-    const sizeBefore = found.size
-    for (const item of items) found.set(JSON.stringify(item), item)
-    if (items.length < fullPageItemsMin || found.size === sizeBefore) return { items: [...found.values()], cut: null }
+    const items = parseResponse(await client.request(`${path}${query}`, signal === undefined ? {} : { signal }), pageSchema)
+    const sizeBefore = itemsByJson.size
+    for (const item of items) itemsByJson.set(JSON.stringify(item), item)
+    const hasNewItems = itemsByJson.size > sizeBefore
+    if (items.length < fullPageItemsMin || !hasNewItems) return { items: [...itemsByJson.values()], cut: null }
     offset += items.length
   }
-  const items = [...found.values()].slice(0, itemsMax)
+  const items = [...itemsByJson.values()].slice(0, itemsMax)
   return { items, cut: `all but the first ${formatCount(items.length)}` }
 }
 

@@ -4,6 +4,7 @@ import { type HttpAddress, httpAddress } from '../http/http-address.ts'
 import { registryClient } from './client.ts'
 import { fetchSubjectNames } from './paged-list.ts'
 
+/** Combines a connection's schema registry settings with their secrets and its tunnel. Returns null if it has no registry. */
 export const registryAddress = (
   registry: RegistrySettings | null,
   security: ConnectionSecurity | null,
@@ -22,16 +23,19 @@ export const registryAddress = (
 /** Tests the registry, as the last step of a connection test. It does not depend on the other steps. */
 export async function testRegistry(address: HttpAddress, signal: AbortSignal): Promise<ConnectionTestStep> {
   const startMs = performance.now()
-  const result = (state: 'ok' | 'failed', detail: string): ConnectionTestStep => ({
+  const createStep = (state: 'ok' | 'failed', detail: string): ConnectionTestStep => ({
     step: 'registry',
     state,
     detail,
     durationMs: Math.round(performance.now() - startMs),
   })
   try {
-    const { items, cut } = await fetchSubjectNames(registryClient(address), signal)
-    return result('ok', `${cut === null ? '' : 'more than '}${items.length} ${items.length === 1 ? 'subject' : 'subjects'}`)
+    const { items, cut: truncationNote } = await fetchSubjectNames(registryClient(address), signal)
+    return createStep(
+      'ok',
+      `${truncationNote === null ? '' : 'more than '}${items.length} ${items.length === 1 ? 'subject' : 'subjects'}`,
+    )
   } catch (error) {
-    return result('failed', (error as Error).message)
+    return createStep('failed', (error as Error).message)
   }
 }

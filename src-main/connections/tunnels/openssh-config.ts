@@ -1,3 +1,4 @@
+// Reads the user's OpenSSH configuration with `ssh -G`, and overrides the settings that would let ssh outlive the app's tunnel.
 import { execFile } from 'node:child_process'
 import type { Environment } from '../../base/process/child-processes.ts'
 import { shellQuoted } from '../../shared/text/shell-text.ts'
@@ -30,7 +31,7 @@ export async function readSshConfig(args: readonly string[], context: SshContext
   return new Map([...output.matchAll(/^(\S+) (.*)$/gm)].map(([, name = '', value = '']) => [name, value]))
 }
 
-/** Two jump hosts may name each other. */
+/** Limits the recursion, because two jump hosts may name each other. */
 const jumpHostsMax = 8
 
 /**
@@ -38,23 +39,26 @@ const jumpHostsMax = 8
  * where the configuration makes them necessary, because ssh before 8.7 rejects ForkAfterAuthentication.
  */
 export async function findForegroundOptions(config: SshConfig, context: SshContext, depth = 0): Promise<string[]> {
-  const own = config.get('forkafterauthentication') === 'yes' ? toOptions('ForkAfterAuthentication=no') : []
-  const jumps = config.get('proxyjump')
-  if (jumps === undefined || depth === jumpHostsMax) return own
-  const jump = toJumpArguments(jumps)
-  const jumpConfig = await readSshConfig(jump, context)
-  // A master of the jump host would either outlive the tunnel, or take the user's sessions with it.
-  const sharing = (jumpConfig.get('controlmaster') ?? 'false') === 'false' ? [] : toOptions('ControlMaster=no')
-  const needed = [...sharing, ...(await findForegroundOptions(jumpConfig, context, depth + 1))]
-  if (needed.length === 0) return own
-  // ssh passes no options on to a jump host, so this replaces the command that it would run.
-  const words = [...needed, ...jump].map(word => escapeTokens(shellQuoted(word)))
-  return [...own, ...toOptions(`ProxyCommand=ssh -W '[%h]:%p' ${words.join(' ')}`)]
+  const hostOptions = config.get('forkafterauthentication') === 'yes' ? toOptions('ForkAfterAuthentication=no') : []
+  const proxyJump = config.get('proxyjump')
+  if (proxyJump === undefined || depth === jumpHostsMax) return hostOptions
+  const jumpArguments = toJumpArguments(proxyJump)
+  const jumpConfig = await readSshConfig(jumpArguments, context)
+  // The connection to the jump host must not become a ControlMaster. It would either outlive the tunnel, or end the user's other sessions.
+  const noSharingOptions = (jumpConfig.get('controlmaster') ?? 'false') === 'false' ? [] : toOptions('ControlMaster=no')
+  const jumpOptions = [...noSharingOptions, ...(await findForegroundOptions(jumpConfig, context, depth + 1))]
+  if (jumpOptions.length === 0) return hostOptions
+  // ssh passes no options on to a jump host. So ProxyJump is replaced with the equivalent ProxyCommand, which can include them.
+  const quotedWords = [...jumpOptions, ...jumpArguments].map(word => escapeTokens(shellQuoted(word)))
+  return [...hostOptions, ...toOptions(`ProxyCommand=ssh -W '[%h]:%p' ${quotedWords.join(' ')}`)]
 }
 
+/** Splits `a,b,user@host:22` into the earlier hosts (`a,b`) and the parts of the last one. An IPv6 host loses its brackets. */
+const proxyJumpPattern = /^(?:(.*),)?(?:(.*)@)?\[?(.*?)\]?(?::(\d+))?$/
+
 /** Returns the arguments that reach the last host in the value of ProxyJump, a list of `[user@]host[:port]`. */
-function toJumpArguments(jumps: string): string[] {
-  const [, earlier, user, host = '', port] = /^(?:(.*),)?(?:(.*)@)?\[?(.*?)\]?(?::(\d+))?$/.exec(jumps) ?? []
-  const settings = Object.entries({ ProxyJump: earlier, User: user, Port: port }).filter(([, value]) => value !== undefined)
+function toJumpArguments(proxyJump: string): string[] {
+  const [, earlierHosts, user, host = '', port] = proxyJumpPattern.exec(proxyJump) ?? []
+  const settings = Object.entries({ ProxyJump: earlierHosts, User: user, Port: port }).filter(([, value]) => value !== undefined)
   return [...toOptions(...settings.map(([name, value]) => `${name}=${value}`)), '--', host]
 }

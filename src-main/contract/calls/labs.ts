@@ -1,3 +1,5 @@
+// The API of the labs, which are interactive lessons about consumer groups, producers and other parts of Kafka. They run on a practice
+// cluster of their own and never change the user's clusters, so all operations have `writes: false`.
 import { z } from 'zod'
 import { labAssignors, labCommits, labMembersMax, labPartitionsMax } from '../limits.ts'
 import type { ConsumerLabItem } from '../views/lab-consumer.ts'
@@ -20,6 +22,7 @@ export const consumerLabSettings = z
     partitions: z.int().min(1).max(labPartitionsMax),
     /** The number of members at the start. More can join later. */
     members: z.int().min(0).max(labMembersMax),
+    /** How the members commit their offsets. */
     commit: z.enum(labCommits),
   })
   .refine(({ protocol, assignor }) => (labAssignors[protocol] as readonly string[]).includes(assignor), {
@@ -59,6 +62,7 @@ export const labsCalls = {
   'labs.cluster': stream<PracticeClusterView>()(noInput, { writes: false }),
   /** Runs a consumer group until the stream is closed, and reports what it does about ten times a second. */
   'labs.consumer': stream<ConsumerLabItem>()(consumerLabSettings, { writes: false }),
+  /** Adds a member to the running consumer lab, or controls one. */
   'labs.consumerAct': call<null>()(consumerLabAction, { writes: false }),
   /** The producer lab: a program that sends records until the stream is cancelled. */
   'labs.produce': stream<ProducerLabItem>()(producerLabSettings, { writes: false }),

@@ -1,3 +1,6 @@
+// The data of the producer lab, an interactive lesson that animates a real producer: records are batched in the accumulator, sent to the
+// brokers and acknowledged. The UI receives a stream of `ProducerLabItem`s, and can also follow a single record.
+
 /** The events in the producer lab since the previous item. About ten items are sent per second, each of limited size. */
 export interface ProducerLabItem {
   readonly lanes: readonly ProducerLane[]
@@ -18,7 +21,7 @@ export interface ProducerLane {
   readonly fill: number
   /** The number of records in the open batch, or the average per batch. */
   readonly records: number
-  /** The number of full batches that wait for a free request. */
+  /** The number of full batches that are waiting to be sent. */
   readonly waiting: number
   readonly batchesPerSecond: number
   /** The offset after the last record that is known to be written. */
@@ -27,13 +30,13 @@ export interface ProducerLane {
 
 interface ProducerLabBroker {
   readonly brokerId: number
-  /** The share of time with more than 0, 1, 2, … requests in flight to this broker. */
+  /** At index n: the fraction of the time in which more than n requests were in flight to this broker. */
   readonly inFlight: readonly number[]
 }
 
 export interface SampledRecord {
   readonly partition: number
-  /** How long before this item it happened. */
+  /** How long before this item the record was appended to its batch. */
   readonly agoMs: number
 }
 
@@ -74,40 +77,47 @@ export interface FollowedRecord {
   /** The key and value that the application passed in. The value is JSON, with long strings truncated. */
   readonly key: string | null
   readonly value: string
+  /** An interceptor has added this header. */
   readonly intercepted: { readonly atMs: number; readonly header: string } | null
   readonly serialized: {
     readonly atMs: number
     readonly key: BytesStart | null
     readonly value: BytesStart
   } | null
+  /** The partitioner has chosen a partition, and the record has been appended to its batch. */
   readonly placed: {
     readonly atMs: number
     readonly partition: number
+    /** The topic's partition count. */
     readonly partitions: number
     readonly because: 'key' | 'sticky' | 'roundRobin'
     /** The hash of the key, without its sign bit. */
     readonly hash: number | null
   } | null
+  /** The record's batch has been closed. */
   readonly collected: {
-    /** When its batch was sent. */
     readonly atMs: number
+    /** `alongside`: it was closed early, to share a request with another partition's batch for the same broker. */
     readonly because: 'full' | 'linger' | 'flush' | 'alongside'
     /** The position of the record in its batch, starting at 1. */
     readonly place: number
     readonly records: number
     readonly bytes: number
+    /** The producer's `batch.size`. */
     readonly batchSize: number
   } | null
   readonly sent: {
     readonly atMs: number
     readonly brokerId: number
+    /** The number of batches in the request. */
     readonly batches: number
     /** The size of its batch after compression. */
     readonly bytes: number
     readonly compression: string
   } | null
   readonly acknowledged: {
-    readonly atMs: number /** -1 if unknown. */
+    readonly atMs: number
+    /** -1 if unknown. */
     readonly offset: number
     readonly acks: '0' | '1' | 'all'
   } | null
@@ -115,7 +125,9 @@ export interface FollowedRecord {
   readonly failure: string | null
 }
 
+/** The beginning of a serialized key or value. */
 export interface BytesStart {
+  /** The full length in bytes. */
   readonly length: number
   /** The first 12 bytes, with two hex digits each. */
   readonly hex: string

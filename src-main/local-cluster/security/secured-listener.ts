@@ -6,12 +6,13 @@ export function securedListenerOf(shape: ClusterShape) {
   const { security } = shape
   const bootstrap = securedBootstrapOf(shape)
   if (security === undefined || bootstrap === undefined) return undefined
-  const login = ({ name, password }: { name: string; password: string }) => ({ username: name, password })
+  const toCredentials = ({ name, password }: { name: string; password: string }) => ({ username: name, password })
   return {
     bootstrap,
+    // `authority` is the path of the CA certificate.
     ca: readFileSync(security.authority, 'utf8'),
     clientFolder: security.clientFolder,
-    application: login(security.application),
-    administrator: login(security.administrator),
+    application: toCredentials(security.application),
+    administrator: toCredentials(security.administrator),
   }
 }

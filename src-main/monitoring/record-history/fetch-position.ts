@@ -1,5 +1,7 @@
 // Works out where a group's consumers are fetching relative to the record, and the reasons why they may have missed it: they started
 // after it, jumped over it after OFFSET_OUT_OF_RANGE, resumed at the end after a rebalance, or are not authorized.
+// A Fetch request names no group, so each consumer has `candidateConnections`, one of which is its own. A connection's `firstOffset` is the
+// first offset that it requested, and `fetchOffset` the latest.
 import { errorName } from '../../../broker-core/kafka/model/kafka-errors.ts'
 import { type CommitSeries, findFirstSeriesPastMs, noCommittedOffset } from './commit-series.ts'
 import { listConsumers, type ObservedRecord } from './observed-record.ts'
@@ -11,7 +13,7 @@ export interface GroupFetchPosition {
   readonly connectionStartedAfterRecord: FetchConnection | undefined
   /** The offset that the group is fetching now, if that is after the record. */
   readonly fetchOffsetPastRecord: number | null
-  /** Where the group's consumer was when it got OFFSET_OUT_OF_RANGE, if it then went on after the record. */
+  /** The offset for which a consumer got OFFSET_OUT_OF_RANGE, if it then resumed after the record. */
   readonly outOfRangeOffset: number | null
   /** True if a running consumer looked up its offset again after a rebalance, and the group still had none. */
   readonly hasResumedWithoutOffset: boolean
@@ -30,6 +32,7 @@ export function findFetchPosition(
   const latestConsumer = consumers.at(-1)
   const openConnections = latestConsumer?.candidateConnections.filter(it => it.connection.closedMs === null) ?? []
   const isAhead = openConnections.length > 0 && openConnections.every(it => it.fetchOffset > offset)
+  // When the group first committed an offset past the record.
   const firstCommitPastMs = findFirstSeriesPastMs(commitSeries, offset)
   return {
     connectionStartedAfterRecord: mayBeDelivered

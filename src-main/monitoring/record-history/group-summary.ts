@@ -1,4 +1,6 @@
 // Writes the one or two sentences that say what a group did with the record, such as "billing received it once, and has committed it."
+// `observation.fetchCount` counts the observed Fetch responses with the record. `observation.deliveries` bounds how often the group really
+// received it: `atMost` is 0 if it certainly never did, and null if deliveries may have gone unobserved.
 import { formatList } from '../../shared/text/lists.ts'
 import { formatCount } from '../../shared/text/numbers.ts'
 import type { GroupOutcome } from '../../contract/views/record-history.ts'
@@ -7,7 +9,7 @@ import { canJudgeByCommit, type GroupHistoryContext } from './group-context.ts'
 import type { GroupObservation } from './observe-group.ts'
 import { isInLog } from './record-outcome.ts'
 
-/** Returns the summary without its subject, which is the group's name. */
+/** Returns the summary without its subject, which is the group's name. `etaMs` estimates when the group will reach the record. */
 export function summarizeGroupOutcome(outcome: GroupOutcome, context: GroupHistoryContext, etaMs: number | null): string {
   const { record, state, observation } = context
   const { pastEnd, stall } = state

@@ -9,13 +9,17 @@ import type { WatchedQuery } from './query-watch.ts'
 
 const generalAdvice = 'Write conditions such as status:PAID total>100, or JavaScript after js:.'
 
-/** Returns a hint about text that looks like another language, unless the records show that it was meant as text. */
+/**
+ * Returns a hint about text that looks like another language, unless the records show that it was meant as text. A `WatchedQuery` has
+ * been run, and knows which of its terms and excerpts matched any record. The keys of `fields` are the fields seen in the records.
+ */
 export function findSyntaxHint(query: WatchedQuery, fields: ReadonlyMap<string, string>): QueryHint | undefined {
   const { text } = query
   const suspects = listExcerptsNotFoundAsText(query).filter(syntax => fitsRecords(syntax, query, fields))
   const syntax = suspects.find(it => it.kind === 'code') ?? suspects[0]
   if (syntax === undefined) return undefined
   const summary = describeSyntax(syntax)
+  // A `pair` is two words such as `status PAID`, which only lack the colon.
   const corrected = syntax.kind === 'pair' ? text.replace(' ', ':') : translateQuery(text)
   const fix = corrected === undefined ? null : { label: corrected, query: text, corrected }
   const advice = fix === null ? generalAdvice : `Did you mean ${fix.label}?`
@@ -35,7 +39,7 @@ function listExcerptsNotFoundAsText({ excerpts, terms, root }: WatchedQuery): Fo
 /** An excerpt that seems to name a field is only suspicious if the records have that field. */
 function fitsRecords({ kind, field }: ForeignSyntax, { terms }: WatchedQuery, fields: ReadonlyMap<string, string>): boolean {
   if (field !== undefined && !fields.has(normalizeField(field))) return false
-  // A `pair` is two words such as `status PAID`. If some record lacks the first word, it does filter, and may be meant as a word.
+  // A pair is only suspicious if every record contains its first word. Otherwise that word narrows the search, and may be meant as a word.
   const isFirstWordInAllRecords = terms[0]?.hasMismatched === false
   return kind !== 'pair' || isFirstWordInAllRecords
 }

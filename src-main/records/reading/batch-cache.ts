@@ -17,7 +17,9 @@ export const withFetch = (client: KafkaClient, sendFetch: SendFetch): KafkaClien
     api.name === fetch.name ? (sendFetch(body as FetchRequest, to, options) as never) : client.send(api, body, to, options),
   )
 
+/** One partition's part of a Fetch response. It can serve any fetch offset from `firstOffset` to `lastOffset`. */
 interface Entry {
+  /** Identifies the topic and the partition. */
   readonly key: string
   readonly firstOffset: number
   readonly lastOffset: number
@@ -30,17 +32,20 @@ interface Entry {
 const cachedBytesMax = 33_554_432
 /** Small entries count as this size, which also limits their number. */
 const entryBytesMin = 8_192
-/** Compaction, retention and truncation change batches after they were fetched. */
+/** Entries expire, because compaction, retention and truncation can change batches after they were fetched. */
 const maxAgeMs = 600_000
+/** The isolation level of a Fetch request. */
+const readUncommitted = 0
 
 /**
- * Answers Fetch requests for one topic from earlier responses, because a broker returns a whole batch for each offset in it. Only
- * batches below the last stable offset are kept. A cached response has the log start and end offsets of its time.
+ * Answers Fetch requests from earlier responses, which saves fetching the same batch again for each offset in it. Only read_committed
+ * requests for a single topic are cached, so all cached batches are below the last stable offset. The log start and end offsets in a
+ * cached response are those at the time of the original fetch.
  */
 export class BatchCache {
   readonly #client: KafkaClient
   #entries: Entry[] = []
-  readonly #pending = new Map<string, Promise<unknown>>()
+  readonly #inFlightByKey = new Map<string, Promise<unknown>>()
 
   constructor(client: KafkaClient) {
     this.#client = client
@@ -57,28 +62,29 @@ export class BatchCache {
     this.#entries = []
   }
 
+  /** Serves the cached partitions itself, and sends a request for the others. */
   async #fetch(request: FetchRequest, options: SendOptions | undefined, send: (misses: FetchRequest) => Promise<FetchResponse>) {
-    const [topic, ...others] = request.topics
-    if (topic === undefined || others.length > 0 || request.isolationLevel === 0) return await send(request)
-    const keyOf = (partition: number) => `${topic.topic} ${topic.topicId} ${partition}`
-    const keys = topic.partitions.map(it => keyOf(it.partition))
-    // A request that is in flight may return the same batches.
-    const findPending = () => keys.flatMap(key => this.#pending.get(key) ?? [])
-    while (findPending().length > 0) await orCancelled(Promise.allSettled(findPending()), options?.signal)
-    const hits = topic.partitions.map(it => this.#find(keyOf(it.partition), it.fetchOffset))
-    const cached = { topic: topic.topic, topicId: topic.topicId, partitions: hits.flatMap(it => it?.data ?? []) }
+    const [topic, ...otherTopics] = request.topics
+    if (topic === undefined || otherTopics.length > 0 || request.isolationLevel === readUncommitted) return await send(request)
+    const toKey = (partition: number) => `${topic.topic} ${topic.topicId} ${partition}`
+    const keys = topic.partitions.map(it => toKey(it.partition))
+    // Wait for requests that are in flight for these partitions, because their responses may fill the cache.
+    const listInFlight = () => keys.flatMap(key => this.#inFlightByKey.get(key) ?? [])
+    while (listInFlight().length > 0) await orCancelled(Promise.allSettled(listInFlight()), options?.signal)
+    const hits = topic.partitions.map(it => this.#find(toKey(it.partition), it.fetchOffset))
+    const cachedTopicResponse = { topic: topic.topic, topicId: topic.topicId, partitions: hits.flatMap(it => it?.data ?? []) }
     const misses = topic.partitions.filter((_, index) => hits[index] === undefined)
-    if (misses.length === 0) return { ...fetch.response.zero, responses: [cached] }
-    const sent = send({ ...request, topics: [{ ...topic, partitions: misses }] })
-    for (const { partition } of misses) this.#pending.set(keyOf(partition), sent)
+    if (misses.length === 0) return { ...fetch.response.zero, responses: [cachedTopicResponse] }
+    const pendingResponse = send({ ...request, topics: [{ ...topic, partitions: misses }] })
+    for (const { partition } of misses) this.#inFlightByKey.set(toKey(partition), pendingResponse)
     try {
-      const response = await sent
-      const offsets = new Map(misses.map(it => [it.partition, it.fetchOffset]))
+      const response = await pendingResponse
+      const fetchOffsets = new Map(misses.map(it => [it.partition, it.fetchOffset]))
       for (const data of response.responses.flatMap(it => it.partitions))
-        this.#add(keyOf(data.partitionIndex), offsets.get(data.partitionIndex) ?? Number.POSITIVE_INFINITY, data)
-      return { ...response, responses: [...response.responses, cached] }
+        this.#add(toKey(data.partitionIndex), fetchOffsets.get(data.partitionIndex) ?? Number.POSITIVE_INFINITY, data)
+      return { ...response, responses: [...response.responses, cachedTopicResponse] }
     } finally {
-      for (const { partition } of misses) this.#pending.delete(keyOf(partition))
+      for (const { partition } of misses) this.#inFlightByKey.delete(toKey(partition))
     }
   }
 
@@ -89,20 +95,20 @@ export class BatchCache {
     )
   }
 
-  #add(key: string, from: number, data: PartitionData): void {
+  #add(key: string, fetchOffset: number, data: PartitionData): void {
     const { env } = this.#client
     const records = data.records?.chunks[0]
     if (data.errorCode !== 0 || records === undefined) return
-    const { batches } = batchesInAnswer(records, { from, highWatermark: data.highWatermark }, env)
-    const intact = batches.filter(it => it instanceof Uint8Array)
-    const [first] = intact
-    // To find the end of damaged records, a reader needs the broker's own responses.
-    if (first === undefined || intact.length < batches.length) return
-    const firstOffset = Math.min(from, batchBaseOffset(first, 0))
-    const lastOffset = batchLastOffset(intact.at(-1) ?? first, 0)
+    const { batches } = batchesInAnswer(records, { from: fetchOffset, highWatermark: data.highWatermark }, env)
+    const intactBatches = batches.filter(it => it instanceof Uint8Array)
+    const [firstBatch] = intactBatches
+    // A response with a damaged batch is not cached, because finding the end of the damage needs fresh responses from the broker.
+    if (firstBatch === undefined || intactBatches.length < batches.length) return
+    const firstOffset = Math.min(fetchOffset, batchBaseOffset(firstBatch, 0))
+    const lastOffset = batchLastOffset(intactBatches.at(-1) ?? firstBatch, 0)
     const bytes = Math.max(entryBytesMin, records.length)
     this.#entries.push({ key, firstOffset, lastOffset, data, bytes, atMs: env.clock.monotonicMs() })
-    let total = this.#entries.reduce((sum, it) => sum + it.bytes, 0)
-    while (total > cachedBytesMax) total -= this.#entries.shift()?.bytes ?? total
+    let totalBytes = this.#entries.reduce((sum, it) => sum + it.bytes, 0)
+    while (totalBytes > cachedBytesMax) totalBytes -= this.#entries.shift()?.bytes ?? totalBytes
   }
 }

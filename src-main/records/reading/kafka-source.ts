@@ -14,37 +14,50 @@ const retryMs = 3_000
 /** Reads the records of one topic from its leaders. Damaged ones are returned as records with `damage`. */
 export function kafkaSource(client: KafkaClient, topic: string, isolation: Isolation): PartitionSource {
   const { compression } = client.env
+  // The first read stores the topic's id here, so that later reads notice if the topic has been recreated.
   const known: KnownTopic = { id: undefined }
-  const level = toIsolationLevel(isolation)
+  const isolationLevel = toIsolationLevel(isolation)
+  // Concurrent reads of partitions with the same leader can share one Fetch request.
   const together = fetchTogether(client)
   return {
     async read(partition, offset, { bytesMax, recordsMax = recordsAtOnceMax, signal }) {
-      const request = { topic, partition, offset, isolation: level, bytesMax, known, together, signal, timeoutMs: retryMs }
+      const request = {
+        topic,
+        partition,
+        offset,
+        isolation: isolationLevel,
+        bytesMax,
+        known,
+        together,
+        signal,
+        timeoutMs: retryMs,
+      }
       const response = await readPartition(client, request).catch((error: unknown) => {
         const isRecreated = error instanceof KafkaClientError && error.code === 'INCONSISTENT_TOPIC_ID'
         throw isRecreated ? notFound(`${topic} has been deleted and recreated: open it again`) : error
       })
-      const unpackedMax = bytesMax * unpackedPerByte
-      const reading = { compression, from: response.fromOffset, atOnce: Math.min(recordsMax, recordsAtOnceMax) }
-      const { records, nextOffset, unpacked } = recordsOf(response.batches, reading, unpackedMax)
+      const uncompressedBytesMax = bytesMax * compressionRatioMax
+      const readOptions = { compression, from: response.fromOffset, atOnce: Math.min(recordsMax, recordsAtOnceMax) }
+      const { records, nextOffset, unpacked } = decodeBatches(response.batches, readOptions, uncompressedBytesMax)
       const { startOffset, endOffset, highWatermark, bytes } = response
       return {
+        // `transaction` is only set for the records of aborted and open transactions.
         records: isolation === 'read-committed' ? records.filter(record => record.transaction === null) : records,
         nextOffset: nextOffset ?? response.nextOffset,
         startOffset,
         endOffset,
         highWatermark,
         // For highly compressed data, report the uncompressed size, so that the next fetch is smaller.
-        bytes: unpacked > unpackedMax ? unpacked : bytes,
+        bytes: unpacked > uncompressedBytesMax ? unpacked : bytes,
       }
     },
   }
 }
 
-/** Real data rarely compresses better than this; a decompression bomb expands to a thousand times its size. */
-const unpackedPerByte = 64
+/** Limits how much of a response is decoded. Real data rarely compresses better; a decompression bomb expands a thousandfold. */
+const compressionRatioMax = 64
 
-interface Opened {
+interface DecodedRecords {
   readonly records: readonly LogRecord[]
   /** The offset at which the next read must continue, if not all records were decoded. */
   readonly nextOffset?: number
@@ -52,21 +65,21 @@ interface Opened {
   readonly unpacked: number
 }
 
-/** Decodes batches until it has `atOnce` records or `unpackedMax` bytes, but always at least one batch. */
-function recordsOf(
+/** Decodes batches until it has `atOnce` records or `uncompressedBytesMax` bytes. The limits are checked after each chunk of records. */
+function decodeBatches(
   batches: readonly AnswerBatch[],
-  reading: BatchReadOptions & { readonly atOnce: number },
-  unpackedMax: number,
-): Opened {
+  readOptions: BatchReadOptions & { readonly atOnce: number },
+  uncompressedBytesMax: number,
+): DecodedRecords {
   const records: LogRecord[] = []
   let unpacked = 0
   for (const batch of batches)
-    for (const some of recordsOfBatch(batch, reading)) {
-      for (const record of some) {
+    for (const chunk of recordsOfBatch(batch, readOptions)) {
+      for (const record of chunk) {
         records.push(record)
         unpacked += sizeOf(record)
       }
-      if (records.length >= reading.atOnce || unpacked > unpackedMax)
+      if (records.length >= readOptions.atOnce || unpacked > uncompressedBytesMax)
         return { records, nextOffset: endOf(records.at(-1) as LogRecord), unpacked }
     }
   return { records, unpacked }

@@ -62,7 +62,7 @@ async function* listTopicsToScan({ client, request, decodingOf, signal, emit }: 
   // Invalid input must fail even if no topic is scanned.
   if (fromMs !== null && untilMs !== null && fromMs >= untilMs) throw badInput('the end of the time range is before its start')
   const [firstTopic] = topics
-  // Compiling the search validates the filter.
+  // Compiling the search validates the filter. The search is never run, so its list of parts to decode is empty.
   if (firstTopic !== undefined) createSearch(toScanRequest(firstTopic, request), { client, decoding: decodingOf(firstTopic) }, [])
   for (let at = 0; at < topics.length; at += topicsPerLookup) {
     const batch = topics.slice(at, at + topicsPerLookup)
@@ -93,6 +93,7 @@ async function searchTopic(
     decoding: decodingOf(topic),
     signal,
     emit: onItem,
+    // A trace does not mark records with an unusual format, so the topic's usual formats need not be sampled.
     skipsSample: true,
   })
 }
@@ -110,6 +111,7 @@ const toScanRequest = (
   isolation: 'read-uncommitted',
   keyDecoder: 'auto',
   valueDecoder: 'auto',
+  // Each row gets the values of tracing headers such as `traceparent`, from which `parseTraceSpan` reads its span id.
   fields: spanHeaders.map(name => `header:${name}`),
   // Keys must match as a whole, so that `A-1` does not find `A-10`.
   filter: filter ?? { kind: 'text', text, in: scope, caseSensitive: true, isWhole: scope === 'key' },

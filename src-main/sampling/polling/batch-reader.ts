@@ -30,7 +30,9 @@ const startsValidMs = 60_000
 export interface BatchTargets extends Time {
   readonly groups: TrackedGroups
   readonly offsets: ClusterOffsets
+  /** What is known about the first unconsumed record of each partition, such as its timestamp. */
   readonly unread: UnreadRecords
+  /** Receives the offset resets that the samples reveal. */
   readonly resets: Feed<NoticedReset>
   /** Whether the time since a sample was spent on other groups and topics, so that it does not count as a gap in the sampling. */
   readonly wasQueuedSince: (asOfMs: number) => boolean
@@ -86,6 +88,7 @@ export class BatchReader {
   async read(batch: Batch, options: ReadOptions): Promise<SampledBatch> {
     const { clock, offsets } = this.#targets
     const isBackground = options.isBackground === true
+    // Batches may overlap. Requests are numbered in order, so that an older response never replaces a newer one.
     const requestNumber = offsets.nextRequestNumber()
     const window = isBackground && batch.groups.length > 0 ? this.#window : undefined
 
@@ -249,6 +252,7 @@ export class BatchReader {
     const options: LagSampleOptions = {
       wasQueued: previousMs !== null && wasQueuedSince(previousMs),
       keepsFewerSamples: keepsFewerSamples(group),
+      // Topics that are assigned to the group but missing from the metadata, probably because the user may not describe them.
       hiddenTopics: group.hiddenTopics?.filter(topic => !offsets.topics.has(topic)) ?? [],
     }
     groups.sample(group, clock.monotonicMs(), lag => {

@@ -1,3 +1,4 @@
+// Builds the JSON bodies in which the schema registry's REST API returns a schema. Each endpoint has slightly different fields.
 import { isCompiledProto } from '../../formats/decoders/protobuf/proto-descriptor.ts'
 import { compileProto } from '../../formats/compatibility/protobuf/compiled-proto.ts'
 import { filterAssociations } from '../associations/association.ts'
@@ -20,7 +21,7 @@ export const versionView = (version: StoredVersion, schema: string): object => (
   deleted: version.isDeleted,
 })
 
-/** The response for an id, which several subjects may have. */
+/** The response to a lookup by id. Several subjects may share that id, and `version` is one of their versions. */
 export const idView = (version: StoredVersion, schema: string): object => ({
   subject: version.subject,
   version: version.version,
@@ -34,13 +35,14 @@ export function foundView(version: StoredVersion, schema: string): object {
   return { subject, version: number, id, ...contentView(version, schema), ...(isDeleted ? { deleted: true } : {}) }
 }
 
-/** Serializers that put the schema's GUID into a header get it from here. */
+/** The response to a registration. Serializers that put the schema's GUID into a header get it from here. */
 export const registeredView = (version: StoredVersion, schema: string): object => ({
   id: version.id,
   version: version.version,
   ...contentView(version, schema),
 })
 
+/** The fields that all of these responses share. */
 export function contentView({ content }: StoredVersion, schema: string): object {
   const { type, references, metadata, ruleSet } = content
   return {
@@ -55,13 +57,16 @@ export function contentView({ content }: StoredVersion, schema: string): object 
 
 /** Lists the parts of the schema that have one of the tags in `findTags`. An asterisk matches any tag. */
 export function tagsView({ content }: StoredVersion, { query }: RegistryRequest): object {
-  const requested = query.getAll('findTags')
-  const isRequested = (tag: string): boolean => requested.includes('*') || requested.includes(tag)
-  const schemaTags = requested.length === 0 ? [] : findTags(content).filter(it => it.tags.some(isRequested))
+  const requestedTags = query.getAll('findTags')
+  const isRequested = (tag: string): boolean => requestedTags.includes('*') || requestedTags.includes(tag)
+  const schemaTags = requestedTags.length === 0 ? [] : findTags(content).filter(it => it.tags.some(isRequested))
   return schemaTags.length === 0 ? {} : { schemaTags }
 }
 
-/** If the query filters by association, keeps only the matching versions. The lifecycle `NONE` matches versions without one. */
+/**
+ * An association links a subject to a topic's keys or values. If the query filters by association, this returns only the matching versions,
+ * each with its associations, and the lifecycle `NONE` matches versions that have none. Without a filter, it returns all versions.
+ */
 export function withAssociations(
   state: RegistryView,
   versions: readonly StoredVersion[],
@@ -71,12 +76,12 @@ export function withAssociations(
   const types = query.getAll('associationType')
   const lifecycles = query.getAll('lifecycle')
   const isFiltered = resourceType !== undefined || types.length + lifecycles.length > 0
-  const all = isFiltered ? filterAssociations(state.associations(), { resourceType, types }) : []
+  const candidateAssociations = isFiltered ? filterAssociations(state.associations(), { resourceType, types }) : []
   return versions.flatMap(version => {
     const view = versionView(version, version.content.schema)
-    const own = all.filter(it => it.subject === version.subject)
-    if (own.length === 0) return !isFiltered || lifecycles.includes('NONE') ? [view] : []
-    const associations = filterAssociations(own, { lifecycles })
+    const subjectAssociations = candidateAssociations.filter(it => it.subject === version.subject)
+    if (subjectAssociations.length === 0) return !isFiltered || lifecycles.includes('NONE') ? [view] : []
+    const associations = filterAssociations(subjectAssociations, { lifecycles })
     return associations.length === 0 ? [] : [{ ...view, associations }]
   })
 }
@@ -89,10 +94,10 @@ export function formatAsSent(
   state: RegistryView,
   version: StoredVersion,
   request: RegistryRequest,
-  sent: string | undefined,
+  sentSchema: string | undefined,
 ): string {
-  const isCompiled = version.content.type === 'PROTOBUF' && sent !== undefined && isCompiledProto(sent)
-  return isCompiled && !request.query.has('format') ? sent : formatStoredSchema(state, version, request)
+  const isCompiled = version.content.type === 'PROTOBUF' && sentSchema !== undefined && isCompiledProto(sentSchema)
+  return isCompiled && !request.query.has('format') ? sentSchema : formatStoredSchema(state, version, request)
 }
 
 /**
@@ -101,8 +106,9 @@ export function formatAsSent(
  */
 export function formatStoredSchema(state: RegistryView, { subject, content }: StoredVersion, { query }: RegistryRequest): string {
   const format = query.get('format') ?? ''
-  const isFormat = (format === 'serialized' && content.type === 'PROTOBUF') || (format === 'resolved' && content.type === 'AVRO')
-  if (!isFormat) return content.schema
+  const isApplicableFormat =
+    (format === 'serialized' && content.type === 'PROTOBUF') || (format === 'resolved' && content.type === 'AVRO')
+  if (!isApplicableFormat) return content.schema
   const references = referencedTexts(state, content.references, contextOfSubject(subject))
   try {
     return format === 'serialized'

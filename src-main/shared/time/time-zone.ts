@@ -10,10 +10,10 @@ export interface TimeFields {
   readonly second: string
 }
 
-const formats = new Map<string, Intl.DateTimeFormat>()
+const formattersByZone = new Map<string, Intl.DateTimeFormat>()
 
 function formatterFor(timeZone: string): Intl.DateTimeFormat {
-  const cached = formats.get(timeZone)
+  const cached = formattersByZone.get(timeZone)
   if (cached !== undefined) return cached
   const formatter = new Intl.DateTimeFormat('en-CA', {
     timeZone,
@@ -25,7 +25,7 @@ function formatterFor(timeZone: string): Intl.DateTimeFormat {
     minute: '2-digit',
     second: '2-digit',
   })
-  formats.set(timeZone, formatter)
+  formattersByZone.set(timeZone, formatter)
   return formatter
 }
 
@@ -36,20 +36,20 @@ export function timeFields(ms: number, timeZone: string): TimeFields {
 }
 
 /** Clock changes only occur at multiples of this. */
-const quarterMs = 15 * minuteMs
-const offsetsMax = 10_000
-const offsets = new Map<string, number>()
+const quarterHourMs = 15 * minuteMs
+const cachedOffsetsMax = 10_000
+const cachedOffsets = new Map<string, number>()
 
 /** The offset from UTC in milliseconds at this time. Cached, because a file may contain a million timestamps from the same day. */
 export function zoneOffsetMs(ms: number, timeZone: string): number {
-  const key = `${timeZone} ${Math.floor(ms / quarterMs)}`
-  const cached = offsets.get(key)
+  const key = `${timeZone} ${Math.floor(ms / quarterHourMs)}`
+  const cached = cachedOffsets.get(key)
   if (cached !== undefined) return cached
   const { year, month, day, hour, minute, second } = timeFields(ms, timeZone)
   const asUtc = Date.UTC(Number(year), Number(month) - 1, Number(day), Number(hour), Number(minute), Number(second))
   const offset = asUtc - Math.floor(ms / 1_000) * 1_000
-  if (offsets.size >= offsetsMax) offsets.clear()
-  offsets.set(key, offset)
+  if (cachedOffsets.size >= cachedOffsetsMax) cachedOffsets.clear()
+  cachedOffsets.set(key, offset)
   return offset
 }
 
@@ -61,14 +61,16 @@ export interface ResolvedLocalTime {
 
 /** Converts a local time (given as if it were UTC) to a timestamp. */
 export function resolveLocalTime(asUtc: number, timeZone: string): ResolvedLocalTime {
-  const moments = [asUtc - dayMs, asUtc + dayMs].map(ms => asUtc - zoneOffsetMs(ms, timeZone))
-  const exact = [...new Set(moments.filter(ms => ms + zoneOffsetMs(ms, timeZone) === asUtc))]
-  // The time is skipped by a clock change. With the previous offset, it moves forward by the length of the gap.
-  if (exact.length === 0)
-    return { timestampMs: moments[0] as number, note: 'this time is skipped when the clocks change: moved forward' }
+  // There are two candidates: one with the zone's offset of the day before, and one with that of the day after. They only differ around
+  // a clock change. A candidate matches if converting it back gives the requested local time.
+  const candidates = [asUtc - dayMs, asUtc + dayMs].map(ms => asUtc - zoneOffsetMs(ms, timeZone))
+  const matches = [...new Set(candidates.filter(ms => ms + zoneOffsetMs(ms, timeZone) === asUtc))]
+  // Without a match, a clock change skips this time. The first candidate moves it forward by the length of the gap.
+  if (matches.length === 0)
+    return { timestampMs: candidates[0] as number, note: 'this time is skipped when the clocks change: moved forward' }
   return {
-    timestampMs: Math.min(...exact),
-    note: exact.length > 1 ? 'this time occurs twice when the clocks change: using the first' : null,
+    timestampMs: Math.min(...matches),
+    note: matches.length > 1 ? 'this time occurs twice when the clocks change: using the first' : null,
   }
 }
 

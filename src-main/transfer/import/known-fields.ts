@@ -1,10 +1,12 @@
+// Recognizes which columns or JSON fields of an imported file hold the parts of a record: key, value, headers, partition and timestamp.
+// Example: in a CSV file with the columns `Message Key`, `payload` and `offset`, the first is the key and the second is the value.
 import type { ImportParseOptions } from '../../contract/views/transfer.ts'
 
 export type ImportedFields = NonNullable<ImportParseOptions['fields']>
 type Part = 'key' | 'value' | 'headers' | 'partition' | 'timestamp'
 
 /** Names for the parts of a record in files of kcat, Redpanda Console, kafbat UI, AKHQ and spreadsheets. The first match is used. */
-const names: Readonly<Record<Part, readonly string[]>> = {
+const namesByPart: Readonly<Record<Part, readonly string[]>> = {
   key: ['keybase64', 'key', 'messagekey', 'recordkey', 'msgkey'],
   value: ['valuebase64', 'value', 'payload', 'messagevalue', 'recordvalue', 'message', 'msg', 'body'],
   headers: ['headers', 'header', 'messageheaders', 'recordheaders'],
@@ -12,7 +14,7 @@ const names: Readonly<Record<Part, readonly string[]>> = {
   timestamp: ['timestampms', 'timestamp', 'ts', 'time', 'datetime', 'date', 'createtime'],
 }
 
-/** These names are ambiguous, because they may also be fields inside a value. */
+/** These names are ambiguous: a file of bare values, such as `{"message": "…"}`, may have them too. */
 const ambiguousNames: ReadonlySet<string> = new Set(['message', 'msg', 'body', 'time', 'datetime', 'date'])
 
 /** Other fields of exports, which are not parts of a record. */
@@ -56,19 +58,21 @@ export interface FoundFields {
 }
 
 /** Counts how many parts of a record the names cover. */
-export const countKnown = (all: readonly string[]): number =>
-  Object.values(names).filter(known => all.some(name => known.includes(normalizeName(name)))).length
+export const countKnown = (fieldNames: readonly string[]): number =>
+  Object.values(namesByPart).filter(knownNames => fieldNames.some(name => knownNames.includes(normalizeName(name)))).length
 
 /** Finds the parts of a record by their names. Undefined when none of the names is that of a value. */
-export function findFields(all: readonly string[]): FoundFields | undefined {
-  const find = (part: Part) => names[part].flatMap(known => all.filter(name => normalizeName(name) === known)).at(0) ?? null
+export function findFields(fieldNames: readonly string[]): FoundFields | undefined {
+  const find = (part: Part) =>
+    namesByPart[part].flatMap(knownName => fieldNames.filter(name => normalizeName(name) === knownName)).at(0) ?? null
   const value = find('value')
   if (value === null) return undefined
-  const used = { key: find('key'), headers: find('headers'), partition: find('partition'), timestamp: find('timestamp') }
-  const isUsed = (name: string) => name === value || Object.values(used).includes(name) || ignoredNames.has(normalizeName(name))
+  const otherParts = { key: find('key'), headers: find('headers'), partition: find('partition'), timestamp: find('timestamp') }
+  const isUsed = (name: string) =>
+    name === value || Object.values(otherParts).includes(name) || ignoredNames.has(normalizeName(name))
   return {
-    fields: { ...used, value: { field: value } },
-    unknown: all.filter(name => name !== '' && !isUsed(name)),
+    fields: { ...otherParts, value: { field: value } },
+    unknown: fieldNames.filter(name => name !== '' && !isUsed(name)),
     isAmbiguous: ambiguousNames.has(normalizeName(value)),
   }
 }
@@ -80,21 +84,22 @@ interface HeaderFields {
 }
 
 /** Finds the name and the value among the fields of one header. */
-export function findHeaderFields(all: readonly string[]): HeaderFields {
-  const find = (known: readonly string[]) => known.flatMap(one => all.filter(field => normalizeName(field) === one)).at(0)
+export function findHeaderFields(fieldNames: readonly string[]): HeaderFields {
+  const find = (knownNames: readonly string[]) =>
+    knownNames.flatMap(knownName => fieldNames.filter(field => normalizeName(field) === knownName)).at(0)
   const name = find(['key', 'name', 'headerkey', 'headername'])
   const value = find(['value', 'valuebase64', 'stringvalue', 'headervalue', 'val'])
-  return { name, value, unknown: all.filter(field => field !== name && field !== value) }
+  return { name, value, unknown: fieldNames.filter(field => field !== name && field !== value) }
 }
 
 /** True for the name of a field that contains Base64. */
 export const isBase64Name = (name: string): boolean => normalizeName(name).endsWith('base64')
 
-/** Whether numbers in this field are always milliseconds. `beside` lists all columns, to detect our own exports, which always use them. */
-export const isMillisecondsName = (name: string, beside: readonly string[] = []): boolean =>
-  ['timestampms', 'ts'].includes(normalizeName(name)) || ownColumns.every(own => beside.includes(own))
+/** Whether a timestamp field is known to hold milliseconds: by its name, or because the file has the columns of Brokerbench's export. */
+export const isMillisecondsName = (name: string, allColumns: readonly string[] = []): boolean =>
+  ['timestampms', 'ts'].includes(normalizeName(name)) || ownExportColumns.every(own => allColumns.includes(own))
 
-const ownColumns = ['partition', 'offset', 'timestamp', 'key', 'value', 'headers']
+const ownExportColumns = ['partition', 'offset', 'timestamp', 'key', 'value', 'headers']
 
 /** What an import takes from the file in addition to keys, values and headers. */
 export interface KeepOptions {

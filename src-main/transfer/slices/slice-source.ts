@@ -1,3 +1,4 @@
+// A slice is a selection of records, usually masked, that is taken from another cluster into the local one or into a file.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { HttpAddress } from '../../connections/http/http-address.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
@@ -26,12 +27,12 @@ const notesMax = 50
 /** Collects up to `notesMax` distinct notes, and counts the rest. */
 export function createNotes(): { readonly add: (sentence: string) => void; all(): string[] } {
   const notes = new Set<string>()
-  let others = 0
+  let omittedCount = 0
   return {
     add(sentence) {
       if (notes.size < notesMax) notes.add(sentence)
-      else if (!notes.has(sentence)) others += 1
+      else if (!notes.has(sentence)) omittedCount += 1
     },
-    all: () => [...notes, ...(others === 0 ? [] : [`There are ${others} more notes.`])],
+    all: () => [...notes, ...(omittedCount === 0 ? [] : [`There are ${omittedCount} more notes.`])],
   }
 }

@@ -1,3 +1,4 @@
+// For the editor of a Kafka Connect connector: converts its config to and from text, and chooses the fields that the form shows.
 import { quoteNumbers } from '../../../src-main/shared/json/json-scanner.ts'
 import { hiddenSecret } from '../../../src-main/shared/connector-secrets.ts'
 import { isObject } from '../../../src-main/shared/json/is-object.ts'
@@ -31,10 +32,14 @@ export const formatNewConnector = ({ name, ...config }: ConnectorConfig, initial
 
 type ParsedConfig = { readonly config: ConnectorConfig; readonly initialState?: InitialState } | { readonly problem: string }
 
+const markdownFencePattern = /^\s*```\w*\r?\n([\s\S]*)```\s*$/
+/** Matches the whitespace and the lines with `#` or `//` at the start of a text. */
+const leadingCommentsPattern = /^(?:\s*(?:#|\/\/).*\r?\n)*\s*/
+
 /** Parses the three common formats of a connector config: flat JSON, JSON with `name` and `config`, and Java properties. */
 export function parseConnectorConfig(pasted: string): ParsedConfig {
-  const text = /^\s*```\w*\r?\n([\s\S]*)```\s*$/.exec(pasted)?.[1] ?? pasted
-  const json = text.replace(/^(?:\s*(?:#|\/\/).*\r?\n)*\s*/, '')
+  const text = markdownFencePattern.exec(pasted)?.[1] ?? pasted
+  const json = text.replace(leadingCommentsPattern, '')
   if (!/^[{[]/.test(json)) return parsePropertiesConfig(text)
   try {
     // Parse the unmodified text first, so that syntax errors report the right position.
@@ -46,16 +51,16 @@ export function parseConnectorConfig(pasted: string): ParsedConfig {
   }
 }
 
-function parseJsonConfig(whole: Record<string, unknown>): ParsedConfig {
-  // The worker adds `tasks` and `type` when it describes a connector.
-  const { name, config, initial_state: state, tasks: _tasks, type: _type, ...others } = whole
-  const { initial_state: _state, ...flat } = whole
-  const [stray] = Object.keys(others)
-  if (isObject(config) && stray !== undefined) return { problem: words.outsideConfig(stray) }
-  const read = toFlatConfig(isObject(config) ? { name, ...config } : flat)
-  if ('problem' in read || state === undefined || state === null) return read
-  const initialState = initialStates.find(it => typeof state === 'string' && it === state.toUpperCase())
-  return initialState === undefined ? { problem: words.unknownState } : { ...read, initialState }
+function parseJsonConfig(root: Record<string, unknown>): ParsedConfig {
+  // `tasks` and `type` are ignored, so that a worker's description of a connector can be pasted.
+  const { name, config, initial_state: requestedState, tasks: _tasks, type: _type, ...unknownFields } = root
+  const { initial_state: _state, ...flatSettings } = root
+  const [strayField] = Object.keys(unknownFields)
+  if (isObject(config) && strayField !== undefined) return { problem: words.outsideConfig(strayField) }
+  const parsed = toFlatConfig(isObject(config) ? { name, ...config } : flatSettings)
+  if ('problem' in parsed || requestedState === undefined || requestedState === null) return parsed
+  const initialState = initialStates.find(it => typeof requestedState === 'string' && it === requestedState.toUpperCase())
+  return initialState === undefined ? { problem: words.unknownState } : { ...parsed, initialState }
 }
 
 function toFlatConfig(settings: object): ParsedConfig {
@@ -68,19 +73,26 @@ function toFlatConfig(settings: object): ParsedConfig {
 /** Matches lines that mean something different in YAML than in properties: nesting, lists, quotes, blocks and trailing comments. */
 const yamlLine = /^(?:---|[ \t]*- .*|[ \t]*[\w.-]+:(?:[ \t]*|[ \t]+["'|>[].*|[ \t].*[ \t]#.*))$/m
 
+/** Matches a property name that must be a piece of JSON, YAML or a shell command: one with quotes or braces, `-x`, a comment or `curl`. */
+const implausibleNamePattern = /["'`{}]|^(?:-|\/[/*]|curl$)/
+
 /** Java parses any text as properties, so input that is clearly in another format is rejected here. */
 function parsePropertiesConfig(text: string): ParsedConfig {
-  if (yamlLine.test(text.replace(/\\\r?\n/g, ''))) return { problem: words.yaml }
+  const withJoinedLines = text.replace(/\\\r?\n/g, '')
+  if (yamlLine.test(withJoinedLines)) return { problem: words.yaml }
   const properties = parseJavaProperties(text)
-  const odd = [...properties.keys()].find(name => /["'`{}]|^(?:-|\/[/*]|curl$)/.test(name))
-  return odd === undefined ? { config: Object.fromEntries(properties) } : { problem: words.notSetting(odd) }
+  const implausibleName = [...properties.keys()].find(name => implausibleNamePattern.test(name))
+  return implausibleName === undefined
+    ? { config: Object.fromEntries(properties) }
+    : { problem: words.notSetting(implausibleName) }
 }
 
 /** Converts values such as `30 s` and `1 MiB` to plain numbers in numeric fields. */
 export function normalizeNumericFields(config: ConnectorConfig, fields: readonly ConnectorField[]): ConnectorConfig {
-  const numbers = new Set(fields.filter(isNumberField).map(({ name }) => name))
-  const plain = (name: string, value: string) => (numbers.has(name) && value !== hiddenSecret ? plainSetting(name, value) : value)
-  return Object.fromEntries(Object.entries(config).map(([name, value]) => [name, plain(name, value)]))
+  const numericNames = new Set(fields.filter(isNumberField).map(({ name }) => name))
+  const normalize = (name: string, value: string) =>
+    numericNames.has(name) && value !== hiddenSecret ? plainSetting(name, value) : value
+  return Object.fromEntries(Object.entries(config).map(([name, value]) => [name, normalize(name, value)]))
 }
 
 export const isNumberField = ({ type }: ConnectorField): boolean => type === 'INT' || type === 'LONG'
@@ -91,27 +103,30 @@ export const listChangedSettings = (before: ConnectorConfig, after: ConnectorCon
 export interface ConfigFieldFilter {
   /** Settings that have or had a value. They stay visible when cleared. */
   readonly touched: ReadonlySet<string>
+  /** The text in the search box. */
   readonly find: string
   readonly showsAll: boolean
 }
 
 /** Groups the form's fields, starting with the plugin's own. Settings that the worker does not describe come last. */
-export function groupFields(fields: readonly ConnectorField[], choice: ConfigFieldFilter): [string, ConnectorField[]][] {
-  const known = new Set(fields.map(({ name }) => name))
-  const all = [
+export function groupFields(fields: readonly ConnectorField[], filter: ConfigFieldFilter): [string, ConnectorField[]][] {
+  const describedNames = new Set(fields.map(({ name }) => name))
+  const allFields = [
     ...fields.filter(({ group }) => group === null),
     ...fields.filter(({ group }) => group !== null),
-    ...[...choice.touched].filter(name => !known.has(name)).map(createUnknownField),
+    ...[...filter.touched].filter(name => !describedNames.has(name)).map(createUnknownField),
   ]
-  const shown = all.filter(it => !identityFields.includes(it.name) && isShown(it, choice))
-  return [...groupedBy(shown, field => field.group ?? words.ownGroup)]
+  const shownFields = allFields.filter(it => !identityFields.includes(it.name) && isShown(it, filter))
+  return [...groupedBy(shownFields, field => field.group ?? words.ownGroup)]
 }
 
 function isShown(field: ConnectorField, { touched, find, showsAll }: ConfigFieldFilter): boolean {
   if (field.errors.length > 0) return true
   if (find.trim() !== '') return field.name.toLowerCase().includes(find.trim().toLowerCase())
-  // A required setting that is missing but has no error is filled in by the worker.
-  return touched.has(field.name) || (field.isVisible && (showsAll || (field.isImportant && !field.isRequired)))
+  if (touched.has(field.name)) return true
+  // Required settings need not be shown: if one is missing and has no error, the worker fills it in.
+  const isShownByDefault = field.isImportant && !field.isRequired
+  return field.isVisible && (showsAll || isShownByDefault)
 }
 
 const createUnknownField = (name: string): ConnectorField => ({

@@ -1,3 +1,4 @@
+// A "run" produces many records in the background, optionally in one transaction. `useProduceRun` controls it, and `RunProgress` shows it.
 import { useState } from 'react'
 import { ChartLegend, noChoice } from '../../charts/chart-legend.tsx'
 import { TimeChart } from '../../charts/time-chart.tsx'
@@ -45,6 +46,7 @@ export function RunProgress({ connection, topic, run }: RunProgressProps) {
             </div>
           </>
         )}
+        {/* All records are sent, and the open transaction is waiting for the user's decision. */}
         {progress?.state === 'waiting' && (
           <div className={styles.sendHead}>
             <span className="warn grow">{words.openHint}</span>
@@ -80,16 +82,24 @@ const formatLatency = (ms: number): string => (Number.isInteger(ms) ? formatDura
 
 /** How long records took from sending to acknowledgement. Not shown for a run that is too short for two samples. */
 function LatencyChart({ samples }: { readonly samples: readonly LatencySample[] }) {
-  const [choice, onChoice] = useState(noChoice)
+  // The legend lets the user hide a line.
+  const [legendState, setLegendState] = useState(noChoice)
   const [fromMs = 0, toMs = 0] = [samples[0]?.atMs, samples.at(-1)?.atMs]
   if (toMs <= fromMs) return null
-  const listed = latencyLines.map(line => ({ ...line, points: samples.map(it => ({ atMs: it.atMs, value: it[line.id] })) }))
+  const series = latencyLines.map(line => ({ ...line, points: samples.map(it => ({ atMs: it.atMs, value: it[line.id] })) }))
   return (
     <div>
-      <ChartLegend listed={listed} choice={choice} onChoice={onChoice} noun="line" all={() => listed} allCount={listed.length} />
+      <ChartLegend
+        listed={series}
+        choice={legendState}
+        onChoice={setLegendState}
+        noun="line"
+        all={() => series}
+        allCount={series.length}
+      />
       <TimeChart
         label={words.latencyChart}
-        series={listed.filter(({ id }) => !choice.hidden.has(id))}
+        series={series.filter(({ id }) => !legendState.hidden.has(id))}
         range={{ fromMs, toMs }}
         unit="milliseconds"
         formatValue={formatLatency}
@@ -153,10 +163,10 @@ export function useProduceRun(): ProduceRun {
     await runTask({
       title: texts.progress.task(input.topic),
       run: signal => bridge.stream('records.produceMany', input, signal),
-      status: taskStatus,
+      status: toTaskStatus,
       onChange(next) {
         setTask(next)
-        if (next.phase === 'running' && next.progress !== null) setLatencies(withLatency(next.progress, Date.now()))
+        if (next.phase === 'running' && next.progress !== null) setLatencies(appendLatency(next.progress, Date.now()))
       },
     })
   }
@@ -178,12 +188,13 @@ export function useProduceRun(): ProduceRun {
   }
 }
 
-const withLatency =
+/** Returns a state updater that appends the latest latency, if there is one, and keeps at most `latenciesMax` samples. */
+const appendLatency =
   ({ recentLatencyMs: latency = null }: ProduceProgress, atMs: number) =>
-  (before: readonly LatencySample[]): readonly LatencySample[] =>
-    latency === null ? before : [...before.slice(1 - latenciesMax), { atMs, ...latency }]
+  (samples: readonly LatencySample[]): readonly LatencySample[] =>
+    latency === null ? samples : [...samples.slice(1 - latenciesMax), { atMs, ...latency }]
 
-const taskStatus = ({ acked, total, state }: ProduceProgress) => ({
+const toTaskStatus = ({ acked, total, state }: ProduceProgress) => ({
   fraction: total === null || total === 0 ? null : acked / total,
   detail: state === 'waiting' ? texts.progress.open : texts.progress.taskDetail(acked),
 })

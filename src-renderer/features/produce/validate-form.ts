@@ -1,3 +1,4 @@
+// Validates the Produce form. A "part" is a record's key, its value or a header's value, together with the encoding chosen for it.
 import { isUnchanged, type PartField, takesJson } from './part-field.ts'
 import { isTemplate, parseTimestamp, type ProduceForm } from './produce-form.ts'
 import { texts } from './texts.ts'
@@ -13,11 +14,11 @@ export interface FormProblems {
 export function validateForm(form: ProduceForm, timeZone: string): FormProblems {
   const keyProblem = partProblem(form.key, isTemplate(form, form.key))
   const valueProblem = partProblem(form.value, isTemplate(form, form.value))
-  const time = parseTimestamp(form.timestamp, timeZone)
+  const parsedTime = parseTimestamp(form.timestamp, timeZone)
   return {
     ...(keyProblem === undefined ? {} : { key: keyProblem }),
     ...(valueProblem === undefined ? {} : { value: valueProblem }),
-    ...(time !== null && 'problem' in time ? { timestamp: time.problem } : {}),
+    ...(parsedTime !== null && 'problem' in parsedTime ? { timestamp: parsedTime.problem } : {}),
   }
 }
 
@@ -26,6 +27,7 @@ export function partProblem(part: PartField, isFilledLater = false): string | un
   const { encoding, text, isNull, schema, subject } = part
   if (isNull || isUnchanged(part)) return undefined
   if (encoding === 'schema' && schema === '') return texts.problems.noSchema
+  // A part that was copied from an existing record needs no subject, because its `envelope` already identifies the schema.
   if (encoding === 'registry' && subject === '' && part.envelope === undefined) return texts.problems.noSubject
   if (isFilledLater) return undefined
   if (takesJson(encoding)) return jsonProblem(text)

@@ -1,3 +1,5 @@
+// Warns in the Produce form about a value that is broken JSON, or that has a field whose type differs from the *usual* one, which is the
+// type in the topic's newest records. Example: `{"total": "12"}` gets a warning, and a fix, if `total` is usually a number.
 import type { TypedField } from '../../../src-main/shared/fields/value-types.ts'
 import type { UsualTypes } from '../../../src-main/contract/views/records.ts'
 import { type FieldSpan, fieldSpans } from './json-spans.ts'
@@ -14,30 +16,38 @@ const charsMax = 262_144
 export interface TypeMismatch {
   /** Where its value begins in the text. */
   readonly at: number
+  /** Shown beside the value in the editor, such as "usually a number: 12". */
   readonly remark: string
   /** The whole text with the value converted to the usual type, if the conversion is unambiguous. */
   readonly fix: { readonly label: string; readonly text: string } | undefined
 }
 
 interface ValueWarning {
+  /** The first and the second sentence of the headline. */
   readonly main: string
   readonly rest: string
+  /** The details below the headline. */
   readonly note: string
   readonly mismatch?: TypeMismatch
 }
 
 /** A warning about a value that can be sent but looks wrong. There is none for values with a schema, because the schema checks them. */
-export function valueWarning({ encoding, text, isNull }: PartField, usual: UsualTypes | undefined): ValueWarning | undefined {
-  const isChecked = ['text', 'json', 'msgpack', 'cbor'].includes(encoding)
-  if (isNull || !isChecked || text.length > charsMax || !beginsLikeJson.test(text)) return undefined
+export function valueWarning(
+  { encoding, text, isNull }: PartField,
+  usualTypes: UsualTypes | undefined,
+): ValueWarning | undefined {
+  const isSchemaless = ['text', 'json', 'msgpack', 'cbor'].includes(encoding)
+  if (isNull || !isSchemaless || text.length > charsMax || !beginsLikeJson.test(text)) return undefined
   const problem = jsonProblem(text)
+  // In the other encodings, invalid JSON is an error, which the form's validation reports.
   if (problem !== undefined) return encoding === 'text' ? texts.warnings.brokenJson(problem) : undefined
-  const types = new Map(usual?.fields.map(({ path, type }) => [path, type]))
+  const usualTypesByPath = new Map(usualTypes?.fields.map(({ path, type }) => [path, type]))
+  // A span is a field's path and type, with the position of its value in the text. Only the first mismatch is reported.
   for (const field of fieldSpans(text)) {
-    const usualType = types.get(field.path) ?? field.type
+    const usualType = usualTypesByPath.get(field.path) ?? field.type
     if (usualType === field.type) continue
-    const words = texts.warnings.otherType({ ...field, usualType, records: usual?.records ?? 0 })
-    return { ...words, mismatch: describeMismatch(text, field, usualType) }
+    const warningTexts = texts.warnings.otherType({ ...field, usualType, records: usualTypes?.records ?? 0 })
+    return { ...warningTexts, mismatch: describeMismatch(text, field, usualType) }
   }
   return undefined
 }
@@ -59,7 +69,7 @@ function convertValue(token: string, type: TypedField['type'], usualType: TypedF
   if (type !== 'string') return undefined
   const content = token.slice(1, -1).trim()
   if (usualType === 'boolean') return /^(true|false)$/i.test(content) ? content.toLowerCase() : undefined
-  // Before three digits, a comma may also separate thousands.
+  // A decimal comma becomes a point, as in `12,5`. With three digits after it, it may separate thousands, so it is not converted.
   const number = content.replace(/,(?=\d{1,2}$)/, '.')
   return usualType === 'number' && jsonNumber.test(number) ? number : undefined
 }

@@ -36,6 +36,7 @@ type RecordCheck = ReturnType<typeof useRecordCheck>
 interface RecordCheckPanelProps {
   readonly connection: string
   readonly recordCheck: RecordCheck
+  /** True if the draft is not a valid schema. */
   readonly isInvalid: boolean
   /** Rendered at the end of the panel. */
   readonly children: ReactNode
@@ -98,14 +99,15 @@ interface RecordCheckResultsProps {
   readonly result: RecordsFit
 }
 
+/** Shows a bar for each cause of incompatibility, and then links to some of the incompatible records. */
 const RecordCheckResults = ({
   connection,
   topic,
-  result: { checked, unchecked, causes, examples, missing },
+  result: { checked, unchecked, causes, examples, missing: unreadableParts },
 }: RecordCheckResultsProps) => (
   <>
     {unchecked !== undefined && <p className="warn">{texts.recordCheck.unchecked(unchecked.records, unchecked.reason)}</p>}
-    {missing.length > 0 && <p className="warn">{texts.recordCheck.missing(missing.join(' · '))}</p>}
+    {unreadableParts.length > 0 && <p className="warn">{texts.recordCheck.missing(unreadableParts.join(' · '))}</p>}
     <ul className={styles.causes} aria-label={texts.recordCheck.causes}>
       {causes.map(({ cause, records }) => (
         <li key={cause}>

@@ -70,32 +70,32 @@ const buildColumns = (timeZone: string): readonly Column<Notice>[] => [
   { id: 'detail', title: noticeTexts.columns.detail, widthPx: 180, grows: true, value: notice => notice.detail },
 ]
 
-const words = texts.app
+const appTexts = texts.app
 
 /** The page footer: the app version, and links to notices and system details. */
 export function AboutLine() {
   const info = useCall('app.info', undefined).data
-  const [open, setOpen] = useState<'notices' | 'about' | null>(null)
-  const close = () => setOpen(null)
-  usePageAction({ kind: 'settings' }, 'show-notices', () => setOpen('notices'))
+  const [openDialog, setOpenDialog] = useState<'notices' | 'about' | null>(null)
+  const close = () => setOpenDialog(null)
+  usePageAction({ kind: 'settings' }, 'show-notices', () => setOpenDialog('notices'))
   if (info === undefined) return null
-  const report = listAppDetails(info).map(([name, value]) => `${name}: ${value}`)
+  const detailLines = listAppDetails(info).map(([name, value]) => `${name}: ${value}`)
   return (
     <div className={styles.about}>
       <b>{`${info.name} ${info.version}`}</b>
       <Grow />
-      <Button tone="quiet" onClick={() => setOpen('notices')}>
+      <Button tone="quiet" onClick={() => setOpenDialog('notices')}>
         {texts.notices.title}
       </Button>
-      <Button tone="quiet" onClick={() => setOpen('about')}>
-        {words.title}
+      <Button tone="quiet" onClick={() => setOpenDialog('about')}>
+        {appTexts.title}
       </Button>
-      <Button tone="quiet" onClick={() => void copyText(report.join('\n'), words.copied)}>
-        {words.copy}
+      <Button tone="quiet" onClick={() => void copyText(detailLines.join('\n'), appTexts.copied)}>
+        {appTexts.copy}
       </Button>
-      {open === 'notices' && <NoticesDialog onClose={close} />}
-      <Dialog title={words.title} isOpen={open === 'about'} onClose={close}>
-        <Facts facts={[...listAppDetails(info), [words.files, info.dataDirectory ?? words.none]]} />
+      {openDialog === 'notices' && <NoticesDialog onClose={close} />}
+      <Dialog title={appTexts.title} isOpen={openDialog === 'about'} onClose={close}>
+        <Facts facts={[...listAppDetails(info), [appTexts.files, info.dataDirectory ?? appTexts.none]]} />
         <h3>{texts.limits.title}</h3>
         <p className="muted">{texts.limits.note}</p>
         <Facts facts={limits} />
@@ -105,12 +105,12 @@ export function AboutLine() {
 }
 
 /** Omits paths, which contain the username, so that the details can be pasted into a public bug report. */
-const listAppDetails = ({ name, version, runtime, door, platform, startedAtMs }: AppInfo): [string, string][] => [
+const listAppDetails = ({ name, version, runtime, door: accessMode, platform, startedAtMs }: AppInfo): [string, string][] => [
   [name, version],
-  [words.runtime, runtime],
-  [words.access, words.accesses[door]],
-  [words.system, platform],
-  [words.started, formatAgo(startedAtMs, Date.now())],
+  [appTexts.runtime, runtime],
+  [appTexts.access, appTexts.accesses[accessMode]],
+  [appTexts.system, platform],
+  [appTexts.started, formatAgo(startedAtMs, Date.now())],
 ]
 
 const limits = [

@@ -1,3 +1,4 @@
+// A slice takes records from another cluster, usually masked, into the local cluster or into a bundle file.
 import { formatCount } from '../../../src-main/shared/text/numbers.ts'
 import { DownloadButton } from '../../common/files/download-button.tsx'
 import { PageHead } from '../../common/monitoring/headline.tsx'
@@ -15,12 +16,12 @@ import { texts } from './texts.ts'
 const words = texts.run
 const fieldsMax = 6
 
-/** Shows the progress of a slice, and then its result. */
+/** Shows the progress of a slice, and then its result. If it ends without a report, `onChange` lets the user edit its form again. */
 export function SliceHead({ run, onChange }: { readonly run: SliceRun; readonly onChange?: (form: SliceForm) => void }) {
   const { form, failure } = run
   const isRunning = run.phase === 'running'
   const report = isRunning ? undefined : (run.progress?.report ?? undefined)
-  const local = useLocalConnection()
+  const localConnection = useLocalConnection()
   return (
     <section className={styles.copying} aria-label={words.title(run.source.name)}>
       <PageHead {...summarizeRun(run)} note={failure === null ? undefined : <FailureText failure={failure} />}>
@@ -45,7 +46,7 @@ export function SliceHead({ run, onChange }: { readonly run: SliceRun; readonly 
             summary={report}
             file={report.bundle}
             notes={report.notes}
-            importedInto={report.bundle === null ? local?.id : undefined}
+            importedInto={report.bundle === null ? localConnection?.id : undefined}
           />
         </div>
       )}
@@ -53,25 +54,28 @@ export function SliceHead({ run, onChange }: { readonly run: SliceRun; readonly 
   )
 }
 
+/** Shows a recently read record as it is in the source and in the target, with the progress between the two. */
 function SliceProgressView({ run }: { readonly run: SliceRun }) {
   const { progress, form } = run
-  const recent = progress?.recent ?? null
-  const target = targetSide(run, useLocalConnection(), recent?.topic ?? '')
-  const waitMs = estimateRemainingMs(run)
-  const step = [words.phases[progress?.phase ?? 'planning'], waitMs === null ? '' : words.left(waitMs)].filter(Boolean).join(', ')
+  const recentRecord = progress?.recent ?? null
+  const target = targetSide(run, useLocalConnection(), recentRecord?.topic ?? '')
+  const remainingMs = estimateRemainingMs(run)
+  const stepText = [words.phases[progress?.phase ?? 'planning'], remainingMs === null ? '' : words.left(remainingMs)]
+    .filter(Boolean)
+    .join(', ')
   return (
     <div className={styles.picture}>
       <RecordCards
         source={run.source}
         target={target}
-        fields={recent === null ? [] : selectFields(compareWithCopy(recent), fieldsMax)}
+        fields={recentRecord === null ? [] : selectFields(compareWithCopy(recentRecord), fieldsMax)}
       >
         <b>{formatCount(progress?.records ?? 0)}</b>
         <ProgressBar name={words.progress} share={progress?.fraction ?? null} className={styles.pipe} />
         <span className="muted">
           {words.of(progress?.recordsTotal ?? null)}
           <br />
-          {step}&nbsp;
+          {stepText}&nbsp;
         </span>
       </RecordCards>
       {form?.isMasked === true && <p className="muted">{texts.masking.same}</p>}

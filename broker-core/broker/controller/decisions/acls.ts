@@ -1,3 +1,5 @@
+// The controller's handling of CreateAcls and DeleteAcls. Each function leaves the state unchanged, and returns the metadata records to
+// write together with the response.
 import {
   type Acl,
   aclPattern,
@@ -22,23 +24,23 @@ import { type Refusal, refusal, refusalFields } from './decision.ts'
 
 type Creation = RequestOf<typeof createAcls>['creations'][number]
 
-/** CreateAcls (30), SEC-15: an entry that is there already stays as it is. Each entry has its own error. */
+/** Creating an ACL that already exists succeeds without a new record. Each ACL gets its own result (SEC-15). */
 export function decideCreateAcls(
   state: ControllerState,
   { creations }: RequestOf<typeof createAcls>,
 ): ControllerDecision<ResponseOf<typeof createAcls>> {
-  const present = [...state.image.accessControlEntries.values()]
-  const known = new Set(present.map(keyOf))
+  const existingAcls = [...state.image.accessControlEntries.values()]
+  const knownKeys = new Set(existingAcls.map(toAclKey))
   const records: MetadataRecord[] = []
   const results = creations.map(creation => {
-    const problem = problemOf(creation)
+    const problem = findCreationProblem(creation)
     if (problem !== undefined) return refusalFields(refusal('INVALID_REQUEST', problem))
-    const refused = hostRefusal(state, creation.host)
-    if (refused !== undefined) return refusalFields(refused)
+    const hostError = checkHost(state, creation.host)
+    if (hostError !== undefined) return refusalFields(hostError)
     const { resourcePatternType: patternType, ...fields } = creation
     const entry = { ...fields, patternType }
-    if (!known.has(keyOf(entry))) {
-      known.add(keyOf(entry))
+    if (!knownKeys.has(toAclKey(entry))) {
+      knownKeys.add(toAclKey(entry))
       records.push({ type: 'AccessControlEntryRecord', id: uuidFromRandom(state.random.bytes(16)), ...entry })
     }
     return { errorCode: 0, errorMessage: null }
@@ -46,10 +48,11 @@ export function decideCreateAcls(
   return { records, reply: { throttleTimeMs: 0, results } }
 }
 
-const keyOf = ({ host, operation, patternType, permissionType, principal, resourceName, resourceType }: Acl): string =>
+const toAclKey = ({ host, operation, patternType, permissionType, principal, resourceName, resourceType }: Acl): string =>
   JSON.stringify([resourceType, patternType, resourceName, principal, host, operation, permissionType])
 
-function problemOf(creation: Creation): string | undefined {
+/** Returns Kafka's error message for an invalid ACL. `isStorable` rejects undefined codes, and UNKNOWN and ANY, which are for filters. */
+function findCreationProblem(creation: Creation): string | undefined {
   const { operation, permissionType, principal, resourceName, resourcePatternType, resourceType } = creation
   if (resourceType === aclResource.cluster && resourceName !== clusterName)
     return 'The only valid name for the CLUSTER resource is kafka-cluster'
@@ -63,7 +66,7 @@ function problemOf(creation: Creation): string | undefined {
   return undefined
 }
 
-function hostRefusal({ image }: ControllerState, host: string): Refusal | undefined {
+function checkHost({ image }: ControllerState, host: string): Refusal | undefined {
   if (host === '') return refusal('INVALID_REQUEST', 'Host pattern cannot be null or empty')
   if (!isRangeText(host)) return undefined
   if (metadataVersionOf(image) < addressRangeMetadataVersion)
@@ -72,18 +75,18 @@ function hostRefusal({ image }: ControllerState, host: string): Refusal | undefi
   return refusal('INVALID_REQUEST', `Invalid CIDR notation '${host}': write a range like 10.0.0.0/8 or 2001:db8::/32`)
 }
 
-/** DeleteAcls (31), SEC-15: names what each filter removed. */
+/** The response lists the ACLs that each filter has matched (SEC-15). */
 export function decideDeleteAcls(
   state: ControllerState,
   { filters }: RequestOf<typeof deleteAcls>,
 ): ControllerDecision<ResponseOf<typeof deleteAcls>> {
   const entries = [...state.image.accessControlEntries.values()]
-  const removed = new Set<string>()
+  const removedIds = new Set<string>()
   const filterResults = filters.map(filter => {
     const problem = aclFilterProblem(filter)
     if (problem !== undefined) return { ...refusalFields(refusal('INVALID_REQUEST', problem)), matchingAcls: [] }
     const matching = entries.filter(aclFilter(filter))
-    for (const { id } of matching) removed.add(id)
+    for (const { id } of matching) removedIds.add(id)
     const matchingAcls = matching.map(
       ({ host, operation, patternType, permissionType, principal, resourceName, resourceType }) => ({
         errorCode: 0,
@@ -99,6 +102,6 @@ export function decideDeleteAcls(
     )
     return { errorCode: 0, errorMessage: null, matchingAcls }
   })
-  const records = [...removed].map((id): MetadataRecord => ({ type: 'RemoveAccessControlEntryRecord', id }))
+  const records = [...removedIds].map((id): MetadataRecord => ({ type: 'RemoveAccessControlEntryRecord', id }))
   return { records, reply: { throttleTimeMs: 0, filterResults } }
 }

@@ -1,5 +1,5 @@
-// Gives each expectation of a scenario its *verdict*, by passing the *evidence* of the run (its logs and the clients' requests) to the judge
-// for that kind of expectation.
+// Gives each expectation of a scenario its *verdict*, by passing the *evidence* of the run (its logs and the clients' requests) to the
+// judge for that kind of expectation.
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { judgeBaseline } from '../baseline/judge-baseline.ts'
 import { judgeResult } from '../baseline/judge-result.ts'
@@ -12,8 +12,9 @@ import { linkRecords } from './link-records.ts'
 import { checkGaps, type Evidence, inconclusive, limitToTopics, type ScenarioVerdict, waiting } from './verdict.ts'
 import { requireWork } from './work.ts'
 
+/** What is known about the application's input records. `link` says which field of an output record identifies its input record. */
 export interface Inputs extends Pick<Scenario, 'link' | 'format'> {
-  /** Read after the logs of the evidence, so that they contain the input of every output there. */
+  /** These logs are read later than `evidence.logs`, so that they contain the input record of every output record in the evidence. */
   readonly logs: readonly TopicLog[]
   /** The offsets of poison records, by `partitionName`. */
   readonly poison: ReadonlyMap<string, readonly number[]>
@@ -27,15 +28,16 @@ export const judge = (expectation: Expectation, evidence: Evidence, inputs: Inpu
 const timeoutRoundsMax = 10
 
 interface Wait {
-  /** Since the timeline ended. */
+  /** The time since the last step of the scenario ended. */
   readonly waitedMs: number
-  /** Since a missing record last arrived. */
+  /** The time since a missing record last arrived. */
   readonly idleMs: number
   readonly timeoutMs: number
 }
 
 /** A verdict that more records could change is final only once they have stopped arriving. Slowness alone is no failure. */
 export function applyTimeout(verdict: ScenarioVerdict, { waitedMs, idleMs, timeoutMs }: Wait): ScenarioVerdict {
+  // `pendingCount` is the number of records that may still arrive. `verdict.evidence` is the sentence that explains the verdict.
   if (verdict.pendingCount === undefined || idleMs >= timeoutMs) return verdict
   if (waitedMs < timeoutRoundsMax * timeoutMs) return waiting(verdict.evidence)
   return inconclusive(
@@ -61,6 +63,7 @@ function linkAndJudgeFlow(
   { logs, link, format, poison }: Inputs,
 ): ScenarioVerdict {
   const { from, to, mayDropInputs } = expectation
+  // If retention or compaction has removed records from either topic, the verdict is inconclusive.
   const gapVerdict = checkGaps(logs, from) ?? checkGaps(evidence.logs, to)
   if (gapVerdict !== undefined) return gapVerdict
   const isPoison = ({ log, record }: LocatedRecord) =>

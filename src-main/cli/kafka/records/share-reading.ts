@@ -1,3 +1,4 @@
+// Connects the CLI's share consumers, and validates the consumer properties that the user has given for them.
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { readConsumerProperties } from '../../../../broker-core/client/properties/consumer-properties.ts'
 import { refusedInShareGroups, shareSettingsOf } from '../../../../broker-core/client/properties/share-properties.ts'
@@ -11,7 +12,7 @@ import { connectionProperties } from '../../shell/properties.ts'
 
 export interface ShareReading {
   readonly client: KafkaClient
-  /** Adds a member to the group. Without `acknowledged`, acknowledgements that fail are reported as warnings. */
+  /** Adds a member to the group. The callback receives the results of acknowledgements. By default, failures are printed as warnings. */
   readonly join: (acknowledged?: ShareSettings['acknowledged']) => ShareReader
 }
 
@@ -19,25 +20,28 @@ export interface ShareReading {
 export async function connectToShare(
   { connect, io }: Pick<CommandContext<Options>, 'connect' | 'io'>,
   { topic, groupId }: { readonly topic: string; readonly groupId: string },
-  given: ReadonlyMap<string, string>,
+  givenProperties: ReadonlyMap<string, string>,
 ): Promise<ShareReading> {
-  const refused = Object.keys(refusedInShareGroups).filter(name => given.has(name))
-  if (refused.length > 0) throw new UsageFailure(`${refused.join(', ')} cannot be set when using a share group.`)
-  const mode = given.get('share.acquire.mode')?.toLowerCase() ?? 'batch_optimized'
-  if (mode !== 'batch_optimized' && mode !== 'record_limit')
-    throw new UsageFailure(`share.acquire.mode must be batch_optimized or record_limit, not ${mode}.`)
-  const others = new Map([...given].filter(([name]) => !/^share\.(acquire|acknowledgement)\.mode$/.test(name)))
-  const { properties, options } = consumerProperties(others, io)
-  const values = readConsumerProperties(properties)
-  // Consuming acquires records that other members then don't get, so it counts as a write.
-  const client = await connect({ topics: [topic], properties: connectionProperties(given), options })
+  const forbiddenNames = Object.keys(refusedInShareGroups).filter(name => givenProperties.has(name))
+  if (forbiddenNames.length > 0) throw new UsageFailure(`${forbiddenNames.join(', ')} cannot be set when using a share group.`)
+  const acquireMode = givenProperties.get('share.acquire.mode')?.toLowerCase() ?? 'batch_optimized'
+  if (acquireMode !== 'batch_optimized' && acquireMode !== 'record_limit')
+    throw new UsageFailure(`share.acquire.mode must be batch_optimized or record_limit, not ${acquireMode}.`)
+  // The two properties that only share consumers have are removed, so that the rest can be parsed like those of any consumer.
+  const commonProperties = new Map(
+    [...givenProperties].filter(([name]) => !/^share\.(acquire|acknowledgement)\.mode$/.test(name)),
+  )
+  const { properties, options } = consumerProperties(commonProperties, io)
+  const parsedProperties = readConsumerProperties(properties)
+  // For the connection's read-only check, consuming counts as a write, because it acquires records that other members then don't get.
+  const client = await connect({ topics: [topic], properties: connectionProperties(givenProperties), options })
   await expectShareGroups(client)
   if (client.cluster().topics.get(topic)?.error === 'UNKNOWN_TOPIC_OR_PARTITION')
     io.printError(`topic ${topic} does not exist: waiting for it`)
-  const warn: ShareSettings['acknowledged'] = results => {
+  const warnAboutFailures: ShareSettings['acknowledged'] = results => {
     for (const { error } of results)
       if (error !== undefined) io.printError(`WARNING: records will be redelivered: ${error.message}`)
   }
-  const settings = { ...shareSettingsOf({ ...values, 'share.acquire.mode': mode }), groupId, topics: [topic] }
-  return { client, join: (acknowledged = warn) => new ShareReader(client, { ...settings, acknowledged }) }
+  const settings = { ...shareSettingsOf({ ...parsedProperties, 'share.acquire.mode': acquireMode }), groupId, topics: [topic] }
+  return { client, join: (acknowledged = warnAboutFailures) => new ShareReader(client, { ...settings, acknowledged }) }
 }

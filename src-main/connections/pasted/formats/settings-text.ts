@@ -76,6 +76,7 @@ function readEventHubsString(text: string): Setting[] | undefined {
   ]
 }
 
+/** `[protocol://]host[:port]`, where the host may be an IPv6 address in brackets. */
 const address = /^(?:[A-Za-z][\w+-]*:\/\/)?(?:\[[0-9A-Fa-f:.]+\]|[^\s:,/='"[\]{}()]+)(?::\d{1,5})?\/?$/
 const portOrProtocol = /:\d+\/?$|:\/\//
 const bracketedIpv6 = /\[[0-9A-Fa-f:.]+\]/
@@ -133,7 +134,7 @@ function hasYamlOnlySyntax(lines: readonly string[]): boolean {
   return lines.some(line => yamlValue.test(line))
 }
 
-/** JSON may be a Kubernetes manifest too, which counts as a text with a single document. */
+/** The JSON may be a Kubernetes manifest. `readManifest` then extracts its variables and reads its embedded files. */
 function readProgram(text: string): Promise<readonly Setting[]> {
   const documentNumber = 1
   return readManifest(readProgramSettings(text), documentNumber, readSettingsText)

@@ -3,6 +3,8 @@
 // after each commit. If the lag has stopped falling altogether, its rise is measured directly instead.
 // Example: lags of 100, 150 and 200 after commits 5 s apart give about +10 records/s, if the samples are precise enough.
 // Each result needs evidence: the lag is only called steady if the samples would have shown a change.
+// A `LagPoint` is one sample: `records` is its total lag, and `lagDelta` the change since the previous sample. Commits happen between
+// samples, so a `CommitLag` only has bounds (`low`, `high`) for the lag after a commit, and the trend is a range of possible slopes.
 import { estimateSlopeRange } from './commit-trend.ts'
 import { type CommitLag, isShortDecline, listCommitLags, listDeclines } from './lag-at-commits.ts'
 import {
@@ -99,6 +101,7 @@ function isProvenSteady(range: SlopeRange, commitRate: number): boolean {
  * group is still falling behind if each batch ends at a higher lag, such as 100, 300 and 500. Returns null otherwise.
  */
 function measureGrowthAcrossBatches(commits: readonly CommitLag[]): LagChange {
+  // A decline is a run of commits that each lower the lag. It counts as a batch if it is long, and larger than the measurement error.
   const batches = listDeclines(commits).filter(it => it.exceedsError && !isShortDecline(it))
   // The lowest lags at the ends of the last three batches.
   const [first, second, third] = batches.slice(-3).map(it => it.last)

@@ -8,7 +8,7 @@ interface FieldSelectProps {
   readonly label: string
   /** Empty for no field. */
   readonly value: string
-  /** The name of the option for no field, if there is one. */
+  /** The label of an extra option that selects no field. Without it, a field must be selected. */
   readonly none?: string
   readonly rows: readonly RecordRow[]
   readonly onChange: (field: string) => void
@@ -16,16 +16,17 @@ interface FieldSelectProps {
 
 const toOption = (field: string) => ({ value: field, label: field })
 
-export function FieldSelect({ label, value, none, rows, onChange }: FieldSelectProps) {
+/** Selects a field of the records, such as `value.city`. It suggests the fields found in `rows`, and also accepts a typed path. */
+export function FieldSelect({ label, value, none: noFieldLabel, rows, onChange }: FieldSelectProps) {
   return (
     <SearchSelect
       label={label}
       className={styles.field}
       value={value}
-      shown={value || (none ?? '')}
-      options={() => [...(none === undefined ? [] : [toOption(none)]), ...suggestFields(rows).map(toOption)]}
+      shown={value || (noFieldLabel ?? '')}
+      options={() => [...(noFieldLabel === undefined ? [] : [toOption(noFieldLabel)]), ...suggestFields(rows).map(toOption)]}
       typedOption={text => toOption(toFullPath(text))}
-      onChange={field => onChange(field === none ? '' : field)}
+      onChange={field => onChange(field === noFieldLabel ? '' : field)}
       placeholder={texts.findField}
       nothing={texts.noField}
       isWide

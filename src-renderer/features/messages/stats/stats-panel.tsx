@@ -36,8 +36,11 @@ import { isFailedRead } from '../../../../src-main/contract/coverage.ts'
 import { CoverageNotice } from '../../../common/records/coverage-notice.tsx'
 
 interface StatsPanelProps {
+  /** The state of the message list beside the panel: its rows, its range (`reading`, `context`) and its search (`searching`). */
   readonly messages: Messages
+  /** What to show: the field, the field to group by (`by`), whether only each key's latest value counts (`latest`), and the tab. */
   readonly target: StatsTarget
+  /** The scan that computes the statistics. */
   readonly run: StatsRun
   readonly onTarget: ShowStats
   readonly onClose: () => void
@@ -76,20 +79,21 @@ export function StatsPanel(props: StatsPanelProps) {
         <Checkbox label={texts.latest} checked={target.latest === true} onChange={latest => onTarget({ ...target, latest })} />
       </div>
       <Content {...props} />
-      <Foot {...props} />
+      <Footer {...props} />
     </section>
   )
 }
 
 function Content({ messages, target, onTarget, run: { stats, failure, isStopped, restart } }: StatsPanelProps) {
   const { reading, context, searching } = messages
-  // Nothing is counted during the first pass for the latest values.
+  // With `latest`, the scan first finds each key's newest record, and `recordsRead` stays 0 during that pass.
   if (stats === undefined || (stats.state === 'running' && stats.recordsRead === 0)) {
     if (failure !== undefined) return <FailureState failure={failure} onRetry={restart} />
     return isStopped ? <EmptyState title={texts.stoppedEarly} /> : <Skeleton lines={8} />
   }
+  // `coverage.gaps` lists what the scan has missed. If a read has failed, `CoverageNotice` reports that, so the banner is left out.
   const problem = failure?.message ?? (stats.coverage.gaps.some(isFailedRead) ? null : stats.problem)
-  // The first and last bar may reach beyond the range, whose other records they don't count.
+  // Narrows the message list to a bar of the time chart. The first and last bar may reach beyond the current range, so they are clamped.
   const narrowRange = (fromMs: number, untilMs: number) =>
     reading.choose({
       ...reading.choice,
@@ -103,10 +107,10 @@ function Content({ messages, target, onTarget, run: { stats, failure, isStopped,
       <CoverageNotice connection={context.connection} coverage={stats.coverage} result={stats} onRetry={restart} />
       {isStopped && <Banner tone="warn">{texts.stopped}</Banner>}
       {stats.fieldHints?.map(hint => {
-        const fixed = applyHint(target, hint)
-        const fix = fixed && <Button onClick={() => onTarget(fixed)}>{texts.useSuggestion}</Button>
+        const correctedTarget = applyHint(target, hint)
+        const fixButton = correctedTarget && <Button onClick={() => onTarget(correctedTarget)}>{texts.useSuggestion}</Button>
         return (
-          <Banner key={hint.message} tone="warn" actions={fix}>
+          <Banner key={hint.message} tone="warn" actions={fixButton}>
             {hint.message}
           </Banner>
         )
@@ -131,7 +135,7 @@ function Content({ messages, target, onTarget, run: { stats, failure, isStopped,
             {stats.grouping && <Groups grouping={stats.grouping} searching={searching} />}
             {target.view === 'top' && !stats.grouping && <TopValues stats={stats} searching={searching} />}
             {target.view === 'summary' && stats.grouping && <h3>{texts.allGroups}</h3>}
-            {target.view === 'summary' && <Numbers stats={stats} />}
+            {target.view === 'summary' && <NumericSummary stats={stats} />}
           </div>
         )}
       </div>
@@ -139,21 +143,21 @@ function Content({ messages, target, onTarget, run: { stats, failure, isStopped,
   )
 }
 
-function Numbers({ stats }: { readonly stats: FieldStats }) {
+function NumericSummary({ stats }: { readonly stats: FieldStats }) {
   const figures = listFigures(stats)
   if (figures.length === 0) return <p className="muted">{texts.noNumbers}</p>
   return <Facts facts={figures.map(({ name, text, isEstimate }) => [name, isEstimate === true ? `≈ ${text}` : text])} />
 }
 
-function Foot({ messages, run }: StatsPanelProps) {
+function Footer({ messages, run }: StatsPanelProps) {
   const { stats, isRunning, filter } = run
-  const scope = texts.scope(rangeText(messages.context, useTimeZone()), filter && filterText(filter))
-  const read = isRunning && stats?.recordsRead === 0 ? undefined : stats && describeRecordsRead(stats)
+  const scopeText = texts.scope(rangeText(messages.context, useTimeZone()), filter && filterText(filter))
+  const recordsReadText = isRunning && stats?.recordsRead === 0 ? undefined : stats && describeRecordsRead(stats)
   return (
     <div className={styles.foot}>
       {isRunning && <ProgressBar name={texts.progress} share={stats?.progress ?? null} className={styles.progress} />}
-      <span className="cut grow" title={[read, scope].filter(Boolean).join('\n')}>
-        {read ?? (isRunning && texts.starting)}
+      <span className="cut grow" title={[recordsReadText, scopeText].filter(Boolean).join('\n')}>
+        {recordsReadText ?? (isRunning && texts.starting)}
       </span>
       {isRunning && <Button onClick={run.stop}>{texts.stop}</Button>}
       {!isRunning && (
@@ -180,15 +184,16 @@ function copyCsv(rows: CsvRows): void {
 }
 
 function listTopRows({ field, top, types }: FieldStats): CsvRows {
+  // `maxError` is above 0 if the count is not exact.
   const formatTopCount = ({ count, maxError }: TopValue) => (maxError > 0 ? `at least ${count}` : count)
-  return [[field, 'count'], ...top.map(one => [formatFieldValue(one, types), formatTopCount(one)])]
+  return [[field, 'count'], ...top.map(topValue => [formatFieldValue(topValue, types), formatTopCount(topValue)])]
 }
 
 function listGroupRows(grouping: Grouping): CsvRows {
-  const names = [...new Set(grouping.groups.flatMap(listGroupFigures).map(({ name }) => name))]
+  const figureNames = [...new Set(grouping.groups.flatMap(listGroupFigures).map(({ name }) => name))]
   const rows = grouping.groups.map(group => {
     const figures = new Map(listGroupFigures(group).map(it => [it.name, `${it.isEstimate === true ? '≈' : ''}${it.text}`]))
-    return [formatGroup(group, grouping), ...names.map(name => figures.get(name)?.replaceAll(',', '') ?? '')]
+    return [formatGroup(group, grouping), ...figureNames.map(name => figures.get(name)?.replaceAll(',', '') ?? '')]
   })
-  return [[grouping.by, ...names], ...rows]
+  return [[grouping.by, ...figureNames], ...rows]
 }

@@ -15,8 +15,8 @@ const extensions: Readonly<Record<FileFormat, string>> = { jsonl: '.jsonl', csv:
 
 /** For example `orders-2026-11-20-1403.jsonl`. The time keeps an export from replacing an earlier one. */
 export function fileName(topic: string, format: FileFormat, timeText: string): string {
-  const stamp = timeText.slice(0, 16).replaceAll(/[: ]/g, char => (char === ' ' ? '-' : ''))
-  // A topic name can be as long as a file name may be.
+  const stamp = timeText.slice(0, 'YYYY-MM-DD hh:mm'.length).replaceAll(/[: ]/g, char => (char === ' ' ? '-' : ''))
+  // A long topic name is truncated, so that the file name stays within the limit of file systems.
   return `${topic.slice(0, 180)}-${stamp}${extensions[format]}`
 }
 

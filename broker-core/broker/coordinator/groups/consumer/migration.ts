@@ -1,3 +1,6 @@
+// Converts a group between the classic and the consumer rebalance protocol (KIP-848) when a member of the other protocol joins.
+// Nothing here changes the coordinator's state. A *decision* lists the records to write (`facts`), the replies and the timer changes, and
+// a *draft* is a working copy of a group that collects them.
 import { consumerProtocolType } from '../../../../kafka/protocol/embedded/consumer-protocol.ts'
 import type { ClassicGroup, ClassicMember } from '../classic/classic-group.ts'
 import { ClassicDraft, joinRefusal, syncRefusal } from '../classic/draft.ts'
@@ -15,16 +18,17 @@ import { partitionsInAssignment } from './embedded-assignment.ts'
 import type { GroupLookup } from './heartbeat.ts'
 import { decideMixedJoin } from './mixed.ts'
 
-/** JoinGroup. An empty consumer group or streams group becomes classic when a member joins (CG-11, GRP-17). */
+/** Handles JoinGroup for any type of group. An empty consumer or streams group becomes classic when a member joins (CG-11, GRP-17). */
 export function decideAnyJoin(state: GroupsState, command: JoinCommand, nowMs: number, context: GroupContext): GroupDecision {
   const group = state.groups.get(command.groupId)
   if (group === undefined || group.type === 'classic') return decideJoin(group, command, nowMs, context.settings)
   if (group.type === 'consumer' && !isEmptyGroup(group)) return decideMixedJoin(group, command, nowMs, context)
   const decision = decideJoin(undefined, command, nowMs, context.settings)
+  // A rejected join writes no records, so the empty group stays. Otherwise its tombstones are written before the new group's records.
   return decision.facts.length === 0 ? decision : { ...decision, facts: [...groupTombstones(group), ...decision.facts] }
 }
 
-/** The group for a consumer heartbeat. Joining may turn a classic group into a consumer group (CG-11). */
+/** Looks up the group of a ConsumerGroupHeartbeat. Joining may turn a classic group into a consumer group (CG-11). */
 export function groupForConsumer(
   state: GroupsState,
   command: ConsumerHeartbeatCommand,
@@ -37,8 +41,9 @@ export function groupForConsumer(
   if (command.memberEpoch === joinEpoch && isEmptyGroup(group)) {
     return { group: undefined, createDraft: () => replaceEmptyGroup(group) }
   }
-  const upgraded = command.memberEpoch === joinEpoch && mayUpgrade(group, context) ? upgrade(group, nowMs, context) : undefined
-  if (upgraded !== undefined) return { group: upgraded.group, createDraft: () => upgraded }
+  const upgradedDraft =
+    command.memberEpoch === joinEpoch && mayUpgrade(group, context) ? upgrade(group, nowMs, context) : undefined
+  if (upgradedDraft !== undefined) return { group: upgradedDraft.group, createDraft: () => upgradedDraft }
   return { group: undefined, createDraft: () => new ConsumerDraft(undefined, groupId), isUpgradeRejected: true }
 }
 
@@ -54,17 +59,20 @@ function mayUpgrade(group: ClassicGroup, { settings }: GroupContext): boolean {
   return group.protocolType === consumerProtocolType && group.members.size <= consumerGroupSizeMax
 }
 
-/** CG-11. Undefined when the members' metadata is unreadable; then the group stays classic. */
+/**
+ * Converts a classic group with members (CG-11). Each member keeps its partitions, and the generation id becomes the epoch of the group and
+ * of its members. Returns undefined if a member's metadata is unreadable, and the group then stays classic.
+ */
 function upgrade(group: ClassicGroup, nowMs: number, context: GroupContext): ConsumerDraft | undefined {
-  const members: Translated[] = []
+  const members: ConvertedMember[] = []
   for (const member of group.members.values()) {
-    const translated = translate(group, member, context)
-    if (translated === undefined) return undefined
-    members.push(translated)
+    const convertedMember = convertMember(group, member, context)
+    if (convertedMember === undefined) return undefined
+    members.push(convertedMember)
   }
   const { groupId, generationId } = group
   const draft = new ConsumerDraft(undefined, groupId)
-  draft.include(leaveClassicGroup(group, nowMs))
+  draft.include(endClassicGroup(group, nowMs))
   for (const { member, subscription } of members) {
     draft.putMember(member.memberId, {
       instanceId: member.groupInstanceId,
@@ -85,6 +93,7 @@ function upgrade(group: ClassicGroup, nowMs: number, context: GroupContext): Con
   }
   draft.emit({ kind: 'consumer-target-epoch', groupId, epoch: generationId, timestampMs: nowMs })
   for (const { member, partitions } of members) {
+    // Maps topic id → partition → the epoch in which it was assigned.
     const assigned: Owned = new Map(
       partitions.map(({ topicId, partitions: ids }) => [topicId, new Map(ids.map(id => [id, generationId]))]),
     )
@@ -101,13 +110,13 @@ function upgrade(group: ClassicGroup, nowMs: number, context: GroupContext): Con
   return draft
 }
 
-interface Translated {
+interface ConvertedMember {
   readonly member: ClassicMember
   readonly subscription: NonNullable<ReturnType<typeof subscriptionIn>>
   readonly partitions: readonly TopicIdPartitions[]
 }
 
-function translate(group: ClassicGroup, member: ClassicMember, { metadata }: GroupContext): Translated | undefined {
+function convertMember(group: ClassicGroup, member: ClassicMember, { metadata }: GroupContext): ConvertedMember | undefined {
   const protocol = member.protocols.find(({ name }) => name === group.protocolName) ?? member.protocols[0]
   const subscription = protocol && subscriptionIn(protocol.metadata)
   const partitions = partitionsInAssignment(member.assignment, metadata)
@@ -115,8 +124,9 @@ function translate(group: ClassicGroup, member: ClassicMember, { metadata }: Gro
 }
 
 /** Ends the classic group: waiting members are asked to join again, and its timers stop. */
-function leaveClassicGroup(group: ClassicGroup, nowMs: number): Pick<GroupDecision, 'facts' | 'replies' | 'timers'> {
+function endClassicGroup(group: ClassicGroup, nowMs: number): Pick<GroupDecision, 'facts' | 'replies' | 'timers'> {
   const draft = new ClassicDraft(group, nowMs)
+  // A ticket stands for a JoinGroup or SyncGroup request that is still waiting for its response.
   for (const { joinTicket, memberId, syncTicket } of group.members.values()) {
     draft.cancelSession(memberId)
     if (joinTicket !== undefined) draft.reply(joinTicket, joinRefusal('REBALANCE_IN_PROGRESS', memberId))
@@ -125,6 +135,7 @@ function leaveClassicGroup(group: ClassicGroup, nowMs: number): Pick<GroupDecisi
   for (const memberId of group.pendingMembers) draft.cancelSession(memberId)
   draft.cancel('join')
   draft.cancel('sync')
-  draft.remove(true)
+  const isStoredInLog = true
+  draft.remove(isStoredInLog)
   return draft.decision()
 }
