@@ -22,13 +22,14 @@ interface FailureRow {
 }
 
 const rowsMax = 200
-/** Conflicts and invalid schemas. Another schema may succeed on the same path, which does not undo them. */
+/** Conflicts (409…) and invalid schemas (422…) stay listed after a success on the same path, which may have been for another schema. */
 const isLasting = (code: number): boolean => /^(409|422)/.test(String(code))
 
 /** Tracks the errors that applications receive from the local schema registry. */
 export class RegistryErrorTracker {
+  /** One row for each method, error code and path. The least recently used rows are evicted. */
   readonly table = new ActivityTable<FailureRow>(rowsMax)
-  /** Whether any application has fetched a schema by its id. A reset keeps this, because deserializers keep their caches. */
+  /** Whether any application has fetched a schema by its id. Clearing the table keeps this, because deserializers cache schemas. */
   hasServedIds = false
 
   failed({ method, path }: RegistryCall, code: number, message: string, nowMs: number): void {
@@ -39,16 +40,24 @@ export class RegistryErrorTracker {
     Object.assign(row, { failure, lastMs: nowMs })
   }
 
-  /** Clients look a subject up before they register it, and some send credentials only after a 401. */
+  /**
+   * Forgets the errors that this successful call has resolved. Some errors are a normal step: clients look a subject up before they
+   * register it, and some send credentials only after a 401.
+   */
   succeeded({ method, path }: RegistryCall): void {
     this.hasServedIds ||= /\/schemas\/(ids|guids)\//.test(path)
-    const registered = method === 'POST' && path.endsWith('/versions') ? path.slice(0, -'versions'.length) : undefined
+    // Registering a schema with `/subjects/orders/versions` resolves the errors of `/subjects/orders` and all paths below it.
+    const isRegistration = method === 'POST' && path.endsWith('/versions')
+    const subjectPath = isRegistration ? path.slice(0, -'versions'.length) : undefined
+    // The second argument is the current time, which the scope `all` doesn't need.
     for (const { failure } of this.table.rows('all', 0)) {
-      const isResolved = failure.path === path || (registered !== undefined && `${failure.path}/`.startsWith(registered))
+      const isAboutRegisteredSubject = subjectPath !== undefined && `${failure.path}/`.startsWith(subjectPath)
+      const isResolved = failure.path === path || isAboutRegisteredSubject
       if (isResolved && !isLasting(failure.code)) this.table.delete(`${failure.method} ${failure.code} ${failure.path}`)
     }
   }
 
+  /** Lists all errors or only the recent ones, depending on `scope`. The counts are always totals. */
   activity(scope: Scope, nowMs: number): RegistryFailure[] {
     return this.table.rows(scope, nowMs).map(({ failure, tally }) => ({ ...failure, count: tally.count('all', nowMs) }))
   }

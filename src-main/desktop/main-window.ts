@@ -11,10 +11,11 @@ export interface MainWindow {
   openAnother(): void
   /** Sends a key press to the page. `mod` stands for Ctrl, or Cmd on a Mac. */
   press(key: string, mod: boolean): void
-  /** The connection of the current or last tab. */
+  /** The id of the Kafka connection that the active tab shows, or that was shown last. */
   readonly connection: string | undefined
   /** Calls the listener for each window, including those that are already open. */
   onOpened(listener: (window: BrowserWindow) => void): void
+  /** Calls the listener with the current `connection`, if there is one, and whenever it changes. */
   onConnection(listener: (id: string) => void): void
 }
 
@@ -24,45 +25,48 @@ export function mainWindow(options: Omit<WindowStart, 'hash' | 'number' | 'open'
   /** Keyed by window number, with the most recently used last. */
   const windows = new Map<number, BrowserWindow>()
   let connection: string | undefined
-  const current = () => [...windows.values()].at(-1)
-  const follow = (address: string) => {
-    const shown = connectionIn(address)
-    if (shown === undefined || shown === connection) return
-    connection = shown
-    onConnection?.(shown)
+  const findLastUsedWindow = () => [...windows.values()].at(-1)
+  const updateConnection = (url: string) => {
+    const shownConnection = connectionIn(url)
+    if (shownConnection === undefined || shownConnection === connection) return
+    connection = shownConnection
+    onConnection?.(shownConnection)
   }
-  const open = (hash: string) => {
+  const createWindow = (hash: string) => {
+    // A window gets the lowest free number, under which its position is saved.
     let number = 1
     while (windows.has(number)) number += 1
-    const window = openWindow({ ...options, hash, number, open: current()?.getNormalBounds() })
-    const used = () => {
+    const lastUsedBounds = findLastUsedWindow()?.getNormalBounds()
+    const window = openWindow({ ...options, hash, number, open: lastUsedBounds })
+    const markAsLastUsed = () => {
       windows.delete(number)
       windows.set(number, window)
     }
-    used()
+    markAsLastUsed()
     window.on('focus', () => {
-      used()
-      follow(window.webContents.getURL())
+      markAsLastUsed()
+      updateConnection(window.webContents.getURL())
     })
     window.on('closed', () => windows.delete(number))
-    window.webContents.on('did-navigate-in-page', (_event, address) => follow(address))
+    window.webContents.on('did-navigate-in-page', (_event, url) => updateConnection(url))
     onOpened?.(window)
   }
   return {
     show(hash) {
-      const window = current()
-      if (window === undefined) return open(hash ?? '')
+      const window = findLastUsedWindow()
+      if (window === undefined) return createWindow(hash ?? '')
       if (window.isMinimized()) window.restore()
       window.show()
       window.focus()
       if (hash === undefined) return
+      // A page that is still loading would miss the message, so it is navigated by URL instead.
       if (window.webContents.isLoadingMainFrame()) void window.loadURL(new URL(hash, window.webContents.getURL()).href)
       else window.webContents.send(showPage, hash)
     },
-    openAnother: () => open(''),
+    openAnother: () => createWindow(''),
     press(key, mod) {
-      current()?.webContents.focus()
-      current()?.webContents.send(pressKey, key, mod)
+      findLastUsedWindow()?.webContents.focus()
+      findLastUsedWindow()?.webContents.send(pressKey, key, mod)
     },
     onOpened(listener) {
       onOpened = listener

@@ -1,3 +1,5 @@
+// Deletes subjects, versions and contexts in the local schema registry. The functions write nothing: they validate a request, and return
+// the changes to store in `_schemas` along with the result. A subject or version must be soft-deleted before it is deleted permanently.
 import { noActiveVersion, subjectIsAssociated } from './associations/association.ts'
 import { findLatestVersion, modeFor, subjectNotFound, versionNumber } from './find.ts'
 import { listReferringVersions } from './references.ts'
@@ -9,10 +11,10 @@ import { contextOfSubject } from './subject-name.ts'
 
 /** Soft-deleted schemas can still be read by id; permanently deleted ones cannot. */
 export function deleteSubject(state: RegistryView, subject: string, isPermanent: boolean): RegistryDecision<readonly number[]> {
-  const all = state.versionsOf(subject)
-  const left = all.filter(it => !it.isDeleted)
-  if (all.length === 0) throw subjectNotFound(subject)
-  if (!isPermanent && left.length === 0)
+  const allVersions = state.versionsOf(subject)
+  const activeVersions = allVersions.filter(it => !it.isDeleted)
+  if (allVersions.length === 0) throw subjectNotFound(subject)
+  if (!isPermanent && activeVersions.length === 0)
     throw new RegistryError(
       registryCodes.subjectSoftDeleted,
       `Subject '${subject}' was soft deleted. Set permanent=true to delete permanently`,
@@ -21,25 +23,27 @@ export function deleteSubject(state: RegistryView, subject: string, isPermanent:
   if (isAssociated(state, subject)) throw subjectIsAssociated(subject)
   if (isPermanent) {
     const changes = purgeSubject(state, subject)
-    if (left.length > 0)
+    if (activeVersions.length > 0)
       throw new RegistryError(
         registryCodes.subjectNotSoftDeleted,
         `Subject '${subject}' was not deleted first before being permanently deleted`,
       )
-    return { changes, result: all.map(it => it.version) }
+    return { changes, result: allVersions.map(it => it.version) }
   }
-  for (const version of left) checkUnused(state, version, false, it => it.subject !== subject)
-  const upTo = left.at(-1)?.version ?? 0
-  return { changes: [{ kind: 'subject deleted', subject, upTo }], result: left.map(it => it.version) }
+  for (const version of activeVersions) checkUnused(state, version, isPermanent, it => it.subject !== subject)
+  const upTo = activeVersions.at(-1)?.version ?? 0
+  return { changes: [{ kind: 'subject deleted', subject, upTo }], result: activeVersions.map(it => it.version) }
 }
 
 /** Permanently removes a subject and its settings. Its versions may reference each other, but no other subject may reference them. */
 export function purgeSubject(state: RegistryView, subject: string): readonly RegistryChange[] {
-  const all = state.versionsOf(subject)
-  for (const version of all) checkUnused(state, version, true, it => it.subject !== subject)
-  return [...removals(state, all), ...settingsRemoved(state, subject)]
+  const allVersions = state.versionsOf(subject)
+  const isPermanent = true
+  for (const version of allVersions) checkUnused(state, version, isPermanent, it => it.subject !== subject)
+  return [...removals(state, allVersions), ...listSettingRemovals(state, subject)]
 }
 
+/** An association ties a subject to the keys or values of a topic, which then needs the subject to have an active version. */
 const isAssociated = (state: RegistryView, subject: string): boolean => state.associations().some(it => it.subject === subject)
 
 export function deleteVersion(
@@ -48,7 +52,7 @@ export function deleteVersion(
   requested: string,
   isPermanent: boolean,
 ): RegistryDecision<number> {
-  const version = versionToDelete(state, subject, requested)
+  const version = findVersionToDelete(state, subject, requested)
   const name = `Subject '${subject}' Version ${version.version}`
   if (!isPermanent && version.isDeleted)
     throw new RegistryError(
@@ -59,18 +63,19 @@ export function deleteVersion(
   checkUnused(state, version, isPermanent)
   if (isAssociated(state, subject)) {
     if (isPermanent) throw subjectIsAssociated(subject)
-    if (state.versionsOf(subject).every(it => it === version || it.isDeleted)) throw noActiveVersion(subject)
+    const isLastActiveVersion = state.versionsOf(subject).every(it => it === version || it.isDeleted)
+    if (isLastActiveVersion) throw noActiveVersion(subject)
   }
   if (!isPermanent) return { changes: [{ kind: 'version', version: { ...version, isDeleted: true } }], result: version.version }
   if (!version.isDeleted)
     throw new RegistryError(registryCodes.versionNotSoftDeleted, `${name} was not deleted first before being permanently deleted`)
-  const isLast = state.versionsOf(subject).length === 1
-  const changes = [...removals(state, [version]), ...(isLast ? settingsRemoved(state, subject) : [])]
+  const isOnlyVersion = state.versionsOf(subject).length === 1
+  const changes = [...removals(state, [version]), ...(isOnlyVersion ? listSettingRemovals(state, subject) : [])]
   return { changes, result: version.version }
 }
 
 /** `latest` is the newest version that is not deleted. */
-function versionToDelete(state: RegistryView, subject: string, requested: string): StoredVersion {
+function findVersionToDelete(state: RegistryView, subject: string, requested: string): StoredVersion {
   const number = versionNumber(requested)
   const found = number === 'latest' ? findLatestVersion(state, subject) : state.version(subject, number)
   if (found !== undefined) return found
@@ -78,7 +83,7 @@ function versionToDelete(state: RegistryView, subject: string, requested: string
   throw new RegistryError(registryCodes.versionNotFound, `Version ${number === 'latest' ? -1 : number} not found.`)
 }
 
-/** Permanently deleted schemas leave nothing in the topic, so the highest ids have to be stored separately. */
+/** Returns the changes that permanently remove these versions. The highest schema ids are stored too, so that no id is ever reused. */
 export function removals(state: RegistryView, versions: readonly StoredVersion[]): readonly RegistryChange[] {
   const ids = Object.fromEntries(state.contexts().map(context => [context, state.highestId(context)]))
   return [
@@ -87,7 +92,7 @@ export function removals(state: RegistryView, versions: readonly StoredVersion[]
   ]
 }
 
-function settingsRemoved(state: RegistryView, subject: string): readonly RegistryChange[] {
+function listSettingRemovals(state: RegistryView, subject: string): readonly RegistryChange[] {
   return [
     ...(state.modeOf(subject) === undefined ? [] : [{ kind: 'mode', subject, mode: null } as const]),
     ...(state.settingsOf(subject) === undefined ? [] : [{ kind: 'settings', subject, settings: null } as const]),
@@ -102,26 +107,32 @@ export function checkWritable(state: RegistryView, subject: string | null): void
     )
 }
 
-/** A permanent deletion is also blocked by references from soft-deleted schemas, which would become unreadable. */
+/**
+ * Throws if another schema that `isRelevant` accepts references this version. A permanent deletion is also blocked by references from
+ * soft-deleted schemas, which would become unreadable.
+ */
 export function checkUnused(
   state: RegistryView,
   version: StoredVersion,
   isPermanent: boolean,
-  counts: (user: StoredVersion) => boolean = () => true,
+  isRelevant: (referrer: StoredVersion) => boolean = () => true,
 ): void {
-  const user = listReferringVersions(state, version, isPermanent).find(counts)
-  if (user === undefined) return
+  const referrer = listReferringVersions(state, version, isPermanent).find(isRelevant)
+  if (referrer === undefined) return
   const { subject, version: number } = version
   throw new RegistryError(
     registryCodes.referenceExists,
-    `One or more references exist to the schema {subject=${subject},version=${number}}, such as one in '${user.subject}' version ${user.version}.`,
+    `One or more references exist to the schema {subject=${subject},version=${number}}, such as one in '${referrer.subject}' version ${referrer.version}.`,
   )
 }
 
 /** A context is listed until it is deleted, which requires it to have no subjects. */
 export function deleteContext(state: RegistryView, context: string): RegistryDecision<undefined> {
-  const used = state.subjects().find(subject => contextOfSubject(subject) === context)
-  if (used !== undefined)
-    throw new RegistryError(registryCodes.contextNotEmpty, `The context '${context}' still has subjects, such as '${used}'.`)
+  const remainingSubject = state.subjects().find(subject => contextOfSubject(subject) === context)
+  if (remainingSubject !== undefined)
+    throw new RegistryError(
+      registryCodes.contextNotEmpty,
+      `The context '${context}' still has subjects, such as '${remainingSubject}'.`,
+    )
   return { changes: state.isListed(context) ? [{ kind: 'context', context, isListed: false }] : [], result: undefined }
 }

@@ -18,15 +18,16 @@ import styles from './app.module.css'
 
 const words = texts.status
 
+/** The bar at the bottom of the window: the cluster's state and throughput, running tasks, the time zone and the app's memory use. */
 export function StatusBar() {
   const connection = useCurrentConnection()
   useStatusSubscription(connection)
   useDiagnosisSubscription(connection)
-  const isUp = useLink(state => state.isUp)
+  const isMainProcessConnected = useLink(state => state.isUp)
   const timeZone = usePreferences(state => state.preferences.timeZone)
   return (
     <footer className={styles.status} aria-label={words.label}>
-      {isUp ? <ClusterState connection={connection} /> : <span className="bad">● {words.workbenchLost}</span>}
+      {isMainProcessConnected ? <ClusterState connection={connection} /> : <span className="bad">● {words.workbenchLost}</span>}
       <span className="grow" />
       <Tasks />
       <TimeZoneSelect
@@ -43,39 +44,43 @@ export function StatusBar() {
 /** Shows the cluster's metrics while it is running, and its state otherwise. */
 function ClusterState({ connection }: { readonly connection: string | null }) {
   const state = useLocalState(connection)
+  // A connection of this kind reads Kafka's log files from a directory, so there is no broker to report on.
   const isDirectory = useConnection(connection ?? '')?.kind === 'directory'
   if (isDirectory) return <span>{texts.filesOnly}</span>
   return state === 'stopped' || state === 'stopping' || state === 'starting' ? (
     <span>○ {words.states[state]}</span>
   ) : (
-    <ClusterFigures connection={connection} />
+    <ClusterMetrics connection={connection} />
   )
 }
 
-function ClusterFigures({ connection }: { readonly connection: string | null }) {
+/** Shows the cluster's health unless it is good, followed by its throughput or the reason why it is unreachable. */
+function ClusterMetrics({ connection }: { readonly connection: string | null }) {
   const { data } = useClusterStatus(connection)
-  const { tone, text } = useClusterState(connection)
+  const { tone, text: healthText } = useClusterState(connection)
   const name = useConnection(connection ?? '')?.name
   const hasNoController = useHasNoController(connection)
   if (data === undefined) return <span>{name === undefined ? '' : words.connecting(name)}</span>
+  const wasEverReached = data.asOfMs > 0
   return (
     <>
-      {tone !== 'good' && text !== '' && (
+      {tone !== 'good' && healthText !== '' && (
         <span>
           <span className={tone} aria-hidden>
             ●
           </span>{' '}
-          {text}
+          {healthText}
         </span>
       )}
-      {hasNoController ? null : data.reachable ? (
+      {!hasNoController && data.reachable && (
         <>
           <Rates status={data} />
           <SamplingNote connection={data.connection} />
         </>
-      ) : (
+      )}
+      {!hasNoController && !data.reachable && (
         <span className="warn cut">
-          {data.asOfMs > 0 && <LastSeen atMs={data.asOfMs} />}
+          {wasEverReached && <LastSeen atMs={data.asOfMs} />}
           {data.failure?.message}
         </span>
       )}
@@ -83,15 +88,16 @@ function ClusterFigures({ connection }: { readonly connection: string | null }) 
   )
 }
 
+/** An injected fault, such as a frozen broker, can delay the metrics. While one is active, outdated rates give way to a warning. */
 function Rates({ status }: { readonly status: ClusterStatus }) {
-  const hasFaults = useFaults(status.connection).faults?.some(isOn) === true
+  const hasActiveFault = useFaults(status.connection).faults?.some(isOn) === true
   const rates = (
     <>
       <span>{words.written(formatCount(status.recordsInPerSecond))}</span>
       <span title={words.readHint}>{words.read(formatCount(status.recordsReadPerSecond))}</span>
     </>
   )
-  return hasFaults ? <WhileFresh asOfMs={status.asOfMs}>{rates}</WhileFresh> : rates
+  return hasActiveFault ? <WhileFresh asOfMs={status.asOfMs}>{rates}</WhileFresh> : rates
 }
 
 function WhileFresh({ asOfMs, children }: { readonly asOfMs: number; readonly children: ReactNode }) {

@@ -3,7 +3,7 @@ import { Button } from '../widgets/controls/button.tsx'
 import { classes } from '../widgets/classes.ts'
 import { formatCount, plural } from '../../src-main/shared/text/numbers.ts'
 import { Menu, type MenuEntry } from '../widgets/controls/menu.tsx'
-import { toggledMark } from '../widgets/table/row-marks.ts'
+import { toggledMark as toggleInSet } from '../widgets/table/row-marks.ts'
 import type { ChartSeries } from './series.ts'
 import styles from './charts.module.css'
 
@@ -20,8 +20,9 @@ interface ChartLegendProps {
 }
 
 export interface SeriesChoice {
-  /** Null selects the series with the highest values. */
+  /** The ids of the series that the user has picked in the menu. Null selects those with the highest values. */
   readonly chosen: ReadonlySet<string> | null
+  /** The ids of the series that are in the legend, but that the user has switched off. */
   readonly hidden: ReadonlySet<string>
 }
 
@@ -29,8 +30,9 @@ export const noChoice: SeriesChoice = { chosen: null, hidden: new Set() }
 
 /** How many lines are drawn by default. More would be hard to tell apart. */
 export const linesMax = 5
-/** Series listed in the menu. */
-const choiceMax = 200
+/** The most series that the menu lists. */
+const menuSeriesMax = 200
+/** The most series that can be picked. Picking another one drops the first. */
 const chosenMax = 12
 
 /** The names of the lines. A click hides a line or shows it again. */
@@ -48,7 +50,7 @@ export function ChartLegend(props: ChartLegendProps) {
             className={classes(styles.legendButton, !isShown && styles.legendHidden)}
             aria-pressed={isShown}
             title={isShown ? `Hide ${name}` : `Show ${name}`}
-            onClick={() => onChoice({ ...choice, hidden: toggledMark(choice.hidden, id) })}
+            onClick={() => onChoice({ ...choice, hidden: toggleInSet(choice.hidden, id) })}
           >
             <span className={styles.swatch} data-area={isArea} style={{ background: colour }} aria-hidden />
             {name}
@@ -60,21 +62,24 @@ export function ChartLegend(props: ChartLegendProps) {
   )
 }
 
+/** Lets the user pick the series to draw, if there are too many to draw them all. */
 function ChoiceMenu({ noun, listed, all, allCount, choice, onChoice }: ChartLegendProps) {
   const { chosen } = choice
   const entries = (): MenuEntry[] => {
-    const shown = new Set(listed.map(one => one.id))
-    const offered = all().slice(0, choiceMax)
+    const listedIds = new Set(listed.map(series => series.id))
+    const offered = all().slice(0, menuSeriesMax)
     const choose = (next: ReadonlySet<string> | null) => onChoice({ ...choice, chosen: next })
     return [
       { kind: 'check', label: `Top ${linesMax}`, checked: chosen === null, run: () => choose(null) },
       { kind: 'separator' },
-      ...(offered.length < allCount ? [{ kind: 'title' as const, label: `Top ${choiceMax} of ${formatCount(allCount)}` }] : []),
-      ...offered.map(one => ({
+      ...(offered.length < allCount
+        ? [{ kind: 'title' as const, label: `Top ${menuSeriesMax} of ${formatCount(allCount)}` }]
+        : []),
+      ...offered.map(series => ({
         kind: 'check' as const,
-        label: one.name,
-        checked: shown.has(one.id),
-        run: () => choose(new Set([...toggledMark(shown, one.id)].slice(-chosenMax))),
+        label: series.name,
+        checked: listedIds.has(series.id),
+        run: () => choose(new Set([...toggleInSet(listedIds, series.id)].slice(-chosenMax))),
       })),
     ]
   }

@@ -19,9 +19,9 @@ export function DiffView({ leftLabel, rightLabel, left, right, language = 'plain
   const host = useRef<HTMLDivElement>(null)
   useEffect(() => {
     if (monaco === undefined || host.current === null) return undefined
-    const id = language === 'json' ? jsonTextLanguage : monacoLanguage(language)
-    const modelOf = (text: string) => monaco.editor.createModel(text, id)
-    const models = { original: modelOf(left), modified: modelOf(right) }
+    const languageId = language === 'json' ? jsonTextLanguage : monacoLanguage(language)
+    const createModel = (text: string) => monaco.editor.createModel(text, languageId)
+    const models = { original: createModel(left), modified: createModel(right) }
     const editor = monaco.editor.createDiffEditor(host.current, {
       ...commonOptions,
       readOnly: true,

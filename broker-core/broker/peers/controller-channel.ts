@@ -12,11 +12,12 @@ interface ControllerChannelOptions {
   readonly nodeId: number
   readonly raft: Pick<RaftNode, 'leaderAndEpoch' | 'endpointsOf'>
   readonly env: Pick<Env, 'timers' | 'clock'>
-  /** For connecting. */
+  /** The timeout for opening a connection. Each call has its own timeout. */
   readonly requestTimeoutMs: number
   readonly connect: ConnectToPeer
 }
 
+/** The connection to the quorum's leader, which is the active controller. It may still be opening. */
 interface Link {
   readonly leaderId: number
   readonly endpoint: Endpoint
@@ -36,7 +37,7 @@ export const controllerChannel = (options: ControllerChannelOptions): Controller
 
 class Channel implements ControllerChannel {
   readonly #options: ControllerChannelOptions
-  #current: Link | undefined
+  #currentLink: Link | undefined
   /** Counts failures, so that the next attempt tries another address of the leader. */
   #failures = 0
   #isClosed = false
@@ -50,7 +51,7 @@ class Channel implements ControllerChannel {
     const deadlineMs = clock.monotonicMs() + (call.timeoutMs ?? defaultTimeoutMs)
     for (let pauseMs = firstPauseMs; ; pauseMs = Math.min(pauseMs * 2, pauseMaxMs)) {
       if (this.#isClosed) throw new ControllerUnavailable(`${api.name}: the channel is closed`)
-      const result = await this.#once(api, request, call, Math.max(1, deadlineMs - clock.monotonicMs()))
+      const result = await this.#trySend(api, request, call, Math.max(1, deadlineMs - clock.monotonicMs()))
       if (typeof result !== 'string') return result
       if (clock.monotonicMs() + pauseMs >= deadlineMs) throw new ControllerUnavailable(`${api.name}: ${result}`)
       await this.#pause(pauseMs)
@@ -59,11 +60,11 @@ class Channel implements ControllerChannel {
 
   close(): void {
     this.#isClosed = true
-    this.#letGo()
+    this.#closeLink()
   }
 
-  /** The response, or the reason why there is none yet. */
-  async #once<A extends Api>(
+  /** Makes one attempt. Returns the response, or a string with the reason why the request has to be retried. */
+  async #trySend<A extends Api>(
     api: A,
     request: RequestOf<A>,
     call: ControllerCall<A>,
@@ -72,16 +73,16 @@ class Channel implements ControllerChannel {
     const { leaderId } = this.#options.raft.leaderAndEpoch()
     if (leaderId === undefined) return 'no leader of the quorum is known'
     try {
-      const link = this.#linkTo(leaderId)
+      const link = this.#getOrOpenLink(leaderId)
       const connection = await link.opening
       const version = connection.negotiatedVersion(api, call.version)
-      if (version === undefined) return this.#unserved(api, link)
-      const answer: Promise<ResponseOf<A>> = connection.call(api, version, request, { timeoutMs: leftMs })
-      const response = await Promise.race([answer, this.#leaderMoved(leaderId, answer)])
+      if (version === undefined) return this.#handleUnsupportedApi(api, link)
+      const pendingResponse: Promise<ResponseOf<A>> = connection.call(api, version, request, { timeoutMs: leftMs })
+      const response = await Promise.race([pendingResponse, this.#waitForLeaderChange(leaderId, pendingResponse)])
       if (response === undefined) return `node ${leaderId} leads no more`
       const isMisdirected = call.isMisdirected ?? isNotController
       if (!isMisdirected(response)) return response
-      if (this.#hasEndpoints(leaderId)) this.#lookElsewhere(link)
+      if (this.#hasSeveralEndpoints(leaderId)) this.#switchEndpoint(link)
       return `node ${leaderId} is not the active controller`
     } catch (error) {
       // A request that no controller serves, or that cannot be encoded, will not succeed later.
@@ -90,22 +91,21 @@ class Channel implements ControllerChannel {
     }
   }
 
-  #linkTo(leaderId: number): Link {
+  #getOrOpenLink(leaderId: number): Link {
     const { connect, nodeId, raft, requestTimeoutMs } = this.#options
     const endpoints = raft.endpointsOf(leaderId)
-    const current = this.#current
-    // Keep the connection only if it goes to an address that the leader has named since: an older one may lead to another node.
-    // With a single address there is no alternative.
+    const current = this.#currentLink
+    // The connection is reused only while its address is still one of the leader's. An outdated address may lead to another node.
     if (current?.leaderId === leaderId && endpoints.some(endpoint => isSameEndpoint(endpoint, current.endpoint))) return current
     const endpoint = endpoints[this.#failures % Math.max(1, endpoints.length)]
     if (endpoint === undefined) throw new ControllerUnavailable(`no endpoint of node ${leaderId}`)
-    this.#letGo()
+    this.#closeLink()
     const clientId = `broker-${nodeId}-to-controller`
     const opening = connect({ nodeId: leaderId, endpoint }, { clientId, requestTimeoutMs, inFlightMax: 100 })
-    const mine = { leaderId, endpoint, opening }
-    this.#current = mine
+    const newLink = { leaderId, endpoint, opening }
+    this.#currentLink = newLink
     const forget = () => {
-      if (this.#current === mine) this.#current = undefined
+      if (this.#currentLink === newLink) this.#currentLink = undefined
     }
     opening.then(
       connection => (this.#isClosed ? connection.close() : connection.closed.then(forget)),
@@ -114,57 +114,57 @@ class Channel implements ControllerChannel {
         forget()
       },
     )
-    return mine
+    return newLink
   }
 
   /**
-   * Another broker's client listener may use the voter's old address by now. With a single address it is the voter itself, and
-   * trying again does not help.
+   * Handles a peer that doesn't support the API, and returns the reason for a retry. The peer may be a broker whose client listener has
+   * taken over one of the leader's old addresses. If the leader has only one address, the peer is the leader itself, so this throws.
    */
-  #unserved(api: Api, link: Link): string {
+  #handleUnsupportedApi(api: Api, link: Link): string {
     const reason = `node ${link.leaderId} does not serve ${api.name}`
-    if (!this.#hasEndpoints(link.leaderId)) throw new ControllerUnavailable(reason)
-    this.#lookElsewhere(link)
+    if (!this.#hasSeveralEndpoints(link.leaderId)) throw new ControllerUnavailable(reason)
+    this.#switchEndpoint(link)
     return reason
   }
 
-  #hasEndpoints(leaderId: number): boolean {
+  #hasSeveralEndpoints(leaderId: number): boolean {
     return this.#options.raft.endpointsOf(leaderId).length > 1
   }
 
   /**
-   * Another node may have answered there. All calls of a link count once; otherwise two failures at a time would skip every other
-   * address.
+   * Drops the link, so that the next attempt uses the leader's next address. Only the first failed call on a link has this effect, because
+   * two concurrent failures would otherwise skip an address.
    */
-  #lookElsewhere(link: Link): void {
-    if (this.#current !== link) return
+  #switchEndpoint(link: Link): void {
+    if (this.#currentLink !== link) return
     this.#failures += 1
-    this.#letGo()
+    this.#closeLink()
   }
 
-  /** Calls in flight on this connection are rejected. */
-  #letGo(): void {
-    const old = this.#current
-    this.#current = undefined
-    old?.opening.then(connection => connection.close()).catch(() => undefined)
+  /** Closes the current connection, which rejects its calls in flight. */
+  #closeLink(): void {
+    const oldLink = this.#currentLink
+    this.#currentLink = undefined
+    oldLink?.opening.then(connection => connection.close()).catch(() => undefined)
   }
 
   /**
-   * Returns undefined when another node becomes leader. While the same one leads, a slow response is awaited: a repeated request
-   * to create a topic would fail because the topic exists.
+   * Resolves when another node becomes leader, and then closes the connection. It also stops once the call has settled. As long as the
+   * leader stays the same, a slow request is not retried: a repeated CreateTopics, for example, would fail because the topic exists.
    */
-  async #leaderMoved(requestedId: number, answer: Promise<unknown>): Promise<undefined> {
-    const requested = { isOpen: true }
-    const settled = () => {
-      requested.isOpen = false
+  async #waitForLeaderChange(calledLeaderId: number, pendingResponse: Promise<unknown>): Promise<undefined> {
+    const callState = { isOpen: true }
+    const markSettled = () => {
+      callState.isOpen = false
     }
-    answer.then(settled, settled)
-    while (requested.isOpen && !this.#isClosed) {
+    pendingResponse.then(markSettled, markSettled)
+    while (callState.isOpen && !this.#isClosed) {
       await this.#pause(leaderCheckMs)
       const { leaderId } = this.#options.raft.leaderAndEpoch()
-      if (leaderId !== undefined && leaderId !== requestedId) break
+      if (leaderId !== undefined && leaderId !== calledLeaderId) break
     }
-    if (requested.isOpen && this.#current?.leaderId === requestedId) this.#letGo()
+    if (callState.isOpen && this.#currentLink?.leaderId === calledLeaderId) this.#closeLink()
     return undefined
   }
 
@@ -175,7 +175,7 @@ class Channel implements ControllerChannel {
 
 const notController = errorCode('NOT_CONTROLLER')
 
-/** The top-level error, or that of the first item: a controller that is not active refuses all items alike. */
+/** Checks the top-level error, or else that of the first item, because an inactive controller rejects all items with the same error. */
 function isNotController(response: unknown): boolean {
   if (typeof response !== 'object' || response === null) return false
   if ('errorCode' in response && response.errorCode !== 0) return response.errorCode === notController

@@ -1,5 +1,5 @@
 // Manages all `log.dirs` of a broker: finds the directory of a replica, and chooses one for a new replica. As in Kafka, a replica that
-// moves between two directories has both a current log and a future log. Ids such as DISK-42 refer to docs/rules.
+// moves between two directories has both a current log and a future log.
 
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
 import type { Disk } from '../../kafka/env/disk.ts'

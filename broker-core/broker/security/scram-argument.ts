@@ -15,39 +15,40 @@ const iterationsMax = 16_384
 const saltBytes = 26
 
 /**
- * A user of a new cluster, as `kafka-storage format --add-scram` takes it (KIP-900): `SCRAM-SHA-256=[name=alice,password=…]`. Throws
- * ConfigError, which never has the password.
+ * Parses an argument of `kafka-storage format --add-scram` (KIP-900), such as `SCRAM-SHA-256=[name=alice,password=…]`, into the metadata
+ * record that creates the user. Throws a ConfigError, whose message never contains the password.
  */
 export function scramArgument(text: string, env: Pick<Env, 'digest' | 'random'>): MetadataRecord {
-  const [, mechanismName = '', inside] = /^\s*([^=]*)=\[(.*)\]\s*$/s.exec(text) ?? []
-  if (inside === undefined) throw new ConfigError('--add-scram takes SCRAM-SHA-256=[name=NAME,password=PASSWORD]')
-  const known = Object.hasOwn(mechanisms, mechanismName) ? mechanisms[mechanismName] : undefined
-  if (known === undefined) throw new ConfigError(`The add-scram mechanism ${mechanismName} is not supported.`)
-  const fields = fieldsIn(inside)
+  const [, mechanismName = '', fieldList] = /^\s*([^=]*)=\[(.*)\]\s*$/s.exec(text) ?? []
+  if (fieldList === undefined) throw new ConfigError('--add-scram takes SCRAM-SHA-256=[name=NAME,password=PASSWORD]')
+  const algorithm = Object.hasOwn(mechanisms, mechanismName) ? mechanisms[mechanismName] : undefined
+  if (algorithm === undefined) throw new ConfigError(`The add-scram mechanism ${mechanismName} is not supported.`)
+  const fields = parseFields(fieldList)
   const name = fields.get('name') ?? ''
   if (name === '') throw new ConfigError("You must supply 'name' to add-scram")
   const iterations = Number(fields.get('iterations') ?? iterationsDefault)
   if (!Number.isInteger(iterations) || iterations < iterationsDefault || iterations > iterationsMax)
     throw new ConfigError(`The 'iterations' value must be from ${iterationsDefault} to ${iterationsMax} for add-scram`)
-  const salt = fields.has('salt') ? base64In(fields, 'salt') : env.random.bytes(saltBytes)
+  const salt = fields.has('salt') ? decodeBase64Field(fields, 'salt') : env.random.bytes(saltBytes)
   const password = fields.get('password')
-  const keys =
+  const credentials =
     password === undefined
-      ? { salt, iterations, ...saltedPasswordKeys(known.hash, base64In(fields, 'saltedpassword'), env.digest) }
-      : storedPassword(known.hash, password, { salt, iterations }, env)
-  return { type: 'UserScramCredentialRecord', name, mechanism: known.mechanism, ...keys }
+      ? { salt, iterations, ...saltedPasswordKeys(algorithm.hash, decodeBase64Field(fields, 'saltedpassword'), env.digest) }
+      : storedPassword(algorithm.hash, password, { salt, iterations }, env)
+  return { type: 'UserScramCredentialRecord', name, mechanism: algorithm.mechanism, ...credentials }
 }
 
-function fieldsIn(text: string): ReadonlyMap<string, string> {
+/** Parses `name=alice,password="secret"`, where the quotes are optional, and checks that the fields define a password. */
+function parseFields(text: string): ReadonlyMap<string, string> {
   const fields = new Map(
     text.split(',').map(part => {
-      const at = part.indexOf('=')
-      const value = part.slice(at + 1).trim()
-      return [part.slice(0, Math.max(at, 0)).trim(), value.replace(/^"(.*)"$/, '$1')]
+      const equalsIndex = part.indexOf('=')
+      const value = part.slice(equalsIndex + 1).trim()
+      return [part.slice(0, Math.max(equalsIndex, 0)).trim(), value.replace(/^"(.*)"$/, '$1')]
     }),
   )
-  const unknown = [...fields.keys()].filter(name => !fieldNames.includes(name))
-  if (unknown.length > 0) throw new ConfigError(`Unknown SCRAM configurations: ${unknown.join(', ')}`)
+  const unknownNames = [...fields.keys()].filter(name => !fieldNames.includes(name))
+  if (unknownNames.length > 0) throw new ConfigError(`Unknown SCRAM configurations: ${unknownNames.join(', ')}`)
   if (!fields.has('password') && !fields.has('saltedpassword'))
     throw new ConfigError("You must supply one of 'password' or 'saltedpassword' to add-scram")
   if (!fields.has('password') && !fields.has('salt'))
@@ -55,7 +56,7 @@ function fieldsIn(text: string): ReadonlyMap<string, string> {
   return fields
 }
 
-function base64In(fields: ReadonlyMap<string, string>, name: string): Uint8Array {
+function decodeBase64Field(fields: ReadonlyMap<string, string>, name: string): Uint8Array {
   const bytes = fromBase64(fields.get(name) ?? '')
   if (bytes === undefined || bytes.length === 0) throw new ConfigError(`The '${name}' value for add-scram must be in Base64`)
   return bytes

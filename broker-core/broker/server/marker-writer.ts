@@ -14,10 +14,11 @@ interface MarkerWriterDeps extends PartitionDirectory {
   readonly timeoutMs: number
 }
 
-/** TXN-12: appends markers at the leader and waits until they are replicated. */
+/** Returns a function that appends a commit or abort marker at a partition's leader, and waits until it is replicated (TXN-12). */
 export function markerWriter(deps: MarkerWriterDeps) {
   return async (topic: string, partition: number, marker: PartitionMarker): Promise<KafkaErrorName> => {
     const replica = findReplica(deps, { topic, topicId: '', partition, byId: false })
+    // A string is the name of the error that says why this broker has no replica.
     if (typeof replica === 'string') return replica
     const batch = encodeTransactionMarker({ ...marker, timestampMs: deps.clock.nowMs() }, deps.codecs)
     const outcome = replica.append(batch, {
@@ -27,6 +28,7 @@ export function markerWriter(deps: MarkerWriterDeps) {
     })
     if (!outcome.ok) return outcome.error
     const { leaderEpoch } = replica
+    // Returns `waiting` until the high watermark has passed the marker, and then `NONE`. A loss of leadership yields an error instead.
     const checkReplication = () => replica.acknowledgement(outcome.lastOffset, leaderEpoch)
     await waitForPartitions(() => checkReplication() !== 'waiting', [replica.watermarkMoved], deps.timeoutMs, deps.timers)
     const state = checkReplication()

@@ -37,7 +37,7 @@ export class PartitionBatches {
   /** The producer id and epoch that the current sequence numbers belong to. */
   #idAndEpoch: ProducerIdAndEpoch | undefined
   #nextSequence = 0
-  /** True once the broker has the first batch of this sequence. From then on, it refuses gaps. */
+  /** True once the broker has the first batch of this sequence. From then on, it rejects a batch that leaves a gap. */
   #isSequenceKnownToBroker = false
   /** True if the broker never got the sequence numbers of a failed batch, so that the sequence has to restart. */
   #hasSequenceGap = false
@@ -231,6 +231,7 @@ function withNextEpoch(current: ProducerIdAndEpoch | undefined): ProducerIdAndEp
 const isNewer = (idAndEpoch: ProducerIdAndEpoch, known: ProducerIdAndEpoch | undefined): boolean =>
   known === undefined || idAndEpoch.producerId !== known.producerId || idAndEpoch.producerEpoch > known.producerEpoch
 
+/** Why a batch that is not full is sent. `alongside` means that it joins a request that is being sent anyway. */
 function chooseCloseReason({ isUrgent, canJoinRequest }: SendConditions): 'flush' | 'alongside' | 'linger' {
   if (isUrgent) return 'flush'
   return canJoinRequest === true ? 'alongside' : 'linger'

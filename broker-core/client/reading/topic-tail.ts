@@ -8,7 +8,10 @@ import type { AnswerBatch } from './fetched-batch.ts'
 import { Tail } from './tail-loops.ts'
 
 export interface TailOptions {
-  /** With `startsAtEnd`, the offset is unknown, and the first response determines it. It is passed on without batches. */
+  /**
+   * Where to start in each partition. With `startsAtEnd`, the tail starts at the end offset that the first response reports, and passes
+   * that offset to `receive` with an empty list of batches.
+   */
   readonly positions: readonly (TopicPartition & { readonly offset: number; readonly startsAtEnd?: boolean })[]
   readonly isolation?: IsolationLevel
   /** The name of this tail's connections. Must differ from that of other running tails. */

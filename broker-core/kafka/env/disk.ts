@@ -1,7 +1,8 @@
 /**
- * Synchronous on purpose: a broker has a thread of its own, and appends go to the page cache. Paths are relative or absolute with
- * `/` between parts; the implementation translates them. Open files are never renamed or deleted, because Windows does not allow
- * it. A running broker reaches its log directories only through `PostponingDisk`.
+ * The file system as a broker sees it. It is synchronous on purpose: a broker has a thread of its own, and appends go to the page cache.
+ * Paths are relative or absolute with `/` between parts; the implementation translates them. Open files are never renamed or deleted,
+ * because Windows does not allow it. A running broker reaches its log directories only through `PostponingDisk`, a wrapper that retries
+ * changes to files in use in the background.
  */
 export interface Disk {
   /** `create` creates a missing file; `read` refuses writes. Throws DiskError. */
@@ -12,13 +13,13 @@ export interface Disk {
   isDirectory(path: string): boolean
   sizeOf(path: string): number
   /**
-   * Whether the file has another name too, as in a snapshot of the local cluster. Changing it then begins with a copy, so that the other
-   * name keeps its content. A file that gets another name while it is open must be opened again before `writeAt`.
+   * Whether the file has another hard link, as in a snapshot of the local cluster. Such a file is copied before it is changed, so that the
+   * other link keeps its content. A file that gets another link while it is open must be opened again before `writeAt`.
    */
   isShared(path: string): boolean
   /** Time of the last change of a file's content, in milliseconds. */
   modifiedMs(path: string): number
-  /** Sets this time. It need not be durable before the file is. */
+  /** Sets the modification time. The new time need not be durable until the file is synced. */
   setModifiedMs(path: string, modifiedMs: number): void
   /** Also creates missing parents. With `isPrivate`, only the owner can enter the directory; one that exists keeps its mode. */
   makeDirectory(path: string, options?: { readonly isPrivate: boolean }): void
@@ -36,7 +37,7 @@ export interface Disk {
   lock(path: string): DiskLock | undefined
   /** How many files and sockets the whole process may have open, if the system says so. */
   openFilesLimit?(): number | undefined
-  /** Runs synchronous work, during which opening a file that is locked against reading blocks as `wait` says, instead of for two seconds. */
+  /** Runs `work` with another timeout for opening a file that is locked against reading. The default timeout is two seconds. */
   withLockWait?<T>(wait: LockWait, work: () => T): T
 }
 
@@ -61,7 +62,7 @@ export interface DiskFile {
   resize(sizeBytes: number): void
   /** Blocks until the bytes are durable. */
   sync(): void
-  /** The same in the background, for segments that are sealed under load. */
+  /** Syncs without blocking the thread, for segments that are rolled under load. */
   syncInBackground(): Promise<void>
   close(): void
 }

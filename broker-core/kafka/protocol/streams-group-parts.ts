@@ -1,8 +1,7 @@
+// The wire schemas and constants that the requests, responses and coordinator records of streams groups share (KIP-1071, KIP-1331).
 import { array } from './schema/array.ts'
 import { int8, int16, int32, int64OrInfinity, nullableString, string, uint16 } from './schema/primitives.ts'
 import { field, struct } from './schema/struct.ts'
-
-/** What the messages and records of streams groups have in common (KIP-1071, KIP-1331). */
 
 export const names = array(string)
 export const keyValues = array(struct({ key: string, value: string }))
@@ -12,14 +11,14 @@ export const taskIds = array(struct({ subtopologyId: string, partitions: array(i
 export const taskOffsets = array(struct({ subtopologyId: string, partition: int32, offset: int64OrInfinity }))
 export const topicInfos = array(struct({ name: string, partitions: int32, replicationFactor: int16, topicConfigs: keyValues }))
 
-/** Indexes into the lists of the same names in the subtopology. */
+/** Topics that must be co-partitioned. Each number is an index into the subtopology's list of the same name. */
 const copartitionGroup = struct({
   sourceTopics: array(int16),
   sourceTopicRegex: array(int16),
   repartitionSourceTopics: array(int16),
 })
 
-/** As the application declares them: patterns are unresolved, and most internal topics have no partition count yet. */
+/** The subtopologies as the application declares them: patterns are unresolved, and most internal topics have no partition count yet. */
 export const declaredSubtopologies = array(
   struct({
     subtopologyId: string,
@@ -32,6 +31,7 @@ export const declaredSubtopologies = array(
   }),
 )
 
+/** A source, processor or sink node of a topology. */
 const node = struct({
   name: string,
   nodeType: int8,
@@ -63,7 +63,7 @@ export const streamsStatus = {
   MISSING_CLIENT_TAGS: 6,
 } as const
 
-/** The topics of a subtopology, as declared or as described. */
+/** The topic lists that a subtopology has both in a heartbeat request and in a StreamsGroupDescribe response. */
 export interface SubtopologyTopics {
   readonly sourceTopics: readonly string[]
   readonly repartitionSinkTopics: readonly string[]

@@ -49,7 +49,7 @@ function readSchema(registry: Registry, key: SchemaKey): Promise<RegisteredSchem
   return readInAnyContext(registry, key)
 }
 
-/** The key is written for the likelier kind of id, which wins if both lookups find an equally plausible schema. */
+/** Tries the id as a content id and as a global id. The kind that `key` names is the likelier one, and wins if both schemas fit. */
 function readAsBothIdKinds(registry: Registry, key: SchemaKey): Promise<RegisteredSchema> {
   const topicSubject = subjectIn(key)
   const globalId = globalIdIn(key)

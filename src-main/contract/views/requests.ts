@@ -1,3 +1,4 @@
+// The data of the Requests page, which streams the clients of the local cluster and the Kafka requests that they send.
 /** An application as the brokers see it: all connections with the same address, client id, user and library. */
 export interface ObservedClientView {
   /** The key by which findings refer to this client. */
@@ -11,7 +12,7 @@ export interface ObservedClientView {
   /** True for Brokerbench's own clients: the UI, the CLI and the schema registry. */
   readonly isOwn: boolean
   readonly connections: number
-  /** Since the previous item of the stream; null in the first. */
+  /** Measured since the stream's previous update. Null in the first update. */
   readonly requestsPerSecond: number | null
 }
 
@@ -24,8 +25,9 @@ export interface RecordedRequestView {
   /** The client's end of the connection. */
   readonly address: string
   readonly api: string
-  /** Null if it has no header. */
+  /** The API version. Null if the request has no header. */
   readonly version: number | null
+  /** A short summary of what the request refers to, such as its topics, partitions or group. */
   readonly about: string
   /** Null if the size would reveal the length of a secret. */
   readonly requestBytes: number | null
@@ -42,16 +44,18 @@ export interface RecordedRequestView {
   readonly routine: 'heartbeat' | 'empty-fetch' | 'expected-error' | null
 }
 
-/** What has been recorded since the previous item of the stream. */
+/** What has been recorded since the stream's previous update. */
 export interface RequestsUpdate {
   readonly requests: readonly RecordedRequestView[]
-  /** Requests that came too fast to be recorded. */
+  /** The number of requests that came too fast to be recorded. */
   readonly dropped: number
   /** Brokers that resumed recording after a restart or a long stall. How much they missed is unknown. */
   readonly interrupted: readonly number[]
 }
 
+/** One field of a decoded request or response. The tree of fields is flattened into a list. */
 interface RequestField {
+  /** The nesting level in the tree. */
   readonly depth: number
   readonly name: string
   /** Null, like `hex`, if it may be a secret. An array has its length here, and its elements follow one level deeper. */
@@ -61,12 +65,15 @@ interface RequestField {
 
 export interface RecordedMessageView {
   readonly fields: readonly RequestField[]
-  /** Why the fields end before the message does. `withheld`: the format is unknown, so any byte could be a secret. */
+  /**
+   * Why the fields end before the message does, or null if they are complete. `cut`: only the start of the message was recorded.
+   * `withheld`: the format is unknown, so any byte could be a secret.
+   */
   readonly end: 'cut' | 'malformed' | 'withheld' | null
 }
 
 export interface RequestFields {
   readonly request: RecordedMessageView
-  /** Null if there was none. */
+  /** Null if the broker sent no response. */
   readonly response: RecordedMessageView | null
 }

@@ -1,6 +1,12 @@
-/** The tunnel and address mappings for brokers that this computer cannot reach directly. Secrets are stored with the connection's. */
+/**
+ * How to connect to brokers that this computer cannot reach directly. The tunnel's passwords and passphrases are not included here, because
+ * they are stored with the connection's other secrets.
+ */
 export interface TunnelOptions {
-  /** `ADVERTISED=REACHABLE`. With a tunnel, the reachable address is resolved at its far end. */
+  /**
+   * Each entry replaces the address that a broker advertises with a reachable one, as in `kafka-1:9092=localhost:19092`. With a tunnel, the
+   * reachable address is resolved at the tunnel's far end.
+   */
   readonly mappings: readonly string[]
   readonly tunnel: OpenSshSettings | SshSettings | SocksSettings | KubectlSettings | null
 }
@@ -16,12 +22,13 @@ export interface OpenSshSettings {
 export interface SshSettings {
   readonly kind: 'ssh'
   readonly server: SshHost
-  /** The host through which the server is reached. */
+  /** The jump host (bastion) through which the server is reached. */
   readonly jump: SshHost | null
   /** Null means `~/.ssh/known_hosts`. The file is never written. */
   readonly knownHostsFile: string | null
 }
 
+/** One of the two hosts in `SshSettings`. */
 export type SshHop = 'server' | 'jump'
 
 export interface SshHost {

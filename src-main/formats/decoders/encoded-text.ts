@@ -5,45 +5,46 @@ import { textDecoder, xml } from './text.ts'
 
 /** Decodes text in an encoding other than UTF-8. JSON and XML are detected inside of it. */
 export function encodedText(name: OtherEncoding): Decoder {
-  const readable = (bytes: Uint8Array, isWhole: boolean): { readonly inner: Decoder; readonly utf8: Uint8Array } => {
-    const pieces = new ChunkDecoder(name)
-    const utf8 = new TextEncoder().encode(pieces.take(bytes) + (isWhole ? pieces.end() : ''))
+  /** Converts the bytes to UTF-8, and picks the `inner` decoder for their content. `isWhole` is false for a truncated value. */
+  const transcode = (bytes: Uint8Array, isWhole: boolean): { readonly inner: Decoder; readonly utf8: Uint8Array } => {
+    const chunkDecoder = new ChunkDecoder(name)
+    const utf8 = new TextEncoder().encode(chunkDecoder.take(bytes) + (isWhole ? chunkDecoder.end() : ''))
     return { utf8, inner: [json, xml].find(format => format.recognise(utf8, isWhole) !== undefined) ?? textDecoder }
   }
   return {
     name,
-    language: bytes => detectLanguage(readable(bytes, true).inner, bytes),
+    language: bytes => detectLanguage(transcode(bytes, true).inner, bytes),
     recognise(bytes, isWhole) {
-      if (!hasMark(name, bytes)) return undefined
-      const { inner, utf8 } = readable(bytes, isWhole)
-      return inner.recognise(utf8, isWhole) === undefined ? undefined : 'starts with the byte order mark of UTF-16'
+      if (!hasByteOrderMark(name, bytes)) return undefined
+      const { inner: contentDecoder, utf8 } = transcode(bytes, isWhole)
+      return contentDecoder.recognise(utf8, isWhole) === undefined ? undefined : 'starts with the byte order mark of UTF-16'
     },
     decode(bytes) {
-      const { inner, utf8 } = readable(bytes, true)
-      return inner.decode(utf8)
+      const { inner: contentDecoder, utf8 } = transcode(bytes, true)
+      return contentDecoder.decode(utf8)
     },
-    compact: bytes => textDecoder.decode(readable(bytes, true).utf8),
+    compact: bytes => textDecoder.decode(transcode(bytes, true).utf8),
     preview(bytes, isWhole) {
-      const { inner, utf8 } = readable(bytes, isWhole)
-      return inner.preview(utf8, isWhole)
+      const { inner: contentDecoder, utf8 } = transcode(bytes, isWhole)
+      return contentDecoder.preview(utf8, isWhole)
     },
   }
 }
 
 /** Whether the bytes begin with the byte order mark of this encoding. Without one, an encoding cannot be detected for certain. */
-const hasMark = (name: TextEncoding, [first, second]: Uint8Array): boolean =>
+const hasByteOrderMark = (name: TextEncoding, [first, second]: Uint8Array): boolean =>
   (name === 'utf-16le' && first === 0xff && second === 0xfe) || (name === 'utf-16be' && first === 0xfe && second === 0xff)
 
-/** Encodes text. Error messages are phrased to follow the name of the text. */
+/** Encodes text. Throws for a character that the encoding lacks, with a message to which the caller adds a subject, such as "The value". */
 export function writeEncodedText(name: OtherEncoding, characters: string): Uint8Array {
   if (name.startsWith('utf-16')) {
     const bytes = Buffer.from(characters, 'utf16le')
     return Uint8Array.from(name === 'utf-16be' ? bytes.swap16() : bytes)
   }
-  const known = tables.get(name) ?? tableOf(name)
-  tables.set(name, known)
+  const table = tables.get(name) ?? buildTable(name)
+  tables.set(name, table)
   const parts = Array.from(characters, character => {
-    const bytes = character < '\u0080' ? [character.charCodeAt(0)] : known.get(character)
+    const bytes = character < '\u0080' ? [character.charCodeAt(0)] : table.get(character)
     if (bytes === undefined) throw new Error(`has the character ${character}, which ${name} cannot write`)
     return bytes
   })
@@ -53,24 +54,26 @@ export function writeEncodedText(name: OtherEncoding, characters: string): Uint8
 /** Encoding tables from characters to bytes, built on first use. */
 const tables = new Map<OtherEncoding, ReadonlyMap<string, readonly number[]>>()
 /** The lowest lead byte of Big5 that is used. Pairs with lower ones repeat other characters, and encoders do not write them. */
-const firstOfBig5 = 0xa1
+const big5LeadMin = 0xa1
 const lineEnd = 0x0a
 
 /** Builds the table by decoding every byte and byte pair, each on its own line so that an invalid one cannot affect the next. */
-function tableOf(name: OtherEncoding): ReadonlyMap<string, readonly number[]> {
-  const upper = Array.from({ length: 0x80 }, (_, index) => 0x80 + index)
+function buildTable(name: OtherEncoding): ReadonlyMap<string, readonly number[]> {
+  // A character beyond ASCII is either one byte from 0x80 up, or a lead byte followed by a trail byte from 0x40 to 0xfe.
+  const nonAsciiBytes = Array.from({ length: 0x80 }, (_, index) => 0x80 + index)
   const trails = Array.from({ length: 0xbf }, (_, index) => 0x40 + index)
   // In GB 18030, the only single byte is a second form of the euro sign.
-  const singles = name === 'gb18030' ? [] : upper.map(byte => [byte])
-  const leads = name.startsWith('windows') ? [] : upper.filter(byte => byte >= (name === 'big5' ? firstOfBig5 : 0x81))
+  const singles = name === 'gb18030' ? [] : nonAsciiBytes.map(byte => [byte])
+  // The Windows code pages have only single bytes.
+  const leads = name.startsWith('windows') ? [] : nonAsciiBytes.filter(byte => byte >= (name === 'big5' ? big5LeadMin : 0x81))
   const codes = [...singles, ...leads.flatMap(lead => trails.map(trail => [lead, trail]))]
-  const pieces = new ChunkDecoder(name)
-  const lines = pieces.take(Uint8Array.from(codes.flatMap(code => [...code, lineEnd]))).split('\n')
+  const chunkDecoder = new ChunkDecoder(name)
+  const lines = chunkDecoder.take(Uint8Array.from(codes.flatMap(code => [...code, lineEnd]))).split('\n')
   const table = new Map<string, readonly number[]>()
   for (const [index, code] of codes.entries()) {
     const character = lines[index] ?? ''
-    const isOne = [...character].length === 1 && character !== '\ufffd' && character >= '\u0080'
-    if (isOne && !table.has(character)) table.set(character, code)
+    const isOneNonAsciiCharacter = [...character].length === 1 && character !== '\ufffd' && character >= '\u0080'
+    if (isOneNonAsciiCharacter && !table.has(character)) table.set(character, code)
   }
   return table
 }

@@ -3,7 +3,9 @@
 // 2. adds the values at the query's field paths to the scan, including the defaults of absent fields,
 // 3. notes the search words ("needles") that the JSON would contain although the bytes don't, as in a field name or a number.
 // Example: for `message Order { int64 id = 1; string note = 2; }` and the path `id`, it reads field 1 and skips field 2.
-// It gives up on a damaged or unusual message, and on one whose JSON might be too long. The caller then uses the full decoder.
+// The `scan` holds the record's bytes and collects the results. Sets of needles are bit masks. `scan.textCharsLeft` is the remaining
+// budget for the length of the JSON, and `scan.varintEnd` is the position after the varint that was read last.
+// The walk gives up on a damaged or unusual message, and on one whose JSON might be too long. The caller then uses the full decoder.
 import type { MessageType } from '../decoders/protobuf/proto-types.ts'
 import { ProtobufBytes } from '../decoders/protobuf/protobuf-bytes.ts'
 import { ProtobufReader } from '../decoders/protobuf/protobuf-reader.ts'
@@ -56,6 +58,7 @@ export function compileProtobufWalk(type: MessageType, paths: PathTree, needles:
 function walkMessage(scan: FieldScan, plan: MessagePlan, from: number, to: number, depth: number): boolean {
   plan.ensureCompiled()
   if (depth > walkDepthMax || !plan.isSupported) return false
+  // Has the `seenBit` of each field that has occurred so far.
   let seenFieldBits = 0
   let highestNumber = 0
   // An upper bound for the length of the JSON's names, numbers and default values.
@@ -109,7 +112,10 @@ function mayBeDuplicate(plan: FieldPlan, seenFieldBits: number, highestSeenNumbe
   return plan.requiresAscendingNumbers && plan.field.number <= highestSeenNumber
 }
 
-/** For a field that is not in the schema, or has the wrong wire type. The latter is left to the full decoder in two rare cases. */
+/**
+ * The JSON shows a field as unknown if it is not in the schema, or has the wrong wire type. A wrong wire type in a map entry, or in a
+ * field whose type is undefined, is left to the full decoder instead.
+ */
 const isShownAsUnknownField = (message: MessagePlan, field: FieldPlan | undefined): boolean =>
   field === undefined || !(message.isMapEntry || field.hasUndefinedType)
 
@@ -123,7 +129,10 @@ function finishMessage(scan: FieldScan, plan: MessagePlan, from: number, to: num
 const acceptsWireType = (field: FieldPlan, wireType: number): boolean =>
   wireType === field.wireType || (wireType === lengthDelimitedWire && field.isPackable)
 
-/** Skips consecutive fields that the query does not need. Returns the position of the first field that needs a closer look. */
+/**
+ * The fast path: skips consecutive fields that the query does not need, using a table that says for each tag how to skip its value.
+ * Returns the position of the first field that needs a closer look.
+ */
 function skipFields(
   scan: FieldScan,
   { skipModesByTag, skippedFieldTextCharsMax }: MessagePlan,
@@ -229,6 +238,7 @@ function visitScalar(scan: FieldScan, field: FieldPlan, from: number, to: number
   }
   const needles = field.needlesToCheck & ~scan.foundNeedles
   if (needles === 0) return
+  // The bytes of a string differ from its JSON only where characters are escaped, as in `\n`.
   if (field.isString) scan.searchEscapes(scan.skipVarint(from), to, needles)
   else scan.searchText(readToken(scan, field, from, to), needles)
 }
@@ -249,21 +259,21 @@ function readToken(scan: FieldScan, { field, isString, isPlainInteger }: FieldPl
 
 /** Searches the message inside a `google.protobuf.Any` for needles. The caller has already validated the fields of the `Any` itself. */
 function walkAny(scan: FieldScan, plan: MessagePlan, from: number, to: number, depth: number): boolean {
-  let inner: MessagePlan | undefined
-  let innerFrom = to
-  let innerTo = to
+  let payloadPlan: MessagePlan | undefined
+  let payloadFrom = to
+  let payloadTo = to
   for (let at = from; at < to; ) {
     const tag = scan.readShortVarint(at)
     at = skipValue(scan, tag & wireTypeMask, scan.varintEnd)
     // Both fields are length-delimited, so their content starts after the length that `skipValue` has read.
     const contentFrom = scan.varintEnd
-    if (tag === typeUrlTag) inner = plan.findPlanOfTypeUrl?.(scan.readString(contentFrom, at))
+    if (tag === typeUrlTag) payloadPlan = plan.findPlanOfTypeUrl?.(scan.readString(contentFrom, at))
     else if (tag === anyValueTag) {
-      innerFrom = contentFrom
-      innerTo = at
+      payloadFrom = contentFrom
+      payloadTo = at
     }
   }
-  return inner === undefined || walkMessage(scan, inner, innerFrom, innerTo, depth + 1)
+  return payloadPlan === undefined || walkMessage(scan, payloadPlan, payloadFrom, payloadTo, depth + 1)
 }
 
 function decodeMessage(scan: FieldScan, { type }: MessagePlan, from: number, to: number): string {

@@ -1,3 +1,4 @@
+// Reads the local cluster's brokers and security settings from its data directory, in order to export the cluster to Apache Kafka.
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { z } from 'zod'
@@ -11,12 +12,15 @@ import { isHalfRestored } from '../snapshots/swap-brokers.ts'
 export interface SourceSecurity extends SecurityFile {
   /** The brokers' certificate with its key. */
   readonly keyStorePem: string
+  /** The certificate of the CA. */
   readonly authorityPem: string
 }
 
 /** What the data directory says about its cluster. */
 export interface SourceCluster {
+  /** The content of `cluster.json`. */
   readonly file: ClusterFile
+  /** Every broker with its client port. */
   readonly members: readonly AddedBroker[]
   readonly security: SourceSecurity | undefined
 }
@@ -25,10 +29,12 @@ export interface SourceCluster {
 export function readSourceCluster(dataDirectory: string): SourceCluster {
   const path = join(dataDirectory, 'cluster.json')
   if (isHalfRestored(dataDirectory)) throw needsStartError(`a restore in ${dataDirectory} is not finished`)
+  // These throw if a newer release wrote the file. `secondFormat` is the newest format of `cluster.json` that can be exported.
   rejectNewerFile(path, secondFormat)
   rejectNewerFile(securityFileOf(dataDirectory))
   const file = readJson(path, clusterFile)
   if (!file.isFormatted || file.isResetting) throw needsStartError(`the cluster in ${dataDirectory} is not complete`)
+  // Securing a cluster changes both the format of `cluster.json` and the security file. Either one means that the settings must exist.
   const security = hasSecuredFormat(file) || isSecured(dataDirectory) ? readSecurity(dataDirectory) : undefined
   return { file, members: membersOf(file), security }
 }

@@ -1,5 +1,6 @@
-// Explains an uncommitted or repeated delivery by the eviction of its member, which has exceeded max.poll.interval.ms or its
-// session timeout.
+// Explains why a group member fetched a record but did not commit it: the member was evicted, because it exceeded max.poll.interval.ms
+// or its session timeout. A "period" lasts from one delivery of the record until the next, or until now. A "departure" is the member
+// leaving the group or being expelled from it. The rule returns undefined if an eviction does not explain the period.
 import type { Departure, Eviction } from '../../../broker-core/traffic/members.ts'
 import { formatDuration } from '../../shared/text/numbers.ts'
 import type { ObservedGroupMember } from './partition-traffic.ts'
@@ -19,14 +20,14 @@ export const explainEviction: Rule = period => {
   if (departure === undefined) {
     // No removal was seen, but a member that is still connected and whose partition went to another must have been evicted.
     const isUnresponsive = member.disconnectedMs === null && hasLostPartitionUnaware(period, member)
-    return isUnresponsive ? describeEviction(period.name, null, null) : undefined
+    return isUnresponsive ? describeEviction(period.name, { eviction: null, atMs: null }) : undefined
   }
-  // A blocked member learns of its eviction only after the period, when another member already has the partition.
-  const endsPeriod = isDuring(period, departure.atMs) || hasLostPartitionUnaware(period, member)
-  if (!endsPeriod) return undefined
+  // A departure after the period counts too if the member lost the partition unaware, because a blocked member notices only later.
+  const explainsPeriod = isDuring(period, departure.atMs) || hasLostPartitionUnaware(period, member)
+  if (!explainsPeriod) return undefined
   const eviction = confirmEviction(member, departure)
   if (eviction === null && departure.how !== 'expelled') return undefined
-  return describeEviction(period.name, eviction, Math.min(departure.atMs, period.untilMs))
+  return describeEviction(period.name, { eviction, atMs: Math.min(departure.atMs, period.untilMs) })
 }
 
 /**
@@ -38,8 +39,11 @@ function confirmEviction({ disconnectedMs }: ObservedGroupMember, { eviction, at
   return eviction?.isInferred === true && hasExited ? null : eviction
 }
 
-/** `eviction` is null if it is unknown which timeout the member has exceeded. */
-function describeEviction(name: string, eviction: Eviction | null, atMs: number | null): InterruptionExplanation {
+/** `eviction` is null if it is unknown which timeout the member has exceeded, and `atMs` if the time is unknown. */
+function describeEviction(
+  name: string,
+  { eviction, atMs }: { readonly eviction: Eviction | null; readonly atMs: number | null },
+): InterruptionExplanation {
   const evictedText = `${name} was ${eviction?.isInferred === true ? 'probably ' : ''}evicted before it committed`
   const limitText = eviction?.limitMs ? ` of ${formatDuration(eviction.limitMs)}` : ''
   if (eviction?.limit === 'poll-interval')

@@ -2,6 +2,8 @@
 // application had processed the record by then, but they see how the consumer stopped. Each delivery begins a period that lasts until the
 // next one, and the first rule that fits explains that period. For example, a member that disconnects during the period without leaving
 // its group has crashed.
+// A delivery is a fetch response that included the record. Its `fetcher` is the connection, and its `time` is a range, because brokers
+// don't remember exact times. They also merge consecutive commits of a client into a "series", from `firstOffset` on.
 import { formatCount } from '../../shared/text/numbers.ts'
 import { parseStreamsClientId } from '../applications/client-ids.ts'
 import { clientName } from '../diagnosis/libraries.ts'
@@ -59,7 +61,9 @@ function explainLastPeriod(period: DeliveryPeriod): InterruptionExplanation | un
 /** Detects a group that is past the record only because the next consumer found no committed offset, and began after the record. */
 const explainRestartAtEnd: Rule = period => {
   const { record, group, delivery, name } = period
+  // When the first series of commits that ends past the record began.
   const committedPastMs = findFirstSeriesPastMs(listGroupCommits(period), record.offset)
+  // Each consumer has the committed offset that it found at its start, and the connections on which it may have fetched.
   const successor = listConsumers(record, group).find(({ atMs, committedOffset, candidateConnections }) => {
     const startedBetweenDeliveryAndCommit = atMs > delivery.time.toMs && atMs <= committedPastMs
     const startedAfterRecord = candidateConnections.every(it => it.firstOffset > record.offset)

@@ -14,19 +14,21 @@ export const entryFlags = {
   selected: 2,
   /** The assigned record of the second topic is certainly the copy of this one. */
   paired: 4,
-  /** If a record is assigned, it is the copy of this one or of a later one. */
+  /** The record assigned to this entry, if any, is the copy of this entry's record or of a later one in the chain. */
   provesArrival: 8,
 } as const
 /** Entries are numbered from 1, so a zero-filled array refers to no entry. */
 export const noEntry = 0
 
 export class LinkTable {
+  /** The number of entries. */
   count = 0
+  /** The number of distinct links, and therefore of chains. */
   linkCount = 0
   readonly flags: Uint8Array
   /** The next entry in the chain, or `noEntry` at its end. */
   readonly next: Int32Array
-  /** The position in the first topic. */
+  /** The record's position in the first topic: its partition and offset, encoded as one number. */
   readonly sourcePositions: Uint32Array
   /** The position in the second topic, or `noPosition`. */
   readonly targetPositions: Uint32Array
@@ -39,6 +41,7 @@ export class LinkTable {
   readonly #hashes: Int32Array
   /** The heads, by open addressing with linear probing. */
   readonly #slots: Int32Array
+  /** A sample of how long records took from the first topic to the second. */
   readonly #delays: DelaySample
 
   /** Memory that is never written costs nothing, so `capacity` may be far above the `expected` number of records. */
@@ -55,7 +58,7 @@ export class LinkTable {
     this.#delays = new DelaySample(size, expected)
   }
 
-  /** Takes the records of each partition in order. Returns false if the table is full. */
+  /** Adds a record of the first topic. Call it in offset order within each partition. Returns false if the table is full. */
   add(hash: LinkHash, position: number, timestampMs: number, isSelected: boolean): boolean {
     if (this.count + 1 === this.flags.length) return false
     const entry = ++this.count
@@ -69,7 +72,7 @@ export class LinkTable {
     return true
   }
 
-  /** Takes the records of the second topic, after all of the first. Returns false if the link is unknown. */
+  /** Assigns a record of the second topic. Call it only after the last `add`. Returns false if the link is unknown. */
   assign(hash: LinkHash, position: number, timestampMs: number): boolean {
     const head = this.#slots[this.#findSlot(hash)]!
     if (head === noEntry) return false

@@ -1,6 +1,7 @@
 // A search may skip a record whose raw bytes lack the search text (the "needle"), provided that the record is "plain": decoding it cannot
 // reveal the needle. This file decides that for the headers. A header passes if it is plain text, or if it only names the schema of the key
-// or value. Such a header is binary, but it is the same in all records with that schema (an "envelope"), so it is decoded only once.
+// or value. Such a header is binary, but it is the same in all records with that schema, so it is decoded only once. The bytes and headers
+// with which a key or value names its schema are called its "envelope".
 import type { RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
 import { CorruptRecords, VarintReader } from '../../../broker-core/kafka/records/record-varint.ts'
 import { withoutEscapes } from '../../shared/text/text-search.ts'
@@ -73,6 +74,7 @@ function createHarmlessHeaderLookup(
   const canSearchNeedle = needles.add(Buffer.from(bytes).toString()) !== 0
   const headersByEnvelope = new Map<KnownEnvelope, readonly RawHeader[]>()
   const lacksNeedle = (value: Uint8Array) => {
+    // The needle must be in neither the full text nor the table's preview, whether or not JSON escapes are resolved.
     const { text, failure } = decoding.whole('header', value)
     const shownText = `${decoding.preview('header', value).text} ${text}`
     return failure === null && canSearchNeedle && needles.findIn(`${shownText} ${withoutEscapes(shownText)}`) === 0

@@ -108,9 +108,10 @@ export function createConditionReader(field: RecordField, fields: RecordFields):
   }
 }
 
-/** Returns the part that a field is decoded from, if any. */
+/** Returns the part of the record (key or value) that a field is decoded from, or an empty list for headers and metadata. */
 export const listFieldParts = (field: RecordField): readonly PayloadPart[] => keyAndValue.filter(part => part === field.root)
 
+/** Reads a whole key or value as one JSON string. `decoding.compact` turns its bytes into unformatted text. */
 const createPartReader =
   (part: 'key' | 'value', decoding: Decoding): JsonReader =>
   (_, record) =>
@@ -118,6 +119,7 @@ const createPartReader =
 
 function createPathReader(part: 'key' | 'value', steps: readonly PathStep[], fields: RecordFields): JsonReader {
   const partFields = fields[part]
+  // `fields` extracts all registered paths in one pass over a record. The slot identifies this path's values in the result.
   const slot = partFields.addPath(steps)
   const tree = buildPathTree([steps])
   return (_, record) => {

@@ -1,4 +1,4 @@
-// Decides whether one value of a field passes the test of a condition. The "operand" is what the user typed: `100` in `total>100`.
+// Decides whether one value of a field satisfies a condition in a search query. In `total>100`, the test is `>100` and the "operand" `100`.
 // A value is given as JSON text, so a string has its quotes (`"PAID"`), and JSON's null is the text `null`. A number may also be a double.
 // A pattern consists of "pieces", the texts between its wildcards: `A*B` has the pieces `A` and `B`.
 import { type ComparisonOperator, listBasicTests, type ValueTest } from '../../shared/query/query-node.ts'
@@ -6,7 +6,7 @@ import { escapeRegExp } from '../../shared/query/query-text.ts'
 import { forEachChild, minifyJson, parseString, valueEnd } from '../../shared/json/json-scanner.ts'
 import { parseEndTime, parseTime, type ParsedTime } from '../../shared/time/parse-time.ts'
 import type { RecordField } from '../../shared/fields/record-field.ts'
-import { createFolding } from '../../shared/text/text-search.ts'
+import { createFolding as createNormalizer } from '../../shared/text/text-search.ts'
 import { minuteMs } from '../../shared/time/time-units.ts'
 import { decimalOf, decimalOrder, losesDigits } from './exact-compare.ts'
 import { compileRegex } from './text-filter.ts'
@@ -44,7 +44,6 @@ export function listElements(array: string): string[] {
 
 function compileTest(test: ValueTest, field: RecordField, settings: QuerySettings): Passes {
   switch (test.kind) {
-    // Avro shows an absent field as null or an empty array, where Protobuf and most JSON omit it.
     case 'exists':
       return isPresent
     case 'absent':
@@ -84,6 +83,7 @@ function compileTest(test: ValueTest, field: RecordField, settings: QuerySetting
   }
 }
 
+/** Null and an empty array count as absent, because Avro has them where Protobuf and most JSON omit the field. */
 const isPresent: Passes = value => typeof value === 'number' || (value !== 'null' && !/^\[\s*\]$/.test(value))
 
 const isString = (value: Value): value is string => typeof value === 'string' && value.startsWith('"')
@@ -108,7 +108,7 @@ function compileNumberOrder(operand: string): ((number: string | number) => numb
 /** A number equals another in any notation, but the string `007` is not 7. */
 function compileEquals(operand: string, { caseSensitive }: Pick<QuerySettings, 'caseSensitive'>): Passes {
   const compareNumber = compileNumberOrder(operand)
-  const normalize = createFolding(operand, caseSensitive)
+  const normalize = createNormalizer(operand, caseSensitive)
   const normalizedOperand = normalize(operand)
   return value => {
     const numberOrder = isString(value) ? undefined : compareNumber?.(value)
@@ -116,6 +116,7 @@ function compileEquals(operand: string, { caseSensitive }: Pick<QuerySettings, '
   }
 }
 
+/** A day, optionally with a time, such as `today`, `2026-01-31` or `2026-01-31 14:03:20`. */
 const datePattern = /^(?:yesterday|today|\d{4}-\d\d-\d\d)(?:[ T]\d\d?:\d\d(?<seconds>:\d\d)?)?$/i
 
 export const isDate = (operand: string): boolean => datePattern.test(operand)
@@ -159,7 +160,7 @@ const timeCharsMax = 80
 
 /** Matches a pattern with wildcards by finding its pieces from left to right. Unlike a regular expression, that never backtracks. */
 function compileWildcards(pieces: readonly string[], { caseSensitive }: QuerySettings): Passes {
-  const normalize = createFolding(pieces.join(''), caseSensitive)
+  const normalize = createNormalizer(pieces.join(''), caseSensitive)
   const middlePieces = pieces.map(normalize)
   const firstPiece = middlePieces.shift() ?? ''
   const lastPiece = middlePieces.pop() ?? ''
@@ -254,7 +255,7 @@ function compileTextOrder(
   isComparable: (text: string) => boolean,
   { caseSensitive }: QuerySettings,
 ): CompareWithOperand {
-  const normalize = createFolding(operand, caseSensitive)
+  const normalize = createNormalizer(operand, caseSensitive)
   const normalizedOperand = normalize(operand)
   // At the end of a range, 2026-01 includes that month.
   const includesPeriod = operator === '<=' && isoPrefix.test(operand)

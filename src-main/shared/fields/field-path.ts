@@ -8,8 +8,13 @@ export const everyMember = Symbol('every member')
 /** A field name, an array index, or a wildcard. */
 export type PathStep = string | number | typeof everyElement | typeof everyMember
 
-/** Quoted names have no backslash escapes: a quote inside of one is doubled. Unquoted names don't start or end with a space. */
-const stepPattern = /\.?(?:([^.[\]\s](?:[^.[\]]*[^.[\]\s])?)|\[(?:(\d{1,9})|\*?|"((?:[^"]|"")*)"|'((?:[^']|'')*)')\])/y
+/** Any text without dots and brackets that doesn't start or end with a space. */
+const unquotedName = String.raw`([^.[\]\s](?:[^.[\]]*[^.[\]\s])?)`
+/** An index, an optional `*`, or a quoted name. Quoted names have no backslash escapes: a quote inside of one is doubled. */
+const bracketContent = String.raw`(\d{1,9})|\*?|"((?:[^"]|"")*)"|'((?:[^']|'')*)'`
+const stepPattern = new RegExp(String.raw`\.?(?:${unquotedName}|\[(?:${bracketContent})\])`, 'y')
+/** A leading `$` stands for the root, as in JSONPath, unless it begins a name such as `$ref`. */
+const rootPattern = /^\$(?:[.[]|$)/
 
 /**
  * Parses a path such as `lines[0].price` or `$.meta['odd name']`. `[*]` and `[]` select every element of an array, and `*` every member
@@ -17,7 +22,7 @@ const stepPattern = /\.?(?:([^.[\]\s](?:[^.[\]]*[^.[\]\s])?)|\[(?:(\d{1,9})|\*?|
  */
 export function tryParsePath(text: string): PathStep[] | number {
   const steps: PathStep[] = []
-  for (let at = /^\$(?:[.[]|$)/.test(text) ? 1 : 0; at < text.length; at = stepPattern.lastIndex) {
+  for (let at = rootPattern.test(text) ? 1 : 0; at < text.length; at = stepPattern.lastIndex) {
     stepPattern.lastIndex = at
     const match = stepPattern.exec(text)
     if (match === null) return at
@@ -42,13 +47,15 @@ const identifier = /^[A-Za-z_$][\w$]*$/
 /** Whether the name can follow a dot in JavaScript too. */
 export const isIdentifier = (name: string): boolean => identifier.test(name)
 
-/** Quotes a name unless it matches `plainName`. */
+/** Returns the path with one more step. A name is quoted unless it matches `plainName`. */
 export function appendStep(path: string, step: PathStep, plainName = identifier): string {
   if (typeof step === 'number') return `${path}[${step}]`
   if (step === everyElement) return `${path}[*]`
+  const dot = path === '' ? '' : '.'
+  if (step === everyMember) return `${path}${dot}*`
   // An unquoted `$` at the start would be read as the root.
-  if (step !== everyMember && (!plainName.test(step) || path + step === '$')) return `${path}["${step.replaceAll('"', '""')}"]`
-  return `${path}${path === '' ? '' : '.'}${step === everyMember ? '*' : step}`
+  const needsQuotes = !plainName.test(step) || path + step === '$'
+  return needsQuotes ? `${path}["${step.replaceAll('"', '""')}"]` : `${path}${dot}${step}`
 }
 
 /** The inverse of `parsePath`. */

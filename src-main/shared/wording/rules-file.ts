@@ -1,19 +1,26 @@
+// Formats masking options as a rules file: a JSON file that says which fields of records are replaced with pseudonyms. The format has
+// versions, and a release of the app rejects a file whose version is newer than the ones it knows.
 import type { Masking } from '../../contract/masking.ts'
 
-/** The oldest version of the file that can hold these options. Version 1 has no `version`, and each release rejects newer ones. */
+/** Returns the oldest version of the file format that supports all of these options. */
 export function findRulesVersion({ anonymize, proposed, keep, keepSafe, rules, names }: Masking): number {
-  if ((names ?? keepSafe) !== undefined) return 3
-  return (anonymize ?? proposed ?? keep) !== undefined || rules.some(it => it.domain !== undefined) ? 2 : 1
+  const usesVersion3Options = (names ?? keepSafe) !== undefined
+  if (usesVersion3Options) return 3
+  const usesVersion2Options = (anonymize ?? proposed ?? keep) !== undefined || rules.some(it => it.domain !== undefined)
+  return usesVersion2Options ? 2 : 1
 }
 
 /** Uses the oldest version possible, so that earlier releases can read the file. */
 export function formatRulesFile(options: Masking): string {
+  // `unmaskable` and `times` are options of a single run, so they are not saved. The version is computed again.
   const { version: _version, unmaskable: _unmaskable, times: _times, ...content } = options
-  const format = (value: unknown) =>
+  // Each element of a list gets its own line.
+  const formatValue = (value: unknown) =>
     Array.isArray(value) && value.length > 0
       ? `[\n${value.map(it => `    ${JSON.stringify(it)}`).join(',\n')}\n  ]`
       : JSON.stringify(value)
   const version = findRulesVersion(content)
-  const members = Object.entries({ ...(version > 1 && { version }), ...content })
-  return `{\n${members.map(([name, value]) => `  "${name}": ${format(value)}`).join(',\n')}\n}\n`
+  // A file of version 1 has no `version` property.
+  const properties = Object.entries({ ...(version > 1 && { version }), ...content })
+  return `{\n${properties.map(([name, value]) => `  "${name}": ${formatValue(value)}`).join(',\n')}\n}\n`
 }

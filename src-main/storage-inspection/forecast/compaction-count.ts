@@ -1,3 +1,5 @@
+// Forecasts a compaction with a dry run. The broker's compaction code reads the log as usual, first to map the keys of the dirty part and
+// then to filter the records. It reports to this output, which counts the records instead of writing new segments.
 import {
   batchBaseOffset,
   batchBaseTimestamp,
@@ -25,14 +27,16 @@ interface CountOptions {
   readonly firstDirtyOffset: number
   /** The time from which tombstones may be removed if this is the first pass that reaches them. */
   readonly newHorizonMs: number
+  /** The committed offsets of the groups that consume the partition. */
   readonly readers: readonly ForecastGroupOffset[]
-  /** The running estimate, which this count keeps up to date. */
+  /** Extrapolates the result while the dry run is in progress. `CompactionCount` updates it. */
   readonly pass: EstimatedPass
 }
 
+/** Why a record other than a transaction marker is removed. */
 type DataRemoval = Exclude<Removal, 'marker'>
 
-const fieldOf: Readonly<Record<DataRemoval, keyof RemovedRecords>> = {
+const counterByReason: Readonly<Record<DataRemoval, keyof RemovedRecords>> = {
   replaced: 'replaced',
   tombstone: 'tombstones',
   aborted: 'aborted',
@@ -44,7 +48,7 @@ export class CompactionCount implements CompactionOutput {
   /** Never stale, because the open files do not change even if the broker replaces them. */
   readonly isStale = false
   readonly #options: CountOptions
-  readonly #unread: ReturnType<typeof unreadLosses>
+  readonly #unread: ReturnType<typeof createUnreadCounter>
   readonly #removed: Record<keyof RemovedRecords, number> = { replaced: 0, tombstones: 0, aborted: 0, withoutKey: 0 }
   readonly #examples: RemovedRecord[] = []
   #segmentsBefore = 0
@@ -52,18 +56,20 @@ export class CompactionCount implements CompactionOutput {
   #kept = 0
   #keysKept = 0
   #tombstonesKept = 0
+  /** The earliest and the latest time at which a kept tombstone may be removed. */
   #firstDueMs = Infinity
   #lastDueMs = 0
 
   constructor(options: CountOptions) {
     this.#options = options
-    this.#unread = unreadLosses(options.readers)
+    this.#unread = createUnreadCounter(options.readers)
   }
 
   onKeysMapped(batch: Uint8Array, keys: number): void {
     this.#options.pass.takeKeys(batchRecordCount(batch, 0), keys)
   }
 
+  /** Called for each new segment. */
   begin(): void {
     this.#options.pass.startFiltering()
     this.#segmentsAfter += 1
@@ -73,32 +79,36 @@ export class CompactionCount implements CompactionOutput {
 
   appendAborted(): void {}
 
-  finish(group: readonly Segment[]): Iterable<Pause> {
-    this.#segmentsBefore += group.length
+  /** Called when a new segment is complete. There is nothing to write, so it yields no pauses. */
+  finish(replacedSegments: readonly Segment[]): Iterable<Pause> {
+    this.#segmentsBefore += replacedSegments.length
     return []
   }
 
+  /** `removal` is undefined if the record is kept. `newestOffset` is the newest offset of its key, or -1 if the key was not mapped. */
   onRecordChecked(record: RecordCursor, batch: Uint8Array, removal: Removal | undefined, newestOffset: number): void {
     if (batchIsControl(batch, 0)) return
     const offset = batchBaseOffset(batch, 0) + record.offsetDelta
     if (offset < this.#options.logStartOffset) return
-    if (removal !== undefined) return this.#remove(record, batch, { why: removal as DataRemoval, offset, newestOffset })
+    if (removal !== undefined) return this.#countRemoval(record, batch, { why: removal as DataRemoval, offset, newestOffset })
     this.#kept += 1
-    // Each kept record counts as one key only in the part that the run covers. After it, a key may still occur several times.
+    // A kept record stands for one distinct key only in the part that this run compacts. After that part, keys may still repeat.
     const isCovered = newestOffset >= 0 || offset < this.#options.firstDirtyOffset
     if (record.keyLength >= 0 && isCovered) this.#keysKept += 1
-    if (record.valueLength < 0) this.#keepTombstone(batch)
+    const isTombstone = record.valueLength < 0
+    if (isTombstone) this.#countKeptTombstone(batch)
   }
 
-  #keepTombstone(batch: Uint8Array): void {
+  #countKeptTombstone(batch: Uint8Array): void {
+    // A batch that an earlier pass has marked stores its delete horizon in the base timestamp.
     const dueMs = batchHasDeleteHorizon(batch, 0) ? batchBaseTimestamp(batch, 0) : this.#options.newHorizonMs
     this.#tombstonesKept += 1
     this.#firstDueMs = Math.min(this.#firstDueMs, dueMs)
     this.#lastDueMs = Math.max(this.#lastDueMs, dueMs)
   }
 
-  #remove(record: RecordCursor, batch: Uint8Array, { why, offset, newestOffset }: Removed): void {
-    this.#removed[fieldOf[why]] += 1
+  #countRemoval(record: RecordCursor, batch: Uint8Array, { why, offset, newestOffset }: Removed): void {
+    this.#removed[counterByReason[why]] += 1
     if (offset < this.#options.firstDirtyOffset) this.#options.pass.removeClean()
     // Consumers skip aborted records anyway.
     if (why !== 'aborted') this.#unread.add(offset)
@@ -109,7 +119,7 @@ export class CompactionCount implements CompactionOutput {
       timestampMs: batchIsLogAppendTime(batch, 0)
         ? batchMaxTimestamp(batch, 0)
         : batchBaseTimestamp(batch, 0) + record.timestampDelta,
-      why: fieldOf[why],
+      why: counterByReason[why],
       key: keyLength < 0 ? null : hexOf(bytes.subarray(keyAt, keyAt + Math.min(keyLength, exampleKeyBytes))),
       replacedBy: why === 'replaced' ? newestOffset : null,
     })
@@ -118,7 +128,7 @@ export class CompactionCount implements CompactionOutput {
   /** `bytes`: the sizes before and after. */
   result(bytes: { readonly before: number; readonly after: number }): Counted {
     const removed = Object.values(this.#removed).reduce((sum, count) => sum + count, 0)
-    const isAnyDue = this.#tombstonesKept > 0
+    const hasKeptTombstones = this.#tombstonesKept > 0
     return {
       before: { segments: this.#segmentsBefore, bytes: bytes.before, records: this.#kept + removed },
       after: { segments: this.#segmentsAfter, bytes: bytes.after, records: this.#kept },
@@ -126,8 +136,8 @@ export class CompactionCount implements CompactionOutput {
       keys: { kept: this.#keysKept, gone: this.#removed.tombstones },
       tombstones: {
         kept: this.#tombstonesKept,
-        firstDueMs: isAnyDue ? this.#firstDueMs : null,
-        lastDueMs: isAnyDue ? this.#lastDueMs : null,
+        firstDueMs: hasKeptTombstones ? this.#firstDueMs : null,
+        lastDueMs: hasKeptTombstones ? this.#lastDueMs : null,
       },
       examples: this.#examples,
       groups: this.#unread.losses(),
@@ -144,20 +154,22 @@ interface Removed {
 }
 
 /** Counts, for each group, the removed records that it has not consumed. Offsets must be added in ascending order. */
-function unreadLosses(readers: readonly ForecastGroupOffset[]) {
-  const sorted = readers.toSorted((a, b) => a.offset - b.offset)
-  /** Index n counts the removed records that the n groups with the lowest offsets have not consumed. */
-  const counts = Array.from({ length: sorted.length + 1 }, () => 0)
-  let count = 0
+function createUnreadCounter(committedOffsets: readonly ForecastGroupOffset[]) {
+  const groupsByOffset = committedOffsets.toSorted((a, b) => a.offset - b.offset)
+  /** Index n counts the removed records that exactly n groups have not consumed. Those are the n groups with the lowest offsets. */
+  const recordCounts = Array.from({ length: groupsByOffset.length + 1 }, () => 0)
+  /** The number of groups that have not consumed the offset that was added last. */
+  let laggingGroupCount = 0
   return {
     add(offset: number): void {
-      while ((sorted[count]?.offset ?? Infinity) <= offset) count += 1
-      counts[count] = (counts[count] ?? 0) + 1
+      while ((groupsByOffset[laggingGroupCount]?.offset ?? Infinity) <= offset) laggingGroupCount += 1
+      recordCounts[laggingGroupCount] = (recordCounts[laggingGroupCount] ?? 0) + 1
     },
     losses(): GroupLoss[] {
+      // A group misses all records that the groups ahead of it miss, so the counts add up from the highest offset to the lowest.
       let unreadRecords = 0
-      const losses = sorted.toReversed().map(({ group }, index) => {
-        unreadRecords += counts[sorted.length - index] ?? 0
+      const losses = groupsByOffset.toReversed().map(({ group }, index) => {
+        unreadRecords += recordCounts[groupsByOffset.length - index] ?? 0
         return { group, unreadRecords }
       })
       return groupLosses(losses)

@@ -17,6 +17,7 @@ export interface ImportJob {
   readonly client: KafkaClient
   readonly request: ParsedOf<'transfer.import'>
   readonly path: string
+  /** Rejects records that would skip a rule of the topic's schemas, such as field encryption. */
   readonly check: WriteCheck
   /** Applies to times in the file without a time zone. Default: UTC. */
   readonly timeZone?: string
@@ -32,9 +33,9 @@ export async function importRecords(job: ImportJob): Promise<void> {
   const { request, path, timeZone = 'UTC', emit } = job
   const file = await openCheckedFile({ ...request, path, timeZone }, job.check)
   const rules = await readPartitionerRules(job)
-  const report = createProgressReporter(path, emit)
-  const checkedFile = await checkFile(job, file, rules, report)
-  await produceFile(job, file, rules, checkedFile, report)
+  const reportProgress = createProgressReporter(path, emit)
+  const checkedFile = await checkFile(job, file, rules, reportProgress)
+  await produceFile(job, file, rules, checkedFile, reportProgress)
 }
 
 const progressEveryMs = 250
@@ -80,13 +81,13 @@ async function checkFile(
   { client, request: { topic, continueFrom }, signal }: ImportJob,
   file: RecordFile,
   rules: PartitionerRules,
-  report: ReportProgress,
+  reportProgress: ReportProgress,
 ): Promise<CheckedFile> {
   const earlierRecords = continueFrom === undefined ? null : await findEarlierRecords(client, topic, continueFrom, signal)
   const choosePartition = newPartitioner(rules)
   const { counts, problem } = await validateRecords(file, {
     ...rules,
-    onProgress: bytes => report(() => ({ phase: 'checking', records: 0, scanned: 0, bytes, recordsTotal: null })),
+    onProgress: bytes => reportProgress(() => ({ phase: 'checking', records: 0, scanned: 0, bytes, recordsTotal: null })),
     ...(earlierRecords === null ? {} : { onRecord: record => earlierRecords.observe(choosePartition(record), record) }),
   })
   if (problem !== null) throw problem
@@ -105,7 +106,7 @@ async function produceFile(
   file: RecordFile,
   rules: PartitionerRules,
   { earlier, total }: CheckedFile,
-  report: ReportProgress,
+  reportProgress: ReportProgress,
 ): Promise<void> {
   const { topic, keepTimestamp } = request
   const writer = await openWriter({ client, topic, check, rules, keepTimestamp, earlier, signal })
@@ -122,16 +123,18 @@ async function produceFile(
     await writer.write(file.records(), {
       // The file is read from its start, so the writer skips the records in `earlier`.
       beginsAgain: true,
-      onSent: ({ bytes }, scanned) => report(() => progress({ bytes, scanned })),
+      onSent: ({ bytes }, scanned) => reportProgress(() => progress({ bytes, scanned })),
     })
     await writer.close()
     // The preview gives this warning too, but may have missed it, because it checks only the start of a large file.
     const offsetOrderWarning = file.offsetOrder?.warning
     const notes = offsetOrderWarning === undefined ? {} : { notes: [offsetOrderWarning] }
-    report(() => ({ ...progress({ bytes: file.file.sizeBytes, scanned: total }), ...notes, done: true }), { isForced: true })
+    reportProgress(() => ({ ...progress({ bytes: file.file.sizeBytes, scanned: total }), ...notes, done: true }), {
+      isForced: true,
+    })
   } catch (error) {
     signal.throwIfAborted()
-    report(() => progress({ bytes: 0, scanned: writer.records }), { isForced: true })
+    reportProgress(() => progress({ bytes: 0, scanned: writer.records }), { isForced: true })
     throw withImportedCount(error, writer)
   }
 }

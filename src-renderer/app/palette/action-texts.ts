@@ -75,7 +75,8 @@ export const actionTexts = {
     storage: 'segments; roll, compact, clean up',
     config: 'edit config, retention',
   },
-  favourite: (topic: string, isOne: boolean) => named(isOne ? `Remove ${topic} from favourites` : `Add ${topic} to favourites`),
+  favourite: (topic: string, isFavourite: boolean) =>
+    named(isFavourite ? `Remove ${topic} from favourites` : `Add ${topic} to favourites`),
   noteOn: (topic: string) => named(`Note on ${topic}`, 'add, edit'),
   exportOf: (topic: string) => named(`Export ${topic}`, 'download records to a file'),
   importInto: (topic: string) => named(`Import into ${topic}`, 'upload records from a file'),

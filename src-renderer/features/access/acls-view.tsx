@@ -26,9 +26,9 @@ const columns: readonly Column<AccessRuleView>[] = [
   { id: 'host', title: words.host, widthPx: 120, mono: true, value: it => it.host },
 ]
 
-const warningOf = (acl: AccessRuleView): string => Object.values(findAclWarnings(acl)).find(it => it !== undefined) ?? ''
+const findFirstWarning = (acl: AccessRuleView): string => Object.values(findAclWarnings(acl)).find(it => it !== undefined) ?? ''
 
-const warningText = (text: string | undefined) =>
+const renderWarning = (text: string | undefined) =>
   text && (
     <span className="warn" title={text}>
       {text}
@@ -38,9 +38,17 @@ const warningText = (text: string | undefined) =>
 /** Used when at least one ACL probably matches nothing. */
 const columnsWithWarnings: readonly Column<AccessRuleView>[] = [
   ...columns,
-  { id: 'warning', title: words.warning, widthPx: 200, grows: true, value: warningOf, render: it => warningText(warningOf(it)) },
+  {
+    id: 'warning',
+    title: words.warning,
+    widthPx: 200,
+    grows: true,
+    value: findFirstWarning,
+    render: it => renderWarning(findFirstWarning(it)),
+  },
 ]
 
+/** The operations that apply to each resource type. */
 type Operations = AccessView['operations']
 
 interface AclsProps {
@@ -49,16 +57,20 @@ interface AclsProps {
   readonly operations: Operations
 }
 
+/** `change` without an ACL adds a new one. */
 type OpenDialog =
   | { readonly kind: 'change'; readonly acl: AccessRuleView | undefined }
   | { readonly kind: 'remove'; readonly acl: AccessRuleView }
 
 /** Lists all ACLs, with actions to add, edit and delete them. */
 export function AclsView({ acls, cluster, operations }: AclsProps) {
-  const hasWarnings = useMemo(() => acls.some(acl => warningOf(acl) !== ''), [acls])
-  const [open, setOpen] = useState<OpenDialog | null>(null)
-  usePageAction({ kind: 'access', connection: cluster.connection }, 'add-acl', () => setOpen({ kind: 'change', acl: undefined }))
-  const close = () => setOpen(null)
+  const hasWarnings = useMemo(() => acls.some(acl => findFirstWarning(acl) !== ''), [acls])
+  const [dialog, setDialog] = useState<OpenDialog | null>(null)
+  usePageAction({ kind: 'access', connection: cluster.connection }, 'add-acl', () =>
+    setDialog({ kind: 'change', acl: undefined }),
+  )
+  const readOnlyReason = cluster.readOnly
+  const close = () => setDialog(null)
   return (
     <>
       <DataTable
@@ -69,42 +81,42 @@ export function AclsView({ acls, cluster, operations }: AclsProps) {
         rowKey={aclKey}
         storageKey="access.acls"
         initialSorting={{ column: 'principal', descending: false }}
-        onOpen={acl => cluster.readOnly === undefined && setOpen({ kind: 'change', acl })}
+        onOpen={acl => readOnlyReason === undefined && setDialog({ kind: 'change', acl })}
         rowMenu={acl => [
-          { label: texts.change, disabledReason: cluster.readOnly, run: () => setOpen({ kind: 'change', acl }) },
-          { label: texts.remove, tone: 'danger', disabledReason: cluster.readOnly, run: () => setOpen({ kind: 'remove', acl }) },
+          { label: texts.change, disabledReason: readOnlyReason, run: () => setDialog({ kind: 'change', acl }) },
+          { label: texts.remove, tone: 'danger', disabledReason: readOnlyReason, run: () => setDialog({ kind: 'remove', acl }) },
         ]}
         tools={
-          <Button disabledReason={cluster.readOnly} onClick={() => setOpen({ kind: 'change', acl: undefined })}>
+          <Button disabledReason={readOnlyReason} onClick={() => setDialog({ kind: 'change', acl: undefined })}>
             {words.add}
           </Button>
         }
         empty={<EmptyState title={texts.matrix.noAcls}>{texts.matrix.noAclsHint}</EmptyState>}
       />
-      {open?.kind === 'change' && <AclDialog operations={operations} cluster={cluster} acl={open.acl} onClose={close} />}
-      {open?.kind === 'remove' && (
+      {dialog?.kind === 'change' && <AclDialog operations={operations} cluster={cluster} acl={dialog.acl} onClose={close} />}
+      {dialog?.kind === 'remove' && (
         <ConfirmDialog
           title={words.removeTitle}
           isOpen
           onClose={close}
           action={words.removeAction}
           run={async () => {
-            await cluster.change({ remove: [open.acl] })
+            await cluster.change({ remove: [dialog.acl] })
             toast({ level: 'info', title: words.removed, detail: '' })
           }}
         >
           <p>{words.removeHint}</p>
-          <CommandPreview commands={[formatAclCommands([open.acl], cluster.server, '--remove')]} />
+          <CommandPreview commands={[formatAclCommands([dialog.acl], cluster.server, '--remove')]} />
         </ConfirmDialog>
       )}
     </>
   )
 }
 
-const choicesFor = (operations: Operations, type: string): readonly string[] => [...(operations[type] ?? []), 'ALL']
+const listOperations = (operations: Operations, type: string): readonly string[] => [...(operations[type] ?? []), 'ALL']
 const clusterResourceName = 'kafka-cluster'
 
-const empty: AccessRuleView = {
+const defaultAcl: AccessRuleView = {
   principal: 'User:',
   host: '*',
   permission: 'ALLOW',
@@ -124,8 +136,9 @@ interface AclDialogProps {
 
 /** Adds or edits an ACL, and previews the equivalent `kafka-acls` command. */
 function AclDialog({ acl, cluster, onClose, operations }: AclDialogProps) {
-  const [draft, setDraft] = useState(acl ?? empty)
-  const isComplete = /^[^:]+:./.test(draft.principal) && draft.resource !== '' && draft.host !== ''
+  const [draft, setDraft] = useState(acl ?? defaultAcl)
+  const hasPrincipalTypeAndName = /^[^:]+:./.test(draft.principal)
+  const isComplete = hasPrincipalTypeAndName && draft.resource !== '' && draft.host !== ''
   const save = useAction(async () => {
     const isSame = acl !== undefined && aclKey(acl) === aclKey(draft)
     if (!isSame) await cluster.change({ add: [draft], remove: acl === undefined ? [] : [acl] })
@@ -171,7 +184,7 @@ const AclFields = ({ draft, onChange, operations }: FieldsProps) => (
   <>
     <TextField
       label={words.principal}
-      hint={warningText(findAclWarnings(draft).principal) ?? words.principalHint}
+      hint={renderWarning(findAclWarnings(draft).principal) ?? words.principalHint}
       value={draft.principal}
       onChange={principal => onChange({ principal })}
       mono
@@ -189,7 +202,7 @@ const AclFields = ({ draft, onChange, operations }: FieldsProps) => (
       <Choice
         label={words.operation}
         value={draft.operation}
-        options={choicesFor(operations, draft.resourceType).map(name => [name, texts.operation(name)])}
+        options={listOperations(operations, draft.resourceType).map(name => [name, texts.operation(name)])}
         onChange={operation => onChange({ operation })}
       />
       <Choice
@@ -213,7 +226,7 @@ const AclFields = ({ draft, onChange, operations }: FieldsProps) => (
     <div className={styles.pair}>
       <TextField
         label={words.resource}
-        hint={warningText(findAclWarnings(draft).resource) ?? words.resourceHint}
+        hint={renderWarning(findAclWarnings(draft).resource) ?? words.resourceHint}
         value={draft.resource}
         disabled={draft.resourceType === 'CLUSTER'}
         onChange={resource => onChange({ resource })}
@@ -221,7 +234,7 @@ const AclFields = ({ draft, onChange, operations }: FieldsProps) => (
       />
       <TextField
         label={words.host}
-        hint={warningText(findAclWarnings(draft).host) ?? words.hostHint}
+        hint={renderWarning(findAclWarnings(draft).host) ?? words.hostHint}
         value={draft.host}
         onChange={host => onChange({ host })}
         mono
@@ -232,8 +245,10 @@ const AclFields = ({ draft, onChange, operations }: FieldsProps) => (
 
 /** Adjusts a draft to its resource type: each type has its own operations, and the cluster resource has a fixed name. */
 function adjustToResourceType(draft: AccessRuleView, operations: Operations): AccessRuleView {
-  const connectionInfo = choicesFor(operations, draft.resourceType)
-  const operation = [draft.operation, 'READ', 'DESCRIBE', ...connectionInfo].find(name => connectionInfo.includes(name)) ?? 'ALL'
+  const supportedOperations = listOperations(operations, draft.resourceType)
+  // The chosen operation stays if the type supports it. Otherwise the first supported fallback replaces it.
+  const operation =
+    [draft.operation, 'READ', 'DESCRIBE', ...supportedOperations].find(name => supportedOperations.includes(name)) ?? 'ALL'
   if (draft.resourceType === 'CLUSTER') return { ...draft, operation, resource: clusterResourceName, pattern: 'LITERAL' }
   return { ...draft, operation, resource: draft.resource === clusterResourceName ? '' : draft.resource }
 }

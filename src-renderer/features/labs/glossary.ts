@@ -249,19 +249,24 @@ export interface GlossaryPart {
   readonly entry?: GlossaryEntry
 }
 
-const byForm = new Map(glossary.flatMap(entry => [entry.term, ...(entry.also ?? [])].map(form => [form.toLowerCase(), entry])))
-const formsPattern = [...byForm.keys()]
+const entriesByForm = new Map(
+  glossary.flatMap(entry => [entry.term, ...(entry.also ?? [])].map(form => [form.toLowerCase(), entry])),
+)
+/** The longest forms come first, so that `log end offset` is preferred to `log end`. */
+const formsPattern = [...entriesByForm.keys()]
   .toSorted((a, b) => b.length - a.length)
   .map(form => form.replaceAll('.', '\\.'))
   .join('|')
+/** Matches a term only as a whole word, and not as part of a name such as `commit.interval.ms`. A full stop may follow it. */
+const wholeTermPattern = `(?<![\\w.-])(?:${formsPattern})(?![\\w-]|\\.\\w)`
 
 /** Splits a text at glossary terms. Only the first occurrence of each term is marked. */
 export function splitAtTerms(text: string): readonly GlossaryPart[] {
   const seen = new Set<GlossaryEntry>()
   const parts: GlossaryPart[] = []
   let from = 0
-  for (const match of text.matchAll(new RegExp(`(?<![\\w.-])(?:${formsPattern})(?![\\w-]|\\.\\w)`, 'gi'))) {
-    const entry = byForm.get(match[0].toLowerCase())
+  for (const match of text.matchAll(new RegExp(wholeTermPattern, 'gi'))) {
+    const entry = entriesByForm.get(match[0].toLowerCase())
     if (entry === undefined || seen.has(entry)) continue
     seen.add(entry)
     if (match.index > from) parts.push({ text: text.slice(from, match.index) })

@@ -28,10 +28,12 @@ import { texts } from './texts.ts'
 
 /**
  * The table of the Messages view, with its banners and footer. Its rows come from one of three sources: the pager, which reads the
- * topic page by page; a scan, which is a submitted search; or the live view.
+ * topic page by page; a scan, which is a submitted search; or the live view. A query that is typed but not yet submitted only filters
+ * the loaded rows. A list that starts at the newest record is "following": it stays at that end until the user scrolls away.
  */
 
 interface MessagesBodyProps {
+  /** The state of the view: the user's settings and the rows that are loaded for them. */
   readonly messages: Messages
   /** Passes the columns up to the toolbar's menu. They are computed here because they depend on the list's width. */
   readonly onColumns: (columns: ColumnsInView) => void
@@ -39,7 +41,6 @@ interface MessagesBodyProps {
   readonly onCopyLink: () => void
 }
 
-/** The list of messages, from a session, a search or the live view. */
 export function MessagesBody({ messages: unsortedMessages, onColumns, onStats, onCopyLink }: MessagesBodyProps) {
   const { context, loadedRows, formats, fields, highlight, pager, isPaging, live } = unsortedMessages
   const columns = useMessageColumns({
@@ -55,10 +56,12 @@ export function MessagesBody({ messages: unsortedMessages, onColumns, onStats, o
     session: isPaging ? pager.session : null,
     isLive: live !== null,
   })
+  // `choice` says which of all columns are shown.
   const { all, choice, automaticFields } = columns
   const order = useRowOrder(unsortedMessages, choice.shown)
   const messages = { ...unsortedMessages, rows: order.rows }
   const selection = useRowSelection(messages)
+  const hasMultiSelection = selection.keys !== null
   const [recordsToCopy, setRecordsToCopy] = useState<CopyOrigin['selected']>()
   useEffect(() => onColumns({ all, choice, automaticFields }), [all, choice, automaticFields, onColumns])
   return (
@@ -73,7 +76,7 @@ export function MessagesBody({ messages: unsortedMessages, onColumns, onStats, o
         selection={selection}
         order={order}
         onStats={onStats}
-        onCopyTo={row => setRecordsToCopy(selection.keys === null ? [row] : selection.records)}
+        onCopyTo={row => setRecordsToCopy(hasMultiSelection ? selection.records : [row])}
       />
       {recordsToCopy !== undefined && (
         <CopyDialog

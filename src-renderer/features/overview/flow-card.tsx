@@ -45,6 +45,7 @@ export const FlowCard = memo(function FlowCard({ connection, samples, isCurrent 
   const { flow, rateSeries, lagSeries, fullRange, needsStoredHistory } = useFlowSeries(connection, samples, spanMs)
   const hasSamples = samples.length > 0
   const range = zoom ?? fullRange
+  // Null selects the rebalances of all groups.
   const rebalanceMarks = useRebalanceMarks(connection, null, range)
   const chartsRef = useRef<HTMLDivElement>(null)
   const openLagHistory = (atMs: number) => openLagPageAround(connection, atMs, range, fullRange.toMs)
@@ -120,7 +121,10 @@ function openLagPageAround(
   openPage(route)
 }
 
-/** Builds the series for the last `spanMs`. If the live samples don't reach that far back, the stored lag history is added. */
+/**
+ * Builds the series for the last `spanMs`. A `flow` has three lists of points: the produce rate (`written`), the consume rate (`read`) and
+ * the lag (`behind`). If the live samples don't reach that far back, the stored lag history is added.
+ */
 function useFlowSeries(connection: string, samples: readonly RateSample[], spanMs: number) {
   const newestMs = samples.at(-1)?.atMs
   const firstMs = samples[0]?.atMs ?? 0

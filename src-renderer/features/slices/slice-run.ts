@@ -47,12 +47,15 @@ onLocalReplaced(() => {
   if (useSliceRun.getState().run?.phase === 'done') closeSliceRun()
 })
 
-export function startSlice(description: SliceDescription, open: (signal: AbortSignal) => AsyncIterable<SliceProgress>): void {
+export function startSlice(
+  description: SliceDescription,
+  streamProgress: (signal: AbortSignal) => AsyncIterable<SliceProgress>,
+): void {
   if (useSliceRun.getState().run?.phase === 'running') return
   let previousRun: SliceRun | undefined
   void runTask({
     title: runTexts.task(description.source.name),
-    run: open,
+    run: streamProgress,
     status: ({ fraction, records }) => ({ fraction, detail: plural(records, 'record') }),
     onChange(task) {
       const run = { ...description, ...checkOutcome(task), ...mergeProgress(task.progress, previousRun) }
@@ -120,6 +123,7 @@ export function summarizeRun(run: SliceRun): RunSummary {
 
 /** For example `Importing the newest records of orders from production.` */
 function describeActivity({ form, bundlePath, source }: SliceDescription): string {
+  // `span` is the range of records that the form selects.
   const records = form?.span === 'newest' ? runTexts.newestOf : runTexts.records
   const subject = form?.topics.length === 1 ? `${records} of ${form.topics[0]}` : records
   return bundlePath === null ? runTexts.importing(subject, source.name) : runTexts.saving(subject, source.name)

@@ -14,9 +14,10 @@ import styles from './held.module.css'
 
 const words = texts.blocking
 const groupsMax = 3
-/** Each bucket costs a request. */
+/** The number of buckets in the histogram of held records. Each one costs a request. */
 const buckets = 24
-const everyMs = 5_000
+/** The histogram's period is rounded to this, so that it is requested again only this often. */
+const refreshIntervalMs = 5_000
 
 interface HeldLanesProps {
   readonly connection: string
@@ -25,38 +26,44 @@ interface HeldLanesProps {
   readonly asOfMs: number
 }
 
-/** Shown below an open transaction: the records piling up behind it in its most affected partition, and the groups waiting there. */
+/**
+ * The rows ("lanes") below an open transaction in the timeline. The records after a partition's last stable offset are "held":
+ * read_committed consumers cannot see them yet. One lane shows them piling up in the most affected partition, and the other lanes show
+ * the groups that are waiting there.
+ */
 export function HeldLanes({ connection, blocker, range, asOfMs }: HeldLanesProps) {
-  const [held] = blocker.held
-  if (held === undefined) return null
+  const [heldPartition] = blocker.held
+  if (heldPartition === undefined) return null
   const sinceMs = blocker.row?.startedAtMs ?? blocker.lastWrittenAtMs
-  const left = `${Math.min(100, Math.max(0, ((sinceMs - range.fromMs) / (range.toMs - range.fromMs)) * 100))}%`
+  // The horizontal position at which the transaction began.
+  const startFraction = (sinceMs - range.fromMs) / (range.toMs - range.fromMs)
+  const left = `${Math.min(100, Math.max(0, startFraction * 100))}%`
   return (
     <>
       <LaneRow
-        name={partitionName(held)}
+        name={partitionName(heldPartition)}
         note={words.notYetVisible}
-        end={<b className="behind">{words.waiting(held.endOffset - held.lastStableOffset)}</b>}
+        end={<b className="behind">{words.waiting(heldPartition.endOffset - heldPartition.lastStableOffset)}</b>}
       >
-        <Pile
-          key={`${partitionName(held)} ${held.lastStableOffset}`}
+        <HeldRecordsChart
+          key={`${partitionName(heldPartition)} ${heldPartition.lastStableOffset}`}
           connection={connection}
-          held={held}
+          held={heldPartition}
           range={range}
           sinceMs={sinceMs}
           asOfMs={asOfMs}
         />
         <span className={styles.readable} style={{ width: left }}>
-          <span>{words.readableBefore(held.lastStableOffset)}</span>
+          <span>{words.readableBefore(heldPartition.lastStableOffset)}</span>
         </span>
         <i className={styles.cause} style={{ left }} />
       </LaneRow>
-      {held.waitingGroups.slice(0, groupsMax).map(group => (
+      {heldPartition.waitingGroups.slice(0, groupsMax).map(group => (
         <LaneRow
           key={group}
           name={<PageLink route={{ kind: 'group', connection, group }}>{group}</PageLink>}
           note={words.group}
-          end={words.waitsAt(held.lastStableOffset)}
+          end={words.waitsAt(heldPartition.lastStableOffset)}
         >
           <span className={styles.waits} style={{ left }} />
           <i className={styles.cause} style={{ left }} />
@@ -66,14 +73,15 @@ export function HeldLanes({ connection, blocker, range, asOfMs }: HeldLanesProps
   )
 }
 
-interface PileProps extends Omit<HeldLanesProps, 'blocker'> {
+interface HeldRecordsChartProps extends Omit<HeldLanesProps, 'blocker'> {
   readonly held: HeldPartition
   readonly sinceMs: number
 }
 
-function Pile({ connection, held, range, sinceMs, asOfMs }: PileProps) {
-  const toMs = Math.floor(asOfMs / everyMs) * everyMs
-  const fromMs = Math.max(0, sinceMs, Math.floor(range.fromMs / everyMs) * everyMs)
+/** Charts the number of held records over time, estimated from a histogram of the partition's timestamps. */
+function HeldRecordsChart({ connection, held, range, sinceMs, asOfMs }: HeldRecordsChartProps) {
+  const toMs = Math.floor(asOfMs / refreshIntervalMs) * refreshIntervalMs
+  const fromMs = Math.max(0, sinceMs, Math.floor(range.fromMs / refreshIntervalMs) * refreshIntervalMs)
   const [requested, setRequested] = useState({ fromMs, toMs })
   const input = { connection, topic: held.topic, partitions: [held.partition], ...requested, buckets }
   const { data, failure } = useCall('records.histogram', requested.fromMs < requested.toMs ? input : null)
@@ -81,7 +89,9 @@ function Pile({ connection, held, range, sinceMs, asOfMs }: PileProps) {
   const isDone = data !== undefined || failure !== undefined || requested.fromMs >= requested.toMs
   if (isDone && (requested.fromMs !== fromMs || requested.toMs !== toMs)) setRequested({ fromMs, toMs })
   const now = { records: held.endOffset - held.lastStableOffset, atMs: asOfMs }
+  // `useLast` keeps the previous histogram while the next one is loading.
   const points = estimateHeldOverTime(useLast(data), now, sinceMs)
+  // The chart grows with the window, leaving room for the rest of the page.
   const heightPx = Math.max(56, Math.min(320, useWindowHeight() * 0.85 - 515))
   return (
     <div className={styles.pile} title={words.estimated}>

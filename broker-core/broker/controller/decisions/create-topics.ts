@@ -18,45 +18,57 @@ import { isActiveBroker, isRefusal, refusal, refusalFields, type Refusal } from 
 type Request = RequestOf<typeof createTopics>
 type Response = ResponseOf<typeof createTopics>
 type RequestedTopic = Request['topics'][number]
-type TopicAnswer = Response['topics'][number]
+type TopicResult = Response['topics'][number]
 
 /** The records must fit into one batch; larger creations need several requests. */
 export const partitionsPerRequestMax = 10_000
 
-/** CreateTopics (19), META-05. Each topic succeeds or fails on its own. */
+/**
+ * Validates a CreateTopics request (META-05), and returns the metadata records to append and the response. Each topic succeeds or fails on
+ * its own. A `Refusal` is the error code and message for one topic.
+ */
 export function decideCreateTopics(state: ControllerState, request: Request): ControllerDecision<Response> {
   const records: MetadataRecord[] = []
-  const names = new NamesTaken(state, request.topics)
+  const names = new TopicNameChecker(state, request.topics)
+  // Each accepted topic subtracts its partitions from this.
   const budget = { partitionsLeft: partitionsPerRequestMax }
-  const answers = request.topics
+  // A name that occurs several times gets only one result, which is an error.
+  const results = request.topics
     .filter((topic, index) => request.topics.findIndex(other => other.name === topic.name) === index)
     .map(requested => {
-      const created = createOne(state, requested, names, budget)
-      if (isRefusal(created)) return refused(requested.name, created)
+      const outcome = createTopic(state, requested, names, budget)
+      if (isRefusal(outcome)) return buildErrorResult(requested.name, outcome)
       names.take(requested.name)
-      records.push(...created.records)
-      return created.reply
+      records.push(...outcome.records)
+      return outcome.reply
     })
-  return { records: request.validateOnly ? [] : records, reply: { throttleTimeMs: 0, topics: answers } }
+  return { records: request.validateOnly ? [] : records, reply: { throttleTimeMs: 0, topics: results } }
 }
 
 const metadataTopic = '__cluster_metadata'
 
-/** Names that exist, that collide with others, or that this request contains twice. */
-class NamesTaken {
+/** Rejects the topic names that are invalid, exist, collide with others, or occur twice in this request. */
+class TopicNameChecker {
   private readonly image: MetadataImage
   private readonly ignoresCase: boolean
   private readonly repeated: ReadonlySet<string>
+  /** The existing names, keyed by their spelling with `_` instead of `.`. Built on first use. */
   private folded: Map<string, string> | undefined
+  /** The names that were accepted earlier in this request. */
   private readonly taken = new Set<string>()
-  /** By lower-case name. Internal topics are reserved before they exist, or a twin would prevent their creation. */
+  /** By lower-case name. Internal topics are listed before they exist, so that a name that differs only in case cannot block them. */
   private readonly reserved = new Map([metadataTopic, ...internalTopics].map(name => [name, name]))
 
   constructor({ image, defaults }: ControllerState, topics: readonly RequestedTopic[]) {
     this.image = image
     this.ignoresCase = defaults.ignoresCase
     const seen = new Set<string>()
-    this.repeated = new Set(topics.filter(topic => seen.size === seen.add(topic.name).size).map(topic => topic.name))
+    const repeated = new Set<string>()
+    for (const { name } of topics) {
+      if (seen.has(name)) repeated.add(name)
+      seen.add(name)
+    }
+    this.repeated = repeated
   }
 
   problem(name: string): Refusal | undefined {
@@ -76,7 +88,7 @@ class NamesTaken {
     this.reserved.set(name.toLowerCase(), name)
   }
 
-  /** META-13: the partitions of both topics would share their directories. */
+  /** META-13: on a case-insensitive file system, topics whose names differ only in case would share their partition directories. */
   private caseProblem(name: string): string | undefined {
     if (!this.ignoresCase) return undefined
     const twin = findCaseTwins(this.image, name)[0]?.name ?? this.reserved.get(name.toLowerCase())
@@ -84,6 +96,7 @@ class NamesTaken {
     return `Topic '${name}' collides with topic '${twin}': the names differ only in case, which the cluster's file system ignores. Choose another name.`
   }
 
+  /** Finds a topic whose name differs only in `.` and `_`. Kafka rejects that, because both would have the same metric names. */
   private colliding(name: string): string | undefined {
     this.folded ??= new Map([...this.image.topicsByName.keys()].map(existing => [foldedTopicName(existing), existing]))
     const folded = foldedTopicName(name)
@@ -93,21 +106,21 @@ class NamesTaken {
 
 interface Created {
   readonly records: readonly MetadataRecord[]
-  readonly reply: TopicAnswer
+  readonly reply: TopicResult
 }
 
-function createOne(
+function createTopic(
   state: ControllerState,
   requested: RequestedTopic,
-  names: NamesTaken,
+  names: TopicNameChecker,
   budget: { partitionsLeft: number },
 ): Created | Refusal {
   const nameProblem = names.problem(requested.name)
   if (nameProblem !== undefined) return nameProblem
-  const configs = configsOf(requested)
+  const configs = validateConfigs(requested)
   if (isRefusal(configs)) return configs
   const assignment =
-    requested.assignments.length > 0 ? manualAssignment(state, requested) : automaticAssignment(state, requested, budget)
+    requested.assignments.length > 0 ? validateManualAssignment(state, requested) : assignAutomatically(state, requested, budget)
   if (isRefusal(assignment)) return assignment
   if (assignment.length > budget.partitionsLeft) {
     return refusal('POLICY_VIOLATION', `Excessively large number of partitions per request: at most ${partitionsPerRequestMax}.`)
@@ -119,7 +132,7 @@ function createOne(
     records.push({ type: 'ConfigRecord', resourceType: resourceTypes.topic, resourceName: requested.name, name, value })
   }
   assignment.forEach((replicas, index) => records.push(newPartitionRecord(state.image, topicId, index, replicas)))
-  return { records, reply: created(state, requested.name, topicId, assignment, configs) }
+  return { records, reply: buildSuccessResult(state, requested.name, topicId, assignment, configs) }
 }
 
 /** A new partition without records: all live replicas are in sync, and the first of them leads. */
@@ -148,13 +161,13 @@ export function newPartitionRecord(
   }
 }
 
-/** A broker with one directory has no choice. A broker with several chooses one itself and reports it (KIP-858). */
+/** Returns the id of the broker's only log directory. A broker with several gets the zero id, and later reports its choice (KIP-858). */
 export function directoryFor(broker: BrokerRegistration | undefined): string {
   const [only, ...others] = broker?.logDirectoryIds ?? []
   return only !== undefined && others.length === 0 ? only : zeroUuid
 }
 
-function configsOf(requested: RequestedTopic): ReadonlyMap<string, string> | Refusal {
+function validateConfigs(requested: RequestedTopic): ReadonlyMap<string, string> | Refusal {
   const configs = new Map<string, string>()
   for (const { name, value } of requested.configs) {
     if (value === null) return refusal('INVALID_CONFIG', `Null value not supported for topic configs: ${name}`)
@@ -168,7 +181,7 @@ function configsOf(requested: RequestedTopic): ReadonlyMap<string, string> | Ref
   return problem === undefined ? configs : refusal('INVALID_CONFIG', problem)
 }
 
-function manualAssignment(state: ControllerState, requested: RequestedTopic): readonly (readonly number[])[] | Refusal {
+function validateManualAssignment(state: ControllerState, requested: RequestedTopic): readonly (readonly number[])[] | Refusal {
   if (requested.replicationFactor !== -1) {
     return refusal('INVALID_REQUEST', 'A manual partition assignment was specified, but replication factor was not set to -1.')
   }
@@ -199,7 +212,7 @@ function manualAssignment(state: ControllerState, requested: RequestedTopic): re
   return assignment
 }
 
-function automaticAssignment(
+function assignAutomatically(
   state: ControllerState,
   requested: RequestedTopic,
   budget: { partitionsLeft: number },
@@ -229,19 +242,19 @@ function isFullyCordoned(broker: BrokerRegistration | undefined): boolean {
   return logDirectoryIds.length > 0 && logDirectoryIds.every(id => cordonedLogDirectoryIds.includes(id))
 }
 
-/** A broker that is stopping counts as fenced. One whose directories are all cordoned gets no new replicas (KIP-1066). */
+/** Lists the candidates for new replicas. A stopping broker counts as fenced. One with only cordoned directories is left out (KIP-1066). */
 export const placeable = (image: MetadataImage) =>
   [...image.brokers.values()]
     .filter(broker => !isFullyCordoned(broker))
     .map(broker => ({ brokerId: broker.brokerId, rack: broker.rack, fenced: !isActiveBroker(broker) }))
 
-function created(
+function buildSuccessResult(
   state: ControllerState,
   name: string,
   topicId: string,
   assignment: readonly (readonly number[])[],
   configs: ReadonlyMap<string, string>,
-): TopicAnswer {
+): TopicResult {
   return {
     name,
     topicId,
@@ -257,7 +270,7 @@ function created(
   }
 }
 
-const refused = (name: string, why: Refusal): TopicAnswer => ({
+const buildErrorResult = (name: string, why: Refusal): TopicResult => ({
   name,
   topicId: zeroUuid,
   ...refusalFields(why),

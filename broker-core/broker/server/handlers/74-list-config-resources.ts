@@ -5,7 +5,7 @@ import { listConfigResources } from '../../../kafka/protocol/messages/74-list-co
 import { handler, type Handler } from '../handler.ts'
 
 /** Resource types with dynamic configuration (KIP-1142). */
-const listable: readonly number[] = [
+const listableTypes: readonly number[] = [
   resourceTypes.topic,
   resourceTypes.broker,
   resourceTypes.brokerLogger,
@@ -13,23 +13,23 @@ const listable: readonly number[] = [
   resourceTypes.group,
 ]
 
-/** ListConfigResources v0-1: v0 knows client metrics only (KIP-1000). */
+/** ListConfigResources v0-1: v0 lists only client metrics (KIP-1000). */
 export function listConfigResourcesHandler(deps: { image(): MetadataImage }): Handler<typeof listConfigResources> {
   return handler(listConfigResources, (request, context) => {
     const requested = context.apiVersion === 0 ? [resourceTypes.clientMetrics] : request.resourceTypes
-    const types = requested.length === 0 ? listable : [...new Set(requested)]
-    if (types.some(type => !listable.includes(type))) {
+    const types = requested.length === 0 ? listableTypes : [...new Set(requested)]
+    if (types.some(type => !listableTypes.includes(type))) {
       return { throttleTimeMs: 0, errorCode: errorCode('UNSUPPORTED_VERSION'), configResources: [] }
     }
     const image = deps.image()
     const configResources = types.flatMap(type =>
-      namesOf(image, type).map(resourceName => ({ resourceName, resourceType: type })),
+      listResourceNames(image, type).map(resourceName => ({ resourceName, resourceType: type })),
     )
     return { throttleTimeMs: 0, errorCode: 0, configResources }
   })
 }
 
-function namesOf(image: MetadataImage, type: number): string[] {
+function listResourceNames(image: MetadataImage, type: number): string[] {
   switch (type) {
     case resourceTypes.topic:
       return [...image.topicsByName.keys()]
@@ -37,6 +37,7 @@ function namesOf(image: MetadataImage, type: number): string[] {
     case resourceTypes.brokerLogger:
       return [...image.brokers.keys()].map(String)
     default:
+      // Groups and client metrics are listed if they have a config. The keys are `TYPE:NAME`.
       return [...image.configs.keys()].filter(key => key.startsWith(`${type}:`)).map(key => key.slice(key.indexOf(':') + 1))
   }
 }

@@ -1,6 +1,6 @@
 // Implements one entry of `log.dirs`. It owns the directory's lock, checkpoints and logs, and the future logs of replicas that are
 // moving here from another directory. The constructor loads all logs, and recovers them after an unclean shutdown. `close` flushes
-// them and writes the clean-shutdown marker. log-directory-port.ts documents the public methods. Ids such as DISK-41 refer to docs/rules.
+// them and writes the clean-shutdown marker. log-directory-port.ts documents the public methods.
 
 import { zeroUuid } from '../../../kafka/base/bytes/uuid.ts'
 import { groupedBy } from '../../../kafka/base/grouped-by.ts'
@@ -84,6 +84,7 @@ class OpenLogDirectory implements LogDirectory {
   readonly metadataLogPath: string
   readonly disk: PostponingDisk
   readonly checkpoints: DirectoryCheckpoints
+  /** The offset ranges that this directory's logs are known to have lost, for example with a deleted segment file. */
   readonly missingRecords: MissingRecords
   readonly #options: LogDirectoryOptions
   readonly #env: StorageEnv
@@ -125,6 +126,7 @@ class OpenLogDirectory implements LogDirectory {
       uniqueHex: () => this.#createRandomHex(),
       makePartitionDirectory: (directory, identity) => this.#makePartitionDirectory(directory, identity),
       writeCheckpoints: () => this.checkpoints.writeAll(),
+      // A discarded future log is removed with a delay of 0 ms.
       discard: log => this.#removal.add(this.#closeAndRename(log, '-delete'), 0),
     })
     this.metadataLogPath = `${this.path}/${metadataDirectoryName}`
@@ -284,6 +286,7 @@ class OpenLogDirectory implements LogDirectory {
     for (const step of this.#cleaner.cleanAll('now')) if (this.#isClosed || step === 'wait') return
   }
 
+  /** Prepares a snapshot of the running broker. Returns the files that a clean shutdown would write, for use in the copy. */
   readyForCopy(brokerEpoch: number): StopFiles {
     try {
       this.missingRecords.flush()
@@ -350,6 +353,7 @@ class OpenLogDirectory implements LogDirectory {
     }
     this.missingRecords.flush()
     this.checkpoints.writeAll()
+    // The checkpoints now have the exact log ends, so the journal is emptied.
     this.#context.journal.reset([])
     this.#files.replaceText(`${this.path}/${cleanShutdownName}`, formatCleanShutdown(brokerEpoch))
   }
@@ -371,6 +375,7 @@ class OpenLogDirectory implements LogDirectory {
   /** Removes a log from this directory's logs, and renames its directory. Returns the new path. */
   #unregisterAndRename(log: Log, suffix: DirectorySuffix): string {
     this.#logs.delete(partitionDirectoryName(log.topic, log.partition))
+    // The empty list clears the partition's lost offsets.
     this.missingRecords.set(log, [])
     return this.#closeAndRename(log, suffix)
   }

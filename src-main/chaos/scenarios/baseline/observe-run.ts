@@ -1,5 +1,6 @@
 // Describes an application by what it did in one run without faults: which topics it consumes and produces, whether it uses a group or
-// transactions, and whether each input record leads to exactly one output record.
+// transactions, and whether each input record leads to exactly one output record. The run's `evidence` consists of the clients' requests
+// (`history`), the topics' records (`logs`) and the application's output (`result`). A "feed" produces a scenario's input records.
 import type { Scenario } from '../scenario.ts'
 import { isOnlyProducing } from './judge-baseline.ts'
 import { type RequestHistory, listLoggedRecords, isFromApplication, isTransactional } from '../verdicts/run-evidence.ts'
@@ -22,18 +23,19 @@ export interface Observation {
 /** A producer whose output has changed this recently is taken to be still producing. */
 const stillProducingMs = 5_000
 
-export function observeRun(scenario: Scenario, { evidence, lines }: BaselineRun): Observation {
+export function observeRun(scenario: Scenario, { evidence, lines: resultCommandLines }: BaselineRun): Observation {
   const { history, result, endMs, nowMs, isApplicationGone } = evidence
   const [feed] = findSteadyFeeds(scenario)
   const input = isOnlyProducing(history) ? undefined : feed?.topic
   const output = findOutputTopic(evidence, scenario)
   const { areOutputsTraceable, hasOneOutputPerInput, isIdReliable } = traceOutputs(input, output, scenario, evidence)
-  // With a --result command, the output topic is not the result.
-  const seemsOneToOne = hasOneOutputPerInput && lines === undefined
+  // If the user has given a --result command, the application is judged by what that command prints, not just by its output topic.
+  const seemsOneToOne = hasOneOutputPerInput && resultCommandLines === undefined
+  const hasSingleOutput = result?.parts.size === 1
   const lastChangeAtMs = result?.changedMs ?? endMs
   return {
     seemsOneToOne,
-    isCertainlyOneToOne: seemsOneToOne && isIdReliable && result?.parts.size === 1,
+    isCertainlyOneToOne: seemsOneToOne && isIdReliable && hasSingleOutput,
     isEndlessProducer: input === undefined && !isApplicationGone && nowMs - lastChangeAtMs < stillProducingMs,
     traits: {
       input,
@@ -44,13 +46,13 @@ export function observeRun(scenario: Scenario, { evidence, lines }: BaselineRun)
       usesTransactions: history.produced.some(it => isFromApplication(it) && isTransactional(it)),
       areOutputsTraceable,
       settleMs: lastChangeAtMs - endMs,
-      linesBefore: lines?.before.length ?? 0,
+      linesBefore: resultCommandLines?.before.length ?? 0,
       notes: [],
     },
   }
 }
 
-/** Tries to match each record of the output topic with an input record, by an id that both have. */
+/** Tries to match each record of the output topic with an input record, by an id that both have. `link` names the id fields, if known. */
 function traceOutputs(input: string | undefined, output: string | undefined, { link }: Scenario, { logs, history }: Evidence) {
   const sources = { from: input ?? '', to: output ?? '', link, inputLogs: logs, outputLogs: logs, history }
   const { inputs, outputCount, areIdsUnique, field: idField } = linkRecords({ ...sources, isPoison: () => false })
@@ -59,7 +61,7 @@ function traceOutputs(input: string | undefined, output: string | undefined, { l
   return {
     areOutputsTraceable,
     hasOneOutputPerInput: areOutputsTraceable && inputs.every(it => it.outputs.length === 1),
-    // If keys repeat and the id field was only guessed, one output for each input may also be a running total.
+    // If keys repeat and the id field was only guessed, an application that emits a running total per key would look one-to-one too.
     isIdReliable: link !== undefined || idField === 'key',
   }
 }

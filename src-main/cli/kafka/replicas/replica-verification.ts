@@ -1,3 +1,4 @@
+// The equivalent of kafka-replica-verification.sh. In each round, it fetches the same offsets from all replicas and compares the batches.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { listOffsets, type OffsetSpec } from '../../../../broker-core/client/admin/offsets.ts'
 import { KafkaClientError } from '../../../../broker-core/client/client-error.ts'
@@ -40,8 +41,8 @@ export function compareReplicas(responses: readonly ReplicaResponse[], fromOffse
   }))
   const differences: string[] = []
   let nextOffset = fromOffset
-  const count = Math.min(...others.map(it => it.batches.length))
-  for (const [index, { lastOffset, crc }] of first?.batches.slice(0, count).entries() ?? []) {
+  const commonBatchCount = Math.min(...others.map(it => it.batches.length))
+  for (const [index, { lastOffset, crc }] of first?.batches.slice(0, commonBatchCount).entries() ?? []) {
     for (const { brokerId, batches } of others) {
       const other = batches[index]
       if (other?.lastOffset !== lastOffset) {
@@ -80,7 +81,7 @@ interface PartitionProgress extends TopicPartition {
   problem?: string | undefined
 }
 
-const date = javaDate('yyyy-MM-dd HH:mm:ss,SSS')
+const formatTime = javaDate('yyyy-MM-dd HH:mm:ss,SSS')
 /** Limits the memory of one round to this much for each broker. */
 const responseBytesMax = 52_428_800
 const stalledPauseMs = 100
@@ -91,34 +92,37 @@ export const replicaVerification = command({
   examples: ['--topics-include orders --time -2 --report-interval-ms 5000'],
   async run(context) {
     const { given, io } = context
-    if ((given['broker-list'] ?? given['bootstrap-server'] ?? given.connection ?? given['command-config']) === undefined)
-      throw new UsageFailure('Missing required argument "[broker-list]"')
+    const clusterOption = given['broker-list'] ?? given['bootstrap-server'] ?? given.connection ?? given['command-config']
+    if (clusterOption === undefined) throw new UsageFailure('Missing required argument "[broker-list]"')
     const client = await context.connect({ topics: null, bootstrap: given['broker-list'] ?? given['bootstrap-server'] })
-    const all = await startingPoints(client, given)
-    if (all.some(it => it.replicas.length > 1)) await requireFollowerFetching(client)
-    const say = (line: string) => io.write(`${date(Date.now())}: ${line}\n`)
-    await say('verification process is started')
+    const allProgress = await findStartOffsets(client, given)
+    if (allProgress.some(it => it.replicas.length > 1)) await requireFollowerFetching(client)
+    const log = (line: string) => io.write(`${formatTime(Date.now())}: ${line}\n`)
+    await log('verification process is started')
     let reportedAtMs = Date.now()
     while (!io.signal.aborted) {
-      if (!(await compareOnce(client, all, context, say))) return 1
+      if (!(await compareOnce(client, allProgress, context, log))) return 1
       if (Date.now() - reportedAtMs <= (given['report-interval-ms'] ?? 30_000)) continue
-      const worst = all.reduce((found, it) => (lagOf(it) > lagOf(found) ? it : found))
-      await say(`max lag is ${lagOf(worst)} for partition ${worst.name} at offset ${worst.offset} among ${all.length} partitions`)
+      const worst = allProgress.reduce((highest, it) => (computeLag(it) > computeLag(highest) ? it : highest))
+      await log(
+        `max lag is ${computeLag(worst)} for partition ${worst.name} at offset ${worst.offset} among ${allProgress.length} partitions`,
+      )
       reportedAtMs = Date.now()
     }
     return 0
   },
 })
 
-/** KIP-392. Older followers reject every fetch, which would be reported as lag. */
+/** Fetching from followers needs Fetch v11 (KIP-392). Older followers reject every fetch, which would be reported as lag. */
 async function requireFollowerFetching(client: KafkaClient): Promise<void> {
   const versions = await client.retry(() => client.versionsOf(fetch, { to: 'any' }))
-  if ((versions?.[1] ?? 0) < 11) throw unsupportedApi(fetch.name, 11)
+  const maxVersion = versions?.[1] ?? 0
+  if (maxVersion < 11) throw unsupportedApi(fetch.name, 11)
 }
 
-const lagOf = ({ offset, endOffset }: PartitionProgress): number => Math.max(0, endOffset - offset)
+const computeLag = ({ offset, endOffset }: PartitionProgress): number => Math.max(0, endOffset - offset)
 
-async function startingPoints(client: KafkaClient, given: Context['given']): Promise<PartitionProgress[]> {
+async function findStartOffsets(client: KafkaClient, given: Context['given']): Promise<PartitionProgress[]> {
   const isSelected = topicMatcher(given['topics-include'] ?? '.*')
   const partitions = [...client.cluster().topics.values()]
     .filter(it => isSelected(it.name))
@@ -134,46 +138,57 @@ async function startingPoints(client: KafkaClient, given: Context['given']): Pro
   const starts = time === -1 ? ends : await offsetsAt(time === -2 ? 'earliest' : { timestampMs: time })
   return partitions.map((it, index) => {
     const [start = -1, end = -1] = [starts[index]?.offset, ends[index]?.offset]
+    // The start offset is -1 if no record is as new as `time`. The comparison then starts at the end.
     const offset = start < 0 ? Math.max(0, end) : start
     return { ...it, name: partitionName(it.topic, it.partition), offset, endOffset: end }
   })
 }
 
-/** Returns false if replicas have diverged. */
+/** Runs one round, and updates the progress of each partition in place. Returns false if replicas have diverged. */
 async function compareOnce(
   client: KafkaClient,
-  all: PartitionProgress[],
+  allProgress: PartitionProgress[],
   context: Context,
-  say: (line: string) => Promise<void>,
+  log: (line: string) => Promise<void>,
 ) {
-  const brokerIds = [...new Set(all.flatMap(it => it.replicas))]
-  const responses = new Map(await Promise.all(brokerIds.map(async id => [id, await fetchAt(client, id, all, context)] as const)))
-  let hasMoved = false
-  for (const it of all) {
-    const own = it.replicas.map(brokerId => responses.get(brokerId)?.(it.name) ?? `replica ${brokerId} did not answer`)
-    const valid = own.filter(response => typeof response !== 'string')
-    const problem = own.find(response => typeof response === 'string')
-    if (problem !== undefined && problem !== it.problem && !context.io.signal.aborted)
-      context.io.printError(`WARNING: partition ${it.name} cannot be compared at offset ${it.offset}: ${problem}`)
-    it.problem = problem
-    it.endOffset = Math.max(it.endOffset, ...valid.map(response => response.highWatermark))
+  const brokerIds = [...new Set(allProgress.flatMap(it => it.replicas))]
+  const responses = new Map(
+    await Promise.all(brokerIds.map(async id => [id, await fetchFromBroker(client, id, allProgress, context)] as const)),
+  )
+  let hasAdvanced = false
+  for (const progress of allProgress) {
+    // Each replica yields a response, or a string that says why there is none.
+    const replicaResults = progress.replicas.map(
+      brokerId => responses.get(brokerId)?.(progress.name) ?? `replica ${brokerId} did not answer`,
+    )
+    const validResponses = replicaResults.filter(response => typeof response !== 'string')
+    const problem = replicaResults.find(response => typeof response === 'string')
+    if (problem !== undefined && problem !== progress.problem && !context.io.signal.aborted)
+      context.io.printError(`WARNING: partition ${progress.name} cannot be compared at offset ${progress.offset}: ${problem}`)
+    progress.problem = problem
+    progress.endOffset = Math.max(progress.endOffset, ...validResponses.map(response => response.highWatermark))
     if (problem !== undefined) continue
-    const { nextOffset, differences, hasDiverged } = compareReplicas(valid, it.offset)
-    for (const difference of differences) await say(`partition ${it.name}${difference}`)
+    const { nextOffset, differences, hasDiverged } = compareReplicas(validResponses, progress.offset)
+    for (const difference of differences) await log(`partition ${progress.name}${difference}`)
     if (hasDiverged) return false
-    hasMoved ||= nextOffset > it.offset
-    it.offset = nextOffset
+    hasAdvanced ||= nextOffset > progress.offset
+    progress.offset = nextOffset
   }
   // A response may only have room for the first partitions, so rotate their order.
-  all.push(...all.splice(0, 1))
-  if (!hasMoved) await sleep(stalledPauseMs)
+  allProgress.push(...allProgress.splice(0, 1))
+  if (!hasAdvanced) await sleep(stalledPauseMs)
   return true
 }
 
-/** Returns a function that finds the response for a partition, or the reason why there is none. */
-async function fetchAt(client: KafkaClient, brokerId: number, all: readonly PartitionProgress[], { given, io }: Context) {
+/** Returns a lookup by partition name, which yields the broker's response, an error text, or undefined if the whole fetch failed. */
+async function fetchFromBroker(
+  client: KafkaClient,
+  brokerId: number,
+  allProgress: readonly PartitionProgress[],
+  { given, io }: Context,
+) {
   const bytesMax = given['fetch-size'] ?? 1_048_576
-  const positions = all.filter(it => it.replicas.includes(brokerId)).map(it => ({ ...it, bytesMax }))
+  const positions = allProgress.filter(it => it.replicas.includes(brokerId)).map(it => ({ ...it, bytesMax }))
   const limits = { isolation: 'read_uncommitted', waitMs: given['max-wait-ms'] ?? 1_000, bytesMax: responseBytesMax } as const
   try {
     const fetched = await fetchPartitions(client, brokerId, positions, { ...limits, signal: io.signal })

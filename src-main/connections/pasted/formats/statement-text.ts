@@ -1,9 +1,12 @@
-// Reads settings from statements of Java, such as `props.put("sasl.mechanism", "PLAIN")`, and from the options of tables in Flink SQL.
+// Reads settings from Java statements, such as `props.put("sasl.mechanism", "PLAIN")`, and from the options of tables in Flink SQL.
 // Each Java variable and each table may describe another cluster, so its settings get their own `section`, which keeps them apart.
 import { createLineFinder, type Setting } from '../connection-draft.ts'
 
+/** A string such as `"sasl.mechanism"`, or a constant such as `SaslConfigs.SASL_MECHANISM`, whose class name is skipped. */
 const keyArgument = String.raw`"(?<name>[^"]+)"|[\w.]*?\.?(?<constant>[A-Z][A-Z0-9_]+)`
+/** A string literal, or else any other expression on the same line, such as `System.getenv("PASSWORD")`. */
 const valueArgument = String.raw`"(?<literal>(?:[^"\\]|\\.)*)"|(?<expression>[^;\n]{0,500}?)`
+/** `variable.put(key, value)`, or the same with `setProperty` or `set`. */
 const setterCall = new RegExp(
   String.raw`(?<variable>\w*)\.(?:put|setProperty|set)\(\s*(?:${keyArgument})\s*,\s*(?:${valueArgument})\s*\)\s*;?`,
   'g',
@@ -29,7 +32,9 @@ function toPropertyName(constant: string): string {
 
 const resolveEscapes = (literal: string): string => literal.replace(/\\./g, escape => (escape === '\\n' ? '\n' : escape.slice(1)))
 
+/** `WITH (`, if a quoted option or a block comment follows. */
 const withClause = String.raw`\bWITH\s*\((?=\s*(?:'|\/\*))`
+/** `'name' = 'value'`. SQL escapes a quote in the value by doubling it. */
 const tableOption = String.raw`'(?<name>[\w.-]{1,200})'\s*=\s*'(?<literal>(?:[^']|'')*)'`
 const withClauseOrOption = new RegExp(`${withClause}|${tableOption}`, 'gi')
 

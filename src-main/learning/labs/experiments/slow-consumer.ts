@@ -1,3 +1,5 @@
+// A lab experiment about max.poll.interval.ms, with two consumers in one group, Ada and Ben. The learner predicts the outcome from
+// `choices`, and then runs one of the `variants` on a real cluster. Each step is reported with a picture of who owns the partition.
 import { setTimeout as pause } from 'node:timers/promises'
 import { waitFor } from '../../../base/scheduling/wait-for.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
@@ -6,17 +8,19 @@ import { joinLabGroup, membersPicture, type LabMember } from './members.ts'
 import { errorCodeOf } from './on-brokers.ts'
 
 const topic = 'orders'
-/** Longer than the short limit, and much shorter than the long one. */
+/** Ada's processing time. It exceeds the first variant's max.poll.interval.ms, but is far below the second's. */
 const workMs = 1_500
 
-interface Work {
+/** An order that a member has finished processing. */
+interface FinishedOrder {
   readonly member: string
   readonly order: string
   /** The error code of the commit after the work; null if it succeeded. */
   readonly errorCode: string | null
 }
 
-const notKnown = { tone: 'bad', note: 'gone, but Ada does not know yet' } as const
+/** Marks Ada's partition in the picture while she still believes that she owns it. */
+const unnoticedLossStyle = { tone: 'bad', note: 'gone, but Ada does not know yet' } as const
 
 export const slowConsumer = experiment({
   name: 'max-poll-interval',
@@ -47,14 +51,17 @@ export const slowConsumer = experiment({
   why: 'Heartbeats only prove that a consumer is alive; only poll() proves that it is making progress.',
   basis: ['GRP-08', 'KIP-62', 'KafkaConsumer', 'ConsumerRebalanceListener', 'CommitFailedException'],
 
-  async run(stage: Stage, { limitMs }: { readonly limitMs: number }): Promise<readonly Work[]> {
+  async run(stage: Stage, { limitMs }: { readonly limitMs: number }): Promise<readonly FinishedOrder[]> {
     await stage.admin.createTopics([{ name: topic, numPartitions: 1, replicationFactor: 1 }])
-    const finished: Work[] = []
+    const finished: FinishedOrder[] = []
     let members: readonly LabMember[] = []
-    const picture = (): Picture => {
-      const isGone = members[1]?.partitions().length === 1
+    const drawOwnership = (): Picture => {
+      // `members` is Ada, followed by Ben once he has joined.
+      const hasMovedToBen = members[1]?.partitions().length === 1
       return membersPicture(members).map(row =>
-        row.label === 'Ada' && isGone ? { ...row, tiles: row.tiles.map(tile => ({ ...tile, ...notKnown })) } : row,
+        row.label === 'Ada' && hasMovedToBen
+          ? { ...row, tiles: row.tiles.map(tile => ({ ...tile, ...unnoticedLossStyle })) }
+          : row,
       )
     }
     const join = (name: string, work: () => Promise<void>): LabMember => {
@@ -62,28 +69,31 @@ export const slowConsumer = experiment({
       const member = joinLabGroup(stage, name, topic, properties, async records => {
         for (const { value } of records) {
           const order = value ?? ''
-          stage.report({ actor: name, text: `${name} starts ${order}`, picture: picture() })
+          stage.report({ actor: name, text: `${name} starts ${order}`, picture: drawOwnership() })
           await work()
-          stage.report({ actor: name, text: `${name} has finished ${order}`, tone: 'good', picture: picture() })
+          stage.report({ actor: name, text: `${name} has finished ${order}`, tone: 'good', picture: drawOwnership() })
           const errorCode = await errorCodeOf(member.consumer.commitSync())
           const outcome = errorCode === null ? 'is accepted' : `is rejected: ${errorCode}`
           const tone = errorCode === null ? 'good' : 'bad'
-          stage.report({ actor: 'Group', to: name, text: `${name}’s commit ${outcome}`, tone, picture: picture() })
+          stage.report({ actor: 'Group', to: name, text: `${name}’s commit ${outcome}`, tone, picture: drawOwnership() })
           finished.push({ member: name, order, errorCode })
         }
       })
       return member
     }
     const isTooLong = limitMs < workMs
-    const byBen = () => (finished.some(({ member }) => member === 'Ben') ? true : undefined)
+    // `waitFor` polls a check until it returns something other than undefined.
+    const checkBenFinished = () => (finished.some(({ member }) => member === 'Ben') ? true : undefined)
     // With the short limit, Ada works until Ben is done, so she is sure to take too long.
-    const ada = join('Ada', () => (isTooLong ? waitFor(stage, 'Ben’s work', byBen).then(() => undefined) : pause(workMs)))
+    const ada = join('Ada', () =>
+      isTooLong ? waitFor(stage, 'Ben’s work', checkBenFinished).then(() => undefined) : pause(workMs),
+    )
     members = [ada]
     await waitFor(stage, 'Ada’s partition', () => (ada.partitions().length === 1 ? true : undefined))
     const ben = join('Ben', async () => undefined)
     members = [ada, ben]
     await waitFor(stage, 'Ben in the group', () => (ben.generation() > 0 && ada.partitions().length === 1 ? true : undefined))
-    stage.report({ actor: 'Group', to: 'Ada', text: 'Ada has the only partition', picture: picture() })
+    stage.report({ actor: 'Group', to: 'Ada', text: 'Ada has the only partition', picture: drawOwnership() })
     ben.consumer.observe(event => {
       if (event.type === 'partitionsAssigned' && event.partitions.length > 0)
         stage.report({
@@ -93,15 +103,15 @@ export const slowConsumer = experiment({
           tone: 'warn',
         })
     })
-    let hasLost = false
+    let hasAdaNoticedLoss = false
     ada.consumer.observe(event => {
       if (event.type !== 'partitionsLost') return
-      hasLost = true
+      hasAdaNoticedLoss = true
       stage.report({ actor: 'Group', to: 'Ada', text: 'Ada’s next poll() tells her that the partition is gone', tone: 'warn' })
     })
     await stage.producer({ 'linger.ms': 0 }).send({ topic, value: 'order 1' })
     await waitFor(stage, 'the end of Ada’s work', () => (finished.some(({ member }) => member === 'Ada') ? true : undefined))
-    if (isTooLong) await waitFor(stage, 'Ada’s next poll', () => hasLost || undefined)
+    if (isTooLong) await waitFor(stage, 'Ada’s next poll', () => hasAdaNoticedLoss || undefined)
     return finished
   },
 
@@ -109,8 +119,8 @@ export const slowConsumer = experiment({
     const names = finished.map(({ member }) => member)
     if (names.length === 0) return { choice: 'lost', text: 'Nobody has finished the order.' }
     if (names.length === 1) return { choice: 'once', text: `Only ${names[0] ?? ''} processed the order.` }
-    const refused = finished.filter(({ errorCode }) => errorCode !== null).map(({ member }) => member)
-    const commits = refused.length === 0 ? '' : ` The group rejected the commit of ${refused.join(' and ')}.`
+    const rejectedMembers = finished.filter(({ errorCode }) => errorCode !== null).map(({ member }) => member)
+    const commits = rejectedMembers.length === 0 ? '' : ` The group rejected the commit of ${rejectedMembers.join(' and ')}.`
     return { choice: 'twice', text: `${names.join(' and ')} both processed the same order.${commits}` }
   },
 })

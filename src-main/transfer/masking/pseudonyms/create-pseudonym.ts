@@ -1,7 +1,12 @@
 // Chooses a pseudonym that is valid wherever its original was: `ORD-00017` may become `KXA-00042`, and a date stays a date.
 // `createPseudonym` tries the `replace…` functions in turn. Each handles one kind of value, and returns undefined for the others.
 // Most of them describe the set of texts that look like the original (its shape), such as all three-digit numbers, and pick from it.
-// Joins with earlier runs depend on the exact results, so no change in this file may alter one.
+// An `Original` is the value to replace, along with:
+// - its `domain`: the group of fields in which equal values get equal pseudonyms, so that they can still be joined;
+// - its `partitionFilter`: for a record key, this accepts only the candidates that hash to the same partition as the original.
+// An "alphabet" is the set of characters allowed at one position. `drawTexts` generates candidates from a list of alphabets, and
+// `findAcceptable` takes the first that passes the filter.
+// Users join masked data with that of earlier runs, so no change in this file may alter a pseudonym.
 import { restoreClasses } from './character-classes.ts'
 import { anyPartition, emailDomain, hexIdDomain, type CandidateFilter } from './domain.ts'
 import { isHexText, splitAtHexIds } from './hex-ids.ts'
@@ -31,6 +36,7 @@ import {
   lowercase,
 } from './same-shape.ts'
 
+/** Matches a text without letters, digits and non-ASCII characters, which has nothing to hide. */
 const asciiPunctuationPattern = /^[\t-/:-@[-`{-~]*$/
 
 export function createPseudonym(original: Original): string {
@@ -63,7 +69,7 @@ function replaceEmailAddress(original: Original): string {
 const replaceHexDigits = (original: Original): string =>
   pickFromShape(original, createTextShape(original.text, listHexAlphabets(original.text)))
 
-/** Ids with a version or flags, as in the tracing headers of W3C, Zipkin and Jaeger. */
+/** The tracing headers of W3C, Zipkin and Jaeger, such as `00-<trace id>-<span id>-01`. The version and the flags are optional. */
 const traceContextPattern = /^(?:[\da-f]{2}-)?(?:[\da-f]{16}){1,2}[-:][\da-f]{16}(?:[-:](?:[\da-f]{1,2}|[\da-f]{16})){0,2}$/
 
 /** Splits the text between two ids into the words to mask, and the punctuation and `0x` around them, which are kept. */
@@ -76,7 +82,7 @@ const betweenIdsPattern = /^(?<before>[^\p{L}\d]*)(?<words>.*?)(?<after>[^\p{L}\
 function replaceAroundIds(original: Original): string | undefined {
   const { text, type, domain, replaceHexId } = original
   if (type !== 'text') return undefined
-  // The version and flags stay: they describe no person, and other ones would drop the trace.
+  // The version and flags stay: they describe no person, and tracing tools would drop a trace with other values.
   if (traceContextPattern.test(text)) return text.replace(/[\da-f]{16,}/g, replaceHexId)
   const { scheme, rest: afterScheme } = splitScheme(text)
   const pieces = splitAtHexIds(afterScheme)
@@ -102,7 +108,7 @@ function replaceAroundIds(original: Original): string | undefined {
   return extendToKeepPartition(original, result.slice(0, firstWordsEnd), result.slice(firstWordsEnd))
 }
 
-/** Makes a key hash to its partition by inserting characters between two parts. Changing some instead could merge different keys. */
+/** Inserts characters between the two parts, so that the key keeps its partition. Replacing characters could make two keys equal. */
 function extendToKeepPartition(original: Original, front: string, back: string): string {
   const { expectedTries } = original.partitionFilter
   if (!mustKeepPartition(original.partitionFilter)) return front + back
@@ -124,6 +130,7 @@ function replaceNumber(original: Original): string | undefined {
   // Decimals are amounts, which need not stay distinct unless they are keys.
   if (isDecimal) return pickFromShape(original, shape, { mustBeUnique: mustKeepPartition(partitionFilter) })
   if (domain.range !== undefined) return replaceInRange(original, domain.range)
+  // A short key has too few alternatives to reach its partition, so `widen` appends digits.
   const widenedShape = isTooNarrow(shape, original) ? createNumberShape(widen(text)) : undefined
   return pickFromShape(original, widenedShape ?? shape)
 }
@@ -197,7 +204,7 @@ const replaceWords = ({ text, domain, secretKey }: Original): string | undefined
 function replaceId(original: Original): string {
   const { text, partitionFilter } = original
   if (/[\u0080-\uffff]/.test(text)) return replaceNonAsciiId(original)
-  // Keys can't keep a common prefix: reaching the partition by changing only the number would merge some of them.
+  // Record keys don't keep a common prefix: if only the number could change to reach the partition, some keys would become equal.
   const withCommonPrefix = mustKeepPartition(partitionFilter) ? undefined : replacePrefixedId(original)
   if (withCommonPrefix !== undefined) return withCommonPrefix
   const shape = createTextShape(text, listPlainAlphabets(text))

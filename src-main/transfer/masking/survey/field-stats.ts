@@ -1,5 +1,6 @@
 // Statistics about the values of one field. Masking uses them to decide whether the field looks private, whether it holds the
-// same ids as another field, and whether a JSON object is a map.
+// same ids as another field, and whether a JSON object is a map. They are collected by the survey, which reads a topic's records
+// before any are masked.
 import { quote } from '../../../formats/json/json-bytes.ts'
 import { digitNine, digitZero, dot, hyphen, isDigitCode, letterF, letterN, letterT } from '../ascii.ts'
 import { detachString } from '../detach-string.ts'
@@ -47,18 +48,18 @@ const summedCounts = [
   'nonHexValues',
 ] as const
 
-/** What the passes over a topic have seen in one field. */
+/** What the survey has seen in one field. */
 export class SurveyedFieldStats {
-  /** The number of non-empty JSON objects here. */
+  /** How often the field's value was a non-empty JSON object. */
   objects = 0
   /** The most members that one of these objects had. */
   membersMax = 0
-  /** How many JSON objects had this member. */
+  /** How many JSON objects had this field as a member. */
   occurrences = 0
   /** The type that the member had in those objects, as a code from `toJsonType`. Codes are only compared with each other. */
   jsonType = noJsonType
 
-  /** How many records had a value here. */
+  /** How many records had a value in this field. */
   records = 0
   /** The sequence number of the last of those records, so that no record is counted twice. */
   lastRecord = -1
@@ -73,11 +74,11 @@ export class SurveyedFieldStats {
   hexLikeValues = 0
   /** How many other texts in the first records have letters, as `AB123` does. */
   nonHexValues = 0
-  /** Whether a schema declares a value here. */
+  /** Whether a schema declares this field. */
   isDeclared = false
   readonly distinct = new DistinctSample()
   readonly examples: string[] = []
-  /** The values that looked safe when they were surveyed. One more than `safeValuesMax` shows that there are others. */
+  /** The values that looked safe to keep unmasked. It holds up to `safeValuesMax` + 1, so that a caller can tell that there are more. */
   readonly safeValues = new Set<string>()
   /** The range of the numbers that values end in, such as 1044 in `C-1044`. */
   lowest = Infinity

@@ -18,8 +18,9 @@ export interface JsonType {
   readonly mapValue?: JsonType | undefined
   /** The type of an array's element. */
   item(index: number): JsonType | undefined
+  /** Set for a number that stands for a date or a time. */
   readonly unit?: TimeUnit | undefined
-  /** Set for text that holds bytes in Base64. A decimal has a scale. */
+  /** Set for text that holds bytes in Base64. `scale` is set if those bytes are a decimal number. */
   readonly bytes?: { readonly scale: number | undefined } | undefined
   /** The symbols of an enum, as JSON. */
   readonly symbols?: readonly string[] | undefined
@@ -107,6 +108,7 @@ function flatten({ parts: schemasByUri }: ResolvedJsonSchema, nodes: readonly Js
   // The loop also visits the nodes that it adds.
   for (const node of reachedNodes) {
     if (typeof node !== 'object') continue
+    // The validator library stores the resolved URI of a `$ref` in `__absolute_ref__`.
     const referenced = node.$ref === undefined ? [] : (schemasByUri[node.__absolute_ref__ ?? node.$ref] ?? [])
     for (const linkedNode of [referenced, node.allOf ?? [], node.anyOf ?? [], node.oneOf ?? []].flat())
       reachedNodes.add(linkedNode)

@@ -1,3 +1,5 @@
+// Resets a group's offset in one partition, relative to a record that the user has picked. A "skip" commits the offset after the record,
+// and a "replay" commits the record's own offset, so that it is consumed again.
 import type { ResetRow } from '../../../../src-main/contract/views/resets.ts'
 import type { TopicConsumer } from '../../../../src-main/contract/views/topics.ts'
 import type { RecordReset } from '../../../common/records/record-reset.tsx'
@@ -7,6 +9,7 @@ import { texts } from './texts.ts'
 const words = texts.record
 
 interface RecordMove extends Pick<RecordReset, 'kind' | 'partition' | 'offset'> {
+  /** Set if the record belongs to an aborted or open transaction. */
   readonly transaction?: 'aborted' | 'open' | null | undefined
   /** True if the offset before the record holds a transaction marker. Many consumers commit that offset. */
   readonly followsMarker?: boolean
@@ -14,7 +17,10 @@ interface RecordMove extends Pick<RecordReset, 'kind' | 'partition' | 'offset'> 
 
 export const targetOffset = ({ kind, offset }: RecordMove): number => (kind === 'skip' ? offset + 1 : offset)
 
-/** Describes the effect of a plan. Rejects a skip that would move the group back, and a replay that would move it forward. */
+/**
+ * Describes the effect of the planned reset, in which `row.from` is the committed offset and `row.to` the new one. Rejects a skip that
+ * would move the group back, and a replay that would move it forward.
+ */
 export function reviewRecordReset(move: RecordMove, row: ResetRow | undefined): PlanReview {
   const { kind, offset, transaction, followsMarker = false } = move
   const allow = (text: string) => ({ text: transaction ? `${words.transaction[transaction]} ${text}` : text, isAllowed: true })
@@ -22,17 +28,21 @@ export function reviewRecordReset(move: RecordMove, row: ResetRow | undefined): 
   // The plan would use the nearest offset that exists, which is not what the user chose.
   if (row === undefined || offset < row.startOffset || offset >= row.endOffset) return reject(words.gone)
   if (row.from === null) return allow(words.noCommit(row.to, row.to - row.startOffset))
-  const { back, ahead } = countMovedRecords([row])
-  const earlier = Math.max(0, ahead - (followsMarker ? 2 : 1))
-  if (kind === 'skip') return row.from > offset ? reject(words.alreadyPast) : allow(words.skips(earlier))
+  const { back: replayedCount, ahead: skippedCount } = countMovedRecords([row])
+  // The texts count only the other records that are affected: neither the picked one, nor a marker just before it.
+  const earlierCount = Math.max(0, skippedCount - (followsMarker ? 2 : 1))
+  const laterCount = replayedCount - 1
+  if (kind === 'skip') return row.from > offset ? reject(words.alreadyPast) : allow(words.skips(earlierCount))
   if (row.from <= offset) return reject(words.notReached)
-  return transaction === 'aborted' ? { text: words.replaysAborted(back - 1), isAllowed: true } : allow(words.replays(back - 1))
+  return transaction === 'aborted'
+    ? { text: words.replaysAborted(laterCount), isAllowed: true }
+    : allow(words.replays(laterCount))
 }
 
 export const findCommitted = ({ partitions }: TopicConsumer, partition: number): number | undefined =>
   partitions.find(it => it.partition === partition)?.committed
 
-/** Returns the group that the user must mean: the only one, or for a skip the only one whose next record this is. */
+/** Preselects a group if the choice is obvious: the topic has only one, or for a skip, only one is about to consume this record. */
 export function inferGroup(move: RecordMove, groups: readonly TopicConsumer[]): string | undefined {
   const { kind, partition, offset, followsMarker = false } = move
   const isNext = (committed: number | undefined) => committed === offset || (followsMarker && committed === offset - 1)

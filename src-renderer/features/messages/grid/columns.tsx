@@ -26,8 +26,9 @@ export interface MessageColumnOptions {
   readonly timeZone: string
   /** Whether all rows are from today. The date is then left out. */
   readonly isShortTime: boolean
-  /** Describes the order of the rows. */
+  /** A text that describes the order of the rows. It is the time column's tooltip. */
   readonly order: string
+  /** The detected formats of the keys and the values, which the column headers show. */
   readonly formats: RowFormats
   /** The paths of the stored columns, followed by those of the temporary columns. */
   readonly fields: readonly string[]
@@ -35,8 +36,9 @@ export interface MessageColumnOptions {
   readonly storedCount?: number
   /** The fields that contain numbers. */
   readonly numericFields: readonly string[]
-  /** The fields that get columns until the user chooses some. */
+  /** The fields that get automatic columns until the user chooses some. */
   readonly firstFields: readonly FirstField[]
+  /** Matches the search terms, which are highlighted in the cells. */
   readonly highlight: RegExp | null
   /** The fields that have visible columns. The value column omits them. */
   readonly inColumns?: readonly string[]

@@ -7,11 +7,15 @@ import type { Searching } from '../scan/use-search.ts'
 import { texts } from './texts.ts'
 import styles from './stats.module.css'
 
-/** The filters that were chosen among the top values. They stay when the panel is closed. */
+/**
+ * Shows a removable chip for each filter that the user has added by picking one of a field's top values in the statistics panel. The
+ * filters stay when the panel is closed.
+ */
 export function FieldFilterBar({ searching }: { readonly searching: Searching }) {
   const { fieldFilters, setFieldFilters, search, setSearch } = searching
-  const linked = readReleasedLink(search.linked)
-  const filters = linked === null ? fieldFilters : [linked, ...fieldFilters]
+  // A link from an earlier release may contain a filter that the search field cannot express. It gets a chip too.
+  const filterFromOldLink = readReleasedLink(search.linked)
+  const filters = filterFromOldLink === null ? fieldFilters : [filterFromOldLink, ...fieldFilters]
   if (filters.length === 0) return null
   return (
     <div className={styles.filters} role="group" aria-label={texts.filters}>

@@ -15,12 +15,14 @@ import styles from './views.module.css'
 const words = texts.manage
 
 interface ManageDialogProps {
+  /** The file in which the views are saved. */
   readonly file: SavedFileState
+  /** The open topic. A link to a view that names no topic leads to this one. */
   readonly page: OpenTopic
   readonly onClose: () => void
 }
 
-/** Lists the saved views, to link to, rename or delete them. */
+/** Lists the saved views (named states of the Messages page, such as a query and a time range), to link to, rename or delete them. */
 export function ManageDialog({ file, page, onClose }: ManageDialogProps) {
   const [openView, setOpenView] = useOpenView()
   const [edit, setEdit] = useState<{ readonly kind: 'rename' | 'delete'; readonly view: SavedView } | null>(null)

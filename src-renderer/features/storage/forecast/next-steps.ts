@@ -1,3 +1,4 @@
+// Writes the text of a replica's retention forecast: which segments will be deleted next, when and why, and when the active one rolls.
 import type { DeletionReason, ReplicaForecast, SegmentForecast } from '../../../../src-main/contract/views/forecast.ts'
 import { readableValue } from '../../../common/configs/config-value-text.ts'
 import { formatDuration } from '../../../../src-main/shared/text/numbers.ts'
@@ -15,61 +16,80 @@ export interface NextStep {
   readonly why: string
   /** The groups that have not consumed all of these segments. Empty if there are none, or if it would repeat the previous line. */
   readonly unread: string
+  /** Whether the next retention check already deletes these segments. */
   readonly isLoss: boolean
 }
 
 /** This many segments are listed individually, and the rest are summarized. */
-const singlesMax = 3
+const listedSegmentsMax = 3
 
-/** Lists the upcoming deletions in time order. */
+/**
+ * Lists the upcoming deletions in time order: one line for all segments that the next retention check deletes (`isDeleted`), a line for
+ * each of the next few, and one line for the rest. `checkEveryMs` is the interval of the retention checks, or null if it is unknown.
+ */
 export function listNextSteps(forecast: ReplicaForecast, asOfMs: number, checkEveryMs: number | null): NextStep[] {
   const times = forecastDeletionTimes(forecast, asOfMs)
-  const later = forecast.segments
+  const laterDeletions = forecast.segments
     .map((segment, index) => ({ segment, time: times[index] as DeletionTime }))
     .filter(({ segment, time }) => !segment.isDeleted && time.atMs !== null)
-  const single = later.length <= singlesMax + 1 ? later : later.slice(0, singlesMax)
-  const rest = later.slice(single.length)
-  const valueOf = valuesIn(forecast)
-  const why = (segment: SegmentForecast, isEstimate = false) => describeReason(isEstimate ? 'size' : segment.reason, valueOf)
-  const unread = (last: SegmentForecast | undefined) => unreadText(forecast, last)
+  // A summary of only one segment would save no line.
+  const listedDeletions =
+    laterDeletions.length <= listedSegmentsMax + 1 ? laterDeletions : laterDeletions.slice(0, listedSegmentsMax)
+  const remainingDeletions = laterDeletions.slice(listedDeletions.length)
+  const formatConfig = createConfigFormatter(forecast)
+  // A time is an estimate if it comes from retention.bytes and the recent produce rate.
+  const explainDeletion = (segment: SegmentForecast, isEstimate = false) =>
+    describeReason(isEstimate ? 'size' : segment.reason, formatConfig)
+  const describeUnreadUpTo = (last: SegmentForecast | undefined) => describeUnread(forecast, last)
   const steps = [
-    ...deletedStep(forecast, checkEveryMs, why).map(step => ({
+    ...summarizeNextCheck(forecast, checkEveryMs, explainDeletion).map(step => ({
       ...step,
-      unread: unread(forecast.segments.findLast(it => it.isDeleted)),
+      unread: describeUnreadUpTo(forecast.segments.findLast(it => it.isDeleted)),
     })),
-    ...single.map(({ segment, time }) => ({
+    ...listedDeletions.map(({ segment, time }) => ({
       key: String(segment.baseOffset),
       when: words.at(formatDuration((time.atMs ?? asOfMs) - asOfMs), time.isEstimate),
       what: words.segment(segment.baseOffset, segment.sizeBytes),
-      why: why(segment, time.isEstimate),
-      unread: unread(segment),
+      why: explainDeletion(segment, time.isEstimate),
+      unread: describeUnreadUpTo(segment),
       isLoss: false,
     })),
-    ...restStep(rest, asOfMs).map(step => ({ ...step, unread: unread(rest.at(-1)?.segment) })),
+    ...summarizeRest(remainingDeletions, asOfMs).map(step => ({
+      ...step,
+      unread: describeUnreadUpTo(remainingDeletions.at(-1)?.segment),
+    })),
   ]
   // Repeating the same text would only distract from the times.
   return steps.map((step, index) => {
-    const before = steps[index - 1]
-    return { ...step, why: step.why === before?.why ? '' : step.why, unread: step.unread === before?.unread ? '' : step.unread }
+    const previous = steps[index - 1]
+    return {
+      ...step,
+      why: step.why === previous?.why ? '' : step.why,
+      unread: step.unread === previous?.unread ? '' : step.unread,
+    }
   })
 }
 
-function unreadText({ readers = [], segments }: ReplicaForecast, last: SegmentForecast | undefined): string {
+/** Names the groups whose committed offset is before the end of the segment `last`. */
+function describeUnread(
+  { readers: committedOffsets = [], segments }: ReplicaForecast,
+  last: SegmentForecast | undefined,
+): string {
   // Every group lags a little in the active segment, and has time to catch up before it can be deleted.
   if (last === segments.at(-1) && last?.isDeleted !== true) return ''
-  const behind = readers.filter(({ offset }) => offset < (last?.endOffset ?? 0)).map(({ group }) => group)
-  return behind.length === 0 ? '' : words.unread(behind)
+  const laggingGroups = committedOffsets.filter(({ offset }) => offset < (last?.endOffset ?? 0)).map(({ group }) => group)
+  return laggingGroups.length === 0 ? '' : words.unread(laggingGroups)
 }
 
-function deletedStep(
+function summarizeNextCheck(
   { segments, deletion }: ReplicaForecast,
   checkEveryMs: number | null,
-  why: (segment: SegmentForecast) => string,
+  explainDeletion: (segment: SegmentForecast) => string,
 ): Omit<NextStep, 'unread'>[] {
   if (deletion.segments === 0) return []
   // Keep one segment per reason, because there can be thousands.
   const byReason = new Map(segments.filter(it => it.isDeleted).map(segment => [segment.reason, segment]))
-  const reasons = new Set([...byReason.values()].map(segment => why(segment)))
+  const reasons = new Set([...byReason.values()].map(segment => explainDeletion(segment)))
   return [
     {
       key: 'deleted',
@@ -81,7 +101,7 @@ function deletedStep(
   ]
 }
 
-function restStep(
+function summarizeRest(
   rest: readonly { readonly segment: SegmentForecast; readonly time: DeletionTime }[],
   asOfMs: number,
 ): Omit<NextStep, 'unread'>[] {
@@ -94,32 +114,33 @@ function restStep(
 
 /** Explains why nothing will be deleted. */
 export const describeWhyKept = (forecast: ReplicaForecast): string =>
-  words.nothing(describeReason(forecast.segments[0]?.reason ?? 'empty', valuesIn(forecast)))
+  words.nothing(describeReason(forecast.segments[0]?.reason ?? 'empty', createConfigFormatter(forecast)))
 
-const valuesIn =
+/** Returns a function that formats the value of a topic config, such as `retention.ms`. */
+const createConfigFormatter =
   ({ settings }: ReplicaForecast) =>
   (name: string): string =>
     readableValue(name, settings.find(it => it.name === name)?.value ?? null)
 
-function describeReason(reason: DeletionReason, valueOf: (name: string) => string): string {
+function describeReason(reason: DeletionReason, formatConfig: (name: string) => string): string {
   switch (reason) {
     case 'age':
-      return words.reasons.age(valueOf('retention.ms'))
+      return words.reasons.age(formatConfig('retention.ms'))
     case 'size':
-      return words.reasons.size(valueOf('retention.bytes'))
+      return words.reasons.size(formatConfig('retention.bytes'))
     case 'policy':
-      return words.reasons.policy(valueOf('cleanup.policy'))
+      return words.reasons.policy(formatConfig('cleanup.policy'))
     default:
       return words.reasons[reason]
   }
 }
 
-/** Describes when the active segment rolls. */
+/** Describes when the active segment rolls: when it is full or too old, whichever comes first. */
 export function describeRoll({ roll }: Pick<ReplicaForecast, 'roll'>, asOfMs: number): string {
-  const { dueMs, fullMs, freeBytes } = roll
-  const late = dueMs === null ? null : formatDuration(Math.max(0, dueMs - asOfMs))
-  if (dueMs !== null && dueMs <= asOfMs) return words.rollsNow
-  if (fullMs !== null && fullMs > asOfMs && (dueMs === null || fullMs < dueMs))
-    return words.rollsFull(formatDuration(fullMs - asOfMs), freeBytes, late)
-  return words.rolls(freeBytes, late)
+  const { dueMs: tooOldAtMs, fullMs: fullAtMs, freeBytes } = roll
+  const timeLeftByAge = tooOldAtMs === null ? null : formatDuration(Math.max(0, tooOldAtMs - asOfMs))
+  if (tooOldAtMs !== null && tooOldAtMs <= asOfMs) return words.rollsNow
+  const fillsUpFirst = fullAtMs !== null && fullAtMs > asOfMs && (tooOldAtMs === null || fullAtMs < tooOldAtMs)
+  if (fillsUpFirst) return words.rollsFull(formatDuration(fullAtMs - asOfMs), freeBytes, timeLeftByAge)
+  return words.rolls(freeBytes, timeLeftByAge)
 }

@@ -11,13 +11,15 @@ interface GroupOf<Member> {
 }
 
 /**
- * Prepares a decision on one consumer group or streams group: its facts so far, and the group after them. Both types have the
- * same timers.
+ * A working copy of a consumer group or streams group, on which a request is handled without side effects. Each state change is a "fact":
+ * `emit` collects it and applies it to the copy. `decision` returns everything that the coordinator then has to do: the facts to write to
+ * its log, the responses to send, and the timers to set or cancel.
  */
 export abstract class MemberDraft<Member extends MemberProgress, Group extends GroupOf<Member>, Fact extends GroupFact> {
   #group: Group
   readonly #facts: GroupFact[] = []
   readonly #replies: TicketReply[] = []
+  /** The timer changes that apply even if the facts cannot be written. They are also in `timers`. */
   readonly #renewals: TimerChange<GroupCommand>[] = []
   protected readonly timers: TimerChange<GroupCommand>[] = []
 
@@ -25,6 +27,7 @@ export abstract class MemberDraft<Member extends MemberProgress, Group extends G
     this.#group = group
   }
 
+  /** Returns the group with the fact applied. */
   protected abstract evolve(fact: Fact): Group
 
   /** Adds another decision on the same group. */
@@ -58,16 +61,16 @@ export abstract class MemberDraft<Member extends MemberProgress, Group extends G
   }
 
   sessionTimer(memberId: string, delayMs: number): void {
-    this.timers.push(this.#session(memberId, delayMs))
+    this.timers.push(this.#buildSessionTimer(memberId, delayMs))
   }
 
-  /** CG-06: restarts the session of an existing member, even if the log refuses the result of its request. */
+  /** CG-06: restarts the session timeout of an existing member, even if writing the request's facts to the log fails. */
   renewSession(memberId: string, delayMs: number): void {
-    this.timers.push(this.#session(memberId, delayMs))
-    this.#renewals.push(this.#session(memberId, delayMs))
+    this.timers.push(this.#buildSessionTimer(memberId, delayMs))
+    this.#renewals.push(this.#buildSessionTimer(memberId, delayMs))
   }
 
-  #session(memberId: string, delayMs: number): TimerChange<GroupCommand> {
+  #buildSessionTimer(memberId: string, delayMs: number): TimerChange<GroupCommand> {
     const { groupId } = this.#group
     const command = { kind: 'member-session-expired', groupId, memberId } as const
     return { key: sessionKey(groupId, memberId), delayMs, command }
@@ -89,6 +92,7 @@ export abstract class MemberDraft<Member extends MemberProgress, Group extends G
     this.revocationTimer(memberId, undefined)
   }
 
+  /** Adds the response to the waiting request that `ticket` identifies. */
   reply<Value>(ticket: Ticket<Value>, value: NoInfer<Value>): void {
     this.#replies.push(replyTo(ticket, value))
   }

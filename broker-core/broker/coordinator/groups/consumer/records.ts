@@ -1,3 +1,5 @@
+// Converts between the state changes of a consumer group (KIP-848), which the coordinator calls "facts", and Kafka's records in
+// `__consumer_offsets`. A fact without a value, such as a `consumer-member` without a `member`, is a deletion and is stored as a tombstone.
 import type { RecordValueOf } from '../../../../kafka/protocol/persisted/coordinator-record.ts'
 import {
   consumerGroupCurrentMemberAssignmentRecord,
@@ -16,7 +18,7 @@ import type { MemberMetadata, ConsumerFact } from './consumer-group.ts'
 
 type StoredOwned = RecordValueOf<typeof consumerGroupCurrentMemberAssignmentRecord>['assignedPartitions']
 
-/** INT-03. Undefined for soft state. */
+/** Returns the record for a fact (INT-03), or undefined for the facts that are kept only in memory. */
 export function encodeConsumerFact(fact: ConsumerFact): PersistedRecord | undefined {
   const { groupId } = fact
   switch (fact.kind) {
@@ -28,7 +30,7 @@ export function encodeConsumerFact(fact: ConsumerFact): PersistedRecord | undefi
       return groupRecord(
         consumerGroupMemberMetadataRecord,
         { groupId, memberId: fact.memberId },
-        fact.member && storedMember(fact.member),
+        fact.member && encodeMember(fact.member),
       )
     case 'consumer-target-epoch': {
       const { epoch, timestampMs } = fact
@@ -44,7 +46,7 @@ export function encodeConsumerFact(fact: ConsumerFact): PersistedRecord | undefi
       return groupRecord(
         consumerGroupCurrentMemberAssignmentRecord,
         { groupId, memberId: fact.memberId },
-        fact.progress && storedProgress(fact.progress),
+        fact.progress && encodeProgress(fact.progress),
       )
     case 'consumer-regex': {
       const value = fact.resolved && {
@@ -61,7 +63,7 @@ export function encodeConsumerFact(fact: ConsumerFact): PersistedRecord | undefi
   }
 }
 
-const storedMember = (member: MemberMetadata): RecordValueOf<typeof consumerGroupMemberMetadataRecord> => ({
+const encodeMember = (member: MemberMetadata): RecordValueOf<typeof consumerGroupMemberMetadataRecord> => ({
   instanceId: member.instanceId,
   rackId: member.rackId,
   clientId: member.clientId,
@@ -76,22 +78,23 @@ const storedMember = (member: MemberMetadata): RecordValueOf<typeof consumerGrou
   },
 })
 
-const storedProgress = (progress: MemberProgress): RecordValueOf<typeof consumerGroupCurrentMemberAssignmentRecord> => ({
+const encodeProgress = (progress: MemberProgress): RecordValueOf<typeof consumerGroupCurrentMemberAssignmentRecord> => ({
   memberEpoch: progress.epoch,
   previousMemberEpoch: progress.previousEpoch,
   state: memberStates.indexOf(progress.state),
-  assignedPartitions: storedOwned(progress.assigned),
-  partitionsPendingRevocation: storedOwned(progress.pendingRevocation),
+  assignedPartitions: encodeOwned(progress.assigned),
+  partitionsPendingRevocation: encodeOwned(progress.pendingRevocation),
 })
 
-const storedOwned = (owned: Owned): StoredOwned =>
+/** `Owned` maps a topic id to its partitions, and each partition to the member epoch in which it was assigned. */
+const encodeOwned = (owned: Owned): StoredOwned =>
   [...owned].map(([topicId, partitions]) => ({
     topicId,
     partitions: [...partitions.keys()],
     assignmentEpochs: [...partitions.values()],
   }))
 
-/** Undefined for a record of another kind of group. */
+/** Returns the fact that a record stores, or undefined for a record of another kind of group. */
 export function consumerFactOf(decoded: GroupRecord): ConsumerFact | undefined {
   switch (decoded.type) {
     case 'ConsumerGroupMetadata': {
@@ -99,7 +102,7 @@ export function consumerFactOf(decoded: GroupRecord): ConsumerFact | undefined {
       return { kind: 'consumer-epoch', groupId: key.groupId, epoch: value?.epoch, metadataHash: value?.metadataHash ?? 0n }
     }
     case 'ConsumerGroupMemberMetadata':
-      return { kind: 'consumer-member', ...decoded.key, member: decoded.value === null ? undefined : memberOf(decoded.value) }
+      return { kind: 'consumer-member', ...decoded.key, member: decoded.value === null ? undefined : decodeMember(decoded.value) }
     case 'ConsumerGroupTargetAssignmentMetadata': {
       const { key, value } = decoded
       return {
@@ -121,7 +124,7 @@ export function consumerFactOf(decoded: GroupRecord): ConsumerFact | undefined {
       return {
         kind: 'consumer-current',
         ...decoded.key,
-        progress: decoded.value === null ? undefined : progressOf(decoded.value),
+        progress: decoded.value === null ? undefined : decodeProgress(decoded.value),
       }
     case 'ConsumerGroupRegularExpression': {
       const { groupId, regularExpression: regex } = decoded.key
@@ -134,7 +137,7 @@ export function consumerFactOf(decoded: GroupRecord): ConsumerFact | undefined {
   }
 }
 
-const memberOf = (value: RecordValueOf<typeof consumerGroupMemberMetadataRecord>): MemberMetadata => ({
+const decodeMember = (value: RecordValueOf<typeof consumerGroupMemberMetadataRecord>): MemberMetadata => ({
   instanceId: value.instanceId,
   rackId: value.rackId,
   clientId: value.clientId,
@@ -149,8 +152,8 @@ const memberOf = (value: RecordValueOf<typeof consumerGroupMemberMetadataRecord>
   },
 })
 
-function progressOf(value: RecordValueOf<typeof consumerGroupCurrentMemberAssignmentRecord>): MemberProgress {
-  // An unknown state of a newer coordinator: the member must report its partitions before it continues.
+function decodeProgress(value: RecordValueOf<typeof consumerGroupCurrentMemberAssignmentRecord>): MemberProgress {
+  // A newer coordinator may have stored an unknown state. As `unrevoked`, the member must report its partitions before it continues.
   const state: MemberState = memberStates[value.state] ?? 'unrevoked'
   return {
     epoch: value.memberEpoch,

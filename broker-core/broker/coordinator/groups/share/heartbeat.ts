@@ -1,7 +1,7 @@
 // Handles ShareGroupHeartbeat (KIP-932) without side effects. The steps record their changes in a *draft*, a working copy of the
-// group. The result is a *decision*: the records to write, the timers to set, and the response for the request's `ticket`. A
-// partition is assigned only after the share coordinator has initialized its state. Until then, members are told to send
-// heartbeats more often, so that they get it quickly. Ids such as SH-01 refer to docs/rules.
+// group. The result is a *decision*: the records to write, the timers to set, and the response, which is addressed to a `ticket`
+// that identifies the waiting request. A partition is assigned only after the share coordinator has initialized its state. Until
+// then, members are told to send heartbeats more often, so that they get it quickly.
 
 import { answer, type Ticket } from '../../runtime/machine.ts'
 import { type GroupContext, shareTimeMs } from '../common/context.ts'
@@ -35,7 +35,7 @@ export function invalidShareHeartbeat(request: ShareHeartbeat): ShareHeartbeatRe
   return hasNoTopics ? invalid('SubscribedTopicNames must be set in first request.') : undefined
 }
 
-/** ShareGroupHeartbeat: SH-01, SH-09, SH-10. */
+/** Lets the member join, stay in or leave the group, and responds with its assignment (SH-01, SH-09, SH-10). */
 export function decideShareHeartbeat(
   group: ShareGroup,
   command: ShareHeartbeat & { readonly ticket: Ticket<ShareHeartbeatReply> },
@@ -43,8 +43,8 @@ export function decideShareHeartbeat(
   context: GroupContext,
 ): GroupDecision {
   const { groupId, memberId, ticket } = command
-  const refusal = validateMember(group, command, context)
-  if (refusal !== undefined) return answer(ticket, refusal)
+  const errorReply = validateMember(group, command, context)
+  if (errorReply !== undefined) return answer(ticket, errorReply)
   const draft = new ShareDraft(group)
   if (command.memberEpoch === leaveEpoch) {
     removeShareMember(draft, memberId)
@@ -58,6 +58,7 @@ export function decideShareHeartbeat(
   moveToTarget(draft, memberId)
   draft.sessionTimer(memberId, shareTimeMs(context, groupId, 'session.timeout.ms'))
   const hasUninitializedPartitions = uninitializedPartitions(draft.group, context.metadata).length > 0
+  // "State work" is the group's calls to the share coordinators, which here initialize the state of new partitions.
   const isInitializationRunning = group.stateWorkSinceMs !== undefined
   if (hasUninitializedPartitions && !isInitializationRunning) draft.startStateWork(nowMs)
   const heartbeatIntervalMs = chooseHeartbeatIntervalMs(draft.group, hasUninitializedPartitions, nowMs, context)
@@ -67,7 +68,7 @@ export function decideShareHeartbeat(
 
 /** Removes a member and cancels its session timer. The next heartbeat of any member computes the new assignment. */
 export function removeShareMember(draft: ShareDraft, memberId: string): void {
-  for (const fact of shareMemberTombstones(draft.group.groupId, memberId)) draft.emit(fact)
+  for (const tombstone of shareMemberTombstones(draft.group.groupId, memberId)) draft.emit(tombstone)
   draft.cancelSessionTimer(memberId)
   draft.bumpEpoch()
 }

@@ -2,7 +2,7 @@ import type { ShareHeartbeat } from './commands.ts'
 import { describeShareGroup, shareHeartbeat, type ShareParts } from './members.ts'
 import { alterShareOffsets, deleteShareOffsets, describeShareOffsets, type ShareTopic, type WantedStart } from './offsets.ts'
 
-/** The part of the group coordinator that is about share groups. */
+/** The group coordinator's handlers for share group requests, each bound to the dependencies that it needs (`parts`). */
 export const shareRequests = (parts: ShareParts) => ({
   shareHeartbeat: (request: ShareHeartbeat) => shareHeartbeat(parts, request),
   describeShareGroup: (groupId: string) => describeShareGroup(parts, groupId),
