@@ -7,7 +7,12 @@ const eventsMax = 5_000
 /** These events are not kept: thousands can come at once, and the metadata log records the same changes. */
 const ignoredEvents: ReadonlySet<string> = new Set(['isr.changed'])
 
-/** A broker's log event, `host.broker-state` (a broker started or stopped), or with broker id -1 `host.fault` or `host.replaced`. */
+/**
+ * An event that a broker has logged, or one from the host, which is the thread that manages the local brokers:
+ * - `host.broker-state`: a broker has started or stopped.
+ * - `host.fault`: a fault was injected or has ended. Its broker id is -1.
+ * - `host.replaced`: the cluster's data was replaced, as by restoring a snapshot. Its broker id is -1.
+ */
 export interface HostEvent extends BrokerEvent {
   readonly atMs: number
   readonly brokerId: number
@@ -22,15 +27,18 @@ export interface HostEvents {
   add(brokerId: number, event: BrokerEvent): void
   /** Adds an event for each broker whose state has changed since the last call. */
   compare(view: LocalClusterView): void
-  /** How many clusters have been replaced. */
+  /** How often the cluster has been replaced, which is the number of calls to `startOver`. */
   readonly replacements: number
   /** Starts a new feed, whose first event says why. Subscribers of the old feed receive nothing more. */
   startOver(summary: string): void
 }
 
-/** The app names all its clients, so one with a default id is a program that uses `brokerbench/client`. */
+/** The default client ids of our own client library. The app never uses them, so they mean a program that imports the library. */
+const defaultClientId = /^(producer$|consumer-)/
+
+/** Whether a client is not the app itself: it uses another library, or ours with a default client id. */
 const isOtherClient = ({ software, client }: BrokerEvent['fields']): boolean =>
-  software !== clientSoftware.clientSoftwareName || /^(producer$|consumer-)/.test(String(client))
+  software !== clientSoftware.clientSoftwareName || defaultClientId.test(String(client))
 
 export function hostEvents(nowMs: () => number): HostEvents {
   let events = feed<HostEvent>(eventsMax)

@@ -1,3 +1,5 @@
+// The server properties that users can set for all brokers of the local cluster: their descriptions, their limits and their validation.
+// A `ClusterShape` is the cluster's configuration. It has the properties from the app's settings, and those from `--override`.
 import { brokerConfigEntry, brokerConfigTable } from '../../broker-core/kafka/model/broker-config-table.ts'
 import { topicConfigsProblem } from '../../broker-core/kafka/model/topic-config-checks.ts'
 import { topicConfig } from '../../broker-core/kafka/model/topic-configs.ts'
@@ -10,9 +12,10 @@ import { brokerConfig, ConfigError } from '../../broker-core/broker/config/broke
  * is an error (ConfigError). A bad property in the settings, which an earlier release accepted, is left out with a notice.
  */
 export function withStartableProperties(shape: ClusterShape, notice: (title: string, detail: string) => void): ClusterShape {
-  const { chosen = {}, overrides } = shape
+  const { chosen: savedProperties = {}, overrides } = shape
   const warnings: string[] = []
   try {
+    // All brokers get the same user properties, so it is enough to parse those of broker 1.
     brokerConfig(nodeProperties(shape, 1), warning => warnings.push(warning))
   } catch (error) {
     const problems = error instanceof ConfigError ? error.problems : []
@@ -22,11 +25,14 @@ export function withStartableProperties(shape: ClusterShape, notice: (title: str
         fromCommandLine.map(({ message, name }) => `--override ${name}: ${message}`).join('; '),
         fromCommandLine,
       )
-    const fromSettings = problems.filter(({ name }) => Object.hasOwn(chosen, name))
+    const fromSettings = problems.filter(({ name }) => Object.hasOwn(savedProperties, name))
     if (fromSettings.length === 0) throw error
     for (const { message } of fromSettings) notice('Settings', `ignored a saved server property: ${message}`)
     const isKept = ([name]: readonly [string, string]) => !fromSettings.some(problem => problem.name === name)
-    return withStartableProperties({ ...shape, chosen: Object.fromEntries(Object.entries(chosen).filter(isKept)) }, notice)
+    return withStartableProperties(
+      { ...shape, chosen: Object.fromEntries(Object.entries(savedProperties).filter(isKept)) },
+      notice,
+    )
   }
   for (const warning of warnings) notice('Configuration', warning)
   return shape
@@ -86,17 +92,21 @@ export const serverPropertyDocs: Readonly<Record<string, string>> = {
   'group.consumer.heartbeat.interval.ms': 'How often members of consumer groups (KIP-848) send heartbeats.',
 }
 
-/** The server properties that can be set for all brokers in the settings, with the limits from the brokers' own tables. */
+/** The server properties that can be set in the settings. `ownProperties` are excluded, because Brokerbench sets them itself. */
 export const serverProperties: readonly ConfigDefinition[] = Object.keys(brokerConfigTable)
   .filter(name => !ownProperties.includes(name))
-  .flatMap(name => definitionOf(name) ?? [])
+  .flatMap(name => buildDefinition(name) ?? [])
   .sort((a, b) => (a.name < b.name ? -1 : 1))
 
 /** Undefined for a property without a description. It can still be set on the command line. */
-function definitionOf(name: string): ConfigDefinition | undefined {
+function buildDefinition(name: string): ConfigDefinition | undefined {
   const entry = brokerConfigEntry(name)
-  const topic = entry?.topicName === undefined ? undefined : topicConfig(entry.topicName)
-  const doc = topic === undefined ? serverPropertyDocs[name] : `Default for topics that do not set ${topic.name}. ${topic.doc}`
+  // Some broker properties are the default of a topic setting, as log.retention.ms is for retention.ms. `topicName` names that setting.
+  const topicSetting = entry?.topicName === undefined ? undefined : topicConfig(entry.topicName)
+  const doc =
+    topicSetting === undefined
+      ? serverPropertyDocs[name]
+      : `Default for topics that do not set ${topicSetting.name}. ${topicSetting.doc}`
   if (entry === undefined || doc === undefined || entry.withoutEffect !== undefined) return undefined
   const type = entry.type === 'short' ? 'int' : entry.type
   if (type === 'class' || type === 'password') return undefined
@@ -105,9 +115,9 @@ function definitionOf(name: string): ConfigDefinition | undefined {
     type,
     defaultValue: entry.fallback,
     documentation: doc,
-    choices: topic?.oneOf ?? entry.oneOf ?? (type === 'boolean' ? ['true', 'false'] : null),
-    minimum: topic?.min ?? entry.min ?? null,
-    maximum: topic?.max ?? entry.max ?? null,
+    choices: topicSetting?.oneOf ?? entry.oneOf ?? (type === 'boolean' ? ['true', 'false'] : null),
+    minimum: topicSetting?.min ?? entry.min ?? null,
+    maximum: topicSetting?.max ?? entry.max ?? null,
   }
 }
 
@@ -117,8 +127,9 @@ export function serverPropertiesProblem(values: Readonly<Record<string, string>>
   for (const [name, value] of Object.entries(values)) {
     const definition = serverProperties.find(known => known.name === name)
     if (definition === undefined) return `${name} is not a server property that can be set here`
-    const topicName = brokerConfigEntry(name)?.topicName
-    if (topicName !== undefined) topicDefaults[topicName] = value
+    // The default of a topic setting is validated below, by the rules for topics.
+    const topicSettingName = brokerConfigEntry(name)?.topicName
+    if (topicSettingName !== undefined) topicDefaults[topicSettingName] = value
     else if (definition.minimum !== null && Number(value) < definition.minimum)
       return `${name} must be at least ${definition.minimum}`
   }

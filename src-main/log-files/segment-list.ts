@@ -13,39 +13,39 @@ interface CachedListing extends ListedDirectory {
   readonly changedMs: number
 }
 
-/** Recent directory listings. A partition can have tens of thousands of files, and is queried repeatedly. */
-const cached = new Map<string, CachedListing>()
+/** Recent listings, by directory. A partition can have tens of thousands of files, and is queried repeatedly. */
+const cachedListings = new Map<string, CachedListing>()
 /** The cache holds at most this many names (about 30 MB). The oldest listings are evicted first. */
 const cachedNamesMax = 200_000
-let cachedNames = 0
+let cachedNameCount = 0
 /** A directory that changed just before it was listed could change again without a new mtime, so it is not cached. */
 const settledAfterMs = 1_000
 
 /** Lists a partition's files, from the cache if none was added, renamed or removed since. Throws if the directory cannot be read. */
 export function listSegments(directory: string): ListedDirectory {
   const { mtimeMs: changedMs } = statSync(directory)
-  const known = cached.get(directory)
+  const known = cachedListings.get(directory)
   if (known?.changedMs === changedMs) return known
   const isSettled = Date.now() - changedMs > settledAfterMs
   const names = readdirSync(directory)
-  const listed = { names, segments: segmentsAmong(directory, names), changedMs }
+  const listed = { names, segments: findSegments(directory, names), changedMs }
   evict(directory)
   if (isSettled) addToCache(directory, listed)
   return listed
 }
 
 function addToCache(directory: string, listed: CachedListing): void {
-  for (const oldest of cached.keys()) {
-    if (cachedNames + listed.names.length <= cachedNamesMax) break
+  for (const oldest of cachedListings.keys()) {
+    if (cachedNameCount + listed.names.length <= cachedNamesMax) break
     evict(oldest)
   }
-  cached.set(directory, listed)
-  cachedNames += listed.names.length
+  cachedListings.set(directory, listed)
+  cachedNameCount += listed.names.length
 }
 
 function evict(directory: string): void {
-  cachedNames -= cached.get(directory)?.names.length ?? 0
-  cached.delete(directory)
+  cachedNameCount -= cachedListings.get(directory)?.names.length ?? 0
+  cachedListings.delete(directory)
 }
 
 export interface SegmentStats {
@@ -53,17 +53,19 @@ export interface SegmentStats {
   readonly modifiedMs: number
 }
 
+/** A segment is sealed once it has a successor. Nothing is appended to it any more. */
 const sealedStats = new WeakMap<SegmentFile, SegmentStats>()
 
 /**
- * Returns a segment's size and mtime, or undefined if retention has deleted the file. A circular symlink has size 0. Sealed segments are
- * cached: they only change when their file is replaced, which produces a new listing.
+ * Returns a segment's size and mtime, or undefined if retention has deleted the file. A file that cannot be inspected, such as a circular
+ * symlink, has size 0. Sealed segments are cached: they only change when their file is replaced, which produces a new listing.
  */
 export function segmentStats(segment: SegmentFile): SegmentStats | undefined {
   const known = sealedStats.get(segment)
   if (known !== undefined) return known
   const stats = readStats(segment.path)
-  if (segment.nextOffset !== undefined && stats !== undefined) sealedStats.set(segment, stats)
+  const isSealed = segment.nextOffset !== undefined
+  if (isSealed && stats !== undefined) sealedStats.set(segment, stats)
   return stats
 }
 
@@ -76,12 +78,12 @@ function readStats(path: string): SegmentStats | undefined {
   }
 }
 
-/** The names have leading zeros, so their order is that of the offsets. */
-function segmentsAmong(directory: string, names: readonly string[]): SegmentFile[] {
-  const logs = baseOffsetsIn(names, '.log').map(offset => segmentFileName(offset, '.log'))
-  const offsets = logs.map(name => Number(name.slice(0, -4)))
+/** Returns a segment for each `.log` file among the names, in ascending order of base offsets. */
+function findSegments(directory: string, names: readonly string[]): SegmentFile[] {
+  const logNames = baseOffsetsIn(names, '.log').map(offset => segmentFileName(offset, '.log'))
+  const offsets = logNames.map(name => Number(name.slice(0, -'.log'.length)))
   const folder = join(directory, '/')
-  return logs.map((name, index) => ({
+  return logNames.map((name, index) => ({
     path: folder + name,
     baseOffset: offsets[index] as number,
     nextOffset: offsets[index + 1],

@@ -19,12 +19,13 @@ export interface SchemaRequest extends SchemaContent {
 }
 
 export interface ParsedSchema {
+  /** The parsed schema, whether it is Avro, Protobuf or JSON Schema. */
   readonly schema: ReadSchema
   /** The form in which the registry would store the schema. */
   readonly content: SchemaContent
 }
 
-/** Parses a schema, and rejects it if it is invalid. */
+/** Parses a schema, and rejects it if it is invalid. `isNew` applies the stricter rules for a schema that is not registered yet. */
 export function parseSchemaRequest(
   state: RegistryView,
   subject: string,
@@ -33,6 +34,7 @@ export function parseSchemaRequest(
 ): ParsedSchema {
   checkSize(given.schema)
   if (given.schema.trim() === '') throw new RegistryError(registryCodes.invalidSchema, 'Empty schema')
+  // A context is a namespace of subjects, such as `.shop` in `:.shop:orders-value`. References are resolved within it.
   const context = contextOfSubject(subject)
   const { type, metadata, ruleSet } = given
   // A reference may ask for the latest version of its subject, which is resolved to a number here.

@@ -1,36 +1,46 @@
+// The location of the app's data directory, and the folders in it that imports use.
 import { posix, win32, join } from 'node:path'
 import { randomUUID } from 'node:crypto'
 import { readdir } from 'node:fs/promises'
 import { discardPath } from '../base/files/file-operations.ts'
 
-const rootOf = (dataDirectory: string): string => join(dataDirectory, 'staging')
+const toStagingRoot = (dataDirectory: string): string => join(dataDirectory, 'staging')
 
-/** A temporary folder for a slice that is being imported into the local cluster. It is named after this process, which must remove it. */
-export const newStagingFolder = (dataDirectory: string): string => join(rootOf(dataDirectory), `${process.pid}-${randomUUID()}`)
+/**
+ * Returns the path of a temporary folder for a slice: a selection of another cluster's records that is being imported into the local
+ * one. The folder is named `PID-UUID`, and this process must remove it.
+ */
+export const newStagingFolder = (dataDirectory: string): string =>
+  join(toStagingRoot(dataDirectory), `${process.pid}-${randomUUID()}`)
 
 /** Removes the slices of processes that were killed. They may be large, and hold private data. Never rejects. */
 export async function removeAbandonedStaging(dataDirectory: string): Promise<void> {
-  const root = rootOf(dataDirectory)
+  const root = toStagingRoot(dataDirectory)
   for (const name of await readdir(root).catch(() => [])) {
-    const owner = /^([1-9]\d*)-[0-9a-f-]{36}$/.exec(name)?.[1]
-    if (owner !== undefined && isGone(Number(owner))) await discardPath(join(root, name), { recursive: true })
+    const ownerPid = /^([1-9]\d*)-[0-9a-f-]{36}$/.exec(name)?.[1]
+    if (ownerPid !== undefined && hasExited(Number(ownerPid))) await discardPath(join(root, name), { recursive: true })
   }
 }
 
-const journalsOf = (dataDirectory: string): string => join(dataDirectory, 'imports')
+const toJournalFolder = (dataDirectory: string): string => join(dataDirectory, 'imports')
 
 /** Returns a path for the journal in which an import into the local cluster records its steps until it finishes. */
-export const newImportJournalPath = (dataDirectory: string): string => join(journalsOf(dataDirectory), `${randomUUID()}.jsonl`)
+export const newImportJournalPath = (dataDirectory: string): string =>
+  join(toJournalFolder(dataDirectory), `${randomUUID()}.jsonl`)
 
 /** Call this before any import can start, so that every journal belongs to an interrupted import. */
 export async function listImportJournals(dataDirectory: string): Promise<string[]> {
-  const names = await readdir(journalsOf(dataDirectory)).catch(() => [])
-  return names.filter(name => /^[0-9a-f-]{36}\.jsonl$/.test(name)).map(name => join(journalsOf(dataDirectory), name))
+  const names = await readdir(toJournalFolder(dataDirectory)).catch(() => [])
+  return names.filter(name => /^[0-9a-f-]{36}\.jsonl$/.test(name)).map(name => join(toJournalFolder(dataDirectory), name))
 }
 
-/** Our own id counts as gone: this runs before we stage anything, and in a container the previous process had the same id. */
-function isGone(processId: number): boolean {
+/**
+ * Whether the process that created a folder has exited. A folder with our own id is from an earlier process, because we have not created
+ * any yet. That happens in containers, where every start gets the same id.
+ */
+function hasExited(processId: number): boolean {
   try {
+    // Signal 0 only tests whether the process exists, and throws ESRCH if it does not.
     return processId === process.pid || !process.kill(processId, 0)
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === 'ESRCH'

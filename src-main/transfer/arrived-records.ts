@@ -1,3 +1,4 @@
+// Checks that are needed to resume an interrupted import or copy without losing or duplicating records.
 import { describeProducers } from '../../broker-core/client/admin/transactions.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { reasonOf, refused } from '../base/failures.ts'
@@ -10,6 +11,7 @@ const concurrency = 16
 export interface WrittenRecordsQuery {
   readonly client: KafkaClient
   readonly topic: string
+  /** How far the transfer had got: its last producer id, and the acknowledged records of each partition. */
   readonly position: ImportPosition
   readonly signal: AbortSignal
   /** Creates the error for a partition whose outcome is unknown. `reason` is undefined if the leader has forgotten the producer. */
@@ -20,22 +22,28 @@ export interface WrittenRecordsQuery {
 
 /**
  * Counts, per partition, the records that an interrupted `RecordWriter` has written. Some may never have been acknowledged, so this
- * requests the producer's last sequence number from each leader.
+ * requests the producer's last sequence number from each leader. Sequence numbers start at 0.
+ * Example: 130 records were acknowledged, 30 of them in the last attempt. If the last sequence number is 41, that attempt wrote 42
+ * records, so the total is 142.
  */
 export async function countWrittenRecords(query: WrittenRecordsQuery): Promise<ReadonlyMap<number, number>> {
   const { producerId, partitions } = query.position
-  const counted = await mapConcurrently(partitions, concurrency, async ({ partition, records, unsureAfter }) => {
-    if (unsureAfter === null || producerId === null) return [partition, records] as const
-    const known = await lastSequence(query, partition, producerId)
-    const last = known >= 0 || query.lastInLog === undefined ? known : Math.max(unsureAfter - 1, await query.lastInLog(partition))
-    if (last + 1 < unsureAfter) throw query.unknownOutcome(partition)
-    return [partition, records + last + 1 - unsureAfter] as const
+  const counted = await mapConcurrently(partitions, concurrency, async progress => {
+    // `ackedInLastAttempt` is null if no records were in flight, so that the total is exact.
+    const { partition, records: ackedTotal, unsureAfter: ackedInLastAttempt } = progress
+    if (ackedInLastAttempt === null || producerId === null) return [partition, ackedTotal] as const
+    let lastSequence = await fetchLastSequence(query, partition, producerId)
+    if (lastSequence < 0 && query.lastInLog !== undefined)
+      lastSequence = Math.max(ackedInLastAttempt - 1, await query.lastInLog(partition))
+    const writtenInLastAttempt = lastSequence + 1
+    if (writtenInLastAttempt < ackedInLastAttempt) throw query.unknownOutcome(partition)
+    return [partition, ackedTotal + writtenInLastAttempt - ackedInLastAttempt] as const
   })
   return new Map(counted)
 }
 
 /** Returns -1 if the producer has written nothing to the partition, or if the leader has forgotten it. */
-async function lastSequence(
+async function fetchLastSequence(
   { client, topic, signal, unknownOutcome }: WrittenRecordsQuery,
   partition: number,
   producerId: number,

@@ -1,3 +1,5 @@
+// Shows toasts, the short messages that appear on top of the page. A toast about a problem of the local cluster has a `cause`, which
+// names a finding of the diagnosis. Such a toast links to the page with the fix, and closes when the finding has disappeared.
 import { useEffect, type CSSProperties } from 'react'
 import { X } from 'lucide-react'
 import type { Notice } from '../../src-main/contract/views/app.ts'
@@ -11,14 +13,16 @@ import { useCurrentConnection } from './current-connection.ts'
 import { texts } from './texts.ts'
 import type { Diagnosis } from '../../src-main/contract/views/findings.ts'
 
-const infoForMs = 4_000
+const infoDurationMs = 4_000
 /** Long enough to read the message and click its button. */
-const actionForMs = 12_000
+const infoWithActionDurationMs = 12_000
+/** The stream's findings about consumer groups are not needed, because no cause refers to one. */
+const groupFindingsMax = 0
 const colours = { info: '--info', warning: '--warn', error: '--bad' }
 
 export function showNotice({ level, title, detail, cause, atMs }: Notice): void {
   if (cause === undefined) return showToast({ level, title, detail })
-  const kind = pageOfCause(cause)
+  const kind = findPageForCause(cause)
   const action = { label: pageOf(kind).title, run: () => openPage({ kind, connection: 'local' }) }
   showToast({ level, title, detail, action, cause: { ...cause, atMs } })
 }
@@ -26,18 +30,22 @@ export function showNotice({ level, title, detail, cause, atMs }: Notice): void 
 export function Toasts() {
   const toasts = useToasts(state => state.toasts)
   const route = useActiveRoute()
-  useDiagnosisStream(toasts.some(it => it.cause !== undefined) ? 'local' : null, 0, diagnosis => {
+  // The diagnosis is only streamed while a toast has a cause.
+  useDiagnosisStream(toasts.some(it => it.cause !== undefined) ? 'local' : null, groupFindingsMax, diagnosis => {
     for (const { id, cause } of toasts) if (cause !== undefined && isResolved(cause, cause.atMs, diagnosis)) closeToast(id)
   })
-  const hasBand = useHasNoController(useCurrentConnection())
+  // While there is no controller, a banner above every page says so.
+  const hasNoControllerBanner = useHasNoController(useCurrentConnection())
   // Hide a toast where the page already shows the same problem, since it would only cover the button that fixes it.
-  const isOnItsPage = ({ cause }: Toast) =>
-    cause !== undefined &&
-    ((hasBand && cause.finding === 'no-controller') || (route?.kind === pageOfCause(cause) && route.connection === 'local'))
+  const isShownElsewhere = ({ cause }: Toast) => {
+    if (cause === undefined) return false
+    if (hasNoControllerBanner && cause.finding === 'no-controller') return true
+    return route?.kind === findPageForCause(cause) && route.connection === 'local'
+  }
   return (
     <div className={styles.toasts} aria-live="polite">
       {toasts
-        .filter(it => !isOnItsPage(it))
+        .filter(it => !isShownElsewhere(it))
         .map(toast => (
           <OneToast key={toast.id} toast={toast} />
         ))}
@@ -48,7 +56,7 @@ export function Toasts() {
 function OneToast({ toast }: { readonly toast: Toast }) {
   useEffect(() => {
     if (toast.level !== 'info') return undefined
-    const timer = setTimeout(() => closeToast(toast.id), toast.action === undefined ? infoForMs : actionForMs)
+    const timer = setTimeout(() => closeToast(toast.id), toast.action === undefined ? infoDurationMs : infoWithActionDurationMs)
     return () => clearTimeout(timer)
   }, [toast])
   return (
@@ -86,9 +94,10 @@ type Cause = NonNullable<Notice['cause']>
 const diagnosedWithinMs = 3_000
 
 /** The page that explains the cause in detail and offers the fix. */
-const pageOfCause = ({ finding }: Cause): Extract<PageKind, 'overview' | 'access'> =>
+const findPageForCause = ({ finding }: Cause): Extract<PageKind, 'overview' | 'access'> =>
   finding === 'no-controller' ? 'overview' : 'access'
 
+/** Whether a diagnosis from after the grace period no longer has the cause's finding. */
 export const isResolved = (
   { finding, clientId }: Cause,
   reportedAtMs: number,

@@ -1,15 +1,18 @@
+// A route identifies what a tab shows, such as `{ kind: 'group', connection: 'local', group: 'billing' }`. Its URL is
+// `#/CONNECTION/KIND/…`, or `#/KIND/…` for a global page, which belongs to no connection. A page's `address` converts the route's other
+// fields to and from the remaining URL segments.
 import { texts } from '../common/texts.ts'
 import type { Address } from './addresses.ts'
 import { pageOf, pages, type PageKind, type Route } from './pages.ts'
 
 /** Routes with the same id share a tab, so all views of a topic do. */
 export function routeId(route: Route): string {
-  const name = nameOf(route)
+  const name = findResourceName(route)
   return [route.kind, ...('connection' in route ? [route.connection] : []), ...(name === undefined ? [] : [name])].join(' ')
 }
 
 /** The topic, group, subject or connector that the page is about. */
-function nameOf(route: Route): string | undefined {
+function findResourceName(route: Route): string | undefined {
   if ('topic' in route) return route.topic
   if ('group' in route) return route.group
   if ('connector' in route) return route.connector
@@ -17,9 +20,11 @@ function nameOf(route: Route): string | undefined {
 }
 
 export function pageTitle(route: Route): string {
-  const name = nameOf(route)
+  const name = findResourceName(route)
   if (route.kind === 'produce') return texts.produce(route.topic)
-  return name === '' ? texts.noGroupId : (name ?? pageOf(route.kind).title)
+  // Kafka allows a group to have an empty id.
+  if (name === '') return texts.noGroupId
+  return name ?? pageOf(route.kind).title
 }
 
 /** For example `#/local/topic/orders/messages`, with every part percent-encoded. */
@@ -32,23 +37,25 @@ export function routeToHash(route: Route): string {
 /** Returns undefined if the hash matches no page. */
 export function routeFromHash(hash: string): Route | undefined {
   if (!hash.startsWith('#/')) return undefined
-  const [first = '', ...after] = decodedParts(hash.slice(2))
-  if (isPage(first) && pageOf(first).isGlobal)
-    return pageOf(first).address === undefined && after.length > 0 ? undefined : routeWith(first, {}, after)
-  const [kind = '', ...choice] = after
+  const [first = '', ...rest] = decodeSegments(hash.slice(2))
+  if (isPage(first) && pageOf(first).isGlobal) {
+    const hasUnexpectedSegments = pageOf(first).address === undefined && rest.length > 0
+    return hasUnexpectedSegments ? undefined : parseRoute(first, {}, rest)
+  }
+  const [kind = '', ...segments] = rest
   if (first === '' || !isPage(kind) || pageOf(kind).isGlobal) return undefined
-  return routeWith(kind, { connection: first }, choice)
+  return parseRoute(kind, { connection: first }, segments)
 }
 
 const isPage = (name: string): name is PageKind => Object.hasOwn(pages, name)
 
-function routeWith(kind: PageKind, common: { readonly connection?: string }, parts: readonly string[]): Route | undefined {
+function parseRoute(kind: PageKind, common: { readonly connection?: string }, parts: readonly string[]): Route | undefined {
   const address = pageOf(kind).address as Address<object> | undefined
-  const choice = address === undefined ? {} : address.read(parts)
-  return choice === undefined ? undefined : ({ kind, ...common, ...choice } as Route)
+  const pageFields = address === undefined ? {} : address.read(parts)
+  return pageFields === undefined ? undefined : ({ kind, ...common, ...pageFields } as Route)
 }
 
-function decodedParts(path: string): string[] {
+function decodeSegments(path: string): string[] {
   try {
     return path.split('/').map(part => decodeURIComponent(part))
   } catch {

@@ -3,7 +3,7 @@
 // from the leader again. When it is back in the ISR, the repair is finished, and `log.records-recovered` is logged. If the replica
 // becomes leader instead, nobody can supply the records, and `log.records-lost` is logged.
 // If no replica of a partition is known to be complete, the partition needs unclean recovery (KIP-966): each broker reports where its
-// log ends, and the controller elects the most complete replica. Ids such as LEAD-07 refer to docs/rules.
+// log ends, and the controller elects the most complete replica.
 
 import type { Logger } from '../../kafka/env/logger.ts'
 import type { PartitionImage } from '../controller/image.ts'
@@ -20,6 +20,7 @@ interface ReplicaRecoveryOptions {
   reportLogEnds(reports: () => readonly LogEndReport[]): void
 }
 
+/** What is remembered about a replica while it has missing records. */
 interface Repair {
   /** The last leader epoch in which the partition needed unclean recovery; undefined if it has not needed one. */
   readonly uncleanRecoveryEpoch: number | undefined
@@ -85,7 +86,8 @@ export class ReplicaRecovery {
     if (state.leader === noLeader) return
     if (state.leader === nodeId) return this.#finishRepair(replica, findLostAtLeader(replica))
     if (state.isr.includes(nodeId)) return this.#finishRepair(replica, findLostAtFollower(replica, repair))
-    // This follower is out of sync. Fetching restores a missing end, but to fill a gap, it must first truncate to the gap.
+    // This follower is out of sync. Records that are missing at the end of its log come back through normal fetching. To fill a gap
+    // before that end, it must first truncate its log to the start of the gap.
     if (!replica.log.missing.some(isGap)) return
     const backupDirectory = replica.truncateToFirstGap()
     if (backupDirectory !== undefined)
@@ -135,6 +137,7 @@ function findLostAtLeader({ log }: Partition): MissingRange[] {
  */
 function findLostAtFollower({ log }: Partition, { uncleanRecoveryEpoch }: Repair): MissingRange[] {
   if (uncleanRecoveryEpoch === undefined) return []
+  // The election raised the leader epoch, so the new leader's epoch begins where this one ends.
   const { endOffset } = log.endOffsetOfEpoch(uncleanRecoveryEpoch)
   const isEpochKnown = endOffset >= 0
   const recoveredEnd = isEpochKnown ? endOffset : log.logEndOffset

@@ -10,7 +10,7 @@ export interface IsrState {
   readonly proposed: readonly number[] | undefined
 }
 
-/** REPL-06: committed and proposed members together. Only these can hold the high watermark back. */
+/** Returns the union of the committed and the proposed ISR. The high watermark waits for exactly these replicas (REPL-06). */
 export function maximalIsr(state: IsrState): readonly number[] {
   if (state.proposed === undefined) return state.committed
   return [...new Set([...state.committed, ...state.proposed])]
@@ -26,12 +26,12 @@ export function commitIsr(state: IsrState, isr: readonly number[], partitionEpoc
   return { committed: isr, partitionEpoch, proposed: undefined }
 }
 
-/** After these errors it is certain that nothing was changed. */
-const untried: ReadonlySet<string> = new Set(['INELIGIBLE_REPLICA', 'OPERATION_NOT_ATTEMPTED'])
+/** After these errors it is certain that the controller has not applied the proposal. */
+const errorsWithoutEffect: ReadonlySet<string> = new Set(['INELIGIBLE_REPLICA', 'OPERATION_NOT_ATTEMPTED'])
 
 /**
- * Applies the controller's response to the proposal made at `proposedAtEpoch`. After most refusals the change may still be in
- * force, through an earlier request whose response was lost. It continues to count (REPL-06) until the metadata shows the result.
+ * Applies the controller's AlterPartition response to the proposal made at `proposedAtEpoch`. Most errors leave the proposal in place
+ * until the metadata shows the result (REPL-06), because an earlier request whose response was lost may have applied it.
  */
 export function settle(
   state: IsrState,
@@ -42,5 +42,5 @@ export function settle(
   if (isStale) return { state, retry: false }
   if (result.ok) return { state: commitIsr(state, result.isr, result.partitionEpoch), retry: false }
   if (result.retriable) return { state, retry: true }
-  return { state: untried.has(result.error) ? { ...state, proposed: undefined } : state, retry: false }
+  return { state: errorsWithoutEffect.has(result.error) ? { ...state, proposed: undefined } : state, retry: false }
 }

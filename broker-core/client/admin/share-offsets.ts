@@ -8,19 +8,21 @@ import { signalOf } from './controller-call.ts'
 import { coordinatorOf } from './describe-group.ts'
 import { groupByTopic } from './group-by-topic.ts'
 
-/** Where a share group stands in a partition. Each number is -1 if the broker does not know it. */
+/** A share group's progress in a partition. Each number is -1 if the broker does not know it. */
 export interface ShareOffset extends TopicPartition {
-  /** Everything before it has been acknowledged or given up. */
+  /** All records before this offset have been acknowledged or archived. */
   readonly startOffset: number
   readonly leaderEpoch: number
   readonly lag: number
 }
 
+/** Fetches a share group's start offsets in all its topics. Partitions with an error are left out. */
 export function shareOffsets(client: KafkaClient, groupId: string, options: RetryOptions = {}): Promise<readonly ShareOffset[]> {
   return client.retry(async () => {
     const body = { groups: [{ groupId, topics: null }] }
     const reply = await client.send(describeShareGroupOffsets, body, coordinatorOf(groupId), signalOf(options))
     const [group] = reply.groups
+    // A response without the group counts as UNKNOWN_SERVER_ERROR (-1).
     throwOnError(group?.errorCode ?? -1, { group: groupId }, group?.errorMessage)
     return (group?.topics ?? []).flatMap(({ topicName: topic, partitions }) =>
       partitions
@@ -42,9 +44,9 @@ export function alterShareOffsets(
   groupId: string,
   offsets: readonly (TopicPartition & { readonly offset: number })[],
 ): Promise<void> {
-  const topics = groupByTopic(offsets).map(([topicName, some]) => ({
+  const topics = groupByTopic(offsets).map(([topicName, topicOffsets]) => ({
     topicName,
-    partitions: some.map(it => ({ partitionIndex: it.partition, startOffset: it.offset })),
+    partitions: topicOffsets.map(it => ({ partitionIndex: it.partition, startOffset: it.offset })),
   }))
   return client.retry(async () => {
     const reply = await client.send(alterShareGroupOffsets, { groupId, topics }, coordinatorOf(groupId))
@@ -54,7 +56,7 @@ export function alterShareOffsets(
   })
 }
 
-/** Makes a share group without members forget these topics. Returns one result per topic. */
+/** Deletes a share group's offsets for these topics. The group must have no members. Returns one result per topic. */
 export function deleteShareOffsets(
   client: KafkaClient,
   groupId: string,

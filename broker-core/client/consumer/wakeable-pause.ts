@@ -5,7 +5,8 @@ import { Canceller } from '../canceller.ts'
 /** A pause that can be ended early. */
 export class WakeablePause {
   readonly #timers: Timers
-  #present: Canceller | undefined
+  /** Ends the current pause. Undefined while there is none. */
+  #currentPause: Canceller | undefined
   #isWoken = false
 
   constructor(timers: Timers) {
@@ -15,12 +16,12 @@ export class WakeablePause {
   /** Returns immediately if `wake` was called since the last pause. Rejects only with CANCELLED, when the signal aborts. */
   async sleep(delayMs: number, signal: CancelSignal): Promise<void> {
     if (!this.#isWoken) {
-      const present = new Canceller()
-      this.#present = present
-      const stopWaiting = onCancel(signal, () => present.abort())
-      await pause(this.#timers, delayMs, present.signal).catch(() => undefined)
+      const currentPause = new Canceller()
+      this.#currentPause = currentPause
+      const stopWaiting = onCancel(signal, () => currentPause.abort())
+      await pause(this.#timers, delayMs, currentPause.signal).catch(() => undefined)
       stopWaiting()
-      this.#present = undefined
+      this.#currentPause = undefined
     }
     this.#isWoken = false
     throwIfCancelled(signal)
@@ -28,30 +29,31 @@ export class WakeablePause {
 
   wake(): void {
     this.#isWoken = true
-    this.#present?.abort()
+    this.#currentPause?.abort()
   }
 }
 
 /**
- * Calls `beat` regularly while `act` runs, so that a member that is busy with its partitions stays in the group. The results of
- * `beat` are ignored, because the next regular request gets the same answer.
+ * Sends heartbeats while `work` is running, so that a member that is busy with its partitions stays in the group. Their results are
+ * ignored, because the next regular request gets the same response.
  */
 export async function whileBeating<T>(
   timers: Timers,
   intervalMs: number,
-  beat: () => Promise<unknown>,
-  act: () => Promise<T>,
+  sendHeartbeat: () => Promise<unknown>,
+  work: () => Promise<T>,
 ): Promise<T> {
   const done = new Canceller()
-  const beating = async (): Promise<void> => {
+  const runHeartbeatLoop = async (): Promise<void> => {
     for (;;) {
       await pause(timers, intervalMs, done.signal)
-      await beat().catch(() => undefined)
+      await sendHeartbeat().catch(() => undefined)
     }
   }
-  beating().catch(() => undefined)
+  // The loop ends with a rejection, when `done` cancels its pause.
+  runHeartbeatLoop().catch(() => undefined)
   try {
-    return await act()
+    return await work()
   } finally {
     done.abort()
   }

@@ -24,17 +24,20 @@ export interface BatchStamp {
   readonly baseSequence: number
 }
 
+/** The settings that end up in a batch's attributes. `level` is the compression level. */
 export interface Packing {
   readonly compression: CompressionName
   readonly level: number | undefined
   readonly transactional: boolean
 }
 
-/** Seven varints of at most 5 bytes, one of 8, and the attributes. */
+/** An upper bound for a record's size without its key, value and headers: the attributes byte, and the varints for lengths and deltas. */
 const recordOverheadMax = 44
+/** Two lengths of at most 5 bytes each. */
 const headerOverheadMax = 10
+const attributesBytes = 1
 const capacityMin = 1_024
-const nothing = new Uint8Array()
+const emptyBuffer = new Uint8Array()
 
 /** The largest size that this record can have in a batch. */
 export function recordBytesMax({ key, value, headers }: EncodedRecord): number {
@@ -43,16 +46,18 @@ export function recordBytesMax({ key, value, headers }: EncodedRecord): number {
   return bytes
 }
 
-/** Encodes each record in its final form as soon as it is added, so that nothing else of it has to be kept. */
+/** Builds one record batch. Each record is encoded as soon as it is appended, so that the original need not be kept. */
 export class BatchBuilder {
   recordCount = 0
   #bytes: Uint8Array
+  /** The position after the last record. The start of the buffer is reserved for the batch header. */
   #end = batchHeaderBytes
   #firstTimestampMs = 0
   #maxTimestampMs = -1
-  #packed: Uint8Array | undefined
+  /** The batch as it is sent, with compressed records. Set by the first `seal`. */
+  #sealedBytes: Uint8Array | undefined
 
-  /** `memory` has the expected size. The buffer grows if necessary. */
+  /** `memory` is the buffer to write to. It is replaced by a larger one if necessary. */
   constructor(memory: Uint8Array = new Uint8Array(capacityMin)) {
     this.#bytes = memory
   }
@@ -60,8 +65,8 @@ export class BatchBuilder {
   /** Gives up its memory, so that another batch can use it. */
   takeMemory(): Uint8Array {
     const bytes = this.#bytes
-    this.#bytes = nothing
-    this.#packed = undefined
+    this.#bytes = emptyBuffer
+    this.#sealedBytes = undefined
     return bytes
   }
 
@@ -70,28 +75,32 @@ export class BatchBuilder {
     return this.#end
   }
 
+  /** `bytesMax` is the result of `recordBytesMax` for this record. A block, below, is a byte array that is prefixed with its length. */
   append(record: EncodedRecord, bytesMax: number): void {
     const { key, value, headers, timestampMs } = record
     if (this.recordCount === 0) this.#firstTimestampMs = timestampMs
     const timestampDelta = timestampMs - this.#firstTimestampMs
-    let bodyBytes = 1 + varintBytes(timestampDelta) + varintBytes(this.recordCount) + blockBytes(key) + blockBytes(value)
+    let bodyBytes =
+      attributesBytes + varintBytes(timestampDelta) + varintBytes(this.recordCount) + blockBytes(key) + blockBytes(value)
     bodyBytes += varintBytes(headers.length)
     for (const header of headers) bodyBytes += blockBytes(header.key) + blockBytes(header.value)
-    const into = this.#room(bytesMax)
-    let at = writeVarint(into, this.#end, bodyBytes)
-    into[at++] = 0
-    at = writeVarint(into, at, timestampDelta)
-    at = writeVarint(into, at, this.recordCount)
-    at = writeBlock(into, at, key)
-    at = writeBlock(into, at, value)
-    at = writeVarint(into, at, headers.length)
-    for (const header of headers) at = writeBlock(into, writeBlock(into, at, header.key), header.value)
+    const buffer = this.#ensureCapacity(bytesMax)
+    let at = writeVarint(buffer, this.#end, bodyBytes)
+    // A record's attributes are unused. They are followed by its timestamp delta and its offset delta.
+    buffer[at++] = 0
+    at = writeVarint(buffer, at, timestampDelta)
+    at = writeVarint(buffer, at, this.recordCount)
+    at = writeBlock(buffer, at, key)
+    at = writeBlock(buffer, at, value)
+    at = writeVarint(buffer, at, headers.length)
+    for (const header of headers) at = writeBlock(buffer, writeBlock(buffer, at, header.key), header.value)
     this.#end = at
     this.recordCount++
     if (timestampMs > this.#maxTimestampMs) this.#maxTimestampMs = timestampMs
   }
 
-  #room(bytes: number): Uint8Array {
+  /** Returns the buffer, after enlarging it if this many more bytes would not fit. */
+  #ensureCapacity(bytes: number): Uint8Array {
     const needed = this.#end + bytes
     if (needed <= this.#bytes.length) return this.#bytes
     const larger = new Uint8Array(Math.max(needed, this.#bytes.length * 2))
@@ -102,8 +111,8 @@ export class BatchBuilder {
 
   /** Returns the batch with its header. Can be called again with another stamp; the records are compressed only once. */
   seal(stamp: BatchStamp, packing: Packing, env: Pick<ClientEnv, 'compression' | 'crc32c'>): Uint8Array {
-    this.#packed ??= this.#pack(packing, env)
-    const bytes = this.#packed
+    this.#sealedBytes ??= this.#compress(packing, env)
+    const bytes = this.#sealedBytes
     writeBatchHeader(bytes, 0, {
       ...stamp,
       baseOffset: 0,
@@ -119,7 +128,7 @@ export class BatchBuilder {
     return bytes
   }
 
-  #pack({ compression, level }: Packing, env: Pick<ClientEnv, 'compression'>): Uint8Array {
+  #compress({ compression, level }: Packing, env: Pick<ClientEnv, 'compression'>): Uint8Array {
     if (compression === 'none') return this.#bytes.subarray(0, this.#end)
     const records = env.compression.compress(compression, this.#bytes.subarray(batchHeaderBytes, this.#end), level)
     const bytes = new Uint8Array(batchHeaderBytes + records.length)
@@ -127,15 +136,15 @@ export class BatchBuilder {
     return bytes
   }
 
-  /** Splits the records into two halves, because the broker has refused the batch as too large. */
+  /** Splits the records into two halves, because the broker has rejected the batch as too large. */
   split(): readonly [BatchBuilder, BatchBuilder] {
     const halves = [new BatchBuilder(), new BatchBuilder()] as const
     const middle = Math.ceil(this.recordCount / 2)
-    this.#read().forEach((record, index) => halves[index < middle ? 0 : 1].append(record, recordBytesMax(record)))
+    this.#decodeRecords().forEach((record, index) => halves[index < middle ? 0 : 1].append(record, recordBytesMax(record)))
     return halves
   }
 
-  #read(): readonly EncodedRecord[] {
+  #decodeRecords(): readonly EncodedRecord[] {
     const cursor = new RecordCursor(this.#bytes, batchHeaderBytes, this.#end, this.recordCount)
     const records: EncodedRecord[] = []
     while (cursor.next()) {

@@ -1,11 +1,14 @@
 import type { TopicPartition } from '../../kafka/model/ids.ts'
 import type { KafkaClientError } from '../client-error.ts'
 
-/** Decides what a producer may send. */
+/** Hooks that control a producer's sending, for example to keep it within a transaction, or to stop it after a failure. */
 export interface SendRules {
-  /** Whether the producer may go on with new sequence numbers after records have failed. Otherwise, further ones fail, too. */
+  /**
+   * A failed batch leaves a gap in an idempotent producer's sequence numbers. If this is true, the producer continues with new sequence
+   * numbers. Otherwise the batches after the gap fail too.
+   */
   readonly mayRenumber: boolean
-  /** The reason why no record can be sent now. */
+  /** Returns why no record can be sent now, or undefined if sending is allowed. */
   findReasonNotToSend(): KafkaClientError | undefined
   /** Called before batches are sent to these partitions. */
   prepare(partitions: readonly TopicPartition[]): Promise<void>
@@ -21,8 +24,8 @@ export const noRules: SendRules = {
 }
 
 /**
- * After the first failed batch, nothing else is sent, and all waiting records fail with the same error. Therefore each partition
- * has the first records that were sent to it, without a gap.
+ * After the first failed batch, nothing else is sent, and all waiting records fail with the same error. So no record is
+ * written to a partition after an earlier one has failed.
  */
 export function stoppingAtFailure(): SendRules {
   let failure: KafkaClientError | undefined

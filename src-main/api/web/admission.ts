@@ -2,6 +2,7 @@ import { createHash, timingSafeEqual } from 'node:crypto'
 import { isOwnHost } from '../../base/process/listen-on-loopback.ts'
 import { webSocketProtocol } from '../../contract/messages.ts'
 
+/** A browser cannot add headers to a WebSocket request, so the page sends its token as a subprotocol: `token.SECRET`. */
 const tokenPrefix = 'token.'
 
 /** The headers of a WebSocket request that are checked before it is accepted. */
@@ -16,22 +17,24 @@ export interface UpgradeRequest {
 export type Admission = 'admitted' | 'wrong-host' | 'wrong-origin' | 'wrong-path' | 'wrong-protocol' | 'wrong-token'
 
 /**
- * Accepts only the page that this server itself delivered. Host and origin keep out other websites, also those whose names
- * resolve to loopback. The token from the printed address keeps out other programs on this machine.
+ * Accepts a WebSocket only from the page that this server delivered. Host and origin keep out other websites, even those whose names
+ * resolve to loopback. The token, which is part of the URL that is printed at startup, keeps out other programs on this machine.
  */
 export function admit(request: UpgradeRequest, server: { readonly host: string; readonly token: string }): Admission {
   if (!isOwnHost(request.host, server.host)) return 'wrong-host'
-  if (request.origin === undefined || !request.origin.startsWith('http://') || !isOwnHost(request.origin.slice(7), server.host))
-    return 'wrong-origin'
+  if (!isOwnOrigin(request.origin, server.host)) return 'wrong-origin'
   if (request.path !== '/bridge') return 'wrong-path'
   const protocols = (request.protocols ?? '').split(',').map(part => part.trim())
   if (!protocols.includes(webSocketProtocol)) return 'wrong-protocol'
   const token = protocols.find(protocol => protocol.startsWith(tokenPrefix))?.slice(tokenPrefix.length)
-  return token !== undefined && sameSecret(token, server.token) ? 'admitted' : 'wrong-token'
+  return token !== undefined && isSameSecret(token, server.token) ? 'admitted' : 'wrong-token'
 }
 
+const isOwnOrigin = (origin: string | undefined, ownHost: string): boolean =>
+  origin !== undefined && origin.startsWith('http://') && isOwnHost(origin.slice('http://'.length), ownHost)
+
 /** Compares in constant time, also for texts of different lengths. */
-function sameSecret(given: string, own: string): boolean {
+function isSameSecret(given: string, own: string): boolean {
   const digest = (text: string) => createHash('sha256').update(text).digest()
   return timingSafeEqual(digest(given), digest(own))
 }

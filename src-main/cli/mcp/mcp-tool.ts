@@ -1,3 +1,4 @@
+// Defines the tools that the MCP server offers to AI agents, and formats their results.
 import type { z } from 'zod'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { RunningCluster } from '../connection/running-cluster.ts'
@@ -8,9 +9,9 @@ import { CommandFailure } from '../shell/failure.ts'
 /** What tools can use. */
 export interface ToolContext {
   client(): Promise<KafkaClient>
-  /** Rejects unless the cluster is a local one that belongs to this user. */
+  /** Connects to the app that is running the cluster. Rejects unless the cluster is a local one that belongs to this user. */
   running(): Promise<RunningCluster>
-  /** Whether the command line names no cluster, credentials or decoders of its own. */
+  /** Whether the running app can do the work. False if the command line names another cluster, credentials or decoders. */
   readonly usesRunningApp?: boolean
   readonly registry: HttpAddress | undefined
   readonly decoders: CommandDecoders
@@ -34,6 +35,7 @@ export interface ToolResult {
   readonly about?: Readonly<Record<string, unknown>>
   /** A list that may be long. It is truncated to the maximum size of a response. */
   readonly rows?: readonly unknown[]
+  /** The name of the list in the JSON, such as `topics`. Default: `rows`. */
   readonly rowsAre?: string
 }
 
@@ -54,23 +56,26 @@ export async function requireTopic(client: KafkaClient, name: string) {
 /** The size limit of a response, because an agent reads everything that it receives. */
 const resultCharactersMax = 40_000
 
-/** Returns JSON with as many rows as fit, but at least one, and the number of omitted ones. */
+/**
+ * Returns JSON with as many rows as fit, but at least one, and the number of omitted ones. Each row gets one line. Example, without
+ * the line breaks: `{"topicsLeftOut": 3, "topics": [{…}, {…}]}`.
+ */
 export function formatToolResult({ about = {}, rows, rowsAre = 'rows' }: ToolResult): string {
   if (rows === undefined) return JSON.stringify(about, null, 1)
-  const texts: string[] = []
+  const rowTexts: string[] = []
   let characters = 0
   for (const row of rows) {
     const text = JSON.stringify(row)
-    characters += text.length + 2
-    if (characters > resultCharactersMax && texts.length > 0) break
-    texts.push(text)
+    characters += text.length + ',\n'.length
+    if (characters > resultCharactersMax && rowTexts.length > 0) break
+    rowTexts.push(text)
   }
-  const leftOut = rows.length - texts.length
-  const facts = { ...about, ...(leftOut > 0 ? { [`${rowsAre}LeftOut`]: leftOut } : {}) }
-  const head = Object.entries(facts)
+  const leftOut = rows.length - rowTexts.length
+  const summary = { ...about, ...(leftOut > 0 ? { [`${rowsAre}LeftOut`]: leftOut } : {}) }
+  const summaryLines = Object.entries(summary)
     .filter(([, value]) => value !== undefined)
     .map(([name, value]) => `${JSON.stringify(name)}: ${JSON.stringify(value)},\n`)
-  return `{${head.join('')}${JSON.stringify(rowsAre)}: [\n${texts.join(',\n')}\n]}`
+  return `{${summaryLines.join('')}${JSON.stringify(rowsAre)}: [\n${rowTexts.join(',\n')}\n]}`
 }
 
 export const truncateForResponse = (text: string | null, charactersMax = 2_000): string | null =>

@@ -13,6 +13,7 @@ export const mcp = command({
     ...schemaOptions,
   },
   examples: ['', '-c staging', '--allow-writes'],
+  // A rejected write then fails only its own request, instead of ending the command.
   isServer: true,
   async run(context) {
     const { given, io } = context
@@ -22,7 +23,9 @@ export const mcp = command({
     for (const path of given.decoder) decoders.addFile(path)
     if (given['allow-writes'] && context.usesLocalCluster) io.printError(describeLocalTarget(io))
     await serveTools({
+      // The server is long-lived, so its client follows when the local cluster is reset, or the user accepts a new cluster id.
       connect: () => context.connect({ followsAccepted: true }),
+      // Connects to the app that is running the local cluster, for the tools that need more than Kafka's protocol offers.
       running: async connect =>
         (await import('../connection/running-cluster.ts')).runningCluster({ given, io, connect }, { transport: 'mcp' }),
       usesRunningApp: usesRunningApp(given),

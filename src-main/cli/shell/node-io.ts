@@ -6,22 +6,23 @@ import { CommandFailure } from './failure.ts'
 import { type CommandIo, OutputClosed } from './io.ts'
 import { writeFailure } from '../../base/files/file-errors.ts'
 
+/** By convention, the exit status is 128 plus the signal's number. */
 const signalStatus = { SIGINT: 130, SIGTERM: 143, SIGHUP: 129, SIGBREAK: 149 } as const
 
 /** The I/O of the current process. `mainFolder` contains the built entry points. `interruptedStatus` is the exit status after a signal. */
 export function processIo(mainFolder: string): CommandIo & { interruptedStatus(): number | undefined } {
-  let interrupted: number | undefined
+  let statusAfterSignal: number | undefined
   let canceller: AbortController | undefined
-  let failure: Error | undefined
-  process.stdout.on('error', error => (failure = outputError(error)))
+  let outputFailure: Error | undefined
+  process.stdout.on('error', error => (outputFailure = toOutputError(error)))
   // Ignore errors: there is no other place to report them.
   process.stderr.on('error', () => {})
   return {
     write(data) {
-      if (failure !== undefined) return Promise.reject(failure)
+      if (outputFailure !== undefined) return Promise.reject(outputFailure)
       // Resolves when the data has been written, so that nothing piles up and errors are noticed.
       return new Promise((resolve, reject) => {
-        process.stdout.write(data, error => (error === null || error === undefined ? resolve() : reject(outputError(error))))
+        process.stdout.write(data, error => (error === null || error === undefined ? resolve() : reject(toOutputError(error))))
       })
     },
     printError: line => void process.stderr.write(`${line}\n`),
@@ -31,20 +32,22 @@ export function processIo(mainFolder: string): CommandIo & { interruptedStatus()
     isInteractive: process.stdout.isTTY && process.stdin.isTTY,
     columns: process.stdout.columns,
     version: versionOf(mainFolder),
-    become: (program, words) => becomeProgram(join(mainFolder, `${program}.js`), words),
+    become: (program, args) => becomeProgram(join(mainFolder, `${program}.js`), args),
     program: programOf(process),
     environment: name => process.env[name],
     readFile: readNamedFile,
+    // The signal handlers are installed on first use. Until then, Ctrl+C ends the process as usual.
     get signal() {
-      canceller ??= cancelledBySignals(status => (interrupted = status))
+      canceller ??= abortOnSignals(status => (statusAfterSignal = status))
       return canceller.signal
     },
-    interruptedStatus: () => interrupted,
+    interruptedStatus: () => statusAfterSignal,
   }
 }
 
-async function becomeProgram(entry: string, words: readonly string[]): Promise<never> {
-  process.argv = [process.execPath, entry, ...words]
+/** Runs another entry point in this process, as if it had been started with these arguments. Never resolves. */
+async function becomeProgram(entry: string, args: readonly string[]): Promise<never> {
+  process.argv = [process.execPath, entry, ...args]
   await import(/* @vite-ignore */ pathToFileURL(entry).href)
   return new Promise<never>(() => undefined)
 }
@@ -55,6 +58,7 @@ async function becomeProgram(entry: string, words: readonly string[]): Promise<n
  */
 export function programOf({ execPath, argv, env, versions, defaultApp, platform }: RunningProgram): readonly string[] {
   const isInstalled = versions['electron'] !== undefined && defaultApp !== true
+  // Node and a development build of Electron need the script's path. The installed app needs its switches for running without a window.
   if (!isInstalled) return [execPath, argv[1] ?? '']
   return [ownImage(env, execPath) ?? execPath, ...listCommandSwitches(platform)]
 }
@@ -65,19 +69,19 @@ type RunningProgram = Pick<NodeJS.Process, 'execPath' | 'argv' | 'env' | 'platfo
   readonly defaultApp?: boolean
 }
 
-function outputError(error: Error): Error {
+function toOutputError(error: Error): Error {
   const code = (error as NodeJS.ErrnoException).code
   if (['EPIPE', 'ECONNRESET', 'ERR_STREAM_DESTROYED'].includes(code ?? '')) return new OutputClosed()
   return new CommandFailure(writeFailure(error, 'cannot write the output').message)
 }
 
-/** The second signal ends the process immediately. */
-function cancelledBySignals(interrupted: (status: number) => void): AbortController {
+/** Returns a controller that the first signal aborts. The second signal ends the process immediately. */
+function abortOnSignals(onInterrupt: (status: number) => void): AbortController {
   const canceller = new AbortController()
   for (const [name, status] of Object.entries(signalStatus)) {
     process.on(name, () => {
       if (canceller.signal.aborted) process.exit(status)
-      interrupted(status)
+      onInterrupt(status)
       canceller.abort()
     })
   }

@@ -24,7 +24,10 @@ import { declaredAvro, declaresAvro } from './topic-format/declared-avro.ts'
 import type { SampledFormat } from './topic-format/topic-format.ts'
 import type { ChosenDecoder, DecodingChoice, Part, PartReader } from './decoding.ts'
 
-/** `sampledFormat` is what a sample of the topic has shown. It is passed only if the user left the choice at `auto`. */
+/**
+ * `choice` has the topic, the decoders that the user has chosen for it, and the available schemas. `sampledFormat` is the format that was
+ * guessed from a sample of the topic's records. It is passed only if the user left the decoder at `auto`.
+ */
 export function createPartReader(
   choice: DecodingChoice,
   part: Part,
@@ -69,6 +72,7 @@ function createSingleReader(options: ReaderOptions): PartReader {
     !isInternalTopic && !hasSchemaOrGuess(options, bytes, context) && isTextFormat(bytes, resolveDecoder(options))
   return {
     preprocess: bytes => bytes,
+    // `preview` is one line for a table, `whole` has the text with its metadata, and `spans` maps the fields to their bytes.
     preview: (bytes, context) =>
       withHint(options, decodePreview(bytes, resolveDecoder(options), listTopicDecoders(options, bytes, context))),
     whole: (bytes, context) =>
@@ -96,6 +100,7 @@ function listTopicDecoders(options: ReaderOptions, bytes: Uint8Array, context: R
   if (chosen === 'subject' && registryHints !== undefined) return [registryHints.subject.findDecoder(bytes)]
   const schemaDecoders = findSchemaDecoders(choice, part, bytes, context)
   warnIfSchemaIsAmbiguous(options, schemaDecoders[0], bytes)
+  // `connect` reads Avro, and also converts Kafka Connect's logical types.
   if (chosen === 'connect') return schemaDecoders.map(decoder => withConnectTypes(decoder, bytes))
   // A content-type header that says Avro overrides the guesses.
   if (hasAvroContentType(options, context)) return [...schemaDecoders, declaredAvro]

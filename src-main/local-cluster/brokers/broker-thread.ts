@@ -31,6 +31,7 @@ export interface BrokerThreadMethods extends BrokerCalls {
   start(options: BrokerStart, faultPort: MessagePort, holdPort: MessagePort): Promise<void>
   /** Exits the thread. With `handsOver`, other brokers take over its partitions first, which is pointless if all of them stop. */
   stop(handsOver: boolean): Promise<void>
+  /** Lets clients in once the broker has applied the metadata log up to this offset. */
   admitClients(metadataOffset: number): void
   ping(): true
 }
@@ -201,7 +202,8 @@ function superviseThread(
 function startInThread(worker: Worker, start: BrokerStart, { awaitExit, ...supervisor }: Supervisor): BrokerHandle {
   const exitReason = supervisor.ended.then(({ failure }) => failure ?? 'the broker was stopped')
   const thread = rpcClient<BrokerThreadMethods>(worker, exitReason)
-  // These calls have their own channels, because they must also reach a thread that is blocked, as during a pause.
+  // A fault is an injected failure, and a hold blocks the broker while a snapshot is taken. These calls have their own channels,
+  // because they must also reach a thread that is blocked, as during a pause.
   const [faults, faultPort] = openChannel<FaultCalls>(exitReason)
   const [holds, holdPort] = openChannel<HoldCalls>(exitReason)
   thread.notify('start', start, faultPort, holdPort)

@@ -1,4 +1,6 @@
-// What the rules in `interruptions.ts` examine: the time from one delivery of the record to a group until the next, or until now.
+// A record's history explains why a group received the record again, or has not committed it. A delivery is a Fetch response that
+// brought the record to the group, and its period lasts until the next delivery, or until now. The rules in `interruptions.ts` search
+// that period for an interruption, such as a crash or a rebalance.
 import type { Departure } from '../../../broker-core/traffic/members.ts'
 import type { CommitSeries } from './commit-series.ts'
 import type { GroupDelivery } from './attribute-deliveries.ts'
@@ -8,11 +10,14 @@ import type { InterruptionCause } from './interruption-causes.ts'
 import type { OffsetFetch } from './partition-traffic.ts'
 
 export interface DeliveryPeriod {
+  /** The record, with the requests that the brokers have observed for its partition (`traffic`). */
   readonly record: ObservedRecord
   readonly group: string
+  /** The problems that the diagnosis has found in the group. */
   readonly findings: GroupState['findings']
   /** The group's current offset. Null if it has none, or if it is unknown. */
   readonly committedOffset: number | null
+  /** Its `time` is an interval in which the response was sent. The period begins at the start of that interval. */
   readonly delivery: GroupDelivery
   readonly nextDelivery: GroupDelivery | undefined
   readonly untilMs: number
@@ -39,7 +44,7 @@ export const exitWithinMs = 1_000
 export const isDuring = ({ delivery, untilMs }: DeliveryPeriod, atMs: number | null): atMs is number =>
   atMs !== null && atMs >= delivery.time.fromMs && atMs <= untilMs
 
-/** All commits of the group, including those outside the period. */
+/** All commits of the group, including those outside the period. A series is a run of consecutive commits by one client. */
 export const listGroupCommits = ({ record, group }: DeliveryPeriod): CommitSeries[] =>
   record.traffic.commitSeries.filter(it => it.groupId === group)
 

@@ -7,7 +7,10 @@ import type { ObservedRecord } from './observed-record.ts'
 import type { ObservedGroupMember } from './partition-traffic.ts'
 import { leavesOnClose } from './explain-exit.ts'
 
-/** Describes the stop in one sentence, if the consumer's very last commit was the one that passed the record. */
+/**
+ * Describes the stop in one sentence, if the consumer's very last commit was the one that moved the offset past the record. `delivery` is
+ * the Fetch response that brought the record to the group, and its `fetcher` is the consumer's connection for Fetch requests.
+ */
 export function findStopAfterCommit(record: ObservedRecord, delivery: GroupDelivery): string | undefined {
   const { member, fetcher } = delivery
   // For a member that closes without leaving its group, a crash cannot be told from an orderly stop.
@@ -18,6 +21,7 @@ export function findStopAfterCommit(record: ObservedRecord, delivery: GroupDeliv
   const name = clientName(fetcher.client)
   const hasLeftGroup = member.departures.some(it => it.atMs >= commit.time.fromMs)
   if (hasLeftGroup) {
+    // The consumer had received later records too, but committed only up to this one.
     const hasStoppedAtRecord = commit.committedOffset === record.offset + 1 && delivery.endOffset > commit.committedOffset
     return hasStoppedAtRecord ? `${name} stopped right after this record, with later ones waiting.` : undefined
   }
@@ -31,6 +35,7 @@ function findFinalCommit(
   { traffic, offset }: ObservedRecord,
   { groupId, memberId }: ObservedGroupMember,
 ): PassingCommit | undefined {
+  // A series is a run of consecutive commits by one client.
   const lastSeries = traffic.commitSeries.findLast(it => it.groupId === groupId && it.memberId === memberId)
   if (lastSeries === undefined) return undefined
   const commit = findCommitPast(lastSeries, offset)

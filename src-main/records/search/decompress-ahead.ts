@@ -2,13 +2,13 @@ import { type AnswerBatch, isDamaged } from '../../../broker-core/client/reading
 import type { Compression } from '../../../broker-core/kafka/env/codec.ts'
 import { batchCompression, batchHeaderBytes } from '../../../broker-core/kafka/records/batch-header.ts'
 
-/** Together these bound the memory of one reader. A batch that expands beyond `decompressedBytesMax` is decompressed when it is needed. */
+/** These two limits bound the memory use. A batch that expands beyond `decompressedBytesMax` is decompressed only when it is needed. */
 const batchesAhead = 4
 const decompressedBytesMax = 4_194_304
 /** For a smaller batch, the call to another thread costs more than it saves. */
 const batchBytesMin = 8_192
 
-/** Decompresses the next batches of a chunk on the thread pool, while the current one is being searched. */
+/** Decompresses the next batches of a fetch response on the thread pool, while the current one is being searched. */
 export class DecompressAhead {
   readonly #batches: readonly AnswerBatch[]
   readonly #compression: Compression
@@ -48,7 +48,7 @@ export class DecompressAhead {
     }
   }
 
-  /** Returns undefined if the batch is not suited for that. */
+  /** Starts to decompress a batch. Returns undefined if it is damaged, small or uncompressed, or its codec cannot run in the background. */
   #tryInBackground(batch: AnswerBatch): Promise<Uint8Array | undefined> | undefined {
     if (isDamaged(batch) || batch.bytes.length < batchBytesMin) return undefined
     const codec = batchCompression(batch.bytes, 0)

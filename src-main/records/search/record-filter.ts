@@ -45,7 +45,10 @@ export function recordFilter(filter: Filter, decoding: Decoding): RecordFilter {
   return compileFilter(filter, fields, { fieldWatch: new FieldWatch(fields), queryWatch: new QueryWatch() })
 }
 
-/** Every compiled query and condition is registered with these, so that they can explain the result. */
+/**
+ * These observe a search in order to explain its result, for example that no record has a field that the query names. Every compiled
+ * query and condition is registered with them.
+ */
 interface Watches {
   readonly fieldWatch: FieldWatch
   readonly queryWatch: QueryWatch
@@ -79,6 +82,7 @@ export function compileFilter(filter: Filter, fields: RecordFields, watches: Wat
     case 'field':
       return fieldEqualsFilter(filter, fields)
     case 'javascript': {
+      // Only the parts that the expression mentions have to be decoded.
       const parts = keyAndValue.filter(part => filter.expression.includes(part))
       return { screen: undefined, parts, matches: compileExpression(filter.expression, fields) }
     }
@@ -97,7 +101,10 @@ function fieldEqualsFilter({ field, equals }: Extract<Filter, { kind: 'field' }>
   return strictFieldFilter(parseField(field), fields, values => values.some(value => fromJson(value) === wantedValue))
 }
 
-/** Whether a query contains `is:poison`. The caller must then load the topic's usual formats before it applies the filter. */
+/**
+ * Whether a query contains `is:poison`, which finds records that don't have the topic's usual format. The caller must then load that
+ * format before it applies the filter.
+ */
 export function hasPoisonTerm(filter: Filter): boolean {
   if (filter.kind === 'all') return filter.filters.some(hasPoisonTerm)
   return filter.kind === 'query' && listTerms(parseQuery(filter.text).root).some(({ term }) => term.kind === 'poison')
@@ -129,6 +136,7 @@ function compileQuery(filter: Extract<Filter, { kind: 'query' }>, fields: Record
   return compileNode(root, { ...settings, decoding: fields.decoding, fields, fieldWatch: watches.fieldWatch, watchedQuery })
 }
 
+/** Compiles a node of the query's syntax tree. `watchedQuery.track` wraps each term, so that the explanation can report on it. */
 function compileNode(node: QueryNode, context: QueryContext): RecordFilter {
   const { watchedQuery, fields, fieldWatch } = context
   switch (node.kind) {
@@ -146,8 +154,10 @@ function compileNode(node: QueryNode, context: QueryContext): RecordFilter {
       // `is:poison` also works as a condition on a field named `is`. Records need not have that field, so it is not watched.
       return watchedQuery.track(poisonFilter(context.decoding, compileCondition(node.condition, context).filter))
     case 'condition': {
+      // A condition such as `status:paid` also matches records that contain that very text. `literalFilter` tests only for the text.
       const { filter, literalFilter } = compileCondition(node, context)
       fieldWatch.add(node.field, literalFilter)
+      // An ambiguity is an operand with two readings, such as `1,500` as a list or as one number.
       if (node.ambiguity !== undefined) fieldWatch.addAmbiguity(node.field, node.ambiguity)
       return watchedQuery.track(filter, createConditionReader(node.field, fields))
     }
@@ -182,6 +192,7 @@ function keyFilter(text: string, decoding: Decoding): RecordFilter {
     decoding.isBinary('key', key, record) &&
     (formatPart(record, 'key', decoding) === text || decoding.listKeyForms(key, record)?.includes(text) === true)
   return {
+    // The screen looks for the text, and is widened to pass its other encodings too.
     screen: keyMatcher.widen(textScreen(text, { in: 'key', caseSensitive })),
     parts: ['key'],
     matches: (_partition, record) =>
@@ -189,7 +200,7 @@ function keyFilter(text: string, decoding: Decoding): RecordFilter {
   }
 }
 
-/** An empty key has no bytes to search for. */
+/** Matches a key with exactly these bytes. The screen searches for them (a `needle`), so an empty key has no screen. */
 const exactKeyFilter = (key: Buffer): RecordFilter => ({
   screen: key.length === 0 ? undefined : { kind: 'needle', bytes: key, caseSensitive: true, decodedParts: [] },
   parts: [],

@@ -4,7 +4,7 @@
 // Example: the last waits took 4, 5 and 7 s. The current wait is a stall once it has lasted 14 s, twice the longest of them.
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import type { Stall } from '../../contract/views/groups.ts'
-import { type GroupLagTracker, isKeepingUpInTurn } from './group-lag.ts'
+import { type GroupLagTracker, isKeepingUpInTurn as isHealthyAndRarelySampled } from './group-lag.ts'
 import { closeSamplesMs } from '../offset-history.ts'
 import type { PartitionLag } from './partition-lag.ts'
 import { PartitionRows } from './partition-rows.ts'
@@ -29,7 +29,10 @@ export interface StallTracker {
   stalls(group: string): readonly Stall[]
 }
 
-/** `fromMs` and `untilMs` are the times of the first and last sample of the current wait, and null if there is no wait. */
+/**
+ * The columns of `GroupWaits.rows`. `offset` is the committed offset. `fromMs` and `untilMs` are the times of the first and last sample of
+ * the current wait, and null if there is no wait.
+ */
 const column = { offset: 0, fromMs: 1, untilMs: 2 } as const
 type Column = (typeof column)[keyof typeof column]
 const columnCount = Object.keys(column).length
@@ -59,8 +62,8 @@ export function createStallTracker(): StallTracker {
         const before = waitsByGroup.get(group)
         const hasNewSample = tracker.latest !== undefined && tracker.latest.atMs !== before?.atMs
         if (hasNewSample) waitsByGroup.set(group, applySample(group, before, tracker, endedStalls))
-        // The waits of a healthy group that is only sampled rarely are not worth their memory.
-        if (isKeepingUpInTurn(tracker.now)) waitsByGroup.delete(group)
+        // To save memory, a group is not tracked if it has little lag and is sampled only rarely, as happens in a large cluster.
+        if (isHealthyAndRarelySampled(tracker.now)) waitsByGroup.delete(group)
       }
       for (const group of removed) waitsByGroup.delete(group)
       return endedStalls
@@ -74,13 +77,14 @@ export function createStallTracker(): StallTracker {
 function applySample(
   group: string,
   before: GroupWaits | undefined,
-  { latest, now }: GroupLagTracker,
+  { latest: latestSample, now: currentTotals }: GroupLagTracker,
   endedStalls: Stall[],
 ): GroupWaits {
-  const lags = now.lags.list()
-  const after = startWaits(now.asOfMs as number, now.lags.partitions, lags)
+  const lags = currentTotals.lags.list()
+  // Every wait starts anew at first. The loop then restores the start of those that are continuing.
+  const after = startWaits(currentTotals.asOfMs as number, currentTotals.lags.partitions, lags)
   if (before === undefined) return after
-  const isAfterGap = latest?.gapSinceMs !== undefined
+  const isAfterGap = latestSample?.gapSinceMs !== undefined
   for (const [row, current] of lags.entries()) {
     const rowBefore = before.rows.find(current, row)
     const isNewPartition = rowBefore === -1
@@ -95,7 +99,7 @@ function applySample(
       continue
     }
     if (isStalled(before, rowBefore)) endedStalls.push(toStall(group, before, rowBefore))
-    if (progress === 'committed') rememberWait(after, row, measureWaitMs(before, rowBefore), now.stepMs)
+    if (progress === 'committed') rememberWait(after, row, measureWaitMs(before, rowBefore), currentTotals.stepMs)
   }
   return after
 }

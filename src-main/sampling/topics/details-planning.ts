@@ -1,26 +1,29 @@
 // Helpers for choosing which topic details to read next in a large cluster: how old a value is, and how much traffic a read will cause.
+// A topic's details are its configs, start offsets and sizes on disk. They are read in batches, within a budget of network traffic.
 import { listOffsetsBytesPerPartition } from '../polling/batch-builder.ts'
 import { neverMs, type TopicDetailsReader, type TopicEntry } from './topic-details-reader.ts'
 
-/** No detail is requested more often, whatever the budget allows. */
+/** The shortest interval between two reads of a detail, even if the budget allows more. */
 export const intervalMinMs = 10_000
-/** The age of a value that was never read. It is finite, so that multiplying it by a weight still changes its rank. */
+/** The age of a value that was never read. Reads are ranked by age times a weight, which would have no effect on Infinity. */
 const neverReadAgeMs = 2 ** 45
 
 /** A time in the future counts as old too, because the clock has then gone back. */
 export const measureAgeMs = (nowMs: number, readAtMs: number): number => Math.min(neverReadAgeMs, Math.abs(nowMs - readAtMs))
 
-/** Returns the oldest of the times of a topic's partitions, or `neverMs` if one of them has no time. */
-export function findOldestPartitionMs(partitionCount: number, findAtMs: (partition: number) => number | undefined): number {
+/** Returns the earliest time at which one of a topic's partitions was last read, or `neverMs` if one has never been read. */
+export function findOldestPartitionMs(partitionCount: number, findReadAtMs: (partition: number) => number | undefined): number {
   let oldestMs = Number.POSITIVE_INFINITY
-  for (let partition = 0; partition < partitionCount; partition++) oldestMs = Math.min(oldestMs, findAtMs(partition) ?? neverMs)
+  for (let partition = 0; partition < partitionCount; partition++)
+    oldestMs = Math.min(oldestMs, findReadAtMs(partition) ?? neverMs)
   return oldestMs
 }
 
-/** The sizes on the wire, request and response together. They only size the batches; the budget is charged with the real traffic. */
+/** Estimated bytes of request and response together. They decide how many topics a batch gets; the budget counts the real traffic. */
 const describeLogDirsBytesPerPartition = 26
 const describeConfigsBytesWithoutName = 150
 
+/** The topic's name appears twice: in the request and in the response. */
 export const estimateConfigBytes = ({ metadata }: TopicEntry): number =>
   describeConfigsBytesWithoutName + 2 * metadata.name.length
 

@@ -1,3 +1,5 @@
+// Builds the input of a forecast from a replica's files. A forecast predicts when retention will delete each segment, and when
+// compaction will clean it. Timestamps are read from disk only when they are needed.
 import { readFileSync, closeSync, openSync, readSync } from 'node:fs'
 import { createYielder } from '../../base/scheduling/async.ts'
 import type { PartitionCheckpoints } from '../../contract/views/storage.ts'
@@ -44,10 +46,14 @@ export const dueAfter = (afterMs: number): number | null =>
 /** The cache is cleared when it reaches this size. */
 const cacheSizeMax = 50_000
 
-interface Times {
+/** What has been read from a segment. The undefined fields are filled in on first use. */
+interface CachedTimes {
+  /** The size and the modification time tell whether the entry still matches the file. */
   readonly sizeBytes: number
   readonly modifiedMs: number
+  /** The segment's largest timestamp. */
   newestMs: number | undefined
+  /** The largest timestamp of its first batch. */
   firstMs: number | undefined
   /** For an active segment, the offset after the last record within `sizeBytes`. */
   endOffset: number | undefined
@@ -58,15 +64,15 @@ interface Times {
  * a forecast.
  */
 export class SegmentTimes {
-  readonly #cache = new Map<string, Times>()
+  readonly #cache = new Map<string, CachedTimes>()
 
   segment(stored: StoredSegment): ReplicaSegment {
-    return new TimedSegment(stored, this.#of(stored))
+    return new LazySegment(stored, this.#getCacheEntry(stored))
   }
 
-  #of(stored: StoredSegment): Times {
-    const known = this.#cache.get(stored.path)
-    if (known?.sizeBytes === stored.sizeBytes && known.modifiedMs === stored.modifiedMs) return known
+  #getCacheEntry(stored: StoredSegment): CachedTimes {
+    const cached = this.#cache.get(stored.path)
+    if (cached?.sizeBytes === stored.sizeBytes && cached.modifiedMs === stored.modifiedMs) return cached
     if (this.#cache.size >= cacheSizeMax) this.#cache.clear()
     const times = newTimes(stored)
     this.#cache.set(stored.path, times)
@@ -74,7 +80,7 @@ export class SegmentTimes {
   }
 }
 
-const newTimes = (stored: StoredSegment): Times => ({
+const newTimes = (stored: StoredSegment): CachedTimes => ({
   sizeBytes: stored.sizeBytes,
   modifiedMs: stored.modifiedMs,
   newestMs: undefined,
@@ -82,14 +88,15 @@ const newTimes = (stored: StoredSegment): Times => ({
   endOffset: stored.nextOffset,
 })
 
-class TimedSegment implements ReplicaSegment {
+/** A segment whose getters read from its files on first use, and store the result in the cache entry `times`. */
+class LazySegment implements ReplicaSegment {
   readonly baseOffset: number
   readonly sizeBytes: number
   readonly isActive: boolean
   readonly #stored: StoredSegment
-  readonly #times: Times
+  readonly #times: CachedTimes
 
-  constructor(stored: StoredSegment, times: Times) {
+  constructor(stored: StoredSegment, times: CachedTimes) {
     this.baseOffset = stored.baseOffset
     this.sizeBytes = stored.sizeBytes
     this.isActive = stored.nextOffset === undefined
@@ -107,10 +114,11 @@ class TimedSegment implements ReplicaSegment {
   }
 
   get firstBatchTimestampMs(): number {
-    this.#times.firstMs ??= firstBatchTimestampMs(this.#stored.path)
+    this.#times.firstMs ??= readFirstBatchTimestampMs(this.#stored.path)
     return this.#times.firstMs
   }
 
+  /** Returns the largest timestamp. The same read finds the end offset, so both are cached. */
   #readNewest(): number {
     const { timestampMs, endOffset } = newestIfReadable(this.#stored)
     this.#times.newestMs = timestampMs
@@ -120,7 +128,7 @@ class TimedSegment implements ReplicaSegment {
 }
 
 /** -1 if there is no readable batch. */
-function firstBatchTimestampMs(path: string): number {
+function readFirstBatchTimestampMs(path: string): number {
   let file: number
   try {
     file = openSync(path, 'r')
@@ -153,27 +161,27 @@ interface StoredState {
 
 /** Describes a log from its files. Reads no records, and loads segment details lazily. */
 export function storedReplica(segments: readonly StoredSegment[], { times, checkpoints, live }: StoredState): ReplicaLog {
-  const read = segments.map(segment => times.segment(segment))
-  const logEndOffset = read.at(-1)?.endOffset ?? 0
+  const lazySegments = segments.map(segment => times.segment(segment))
+  const logEndOffset = lazySegments.at(-1)?.endOffset ?? 0
   const highWatermark = Math.min(live?.highWatermark ?? logEndOffset, logEndOffset)
-  const stable = once(() => live?.lastStable ?? earlierOpenTransaction(segments.at(-1)) ?? highWatermark)
+  const findLastStableOffset = once(() => live?.lastStable ?? findEarlierOpenTransaction(segments.at(-1)) ?? highWatermark)
   return {
-    segments: read,
+    segments: lazySegments,
     logEndOffset,
     highWatermark,
-    logStartOffset: Math.max(live?.logStart ?? checkpoints.logStart ?? 0, read[0]?.baseOffset ?? 0),
+    logStartOffset: Math.max(live?.logStart ?? checkpoints.logStart ?? 0, lazySegments[0]?.baseOffset ?? 0),
     firstDirtyOffset: checkpoints.cleaned ?? undefined,
     get lastStableOffset() {
-      return Math.min(stable(), highWatermark)
+      return Math.min(findLastStableOffset(), highWatermark)
     },
   }
 }
 
 function once<T>(read: () => T): () => T {
-  let known: { readonly value: T } | undefined
+  let cached: { readonly value: T } | undefined
   return () => {
-    known ??= { value: read() }
-    return known.value
+    cached ??= { value: read() }
+    return cached.value
   }
 }
 
@@ -184,11 +192,12 @@ export async function readTimes(
   signal: AbortSignal,
 ): Promise<void> {
   if (!needsNewest && !needsFirst) return
-  const pause = createYielder(signal)
+  const yieldToEventLoop = createYielder(signal)
   for (const segment of segments) {
+    // Calling a getter loads its value into the cache.
     if (needsNewest) void segment.newestMs
     if (needsFirst) void segment.firstBatchTimestampMs
-    await pause()
+    await yieldToEventLoop()
   }
 }
 
@@ -197,18 +206,19 @@ export async function readTimes(
  * ones do not matter, since the active segment is not compacted anyway. Reads the headers of this segment only if a transaction
  * was open when it began.
  */
-function earlierOpenTransaction(active: SegmentFile | undefined): number | undefined {
-  const open = active === undefined ? new Map<number, number>() : openAtStart(active)
-  if (active === undefined || open.size === 0) return undefined
+function findEarlierOpenTransaction(active: SegmentFile | undefined): number | undefined {
+  const firstOffsetsByProducer = active === undefined ? new Map<number, number>() : readOpenTransactions(active)
+  if (active === undefined || firstOffsetsByProducer.size === 0) return undefined
+  // A control batch is the marker that ends its producer's transaction. `header` is undefined for bytes that are not a batch.
   for (const { header } of batchSpans(active, 0)) {
-    if (header !== undefined && batchIsControl(header, 0)) open.delete(batchProducerId(header, 0))
-    if (open.size === 0) return undefined
+    if (header !== undefined && batchIsControl(header, 0)) firstOffsetsByProducer.delete(batchProducerId(header, 0))
+    if (firstOffsetsByProducer.size === 0) return undefined
   }
-  return Math.min(...open.values())
+  return Math.min(...firstOffsetsByProducer.values())
 }
 
 /** The transactions that were open at the start of the segment, from its producer snapshot: first offsets by producer id. */
-function openAtStart({ path }: SegmentFile): Map<number, number> {
+function readOpenTransactions({ path }: SegmentFile): Map<number, number> {
   let bytes: Uint8Array
   try {
     bytes = readFileSync(path.replace(/\.log$/, '.snapshot'))

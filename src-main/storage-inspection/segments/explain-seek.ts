@@ -1,3 +1,5 @@
+// Repeats a broker's search for an offset or a timestamp on the log files, and records each step, so that the UI can show how it works.
+// A span is one part of a segment file: a batch, messages in a format from before Kafka 0.11 (`old`), or damaged bytes.
 import { createYielder } from '../../base/scheduling/async.ts'
 import type { SeekExplanation, SeekTarget, StoredRecord } from '../../contract/views/storage.ts'
 import { type BatchSpan, type SegmentFile, newestMsOf } from '../../log-files/batch-spans.ts'
@@ -26,36 +28,43 @@ export async function explainSeek(
   to: SeekTarget,
   signal: AbortSignal,
 ): Promise<SeekExplanation> {
-  const first = 'offset' in to ? Math.max(0, segmentByOffset(segments, to.offset)) : await segmentByTime(segments, to.timestampMs)
-  let explained = { ...nothingFound, segmentCount: segments.length }
-  for (const [index, segment] of segments.slice(first).entries()) {
-    const start = startIn(segment, to)
-    explained = { ...explained, ...start, segment: segment.baseOffset, furtherSegments: index }
-    const { scannedBytes, scannedBatches, ...found } = await scan(segment, to, start.offsetIndex.position, signal)
-    explained = {
-      ...explained,
+  const firstIndex =
+    'offset' in to ? Math.max(0, findSegmentByOffset(segments, to.offset)) : await findSegmentByTime(segments, to.timestampMs)
+  let explanation = { ...nothingFound, segmentCount: segments.length }
+  // If compaction has removed the end of the first candidate, the record is in a later segment.
+  for (const [index, segment] of segments.slice(firstIndex).entries()) {
+    const start = findStart(segment, to)
+    explanation = { ...explanation, ...start, segment: segment.baseOffset, furtherSegments: index }
+    const { scannedBytes, scannedBatches, ...found } = await scanSegment(segment, to, start.offsetIndex.position, signal)
+    explanation = {
+      ...explanation,
       ...found,
-      scannedBytes: explained.scannedBytes + scannedBytes,
-      scannedBatches: explained.scannedBatches + scannedBatches,
+      scannedBytes: explanation.scannedBytes + scannedBytes,
+      scannedBatches: explanation.scannedBatches + scannedBatches,
     }
-    if (explained.record !== null || (explained.problem !== null && 'offset' in to)) return explained
+    if (isSearchOver(explanation, to)) return explanation
   }
-  return explained
+  return explanation
 }
 
-const segmentByOffset = (segments: readonly SegmentFile[], offset: number): number =>
+/** Unreadable data ends the search for an offset, which must be in that data. The search for a timestamp continues after it. */
+const isSearchOver = ({ record, problem }: Pick<SeekExplanation, 'record' | 'problem'>, to: SeekTarget): boolean =>
+  record !== null || (problem !== null && 'offset' in to)
+
+/** Returns the index of the last segment that starts at or before the offset, or -1 if there is none. */
+const findSegmentByOffset = (segments: readonly SegmentFile[], offset: number): number =>
   searchEntries(segments.length, index => (segments[index]?.baseOffset ?? 0) <= offset).found - 1
 
 /**
- * The first segment whose largest timestamp is not before the target. Timestamps need not ascend from segment to segment, so
- * brokers check one segment after the other.
+ * Returns the index of the first segment whose largest timestamp is not before the target, or else that of the active segment.
+ * Timestamps need not ascend from segment to segment, so brokers check one segment after the other.
  */
-async function segmentByTime(segments: readonly SegmentFile[], timestampMs: number): Promise<number> {
-  const pause = createYielder()
+async function findSegmentByTime(segments: readonly SegmentFile[], timestampMs: number): Promise<number> {
+  const yieldToEventLoop = createYielder()
   for (const [index, segment] of segments.entries()) {
     if (segment.nextOffset === undefined) return index
     if ((newestTimeMs(segment) ?? timestampMs) >= timestampMs) return index
-    await pause()
+    await yieldToEventLoop()
   }
   return 0
 }
@@ -63,52 +72,57 @@ async function segmentByTime(segments: readonly SegmentFile[], timestampMs: numb
 type Start = Pick<SeekExplanation, 'timeIndex'> & { readonly offsetIndex: NonNullable<SeekExplanation['offsetIndex']> }
 
 /**
- * Where reading starts. The time index names an offset, which the offset index turns into a position. An entry that is wrong would
- * lead past the record, so reading then starts earlier.
+ * Finds where reading starts. The time index names an offset, which the offset index turns into a position. A damaged time index entry
+ * could lead past the record, so reading then starts at the beginning of the segment.
  */
-function startIn(segment: SegmentFile, to: SeekTarget): Start {
-  if ('offset' in to) return { timeIndex: null, offsetIndex: searchOffsets(segment, to.offset) }
-  const { count, at } = timeEntries(segment)
-  const { found, comparisons } = searchEntries(count, index => at(index).timestampMs < to.timestampMs)
-  const start = { entry: 0, timestampMs: 0, offset: segment.baseOffset }
-  const before = found === 0 ? start : at(found - 1)
-  const offsetIndex = searchOffsets(segment, before.offset)
-  if (found === 0 || isValidTimeEntry(segment, before, offsetIndex.position))
-    return { timeIndex: { count, comparisons, ...before }, offsetIndex }
-  return { timeIndex: { count, comparisons, ...start, isDamaged: true }, offsetIndex: searchOffsets(segment, start.offset) }
+function findStart(segment: SegmentFile, to: SeekTarget): Start {
+  if ('offset' in to) return { timeIndex: null, offsetIndex: searchOffsetIndex(segment, to.offset) }
+  const { count, at: readEntry } = timeEntries(segment)
+  const { found: earlierCount, comparisons } = searchEntries(count, index => readEntry(index).timestampMs < to.timestampMs)
+  const segmentStart = { entry: 0, timestampMs: 0, offset: segment.baseOffset }
+  const lastEarlierEntry = earlierCount === 0 ? segmentStart : readEntry(earlierCount - 1)
+  const offsetIndex = searchOffsetIndex(segment, lastEarlierEntry.offset)
+  if (earlierCount === 0 || isValidTimeEntry(segment, lastEarlierEntry, offsetIndex.position))
+    return { timeIndex: { count, comparisons, ...lastEarlierEntry }, offsetIndex }
+  return {
+    timeIndex: { count, comparisons, ...segmentStart, isDamaged: true },
+    offsetIndex: searchOffsetIndex(segment, segmentStart.offset),
+  }
 }
 
-function searchOffsets(segment: SegmentFile, target: number): Start['offsetIndex'] {
+function searchOffsetIndex(segment: SegmentFile, target: number): Start['offsetIndex'] {
   const offsets = offsetEntries(segment)
-  const { used, comparisons, isDamaged } = findLastValidEntry(segment, offsets, it => it.offset <= target)
-  return { count: offsets.count, comparisons, ...used, ...(isDamaged ? { isDamaged } : {}) }
+  const { used: usedEntry, comparisons, isDamaged } = findLastValidEntry(segment, offsets, it => it.offset <= target)
+  return { count: offsets.count, comparisons, ...usedEntry, ...(isDamaged ? { isDamaged } : {}) }
 }
 
 type Scan = Pick<SeekExplanation, 'scannedBytes' | 'scannedBatches' | 'batch' | 'record' | 'problem'>
 
 /** Reads batch headers until the right batch is found, then its records one by one. */
-async function scan(segment: SegmentFile, to: SeekTarget, from: number, signal: AbortSignal): Promise<Scan> {
+async function scanSegment(segment: SegmentFile, to: SeekTarget, from: number, signal: AbortSignal): Promise<Scan> {
   let scannedBatches = 0
   let scanEnd = from
-  let last: Pick<Scan, 'batch' | 'problem'> = { batch: null, problem: null }
+  let lastProblem: string | null = null
   for await (const span of scanSpans(segment, from, signal)) {
     scannedBatches += 1
     scanEnd = span.position + span.sizeBytes
-    if (!mayHold(span, to)) continue
-    const { record, problem } = firstRecord(segment, span, to)
-    const isEnd = record !== null || (problem !== null && 'offset' in to)
-    if (isEnd) return { scannedBytes: span.position - from, scannedBatches, batch: viewOf(segment, span), record, problem }
-    last = { batch: null, problem: problem ?? last.problem }
+    if (!mayContainTarget(span, to)) continue
+    const { record, problem } = findFirstRecord(segment, span, to)
+    if (isSearchOver({ record, problem }, to))
+      return { scannedBytes: span.position - from, scannedBatches, batch: describeBatch(segment, span), record, problem }
+    lastProblem = problem ?? lastProblem
   }
-  return { scannedBytes: scanEnd - from, scannedBatches, record: null, ...last }
+  return { scannedBytes: scanEnd - from, scannedBatches, record: null, batch: null, problem: lastProblem }
 }
 
-const viewOf = (segment: SegmentFile, span: BatchSpan) => (span.old === undefined ? batchView(span) : oldBatchView(segment, span))
+const describeBatch = (segment: SegmentFile, span: BatchSpan) =>
+  span.old === undefined ? batchView(span) : oldBatchView(segment, span)
 
-const mayHold = (span: BatchSpan, to: SeekTarget): boolean =>
+const mayContainTarget = (span: BatchSpan, to: SeekTarget): boolean =>
   'offset' in to ? span.lastOffset >= to.offset : newestMsOf(span) >= to.timestampMs
 
-function firstRecord(
+/** Returns the span's first record at or after the target. `problem` says why its records could not be read. */
+function findFirstRecord(
   segment: SegmentFile,
   span: BatchSpan,
   to: SeekTarget,
@@ -121,6 +135,7 @@ function firstRecord(
   }
   if (span.header === undefined) return { record: null, problem: span.problem ?? 'these bytes are not a batch' }
   let found: StoredRecord | null = null
+  // The visit continues while the callback returns true.
   const problem = visitRecords(segment, span.position, record => {
     if (isBefore(record)) return true
     found = record

@@ -1,3 +1,5 @@
+// Streams an overview of a topic's files on disk: the segments of each replica, and their states, such as active or sealed.
+// To keep it small, segments are sent as runs. A run is one segment, or several consecutive ones that are in the same state.
 import { setTimeout as pause } from 'node:timers/promises'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { PartitionMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
@@ -11,6 +13,7 @@ import { listStoredFiles, type StoredSegment } from './stored-segments.ts'
 
 /** The total number of runs for all replicas of a topic, since the UI cannot draw more. */
 const runsMax = 60_000
+const runsPerReplicaMin = 4
 const runsPerReplicaMax = 2_000
 
 /**
@@ -22,45 +25,56 @@ export async function* watchTopicStorage(
   topic: string,
   { files, nowMs, signal }: PartitionSources,
 ): AsyncGenerator<TopicStorageItem> {
+  // Remembers what has been sent, so that each item contains only the replicas that have changed.
   const changes = new Changes<ReplicaStorage>()
   const yieldToEventLoop = createYielder(signal)
-  for (let isComplete = false; ; isComplete = true) {
+  // Each iteration scans all replicas, until the signal aborts.
+  for (let hasScannedAll = false; ; hasScannedAll = true) {
     const startedMs = performance.now()
     const { partitions } = await client.topic(topic, { signal })
     const common = { partitionCount: partitions.length, reason: files === undefined ? noFilesReason(files) : null }
-    const item = (isAll: boolean) => ({ ...common, asOfMs: nowMs(), replicas: changes.take(), isComplete: isAll })
+    const takeItem = ({ isComplete }: { readonly isComplete: boolean }) => ({
+      ...common,
+      asOfMs: nowMs(),
+      replicas: changes.take(),
+      isComplete,
+    })
     if (files !== undefined) {
-      if (!isComplete) yield item(false)
+      if (!hasScannedAll) yield takeItem({ isComplete: false })
       const settings = await retentionSettings(client, topic, signal)
-      for await (const replica of replicasIn(topic, partitions, { files, settings, nowMs })) {
+      for await (const replica of scanReplicas(topic, partitions, { files, settings, nowMs })) {
         changes.add(`${replica.partition} ${replica.brokerId}`, replica)
         await yieldToEventLoop()
-        if (changes.isDue()) yield item(isComplete)
+        // A slow scan sends partial results at intervals.
+        if (changes.isDue()) yield takeItem({ isComplete: hasScannedAll })
       }
     }
-    yield item(true)
+    yield takeItem({ isComplete: true })
+    // The longer a scan has taken, the longer the pause after it.
     await pause(pauseAfterMs(performance.now() - startedMs), undefined, { signal })
   }
 }
 
 interface ReplicaSources {
+  /** Finds a replica's directory. Returns undefined if it is not on this machine. */
   readonly files: ReplicaFiles
   readonly settings: RetentionSettings | undefined
   readonly nowMs: () => number
 }
 
-async function* replicasIn(
+async function* scanReplicas(
   topic: string,
   partitions: readonly PartitionMetadata[],
   { files, settings, nowMs }: ReplicaSources,
 ): AsyncGenerator<ReplicaStorage> {
   const readCheckpoints = checkpointReader()
+  // In a partition without a leader (id -1), the first replica is shown in the leader's position.
   const replicas = partitions
     .flatMap(({ partition, leaderId, replicas: ids }) =>
       ids.map((brokerId, index) => ({ partition, brokerId, isLeader: brokerId === leaderId || (leaderId < 0 && index === 0) })),
     )
     .sort((a, b) => Number(b.isLeader) - Number(a.isLeader) || a.partition - b.partition)
-  const runCount = Math.min(runsPerReplicaMax, Math.max(4, Math.floor(runsMax / Math.max(1, replicas.length))))
+  const runCountMax = Math.min(runsPerReplicaMax, Math.max(runsPerReplicaMin, Math.floor(runsMax / Math.max(1, replicas.length))))
   for (const replica of replicas) {
     const directory = files(replica.brokerId, topic, replica.partition)?.directory
     if (directory === undefined) {
@@ -75,7 +89,7 @@ async function* replicasIn(
       hasFiles: true,
       segmentCount: segments.length,
       sizeBytes: segments.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
-      runs: runsOf(segments, states, runCount),
+      runs: runsOf(segments, states, runCountMax),
     }
   }
 }
@@ -86,12 +100,12 @@ export function runsOf(
   states: readonly SegmentState[],
   countMax: number,
 ): SegmentRun[] {
-  const perRun = Math.ceil(segments.length / countMax)
+  const segmentsPerRunMax = Math.ceil(segments.length / countMax)
   const runs: { baseOffset: number; state: SegmentState; sizeBytes: number; count: number }[] = []
   for (const [index, { baseOffset, sizeBytes }] of segments.entries()) {
     const state = states[index] ?? 'sealed'
     const last = runs.at(-1)
-    if (last !== undefined && last.state === state && last.count < perRun) {
+    if (last !== undefined && last.state === state && last.count < segmentsPerRunMax) {
       last.sizeBytes += sizeBytes
       last.count += 1
     } else runs.push({ baseOffset, state, sizeBytes, count: 1 })

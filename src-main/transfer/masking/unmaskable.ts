@@ -1,4 +1,7 @@
-/** Why a record cannot be masked. The message completes "left out because its value …", and never quotes the record. */
+/**
+ * Thrown if a record cannot be masked, that is, if its personal data cannot be replaced. The user sees the message at the end of
+ * "left out because its value …", so it starts with a verb, such as "is nested too deeply". It never quotes the record.
+ */
 export class Unmaskable extends Error {
   override readonly name = 'Unmaskable'
 }
@@ -13,7 +16,7 @@ export function orUnmaskable<T>(work: () => T): T | Unmaskable {
   }
 }
 
-/** Counts records by the reason why they cannot be masked. There are only a few dozen reasons. */
+/** Counts records by the reason why they cannot be masked. The map needs no limit, because there are only a few dozen reasons. */
 export class ReasonCounts {
   readonly #counts = new Map<string, number>()
 

@@ -41,15 +41,17 @@ interface LiveProps {
   readonly faults: readonly FaultView[]
 }
 
-/** Charts the cluster's last few minutes, beside its active and recently ended faults. */
+/** Charts the cluster's last few minutes, beside the injected faults that are active or have recently ended. */
 export function LiveFaults({
   connection,
   faults,
   note,
   children,
 }: LiveProps & { readonly note: ReactNode; readonly children: ReactNode }) {
+  // The verdict is the diagnosis of the cluster in one sentence.
   const verdict = useDiagnosisSelector(connection, it => it?.verdict?.main ?? '')
-  const isGood = useDiagnosisSelector(connection, it => it?.verdict?.tone === 'good')
+  const isHealthy = useDiagnosisSelector(connection, it => it?.verdict?.tone === 'good')
+  // For a cluster that is not our own, faults are injected by a proxy in front of it.
   const isProxied = useConnection(connection)?.kind === 'foreign'
   const samples = useRates(connection)
   // Use the raw produce rate, because a moving average would hide a short fault.
@@ -58,28 +60,41 @@ export function LiveFaults({
     [samples],
   )
   const nowMs = Math.max(useNow(1_000), samples.at(-1)?.atMs ?? 0)
-  const on = faults.filter(isOn)
-  const isOutdated = on.length > 0 && nowMs - (samples.at(-1)?.atMs ?? 0) > outdatedAfterMs
-  // The clients of a proxy may fail while nothing is wrong in the cluster.
-  const good = isProxied && on.length > 0 ? texts.clusterIsUntouched : verdict
-  const isUnmatched = on.some(({ warning, fault }) => warning !== undefined && (fault['client'] ?? fault['group']) !== undefined)
-  const healthy = isUnmatched ? texts.unmatched : good
-  const rest = isGood ? (isOutdated ? texts.waiting : healthy) : verdict
-  const ended = faults.filter(fault => !isOn(fault)).sort((a, b) => (b.ended?.atMs ?? 0) - (a.ended?.atMs ?? 0))
+  const activeFaults = faults.filter(isOn)
+  const sampleAgeMs = nowMs - (samples.at(-1)?.atMs ?? 0)
+  const describeEffect = (): string => {
+    if (!isHealthy || activeFaults.length === 0) return verdict
+    // A fault can delay sampling, so the cluster may only look healthy because the diagnosis predates the fault.
+    if (sampleAgeMs > outdatedAfterMs) return texts.waiting
+    if (activeFaults.some(matchesNoClient)) return texts.unmatched
+    // The clients of a proxy may fail while nothing is wrong in the cluster.
+    return isProxied ? texts.clusterIsUntouched : verdict
+  }
+  const endedFaults = faults.filter(fault => !isOn(fault)).sort((a, b) => (b.ended?.atMs ?? 0) - (a.ended?.atMs ?? 0))
   return (
     <>
       <StableHeight>
-        <PageHead tone="muted" main={on.length === 0 ? texts.noneOn : texts.countOn(on.length)} rest={rest} note={note} isOneLine>
+        <PageHead
+          tone="muted"
+          main={activeFaults.length === 0 ? texts.noneOn : texts.countOn(activeFaults.length)}
+          rest={describeEffect()}
+          note={note}
+          isOneLine
+        >
           {children}
         </PageHead>
       </StableHeight>
       <FaultPanel data={liveChartData(faults, flow, nowMs)}>
         <Section title={words.on}>
-          {on.length === 0 ? <p className="muted">{words.none}</p> : <FaultRows connection={connection} faults={on} />}
+          {activeFaults.length === 0 ? (
+            <p className="muted">{words.none}</p>
+          ) : (
+            <FaultRows connection={connection} faults={activeFaults} />
+          )}
         </Section>
-        {ended.length > 0 && (
+        {endedFaults.length > 0 && (
           <Section title={words.ended}>
-            <FaultRows connection={connection} faults={ended.slice(0, endedMax)} />
+            <FaultRows connection={connection} faults={endedFaults.slice(0, endedMax)} />
           </Section>
         )}
       </FaultPanel>
@@ -87,6 +102,11 @@ export function LiveFaults({
   )
 }
 
+/** A fault that targets a client or a group has a warning if no known client matches it. */
+const matchesNoClient = ({ warning, fault }: FaultView): boolean =>
+  warning !== undefined && (fault['client'] ?? fault['group']) !== undefined
+
+/** Says how long a fault will last or how it ended. `hits` counts the affected requests, and is null for a continuous fault. */
 function describeState({ hits, leftMs, ended }: Pick<FaultView, 'hits' | 'leftMs' | 'ended'>): string {
   if (hits === 0 && ended?.by === 'time') return words.expiredUnused
   const state = ended === null ? timeLeft(leftMs) : words.endings[ended.by]

@@ -21,7 +21,10 @@ import { CoverageNotice } from '../../common/records/coverage-notice.tsx'
 
 const words = texts.history
 
-/** Lists the versions of a key and what compaction does with them. Compares the selected one with the previous one. */
+/**
+ * Lists the versions of a key, which are the records with that key in one partition, and what compaction does with each. Compares the
+ * selected version with the previous one.
+ */
 export function KeyHistoryDialog() {
   const { record } = useKeyHistory()
   return record === null ? null : <HistoryDialog record={record} />
@@ -31,6 +34,7 @@ function HistoryDialog({ record }: { readonly record: RecordId }) {
   const [choices] = useDecoderChoices(record.connection, record.topic)
   const key = useCall('records.detail', { ...record, keyDecoder: choices.key }).data?.key
   const timeZone = useTimeZone()
+  // A key of Kafka Streams consists of the application's own key (`inner`) and additions such as a time window.
   const { streamsKey } = key ?? {}
   const name =
     streamsKey === undefined ? (key?.text ?? texts.bar.key) : `${streamsKey.inner} ${formatWindow(streamsKey, timeZone)}`
@@ -42,16 +46,21 @@ function HistoryDialog({ record }: { readonly record: RecordId }) {
 }
 
 function History({ record, valueDecoder }: { readonly record: RecordId; readonly valueDecoder: DecoderChoice }) {
-  const { versions, done, failure, coverage } = useKeyVersions(record, valueDecoder)
-  const [chosen, setChosen] = useState(record.offset)
-  const states = versionStates(versions, useCompactionFacts(record))
-  const at = versions.findIndex(({ offset }) => offset === chosen)
-  const before = at < 0 ? undefined : versions[at + 1]
+  const { versions, done: searchedFraction, failure, coverage } = useKeyVersions(record, valueDecoder)
+  const [chosenOffset, setChosenOffset] = useState(record.offset)
+  const states = versionStates(versions, useCompactionState(record))
+  const chosenIndex = versions.findIndex(({ offset }) => offset === chosenOffset)
+  // The list starts with the newest version.
+  const previousVersion = chosenIndex < 0 ? undefined : versions[chosenIndex + 1]
+  const hasSearchedAll = searchedFraction === 1 && coverage.gaps.length === 0
+  const isFirstVersion = chosenIndex >= 0 && previousVersion === undefined && hasSearchedAll
   return (
     <div className={styles.history}>
       <div className={styles.list}>
         <div className="muted">
-          {done < 1 ? words.searching(done) : words.count(versions.length, versions.length >= versionsMax)}
+          {searchedFraction < 1
+            ? words.searching(searchedFraction)
+            : words.count(versions.length, versions.length >= versionsMax)}
         </div>
         {failure !== undefined && <FailureText failure={failure} />}
         <CoverageNotice connection={record.connection} coverage={coverage} />
@@ -61,25 +70,25 @@ function History({ record, valueDecoder }: { readonly record: RecordId; readonly
               key={version.offset}
               version={version}
               state={states[index] ?? 'replaced'}
-              isChosen={version.offset === chosen}
-              onChoose={setChosen}
+              isChosen={version.offset === chosenOffset}
+              onChoose={setChosenOffset}
             />
           ))}
         </ol>
       </div>
       <div>
-        {at >= 0 && before === undefined && done === 1 && coverage.gaps.length === 0 && <p className="muted">{words.first}</p>}
+        {isFirstVersion && <p className="muted">{words.first}</p>}
         <RecordDiff
-          key={`${before?.offset} ${chosen}`}
-          left={{ ...record, offset: before?.offset ?? chosen }}
-          right={{ ...record, offset: chosen }}
+          key={`${previousVersion?.offset} ${chosenOffset}`}
+          left={{ ...record, offset: previousVersion?.offset ?? chosenOffset }}
+          right={{ ...record, offset: chosenOffset }}
         />
       </div>
     </div>
   )
 }
 
-function useCompactionFacts({ connection, topic, partition }: RecordId) {
+function useCompactionState({ connection, topic, partition }: RecordId) {
   const config = useCall('topics.config', { connection, topic }).data
   const storage = useCall('storage.partition', { connection, topic, partition }).data
   const policy = config?.find(({ name }) => name === 'cleanup.policy')?.value ?? ''
@@ -122,36 +131,37 @@ interface KeyVersions {
   /** The share of the partition that has been searched, from 0 to 1. */
   readonly done: number
   readonly failure: Failure | undefined
+  /** Its `gaps` are the offset ranges that could not be read. */
   readonly coverage: Coverage
 }
 
-const nothing: KeyVersions = { versions: [], done: 0, failure: undefined, coverage: fullCoverage }
+const initialState: KeyVersions = { versions: [], done: 0, failure: undefined, coverage: fullCoverage }
 
 /** Searches the partition of a record for its key, from the newest record to the oldest. */
 function useKeyVersions(record: RecordId, valueDecoder: DecoderChoice): KeyVersions {
-  const [state, setState] = useState(nothing)
+  const [state, setState] = useState(initialState)
   useEffect(() => {
     const abort = new AbortController()
-    search(record, valueDecoder, abort.signal, change => setState(before => ({ ...before, ...change(before) }))).catch(
-      (error: unknown) => {
-        if (!abort.signal.aborted) setState(before => ({ ...before, failure: failureOf(error) }))
-      },
-    )
+    const update: UpdateState = computeChanges => setState(before => ({ ...before, ...computeChanges(before) }))
+    searchVersions(record, valueDecoder, abort.signal, update).catch((error: unknown) => {
+      if (!abort.signal.aborted) setState(before => ({ ...before, failure: failureOf(error) }))
+    })
     return () => abort.abort()
   }, [record, valueDecoder])
   return state
 }
 
-type Change = (change: (before: KeyVersions) => Partial<KeyVersions>) => void
+/** Merges the fields that `computeChanges` returns into the state. */
+type UpdateState = (computeChanges: (before: KeyVersions) => Partial<KeyVersions>) => void
 
-async function search(
-  { partition, ...on }: RecordId,
+async function searchVersions(
+  { partition, ...location }: RecordId,
   valueDecoder: DecoderChoice,
   signal: AbortSignal,
-  change: Change,
+  update: UpdateState,
 ): Promise<void> {
-  const key = base64Of(await readPart({ partition, ...on }, 'key', signal))
-  const { connection, topic } = on
+  const key = base64Of(await readPart({ partition, ...location }, 'key', signal))
+  const { connection, topic } = location
   const scan = bridge.stream(
     'records.scan',
     {
@@ -170,10 +180,10 @@ async function search(
       const found = item.rows
         .filter(row => row.damage === undefined)
         .map(({ offset, timestampMs, value }) => ({ offset, timestampMs, isDeletion: value === null, valueText: value?.text }))
-      change(before => ({ versions: [...before.versions, ...found].sort((a, b) => b.offset - a.offset) }))
+      update(before => ({ versions: [...before.versions, ...found].sort((a, b) => b.offset - a.offset) }))
     } else {
       const { offsetsDone, offsetsTotal, coverage } = item
-      change(() => ({ coverage, done: item.kind === 'done' || offsetsTotal === 0 ? 1 : offsetsDone / offsetsTotal }))
+      update(() => ({ coverage, done: item.kind === 'done' || offsetsTotal === 0 ? 1 : offsetsDone / offsetsTotal }))
     }
   }
 }

@@ -1,3 +1,5 @@
+// Retiring a local broker removes it from the cluster for good: its replicas move to other brokers, and then it is stopped and
+// unregistered. This file starts retirements, and tracks and describes their progress.
 import { create } from 'zustand'
 import type { RetireProgress } from '../../../src-main/contract/views/local-cluster.ts'
 import type { Failure } from '../../../src-main/contract/failure.ts'
@@ -29,7 +31,7 @@ export function describeRetireProgress({ phase, doneBytes, totalBytes, partition
   return words.movingBytes(doneBytes, totalBytes, left)
 }
 
-/** Describes the steps before the retirement starts. */
+/** Tells the user in advance what retiring this broker will do. */
 export function listRetireSteps(
   broker: Pick<BrokerView, 'replicaCount' | 'leaderCount' | 'logBytes'> | undefined,
 ): readonly string[] {
@@ -49,14 +51,17 @@ export interface Retirement {
 /** The retirements in progress, by broker id. They continue after the dialog or tab is closed, and appear in the status bar. */
 export const useRetirements = create<Readonly<Record<number, Retirement>>>(() => ({}))
 
+/** Makes `setState` replace the state. By default it merges, which cannot remove a key. */
+const replaceState = true
+
 const removeRetirement = (brokerId: number): void =>
   useRetirements.setState(
     before => Object.fromEntries(Object.entries(before).filter(([id]) => Number(id) !== brokerId)) as typeof before,
-    true,
+    replaceState,
   )
 
 export async function retire(brokerId: number, throttleBytesPerSecond: number | null): Promise<void> {
-  const first: RetireProgress = { brokerId, phase: 'planning', doneBytes: null, totalBytes: null, partitionsLeft: 0 }
+  const initialProgress: RetireProgress = { brokerId, phase: 'planning', doneBytes: null, totalBytes: null, partitionsLeft: 0 }
   await runTask({
     title: words.task(brokerId),
     run: signal => bridge.stream('local.retireBroker', { brokerId, throttleBytesPerSecond }, signal),
@@ -67,7 +72,12 @@ export async function retire(brokerId: number, throttleBytesPerSecond: number | 
         return removeRetirement(brokerId)
       }
       useRetirements.setState({
-        [brokerId]: { progress: progress ?? first, failure: failure ?? undefined, isRunning: phase === 'running', cancel },
+        [brokerId]: {
+          progress: progress ?? initialProgress,
+          failure: failure ?? undefined,
+          isRunning: phase === 'running',
+          cancel,
+        },
       })
       if (failure !== null) toast({ level: 'error', title: words.failed(brokerId, failure.message), detail: failure.hint ?? '' })
     },

@@ -24,11 +24,11 @@ import { texts } from './texts.ts'
 
 const words = texts.properties
 
-const retryAfterMs = 5_000
+const refreshIntervalMs = 5_000
 
 /** Lists the server properties shared by all local brokers. A broker reads them at startup. */
 export function ServerPropertiesSection() {
-  const state = useCall('local.properties', undefined, { refreshMs: retryAfterMs })
+  const state = useCall('local.properties', undefined, { refreshMs: refreshIntervalMs })
   const [edited, setEdited] = useState<ServerPropertyView | null>(null)
   const columns = useMemo(() => buildColumns(setEdited), [])
   return (
@@ -43,7 +43,7 @@ export function ServerPropertiesSection() {
               <div className={styles.properties}>
                 <DataTable
                   {...words.table}
-                  rows={changedFirst(response.properties)}
+                  rows={sortChangedFirst(response.properties)}
                   columns={columns}
                   rowKey={property => property.name}
                   storageKey="settings.serverProperties"
@@ -71,7 +71,7 @@ export function ServerPropertiesSection() {
   )
 }
 
-/** Offers a rolling restart, so that the cluster stays available. */
+/** Lists the brokers that are still running with earlier values. Offers a rolling restart, so that the cluster stays available. */
 function RestartBanner({ brokers }: { readonly brokers: readonly number[] }) {
   const [isRunning, setRunning] = useState(false)
   async function* restartEach(signal: AbortSignal) {
@@ -104,9 +104,10 @@ function RestartBanner({ brokers }: { readonly brokers: readonly number[] }) {
 
 const { sources } = words
 
-const order = { settings: 0, 'command-line': 0, app: 1, default: 2 } as const
-const changedFirst = (properties: readonly ServerPropertyView[]) =>
-  properties.toSorted((a, b) => order[a.source] - order[b.source])
+/** Properties that the user has set come first, then those that the app has set, and then Kafka's defaults. */
+const rankBySource = { settings: 0, 'command-line': 0, app: 1, default: 2 } as const
+const sortChangedFirst = (properties: readonly ServerPropertyView[]) =>
+  properties.toSorted((a, b) => rankBySource[a.source] - rankBySource[b.source])
 
 const buildColumns = (edit: (property: ServerPropertyView) => void): readonly Column<ServerPropertyView>[] => [
   { id: 'name', title: words.columns.name, widthPx: 250, grows: true, mono: true, value: property => property.name },
@@ -153,10 +154,11 @@ interface EditPropertyProps {
 /** Edits a server property. The value is validated here as the user types, and again by the main process before it is saved. */
 function EditProperty({ property, onClose }: EditPropertyProps) {
   const { name, source } = property
-  const [typed, setValue] = useState(property.value ?? '')
+  const [typed, setTyped] = useState(property.value ?? '')
   const error = configError(property, typed)
+  // An amount that was typed with a unit is converted to the plain number that Kafka expects.
   const value = plainSetting(name, typed)
-  const isFixed = source === 'command-line'
+  const isSetOnCommandLine = source === 'command-line'
   const { run: save, failure } = useAction(async (change: { set?: Record<string, string>; reset?: string[] }) => {
     await bridge.call('local.setProperties', change)
     onClose()
@@ -171,17 +173,17 @@ function EditProperty({ property, onClose }: EditPropertyProps) {
       failure={failure}
       note={source === 'settings' && <Button onClick={() => void save({ reset: [name] })}>{words.backToDefault}</Button>}
       action={words.save}
-      disabled={isFixed || isSame || error !== undefined}
+      disabled={isSetOnCommandLine || isSame || error !== undefined}
     >
       <p className="muted">{property.documentation}</p>
-      <ValueField property={property} value={typed} error={error} onChange={setValue} />
+      <ValueField property={property} value={typed} error={error} onChange={setTyped} />
       <Facts
         facts={[
           [words.defaultValue, readableValue(name, property.defaultValue)],
           [words.allowed, property.choices === null ? boundsText(property) : property.choices.join(', ')],
         ]}
       />
-      <span className="faint">{isFixed ? words.fixed : words.whenTaken}</span>
+      <span className="faint">{isSetOnCommandLine ? words.fixed : words.whenTaken}</span>
     </FormDialog>
   )
 }

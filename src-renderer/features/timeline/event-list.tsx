@@ -33,7 +33,7 @@ export function EventList({ events, selected, onSelect, withDate, isNarrow }: Ev
     return isNarrow ? all.filter(({ id }) => !detailColumns.includes(id)) : all
   }, [timeZone, withDate, isNarrow])
   const [frame, widthPx] = useWidth()
-  const choice = useColumnLayout('timeline', columns, widthPx)
+  const columnLayout = useColumnLayout('timeline', columns, widthPx)
   const [sorting, setSorting] = useState<Sorting>({ column: 'time', descending: true })
   const rows = useMemo(() => sortRows(events, columns, sorting), [events, columns, sorting])
   return (
@@ -42,10 +42,10 @@ export function EventList({ events, selected, onSelect, withDate, isNarrow }: Ev
         name={words.name}
         rowNoun={words.rowNoun}
         rows={rows}
-        rowKey={keyOf}
-        selectedKey={selected[0] === undefined ? null : keyOf(selected[0])}
+        rowKey={toRowKey}
+        selectedKey={selected[0] === undefined ? null : toRowKey(selected[0])}
         onSelect={onSelect}
-        choice={choice}
+        choice={columnLayout}
         sorting={sorting}
         onSort={column => setSorting(before => ({ column, descending: before.column === column && !before.descending }))}
         nothing={words.none}
@@ -54,9 +54,17 @@ export function EventList({ events, selected, onSelect, withDate, isNarrow }: Ev
   )
 }
 
+/** The columns that `isNarrow` hides. */
 const detailColumns = ['why', 'lasted']
-const keyOf = ({ id }: TimelineEvent): string => String(id)
+const toRowKey = ({ id }: TimelineEvent): string => String(id)
 
+/** Shows how long an event has lasted, or that it is still going on. Empty for an instantaneous event. */
+function formatEventDuration({ atMs, untilMs, isOpen: isOngoing }: TimelineEvent): string {
+  if (isOngoing) return axisTexts.goesOn
+  return untilMs === null || untilMs === atMs ? '' : formatDuration(untilMs - atMs)
+}
+
+/** A table that is too narrow drops the columns that are marked as `spare`, lowest number first. */
 const buildColumns = (timeZone: string, withDate: boolean): readonly Column<TimelineEvent>[] => [
   timeColumn(timeZone, withDate),
   {
@@ -87,7 +95,6 @@ const buildColumns = (timeZone: string, withDate: boolean): readonly Column<Time
     widthPx: 96,
     align: 'end',
     value: ({ atMs, untilMs }) => (untilMs === null ? null : untilMs - atMs),
-    render: ({ atMs, untilMs, isOpen }) =>
-      isOpen ? axisTexts.goesOn : untilMs === null || untilMs === atMs ? '' : formatDuration(untilMs - atMs),
+    render: formatEventDuration,
   },
 ]

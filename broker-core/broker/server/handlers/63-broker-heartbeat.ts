@@ -4,16 +4,20 @@ import { brokerHeartbeat } from '../../../kafka/protocol/messages/63-broker-hear
 import type { Handler } from '../handler.ts'
 import { decided, notController } from './decided.ts'
 
-/** BrokerHeartbeat (63) at the controller: REPL-19, REPL-20. */
+/**
+ * BrokerHeartbeat (63) at the controller. Extends the broker's session, and decides whether it is fenced (REPL-20) and whether it may
+ * complete a controlled shutdown (REPL-19).
+ */
 export function brokerHeartbeatHandler(controller: Controller): Handler<typeof brokerHeartbeat> {
-  const refuse = () => ({
+  const createNotControllerResponse = () => ({
     throttleTimeMs: 0,
     errorCode: notController.errorCode,
     isCaughtUp: false,
     isFenced: true,
     shouldShutDown: false,
   })
-  const { api, handle } = decided(brokerHeartbeat, controller, decideBrokerHeartbeat, refuse)
+  // `decided` creates a handler that responds once the controller's decision is committed, or with the error if it is not active.
+  const { api, handle } = decided(brokerHeartbeat, controller, decideBrokerHeartbeat, createNotControllerResponse)
   return {
     api,
     handle(request, context) {

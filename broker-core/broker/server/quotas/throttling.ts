@@ -21,15 +21,15 @@ interface ThrottlingDeps {
   readonly timers: Timers
 }
 
-/** With more entries than this, those whose pause has ended are removed. */
+/** When more connections than this have a pause on record, the pauses that have ended are removed. */
 const pausesMax = 1000
-/** QUO-03: one sample. */
+/** The longest throttle time for `request_percentage`. As in Kafka, it is the length of one quota sample (QUO-03). */
 const requestWaitMsMax = 1000
 
 /**
- * QUO-04: a client above its quota gets its response at once, with the time for which its connection will be paused; its next
- * requests wait. Produce is counted by received bytes, Fetch by bytes to be sent, topic changes by partitions, and every request
- * by its time. Brokers (QUO-05) and internal connections are exempt.
+ * Enforces client quotas by wrapping the request handlers. A client above its quota gets its response at once, with a throttle time. Its
+ * connection is paused for that long, so that its next requests wait (QUO-04). Produce is counted by received bytes, Fetch by bytes to be
+ * sent, topic changes by partitions, and every request by its time. Brokers (QUO-05) and internal connections are exempt.
  */
 export class Throttling {
   readonly #deps: ThrottlingDeps
@@ -42,23 +42,29 @@ export class Throttling {
 
   /** Adds quotas to the handlers. */
   handlers(handlers: readonly Handler[]): Handler[] {
-    return handlers.map(one => {
-      const limited = one.api.key === fetch.key ? this.#fetch(one) : this.#timed(this.#counted(one))
-      return { ...one, handle: (request, context) => (context.isInternal === true ? one : limited).handle(request, context) }
+    return handlers.map(handler => {
+      const throttledHandler =
+        handler.api.key === fetch.key ? this.#withFetchQuotas(handler) : this.#withRequestTimeQuota(this.#withApiQuota(handler))
+      return {
+        ...handler,
+        handle: (request, context) => (context.isInternal === true ? handler : throttledHandler).handle(request, context),
+      }
     })
   }
 
-  #counted(inner: Handler): Handler {
-    if (inner.api.key === produce.key) return this.#produce(inner)
-    if (inner.api.key === shareFetch.key) return this.#shareFetch(inner)
-    return this.#deps.mutations.appliesTo(inner.api) ? this.#mutating(inner) : inner
+  /** Adds the quota that is specific to the handler's API, if there is one. */
+  #withApiQuota(inner: Handler): Handler {
+    if (inner.api.key === produce.key) return this.#withProduceQuota(inner)
+    if (inner.api.key === shareFetch.key) return this.#withShareFetchQuota(inner)
+    return this.#deps.mutations.appliesTo(inner.api) ? this.#withMutationQuota(inner) : inner
   }
 
+  /** Wraps the dispatcher, so that a request on a paused connection waits until the pause is over. */
   dispatch(dispatch: Dispatch): Dispatch {
     return {
       served: dispatch.served,
       handle: (frame, caller) => {
-        const pauseMs = this.#pauseMs(caller.connectionId)
+        const pauseMs = this.#remainingPauseMs(caller.connectionId)
         if (pauseMs <= 0) return dispatch.handle(frame, caller)
         return new Promise<void>(resolve => this.#deps.timers.after(pauseMs, resolve)).then(() =>
           caller.isClosed() ? undefined : dispatch.handle(frame, caller),
@@ -67,45 +73,51 @@ export class Throttling {
     }
   }
 
-  #timed(inner: Handler): Handler {
+  #withRequestTimeQuota(inner: Handler): Handler {
     const { clock, quotas } = this.#deps
     return {
       ...inner,
       handle: (request, context) => {
-        if (quotas.areNone() || isOfBroker(inner.api, request)) return inner.handle(request, context)
+        if (quotas.areNone() || isFromBroker(inner.api, request)) return inner.handle(request, context)
         const startMs = clock.monotonicMs()
         const response = inner.handle(request, context)
-        const waitMs = this.#countTime(clientOf(context), startMs)
+        const waitMs = this.#countTime(toQuotaClient(context), startMs)
         if (waitMs === 0) return response
-        return Promise.resolve(response).then(answer => this.#slowedDown(answer, context, waitMs))
+        return Promise.resolve(response).then(answer => this.#applyThrottleTime(answer, context, waitMs))
       },
     }
   }
 
   /**
-   * QUO-03 for the time of the broker's thread: the time until the handler responds or begins to wait. Later work, such as reading
-   * for a waiting fetch, is small.
+   * Counts the thread's time since `startMs` against `request_percentage` (QUO-03), and returns the throttle time. Callers measure only
+   * until the handler responds or begins to wait. Later work, such as reading for a waiting fetch, is small.
    */
   #countTime(client: QuotaClient, startMs: number): number {
     const nowMs = this.#deps.clock.monotonicMs()
+    // One second of the thread's time is 100 percent for one second.
     const percentSeconds = (nowMs - startMs) / 10
     return Math.min(this.#deps.quotas.record('request_percentage', client, percentSeconds, nowMs), requestWaitMsMax)
   }
 
-  #slowedDown(response: ResponseOf<Api> | undefined, context: RequestContext, waitMs: number): ResponseOf<Api> | undefined {
-    const present: unknown = response?.throttleTimeMs
-    const throttleTimeMs = Math.max(waitMs, typeof present === 'number' ? present : 0)
+  /** Pauses the connection, and raises the response's throttle time to at least `waitMs`, if it has that field. */
+  #applyThrottleTime(
+    response: ResponseOf<Api> | undefined,
+    context: RequestContext,
+    waitMs: number,
+  ): ResponseOf<Api> | undefined {
+    const existingThrottleMs: unknown = response?.throttleTimeMs
+    const throttleTimeMs = Math.max(waitMs, typeof existingThrottleMs === 'number' ? existingThrottleMs : 0)
     this.#pause(context, throttleTimeMs)
-    return response === undefined || present === undefined ? response : { ...response, throttleTimeMs }
+    return response === undefined || existingThrottleMs === undefined ? response : { ...response, throttleTimeMs }
   }
 
-  #mutating(inner: Handler): Handler {
+  #withMutationQuota(inner: Handler): Handler {
     const { mutations, quotas } = this.#deps
     return {
       ...inner,
       handle: async (request, context) => {
         if (quotas.areNone()) return await inner.handle(request, context)
-        const response = await mutations.handle(inner.api, request, context.apiVersion, clientOf(context), it =>
+        const response = await mutations.handle(inner.api, request, context.apiVersion, toQuotaClient(context), it =>
           inner.handle(it, context),
         )
         if (response !== undefined) this.#pause(context, response.throttleTimeMs)
@@ -114,68 +126,74 @@ export class Throttling {
     }
   }
 
-  #produce(inner: Handler): Handler {
+  #withProduceQuota(inner: Handler): Handler {
     return {
       ...inner,
       handle: (request: RequestOf<typeof produce>, context) =>
-        this.#deps.quotas.areNone() ? inner.handle(request, context) : this.#countedProduce(inner, request, context),
+        this.#deps.quotas.areNone() ? inner.handle(request, context) : this.#handleProduce(inner, request, context),
     }
   }
 
-  async #countedProduce(inner: Handler, request: RequestOf<typeof produce>, context: RequestContext) {
+  async #handleProduce(inner: Handler, request: RequestOf<typeof produce>, context: RequestContext) {
     const response: ResponseOf<typeof produce> | undefined = await inner.handle(request, context)
-    const throttleTimeMs = this.#count('producer_byte_rate', clientOf(context), producedBytes(request))
+    const throttleTimeMs = this.#countBytes('producer_byte_rate', toQuotaClient(context), sumProducedBytes(request))
     this.#pause(context, throttleTimeMs)
     return response === undefined || throttleTimeMs === 0 ? response : { ...response, throttleTimeMs }
   }
 
-  #fetch(inner: Handler): Handler {
+  #withFetchQuotas(inner: Handler): Handler {
     return {
       ...inner,
       handle: (request: RequestOf<typeof fetch>, context) =>
-        this.#deps.quotas.areNone() || isOfBroker(fetch, request)
+        this.#deps.quotas.areNone() || isFromBroker(fetch, request)
           ? inner.handle(request, context)
-          : this.#countedFetch(inner, request, context),
+          : this.#handleFetch(inner, request, context),
     }
   }
 
-  /** QUO-04: both quotas are checked before the response is built, because a throttled fetch must not change its session. */
-  #countedFetch(inner: Handler, request: RequestOf<typeof fetch>, context: RequestContext) {
+  /**
+   * Applies both the byte rate and the request time quota. The handler calls `throttleFetch` before it builds the response, because a
+   * throttled fetch returns no records and must not change its fetch session (QUO-04).
+   */
+  #handleFetch(inner: Handler, request: RequestOf<typeof fetch>, context: RequestContext) {
     const { clock, quotas } = this.#deps
-    const client = clientOf(context)
+    const client = toQuotaClient(context)
     const startMs = clock.monotonicMs()
     let requestWaitMs: number | undefined
     const throttleFetch = (sizeBytes: number): number => {
       requestWaitMs ??= this.#countTime(client, startMs)
-      const throttleTimeMs = Math.max(requestWaitMs, this.#count('consumer_byte_rate', client, sizeBytes))
+      const throttleTimeMs = Math.max(requestWaitMs, this.#countBytes('consumer_byte_rate', client, sizeBytes))
+      // A throttled fetch sends nothing, so its bytes don't count.
       if (throttleTimeMs > 0) quotas.unrecord('consumer_byte_rate', client, sizeBytes, clock.monotonicMs())
       this.#pause(context, throttleTimeMs)
       return throttleTimeMs
     }
-    // A response larger than a whole window could never be sent.
+    // A response with more bytes than the quota allows in its whole window would always be throttled.
     const maxBytes = Math.min(request.maxBytes, quotas.windowBytes('consumer_byte_rate', client))
     const response = inner.handle({ ...request, maxBytes }, { ...context, throttleFetch })
+    // If the fetch is waiting for records, `throttleFetch` has not been called yet, and the wait must not count as request time.
     requestWaitMs ??= this.#countTime(client, startMs)
     return response
   }
 
-  /** SH-13: acquired records have to be sent, so only the next request waits. */
-  #shareFetch(inner: Handler): Handler {
+  /** Unlike Fetch, a throttled ShareFetch still returns its records, because the member has already acquired them (SH-13). */
+  #withShareFetchQuota(inner: Handler): Handler {
     return {
       ...inner,
       handle: async (request: RequestOf<typeof shareFetch>, context) => {
         if (this.#deps.quotas.areNone()) return await inner.handle(request, context)
-        const client = clientOf(context)
+        const client = toQuotaClient(context)
         const maxBytes = Math.min(request.maxBytes, this.#deps.quotas.windowBytes('consumer_byte_rate', client))
         const response: ResponseOf<typeof shareFetch> = await inner.handle({ ...request, maxBytes }, context)
-        const throttleTimeMs = this.#count('consumer_byte_rate', client, fetchedBytes(response))
+        const throttleTimeMs = this.#countBytes('consumer_byte_rate', client, sumFetchedBytes(response))
         this.#pause(context, throttleTimeMs)
         return { ...response, throttleTimeMs }
       },
     }
   }
 
-  #count(quota: 'producer_byte_rate' | 'consumer_byte_rate', client: QuotaClient, bytes: number): number {
+  /** Counts the bytes against the quota, and returns the throttle time. */
+  #countBytes(quota: 'producer_byte_rate' | 'consumer_byte_rate', client: QuotaClient, bytes: number): number {
     return this.#deps.quotas.record(quota, client, bytes, this.#deps.clock.monotonicMs())
   }
 
@@ -188,7 +206,7 @@ export class Throttling {
     this.#pausedUntilMs.set(connectionId, nowMs + throttleTimeMs)
   }
 
-  #pauseMs(connectionId: number): number {
+  #remainingPauseMs(connectionId: number): number {
     if (this.#pausedUntilMs.size === 0) return 0
     const leftMs = (this.#pausedUntilMs.get(connectionId) ?? 0) - this.#deps.clock.monotonicMs()
     if (leftMs <= 0) this.#pausedUntilMs.delete(connectionId)
@@ -196,7 +214,7 @@ export class Throttling {
   }
 }
 
-const apisOfBrokers: ReadonlySet<number> = new Set(
+const interBrokerApiKeys: ReadonlySet<number> = new Set(
   [
     writeTxnMarkers,
     initializeShareGroupState,
@@ -207,24 +225,24 @@ const apisOfBrokers: ReadonlySet<number> = new Set(
   ].map(api => api.key),
 )
 
-/** QUO-05: requests between brokers. */
-const isOfBroker = (api: Api, request: RequestOf<Api>): boolean =>
-  apisOfBrokers.has(api.key) || request.replicaId >= 0 || request.replicaState?.replicaId >= 0
+/** Whether another broker has sent the request. A follower sets its replica id, in one of two fields depending on the version. */
+const isFromBroker = (api: Api, request: RequestOf<Api>): boolean =>
+  interBrokerApiKeys.has(api.key) || request.replicaId >= 0 || request.replicaState?.replicaId >= 0
 
 const principalPrefix = 'User:'
 
-const clientOf = ({ principal, clientId }: RequestContext): QuotaClient => ({
+const toQuotaClient = ({ principal, clientId }: RequestContext): QuotaClient => ({
   user: principal.startsWith(principalPrefix) ? principal.slice(principalPrefix.length) : principal,
   clientId: clientId ?? '',
 })
 
-function producedBytes(request: RequestOf<typeof produce>): number {
+function sumProducedBytes(request: RequestOf<typeof produce>): number {
   let bytes = 0
   for (const topic of request.topicData) for (const partition of topic.partitionData) bytes += partition.records?.sizeBytes ?? 0
   return bytes
 }
 
-function fetchedBytes(response: ResponseOf<typeof shareFetch>): number {
+function sumFetchedBytes(response: ResponseOf<typeof shareFetch>): number {
   let bytes = 0
   for (const topic of response.responses) for (const partition of topic.partitions) bytes += partition.records?.sizeBytes ?? 0
   return bytes

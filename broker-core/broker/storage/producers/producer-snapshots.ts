@@ -8,40 +8,45 @@ import type { SegmentList } from '../segments/segment-list.ts'
 interface ReloadRange {
   readonly logStartOffset: number
   readonly logEndOffset: number
-  /** Undefined: not known yet. */
+  /** Undefined if it is not known yet. */
   readonly highWatermark: number | undefined
 }
 
-/** The `.snapshot` files of one partition (DISK-22 to DISK-25). */
+/**
+ * The `.snapshot` files of one partition (DISK-22 to DISK-25). Each holds the state of the idempotent and transactional producers as of
+ * the offset in its name, so that only the log after that offset has to be replayed.
+ */
 export class ProducerSnapshots {
   readonly #context: SegmentContext
   readonly #directory: string
+  /** The offset of the snapshot that was last written or loaded. */
   #lastOffset = 0
-  #unsynced: string[] = []
+  #unsyncedPaths: string[] = []
 
   constructor(context: SegmentContext, directory: string) {
     this.#context = context
     this.#directory = directory
   }
 
-  /** DISK-22: does nothing unless records were appended since the last one. `sync` makes it durable. */
+  /** Writes a snapshot, unless no records were appended since the last one (DISK-22). It is durable only after `sync`. */
   take(states: ProducerStates, offset: number): void {
     if (offset === this.#lastOffset) return
     const path = this.#path(offset)
     this.#context.files.writeWhole(path, encodeProducerSnapshot(states.entries(), this.#context.env.crc32c), { isDurable: false })
     this.#lastOffset = offset
-    this.#unsynced.push(path)
+    this.#unsyncedPaths.push(path)
   }
 
   /** Also replaces an existing snapshot of this offset, which may be incomplete. */
   takeOrReplace(states: ProducerStates, offset: number): void {
+    // No offset is -1, so `take` cannot skip the write.
     this.#lastOffset = -1
     this.take(states, offset)
   }
 
   sync(): void {
-    for (const path of this.#unsynced) if (this.#context.files.exists(path)) this.#context.files.sync(path)
-    this.#unsynced = []
+    for (const path of this.#unsyncedPaths) if (this.#context.files.exists(path)) this.#context.files.sync(path)
+    this.#unsyncedPaths = []
   }
 
   /**
@@ -52,6 +57,7 @@ export class ProducerSnapshots {
   reload(states: ProducerStates, segments: SegmentList, range: ReloadRange): void {
     const { logEndOffset, logStartOffset, highWatermark } = range
     const { compression } = this.#context.env
+    /** Loads a snapshot into `states`, and returns the offset from which the log must be replayed. */
     const load = (upTo: number): number => {
       states.clear()
       this.#lastOffset = 0
@@ -63,18 +69,23 @@ export class ProducerSnapshots {
     if (highWatermark !== undefined) states.highWatermarkMoved(highWatermark)
   }
 
-  /** Loads the newest one at or below `upTo`, and removes useless ones on the way. */
+  /**
+   * Loads the newest valid snapshot at or below `upTo` into `states`, and returns its offset. On the way, it deletes snapshots that are
+   * corrupt or outside the log.
+   */
   #loadNewest(states: ProducerStates, { logEndOffset, logStartOffset }: ReloadRange, upTo: number): number | undefined {
     const { files, env } = this.#context
     const expirationMs = this.#context.producerIdExpirationMs()
     for (const offset of this.offsets().reverse()) {
+      // A snapshot that is too new but still within the log is kept for later.
       if (offset > upTo && offset <= logEndOffset) continue
-      const isUseful = offset > logStartOffset && offset <= logEndOffset
-      const entries = isUseful ? decodeProducerSnapshot(files.readAll(this.#path(offset))!, env.crc32c) : undefined
+      const isWithinLog = offset > logStartOffset && offset <= logEndOffset
+      const entries = isWithinLog ? decodeProducerSnapshot(files.readAll(this.#path(offset))!, env.crc32c) : undefined
       if (entries === undefined) {
         files.remove(this.#path(offset))
         continue
       }
+      // A producer expires after a time without writes, unless it has an open transaction.
       const isLive = (entry: (typeof entries)[number]) =>
         entry.currentTransactionFirstOffset >= 0 || env.clock.nowMs() - entry.lastTimestampMs < expirationMs
       for (const entry of entries) if (isLive(entry)) states.load(entry)
@@ -84,7 +95,7 @@ export class ProducerSnapshots {
     return undefined
   }
 
-  /** Opens what a `reload` at `offset` or later reads. Throws DiskError `busy` if a file is locked. */
+  /** Opens in advance the files that a `reload` at `offset` or later will read. Throws DiskError `busy` if a file is locked. */
   openForReload(segments: SegmentList, offset: number): void {
     const offsets = this.offsets()
     const fromOffset = offsets.findLast(it => it <= offset) ?? 0
@@ -92,7 +103,7 @@ export class ProducerSnapshots {
     for (const segment of segments.from(fromOffset)) segment.open()
   }
 
-  /** Ascending. */
+  /** Returns the offsets of all snapshot files, in ascending order. */
   offsets(): number[] {
     return this.#context.files
       .list(this.#directory)
@@ -110,7 +121,7 @@ export class ProducerSnapshots {
   removeAll(): void {
     for (const offset of this.offsets()) this.#context.files.remove(this.#path(offset))
     this.#lastOffset = 0
-    this.#unsynced = []
+    this.#unsyncedPaths = []
   }
 
   #path(offset: number): string {

@@ -1,5 +1,4 @@
 // One segment of a partition's log: a `.log` file with its offset, time and transaction indexes, in Kafka's formats.
-// Ids such as DISK-36 refer to docs/rules.
 
 import { segmentFileName, type SegmentFileKind } from '../../../kafka/model/file-names.ts'
 import { batchBaseOffset, batchLastOffset, batchMaxTimestamp, batchSizeBytes } from '../../../kafka/records/batch-header.ts'
@@ -142,6 +141,7 @@ export class Segment {
     this.#bytesSinceIndexEntry += size
   }
 
+  /** Whether an offset is close enough to the base offset to be stored in the indexes. */
   canHold(lastOffset: number): boolean {
     return lastOffset - this.baseOffset <= offsetRangeMax
   }
@@ -187,6 +187,7 @@ export class Segment {
     return readEnd.position < this.#sizeBytes ? readEnd.position : undefined
   }
 
+  /** Remembers where a read has ended: the next offset to read, and its file position. */
   noteReadEnd(offset: number, position: number): void {
     this.#readEnds.push({ offset, position })
     if (this.#readEnds.length > readEndsMax) this.#readEnds.shift()
@@ -245,6 +246,7 @@ export class Segment {
   resetForRecovery(): void {
     this.offsetIndex.truncateTo(this.baseOffset)
     this.timeIndex.truncateTo(this.baseOffset)
+    // A corrupt index may have entries below the base offset, which `truncateTo` keeps.
     this.offsetIndex.file.truncate(0)
     this.timeIndex.file.truncate(0)
     this.transactionIndex.clear()
@@ -272,6 +274,7 @@ export class Segment {
     if (this.#maxTimestampMs >= 0) this.timeIndex.append(this.#maxTimestampMs, this.#offsetOfMaxTimestamp)
     this.offsetIndex.file.seal()
     this.timeIndex.file.seal()
+    // This only frees the entries in memory. The file stays.
     this.transactionIndex.forget()
   }
 

@@ -2,7 +2,11 @@ import { fixed, perBroker, perListener, type BrokerConfigs } from './entry.ts'
 
 export const saslMechanisms: readonly string[] = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER']
 
-/** TLS, sign-in and permissions, which brokers honour. */
+/**
+ * The broker properties for TLS, SASL and delegation tokens, each with its type, Kafka's default and its limits. The function says how
+ * a property can be changed: `fixed` only with a restart, `perBroker` dynamically for a single broker, and `perListener` dynamically
+ * with the prefix `listener.name.<name>.`.
+ */
 export const securedConfigs: BrokerConfigs = {
   'connection.failed.authentication.delay.ms': fixed('int', '100', { min: 0 }),
   'connections.max.reauth.ms': fixed('long', '0'),
@@ -44,7 +48,7 @@ export const securedConfigs: BrokerConfigs = {
   'security.inter.broker.protocol': fixed('string', 'PLAINTEXT', { oneOf: ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] }),
 }
 
-/** Honoured, but not among those that Kafka describes: the properties of its authorizer. */
+/** The properties of the authorizer. They take effect, but as in Kafka, DescribeConfigs leaves them out. */
 export const undescribedConfigs: BrokerConfigs = {
   'super.users': fixed('string', ''),
   'allow.everyone.if.no.acl.found': fixed('boolean', 'false'),

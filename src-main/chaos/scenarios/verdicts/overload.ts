@@ -1,3 +1,5 @@
+// A scenario tests an application by injecting faults, and ends with a verdict. On an overloaded machine, a correct application can fail
+// with a timeout. This file detects such an overload, and changes the verdict from failed (`missed`) to inconclusive.
 import { cpus, loadavg } from 'node:os'
 import { formatSeconds } from '../../../monitoring/diagnosis/wording.ts'
 import { inconclusive, type ScenarioVerdict } from './verdict.ts'
@@ -6,14 +8,14 @@ export interface LoadSample {
   readonly atMs: number
   /** The CPU time of this process so far. */
   readonly cpuMs: number
-  /** Always 0 on Windows. */
+  /** The one-minute load average, divided by the number of cores. Always 0 on Windows. */
   readonly loadPerCore: number
 }
 
 export const loadSampleEveryMs = 250
-/** Correct applications have passed at 22 processes per core, and timed out at 65. */
+/** From this load on, the machine counts as overloaded. In measurements, correct applications passed at 22, and timed out at 65. */
 const loadPerCoreMax = 25
-/** The shortest session timeout in the built-in scenarios. */
+/** Stalls of this total length count as an overload too. It is the shortest session timeout in the built-in scenarios. */
 const stalledMaxMs = 3_000
 
 export function sampleLoad(): LoadSample {
@@ -36,13 +38,18 @@ export class OverloadDetector {
     this.#last = sample
   }
 
-  /** After an overload, a failure that a lack of time can explain is inconclusive. Every other failure stands. */
+  /** After an overload, a failure that a lack of time can explain is inconclusive. Other verdicts are unchanged. */
   review({ mayBeTimeout, ...verdict }: ScenarioVerdict): ScenarioVerdict {
     const isStalled = this.#stalledMs >= stalledMaxMs
-    if (verdict.state !== 'missed' || mayBeTimeout !== true || (!isStalled && this.#peakLoad < loadPerCoreMax)) return verdict
-    const sign = isStalled
+    const isOverloaded = isStalled || this.#peakLoad >= loadPerCoreMax
+    const mayHaveTimedOut = verdict.state === 'missed' && mayBeTimeout === true
+    if (!isOverloaded || !mayHaveTimedOut) return verdict
+    const symptom = isStalled
       ? `the run stalled for ${formatSeconds(this.#stalledMs)}`
       : `its load reached ${Math.round(this.#peakLoad)} per core`
-    return { ...verdict, ...inconclusive(`${verdict.evidence} The machine was overloaded (${sign}), so run the scenario again.`) }
+    return {
+      ...verdict,
+      ...inconclusive(`${verdict.evidence} The machine was overloaded (${symptom}), so run the scenario again.`),
+    }
   }
 }

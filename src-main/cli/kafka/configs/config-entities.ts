@@ -1,3 +1,4 @@
+// Parses the arguments of the `configs` command, which are those of `kafka-configs.sh`.
 import { UsageFailure } from '../../shell/failure.ts'
 
 const entityTypes = ['topics', 'clients', 'users', 'brokers', 'ips', 'client-metrics', 'groups', 'broker-loggers'] as const
@@ -11,7 +12,7 @@ export interface Entity {
 }
 
 /** `--topic orders` is short for `--entity-type topics --entity-name orders`. */
-const shortNames: Readonly<Record<string, EntityType>> = {
+const typesByNameOption: Readonly<Record<string, EntityType>> = {
   topic: 'topics',
   client: 'clients',
   user: 'users',
@@ -21,7 +22,8 @@ const shortNames: Readonly<Record<string, EntityType>> = {
   group: 'groups',
   'client-metrics': 'client-metrics',
 }
-const defaults: Readonly<Record<string, EntityType>> = {
+/** `--user-defaults` is short for `--entity-type users --entity-default`. */
+const typesByDefaultOption: Readonly<Record<string, EntityType>> = {
   'client-defaults': 'clients',
   'user-defaults': 'users',
   'broker-defaults': 'brokers',
@@ -29,49 +31,60 @@ const defaults: Readonly<Record<string, EntityType>> = {
 }
 
 /** Parses the raw arguments, because the order of types and names on the command line matters. */
-export function parseEntities(words: readonly string[]): readonly Entity[] {
+export function parseEntities(args: readonly string[]): readonly Entity[] {
   const types: EntityType[] = []
   const names: (string | null)[] = []
-  const short: Entity[] = []
-  for (const { option, value } of optionsIn(words)) {
-    const shortType = Object.hasOwn(shortNames, option) ? shortNames[option] : undefined
-    const defaultType = Object.hasOwn(defaults, option) ? defaults[option] : undefined
-    if (option === 'entity-type') types.push(entityType(value))
+  const shorthandEntities: Entity[] = []
+  for (const { option, value } of listOptions(args)) {
+    const shortType = Object.hasOwn(typesByNameOption, option) ? typesByNameOption[option] : undefined
+    const defaultType = Object.hasOwn(typesByDefaultOption, option) ? typesByDefaultOption[option] : undefined
+    if (option === 'entity-type') types.push(parseEntityType(value))
     else if (option === 'entity-name') names.push(value)
     else if (option === 'entity-default') names.push(null)
-    else if (shortType !== undefined) short.push({ type: shortType, name: value })
-    else if (defaultType !== undefined) short.push({ type: defaultType, name: null })
+    else if (shortType !== undefined) shorthandEntities.push({ type: shortType, name: value })
+    else if (defaultType !== undefined) shorthandEntities.push({ type: defaultType, name: null })
   }
-  const entities = [...types.map((type, index) => ({ type, name: names[index] })), ...short]
+  // The nth `--entity-type` belongs to the nth `--entity-name` or `--entity-default`.
+  const entities = [...types.map((type, index) => ({ type, name: names[index] })), ...shorthandEntities]
   if (entities.length === 0) throw new UsageFailure('At least one entity type must be specified')
-  const isPair = entities.length === 2 && entities.some(it => it.type === 'users') && entities.some(it => it.type === 'clients')
-  if (entities.length > 1 && !isPair) throw new UsageFailure('Only users and clients may be specified together')
+  const isUserAndClient =
+    entities.length === 2 && entities.some(it => it.type === 'users') && entities.some(it => it.type === 'clients')
+  if (entities.length > 1 && !isUserAndClient) throw new UsageFailure('Only users and clients may be specified together')
+  // In a pair, the user comes before the client.
   return [...entities].sort((a, b) => Number(a.type === 'clients') - Number(b.type === 'clients'))
 }
 
-function* optionsIn(words: readonly string[]): Generator<{ readonly option: string; readonly value: string }> {
-  for (const [index, word] of words.entries()) {
-    const [, option, , value] = /^--?([^=]+)(=([^]*))?$/.exec(word) ?? []
-    if (option !== undefined) yield { option, value: value ?? words[index + 1] ?? '' }
+/** Matches `--option` or `--option=value`, with one or two dashes. */
+const optionPattern = /^--?([^=]+)(=([^]*))?$/
+
+/** Yields each option with the value after its `=`, or else with the next argument. */
+function* listOptions(args: readonly string[]): Generator<{ readonly option: string; readonly value: string }> {
+  for (const [index, word] of args.entries()) {
+    const [, option, , value] = optionPattern.exec(word) ?? []
+    if (option !== undefined) yield { option, value: value ?? args[index + 1] ?? '' }
   }
 }
 
-function entityType(input: string): EntityType {
+function parseEntityType(input: string): EntityType {
   const found = entityTypes.find(type => type === input)
   if (found === undefined)
     throw new UsageFailure(`Invalid entity type ${input}, the entity type must be one of ${entityTypes.join(', ')}`)
   return found
 }
 
+const commaOutsideBrackets = /,(?=[^\]]*(?:\[|$))/
+const nameAndValue = /^\s*([^=]+?)\s*=([^]*)$/
+const bracketedValue = /^\[([^]*)\]$/
+
 /** Parses `a=1,b=[2,3]`. Brackets enclose values with commas. */
 export function parseConfigPairs(input: string): readonly (readonly [name: string, value: string])[] {
-  const parts = input.split(/,(?=[^\]]*(?:\[|$))/).filter(part => part.trim() !== '')
+  const parts = input.split(commaOutsideBrackets).filter(part => part.trim() !== '')
   return parts.map(part => {
-    const [, name, value] = /^\s*([^=]+?)\s*=([^]*)$/.exec(part) ?? []
+    const [, name, value] = nameAndValue.exec(part) ?? []
     if (name === undefined || value === undefined)
       throw new UsageFailure(
         'Invalid entity config: all configs to be added must be in the format "key=val" or "key=[val1,val2]" to group values which contain commas.',
       )
-    return [name, value.trim().replace(/^\[([^]*)\]$/, '$1')]
+    return [name, value.trim().replace(bracketedValue, '$1')]
   })
 }

@@ -39,6 +39,7 @@ const toAvroItemType = ({ items }: InferredShape, name: string, usedNames: Set<s
 
 function toAvroObjectType(shape: InferredShape, name: string, usedNames: Set<string>): Avro {
   const hasInvalidFieldName = [...shape.fields.keys()].some(field => !avroName.test(field))
+  // `isMap` recognizes objects whose field names are data, such as ids or dates.
   if (isMap(shape) || hasInvalidFieldName)
     return { type: 'map', values: toAvroType(mergeFieldShapes(shape), toSingular(name), usedNames) }
   const uniqueName = reserveUniqueName(name, usedNames)

@@ -1,3 +1,5 @@
+// Starts the members of a consumer group for a lab, which is a guided experiment on a real cluster. The `stage` is the lab's
+// environment: it creates clients, and closes them when the run ends.
 import { deserializers } from '../../../../broker-core/client/node/index.ts'
 import type { Consumer, ConsumerProperties, ConsumerRecord } from '../../../../broker-core/client/node/index.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
@@ -14,8 +16,10 @@ export interface LabMember {
   leave(): Promise<void>
 }
 
-const quickGroup = { 'heartbeat.interval.ms': 200, 'session.timeout.ms': 6_000, 'auto.offset.reset': 'earliest' } as const
+/** Short intervals let the learner see a rebalance quickly. */
+const groupProperties = { 'heartbeat.interval.ms': 200, 'session.timeout.ms': 6_000, 'auto.offset.reset': 'earliest' } as const
 
+/** Starts a member of the group `lab`, which passes the records of each poll to `process`. */
 export function joinLabGroup(
   stage: Stage,
   name: string,
@@ -23,9 +27,9 @@ export function joinLabGroup(
   properties: Partial<ConsumerProperties<string, string>> = {},
   process: (records: readonly ConsumerRecord<string, string>[]) => Promise<void> | void = () => undefined,
 ): LabMember {
-  const texts = { 'key.deserializer': deserializers.string, 'value.deserializer': deserializers.string }
-  const who = { 'group.id': 'lab', 'client.id': name }
-  const consumer = stage.consumer<string, string>({ ...who, ...texts, ...quickGroup, ...properties })
+  const stringDeserializers = { 'key.deserializer': deserializers.string, 'value.deserializer': deserializers.string }
+  const identity = { 'group.id': 'lab', 'client.id': name }
+  const consumer = stage.consumer<string, string>({ ...identity, ...stringDeserializers, ...groupProperties, ...properties })
   let partitions: readonly number[] = []
   let generation = 0
   const leaving = new AbortController()
@@ -58,16 +62,17 @@ export function joinLabGroup(
 
 /** Whether all members are in the same generation and every partition is assigned. */
 export function isSettled(members: readonly LabMember[], partitionCount: number): boolean {
-  const given = members.flatMap(member => member.partitions())
+  const assignedPartitions = members.flatMap(member => member.partitions())
   const [first] = members
   return (
     first !== undefined &&
     members.every(member => member.generation() > 0 && member.generation() === first.generation()) &&
-    given.length === partitionCount &&
-    new Set(given).size === partitionCount
+    assignedPartitions.length === partitionCount &&
+    new Set(assignedPartitions).size === partitionCount
   )
 }
 
+/** Draws one row for each member, with a tile for each of its partitions. */
 export const membersPicture = (members: readonly LabMember[]): Picture =>
   members.map(member => ({
     label: member.name,

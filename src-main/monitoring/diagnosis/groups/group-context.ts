@@ -38,6 +38,7 @@ export interface GroupContext extends GroupInput {
 /** Includes the lag's trend. Every sentence about the trend uses this one, so that none contradicts the trend arrow in the UI. */
 export interface ContextWithTrend extends GroupContext, TrendVerdict {}
 
+/** A `Committer` has the partitions that a consumer commits, and its commit interval. */
 export interface MemberContext extends Committer {
   readonly member: GroupMember
   readonly name: string
@@ -47,6 +48,7 @@ export interface MemberContext extends Committer {
 /** Until a group has been sampled for this long, its rates come from the client activity. */
 const ratesKnownAfterMs = 5_000
 
+/** Indexes the partitions that an open transaction is holding back. The index is cached for each list. */
 const indexOpenTransactions = oncePer((held: readonly HeldPartition[]) => indexByPartition(held))
 
 export function buildGroupContext(rawInput: GroupInput): GroupContext {
@@ -123,6 +125,7 @@ function chooseRates(
   const hasSamplingJustBegun = detail.asOfMs - (progress.startedMs ?? 0) < ratesKnownAfterMs
   const averages = hasSamplingJustBegun && clientActivity ? computeAverageRates(detail, clientActivity) : undefined
   if (averages !== undefined) return { consumeRate: roundRate(averages.consumed), produceRate: roundRate(averages.produced) }
+  // Each rate is available from two sources: measured between two of the group's commits, and in the sampler's `summary`.
   const commitToCommit = progress.rates()
   return {
     consumeRate: roundRate(chooseConsumeRate(detail.summary, commitToCommit?.consumed ?? null)),
@@ -130,7 +133,10 @@ function chooseRates(
   }
 }
 
-/** A share group's commits are the moves of its start offset, and it consumes beyond that. So the sampler's rate is better for it. */
+/**
+ * Prefers the rate between commits, except for a share group. Its start offset stands in for a committed offset, and can stay the same
+ * while the members consume later records.
+ */
 function chooseConsumeRate(summary: GroupDetail['summary'], commitToCommitRate: number | null): number | null {
   return isShareGroup(summary) ? (summary.committedPerSecond ?? commitToCommitRate) : commitToCommitRate
 }

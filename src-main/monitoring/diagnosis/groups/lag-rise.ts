@@ -1,6 +1,7 @@
 // Measures the growth of a lag that has not fallen at all in a series of samples, for example because the consumers have stopped.
 // It is growing if it keeps rising at its usual intervals, and steady if it has not risen for much longer than those.
 // In between, and whenever the timing of the samples could have faked the rise, the result is unknown.
+// A rise is a sample with more lag than the previous one. A healthy lag forms a sawtooth: it climbs, and drops at each commit.
 import { averageCommitRate, computeSlope, computeSpanMs, estimateHiddenAmplitude, type LagPoint } from './lag-points.ts'
 
 /** A rise must exceed what the sawtooth explains, in duration or in height, by this factor. */
@@ -41,7 +42,7 @@ function findLongestPauseMs(rises: readonly LagPoint[]): number {
   return Math.max(0, ...pausesMs)
 }
 
-/** The chance that this many randomly timed samples of a sawtooth all rise is 1 in 40,320. */
+/** This many irregularly timed samples rule out a sawtooth: the chance that they all rise is 1 in 40,320. */
 const irregularSamplesMin = 8
 
 /**
@@ -54,6 +55,7 @@ function mayBeAliased(points: readonly LagPoint[]): boolean {
   // The first point is left out, because its commit rate is about the time before these samples.
   const commitRate = averageCommitRate(points.slice(1))
   const samplingIntervalMs = Math.max(first.sincePreviousMs, last.sincePreviousMs)
+  // The height of the largest sawtooth that could go unnoticed at this sampling interval.
   const sawtoothHeight = estimateHiddenAmplitude(commitRate, samplingIntervalMs)
   // The largest single rise is left out, because one burst on top of an aliased line is no growth either.
   const burst = points.reduce((most, it) => Math.max(most, it.lagDelta), 0)

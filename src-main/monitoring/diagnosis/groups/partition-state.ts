@@ -18,11 +18,13 @@ export interface PartitionState extends GroupPartition {
   readonly waitingRecords: number
   /** How long the current member has gone without committing the waiting records. */
   readonly stalledMs: number
+  /** What the samples so far show of the commits in this partition. */
   readonly progress: Readonly<PartitionProgress> | undefined
   /** The open transaction that the group is waiting for in this partition. */
   readonly openTransaction: HeldPartition | undefined
 }
 
+/** `activity` is what the brokers have observed of the partition's owner. It is only available for the local cluster. */
 export function buildPartitionState(
   partition: GroupPartition,
   input: GroupInput,
@@ -69,6 +71,7 @@ function findProgress(
 ): PartitionState['progress'] {
   const sampled = groupProgress.of(partition)
   if (sampled === undefined || !clientActivity) return sampled
+  // `wasBlocked` means that the group could not consume for a while, as without a leader. The time before that must not count.
   const wasWaitingAtFirstSample = sampled.waitingSinceMs === groupProgress.startedMs && !sampled.wasBlocked
   return wasWaitingAtFirstSample ? withEarlierProgress(sampled, partition, detail, clientActivity) : sampled
 }

@@ -7,7 +7,10 @@ import { createRecordFactory } from '../record-factory.ts'
 import { readFirstLine } from '../run.ts'
 import type { WriteCheck } from './write-check.ts'
 
-/** Checks a typed record without sending it. Text that cannot be encoded is not reported, because it may be half typed. */
+/**
+ * Checks a record that the user is typing, without producing it. The result has a `problem` if producing it would be rejected, and
+ * `warnings` about its key or value. Text that cannot be encoded is not reported, because it may be half typed.
+ */
 export async function checkRequest(
   check: WriteCheck,
   request: ParsedOf<'records.checkWrite'>,
@@ -15,13 +18,14 @@ export async function checkRequest(
 ): Promise<WriteVerdict> {
   try {
     const encoders = await check.loadEncoders(request)
+    // The record may be a template with placeholders. `{{line}}` stands for a line of the chosen file.
     const line = request.file === null ? '' : await readFirstLine(request.file)
-    // Placeholders are filled in as for the first record of a run, with a fixed seed so that the verdict is stable.
+    // Placeholders are filled in as for the first record to be produced, with a fixed seed so that the verdict is stable.
     const templateContext = { index: 0, line, nowMs, random: seededRandom(0) }
     const record = request.fillPlaceholders
       ? createRecordFactory({ ...request, partition: null }, encoders)(templateContext)
       : encodeTypedRecord(request, encoders)
-    // Throws REFUSED if the record would skip a schema rule.
+    // Throws REFUSED if the topic's schema has rules that a serializer must apply, and this record would bypass them.
     await check.admit(record)
     const warnings = await check.findWarnings([record])
     // Until a file is chosen, `{{line}}` is empty, so a warning about that part would mislead.

@@ -2,6 +2,7 @@
 // - An event time is shifted, by the same number of weeks as all others, so that the order of events is kept.
 // - Any other time, such as a birthday, is scrambled: it becomes an unrelated time nearby. Days since 1970 are divided into
 // blocks of 1,024, and a day stays in its block: day 5,181 (1984-03-09) becomes another day from 5,120 to 6,143.
+// All choices derive from a secret key (`DomainKey`), so the same time always gets the same pseudonym.
 import { dayMs } from '../../../shared/time/time-units.ts'
 import type { DomainKey } from './keyed.ts'
 
@@ -36,7 +37,7 @@ export const secondsPerDay = 86_400
 /** A day is scrambled within its block of this many days. */
 const blockDays = 1_024
 
-/** The second argument of `permutation` is a tweak for its cipher. Small permutations such as these use a table instead. */
+/** `permutation` takes a tweak, which varies the cipher for large permutations. The small ones in this file don't need one. */
 const noTweak = ''
 /** 0001-01-01 and 9999-12-31, in days since 1970. */
 const firstSupportedDay = -719_162
@@ -55,7 +56,7 @@ export function scrambleDay(day: number, secretKey: DomainKey): number {
   return blockStart + index
 }
 
-/** Returns another number below `size`. Zero stays, because a date is often stored as midnight, and a time in whole seconds. */
+/** Maps a number below `size` to another one. Zero is kept, so that midnight stays midnight, and a whole second gets no fraction. */
 export function scrambleUnlessZero(value: number, size: number, secretKey: DomainKey): number {
   if (value === 0) return 0
   const permute = secretKey.permutation(size - 1, noTweak)
@@ -122,7 +123,8 @@ export const shiftTimestamp = (timeMs: number, shiftDays: number): number =>
 
 /** Returns undefined for a number that is not an event time. */
 export function shiftTime(text: string, unit: TimeUnit, shiftDays: number): string | undefined {
-  if (!/^[1-9]\d{0,18}(?:\.\d{1,9})?$/.test(text)) return undefined
+  const positiveDecimal = /^[1-9]\d{0,18}(?:\.\d{1,9})?$/
+  if (!positiveDecimal.test(text)) return undefined
   const fractionAt = text.includes('.') ? text.indexOf('.') : text.length
   const time = BigInt(text.slice(0, fractionAt))
   if (!isEventDay(Number(time / unitsPerDayByUnit[unit]))) return undefined

@@ -10,21 +10,24 @@ const words = texts.record
 
 interface RecordTileProps extends ComponentProps<'button'> {
   readonly record: LabPosition | LabRecord
-  /** The connection of the tile's run. */
+  /** The id of the connection to the cluster on which the lab was run. It no longer exists once the run's records are deleted. */
   readonly connection: string | undefined
 }
 
-/** Opens a record's history. Once a later run has deleted the record, it shows what the run had observed instead. */
+/**
+ * A button that stands for one record in a lab's diagram, and opens that record's history. Running a lab again deletes the earlier
+ * records. The tile then opens a popover with what was observed of its record.
+ */
 export function RecordTile({ record, connection, ...button }: RecordTileProps) {
-  const practice = useConnection(connection ?? '')
+  const labConnection = useConnection(connection ?? '')
   const details = describeRecord(record)
-  if (practice !== undefined)
+  if (labConnection !== undefined)
     return (
       <button
         type="button"
         {...button}
         title={`${words.open}\n${details}`}
-        onClick={() => openRecordHistory(practice.id, record)}
+        onClick={() => openRecordHistory(labConnection.id, record)}
       />
     )
   return (

@@ -1,3 +1,5 @@
+// Starts, stops and stores scans. A scan searches a topic's records for a filter. It stops at a limit of matches (`hitsMax`), and can
+// then be continued with the offset ranges that remain. A `ScanRun` is a scan's request together with its current state.
 import { create } from 'zustand'
 import { bridge } from '../../../bridge/bridge.ts'
 import { cancelTask, discardTask, runTask } from '../../../tasks/tasks.ts'
@@ -44,9 +46,9 @@ export const startScan = (request: ScanRequest): void => runScan(request, starte
 
 /** Continues a scan where it stopped, until it has found as many matches again. */
 export function resumeScan(key: string): void {
-  const known = useScanRuns.getState().runs.get(key)
-  if (known === undefined || !canContinueScan(known.state)) return
-  runScan(known.request, scanReducer(known.state, { kind: 'resumed' }))
+  const scan = useScanRuns.getState().runs.get(key)
+  if (scan === undefined || !canContinueScan(scan.state)) return
+  runScan(scan.request, scanReducer(scan.state, { kind: 'resumed' }))
 }
 
 /** Stops a scan and keeps its matches. */
@@ -57,7 +59,7 @@ export function clearScan(key: string): void {
   useScanRuns.setState(({ runs }) => ({ runs: new Map([...runs].filter(([other]) => other !== key)) }))
 }
 
-// The matches and remaining ranges are those of the previous cluster. A search that is on screen then runs again.
+// When the local cluster is replaced, its scans are cleared, because their results are outdated. A search on screen then runs again.
 onLocalReplaced(() => {
   for (const [key, { request }] of useScanRuns.getState().runs) if (request.connection === 'local') clearScan(key)
 })
@@ -76,7 +78,7 @@ function runScan(request: ScanRequest, initial: ScanState): void {
       if (failure !== null) state = scanReducer(state, { kind: 'failed', failure })
       else if (phase === 'cancelled') state = scanReducer(state, { kind: 'cancelled' })
       else if (phase === 'running' && progress !== null) state = scanReducer(state, { kind: 'item', item: progress })
-      put(key, { request, state })
+      storeScan(key, { request, state })
     },
     status() {
       const rate = computeRate(state)
@@ -85,11 +87,13 @@ function runScan(request: ScanRequest, initial: ScanState): void {
   })
 }
 
-function put(key: string, next: ScanRun): void {
+/** Stores a scan as the newest one, and drops the oldest idle scans beyond `runsMax`. */
+function storeScan(key: string, next: ScanRun): void {
   useScanRuns.setState(({ runs }) => {
-    const others = [...runs].filter(([other]) => other !== key)
+    const others = [...runs].filter(([otherKey]) => otherKey !== key)
     const idle = others.filter(([, other]) => other.state.phase.kind !== 'running')
-    const dropped = new Set(idle.slice(0, Math.max(0, others.length + 1 - runsMax)).map(([other]) => other))
-    return { runs: new Map([...others.filter(([other]) => !dropped.has(other)), [key, next]]) }
+    const surplusCount = Math.max(0, others.length + 1 - runsMax)
+    const droppedKeys = new Set(idle.slice(0, surplusCount).map(([otherKey]) => otherKey))
+    return { runs: new Map([...others.filter(([otherKey]) => !droppedKeys.has(otherKey)), [key, next]]) }
   })
 }

@@ -1,3 +1,5 @@
+// Describes and lays out a topic's retention forecast. The user can try out other settings without applying them ("what-if"), and the
+// forecast then shows what those would delete.
 import { dayMs, hourMs, minuteMs } from '../../../../src-main/shared/time/time-units.ts'
 import type { ReplicaForecast, SegmentForecast, TopicDeletion } from '../../../../src-main/contract/views/forecast.ts'
 import { readableValue } from '../../../common/configs/config-value-text.ts'
@@ -10,7 +12,9 @@ const words = texts.topic
 export interface RetentionContext {
   /** The current settings, overridden by the what-if settings. */
   readonly settings: Readonly<Record<string, string>>
+  /** The names of the what-if settings. */
   readonly triedNames: readonly string[]
+  /** What the next retention check deletes. Its `laterRecords` are expired too, but share a segment with newer records. */
   readonly deletion: TopicDeletion
   /** Whether some offsets have no record. */
   readonly hasGaps: boolean
@@ -18,20 +22,26 @@ export interface RetentionContext {
 
 /** Builds the headline: what the next retention check deletes in the whole topic, and which group has not consumed it. */
 export function describeRetention({ settings, triedNames, deletion, hasGaps }: RetentionContext): Sentence {
-  const [only] = triedNames.length === 1 && triedNames[0]?.startsWith('retention.') === true ? triedNames : []
-  const tried = only === undefined ? words.theseSettings : readableValue(only, settings[only] ?? null)
-  const isTried = triedNames.length > 0
+  const triedText = describeTriedSettings(triedNames, settings)
+  const isWhatIf = triedNames.length > 0
   if (deletion.records === 0)
-    return isTried
-      ? { tone: 'muted', main: words.noneWith(tried), rest: deletion.laterRecords > 0 ? words.wholeSegments : '' }
+    return isWhatIf
+      ? { tone: 'muted', main: words.noneWith(triedText), rest: deletion.laterRecords > 0 ? words.wholeSegments : '' }
       : { tone: 'muted', main: words.nothingDue, rest: describeWhyKept(settings) }
   const amount = words.amount(deletion.records, hasGaps)
-  const [affected] = deletion.groups
+  const [affectedGroup] = deletion.groups
   return {
-    tone: affected === undefined ? 'muted' : 'warn',
-    main: isTried ? words.wouldGo(tried, amount) : words.goes(amount),
-    rest: affected === undefined ? words.nobodyLoses : words.unread(affected.group, affected.unreadRecords),
+    tone: affectedGroup === undefined ? 'muted' : 'warn',
+    main: isWhatIf ? words.wouldGo(triedText, amount) : words.goes(amount),
+    rest: affectedGroup === undefined ? words.nobodyLoses : words.unread(affectedGroup.group, affectedGroup.unreadRecords),
   }
+}
+
+/** A single retention limit is named by its value. Any other what-if settings get a general phrase. */
+function describeTriedSettings(triedNames: readonly string[], settings: RetentionContext['settings']): string {
+  const [name] = triedNames
+  const isSingleLimit = triedNames.length === 1 && name?.startsWith('retention.') === true
+  return isSingleLimit ? readableValue(name, settings[name] ?? null) : words.theseSettings
 }
 
 function describeWhyKept(settings: RetentionContext['settings']): string {
@@ -52,16 +62,19 @@ export function layoutSegmentTimes({ segments, oldestMs }: ReplicaForecast, nowM
   })
 }
 
+/** Returns the style in which a segment is drawn. `later` is for one that this check does not delete. */
 function chooseTone({ isDeleted, compaction }: SegmentForecast, isLast: boolean): string {
   if (isDeleted) return 'deleted'
   if (isLast) return 'active'
   return compaction === 'clean' ? 'compacted' : 'later'
 }
 
+/** The largest step is used of which the axis has at least this many. */
+const stepsPerAxisMin = 50
 const stepsMs = [dayMs, hourMs, 10 * minuteMs, minuteMs, 10_000]
 
-/** Rounds a dragged limit to a value that a user would type, in steps that suit the length of the axis. */
+/** Rounds a retention.ms that was dragged on the time axis to a value that a user would type. */
 export function roundLimit(limitMs: number, axisMs: number): string {
-  const stepMs = stepsMs.find(ms => ms * 50 <= axisMs) ?? 1_000
+  const stepMs = stepsMs.find(ms => ms * stepsPerAxisMin <= axisMs) ?? 1_000
   return readableValue('retention.ms', String(Math.max(1, Math.round(limitMs / stepMs)) * stepMs))
 }

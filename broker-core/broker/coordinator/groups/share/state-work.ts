@@ -1,3 +1,5 @@
+// Initializes and deletes a share group's state in its partitions. That state, such as the start offset, is stored by the share
+// coordinators (`shareStore`), while the group itself lives in one of the group coordinator's shards. This file connects the two.
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
 import type { CoordinatorPorts } from '../../ports.ts'
 import type { Ticket } from '../../runtime/machine.ts'
@@ -5,31 +7,36 @@ import type { StoreAnswer } from '../../share-state/store.ts'
 import type { GroupShards } from '../machine.ts'
 import type { NamedPartition, ShareRefusal, StartOfPartition, StatePlan, StatePurpose } from './commands.ts'
 
-/** Changes of one group that wait for their turn. Further ones get COORDINATOR_NOT_AVAILABLE. */
-const waitingMax = 100
-/** Calls to the share coordinators that one change has under way. */
+/** The number of changes that one group can have queued. Further ones get COORDINATOR_NOT_AVAILABLE. */
+const queueLengthMax = 100
+/** The number of concurrent calls to the share coordinators for one change. */
 const callsMax = 500
 
+/** An error for the whole change, or the share coordinators' response for each partition. */
 export type StateResult = ShareRefusal | { readonly error: 'NONE'; readonly answers: ReadonlyMap<NamedPartition, StoreAnswer> }
 
-interface Line {
+/** The changes of one group that are waiting or running. */
+interface ChangeQueue {
+  /** Resolves when the newest change has ended. */
   last: Promise<unknown>
   length: number
+  /** Whether a catch-up is waiting to start. */
   hasCatchUp: boolean
 }
 
+/** Creates an error result. It can never have the code NONE, which marks a success. */
 export const shareRefusal = (error: KafkaErrorName): ShareRefusal => ({
   error: error === 'NONE' ? 'UNKNOWN_SERVER_ERROR' : error,
 })
 
 /**
- * Changes the state of share partitions in three steps: the group notes its plan, the share coordinators carry it out, and the
- * group notes what succeeded (SH-10). The changes of one group run one after the other, so that none undoes a later one.
+ * Changes the state of share partitions in three steps: the group records its plan, the share coordinators carry it out, and the
+ * group records what succeeded (SH-10). The changes of one group run one after the other, so that none undoes a later one.
  */
 export class StateWork {
   readonly #shards: GroupShards
   readonly #ports: Pick<CoordinatorPorts, 'shareStore'>
-  readonly #lines = new Map<string, Line>()
+  readonly #queuesByGroup = new Map<string, ChangeQueue>()
 
   constructor(shards: GroupShards, ports: Pick<CoordinatorPorts, 'shareStore'>) {
     this.#shards = shards
@@ -37,32 +44,36 @@ export class StateWork {
   }
 
   change(groupId: string, purpose: StatePurpose): Promise<StateResult> {
-    const line = this.#lines.get(groupId) ?? { last: Promise.resolve(), length: 0, hasCatchUp: false }
-    if (line.length >= waitingMax) return Promise.resolve({ error: 'COORDINATOR_NOT_AVAILABLE' })
-    this.#lines.set(groupId, line)
-    line.length++
-    if (purpose.kind === 'catch-up') line.hasCatchUp = true
-    const result = line.last.then(async () => {
-      if (purpose.kind === 'catch-up') line.hasCatchUp = false
+    const queue = this.#queuesByGroup.get(groupId) ?? { last: Promise.resolve(), length: 0, hasCatchUp: false }
+    if (queue.length >= queueLengthMax) return Promise.resolve({ error: 'COORDINATOR_NOT_AVAILABLE' })
+    this.#queuesByGroup.set(groupId, queue)
+    queue.length++
+    if (purpose.kind === 'catch-up') queue.hasCatchUp = true
+    const result = queue.last.then(async () => {
+      if (purpose.kind === 'catch-up') queue.hasCatchUp = false
       const outcome = await this.#run(groupId, purpose)
-      if (--line.length === 0) this.#lines.delete(groupId)
+      if (--queue.length === 0) this.#queuesByGroup.delete(groupId)
       return outcome
     })
-    line.last = result
+    queue.last = result
     return result
   }
 
-  /** A catch-up that is still queued also covers the work that has become necessary since it was requested. */
+  /**
+   * Queues a catch-up: a change that initializes newly subscribed partitions, and finishes whatever failed earlier. One that is still
+   * waiting is enough, because it makes its plan only when it starts.
+   */
   catchUp(groupId: string): void {
-    if (this.#lines.get(groupId)?.hasCatchUp !== true) void this.change(groupId, { kind: 'catch-up' })
+    if (this.#queuesByGroup.get(groupId)?.hasCatchUp !== true) void this.change(groupId, { kind: 'catch-up' })
   }
 
-  /** Resolves when the changes that were asked for so far have ended. */
+  /** Resolves when the changes that were requested so far have ended. */
   async ended(groupId: string): Promise<void> {
-    await this.#lines.get(groupId)?.last
+    await this.#queuesByGroup.get(groupId)?.last
   }
 
   async #run(groupId: string, purpose: StatePurpose): Promise<StateResult> {
+    // `ask` sends a command to the group's shard, which addresses its reply to the ticket. The last argument converts a shard error.
     const plan = await this.#shards.ask(
       groupId,
       (ticket: Ticket<StatePlan | ShareRefusal>) => ({ kind: 'share-plan', ticket, groupId, purpose }),
@@ -72,14 +83,17 @@ export class StateWork {
     const answers = await this.#carryOut(groupId, plan)
     if (answers.size === 0) return { error: 'NONE', answers }
     const hasFailed = (partition: NamedPartition) => answers.get(partition)?.error !== 'NONE'
-    const undeleted = new Set(plan.toDelete.filter(hasFailed).map(({ topicId }) => topicId))
-    // The partitions of a new topic succeed or fail together. Otherwise a retry would treat the rest as added partitions (SH-06).
+    const undeletedTopicIds = new Set(plan.toDelete.filter(hasFailed).map(({ topicId }) => topicId))
     const incompleteTopicIds = new Set(plan.toInitialize.filter(hasFailed).map(({ topicId }) => topicId))
+    // Partitions without an explicit start offset succeed or fail together with their topic. Otherwise a retry would treat the rest of
+    // a new topic as partitions that were added later (SH-06).
     const isInitialized = (start: StartOfPartition) =>
       start.startOffset === undefined ? !incompleteTopicIds.has(start.topicId) : !hasFailed(start)
     const outcome = {
       initialized: plan.toInitialize.filter(isInitialized),
-      deletedTopicIds: [...new Set(plan.toDelete.map(({ topicId }) => topicId))].filter(topicId => !undeleted.has(topicId)),
+      deletedTopicIds: [...new Set(plan.toDelete.map(({ topicId }) => topicId))].filter(
+        topicId => !undeletedTopicIds.has(topicId),
+      ),
       hasFailures: [...answers.keys()].some(hasFailed),
     }
     const error = await this.#shards.ask<KafkaErrorName>(
@@ -92,23 +106,23 @@ export class StateWork {
 
   async #carryOut(groupId: string, { stateEpoch, toInitialize, toDelete }: StatePlan): Promise<Map<NamedPartition, StoreAnswer>> {
     const { shareStore } = this.#ports
-    const idOf = ({ topicId, partition }: NamedPartition) => ({ groupId, topicId, partition })
+    const toStateKey = ({ topicId, partition }: NamedPartition) => ({ groupId, topicId, partition })
     const initialize = (start: StartOfPartition) =>
-      shareStore.initialize(idOf(start), { stateEpoch, startOffset: start.startOffset ?? -1 })
-    const deleted = await answersFor(toDelete, partition => shareStore.delete(idOf(partition)))
+      shareStore.initialize(toStateKey(start), { stateEpoch, startOffset: start.startOffset ?? -1 })
+    const deleted = await answersFor(toDelete, partition => shareStore.delete(toStateKey(partition)))
     return new Map([...deleted, ...(await answersFor(toInitialize, initialize))])
   }
 }
 
-/** Asks about each item, a limited number at a time. */
+/** Makes one call for each item, at most `callsMax` at a time, and returns the responses by item. */
 export async function answersFor<Item, Answer>(
   items: readonly Item[],
-  ask: (item: Item) => Promise<Answer>,
+  call: (item: Item) => Promise<Answer>,
 ): Promise<Map<Item, Answer>> {
   const answers = new Map<Item, Answer>()
   for (let at = 0; at < items.length; at += callsMax) {
-    const some = items.slice(at, at + callsMax).map(async item => [item, await ask(item)] as const)
-    for (const [item, answer] of await Promise.all(some)) answers.set(item, answer)
+    const calls = items.slice(at, at + callsMax).map(async item => [item, await call(item)] as const)
+    for (const [item, answer] of await Promise.all(calls)) answers.set(item, answer)
   }
   return answers
 }

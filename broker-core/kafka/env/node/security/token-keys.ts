@@ -4,17 +4,18 @@ import { parseFileUrl } from '../disk/file-url.ts'
 
 const keySetBytesMax = 1024 * 1024
 
+/** For SASL/OAUTHBEARER: loads an identity provider's public keys (a JWKS) from a file or over HTTP, and verifies JWTs with them. */
 export const nodeTokenKeys: TokenKeys = {
   load: async (url, timeoutMs) =>
-    keySetIn(/^file:/i.test(url) ? await fromFile(parseFileUrl(url)) : await fetched(url, timeoutMs)),
+    parseKeySet(/^file:/i.test(url) ? await readKeySetFile(parseFileUrl(url)) : await downloadKeySet(url, timeoutMs)),
   async check(token, keys, expected) {
-    // Most brokers never see a token, and do not load the library.
+    // The JWT library is loaded on first use, because most brokers never see a token.
     const { checkedClaims } = await import('./token-claims.ts')
     return await checkedClaims(token, keys, expected)
   },
 }
 
-function keySetIn(text: string): KeySet {
+function parseKeySet(text: string): KeySet {
   let keys: unknown
   try {
     keys = (JSON.parse(text) as { readonly keys?: unknown }).keys
@@ -25,22 +26,22 @@ function keySetIn(text: string): KeySet {
   return { keys: keys.filter(key => typeof key === 'object' && key !== null && !Array.isArray(key)) }
 }
 
-async function fetched(url: string, timeoutMs: number): Promise<string> {
+async function downloadKeySet(url: string, timeoutMs: number): Promise<string> {
   const response = await fetch(url, { signal: AbortSignal.timeout(timeoutMs), redirect: 'error' }).catch((error: Error) => {
     throw new Error(`${url} does not answer: ${(error.cause instanceof Error ? error.cause : error).message}`)
   })
-  if (response.ok) return await limitedText(response, url)
+  if (response.ok) return await readLimitedBody(response, url)
   await response.body?.cancel()
   throw new Error(`${url} answered with status ${response.status}`)
 }
 
-async function fromFile(path: string): Promise<string> {
+async function readKeySetFile(path: string): Promise<string> {
   const { size } = await stat(path)
   if (size > keySetBytesMax) throw new Error(`${path} is larger than ${keySetBytesMax} bytes`)
   return await readFile(path, 'utf8')
 }
 
-async function limitedText(response: Response, url: string): Promise<string> {
+async function readLimitedBody(response: Response, url: string): Promise<string> {
   const chunks: Uint8Array[] = []
   let sizeBytes = 0
   for await (const chunk of response.body ?? []) {
