@@ -8,26 +8,26 @@ export type Deserializer<T> = (bytes: Uint8Array, topic: string) => T
 const encoder = new TextEncoder()
 const decoder = new TextDecoder()
 
-const wrongType = (value: unknown, expected: string): KafkaClientError =>
+const createTypeError = (value: unknown, expected: string): KafkaClientError =>
   new KafkaClientError('INVALID_RECORD', {}, `The serializer takes ${expected}, and was given a value of type ${typeof value}.`)
 
 /** Encodes texts as UTF-8 and leaves bytes unchanged. */
 export const defaultSerializer: Serializer<unknown> = value => {
   if (typeof value === 'string') return encoder.encode(value)
   if (value instanceof Uint8Array) return value
-  throw wrongType(value, 'texts and bytes; choose another one for other values, such as serializers.json')
+  throw createTypeError(value, 'texts and bytes; choose another one for other values, such as serializers.json')
 }
 
-function numberBytes(length: number, write: (view: DataView, value: number) => void): Serializer<number> {
+function createNumberSerializer(length: number, write: (view: DataView, value: number) => void): Serializer<number> {
   return value => {
-    if (typeof value !== 'number') throw wrongType(value, 'numbers')
+    if (typeof value !== 'number') throw createTypeError(value, 'numbers')
     const bytes = new Uint8Array(length)
     write(new DataView(bytes.buffer), value)
     return bytes
   }
 }
 
-function numberIn(length: number, read: (view: DataView) => number): Deserializer<number> {
+function createNumberDeserializer(length: number, read: (view: DataView) => number): Deserializer<number> {
   return bytes => {
     if (bytes.length === length) return read(new DataView(bytes.buffer, bytes.byteOffset, length))
     throw new KafkaClientError('INVALID_RECORD', {}, `A number of ${length} bytes was expected, and there are ${bytes.length}.`)
@@ -46,15 +46,15 @@ export const serializers: {
   string: defaultSerializer,
   bytes: defaultSerializer,
   json: value => encoder.encode(JSON.stringify(value)),
-  integer: numberBytes(4, (view, value) => view.setInt32(0, value)),
-  long: numberBytes(8, (view, value) => view.setBigInt64(0, BigInt(value))),
-  double: numberBytes(8, (view, value) => view.setFloat64(0, value)),
+  integer: createNumberSerializer(4, (view, value) => view.setInt32(0, value)),
+  long: createNumberSerializer(8, (view, value) => view.setBigInt64(0, BigInt(value))),
+  double: createNumberSerializer(8, (view, value) => view.setFloat64(0, value)),
 }
 
 export const deserializers: {
   readonly string: Deserializer<string>
   readonly bytes: Deserializer<Uint8Array>
-  /** The type of the values is the one that the consumer is declared with. */
+  /** `T` is inferred from the consumer's declared type. The parsed JSON is not validated against it. */
   readonly json: <T = unknown>(bytes: Uint8Array, topic: string) => T
   readonly integer: Deserializer<number>
   readonly long: Deserializer<number>
@@ -63,7 +63,7 @@ export const deserializers: {
   string: bytes => decoder.decode(bytes),
   bytes: bytes => bytes,
   json: <T>(bytes: Uint8Array) => JSON.parse(decoder.decode(bytes)) as T,
-  integer: numberIn(4, view => view.getInt32(0)),
-  long: numberIn(8, view => Number(view.getBigInt64(0))),
-  double: numberIn(8, view => view.getFloat64(0)),
+  integer: createNumberDeserializer(4, view => view.getInt32(0)),
+  long: createNumberDeserializer(8, view => Number(view.getBigInt64(0))),
+  double: createNumberDeserializer(8, view => view.getFloat64(0)),
 }

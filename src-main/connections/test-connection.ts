@@ -1,3 +1,6 @@
+// Tests the settings of a connection step by step, and explains the first failure. Each step returns a sentence for the user, returns
+// undefined if it does not apply, or throws. A connection may use a tunnel, such as SSH or kubectl, and mappings, which replace a
+// broker's advertised address with one that this computer can reach.
 import { lookup } from 'node:dns/promises'
 import { describeFeatures } from '../../broker-core/client/admin/cluster.ts'
 import { KafkaClientError } from '../../broker-core/client/client-error.ts'
@@ -27,6 +30,7 @@ interface ProbeContext {
   /** The bootstrap addresses. */
   readonly endpoints: readonly Endpoint[]
   readonly security: ClientSecurity
+  /** The connection's tunnel and mappings. Its field `tunnel` is undefined if there are only mappings. */
   readonly route: OpenTunnel | undefined
   /** Its network uses the tunnel and the mappings. */
   readonly env: Env
@@ -35,7 +39,8 @@ interface ProbeContext {
 const probeTimeoutMs = 5_000
 const anyCertificate: TlsOptions = { rejectUnauthorized: false }
 
-const sentences: Readonly<Partial<Record<NetworkErrorKind, string>>> = {
+/** These texts follow the address in an error message. */
+const networkErrorTexts: Readonly<Partial<Record<NetworkErrorKind, string>>> = {
   refused: 'refuses connections: nothing is listening there, or a firewall rejects them',
   timeout: `did not respond within ${probeTimeoutMs / 1_000} s: a firewall may be blocking it`,
   unreachable: 'cannot be reached from this network',
@@ -50,7 +55,7 @@ async function probeTcp({ host, port }: Endpoint, { env, route: tunnel }: ProbeC
     socket.destroy()
   } catch (error) {
     // With a tunnel or mappings, the original error is more useful, because it names the hop that failed.
-    const sentence = error instanceof NetworkError && tunnel === undefined ? sentences[error.kind] : undefined
+    const sentence = error instanceof NetworkError && tunnel === undefined ? networkErrorTexts[error.kind] : undefined
     throw sentence === undefined ? error : new Error(`${host}:${port} ${sentence}`, { cause: error })
   }
 }
@@ -106,6 +111,7 @@ async function probeSaslMechanisms(
   try {
     const connection = await openConnection(endpoint, options, env)
     try {
+      // The broker rejects this made-up mechanism, and lists those that it supports.
       return (await connection.call(saslHandshake, 1, { mechanism: 'NONE' })).mechanisms
     } catch {
       return []
@@ -126,9 +132,9 @@ export async function testConnection(
   security: ClientSecurity = {},
   tunnel?: OpenTunnel,
 ): Promise<ConnectionTestStep[]> {
-  const endpoints = endpointsOf(bootstrap)
+  const endpoints = parseEndpoints(bootstrap)
   const env = { ...nodeEnv(), network: tunneledNetwork(tunnel?.forClients) }
-  const probing = { endpoints, security, route: tunnel, env }
+  const context = { endpoints, security, route: tunnel, env }
   const steps: ConnectionTestStep[] = []
   const client = createClient(
     {
@@ -141,16 +147,16 @@ export async function testConnection(
     env,
   )
   const plan: [StepName, () => Promise<string | undefined>][] = [
-    ['dns', () => resolveNames(probing)],
-    ['tcp', () => testTcp(probing)],
-    ['tls', () => testTls(probing)],
-    ['sasl', () => testSasl(client, probing, signal)],
-    ['api-versions', async () => testApiVersions(client, signal, await chooseTimeoutMs(probing))],
+    ['dns', () => resolveNames(context)],
+    ['tcp', () => testTcp(context)],
+    ['tls', () => testTls(context)],
+    ['sasl', () => testSasl(client, context, signal)],
+    ['api-versions', async () => testApiVersions(client, signal, await chooseTimeoutMs(context))],
     ['metadata', () => testMetadata(client, endpoints)],
-    ['advertised', () => testAdvertisedAddresses(client, probing)],
+    ['advertised', () => testAdvertisedAddresses(client, context)],
   ]
-  if (tunnel?.tunnel !== undefined) plan.unshift(['tunnel', () => testTunnel(probing)])
-  const explain = (step: StepName, error: unknown) => explainFailure(step, error, probing)
+  if (tunnel?.tunnel !== undefined) plan.unshift(['tunnel', () => testTunnel(context)])
+  const explain = (step: StepName, error: unknown) => explainFailure(step, error, context)
   try {
     for (const [step, run] of plan) {
       if (steps.some(it => it.state === 'failed')) steps.push({ step, state: 'skipped', detail: '', durationMs: 0 })
@@ -175,31 +181,34 @@ async function runStep(step: StepName, run: () => Promise<string | undefined>, e
   }
 }
 
-/** SASL is part of connecting, and so is TLS with the advertised addresses. The error shows which of them failed. */
-async function explainFailure(step: StepName, error: unknown, probing: ProbeContext) {
+/**
+ * Returns the step to blame and the explanation, perhaps with an `offer` of settings that would fix it. That step can differ from the one
+ * that failed, because every request also has to pass the tunnel, TLS and SASL.
+ */
+async function explainFailure(step: StepName, error: unknown, context: ProbeContext) {
   const detail = error instanceof NetworkError ? error.detail : (error as Error).message
   const offer = error instanceof TunnelError || error instanceof MappingsNeeded ? error.offer : undefined
   if (offer !== undefined) return { step, detail, offer }
-  // A tunnel that accepts connections and then fails them knows the cause only afterwards.
-  const breakdown =
+  // Some tunnels accept a connection first and only then notice that they are broken, so the tunnel is tested again.
+  const tunnelProblem =
     step === 'tunnel'
       ? undefined
-      : await testTunnel(probing).then(
+      : await testTunnel(context).then(
           () => undefined,
           (failure: TunnelError) => failure.detail,
         )
-  if (breakdown !== undefined) return { step: 'tunnel' as const, detail: breakdown }
+  if (tunnelProblem !== undefined) return { step: 'tunnel' as const, detail: tunnelProblem }
   if (['tunnel', 'dns', 'tcp', 'advertised'].includes(step) || isOtherCluster(error)) return { step, detail }
   const code = error instanceof KafkaClientError ? error.code : undefined
   if (code === 'SASL_AUTHENTICATION_FAILED') return { step: 'sasl' as const, detail: (error as KafkaClientError).detail }
   // A certificate error is already a clear explanation, so nothing else is tried.
-  const isCertificate = causesOf(error).some(it => it instanceof NetworkError && it.isAboutCertificate)
-  const [endpoint] = probing.endpoints
-  const diagnosis = isCertificate || endpoint === undefined ? undefined : await diagnoseProtocol(endpoint, probing)
+  const isCertificateError = causesOf(error).some(it => it instanceof NetworkError && it.isAboutCertificate)
+  const [endpoint] = context.endpoints
+  const diagnosis = isCertificateError || endpoint === undefined ? undefined : await diagnoseProtocol(endpoint, context)
   return diagnosis ?? { step: code === 'TLS_FAILED' ? ('tls' as const) : step, detail }
 }
 
-function endpointsOf(bootstrap: readonly string[]): readonly Endpoint[] {
+function parseEndpoints(bootstrap: readonly string[]): readonly Endpoint[] {
   try {
     return parseBootstrap(bootstrap.join(','))
   } catch (error) {
@@ -207,14 +216,14 @@ function endpointsOf(bootstrap: readonly string[]): readonly Endpoint[] {
   }
 }
 
-const reachable = ({ route: tunnel }: ProbeContext, endpoint: Endpoint): Endpoint =>
+const applyMappings = ({ route: tunnel }: ProbeContext, endpoint: Endpoint): Endpoint =>
   reachableEndpoint(tunnel?.forClients.mappings ?? [], endpoint)
 
 /** Fails only if the tunnel itself fails. A later step checks whether anything is listening behind it. */
-async function testTunnel(probing: ProbeContext): Promise<string> {
-  const { endpoints, route: tunnel } = probing
+async function testTunnel(context: ProbeContext): Promise<string> {
+  const { endpoints, route: tunnel } = context
   const results = await Promise.allSettled(
-    endpoints.map(async it => (await tunnel?.tunnel?.open(reachable(probing, it)))?.destroy()),
+    endpoints.map(async it => (await tunnel?.tunnel?.open(applyMappings(context, it)))?.destroy()),
   )
   const failures = results.flatMap(it => (it.status === 'rejected' && it.reason instanceof TunnelError ? [it.reason] : []))
   if (failures[0] !== undefined && failures.length === endpoints.length) throw failures[0]
@@ -222,9 +231,9 @@ async function testTunnel(probing: ProbeContext): Promise<string> {
 }
 
 /** One resolved name is enough to continue. The names that were not found are reported. A tunnel resolves them at its other end. */
-async function resolveNames(probing: ProbeContext): Promise<string | undefined> {
-  if (probing.route?.tunnel !== undefined) return undefined
-  const hosts = [...new Set(probing.endpoints.map(it => reachable(probing, it).host))]
+async function resolveNames(context: ProbeContext): Promise<string | undefined> {
+  if (context.route?.tunnel !== undefined) return undefined
+  const hosts = [...new Set(context.endpoints.map(it => applyMappings(context, it).host))]
   const found = await Promise.allSettled(hosts.map(host => lookup(host, { all: true })))
   const sentences = found.map((result, index) =>
     result.status === 'fulfilled'
@@ -235,31 +244,31 @@ async function resolveNames(probing: ProbeContext): Promise<string | undefined> 
   return sentences.join(', ')
 }
 
-async function testTcp(probing: ProbeContext): Promise<string> {
-  const { endpoints } = probing
-  const results = await Promise.allSettled(endpoints.map(it => probeTcp(it, probing)))
-  const good = endpoints.filter((_, index) => results[index]?.status === 'fulfilled')
+async function testTcp(context: ProbeContext): Promise<string> {
+  const { endpoints } = context
+  const results = await Promise.allSettled(endpoints.map(it => probeTcp(it, context)))
+  const working = endpoints.filter((_, index) => results[index]?.status === 'fulfilled')
   const failed = results.find(it => it.status === 'rejected')
-  if (good.length === 0) throw failed?.reason ?? new Error('no address was given')
-  return `${good.length} of ${endpoints.length} addresses accept connections`
+  if (working.length === 0) throw failed?.reason ?? new Error('no address was given')
+  return `${working.length} of ${endpoints.length} addresses accept connections`
 }
 
 /** Does the TLS handshake in the same way as the client. */
 async function testTls({ endpoints, security: { tls: options }, env: { network } }: ProbeContext): Promise<string | undefined> {
   if (options === undefined) return undefined
-  const shake = async (endpoint: Endpoint) =>
+  const tryHandshake = async (endpoint: Endpoint) =>
     (await network.connect(endpoint, { timeoutMs: probeTimeoutMs, tls: options })).destroy()
-  const results = await Promise.allSettled(endpoints.map(shake))
-  const good = results.filter(it => it.status === 'fulfilled')
-  if (good.length === 0) throw results.find(it => it.status === 'rejected')?.reason ?? new Error('no address was given')
+  const results = await Promise.allSettled(endpoints.map(tryHandshake))
+  const working = results.filter(it => it.status === 'fulfilled')
+  if (working.length === 0) throw results.find(it => it.status === 'rejected')?.reason ?? new Error('no address was given')
   const trust = options.rejectUnauthorized === false ? 'certificates are not verified' : 'the certificate is trusted'
-  return `TLS works on ${good.length} of ${endpoints.length} addresses; ${trust}`
+  return `TLS works on ${working.length} of ${endpoints.length} addresses; ${trust}`
 }
 
-async function testSasl(client: KafkaClient, probing: ProbeContext, signal: AbortSignal): Promise<string | undefined> {
-  const { sasl } = probing.security
+async function testSasl(client: KafkaClient, context: ProbeContext, signal: AbortSignal): Promise<string | undefined> {
+  const { sasl } = context.security
   if (sasl === undefined) return undefined
-  const user = 'username' in sasl ? sasl.username : await testKerberos(probing)
+  const user = 'username' in sasl ? sasl.username : await testKerberos(context)
   await testApiVersions(client, signal)
   return `signed in with ${sasl.mechanism}${user === undefined ? '' : ` as ${user}`}`
 }
@@ -273,13 +282,13 @@ async function testKerberos({ endpoints, security }: ProbeContext): Promise<stri
   if (sasl?.mechanism !== 'GSSAPI') return undefined
   const results = await Promise.allSettled(endpoints.map(endpoint => sasl.createContext(endpoint)))
   const contexts = results.flatMap(it => (it.status === 'fulfilled' ? [it.value] : []))
-  for (const context of contexts) context.close()
+  for (const kerberosContext of contexts) kerberosContext.close()
   const failure = results.find(it => it.status === 'rejected')?.reason as Error | undefined
   if (contexts.length === 0) throw new KafkaClientError('SASL_AUTHENTICATION_FAILED', {}, failure?.message ?? null)
   return contexts[0]?.principal
 }
 
-/** Brokers that require authentication close unauthenticated connections, so there is no point in retrying for long. */
+/** Returns a short timeout if the broker offers SASL but the settings have none. It then closes the connection, so retries are futile. */
 async function chooseTimeoutMs({ endpoints: [endpoint], security: { tls, sasl }, env }: ProbeContext): Promise<number> {
   const offered = sasl === undefined && endpoint !== undefined ? await probeSaslMechanisms(endpoint, tls, env) : undefined
   return offered === undefined || offered.length === 0 ? probeTimeoutMs : probeTimeoutMs / 10
@@ -288,6 +297,7 @@ async function chooseTimeoutMs({ endpoints: [endpoint], security: { tls, sasl },
 /** Queries a bootstrap address, so that problems with the advertised addresses are reported in their own step. */
 async function testApiVersions(client: KafkaClient, signal: AbortSignal, timeoutMs = probeTimeoutMs): Promise<string> {
   if (client.cluster().brokers.size === 0) await client.refresh([], { signal, timeoutMs })
+  // `givenBy` lists the bootstrap addresses that have responded with the cluster id.
   const [endpoint] = client.identity()?.givenBy ?? []
   const destination = endpoint === undefined ? ({ to: 'any' } as const) : ({ to: 'address', endpoint } as const)
   const features = await describeFeatures(client, destination, { signal, timeoutMs })
@@ -297,12 +307,12 @@ async function testApiVersions(client: KafkaClient, signal: AbortSignal, timeout
 async function testMetadata(client: KafkaClient, bootstrap: readonly Endpoint[]): Promise<string> {
   const { brokers, clusterId } = client.cluster()
   // An unresponsive address is not an error here, because the earlier steps have reported it.
-  await failuresAt(client, bootstrap)
+  await connectAndListErrors(client, bootstrap)
   return `cluster ${clusterId ?? 'without id'} with ${brokers.size} ${brokers.size === 1 ? 'broker' : 'brokers'}`
 }
 
 /** Connects to each address as the client does. Throws if another cluster answers at one of them, and returns all other errors. */
-async function failuresAt(client: KafkaClient, endpoints: readonly Endpoint[]): Promise<readonly unknown[]> {
+async function connectAndListErrors(client: KafkaClient, endpoints: readonly Endpoint[]): Promise<readonly unknown[]> {
   const results = await Promise.allSettled(endpoints.map(endpoint => client.versionsOf(metadata, { to: 'address', endpoint })))
   const failures = results.flatMap(it => (it.status === 'rejected' ? [it.reason] : []))
   const otherCluster = failures.find(isOtherCluster)
@@ -320,22 +330,28 @@ class MappingsNeeded extends Error {
 }
 
 /** Clients connect to the advertised addresses of the brokers, not to the bootstrap addresses. */
-async function testAdvertisedAddresses(client: KafkaClient, probing: ProbeContext): Promise<string> {
+async function testAdvertisedAddresses(client: KafkaClient, context: ProbeContext): Promise<string> {
   const { clusterId, brokers: byId } = client.cluster()
   const brokers = [...byId.values()]
-  const [connected, answered] = await Promise.all([
-    Promise.allSettled(brokers.map(it => probeTcp(it, probing))),
+  const [tcpResults, apiResults] = await Promise.all([
+    Promise.allSettled(brokers.map(it => probeTcp(it, context))),
     Promise.allSettled(brokers.map(endpoint => client.versionsOf(metadata, { to: 'address', endpoint }))),
   ])
-  const lost = brokers.filter((_, index) => [connected, answered].some(results => results[index]?.status === 'rejected'))
-  if (lost.length === 0) return brokers.map(({ host, port }) => `${host}:${port}`).join(', ')
-  const unreachable = brokers.filter((_, index) => connected[index]?.status === 'rejected')
-  const problem = advertisedProblem(unreachable, [...connected, ...answered], probing)
-  const mappings = clusterId === null ? [] : await findMappings(lost, { ...searchOf(probing), clusterId, brokerCount: byId.size })
+  const failedBrokers = brokers.filter((_, index) =>
+    [tcpResults, apiResults].some(results => results[index]?.status === 'rejected'),
+  )
+  if (failedBrokers.length === 0) return brokers.map(({ host, port }) => `${host}:${port}`).join(', ')
+  const unreachable = brokers.filter((_, index) => tcpResults[index]?.status === 'rejected')
+  const problem = explainAdvertisedFailure(unreachable, [...tcpResults, ...apiResults], context)
+  const mappings =
+    clusterId === null
+      ? []
+      : await findMappings(failedBrokers, { ...createMappingSearch(context), clusterId, brokerCount: byId.size })
   throw mappings.length === 0 ? problem : new MappingsNeeded(problem.message, mappings)
 }
 
-function advertisedProblem(
+/** Passes on the original error if another cluster responded or all brokers accepted TCP. Otherwise names the unreachable brokers. */
+function explainAdvertisedFailure(
   unreachable: readonly (Endpoint & { readonly nodeId: number })[],
   results: readonly PromiseSettledResult<unknown>[],
   { route: tunnel }: ProbeContext,
@@ -349,9 +365,10 @@ function advertisedProblem(
   return new Error(`this computer cannot reach ${names}: advertised.listeners may name an address of another network`)
 }
 
-const searchOf = (probing: ProbeContext) => ({
-  typed: probing.endpoints,
-  reachable: (endpoint: Endpoint) => reachable(probing, endpoint),
-  security: probing.security,
-  env: { ...probing.env, network: tunneledNetwork(probing.route && { ...probing.route.forClients, mappings: [] }) },
+/** `findMappings` looks for the brokers on the bootstrap hosts. It connects through the tunnel, but without the existing mappings. */
+const createMappingSearch = (context: ProbeContext) => ({
+  typed: context.endpoints,
+  reachable: (endpoint: Endpoint) => applyMappings(context, endpoint),
+  security: context.security,
+  env: { ...context.env, network: tunneledNetwork(context.route && { ...context.route.forClients, mappings: [] }) },
 })

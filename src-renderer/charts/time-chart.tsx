@@ -27,14 +27,16 @@ export interface TimeChartProps {
   /** The first is drawn first, so that a filled total lies behind the others. */
   readonly series: readonly ChartSeries[]
   readonly range: TimeRange
-  /** For axis labels, `top` is the highest label's value. */
+  /** Formats a value for the tooltip or the axis. For axis labels, `top` is the value of the highest label. */
   readonly formatValue: (value: number, top?: number) => string
   /** The unit shown above the axis labels, such as `records`. */
   readonly unitText?: string
   /** Whether the values on the axis are round numbers or round durations. */
   readonly unit?: ValueUnit
   readonly heightPx?: number
+  /** Events such as rebalances, which are shown in a row below the plot. */
   readonly marks?: readonly ChartMark[]
+  /** Whether the time axis has labels. Default: true. */
   readonly hasTimes?: boolean
   /** Called with the range that the user dragged over, or with null to reset the zoom. */
   readonly onZoom?: (range: TimeRange | null) => void
@@ -45,11 +47,13 @@ export interface TimeChartProps {
 
 /** Synchronizes the tooltips of all charts. */
 const syncId = 'time'
+/** The width of the value axis, which is on the right of the plot. */
 export const axisPx = 58
-const topPx = 20
-const marksPx = 14
-const timesPx = 20
-const bottomPx = 6
+const marginTopPx = 20
+const markRowHeightPx = 14
+const timeLabelsHeightPx = 20
+const marginBottomPx = 6
+/** Recharts takes its data as rows, each with the values of all series at one time. The series are downsampled to this resolution. */
 const pixelsPerRow = 4
 const noMarks: readonly ChartMark[] = []
 
@@ -58,9 +62,9 @@ export function TimeChart(props: TimeChartProps) {
   const { label, range, heightPx = 240, onZoom, onOpen } = props
   const [box, widthPx] = useWidth()
   const plotPx = Math.max(1, widthPx - axisPx)
-  const pointed = useRef<number | null>(null)
-  const onPoint = useCallback((atMs: number | null) => void (pointed.current = atMs), [])
-  const { chosen, handlers } = useDrag({ range, plotPx, onZoom, onOpen, pointedMs: () => pointed.current })
+  const tooltipTimeMs = useRef<number | null>(null)
+  const onPoint = useCallback((atMs: number | null) => void (tooltipTimeMs.current = atMs), [])
+  const { chosen: draggedRange, handlers } = useDrag({ range, plotPx, onZoom, onOpen, pointedMs: () => tooltipTimeMs.current })
   const pointerHandlers = useStationaryPointer(box, props.series, range)
   return (
     <div
@@ -75,8 +79,12 @@ export function TimeChart(props: TimeChartProps) {
       {...pointerHandlers}
     >
       {widthPx > 0 && <Drawing {...props} widthPx={widthPx} heightPx={heightPx} plotPx={plotPx} onPoint={onPoint} />}
-      {chosen !== null && (
-        <span className={styles.chosen} style={{ left: chosen.fromPx, width: chosen.toPx - chosen.fromPx }} aria-hidden />
+      {draggedRange !== null && (
+        <span
+          className={styles.chosen}
+          style={{ left: draggedRange.fromPx, width: draggedRange.toPx - draggedRange.fromPx }}
+          aria-hidden
+        />
       )}
     </div>
   )
@@ -101,7 +109,9 @@ function useStationaryPointer(box: RefObject<HTMLElement | null>, series: readon
 interface DrawingProps extends TimeChartProps {
   readonly widthPx: number
   readonly heightPx: number
+  /** The width without the value axis. */
   readonly plotPx: number
+  /** Called with the time that the tooltip shows, or with null when it is hidden. */
   readonly onPoint: (atMs: number | null) => void
 }
 
@@ -112,16 +122,16 @@ const Drawing = memo(function Drawing(props: DrawingProps) {
   const rows = useMemo(() => chartRows(series, range, plotPx / pixelsPerRow), [series, range, plotPx])
   const greatest = Math.max(0, ...series.map(one => greatestValue(one.points, range)))
   const top = valueTicks(greatest, unit).at(-1) ?? 1
-  const belowPx = (marks === noMarks ? 0 : marksPx) + (hasTimes ? timesPx : bottomPx)
-  const margin = useMemo(() => ({ top: topPx, right: axisPx, bottom: belowPx, left: 0 }), [belowPx])
-  const plot = { x: 0, y: topPx, width: plotPx, height: heightPx - topPx - belowPx }
+  const belowPx = (marks === noMarks ? 0 : markRowHeightPx) + (hasTimes ? timeLabelsHeightPx : marginBottomPx)
+  const margin = useMemo(() => ({ top: marginTopPx, right: axisPx, bottom: belowPx, left: 0 }), [belowPx])
+  const plot = { x: 0, y: marginTopPx, width: plotPx, height: heightPx - marginTopPx - belowPx }
   return (
     <ComposedChart
       data={rows as unknown as ChartData}
       width={widthPx}
       height={heightPx}
       syncId={syncId}
-      syncMethod={nearestTick}
+      syncMethod={findNearestTick}
       margin={margin}
       aria-label={props.label}
     >
@@ -148,7 +158,8 @@ const Drawing = memo(function Drawing(props: DrawingProps) {
   )
 })
 
-/** Constant, because Recharts recomputes everything when an axis changes. The labels are drawn by `axes.tsx`. */
+// The axes are hidden and always run from 0 to 1, because Recharts recomputes everything when an axis changes. `ValueTicks` and
+// `TimeTicks` draw the real labels.
 const timeAxis = <XAxis hide allowDataOverflow dataKey="x" type="number" domain={[0, 1]} />
 const valueAxis = <YAxis hide allowDataOverflow type="number" domain={[0, 1]} />
 /** A hidden line, which recharts needs to pass rows to the tooltip. The visible lines are plain curves, which are cheaper to draw. */
@@ -157,8 +168,8 @@ const hiddenLine = <Line hide dataKey={valueKey(0)} isAnimationActive={false} />
 type ChartData = Record<string, unknown>[]
 const cursorLine = { stroke: 'var(--faint)' }
 
-/** Finds the nearest row in a chart whose times differ from those of the chart under the pointer. */
-const nearestTick = (
+/** Returns the index of this chart's row that is nearest to the pointer, which may be over another chart with other times. */
+const findNearestTick = (
   ticks: readonly { readonly value?: unknown }[],
   { activeLabel }: { readonly activeLabel?: unknown },
 ): number => {
@@ -174,16 +185,16 @@ interface LinesProps {
   readonly plot: PlotBox
 }
 
-/** Draws the curves, and fills the area below totals. */
+/** Draws the curves, and fills the area below totals. Where values are only lower bounds, a dashed curve replaces the solid one. */
 function Lines({ series, rows, top, plot }: LinesProps) {
   const base = plot.y + plot.height
   return (
     <svg x={plot.x} y={0} width={plot.width} height={base + 1}>
       {series.map(({ id, colour, isArea = false }, index) => {
         const key = valueKey(index)
-        const points = rows.map(row => ({ x: roundToTenth(row.x * plot.width), y: yOf(row[key] ?? null, top, plot) }))
+        const points = rows.map(row => ({ x: roundToTenth(row.x * plot.width), y: toPlotY(row[key] ?? null, top, plot) }))
         const isLowerBound = (at: number) => rows[at]?.[lowerBoundKey(index)] === true
-        const exact = points.map((point, at) => (isLowerBound(at) ? { ...point, y: null } : point))
+        const exactPoints = points.map((point, at) => (isLowerBound(at) ? { ...point, y: null } : point))
         const className = (isArea ? styles.total : styles.line) ?? ''
         return (
           <g key={id} data-line={id} style={{ stroke: colour }}>
@@ -193,7 +204,7 @@ function Lines({ series, rows, top, plot }: LinesProps) {
             {points.some((_, at) => isLowerBound(at)) && (
               <Curve type="linear" points={points} className={className} strokeDasharray="3 4" />
             )}
-            <Curve type="linear" points={exact} className={className} />
+            <Curve type="linear" points={exactPoints} className={className} />
           </g>
         )
       })}
@@ -203,7 +214,7 @@ function Lines({ series, rows, top, plot }: LinesProps) {
 
 const roundToTenth = (pixels: number): number => Math.round(pixels * 10) / 10
 
-const yOf = (value: number | null, top: number, plot: PlotBox): number | null =>
+const toPlotY = (value: number | null, top: number, plot: PlotBox): number | null =>
   value === null ? null : roundToTenth(plot.y + plot.height * (1 - value / top))
 
 interface TipProps {
@@ -228,7 +239,7 @@ function ChartTip({ series, formatValue, hint, onPoint, active = false, payload 
     .sort((a, b) => Number(b.isArea ?? false) - Number(a.isArea ?? false) || (b.value ?? -1) - (a.value ?? -1))
   return (
     <div className={styles.tip} role="status">
-      <div className="muted">{formatTime(row.atMs, timeZone).slice(0, 19)}</div>
+      <div className="muted">{formatTime(row.atMs, timeZone).slice(0, 'YYYY-MM-DD hh:mm:ss'.length)}</div>
       {lines.map(line => (
         <div key={line.id} className={styles.tipLine}>
           <span className={styles.swatch} style={{ background: line.colour }} aria-hidden />
@@ -245,7 +256,8 @@ function ChartTip({ series, formatValue, hint, onPoint, active = false, payload 
 const dragMinPx = 6
 /** A second click within this time belongs to a double click. */
 const doubleClickMs = 280
-const keyFactor = 0.5
+/** The + key halves the range, and − doubles it. */
+const keyZoomFactor = 0.5
 
 interface DragOptions {
   readonly range: TimeRange
@@ -262,64 +274,64 @@ interface DragOptions {
  */
 function useDrag({ range, plotPx, onZoom, onOpen, pointedMs }: DragOptions) {
   const [drag, setDrag] = useState<{ readonly startPx: number; readonly nowPx: number } | null>(null)
-  const click = useRef<ReturnType<typeof setTimeout>>(undefined)
-  useEffect(() => () => clearTimeout(click.current), [])
+  const clickTimer = useRef<ReturnType<typeof setTimeout>>(undefined)
+  useEffect(() => () => clearTimeout(clickTimer.current), [])
   const timeAt = (px: number) => range.fromMs + (px / Math.max(1, plotPx)) * (range.toMs - range.fromMs)
-  const pxOf = (event: MouseEvent<HTMLElement>) =>
+  const toPlotX = (event: MouseEvent<HTMLElement>) =>
     Math.min(plotPx, Math.max(0, event.clientX - event.currentTarget.getBoundingClientRect().left))
   const isDrag = drag !== null && Math.abs(drag.nowPx - drag.startPx) >= dragMinPx
-  const chosen = isDrag ? { fromPx: Math.min(drag.startPx, drag.nowPx), toPx: Math.max(drag.startPx, drag.nowPx) } : null
-  const end = (event: PointerEvent<HTMLElement>) => {
+  const draggedRange = isDrag ? { fromPx: Math.min(drag.startPx, drag.nowPx), toPx: Math.max(drag.startPx, drag.nowPx) } : null
+  const endDrag = (event: PointerEvent<HTMLElement>) => {
     setDrag(null)
     if (drag === null) return
     // After a quick drag, the last move is not in the state yet.
-    const fromPx = Math.min(drag.startPx, pxOf(event))
-    const toPx = Math.max(drag.startPx, pxOf(event))
+    const fromPx = Math.min(drag.startPx, toPlotX(event))
+    const toPx = Math.max(drag.startPx, toPlotX(event))
     if (toPx - fromPx >= dragMinPx) return onZoom?.({ fromMs: timeAt(fromPx), toMs: timeAt(toPx) })
-    clearTimeout(click.current)
-    click.current = setTimeout(() => onOpen?.(timeAt(drag.startPx)), doubleClickMs)
+    clearTimeout(clickTimer.current)
+    clickTimer.current = setTimeout(() => onOpen?.(timeAt(drag.startPx)), doubleClickMs)
   }
   return {
     /** The range being dragged over, in pixels within the plot. */
-    chosen: onZoom === undefined ? null : chosen,
+    chosen: onZoom === undefined ? null : draggedRange,
     handlers: {
       onPointerDown: (event: PointerEvent<HTMLElement>) => {
         const isInPlot = event.clientX - event.currentTarget.getBoundingClientRect().left <= plotPx
         if (event.button !== 0 || !isInPlot) return
         event.currentTarget.setPointerCapture(event.pointerId)
-        setDrag({ startPx: pxOf(event), nowPx: pxOf(event) })
+        setDrag({ startPx: toPlotX(event), nowPx: toPlotX(event) })
       },
       // A click would move the focus to the chart, which then shows the values at its start.
       onMouseDown: (event: MouseEvent<HTMLElement>) => event.preventDefault(),
       onPointerMove: (event: PointerEvent<HTMLElement>) => {
-        if (drag !== null) setDrag({ ...drag, nowPx: pxOf(event) })
+        if (drag !== null) setDrag({ ...drag, nowPx: toPlotX(event) })
       },
-      onPointerUp: end,
+      onPointerUp: endDrag,
       onPointerCancel: () => setDrag(null),
       onDoubleClick: () => {
-        clearTimeout(click.current)
+        clearTimeout(clickTimer.current)
         onZoom?.(null)
       },
       onKeyDownCapture: (event: KeyboardEvent) => {
-        const act = keyAction(event.key, pointedMs() ?? range.toMs, { range, onZoom, onOpen })
-        if (act === undefined) return
+        const action = findKeyAction(event.key, pointedMs() ?? range.toMs, { range, onZoom, onOpen })
+        if (action === undefined) return
         event.preventDefault()
         event.stopPropagation()
-        act()
+        action()
       },
     },
   }
 }
 
-function keyAction(
+function findKeyAction(
   key: string,
   atMs: number,
   { range, onZoom, onOpen }: Pick<DragOptions, 'range' | 'onZoom' | 'onOpen'>,
 ): (() => void) | undefined {
-  const zoomed = (factor: number) => () =>
+  const zoomBy = (factor: number) => () =>
     onZoom?.({ fromMs: atMs - (atMs - range.fromMs) * factor, toMs: atMs + (range.toMs - atMs) * factor })
-  if (key === '+') return zoomed(keyFactor)
-  if (key === '-') return zoomed(1 / keyFactor)
+  if (key === '+') return zoomBy(keyZoomFactor)
+  if (key === '-') return zoomBy(1 / keyZoomFactor)
   if (key === 'Escape') return () => onZoom?.(null)
   return key === 'Enter' && onOpen !== undefined ? () => onOpen(atMs) : undefined
 }

@@ -17,24 +17,29 @@ import { watchKeyStoreConfigs } from './follow-stores.ts'
 import { openStorage, blockingOnLockedFiles } from './open-storage.ts'
 
 const readyPollMs = 10
+/** A controller never registers as a broker, so it has no broker epoch to write into the clean-shutdown marker. */
+const noBrokerEpoch = -1
 
 /**
- * A node with `process.roles=controller`: it votes, and decides while it leads, but holds no partitions, does not register as a
- * broker and serves no clients. Ready when it knows a leader of the quorum.
+ * Starts a node with `process.roles=controller`. It takes part in the metadata quorum and can become the active controller, but it holds
+ * no partitions, does not register as a broker and serves no clients. It is ready once it knows the leader of the quorum.
  */
 export async function startControllerOnly(config: BrokerConfig, env: Env): Promise<RunningBroker> {
+  // `failure.fail` reports a fatal error, such as a disk failure or a bug, which then kills the node.
   const failure = brokerFailure()
   const storage = blockingOnLockedFiles(env, () => openStorage(config, env, { configOf: () => ({}), onFailure: failure.fail }))
-  const known: { node?: MetadataNode } = {}
-  const nothingKnown = emptyImage('')
-  const layers = { nodeId: config.nodeId, given: config.given, image: () => known.node?.metadata.image() ?? nothingKnown }
-  const { listener, security } = await openSecured(config, layers, env).catch((error: unknown) => {
+  // The listener needs the configs (`layers`), some of which are in the metadata image. It is empty until the node is created below.
+  const nodeRef: { node?: MetadataNode } = {}
+  const initialImage = emptyImage('')
+  const layers = { nodeId: config.nodeId, given: config.given, image: () => nodeRef.node?.metadata.image() ?? initialImage }
+  const { listener, security } = await openSecuredListener(config, layers, env).catch((error: unknown) => {
+    // `abandon` releases the files and the lock without a clean shutdown.
     for (const directory of storage.directories.all) directory.abandon()
     throw error
   })
   const listeners = { client: listener, others: [], controller: listener }
   const node = blockingOnLockedFiles(env, () => metadataNode({ config, security, env, storage, listeners, bug: failure.fail }))
-  known.node = node
+  nodeRef.node = node
   const dispatch: Dispatch = createDispatch({
     handlers: controllerListenerHandlers({
       config,
@@ -56,11 +61,12 @@ export async function startControllerOnly(config: BrokerConfig, env: Env): Promi
   onCaughtUp(node, () => void watchKeyStoreConfigs(security, node.metadata, config.nodeId))
   node.join()
 
-  let ending: Promise<void> | undefined
+  // Set by the first stop or kill, so that the node shuts down only once.
+  let shutdown: Promise<void> | undefined
   async function stop(): Promise<void> {
     await node.stop()
     await listener.close()
-    for (const directory of storage.directories.online) await directory.closeAfterPendingFileChanges(-1)
+    for (const directory of storage.directories.online) await directory.closeAfterPendingFileChanges(noBrokerEpoch)
     env.logger.write('info', 'controller.stopped', { node: config.nodeId })
   }
   async function kill(): Promise<void> {
@@ -70,30 +76,32 @@ export async function startControllerOnly(config: BrokerConfig, env: Env): Promi
   }
   failure.onFail(error => {
     env.logger.write('error', 'controller.failed', { node: config.nodeId, error: failureText(error) })
-    ending ??= kill()
+    shutdown ??= kill()
   })
   return {
     nodeId: config.nodeId,
+    // There is no port for clients.
     port: -1,
     controllerPort: listener.port,
     clusterId: storage.clusterId,
-    ready: whenLed(() => node.raft.leaderAndEpoch().leaderId !== undefined || ending !== undefined, env),
+    ready: pollUntil(() => node.raft.leaderAndEpoch().leaderId !== undefined || shutdown !== undefined, env),
     metadataOffset: () => node.metadata.image().offset,
     failed: failure.failed,
     permissions: learning => security.permissions(learning),
     settings: replacement => node.controller.perform(state => decideSettings(state, replacement)),
-    ...withoutReplicas(env),
-    stop: () => (ending ??= stop()),
-    kill: () => (ending ??= kill()),
+    ...createBrokerStubs(env),
+    stop: () => (shutdown ??= stop()),
+    kill: () => (shutdown ??= kill()),
   }
 }
 
-/** A controller has no applications to look at. */
-const noTraffic = ({ clock, compression }: Pick<Env, 'clock' | 'compression'>): Traffic =>
+/** `Traffic` records the requests of client applications. Here, every peer counts as a node of the cluster instead. */
+const createEmptyTraffic = ({ clock, compression }: Pick<Env, 'clock' | 'compression'>): Traffic =>
   new Traffic({ clock, compression, topicNames: () => undefined, isNode: () => true })
 
-async function openSecured(config: BrokerConfig, layers: BrokerLayers, env: Env) {
-  const traffic = noTraffic(env)
+/** Sets up TLS, SASL and ACLs, and opens the controller listener with them. */
+async function openSecuredListener(config: BrokerConfig, layers: BrokerLayers, env: Env) {
+  const traffic = createEmptyTraffic(env)
   const readConfigs = () => blockingOnLockedFiles(env, () => readStoredConfigs(config, env))
   const security = await brokerSecurity({ config, env, layers, traffic, readStoredConfigs: readConfigs })
   return { security, listener: await openControllerListener(config, security, env) }
@@ -109,16 +117,16 @@ function onCaughtUp({ metadata, raft }: MetadataNode, callback: () => void): voi
   })
 }
 
-async function whenLed(isLed: () => boolean, env: Env): Promise<void> {
-  while (!isLed()) await new Promise<void>(resolve => env.timers.after(readyPollMs, resolve))
+async function pollUntil(isDone: () => boolean, env: Env): Promise<void> {
+  while (!isDone()) await new Promise<void>(resolve => env.timers.after(readyPollMs, resolve))
 }
 
-/** A controller has neither replicas nor clients. */
-const withoutReplicas = ({ clock, compression }: Env) =>
+/** Stubs for the parts of `RunningBroker` that concern replicas and clients, of which a controller has none. */
+const createBrokerStubs = ({ clock, compression }: Env) =>
   ({
     changeSecurity: () => Promise.reject(new Error('a controller takes its security from its properties when it starts')),
     maintainNow: () => Promise.resolve({ ok: false, reason: 'a controller has no replicas' }),
-    traffic: noTraffic({ clock, compression }),
+    traffic: createEmptyTraffic({ clock, compression }),
     recordsInFlight: () => [],
     place: () => 'NOT_LEADER_OR_FOLLOWER',
     readyForCopy: () => new Map(),

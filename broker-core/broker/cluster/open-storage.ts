@@ -1,3 +1,4 @@
+// Opens the log directories of a starting broker or controller, and determines its cluster id.
 import { type Disk, DiskError, withLockWait } from '../../kafka/env/disk.ts'
 import type { Env } from '../../kafka/env/env.ts'
 import { readSettled } from '../../kafka/env/postponed/settled-view.ts'
@@ -21,16 +22,16 @@ export interface OpenStorage {
   /** The directory that contains `__cluster_metadata-0`: the first of `log.dirs`. */
   readonly metadataLogPath: string
   readonly metadataDisk: Disk
-  /** KIP-966: the epoch of the previous run if it stopped cleanly in all directories; otherwise undefined. */
+  /** The broker epoch of the previous run, if it shut down cleanly in all directories (KIP-966). */
   readonly previousBrokerEpoch: number | undefined
 }
 
 const startLockWaitMs = 120_000
 
 /**
- * Opens every `log.dirs` entry. One that fails is left out if another one works and it is not the first, which holds the metadata
- * log. Throws LogDirectoryRefused (locked, of another cluster or node, a copy of another directory), NewerLevelError or
- * StorageFailure.
+ * Opens every `log.dirs` entry. A directory with a StorageFailure is left out, except for the first, which holds the metadata log.
+ * Throws LogDirectoryRefused if a directory is locked, belongs to another cluster or node, or is a copy of another one. Throws
+ * NewerLevelError if it has the feature levels of a newer Kafka.
  */
 export function openStorage(
   config: BrokerConfig,
@@ -38,7 +39,7 @@ export function openStorage(
   options: Pick<LogDirectoryOptions, 'configOf' | 'onFailure' | 'onRecoveryProgress' | 'producerIdExpirationMs'> &
     Pick<LogDirectoriesOptions, 'cordoned'>,
 ): OpenStorage {
-  const clusterId = config.clusterId ?? storedClusterId(config, env) ?? clusterIdFromVoters(config, env)
+  const clusterId = config.clusterId ?? readStoredClusterId(config, env) ?? clusterIdFromVoters(config, env)
   if (clusterId === undefined)
     throw new ConfigError(
       `${config.logDirectories.join(', ')} is not formatted: with controller.quorum.bootstrap.servers a new node needs cluster.id, or brokerbench format`,
@@ -49,10 +50,10 @@ export function openStorage(
   const unopened: string[] = []
   for (const path of config.logDirectories) {
     try {
-      opened.push(openLogDirectory({ path, clusterId, nodeId: config.nodeId, ...limitsOf(config), ...options }, env))
+      opened.push(openLogDirectory({ path, clusterId, nodeId: config.nodeId, ...readLimits(config), ...options }, env))
     } catch (error) {
-      const isBearable = error instanceof StorageFailure && opened.length > 0
-      if (!isBearable) {
+      const canContinueWithoutIt = error instanceof StorageFailure && opened.length > 0
+      if (!canContinueWithoutIt) {
         for (const directory of opened) directory.abandon()
         throw error
       }
@@ -72,13 +73,13 @@ export function openStorage(
   }
 }
 
-/** DISK-39: runs a step of the start. Nothing is served yet, so it can simply block while a file is locked against reading. */
+/** Runs a step of the startup, and blocks while another program has locked a file that it reads. Nothing is served yet (DISK-39). */
 export function blockingOnLockedFiles<T>({ disk, logger }: Env, step: () => T): T {
   const onWaiting = (path: string) => logger.write('warn', 'log-directory.start-delayed', { path, timeoutMs: startLockWaitMs })
   return withLockWait(disk, { timeoutMs: startLockWaitMs, onWaiting }, step)
 }
 
-const limitsOf = (config: BrokerConfig) => ({
+const readLimits = (config: BrokerConfig) => ({
   cleanerMapBytesMax: configNumber(config, 'log.cleaner.dedupe.buffer.size'),
 })
 
@@ -94,56 +95,64 @@ export const maintenanceIntervals = (config: BrokerConfig): Partial<MaintenanceI
     : Number.POSITIVE_INFINITY,
 })
 
-function storedClusterId(config: BrokerConfig, env: Env): string | undefined {
+function readStoredClusterId(config: BrokerConfig, env: Env): string | undefined {
   for (const [index, directory] of config.logDirectories.entries()) {
-    // Only the first directory is indispensable.
-    const clusterId = (index === 0 ? storedProperties : readableProperties)(directory, env)?.clusterId
+    // A disk error is fatal only in the first directory.
+    const properties = index === 0 ? readProperties(directory, env) : tryReadProperties(directory, env)
+    const clusterId = properties?.clusterId
     if (clusterId !== undefined) return clusterId
   }
   return undefined
 }
 
-function storedProperties(directory: string, env: Env): MetaProperties | undefined {
+function readProperties(directory: string, env: Env): MetaProperties | undefined {
+  // This view shows the directory as it will be once the renames and removals that the last run had to postpone are done.
   const disk = readSettled(directory, env.disk)
   const path = `${directory}/meta.properties`
   return disk.exists(path) ? parseMetaProperties(new TextDecoder().decode(readWhole(path, disk))) : undefined
 }
 
 /**
- * KIP-858: the metadata identifies a replica's directory by its id, which a copy of the directory shares. Checked before anything
- * is opened.
+ * Throws if two directories have the same `directory.id`, which means that one was copied from the other. The metadata could not
+ * tell which of them holds a replica (KIP-858).
  */
 function refuseCopies(config: BrokerConfig, env: Env): void {
-  const pathOf = new Map<string, string>()
+  const pathsById = new Map<string, string>()
   for (const path of config.logDirectories) {
-    const id = readableProperties(path, env)?.directoryId
-    const other = id === undefined ? undefined : pathOf.get(id)
-    if (other !== undefined) throw new LogDirectoryRefused(`${path} has the directory.id of ${other}: one is a copy of the other`)
-    if (id !== undefined) pathOf.set(id, path)
+    const id = tryReadProperties(path, env)?.directoryId
+    const otherPath = id === undefined ? undefined : pathsById.get(id)
+    if (otherPath !== undefined)
+      throw new LogDirectoryRefused(`${path} has the directory.id of ${otherPath}: one is a copy of the other`)
+    if (id !== undefined) pathsById.set(id, path)
   }
 }
 
-/** A directory that cannot be read is reported when it is opened. */
-function readableProperties(path: string, env: Env): MetaProperties | undefined {
+/** Returns undefined after a disk error, which is reported later, when the directory is opened. */
+function tryReadProperties(path: string, env: Env): MetaProperties | undefined {
   try {
-    return storedProperties(path, env)
+    return readProperties(path, env)
   } catch (error) {
     if (error instanceof DiskError) return undefined
     throw error
   }
 }
 
-const alphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_'
+const base64UrlAlphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_'
 
-/** New brokers that name the same voters must derive the same id before they have met. It has 22 characters, like a uuid. */
+/** The length of a UUID in Base64. */
+const clusterIdLength = 22
+
+/** Hashes the list of voters, so that new brokers with the same voters agree on a cluster id without talking to each other. */
 function clusterIdFromVoters(config: BrokerConfig, env: Env): string | undefined {
   if (config.voters.length === 0) return undefined
-  const text = config.voters.map(voter => `${voter.nodeId}@${voter.host}:${voter.port}`).sort()
-  const bytes = new TextEncoder().encode(text.join(','))
+  const voterTexts = config.voters.map(voter => `${voter.nodeId}@${voter.host}:${voter.port}`).sort()
+  const bytes = new TextEncoder().encode(voterTexts.join(','))
   let id = ''
-  for (let seed = 0; id.length < 22; seed += 1) {
+  for (let seed = 0; id.length < clusterIdLength; seed += 1) {
     const hash = env.crc32c(bytes, seed)
-    for (let shift = 0; shift < 30 && id.length < 22; shift += 6) id += alphabet.charAt((hash >>> shift) & 63)
+    // Each hash supplies five characters of six bits.
+    for (let shift = 0; shift < 30 && id.length < clusterIdLength; shift += 6)
+      id += base64UrlAlphabet.charAt((hash >>> shift) & 63)
   }
   return id
 }

@@ -8,25 +8,26 @@ import type { RecordOfType } from './metadata-records.ts'
 export interface MetadataImage {
   /** The offset after its last record. */
   readonly offset: number
+  /** The leader epoch of the metadata log at that offset. */
   readonly epoch: number
   readonly clusterId: string
   readonly brokers: ReadonlyMap<number, BrokerRegistration>
   readonly topicsByName: ReadonlyMap<string, TopicImage>
   readonly topicsById: ReadonlyMap<string, TopicImage>
   /**
-   * Keyed `<resource type>:<name>`. Types: 2 topic, 4 broker (with an empty name the default for all), 32 group, 16 client
-   * metrics.
+   * The dynamic configs of each resource, keyed by `<resource type>:<name>`. The types are 2 (topic), 4 (broker), 16 (client metrics)
+   * and 32 (group). A broker with an empty name stands for the defaults of all brokers.
    */
   readonly configs: ReadonlyMap<string, ReadonlyMap<string, string>>
   /** Finalized feature levels. */
   readonly features: ReadonlyMap<string, number>
   readonly nextProducerId: number
-  /** Client quotas by entity (QUO-07); keys from `quotaEntityKey`. */
+  /** Client quotas, keyed by `quotaEntityKey` (QUO-07). */
   readonly quotas: ReadonlyMap<string, QuotaImage>
   readonly controllers: ReadonlyMap<number, ControllerRegistration>
-  /** SEC-07; keys from `scramKey`. */
+  /** The credentials of SCRAM users, keyed by `scramKey` (SEC-07). */
   readonly scramCredentials: ReadonlyMap<string, ScramCredential>
-  /** By id. Stored, but without effect here. */
+  /** The ACLs, keyed by their id. */
   readonly accessControlEntries: ReadonlyMap<string, RecordOfType<'AccessControlEntryRecord'>>
   readonly delegationTokens: ReadonlyMap<string, RecordOfType<'DelegationTokenRecord'>>
 }
@@ -58,7 +59,7 @@ export interface ControllerRegistration {
   readonly features: ReadonlyMap<string, FeatureRange>
 }
 
-/** The stored form of a SCRAM password (RFC 5802), which is no use for signing in elsewhere. */
+/** The stored form of a SCRAM password (RFC 5802), from which the password cannot be recovered. */
 export interface ScramCredential {
   readonly name: string
   /** 1 SCRAM-SHA-256, 2 SCRAM-SHA-512. */
@@ -74,9 +75,10 @@ export interface QuotaImage {
   readonly values: ReadonlyMap<string, number>
 }
 
-/** Null means the default of the type. */
 export interface QuotaEntityPart {
+  /** Such as `user` or `client-id`. */
   readonly entityType: string
+  /** Null stands for the default of all entities of this type. */
   readonly entityName: string | null
 }
 
@@ -97,14 +99,16 @@ export interface TopicImage {
 export interface PartitionImage {
   readonly partition: number
   readonly replicas: readonly number[]
+  /** The id of each replica's log directory, in the order of `replicas`. */
   readonly directories: readonly string[]
   readonly isr: readonly number[]
   readonly addingReplicas: readonly number[]
   readonly removingReplicas: readonly number[]
   readonly eligibleLeaderReplicas: readonly number[]
   readonly lastKnownElr: readonly number[]
-  /** -1: none. */
+  /** -1 if the partition has no leader. */
   readonly leader: number
+  /** 1 while the leader is recovering from an unclean election, and otherwise 0 (KIP-704). */
   readonly leaderRecoveryState: 0 | 1
   readonly leaderEpoch: number
   readonly partitionEpoch: number
@@ -158,7 +162,7 @@ export const scramKey = (name: string, mechanism: number): string => `${mechanis
 /** Key of `MetadataImage.configs`. */
 export const configKey = (resourceType: number, resourceName: string): string => `${resourceType}:${resourceName}`
 
-/** Key of `MetadataImage.quotas`: the parts sorted by type. A default has no `=`. */
+/** Key of `MetadataImage.quotas`. It joins the sorted parts, such as `user=alice`, or just `user` for the default of all users. */
 export const quotaEntityKey = (entity: readonly QuotaEntityPart[]): string =>
   entity
     .map(part => (part.entityName === null ? part.entityType : `${part.entityType}=${part.entityName}`))

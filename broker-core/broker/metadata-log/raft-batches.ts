@@ -1,3 +1,4 @@
+// Searches and decodes the batches of the KRaft metadata log, which are kept in memory in the order of their offsets.
 import type { DiskFile } from '../../kafka/env/disk.ts'
 import { batchIsControl, batchMaxTimestamp } from '../../kafka/records/batch-header.ts'
 import type { BatchCodecs } from '../../kafka/records/batch-writer.ts'
@@ -5,7 +6,7 @@ import { recordsOf } from '../../kafka/records/record-reader.ts'
 import type { MembershipRecord, RaftBatch } from '../consensus/ports.ts'
 import { decodeMembership } from './raft-control-records.ts'
 
-/** A batch of the metadata log in memory, with its place on the disk. */
+/** A batch of the metadata log in memory, with its position in its segment file. */
 export interface StoredRaftBatch {
   readonly baseOffset: number
   readonly lastOffset: number
@@ -22,7 +23,7 @@ export interface RaftSegment {
   sizeBytes: number
 }
 
-/** Batches from the one that contains `fromOffset`: about `maxBytes`, and at least one batch. */
+/** Returns the batches from the one that contains `fromOffset`, up to `belowOffset`. Only the first batch may exceed `maxBytes`. */
 export function batchesFrom(
   batches: readonly StoredRaftBatch[],
   fromOffset: number,
@@ -31,8 +32,8 @@ export function batchesFrom(
 ): StoredRaftBatch[] {
   const found: StoredRaftBatch[] = []
   let sizeBytes = 0
-  for (let at = firstWhere(batches, batch => batch.lastOffset >= fromOffset); at < batches.length; at++) {
-    const batch = batches[at] as StoredRaftBatch
+  for (let index = firstWhere(batches, batch => batch.lastOffset >= fromOffset); index < batches.length; index++) {
+    const batch = batches[index] as StoredRaftBatch
     if (batch.baseOffset >= belowOffset || (found.length > 0 && sizeBytes + batch.bytes.length > maxBytes)) break
     found.push(batch)
     sizeBytes += batch.bytes.length
@@ -40,10 +41,11 @@ export function batchesFrom(
   return found
 }
 
+/** Returns the control records from `fromOffset` on that change the quorum's voters or its `kraft.version` (KIP-853). */
 export function membershipFrom(batches: readonly StoredRaftBatch[], fromOffset: number, codecs: BatchCodecs): MembershipRecord[] {
   const found: MembershipRecord[] = []
-  for (let at = firstWhere(batches, batch => batch.lastOffset >= fromOffset); at < batches.length; at++) {
-    const { bytes } = batches[at] as StoredRaftBatch
+  for (let index = firstWhere(batches, batch => batch.lastOffset >= fromOffset); index < batches.length; index++) {
+    const { bytes } = batches[index] as StoredRaftBatch
     if (!batchIsControl(bytes, 0)) continue
     for (const record of recordsOf(bytes, codecs.compression)) {
       const change = decodeMembership(record)
@@ -54,20 +56,21 @@ export function membershipFrom(batches: readonly StoredRaftBatch[], fromOffset: 
 }
 
 /**
- * Index of the first item for which `isBeyond` holds; the length if there is none. `isBeyond` must hold for all items after it,
- * too.
+ * Returns the index of the first item that matches, or the length if none does. This is a binary search, so all later items must
+ * match too.
  */
-export function firstWhere<T>(items: readonly T[], isBeyond: (item: T) => boolean): number {
+export function firstWhere<T>(items: readonly T[], matches: (item: T) => boolean): number {
   let low = 0
   let high = items.length
   while (low < high) {
     const middle = (low + high) >>> 1
-    if (isBeyond(items[middle] as T)) high = middle
+    if (matches(items[middle] as T)) high = middle
     else low = middle + 1
   }
   return low
 }
 
+/** Extracts the values of a batch's records. A control batch gets an empty list. */
 export function openBatch(batch: StoredRaftBatch, codecs: BatchCodecs): RaftBatch {
   const { bytes, baseOffset, lastOffset, epoch } = batch
   const values: Uint8Array[] = []

@@ -21,52 +21,63 @@ import { brokerHeartbeatHandler } from './handlers/63-broker-heartbeat.ts'
 interface ControllerHandlerParts {
   readonly raft: RaftNode
   readonly controller: Controller
+  /** Awaited before new feature levels are written to the metadata log. If it rejects, they are not written. */
   readonly beforeLevels?: BeforeLevels | undefined
-  /** The dispatch of this listener, which is made from these handlers. Requests in envelopes go through it. */
+  /**
+   * Returns this listener's request dispatcher, which runs the requests that brokers forward in an Envelope. It is a function, because
+   * the dispatcher is built from these handlers.
+   */
   dispatch(): Dispatch
 }
 
 /**
- * Everything that the controller listener serves besides ApiVersions: requests of the quorum, and decisions of the active
- * controller.
+ * Returns the handlers of the controller listener, apart from ApiVersions. They serve the Raft quorum, and the APIs that the active
+ * controller decides on, such as CreateTopics (`decisions`).
  */
 export function controllerHandlers(parts: ControllerHandlerParts): Handler[] {
   const { controller, raft } = parts
-  const envelopes = { dispatch: () => parts.dispatch(), isActive: () => controller.isActive() }
+  const envelopeOptions = { dispatch: () => parts.dispatch(), isActive: () => controller.isActive() }
   return [
     ...quorumHandlers(raft),
-    envelopeHandler(envelopes),
+    envelopeHandler(envelopeOptions),
     ...decisions.map(decision => decision.handler(controller, parts.beforeLevels)),
     alterUserScramCredentialsHandler(controller),
     brokerHeartbeatHandler(controller),
   ]
 }
 
-/** For the nodes of the quorum, and for tools that observe it: KIP-595, KIP-630, KIP-853 and the pre-vote of KIP-996. */
+/**
+ * The Raft APIs, for the nodes of the quorum and for tools that observe it (KIP-595, KIP-630, KIP-853 and KIP-996).
+ * `withEndpointsSince(16, …)` empties the response's `nodeEndpoints` in versions before 16, which lack that field.
+ */
 export const quorumHandlers = (raft: RaftNode): Handler[] => [
-  handler(fetch, (request, { apiVersion }) => endpointsSince(16, apiVersion, raft.handleFetch(request))),
-  handler(vote, (request, { apiVersion }) => endpointsSince(1, apiVersion, raft.handleVote(request))),
-  handler(beginQuorumEpoch, (request, { apiVersion }) => endpointsSince(1, apiVersion, raft.handleBeginQuorumEpoch(request))),
-  handler(endQuorumEpoch, (request, { apiVersion }) => endpointsSince(1, apiVersion, raft.handleEndQuorumEpoch(request))),
-  handler(fetchSnapshot, (request, { apiVersion }) => endpointsSince(1, apiVersion, raft.handleFetchSnapshot(request))),
-  handler(addRaftVoter, async request => outcomeOf(await raft.addVoter(request))),
-  handler(removeRaftVoter, async request => outcomeOf(await raft.removeVoter(request))),
+  handler(fetch, (request, { apiVersion }) => withEndpointsSince(16, apiVersion, raft.handleFetch(request))),
+  handler(vote, (request, { apiVersion }) => withEndpointsSince(1, apiVersion, raft.handleVote(request))),
+  handler(beginQuorumEpoch, (request, { apiVersion }) => withEndpointsSince(1, apiVersion, raft.handleBeginQuorumEpoch(request))),
+  handler(endQuorumEpoch, (request, { apiVersion }) => withEndpointsSince(1, apiVersion, raft.handleEndQuorumEpoch(request))),
+  handler(fetchSnapshot, (request, { apiVersion }) => withEndpointsSince(1, apiVersion, raft.handleFetchSnapshot(request))),
+  handler(addRaftVoter, async request => toVoterChangeResponse(await raft.addVoter(request))),
+  handler(removeRaftVoter, async request => toVoterChangeResponse(await raft.removeVoter(request))),
   handler(updateRaftVoter, request => raft.handleUpdateRaftVoter(request)),
   describeQuorumHandler(raft),
 ]
 
-const outcomeOf = ({ error, message }: Awaited<ReturnType<RaftNode['addVoter']>>) => ({
+const toVoterChangeResponse = ({ error, message }: Awaited<ReturnType<RaftNode['addVoter']>>) => ({
   throttleTimeMs: 0,
   errorCode: errorCode(error),
   errorMessage: message,
 })
 
-interface NamesLeader {
+interface QuorumResponse {
   readonly nodeEndpoints: readonly unknown[]
 }
 
 /** In versions before KIP-853 the quorum's responses name the leader, but have no field for its address. */
-async function endpointsSince<R extends NamesLeader>(since: number, apiVersion: number, answer: Promise<R>): Promise<R> {
-  const response = await answer
-  return apiVersion >= since ? response : { ...response, nodeEndpoints: [] }
+async function withEndpointsSince<R extends QuorumResponse>(
+  firstVersion: number,
+  apiVersion: number,
+  pendingResponse: Promise<R>,
+): Promise<R> {
+  const response = await pendingResponse
+  return apiVersion >= firstVersion ? response : { ...response, nodeEndpoints: [] }
 }

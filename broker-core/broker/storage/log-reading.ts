@@ -1,3 +1,5 @@
+// Reads a partition's log segments: batches for Fetch, and offsets by timestamp for ListOffsets. Accessors such as
+// `batchBaseOffset(bytes, at)` read a header field of the batch that starts at index `at`. A `position` is a byte position in a file.
 import { assert } from '../../kafka/base/assert.ts'
 import { CompressionError, type Compression } from '../../kafka/env/codec.ts'
 import {
@@ -37,16 +39,17 @@ export function readSegments(segments: SegmentList, query: ReadQuery): ReadResul
   return emptyRead(query.fromOffset)
 }
 
-/** One positional read, and a second one only for a first batch that is larger than requested. */
+/** Reads the file once, and a second time only if the first batch is larger than `maxBytes`. */
 function readFrom(segment: Segment, position: number, query: ReadQuery): ReadResult {
   let bytes = segment.read(position, Math.max(query.maxBytes, batchHeaderBytes), query.allocate)
-  const firstBytes = batchSizeBytes(bytes, 0)
-  if (firstBytes > query.maxBytes) {
+  const firstBatchBytes = batchSizeBytes(bytes, 0)
+  if (firstBatchBytes > query.maxBytes) {
     if (!query.atLeastOneBatch) return emptyRead(query.fromOffset)
-    bytes = segment.read(position, firstBytes, query.allocate)
+    bytes = segment.read(position, firstBatchBytes, query.allocate)
   }
-  const { sizeBytes, nextOffset } = bytesBelow(bytes, query.belowOffset)
+  const { sizeBytes, nextOffset } = measureBatchesBelow(bytes, query.belowOffset)
   if (sizeBytes === 0) return emptyRead(query.fromOffset)
+  // The next fetch probably continues here, and can then skip the index lookup.
   segment.noteReadEnd(nextOffset, position + sizeBytes)
   return {
     chunks: [sizeBytes === bytes.length ? bytes : bytes.subarray(0, sizeBytes)],
@@ -57,7 +60,7 @@ function readFrom(segment: Segment, position: number, query: ReadQuery): ReadRes
   }
 }
 
-/** LO-05: the first record from `fromOffset` on and below `belowOffset` whose timestamp is >= `timestampMs`. */
+/** Returns the first record from `fromOffset` on and below `belowOffset` whose timestamp is >= `timestampMs` (LO-05). */
 export function findOffsetForTime(
   segments: SegmentList,
   compression: Compression,
@@ -77,17 +80,18 @@ function findInSegment(
   compression: Compression,
   query: { readonly timestampMs: number; readonly fromOffset: number },
 ): TimedOffset | undefined {
-  const behind = Math.max(segment.timeIndex.offsetBefore(query.timestampMs), query.fromOffset)
+  const scanFromOffset = Math.max(segment.timeIndex.offsetBefore(query.timestampMs), query.fromOffset)
   let found: TimedOffset | undefined
-  segment.scanHeaders(segment.offsetIndex.positionBefore(behind), (bytes, at, position) => {
+  // The scan continues as long as the callback returns true.
+  segment.scanHeaders(segment.offsetIndex.positionBefore(scanFromOffset), (bytes, at, position) => {
     if (batchMaxTimestamp(bytes, at) < query.timestampMs || batchLastOffset(bytes, at) < query.fromOffset) return true
-    found = firstRecordAtOrAfter(segment, position, compression, query)
+    found = findInBatchAt(segment, position, compression, query)
     return found === undefined
   })
   return found
 }
 
-function firstRecordAtOrAfter(
+function findInBatchAt(
   segment: Segment,
   position: number,
   compression: Compression,
@@ -95,7 +99,7 @@ function firstRecordAtOrAfter(
 ): TimedOffset | undefined {
   const batch = readBatch(segment, position)
   try {
-    return firstRecordIn(batch, compression, query)
+    return findInRecords(batch, compression, query)
   } catch (error) {
     if (!(error instanceof CorruptRecords || error instanceof CompressionError)) throw error
     // Uses the header of a batch that cannot be decoded, so that one bad batch does not fail the whole request.
@@ -106,7 +110,7 @@ function firstRecordAtOrAfter(
 }
 
 /** Throws CorruptRecords or CompressionError. */
-function firstRecordIn(
+function findInRecords(
   batch: Uint8Array,
   compression: Compression,
   query: { readonly timestampMs: number; readonly fromOffset: number },
@@ -123,7 +127,7 @@ function firstRecordIn(
   return undefined
 }
 
-/** MAX_TIMESTAMP: the first record with the largest timestamp of the whole log. */
+/** For ListOffsets with MAX_TIMESTAMP: returns the first record with the largest timestamp of the whole log. */
 export function findOffsetOfMaxTimestamp(
   segments: SegmentList,
   compression: Compression,
@@ -134,25 +138,28 @@ export function findOffsetOfMaxTimestamp(
     if (segment.maxTimestampMs < 0 || segment.maxTimestampMs <= (best?.timestampMs ?? -1)) continue
     const query = { timestampMs: segment.maxTimestampMs, fromOffset: logStartOffset }
     // The largest timestamp of the segment may be below the log start; then the rest of the segment is searched.
-    const found = findInSegment(segment, compression, query) ?? newestFrom(segment, compression, logStartOffset)
+    const found = findInSegment(segment, compression, query) ?? findLargestTimestampFrom(segment, compression, logStartOffset)
     if (found !== undefined && found.timestampMs > (best?.timestampMs ?? -1)) best = found
   }
   return best
 }
 
-function newestFrom(segment: Segment, compression: Compression, fromOffset: number): TimedOffset | undefined {
+/** Returns the record with the largest timestamp among those of the segment from `fromOffset` on. */
+function findLargestTimestampFrom(segment: Segment, compression: Compression, fromOffset: number): TimedOffset | undefined {
   let best: TimedOffset | undefined
   const start = segment.locate(fromOffset)
   if (start === undefined) return undefined
   segment.scanHeaders(start.position, (bytes, at, position) => {
     if (batchMaxTimestamp(bytes, at) <= (best?.timestampMs ?? -1)) return true
-    const isWhole = batchBaseOffset(bytes, at) >= fromOffset
-    const wanted = isWhole ? batchMaxTimestamp(bytes, at) : (best?.timestampMs ?? -1) + 1
-    for (let next = wanted; ; ) {
-      const found = firstRecordAtOrAfter(segment, position, compression, { timestampMs: next, fromOffset })
+    // If the batch starts before `fromOffset`, the largest timestamp in its header may belong to an excluded record. The loop then
+    // keeps looking for a record with a larger timestamp than the best so far, until there is none.
+    const isWholeBatchIncluded = batchBaseOffset(bytes, at) >= fromOffset
+    let minTimestampMs = isWholeBatchIncluded ? batchMaxTimestamp(bytes, at) : (best?.timestampMs ?? -1) + 1
+    for (;;) {
+      const found = findInBatchAt(segment, position, compression, { timestampMs: minTimestampMs, fromOffset })
       if (found === undefined) return true
       best = found
-      next = found.timestampMs + 1
+      minTimestampMs = found.timestampMs + 1
     }
   })
   return best
@@ -164,8 +171,8 @@ export function readBatch(segment: Segment, position: number): Uint8Array {
   return segment.read(position, batchSizeBytes(header, 0))
 }
 
-/** Bytes of the whole batches at the front whose offsets are all below `belowOffset`. */
-function bytesBelow(bytes: Uint8Array, belowOffset: number): { sizeBytes: number; nextOffset: number } {
+/** Returns the size of the leading complete batches that lie entirely below `belowOffset`, and the offset after them. */
+function measureBatchesBelow(bytes: Uint8Array, belowOffset: number): { sizeBytes: number; nextOffset: number } {
   let size = 0
   let nextOffset = -1
   for (let end = batchEnd(bytes, 0); end !== -1; end = batchEnd(bytes, size)) {

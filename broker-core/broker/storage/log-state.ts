@@ -10,7 +10,7 @@ import type { ProducerStates } from './producers/producer-state.ts'
 import type { SegmentList } from './segments/segment-list.ts'
 import { TailCache } from './tail-cache.ts'
 
-/** A log after loading or creation. */
+/** A partition's log as it was loaded from disk or newly created, from which its `LogState` is built. */
 export interface LoadedLog {
   readonly topic: string
   readonly partition: number
@@ -26,12 +26,12 @@ export interface LoadedLog {
   readonly highWatermark: number
   readonly recoveryPoint: number
   readonly firstDirtyOffset: number | undefined
-  /** The directory has no files whose names a loss of power could remove. */
+  /** Whether the directory itself has been synced, so that a loss of power cannot remove any of its files. */
   readonly isDirectoryDurable: boolean
   readonly isNew: boolean
 }
 
-/** What the parts of a log share. `Log` owns it, and lends it only to the functions of `log-writing.ts` and `log-removal.ts`. */
+/** The mutable state of one partition's log. `Log` owns it, and passes it only to `log-writing.ts` and `log-removal.ts`. */
 export interface LogState {
   readonly name: string
   readonly topic: string
@@ -40,9 +40,12 @@ export interface LogState {
   readonly context: LogContext
   readonly segments: SegmentList
   readonly epochs: EpochCache
+  /** The newest batches, kept in memory. */
   readonly tail: TailCache
   readonly snapshots: ProducerSnapshots
+  /** Tracks the recovery point, and what has to be synced before it may advance. */
   readonly durability: Durability
+  /** Tracks whether the log is being copied to another log directory of this broker. */
   readonly copying: CopyWatch
   producers: ProducerStates
   config: LogConfig
@@ -67,6 +70,7 @@ export function logStateOf(loaded: LoadedLog, context: LogContext): LogState {
     epochs: loaded.epochs,
     tail: new TailCache(context.tailBudget),
     snapshots: loaded.snapshots,
+    // `loaded` provides both the parts to sync and their initial state, such as the recovery point.
     durability: new Durability(loaded, context, loaded),
     copying: new CopyWatch(),
     producers: loaded.producers,
@@ -84,6 +88,7 @@ export function assertOpen(log: LogState): void {
   assert(!log.isClosed, `${log.name} is closed`)
 }
 
+/** Raises the high watermark, but not beyond the log end offset. Returns whether it has moved. */
 export function advanceHighWatermark(log: LogState, to: number): boolean {
   const bounded = Math.max(Math.min(to, log.logEndOffset), log.logStartOffset)
   if (bounded <= log.highWatermark) return false
@@ -92,6 +97,7 @@ export function advanceHighWatermark(log: LogState, to: number): boolean {
   return true
 }
 
+/** Returns whether the log start offset has moved. */
 export function advanceLogStartOffset(log: LogState, to: number): boolean {
   if (to <= log.logStartOffset) return false
   assert(to <= log.logEndOffset, 'the log start stays within the log')

@@ -1,3 +1,4 @@
+// Builds and sends the requests of the classic consumer group protocol: JoinGroup, SyncGroup, Heartbeat and LeaveGroup.
 import type { TopicPartition } from '../../kafka/model/ids.ts'
 import { consumerProtocolAssignment, consumerProtocolSubscription } from '../../kafka/protocol/embedded/consumer-protocol.ts'
 import { decodeVersioned, encodeVersioned, type MessageOf } from '../../kafka/protocol/message.ts'
@@ -16,14 +17,15 @@ import { type Holdings, readCooperativeGeneration, readStickyUserData, userDataF
 
 const protocolType = 'consumer'
 
-/** Uses a separate connection, because JoinGroup and SyncGroup wait for the other members. */
+/** What a member needs to send requests to its group coordinator. */
 export interface GroupConnection {
   readonly client: KafkaClient
   readonly settings: MemberSettings
+  /** Selects a separate connection, because JoinGroup and SyncGroup block theirs while they wait for the other members. */
   readonly connectionName: string
 }
 
-const coordinatorOf = ({ settings }: GroupConnection) => ({ to: 'coordinator', of: 'group', key: settings.groupId }) as const
+const toCoordinator = ({ settings }: GroupConnection) => ({ to: 'coordinator', of: 'group', key: settings.groupId }) as const
 
 /** The client waits this much longer than the broker's own limit. */
 const graceMs = 5_000
@@ -35,18 +37,21 @@ export interface JoiningMember {
   readonly memberId: string
   readonly owned: readonly TopicPartition[]
   readonly generation: number
-  /** The previous partitions, if they have already been given up. */
+  /** The member's last assignment with its generation. Sticky assignors need it even after those partitions have been revoked. */
   readonly before: Holdings
 }
 
 export function sendJoin(
-  wire: GroupConnection,
+  connection: GroupConnection,
   member: JoiningMember,
   signal: CancelSignal,
 ): Promise<ResponseOf<typeof joinGroup>> {
-  const { client, settings } = wire
-  const ownedPartitions = groupByTopic(member.owned).map(([topic, some]) => ({ topic, partitions: some.map(it => it.partition) }))
-  const metadataFor = (assignor: AssignorName): Uint8Array =>
+  const { client, settings } = connection
+  const ownedPartitions = groupByTopic(member.owned).map(([topic, inTopic]) => ({
+    topic,
+    partitions: inTopic.map(it => it.partition),
+  }))
+  const encodeSubscription = (assignor: AssignorName): Uint8Array =>
     encodeVersioned(consumerProtocolSubscription, subscriptionVersion, {
       topics: settings.topics,
       userData: userDataFor(assignor, member.before),
@@ -62,10 +67,14 @@ export function sendJoin(
     memberId: member.memberId,
     groupInstanceId: settings.instanceId,
     protocolType,
-    protocols: settings.assignors.map(name => ({ name, metadata: metadataFor(name) })),
+    protocols: settings.assignors.map(name => ({ name, metadata: encodeSubscription(name) })),
   }
-  const options: SendOptions = { connectionName: wire.connectionName, signal, timeoutMs: settings.rebalanceTimeoutMs + graceMs }
-  return client.send(joinGroup, body, coordinatorOf(wire), options)
+  const options: SendOptions = {
+    connectionName: connection.connectionName,
+    signal,
+    timeoutMs: settings.rebalanceTimeoutMs + graceMs,
+  }
+  return client.send(joinGroup, body, toCoordinator(connection), options)
 }
 
 /** The subscriptions that the leader receives for the assignment. */
@@ -75,16 +84,23 @@ export function subscriptionsIn(
 ): readonly MemberSubscription[] {
   return members.map(({ memberId, groupInstanceId, metadata }) => {
     const subscription = decodeVersioned(consumerProtocolSubscription, metadata)
-    return { memberId, instanceId: groupInstanceId, topics: subscription.topics, ...holdingsIn(subscription, assignor) }
+    return {
+      memberId,
+      instanceId: groupInstanceId,
+      topics: subscription.topics,
+      ...readPreviousAssignment(subscription, assignor),
+    }
   })
 }
 
-function holdingsIn(subscription: MessageOf<typeof consumerProtocolSubscription>, assignor: AssignorName): Holdings {
+/** Returns the partitions that a member had, and in which generation. Where a subscription stores them depends on the assignor. */
+function readPreviousAssignment(subscription: MessageOf<typeof consumerProtocolSubscription>, assignor: AssignorName): Holdings {
   const { userData, ownedPartitions, generationId } = subscription
   if (assignor === 'sticky') return readStickyUserData(userData)
   const owned = ownedPartitions.flatMap(({ topic, partitions }) => partitions.map(partition => ({ topic, partition })))
-  const isReported = generationId >= 0 || assignor !== 'cooperative-sticky'
-  return { owned, generation: isReported ? generationId : readCooperativeGeneration(userData) }
+  // Old subscriptions lack `generationId`, so the cooperative assignor keeps the generation in its user data too.
+  const needsUserData = generationId < 0 && assignor === 'cooperative-sticky'
+  return { owned, generation: needsUserData ? readCooperativeGeneration(userData) : generationId }
 }
 
 export interface JoinedMember {
@@ -95,12 +111,12 @@ export interface JoinedMember {
 
 /** Only the leader sends an assignment. For other members it is empty. */
 export function sendSync(
-  wire: GroupConnection,
+  connection: GroupConnection,
   member: JoinedMember,
   assignment: Assignment,
   signal: CancelSignal,
 ): Promise<ResponseOf<typeof syncGroup>> {
-  const { client, settings } = wire
+  const { client, settings } = connection
   const body = {
     groupId: settings.groupId,
     generationId: member.generation,
@@ -108,43 +124,51 @@ export function sendSync(
     groupInstanceId: settings.instanceId,
     protocolType,
     protocolName: member.protocolName,
-    assignments: [...assignment].map(([memberId, partitions]) => ({ memberId, assignment: assignmentBytes(partitions) })),
+    assignments: [...assignment].map(([memberId, partitions]) => ({ memberId, assignment: encodeAssignment(partitions) })),
   }
-  const options: SendOptions = { connectionName: wire.connectionName, signal, timeoutMs: settings.rebalanceTimeoutMs + graceMs }
-  return client.send(syncGroup, body, coordinatorOf(wire), options)
+  const options: SendOptions = {
+    connectionName: connection.connectionName,
+    signal,
+    timeoutMs: settings.rebalanceTimeoutMs + graceMs,
+  }
+  return client.send(syncGroup, body, toCoordinator(connection), options)
 }
 
-function assignmentBytes(partitions: readonly TopicPartition[]): Uint8Array {
-  const assignedPartitions = groupByTopic(partitions).map(([topic, some]) => ({
+function encodeAssignment(partitions: readonly TopicPartition[]): Uint8Array {
+  const assignedPartitions = groupByTopic(partitions).map(([topic, inTopic]) => ({
     topic,
-    partitions: some.map(it => it.partition),
+    partitions: inTopic.map(it => it.partition),
   }))
   return encodeVersioned(consumerProtocolAssignment, assignmentVersion, { assignedPartitions, userData: null })
 }
 
 export const partitionsIn = (assignment: Uint8Array): readonly TopicPartition[] => readAssignment(assignment, protocolType)
 
-export async function sendHeartbeat(wire: GroupConnection, member: JoinedMember, signal: CancelSignal): Promise<number> {
-  const { client, settings } = wire
+/** Returns the error code of the response. */
+export async function sendHeartbeat(connection: GroupConnection, member: JoinedMember, signal: CancelSignal): Promise<number> {
+  const { client, settings } = connection
   const body = {
     groupId: settings.groupId,
     generationId: member.generation,
     memberId: member.memberId,
     groupInstanceId: settings.instanceId,
   }
-  const reply = await client.send(heartbeat, body, coordinatorOf(wire), { connectionName: wire.connectionName, signal })
+  const reply = await client.send(heartbeat, body, toCoordinator(connection), {
+    connectionName: connection.connectionName,
+    signal,
+  })
   return reply.errorCode
 }
 
-export async function sendLeave(wire: GroupConnection, memberId: string, reason: string): Promise<void> {
-  const { client, settings } = wire
+export async function sendLeave(connection: GroupConnection, memberId: string, reason: string): Promise<void> {
+  const { client, settings } = connection
   const members = [{ memberId, groupInstanceId: settings.instanceId, reason }]
-  const zero = leaveGroup.request.zero
+  const defaults = leaveGroup.request.zero
   await client.send(
     leaveGroup,
-    version => ({ ...zero, groupId: settings.groupId, ...(version < 3 ? { memberId } : { members }) }),
-    coordinatorOf(wire),
-    // Not on the member's own connection, where a waiting JoinGroup may delay all later requests.
+    version => ({ ...defaults, groupId: settings.groupId, ...(version < 3 ? { memberId } : { members }) }),
+    toCoordinator(connection),
+    // This avoids the member's own connection, on which a waiting JoinGroup may delay all later requests.
     { timeoutMs: 3_000 },
   )
 }

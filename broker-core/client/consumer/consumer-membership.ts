@@ -11,32 +11,35 @@ import type { GroupConnection } from './classic-requests.ts'
 import { type GroupMemberIdentity, type GroupMembership, type MembershipEvents, without } from './membership.ts'
 import { WakeablePause, whileBeating } from './wakeable-pause.ts'
 
-type Reply = ResponseOf<typeof consumerGroupHeartbeat>
+type HeartbeatResponse = ResponseOf<typeof consumerGroupHeartbeat>
 
+/** A member leaves by sending one of these as its epoch. A static member leaves only temporarily, and keeps its partitions. */
 const leaveEpoch = -1
-const leaveForNowEpoch = -2
+const staticLeaveEpoch = -2
 
 /**
- * The protocol of KIP-848, with a single request: the broker assigns the partitions, and the member reports which ones it has.
+ * A consumer's group membership with the protocol of KIP-848. Its only request is ConsumerGroupHeartbeat: the broker assigns partitions
+ * in the response, and the member reports in its next heartbeat which ones it owns.
  */
 export class ConsumerMembership implements GroupMembership {
-  readonly #wire: GroupConnection
+  readonly #connection: GroupConnection
   readonly #memberId: string
+  /** The member epoch, which is 0 until the member has joined. */
   #epoch = 0
   #owned: readonly TopicPartition[] = []
   /**
-   * The partitions that were reported last. They are reported again only after a change. Undefined: everything has to be
-   * reported.
+   * The partitions that were reported last. They are reported again only after a change. Setting this to undefined makes the next
+   * heartbeat a full one, with the partitions, the subscription and all settings.
    */
   #reported: readonly TopicPartition[] | undefined
   #intervalMs: number
   readonly #pause: WakeablePause
 
-  constructor(wire: GroupConnection) {
-    this.#wire = wire
-    this.#pause = new WakeablePause(wire.client.env.timers)
-    this.#intervalMs = wire.settings.heartbeatIntervalMs
-    this.#memberId = uuidFromRandom(wire.client.env.random.bytes(16))
+  constructor(connection: GroupConnection) {
+    this.#connection = connection
+    this.#pause = new WakeablePause(connection.client.env.timers)
+    this.#intervalMs = connection.settings.heartbeatIntervalMs
+    this.#memberId = uuidFromRandom(connection.client.env.random.bytes(16))
   }
 
   rejoin(): void {
@@ -45,16 +48,16 @@ export class ConsumerMembership implements GroupMembership {
   }
 
   identity(): GroupMemberIdentity {
-    const assignor = this.#wire.settings.serverAssignor ?? ''
+    const assignor = this.#connection.settings.serverAssignor ?? ''
     return { memberId: this.#memberId, generation: this.#epoch, assignor, isLeader: false }
   }
 
   async run(events: MembershipEvents): Promise<void> {
     events.joining()
     while (!events.signal.aborted) {
-      const reply = await this.#beat(events)
-      if (reply === undefined) continue
-      const changed = await this.#applyAssignment(reply, events)
+      const response = await this.#sendHeartbeat(events)
+      if (response === undefined) continue
+      const changed = await this.#applyAssignment(response, events)
       // Report changes immediately, because other members wait for them.
       if (!changed) await this.#pause.sleep(this.#intervalMs, events.signal)
     }
@@ -62,43 +65,46 @@ export class ConsumerMembership implements GroupMembership {
 
   async leave(): Promise<void> {
     if (this.#epoch === 0) return
-    const isStatic = this.#wire.settings.instanceId !== null
-    await this.#send({ memberEpoch: isStatic ? leaveForNowEpoch : leaveEpoch }, { timeoutMs: 3_000 })
+    const isStatic = this.#connection.settings.instanceId !== null
+    await this.#send({ memberEpoch: isStatic ? staticLeaveEpoch : leaveEpoch }, { timeoutMs: 3_000 })
   }
 
-  /** Undefined if the member was removed from the group and has to join again. */
-  async #beat(events: MembershipEvents): Promise<Reply | undefined> {
-    const { client, settings } = this.#wire
-    const attempt = async (): Promise<Reply> => {
-      const reply = await this.#send(this.#changedFields(), { connectionName: this.#wire.connectionName, signal: events.signal })
-      const failure = new KafkaClientError(errorName(reply.errorCode), { group: settings.groupId }, reply.errorMessage)
-      // The previous member with this static id has not left yet.
+  /** Retries until the coordinator responds. Returns undefined if the member was removed and has to join again. */
+  async #sendHeartbeat(events: MembershipEvents): Promise<HeartbeatResponse | undefined> {
+    const { client, settings } = this.#connection
+    const attempt = async (): Promise<HeartbeatResponse> => {
+      const response = await this.#send(this.#takeChangedFields(), {
+        connectionName: this.#connection.connectionName,
+        signal: events.signal,
+      })
+      const failure = new KafkaClientError(errorName(response.errorCode), { group: settings.groupId }, response.errorMessage)
+      // UNRELEASED_INSTANCE_ID means that the previous member with this static id has not left yet, so it is retried too.
       if (failure.retriable || failure.code === 'UNRELEASED_INSTANCE_ID')
         throw new KafkaClientError('COORDINATOR_NOT_AVAILABLE', failure.context, failure.detail)
-      return reply
+      return response
     }
-    const reportingAttempt = () =>
+    const attemptAndReportErrors = () =>
       attempt().catch((error: unknown) => {
         if (error instanceof KafkaClientError && error.code !== 'CANCELLED') events.onError(error)
         // The broker may not have received the last report.
         this.#reported = undefined
         throw error
       })
-    const reply = await client.retry(reportingAttempt, { timeoutMs: Number.POSITIVE_INFINITY, signal: events.signal })
-    switch (errorName(reply.errorCode)) {
+    const response = await client.retry(attemptAndReportErrors, { timeoutMs: Number.POSITIVE_INFINITY, signal: events.signal })
+    switch (errorName(response.errorCode)) {
       case 'NONE':
-        return reply
+        return response
       case 'FENCED_MEMBER_EPOCH':
       case 'UNKNOWN_MEMBER_ID':
         await this.#startOver(events)
         return undefined
       case 'UNSUPPORTED_VERSION':
         // Kafka 3.7 to 3.9 advertise the API, but reject it unless their preview of KIP-848 is enabled.
-        if (!reply.errorMessage || reply.errorMessage === errorMessage('UNSUPPORTED_VERSION'))
+        if (!response.errorMessage || response.errorMessage === errorMessage('UNSUPPORTED_VERSION'))
           throw unsupportedApi(consumerGroupHeartbeat.name, 0, { group: settings.groupId })
-        throw new KafkaClientError('UNSUPPORTED_VERSION', { group: settings.groupId }, reply.errorMessage)
+        throw new KafkaClientError('UNSUPPORTED_VERSION', { group: settings.groupId }, response.errorMessage)
       default:
-        throw new KafkaClientError(errorName(reply.errorCode), { group: settings.groupId }, reply.errorMessage)
+        throw new KafkaClientError(errorName(response.errorCode), { group: settings.groupId }, response.errorMessage)
     }
   }
 
@@ -112,38 +118,38 @@ export class ConsumerMembership implements GroupMembership {
   }
 
   /**
-   * Returns all fields when joining and after a failure, otherwise only those that changed. The broker sends the assignment only
-   * when it changes or when everything is reported (CG-08). Without a full report, a member that missed a response would never
-   * receive it.
+   * Returns the fields of the next heartbeat, and marks the owned partitions as reported. When joining and after a failure, these are
+   * all fields, and otherwise only those that have changed. The broker repeats an assignment only in response to a full heartbeat
+   * (CG-08), which is how a member recovers from a lost response.
    */
-  #changedFields(): Partial<typeof consumerGroupHeartbeat.request.zero> {
-    const { settings } = this.#wire
-    const isWhole = this.#reported === undefined
-    const owned = this.#isReported() ? {} : { topicPartitions: this.#ownedById() }
+  #takeChangedFields(): Partial<typeof consumerGroupHeartbeat.request.zero> {
+    const { settings } = this.#connection
+    const isFullHeartbeat = this.#reported === undefined
+    const owned = this.#isOwnedReported() ? {} : { topicPartitions: this.#groupOwnedByTopicId() }
     this.#reported = this.#owned
     const { topics: subscribedTopicNames, rackId, rebalanceTimeoutMs, serverAssignor } = settings
     return {
       memberEpoch: this.#epoch,
       ...owned,
-      ...(isWhole ? { subscribedTopicNames, rackId, rebalanceTimeoutMs, serverAssignor } : {}),
+      ...(isFullHeartbeat ? { subscribedTopicNames, rackId, rebalanceTimeoutMs, serverAssignor } : {}),
     }
   }
 
-  #isReported(): boolean {
+  #isOwnedReported(): boolean {
     const reported = this.#reported
     return reported !== undefined && without(reported, this.#owned).length === 0 && without(this.#owned, reported).length === 0
   }
 
-  #ownedById() {
-    const { topics } = this.#wire.client.cluster()
-    return groupByTopic(this.#owned).map(([topic, some]) => ({
+  #groupOwnedByTopicId() {
+    const { topics } = this.#connection.client.cluster()
+    return groupByTopic(this.#owned).map(([topic, ownedInTopic]) => ({
       topicId: topics.get(topic)?.topicId ?? zeroUuid,
-      partitions: some.map(it => it.partition),
+      partitions: ownedInTopic.map(it => it.partition),
     }))
   }
 
-  #send(fields: Partial<typeof consumerGroupHeartbeat.request.zero>, options: SendOptions): Promise<Reply> {
-    const { client, settings } = this.#wire
+  #send(fields: Partial<typeof consumerGroupHeartbeat.request.zero>, options: SendOptions): Promise<HeartbeatResponse> {
+    const { client, settings } = this.#connection
     const body = {
       ...consumerGroupHeartbeat.request.zero,
       groupId: settings.groupId,
@@ -159,48 +165,49 @@ export class ConsumerMembership implements GroupMembership {
   }
 
   /** Gives up partitions, then takes over new ones. Returns true if anything changed. */
-  async #applyAssignment(reply: Reply, events: MembershipEvents): Promise<boolean> {
-    this.#epoch = reply.memberEpoch
-    if (reply.heartbeatIntervalMs > 0) this.#intervalMs = reply.heartbeatIntervalMs
-    if (reply.assignment === null) return false
-    const target = await this.#named(reply.assignment.topicPartitions)
-    const gone = without(this.#owned, target)
-    const come = without(target, this.#owned)
-    if (gone.length > 0) {
-      await this.#alive(events, () => events.revoke(gone))
-      this.#owned = without(this.#owned, gone)
+  async #applyAssignment(response: HeartbeatResponse, events: MembershipEvents): Promise<boolean> {
+    this.#epoch = response.memberEpoch
+    if (response.heartbeatIntervalMs > 0) this.#intervalMs = response.heartbeatIntervalMs
+    if (response.assignment === null) return false
+    const target = await this.#resolveTopicNames(response.assignment.topicPartitions)
+    const revoked = without(this.#owned, target)
+    const added = without(target, this.#owned)
+    if (revoked.length > 0) {
+      await this.#runWithHeartbeats(events, () => events.revoke(revoked))
+      this.#owned = without(this.#owned, revoked)
     }
-    if (come.length > 0 || gone.length > 0) {
+    if (added.length > 0 || revoked.length > 0) {
       this.#owned = target
-      await this.#alive(events, () => events.assigned(target))
+      await this.#runWithHeartbeats(events, () => events.assigned(target))
       return true
     }
+    // An empty assignment changes nothing, but the consumer still has to learn that it has joined.
     if (target.length === 0) await events.assigned(target)
     return false
   }
 
   /**
-   * A response to these heartbeats may contain a new assignment, which is ignored here. Therefore everything is reported next, so
-   * that the broker repeats it.
+   * Keeps sending heartbeats while a rebalance callback is running. Their responses are ignored, although they may contain a new
+   * assignment. The next regular heartbeat is therefore a full one, so that the broker repeats the assignment.
    */
-  #alive(events: MembershipEvents, act: () => Promise<void>): Promise<void> {
-    const beat = async (): Promise<void> => {
+  #runWithHeartbeats(events: MembershipEvents, callback: () => Promise<void>): Promise<void> {
+    const sendKeepAlive = async (): Promise<void> => {
       this.#reported = undefined
-      await this.#send({ memberEpoch: this.#epoch }, { connectionName: this.#wire.connectionName, signal: events.signal })
+      await this.#send({ memberEpoch: this.#epoch }, { connectionName: this.#connection.connectionName, signal: events.signal })
     }
-    return whileBeating(this.#wire.client.env.timers, this.#intervalMs, beat, act)
+    return whileBeating(this.#connection.client.env.timers, this.#intervalMs, sendKeepAlive, callback)
   }
 
   /** Replaces the topic ids of an assignment by names. */
-  async #named(
+  async #resolveTopicNames(
     assigned: readonly { readonly topicId: string; readonly partitions: readonly number[] }[],
   ): Promise<readonly TopicPartition[]> {
-    const { client, settings } = this.#wire
-    const names = () => new Map([...client.cluster().topics.values()].map(it => [it.topicId, it.name]))
-    if (assigned.some(it => !names().has(it.topicId))) await client.refresh(settings.topics)
-    const known = names()
+    const { client, settings } = this.#connection
+    const indexNamesById = () => new Map([...client.cluster().topics.values()].map(it => [it.topicId, it.name]))
+    if (assigned.some(it => !indexNamesById().has(it.topicId))) await client.refresh(settings.topics)
+    const namesById = indexNamesById()
     return assigned.flatMap(({ topicId, partitions }) => {
-      const topic = known.get(topicId)
+      const topic = namesById.get(topicId)
       return topic === undefined ? [] : partitions.map(partition => ({ topic, partition }))
     })
   }

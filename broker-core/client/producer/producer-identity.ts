@@ -12,9 +12,9 @@ export interface Identity {
 const noIdentity: Identity = { producerId: -1, producerEpoch: -1 }
 
 /**
- * The version of the transaction protocol (KIP-890). 2: partitions and offsets join a transaction with the first request that
- * writes them, and the epoch is raised after each transaction, so that a late request never affects a later one. 1: neither, for
- * clusters with `transaction.version` below 2 (TXN-26).
+ * The version of the transaction protocol (KIP-890). With 2, partitions and offsets join a transaction with the first request that
+ * writes them, and the epoch is raised after each transaction, so that a late request never affects a later one. Version 1 does
+ * neither, and is used if the cluster's `transaction.version` is below 2 (TXN-26).
  */
 export type UsedTransactionVersion = 1 | 2
 
@@ -24,13 +24,16 @@ export interface IdentitySettings {
   readonly transactionTimeoutMs: number
 }
 
-/** The producer id and epoch (KIP-98). */
+/** Obtains a producer's identity, which is its producer id and epoch, with InitProducerId, and keeps it (KIP-98). */
 export class ProducerIdentity {
   readonly #client: KafkaClient
   readonly #settings: IdentitySettings
-  #isReady = false
-  #current: Promise<Identity> | undefined
-  #known = noIdentity
+  /** Whether `#lastKnown` may be used for producing. */
+  #isValid = false
+  /** The running or completed request, which all callers of `get` share. */
+  #identityPromise: Promise<Identity> | undefined
+  /** It stays after `renew`, because a transactional producer sends it along to get the next epoch. */
+  #lastKnown = noIdentity
   #transactionVersion: UsedTransactionVersion = 1
 
   constructor(client: KafkaClient, settings: IdentitySettings) {
@@ -38,8 +41,9 @@ export class ProducerIdentity {
     this.#settings = settings
   }
 
+  /** The last identity that was received, even if it has to be renewed. Both numbers are -1 before the first one. */
   known(): Identity {
-    return this.#known
+    return this.#lastKnown
   }
 
   /** The version that the cluster had when the identity was requested. */
@@ -47,11 +51,11 @@ export class ProducerIdentity {
     return this.#transactionVersion
   }
 
-  /** TXN-23: the end of a transaction returned a new identity. */
+  /** Adopts the new identity that an EndTxn response has returned (TXN-23). */
   replace(next: Identity): void {
-    this.#known = next
-    this.#isReady = true
-    this.#current = Promise.resolve(next)
+    this.#lastKnown = next
+    this.#isValid = true
+    this.#identityPromise = Promise.resolve(next)
   }
 
   /**
@@ -60,33 +64,33 @@ export class ProducerIdentity {
    */
   get(): Promise<Identity> {
     if (!this.#settings.idempotent) return Promise.resolve(noIdentity)
-    this.#current ??= this.#request().catch((error: unknown) => {
-      this.#current = undefined
+    this.#identityPromise ??= this.#request().catch((error: unknown) => {
+      this.#identityPromise = undefined
       throw error
     })
-    return this.#current
+    return this.#identityPromise
   }
 
   /** The identity, or undefined if it has to be requested first. */
   ifKnown(): Identity | undefined {
     if (!this.#settings.idempotent) return noIdentity
-    return this.#isReady ? this.#known : undefined
+    return this.#isValid ? this.#lastKnown : undefined
   }
 
   /** False before the first request and after `renew`. */
   isRequested(): boolean {
-    return this.#current !== undefined
+    return this.#identityPromise !== undefined
   }
 
-  /** The next `get` requests a new identity; with a transactional id, a higher epoch (KIP-360). */
+  /** Makes the next `get` request a new identity. With a transactional id, that is the same id with a higher epoch (KIP-360). */
   renew(): void {
-    this.#current = undefined
-    this.#isReady = false
+    this.#identityPromise = undefined
+    this.#isValid = false
   }
 
   /**
-   * Called when records of a transaction have failed, so that their sequence numbers may be missing. Since version 2, the end of
-   * the transaction brings a new epoch. Before, the producer has to request it.
+   * Called when records of a transaction have failed, so that their sequence numbers may be missing. A new epoch resets
+   * them. With version 2, the end of the transaction brings one, but with version 1, the producer has to request it.
    */
   noteSequenceGap(): void {
     if (this.#settings.transactionalId !== null && this.#transactionVersion === 1) this.renew()
@@ -98,33 +102,34 @@ export class ProducerIdentity {
       transactionalId === null
         ? ({ to: 'any' } as const)
         : ({ to: 'coordinator', of: 'transaction', key: transactionalId } as const)
-    const body = (version: number) => ({
+    const createBody = (version: number) => ({
       ...initProducerId.request.zero,
       transactionalId,
       transactionTimeoutMs,
-      ...(version >= 3 && transactionalId !== null ? this.#known : {}),
+      ...(version >= 3 && transactionalId !== null ? this.#lastKnown : {}),
     })
     const context = { api: initProducerId.name, ...(transactionalId === null ? {} : { transactionalId }) }
-    if (transactionalId !== null) this.#transactionVersion = await transactionVersionOf(this.#client)
-    this.#known = await this.#client.retry(async () => {
-      const { errorCode: code, producerId, producerEpoch } = await this.#client.send(initProducerId, body, destination)
+    if (transactionalId !== null) this.#transactionVersion = await fetchTransactionVersion(this.#client)
+    this.#lastKnown = await this.#client.retry(async () => {
+      const { errorCode: code, producerId, producerEpoch } = await this.#client.send(initProducerId, createBody, destination)
       throwOnRefusal(code, context)
       return { producerId, producerEpoch }
     })
-    this.#isReady = true
-    return this.#known
+    this.#isValid = true
+    return this.#lastKnown
   }
 }
 
 /**
- * For responses of a transaction coordinator. Old ones say INVALID_PRODUCER_EPOCH when a newer producer has taken over. A leader
- * says the same after the coordinator has aborted a transaction that took too long, and then the producer can go on.
+ * Throws the error in a transaction coordinator's response. Old coordinators return INVALID_PRODUCER_EPOCH when a newer producer has
+ * taken over, so that becomes PRODUCER_FENCED. Don't use this for a partition leader's response: there, the same code can mean that the
+ * transaction has timed out, from which the producer can recover.
  */
 export function throwOnRefusal(code: number, context: ErrorContext): void {
   throwOnError(errorName(code) === 'INVALID_PRODUCER_EPOCH' ? errorCode('PRODUCER_FENCED') : code, context)
 }
 
-async function transactionVersionOf(client: KafkaClient): Promise<UsedTransactionVersion> {
+async function fetchTransactionVersion(client: KafkaClient): Promise<UsedTransactionVersion> {
   const { finalized } = await describeFeatures(client)
   return (finalized.get('transaction.version') ?? 0) >= 2 ? 2 : 1
 }

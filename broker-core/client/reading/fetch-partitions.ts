@@ -13,8 +13,8 @@ export interface FetchPosition extends TopicPartition {
   /** The size limit. The first batch is returned completely, whatever its size. */
   readonly bytesMax: number
   /**
-   * The leader epoch in our metadata. A broker with a newer epoch then returns an error instead of answering like an outdated
-   * follower.
+   * The leader epoch in our metadata. If it is given, a broker that has a newer epoch returns an error, which reveals that our
+   * metadata is outdated.
    */
   readonly leaderEpoch?: number
 }
@@ -29,7 +29,7 @@ export interface FetchedPartition extends TopicPartition {
   readonly logStartOffset: number
   /** With read_committed: the aborted transactions in `records`. */
   readonly aborted: readonly { readonly producerId: number; readonly firstOffset: number }[]
-  /** The replica that the reader should ask instead, because it is in its rack (KIP-392); -1 if there is none. */
+  /** The replica that the consumer should fetch from instead, because it is in its rack (KIP-392); -1 if there is none. */
   readonly preferredReplica: number
   /** Complete batches, perhaps followed by an incomplete one. Not copied from the response. */
   readonly records: Uint8Array
@@ -43,7 +43,7 @@ export interface FetchOptions extends Pick<SendOptions, 'connectionName' | 'sign
   readonly bytesMax: number
   /** The broker waits until it has this many bytes. Default: 1. */
   readonly bytesMin?: number
-  /** The reader's rack, so that the leader can name a replica there. */
+  /** The consumer's rack, so that the leader can name a replica there. */
   readonly rack?: string
 }
 
@@ -63,40 +63,47 @@ export async function fetchPartitions(
 ): Promise<readonly FetchedPartition[]> {
   const topicIds = new Map(positions.map(({ topic }) => [topic, client.cluster().topics.get(topic)?.topicId ?? zeroUuid]))
   const { connectionName, signal } = options
-  const sent = client.send(
+  // A topic whose id is unknown can only be requested by name.
+  const lacksTopicId = [...topicIds.values()].includes(zeroUuid)
+  const pendingResponse = client.send(
     fetch,
-    fetchRequest(positions, topicIds, options),
+    createFetchRequest(positions, topicIds, options),
     { to: 'broker', nodeId },
     {
       timeoutMs: options.waitMs + client.settings.requestTimeoutMs,
       waitsWhileReceiving: true,
-      ...([...topicIds.values()].includes(zeroUuid) ? { versionMax: lastVersionWithNames } : {}),
+      ...(lacksTopicId ? { versionMax: lastVersionWithNames } : {}),
       ...(connectionName === undefined ? {} : { connectionName }),
       ...(signal === undefined ? {} : { signal }),
     },
   )
-  const reply = await sent.catch((error: unknown) => Promise.reject(error instanceof KafkaClientError ? ofLeader(error) : error))
-  throwOnError(reply.errorCode, { api: fetch.name, broker: `broker ${nodeId}` })
-  const names = new Map([...topicIds].map(([name, id]) => [id, name]))
-  const partitions = reply.responses.flatMap(topic => {
-    const name = topic.topic === '' ? names.get(topic.topicId) : topic.topic
+  // If the broker has left the cluster, `ofLeader` reports LEADER_NOT_AVAILABLE, so that the caller looks for the new leader.
+  const response = await pendingResponse.catch((error: unknown) =>
+    Promise.reject(error instanceof KafkaClientError ? ofLeader(error) : error),
+  )
+  throwOnError(response.errorCode, { api: fetch.name, broker: `broker ${nodeId}` })
+  const namesById = new Map([...topicIds].map(([name, id]) => [id, name]))
+  // Pairs the data of each partition with its topic name and partition number (`at`). Newer responses have only the topic's id.
+  const partitions = response.responses.flatMap(topic => {
+    const name = topic.topic === '' ? namesById.get(topic.topicId) : topic.topic
     return name === undefined ? [] : topic.partitions.map(it => ({ at: { topic: name, partition: it.partitionIndex }, data: it }))
   })
-  for (const { at, data } of partitions) client.noteLeader(at, data.currentLeader, reply.nodeEndpoints)
-  const fetched = partitions.map(({ at, data }) => fetchedPartition(at, data, options.isolation))
-  return reply.throttleTimeMs > 0 ? omitWithheld(fetched, positions) : fetched
+  for (const { at, data } of partitions) client.noteLeader(at, data.currentLeader, response.nodeEndpoints)
+  const fetched = partitions.map(({ at, data }) => toFetchedPartition(at, data, options.isolation))
+  return response.throttleTimeMs > 0 ? omitWithheld(fetched, positions) : fetched
 }
 
-/** Some brokers list the partitions of a throttled response without their records, which a reader would take for a gap in the log. */
+/** Some brokers list the partitions of a throttled response without their records, which a consumer would take for a gap in the log. */
 function omitWithheld(fetched: readonly FetchedPartition[], positions: readonly FetchPosition[]): readonly FetchedPartition[] {
   const offsets = new Map(positions.map(({ topic, partition, offset }) => [partitionName(topic, partition), offset]))
   return fetched.filter(({ topic, partition, error, records, isolation, lastStableOffset, highWatermark }) => {
     const endOffset = isolation === 'read_committed' ? lastStableOffset : highWatermark
-    return error !== 'NONE' || records.length > 0 || (offsets.get(partitionName(topic, partition)) ?? 0) >= endOffset
+    const isAtEnd = (offsets.get(partitionName(topic, partition)) ?? 0) >= endOffset
+    return error !== 'NONE' || records.length > 0 || isAtEnd
   })
 }
 
-function fetchRequest(
+function createFetchRequest(
   positions: readonly FetchPosition[],
   topicIds: ReadonlyMap<string, string>,
   options: FetchOptions,
@@ -108,10 +115,11 @@ function fetchRequest(
     maxBytes: options.bytesMax,
     isolationLevel: isolationCodes[options.isolation],
     rackId: options.rack ?? '',
-    topics: groupByTopic(positions).map(([topic, some]) => ({
+    topics: groupByTopic(positions).map(([topic, topicPositions]) => ({
       topic,
       topicId: topicIds.get(topic) ?? zeroUuid,
-      partitions: some.map(it => ({
+      partitions: topicPositions.map(it => ({
+        // These four fields are meant for followers, so they get the protocol's defaults.
         lastFetchedEpoch: -1,
         logStartOffset: -1,
         replicaDirectoryId: zeroUuid,
@@ -129,10 +137,10 @@ const noBytes = new Uint8Array(0)
 
 type PartitionData = ResponseOf<typeof fetch>['responses'][number]['partitions'][number]
 
-function fetchedPartition(at: TopicPartition, data: PartitionData, isolation: IsolationLevel): FetchedPartition {
+function toFetchedPartition(topicPartition: TopicPartition, data: PartitionData, isolation: IsolationLevel): FetchedPartition {
   return {
-    topic: at.topic,
-    partition: at.partition,
+    topic: topicPartition.topic,
+    partition: topicPartition.partition,
     error: errorName(data.errorCode),
     isolation,
     highWatermark: data.highWatermark,

@@ -4,8 +4,8 @@ import { batchHeaderBytes, batchSizeBytes } from './batch-header.ts'
 const sizePrefixBytes = 12
 
 /**
- * The end of the batch that starts at `at`. Returns -1 when it is incomplete or its length is invalid. The records of a fetch may
- * end in a partial batch, which readers ignore.
+ * Returns the position after the batch that starts at `at`, or -1 if that batch is incomplete or its length is invalid. The records of
+ * a fetch may end in a partial batch, which consumers ignore.
  */
 export function batchEnd(bytes: Uint8Array, at: number, limit = bytes.length): number {
   if (at + sizePrefixBytes > limit) return -1
@@ -19,12 +19,12 @@ export function* batchStarts(bytes: Uint8Array): Generator<number> {
   for (let at = 0, end = batchEnd(bytes, 0); end !== -1; at = end, end = batchEnd(bytes, at)) yield at
 }
 
-/** Each whole batch as a view. */
+/** Yields each complete batch, without copying its bytes. */
 export function* batchesIn(bytes: Uint8Array): Generator<Uint8Array> {
   for (let at = 0, end = batchEnd(bytes, 0); end !== -1; at = end, end = batchEnd(bytes, at)) yield bytes.subarray(at, end)
 }
 
-/** The size of all whole batches at the front. */
+/** Returns the size of `bytes` without a partial batch at the end. */
 export function wholeBatchesBytes(bytes: Uint8Array): number {
   let at = 0
   for (let end = batchEnd(bytes, 0); end !== -1; end = batchEnd(bytes, at)) at = end

@@ -1,3 +1,5 @@
+// A pin remembers the cluster id that a connection found first, so that its clients notice when an address later leads to another
+// cluster. Each such finding is recorded as a mismatch.
 /** Null for a cluster that reports no id. */
 export type ClusterId = string | null
 
@@ -10,7 +12,10 @@ export interface Mismatch {
   readonly isReplacement: boolean
 }
 
-/** A cluster tells its id only after the login. So the clients of a pin share what they find, and don't log in there again. */
+/**
+ * The mismatches that the clients of a pin have found. A cluster reveals its id only after authentication, so they share this list to
+ * avoid sending their credentials to the wrong cluster again.
+ */
 export interface Mismatches {
   list(): readonly Mismatch[]
   add(mismatch: Mismatch): void
@@ -24,9 +29,8 @@ export function createMismatches(initial: readonly Mismatch[] = [], onAdded?: (m
   return {
     list: () => all,
     add(mismatch) {
-      all = [...all.filter(it => it.address !== mismatch.address || it.expectedId !== mismatch.expectedId), mismatch].slice(
-        -mismatchesMax,
-      )
+      const isSuperseded = (it: Mismatch) => it.address === mismatch.address && it.expectedId === mismatch.expectedId
+      all = [...all.filter(it => !isSuperseded(it)), mismatch].slice(-mismatchesMax)
       onAdded?.(mismatch)
     },
   }
@@ -48,15 +52,18 @@ export interface ClusterPin {
   expectedId(): ClusterId | undefined
   /** Pins the id of the first contact, unless another client was faster. Returns the id that is pinned now. */
   learn(id: ClusterId): ClusterId
-  /** Null for the local cluster, whose id differs for a moment during a reset, and whose passwords are generated. */
+  /**
+   * Null if mismatches are not remembered. That is so for the local cluster: its id differs for a moment during a reset, and its
+   * generated passwords need no protection.
+   */
   readonly mismatches: Mismatches | null
-  /** Whether a running client moves on when `expectedId` changes. By default, it stays on the cluster where it started. */
+  /** Whether a running client switches to the new cluster when `expectedId` changes. By default, it stays on its first one. */
   readonly movesClients?: boolean
   /** A sentence that tells the user how to accept a different cluster. */
   readonly advice: string
 }
 
-/** A pin that lasts as long as its owner. */
+/** Creates a pin that is kept only in memory. */
 export function memoryPin(advice: string, initialId?: ClusterId): ClusterPin {
   let pinnedId = initialId
   return {
@@ -83,7 +90,10 @@ export const pinSnapshot = (pin: ClusterPin): PinSnapshot => ({
   advice: pin.advice,
 })
 
-/** Recreates a pin in another process or thread. `onLearned` and `mismatches` have to pass what they get back to the original. */
+/**
+ * Recreates a pin in another process or thread. The caller keeps the original pin up to date: `onLearned` has to forward the first
+ * cluster id to it, and `mismatches` each new mismatch.
+ */
 export function remotePin(
   { id, advice }: PinSnapshot,
   onLearned: (id: ClusterId) => void,

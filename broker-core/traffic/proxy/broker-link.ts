@@ -23,7 +23,7 @@ export class SlowClientEvicted extends Error {}
 
 interface BrokerResponse {
   readonly frame: Uint8Array
-  /** The receiver must release this reservation. */
+  /** A large frame holds a share of the proxy's memory budget. The receiver must release it. */
   readonly reservation: Reservation | undefined
 }
 
@@ -33,13 +33,15 @@ export interface Outgoing {
   readonly expects: number | 'token' | 'nothing'
 }
 
-interface Entry extends Outgoing {
+/** A request that is waiting to be sent, or for its response. */
+interface PendingRequest extends Outgoing {
   resolve(response: BrokerResponse | undefined): void
   reject(reason: Error): void
 }
 
 export type MetadataTopics = RequestOf<typeof metadata>['topics']
 
+/** Builds a request that avoids creating topics. Before v4, the protocol has no way to turn that off. */
 export const metadataRequest = (version: number, topics: MetadataTopics): RequestOf<typeof metadata> => ({
   ...metadata.request.zero,
   topics,
@@ -49,25 +51,31 @@ export const metadataRequest = (version: number, topics: MetadataTopics): Reques
 type LinkEnv = Pick<Env, 'timers' | 'random' | 'digest'>
 
 /**
- * The broker connection that serves one client connection. Responses are matched by order, so the correlation ids of the proxy's own
- * requests cannot be confused with the client's. Its queues are bounded by those of the client connection.
+ * The proxy's connection to a broker, which serves one client connection. It carries the client's requests and a few of the proxy's own,
+ * such as Metadata. Responses are matched to requests by order, so it does not matter if both use the same correlation id.
+ * The queues need no limit here, because those of the client connection have one.
  */
 export class BrokerLink {
   readonly endpoint: Endpoint
   /** Resolves when the connection has closed, with the error if it failed. */
   readonly closed: Promise<Error | undefined>
-  /** The correlation id of the proxy's first own request. It is random, so the proxy can recognise that request at its own ports. */
+  /**
+   * The correlation id of the proxy's first own request, chosen at random. If a request with this id arrives at one of the proxy's
+   * ports, the proxy knows that it has connected to itself.
+   */
   readonly firstOwnId: number
   readonly #socket: Socket
   readonly #env: LinkEnv
   readonly #reader: FrameReader
-  readonly #expected = new Fifo<Entry>()
+  readonly #awaitingResponse = new Fifo<PendingRequest>()
   /** Requests without a response (`acks=0`) that the socket has not flushed yet. */
-  readonly #unsent = new Set<Entry>()
+  readonly #unsent = new Set<PendingRequest>()
   /** The client's requests are queued here during authentication, and while the cluster id is being checked. */
-  #held: Entry[] | undefined
+  #heldRequests: PendingRequest[] | undefined
+  /** Why this side has aborted the connection. */
   #failure: Error | undefined
-  #lost: ConnectionLost | undefined
+  /** Set once the connection has closed. All further requests are rejected with it. */
+  #closedError: ConnectionLost | undefined
   #nextOwnId: number
   #ranges: Promise<ApiRanges> | undefined
   #pendingCheck: (() => Promise<unknown>) | undefined
@@ -83,30 +91,40 @@ export class BrokerLink {
       budget,
       frameBytesMax: responseBytesMax,
       allocate: replyMemory,
-      take: (frame, reservation) => this.#answered(frame, reservation),
+      take: (frame, reservation) => this.#onResponse(frame, reservation),
       evicted: () => this.giveUp(new SlowClientEvicted('the client has not read a large response, and has kept others waiting')),
     })
     this.closed = new Promise(resolve =>
-      socket.setHandlers({ data: bytes => this.#read(bytes), drained() {}, closed: error => resolve(this.#ended(error)) }),
+      socket.setHandlers({ data: bytes => this.#onData(bytes), drained() {}, closed: error => resolve(this.#onClosed(error)) }),
     )
   }
 
-  /** Resolves with the response or, if there is none, when the chunks have been sent. Rejects with ConnectionLost. */
-  send({ chunks, expects }: Outgoing, isOwn = false): Promise<BrokerResponse | undefined> {
+  /**
+   * Resolves with the response or, if there is none, when the chunks have been sent. Rejects with ConnectionLost.
+   * The proxy's own requests are sent even while those of the client are held back.
+   */
+  send({ chunks, expects }: Outgoing, isOwnRequest = false): Promise<BrokerResponse | undefined> {
     return new Promise((resolve, reject) => {
       const entry = { chunks, expects, resolve, reject }
-      if (this.#held === undefined || isOwn) this.#write(entry)
-      else this.#held.push(entry)
+      if (this.#heldRequests === undefined || isOwnRequest) this.#write(entry)
+      else this.#heldRequests.push(entry)
     })
   }
 
   /** Authenticates, and re-authenticates before each session expires. Rejects like `openConnection`. */
   async signIn(credentials: SaslCredentials): Promise<void> {
     const call = <A extends Api>(api: A, version: number, request: RequestOf<A>) => this.#call(api, version, request)
-    const { newest } = await this.apiRanges()
+    const { newest: findNewestVersion } = await this.apiRanges()
     const { endpoint, closed } = this
     const giveUp = (reason: Error) => this.giveUp(reason)
-    const connection = { endpoint, closed, call, giveUp, negotiatedVersion: newest, hold: () => this.#hold() }
+    const connection = {
+      endpoint,
+      closed,
+      call,
+      giveUp,
+      negotiatedVersion: findNewestVersion,
+      hold: () => this.#holdClientRequests(),
+    }
     await openSession(connection, credentials, this.#env)
   }
 
@@ -123,7 +141,10 @@ export class BrokerLink {
     return await this.#call(metadata, version, metadataRequest(version, topics))
   }
 
-  /** Postpones a check until `authenticated` is called, because the broker responds to nothing else before the client's SASL exchange. */
+  /**
+   * Postpones a check, such as that of the cluster id, until `authenticated` is called. The broker responds to no other request before
+   * the client has completed its SASL exchange.
+   */
   checkAfterAuthentication(check: () => Promise<unknown>): void {
     this.#pendingCheck = check
   }
@@ -133,14 +154,14 @@ export class BrokerLink {
     const check = this.#pendingCheck
     if (check === undefined) return
     this.#pendingCheck = undefined
-    const release = this.#hold()
+    const release = this.#holdClientRequests()
     check().then(release, (error: Error) => {
       this.giveUp(error)
       void this.closed.then(release)
     })
   }
 
-  /** Applies backpressure to the broker while the client is not reading. */
+  /** Pauses (false) or resumes (true) reading responses. This applies backpressure to the broker while the client is not reading. */
   want(isWanted: boolean): void {
     this.#reader.want(isWanted)
   }
@@ -149,10 +170,12 @@ export class BrokerLink {
   end(): void {
     this.#reader.want(true)
     this.#isEnding = true
-    if (this.#held === undefined) this.#socket.end()
-    void this.closed.then(this.#env.timers.after(lingerMs, () => this.#socket.destroy()))
+    if (this.#heldRequests === undefined) this.#socket.end()
+    const cancelLingerTimer = this.#env.timers.after(lingerMs, () => this.#socket.destroy())
+    void this.closed.then(cancelLingerTimer)
   }
 
+  /** Aborts the connection. All pending requests then fail with this reason. */
   giveUp(reason: Error): void {
     this.#failure ??= reason
     resetSocket(this.#socket)
@@ -161,24 +184,26 @@ export class BrokerLink {
   async #call<A extends Api>(api: A, version: number, request: RequestOf<A>): Promise<ResponseOf<A>> {
     const correlationId = this.#nextOwnId++
     const chunks = encodeRequest(api, version, { correlationId, clientId: proxyClientId }, request)
-    const { frame, reservation } = (await this.send({ chunks, expects: correlationId }, true)) as BrokerResponse
+    const isOwnRequest = true
+    const { frame, reservation } = (await this.send({ chunks, expects: correlationId }, isOwnRequest)) as BrokerResponse
     reservation?.release()
     return decodeResponse<ResponseOf<A>>(api, version, frame).body
   }
 
-  #hold(): () => void {
-    const held: Entry[] = (this.#held = [])
+  /** Queues the client's requests until the returned function is called. */
+  #holdClientRequests(): () => void {
+    const held: PendingRequest[] = (this.#heldRequests = [])
     return () => {
-      this.#held = undefined
+      this.#heldRequests = undefined
       for (const entry of held) this.#write(entry)
       if (this.#isEnding) this.#socket.end()
     }
   }
 
-  #write(entry: Entry): void {
-    if (this.#lost !== undefined) return entry.reject(this.#lost)
+  #write(entry: PendingRequest): void {
+    if (this.#closedError !== undefined) return entry.reject(this.#closedError)
     if (entry.expects !== 'nothing') {
-      this.#expected.push(entry)
+      this.#awaitingResponse.push(entry)
       return void this.#socket.write(entry.chunks)
     }
     this.#unsent.add(entry)
@@ -188,7 +213,7 @@ export class BrokerLink {
     })
   }
 
-  #read(bytes: Uint8Array): void {
+  #onData(bytes: Uint8Array): void {
     try {
       if (this.#failure === undefined) this.#reader.push(bytes)
     } catch (error) {
@@ -197,19 +222,19 @@ export class BrokerLink {
     }
   }
 
-  #answered(frame: Uint8Array, reservation: Reservation | undefined): void {
-    const entry = this.#expected.first()
+  #onResponse(frame: Uint8Array, reservation: Reservation | undefined): void {
+    const entry = this.#awaitingResponse.first()
     const isExpected = entry?.expects === 'token' || (frame.length >= 4 && entry?.expects === correlationIdOf(frame))
-    if (isExpected) return this.#expected.shift()?.resolve({ frame, reservation })
+    if (isExpected) return this.#awaitingResponse.shift()?.resolve({ frame, reservation })
     reservation?.release()
     throw new WireFormatError('the broker has sent a response that nobody asked for')
   }
 
-  #ended(error: NetworkError | undefined): Error | undefined {
+  #onClosed(error: NetworkError | undefined): Error | undefined {
     const cause = this.#failure ?? error
-    this.#lost = new ConnectionLost(cause?.message ?? 'the broker has closed the connection', { cause })
+    this.#closedError = new ConnectionLost(cause?.message ?? 'the broker has closed the connection', { cause })
     this.#reader.stop()
-    for (const entry of [...this.#expected.clear(), ...this.#unsent]) entry.reject(this.#lost)
+    for (const entry of [...this.#awaitingResponse.clear(), ...this.#unsent]) entry.reject(this.#closedError)
     return cause
   }
 }

@@ -22,9 +22,13 @@ import type { ApiContext } from '../workbench.ts'
 
 /** A broker that is stopped hands its partitions over first, which takes a moment. */
 const stopBrokerWithinMs = 10_000
-const delaysEveryMs = 2_000
+const delayMeasurementIntervalMs = 2_000
 
-/** Starting and stopping brokers does not open the workbench, so a test cluster does without it. */
+/**
+ * Handles the calls that control the local cluster. `host()` returns the object that runs its brokers, or throws if there is none. Its
+ * `shape` is the cluster's configuration. `workbench()` opens the app's connections and clients on first use, which starting and stopping
+ * brokers avoids for the sake of test clusters. `runExclusively` rejects, with its text as the reason, other changes until it is done.
+ */
 export function localHandlers(context: ApiContext): HandlersOf<'local'> {
   const { requireHost: host, runExclusively, workbench } = context
   return {
@@ -36,6 +40,7 @@ export function localHandlers(context: ApiContext): HandlersOf<'local'> {
     async 'local.addBroker'({ brokerId }) {
       const { connections } = await workbench()
       const view = await host().members.add(brokerId)
+      // The bootstrap addresses of the local connection now include the new broker.
       connections.localMoved(host().bootstrap)
       return view
     },
@@ -115,7 +120,7 @@ async function* watchLocal(host: ClusterHost | undefined, signal: AbortSignal): 
     yield noCluster
     return
   }
-  const timer = setInterval(() => void host.measureDelays(), delaysEveryMs)
+  const timer = setInterval(() => void host.measureDelays(), delayMeasurementIntervalMs)
   try {
     yield* host.view.read(signal)
   } finally {
@@ -130,21 +135,24 @@ async function* streamProgress(
   brokerId: number,
   work: (report: (progress: RetireProgress) => void) => Promise<void>,
 ): AsyncGenerator<RetireProgress, void> {
-  const first: RetireProgress = { brokerId, phase: 'planning', doneBytes: null, totalBytes: null, partitionsLeft: 0 }
-  const progress = watched(first)
-  const over = new AbortController()
-  const worked = work(progress.set).finally(() => over.abort())
-  worked.catch(() => undefined)
+  const initialProgress: RetireProgress = { brokerId, phase: 'planning', doneBytes: null, totalBytes: null, partitionsLeft: 0 }
+  // `progress.read` yields the current value, and then the newest one after each change.
+  const progress = watched(initialProgress)
+  const workEnded = new AbortController()
+  const workDone = work(progress.set).finally(() => workEnded.abort())
+  // Prevents an unhandled rejection. The error is thrown below, after the progress.
+  workDone.catch(() => undefined)
   try {
-    let last: RetireProgress | undefined
-    for await (const item of progress.read(over.signal)) {
-      last = item
+    let lastYielded: RetireProgress | undefined
+    for await (const item of progress.read(workEnded.signal)) {
+      lastYielded = item
       yield item
     }
-    await worked
-    if (last !== progress.value) yield progress.value
+    await workDone
+    // The final change may have come together with the end of the work.
+    if (lastYielded !== progress.value) yield progress.value
   } finally {
-    await worked.catch(() => undefined)
+    await workDone.catch(() => undefined)
   }
 }
 
@@ -154,45 +162,47 @@ type SecurityHandlers = Pick<
 >
 
 /** Handlers for TLS, users and permissions of the local cluster. */
-function securityHandlers({ requireHost: host, host: known, runExclusively, workbench }: ApiContext): SecurityHandlers {
-  const secured = () => viewOf(host().shape) ?? notSecured()
-  const permissions = async (learning?: readonly string[]) =>
+function securityHandlers({ requireHost: host, host: optionalHost, runExclusively, workbench }: ApiContext): SecurityHandlers {
+  const requireSecurity = () => toSecurityView(host().shape) ?? throwNotSecured()
+  // Reports which permissions users have needed. The users in `learning` are allowed everything from now on, to record their needs.
+  const readPermissions = async (learning?: readonly string[]) =>
     toLocalPermissions(await host().permissions(learning), {
       security: host().shape.security,
       injected: host().injectedFault(),
       isOwnClientId: (await workbench()).clusters.isOwnClientId,
     })
   return {
-    'local.security': () => Promise.resolve(viewOf(known?.shape)),
+    'local.security': () => Promise.resolve(toSecurityView(optionalHost?.shape)),
     'local.secure': ({ names }) =>
       runExclusively('the cluster is being secured', async () => {
-        const wrong = names.find(name => !isHostName(name))
-        if (wrong !== undefined) throw badInput(`${JSON.stringify(wrong)} is neither a host name nor an address`)
+        const invalidName = names.find(name => !isHostName(name))
+        if (invalidName !== undefined) throw badInput(`${JSON.stringify(invalidName)} is neither a host name nor an address`)
         await host().secure({ names })
-        return secured()
+        return requireSecurity()
       }),
     'local.closePlain': ({ isClosed }) =>
       runExclusively('the plaintext listener is being changed', async () => {
-        if (secured().isPlainClosed !== isClosed) await host().secure({ isPlainClosed: isClosed })
-        return secured()
+        if (requireSecurity().isPlainClosed !== isClosed) await host().secure({ isPlainClosed: isClosed })
+        return requireSecurity()
       }),
+    // Injects a security fault (`mishap`), or ends it if that is null.
     'local.rehearse': ({ mishap }) =>
       runExclusively('a fault is being prepared', async () => {
-        secured()
+        requireSecurity()
         await replaceSecurityFault(host(), mishap && { ...toSecurityFault(mishap), for: '1h' }).catch(asBadInput)
         return null
       }),
     async 'local.clientSettings'({ client, user, hidesPassword }) {
-      const { clientFolder } = secured()
+      const { clientFolder } = requireSecurity()
       if (client !== 'java' && client !== 'librdkafka') return { text: securedExample(host().shape, client, user, hidesPassword) }
       const name = `${user === 'administrator' ? 'admin.' : ''}${client}.properties`
       const text = await readFile(join(clientFolder, name), 'utf8')
       return { text: hidesPassword ? withoutPassword(text) : text }
     },
-    'local.permissions': () => permissions(),
+    'local.permissions': () => readPermissions(),
     async 'local.learnPermissions'({ principals }) {
-      secured()
-      return await permissions(principals)
+      requireSecurity()
+      return await readPermissions(principals)
     },
   }
 }
@@ -204,11 +214,11 @@ async function replaceSecurityFault({ faults, shape }: ClusterHost, next: Fault 
   await Promise.all([old && faults.remove(old.id), next && faults.add(next)])
 }
 
-function notSecured(): never {
+function throwNotSecured(): never {
   throw refused('the local cluster is not secured, so there are no users', 'Secure it first.')
 }
 
-function viewOf(shape: ClusterShape | undefined): LocalSecurity | null {
+function toSecurityView(shape: ClusterShape | undefined): LocalSecurity | null {
   const bootstrap = shape && securedBootstrapOf(shape)
   if (shape?.security === undefined || bootstrap === undefined) return null
   const { administrator, application, clientFolder, isPlainClosed, listener, names } = shape.security

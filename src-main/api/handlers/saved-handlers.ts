@@ -3,7 +3,10 @@ import { SavedFile } from '../../settings/saved-file.ts'
 import type { Workbench } from '../workbench.ts'
 import { parseTypedPath } from './app-handlers.ts'
 
-/** Saved records and views. They are stored on this computer, so read-only connections do not restrict them. */
+/**
+ * Handles the calls for the records, views and searches that the user has saved. They are stored in a YAML file on this computer, so a
+ * read-only connection does not restrict them. `saved.useFile` switches to another file, or with a null path back to the default one.
+ */
 export function savedHandlers({ dataDirectory, settings }: Workbench): HandlersOf<'saved'> {
   const file = new SavedFile(dataDirectory, settings)
   return {

@@ -5,7 +5,8 @@
 //   faults: [{ at: 2s, broker: 1, kill: true, for: 5s }]
 //   expect: [{ never: lost }]
 //
-// `YamlFields` reads one mapping: `whole` an integer, `word` one of several words, `only` rejects other fields, and `refuse` throws.
+// `YamlFields` wraps one YAML mapping. `whole(name, min, max, default)` reads an integer, `word` reads one of several words, and
+// `fields(name, label)` reads a nested mapping. `only` rejects all other fields, and `refuse(name, message)` throws an error for a field.
 import { topicConfigProblem } from '../../../broker-core/kafka/model/topic-config-checks.ts'
 import { topicConfigs } from '../../../broker-core/kafka/model/topic-configs.ts'
 import type { NormalizedFault } from '../../../broker-core/traffic/faults/error-rules.ts'
@@ -41,6 +42,8 @@ export type ReadScenario =
   | { readonly scenario: undefined; readonly problems: readonly ScenarioProblem[]; readonly warnings?: undefined }
 
 export const scenarioBytesMax = 200_000
+/** The path of the file's top-level mapping. */
+const rootPath = [] as const
 
 /** `name` is used as the title if the scenario has none. `guarantee` overrides the scenario's own for expectations without `times`. */
 export function readScenario(text: string, name = 'Scenario', guarantee?: Guarantee): ReadScenario {
@@ -48,10 +51,11 @@ export function readScenario(text: string, name = 'Scenario', guarantee?: Guaran
   if (problem !== undefined) return { scenario: undefined, problems: [problem] }
   const errors: FieldError[] = []
   try {
-    const scenario = readScenarioFields(new YamlFields(document.toJS(), [], 'A scenario'), name, guarantee, errors)
+    const file = new YamlFields(document.toJS(), rootPath, 'A scenario')
+    const scenario = readScenarioFields(file, name, guarantee, errors)
     if (errors.length === 0) return { scenario, problems: [], warnings }
   } catch (thrown) {
-    errors.push(thrown instanceof FieldError ? thrown : new FieldError([], messageOf(thrown)))
+    errors.push(thrown instanceof FieldError ? thrown : new FieldError(rootPath, messageOf(thrown)))
   }
   const problems = errors.map(({ path, message }) => ({ line: findLine(path), message }))
   return { scenario: undefined, problems: problems.toSorted((a, b) => a.line - b.line) }
@@ -67,7 +71,7 @@ interface Declared {
 
 const newestFormat = 3
 const defaultFormat = 1
-/** A later format passes as a number, so that it gets a clearer message. */
+/** Higher than `newestFormat`, so that a newer file is told to upgrade, instead of getting a range error. */
 const formatMax = 1_000
 const defaultPartitions = 3
 const partitionsMax = 1_000
@@ -109,7 +113,7 @@ function readFormat(file: YamlFields): number {
   return format
 }
 
-/** Errors in list entries are collected in `errors`; all others are thrown. */
+/** Appends the errors in feeds, faults and expectations to `errors`, so that they are reported together. All others are thrown. */
 function readScenarioFields(
   file: YamlFields,
   name: string,
@@ -184,13 +188,14 @@ function relaxToAtLeastOnce(expectations: Expectation[]): Expectation[] {
   return remainingExpectations.length > 0 ? remainingExpectations : expectations
 }
 
-/** `catches` may be a list or a single text. */
+/** `catches` names the bugs that the scenario is designed to find, as a list or a single text. */
 function readCatches(file: YamlFields): string[] {
   if (Array.isArray(file.values['catches'])) return file.list('catches').map(String)
   const text = file.text('catches', '').trim()
   return text === '' ? [] : [text]
 }
 
+/** The link says which field of an output record repeats which field of its input record. */
 function readLink(file: YamlFields): Scenario['link'] {
   if (!file.has('link')) return undefined
   return parseLink(file.text('link')) ?? file.refuse('link', `"link" must be ${linkSyntax}.`)
@@ -257,6 +262,7 @@ function readReplicas(topic: YamlFields, brokers: number): ScenarioTopic['replic
   return topic.refuse('replicas', `"replicas" must name different brokers from 1 to ${brokers}.`)
 }
 
+/** Throws unless the topic is declared. By default, the topic is the value of the field `name`. */
 function readTopicName(entry: YamlFields, name: string, { topics }: Declared, topic = entry.text(name)): string {
   return topics.includes(topic) ? topic : entry.refuse(name, `"${topic}" is not among the "topics".${didYouMean(topic, topics)}`)
 }
@@ -310,8 +316,10 @@ function readApplicationFault(entry: YamlFields, { format }: Declared, trigger: 
 
 /** Throws unless the scenario has the topic and the brokers that a cluster fault needs. */
 function assertTargetsDeclared(entry: YamlFields, fault: NormalizedFault['fault'], declared: Declared): void {
+  // These two fields are read again only to validate them.
   if (fault.topic !== undefined) readTopicName(entry, 'topic', declared)
   if (fault.broker !== undefined) entry.whole('broker', 1, declared.brokers)
+  // `cut` is a network partition. It lists the brokers that `broker` cannot reach.
   if (fault.cut !== 'all' && fault.cut?.some(id => id < 1 || id > declared.brokers) === true)
     entry.refuse('cut', `"cut" must name brokers from 1 to ${declared.brokers}.`)
   const kind = kindOf(fault)
@@ -365,6 +373,7 @@ function readExpectation(entry: YamlFields, declared: Declared): Expectation {
       topics: entry.values[kind] === 'all' ? undefined : readTopicNames(entry, kind, declared),
       withinMs: entry.timeMs('within'),
     }
+  // That leaves `keys`, which expects every key of one topic to `reach` another.
   const defaultTimes = declared.format === 1 || declared.guarantee === 'exactly-once' ? 'once' : 'at-least-once'
   const isExactlyOnce = entry.word('times', ['once', 'at-least-once'], defaultTimes) === 'once'
   return { kind: 'keys', ...readFlow(entry, 'keys', 'reach', declared), isExactlyOnce }

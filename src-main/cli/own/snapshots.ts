@@ -13,7 +13,7 @@ const actions = {
   remove: 'delete the snapshot whose name follows',
 }
 
-/** On a file system without hard links, a snapshot has to be copied. */
+/** The timeout is long because, on a file system without hard links, a snapshot has to copy all log files. */
 const timeoutMs = 3_600_000
 
 export const snapshots = command({
@@ -47,15 +47,15 @@ function formatResult({ action, name }: ReturnType<typeof parseAction>, result: 
   if (action === 'save') return [`Saved “${name}”, ${formatBytes((result as SnapshotView).bytes)}.`]
   if (action === 'restore')
     return [`Restored “${name}”. What it replaced is saved as “${(result as RestoredSnapshot).replaced.name}”.`]
-  const all = result as readonly ListedSnapshot[]
-  return all.length === 0 ? ['No snapshots.'] : all.map(lineOf)
+  const listedSnapshots = result as readonly ListedSnapshot[]
+  return listedSnapshots.length === 0 ? ['No snapshots.'] : listedSnapshots.map(formatSnapshot)
 }
 
-const lineOf = ({ name, savedAtMs, bytes, problem, since }: ListedSnapshot): string =>
-  `“${name}”, saved ${formatAgo(savedAtMs, Date.now())}, ${formatBytes(bytes)}. ${problem ?? `Since then: ${changesText(since)}.`}`
+const formatSnapshot = ({ name, savedAtMs, bytes, problem, since }: ListedSnapshot): string =>
+  `“${name}”, saved ${formatAgo(savedAtMs, Date.now())}, ${formatBytes(bytes)}. ${problem ?? `Since then: ${describeChanges(since)}.`}`
 
-function changesText(since: ChangesSince): string {
-  const counts: readonly (readonly [number | null | undefined, string, string?])[] = [
+function describeChanges(since: ChangesSince): string {
+  const counts: readonly (readonly [count: number | null | undefined, singularNoun: string, pluralNoun?: string])[] = [
     [since.records, 'new record'],
     [since.removedRecords, 'removed record'],
     [since.newTopics?.length, 'new topic'],
@@ -67,7 +67,8 @@ function changesText(since: ChangesSince): string {
     [since.schemaChanges, 'schema change'],
   ]
   if (counts.some(([count]) => typeof count !== 'number')) return 'unknown'
-  return (
-    counts.flatMap(([count, one, many]) => (count === 0 ? [] : plural(count as number, one, many))).join(', ') || 'no changes'
+  const changes = counts.flatMap(([count, singularNoun, pluralNoun]) =>
+    count === 0 ? [] : plural(count as number, singularNoun, pluralNoun),
   )
+  return changes.join(', ') || 'no changes'
 }

@@ -42,6 +42,7 @@ interface RestService {
 /** The time limit for one address, until the whole response has arrived. */
 const requestTimeoutMs = 8_000
 
+/** A target is one way to reach the service: one of its URLs, directly or through a proxy. The last one that worked is tried first. */
 export function httpClient(address: HttpAddress, service: RestService): HttpClient {
   let targets: Promise<readonly HttpTarget[]> | undefined
   let lastWorking: HttpTarget | undefined
@@ -69,12 +70,12 @@ export function httpClient(address: HttpAddress, service: RestService): HttpClie
         return text
       } catch (error) {
         const failure = error as HttpError
-        // The service has responded, and another address would respond in the same way.
+        // Only an outage is worth trying elsewhere. Otherwise the service has responded, and would do the same at another address.
         if (failure.kind !== 'outage') throw failure
         failures.push([target, failure])
       }
     }
-    throw allFailed(failures)
+    throw combineFailures(failures)
   }
   return {
     async request(path, options = {}) {
@@ -93,6 +94,10 @@ export function httpClient(address: HttpAddress, service: RestService): HttpClie
   }
 }
 
+/**
+ * Asks the connection's write guard to allow a request that changes something. Throws if the connection is read-only. If the guard
+ * returns a function, that must be called with the request's error, or with undefined after a success.
+ */
 function admitWrite({ url, writeGuard }: HttpAddress, path: string, { method = 'GET' }: RequestOptions): EndWrite | undefined {
   if (writeGuard === undefined) throw readOnlyError(url)
   return writeGuard.admit({ operation: method, listResources: () => [path] })
@@ -106,10 +111,15 @@ const rateLimitRetriesMax = 3
 const retryAfterMaxMs = 5_000
 
 /** Repeats a request that was rejected with 429, after the pause that the service asks for. */
-async function sendWithRetries(...request: Parameters<typeof send>): Promise<HttpResponse> {
-  const { signal } = request[3]
+async function sendWithRetries(
+  url: string,
+  target: HttpTarget,
+  headers: Readonly<Record<string, string>>,
+  options: RequestOptions & RestService,
+): Promise<HttpResponse> {
+  const { signal } = options
   for (let retries = 0; ; retries += 1) {
-    const { retryAfter, ...response } = await send(...request)
+    const { retryAfter, ...response } = await send(url, target, headers, options)
     if (response.status !== 429 || retries === rateLimitRetriesMax) return response
     const pauseMs = /^\d+$/.test(retryAfter ?? '') ? Number(retryAfter) * 1_000 : 250 * 2 ** retries
     if (pauseMs > retryAfterMaxMs) return response
@@ -124,8 +134,11 @@ async function send(
   headers: Readonly<Record<string, string>>,
   { signal, method = 'GET', body, timeoutMs, contentType, responseBytesMax, responseEncoding }: RequestOptions & RestService,
 ): Promise<HttpResponse & { readonly retryAfter: string | undefined }> {
-  const either = AbortSignal.any([AbortSignal.timeout(timeoutMs ?? requestTimeoutMs), ...(signal === undefined ? [] : [signal])])
-  const sent =
+  const timeoutOrAbort = AbortSignal.any([
+    AbortSignal.timeout(timeoutMs ?? requestTimeoutMs),
+    ...(signal === undefined ? [] : [signal]),
+  ])
+  const requestFields =
     body === undefined
       ? { method, headers }
       : {
@@ -135,35 +148,42 @@ async function send(
         }
   const sendOnce = async () => {
     const { request } = await import('undici')
-    const response = await request(url, { ...sent, dispatcher, signal: either, headersTimeout: timeoutMs ?? null })
+    const response = await request(url, {
+      ...requestFields,
+      dispatcher,
+      signal: timeoutOrAbort,
+      headersTimeout: timeoutMs ?? null,
+    })
     return {
       status: response.statusCode,
-      location: firstOf(response.headers['location']),
-      retryAfter: firstOf(response.headers['retry-after']),
+      location: readFirstValue(response.headers['location']),
+      retryAfter: readFirstValue(response.headers['retry-after']),
       text: await boundedText(response.body, responseBytesMax, responseEncoding),
     }
   }
   try {
     // The server may have closed a kept-alive connection in the meantime, so try once more.
-    return await sendOnce().catch(error => (isClosed(error) ? sendOnce() : Promise.reject(error as Error)))
+    return await sendOnce().catch(error => (isConnectionClosed(error) ? sendOnce() : Promise.reject(error as Error)))
   } catch (error) {
     throw error instanceof HttpError ? error : new HttpError('outage', describeRequestError(error, url), { cause: error })
   }
 }
 
-const isClosed = (error: unknown): boolean =>
+const isConnectionClosed = (error: unknown): boolean =>
   ['UND_ERR_SOCKET', 'ECONNRESET', 'EPIPE'].includes(String((error as { code?: unknown }).code))
 
-const firstOf = (header: string | readonly string[] | undefined): string | undefined =>
+const readFirstValue = (header: string | readonly string[] | undefined): string | undefined =>
   typeof header === 'string' ? header : header?.[0]
 
 /** Combines the errors of all attempts. If they are all the same, the message appears only once. */
-function allFailed(failures: readonly (readonly [HttpTarget, HttpError])[]): HttpError {
-  const [first] = failures
-  const errorParts = first?.[1].response === undefined ? {} : { response: first[1].response }
+function combineFailures(failures: readonly (readonly [HttpTarget, HttpError])[]): HttpError {
+  const [firstTarget, firstError] = failures[0] ?? []
+  const errorParts = firstError?.response === undefined ? {} : { response: firstError.response }
   const messages = new Set(failures.map(([, failure]) => failure.message))
-  if (first !== undefined && messages.size === 1)
-    return new HttpError('outage', `${first[0].url}: ${first[1].message}`, errorParts)
-  const each = failures.map(([{ url, via }, { message }]) => `${[url, via].filter(it => it !== '').join(' ')}: ${message}`)
-  return new HttpError('outage', each.join('; '), errorParts)
+  if (firstTarget !== undefined && firstError !== undefined && messages.size === 1)
+    return new HttpError('outage', `${firstTarget.url}: ${firstError.message}`, errorParts)
+  const descriptions = failures.map(
+    ([{ url, via }, { message }]) => `${[url, via].filter(it => it !== '').join(' ')}: ${message}`,
+  )
+  return new HttpError('outage', descriptions.join('; '), errorParts)
 }

@@ -25,7 +25,10 @@ export interface PartitionOffset extends TopicPartition {
 
 export type LogEnd = PartitionOffset & Pick<OffsetAnswer, 'error'>
 
-/** Everything that the waits read from the cluster. A request that fails rejects with a `KafkaClientError`. */
+/**
+ * The read access that a test cluster needs to wait for a condition, such as the arrival of records, and to explain a timeout.
+ * A request that fails rejects with a `KafkaClientError`.
+ */
 export interface ClusterReader {
   /** Omits the topics that do not exist. */
   describeTopics(names: readonly string[], signal: AbortSignal): Promise<readonly TopicPartitions[]>
@@ -38,9 +41,10 @@ export interface ClusterReader {
   listGroupIds(): Promise<readonly string[]>
   /** The committed offsets, or the start offsets of a share group. An offset of -1 means that there is none. */
   readGroupOffsets(group: GroupDescription, signal: AbortSignal): Promise<readonly PartitionOffset[]>
+  /** What the brokers have recorded about the requests of their clients. */
   readClientActivity(): Promise<ClientActivity>
   listBrokers(): readonly { readonly brokerId: number; readonly state: string }[]
-  /** One sentence for each fault. */
+  /** Returns one sentence for each injected fault that has not ended. */
   describeActiveFaults(): readonly string[]
 }
 

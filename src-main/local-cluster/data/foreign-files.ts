@@ -1,8 +1,10 @@
+// The user can choose any directory as Brokerbench's data directory. This module detects files in it that have one of our names but
+// belong to another program, so that they are not destroyed.
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isSecured } from '../security/cluster-security.ts'
 
-/** The files in a data directory that have a format number. One that has none would be renamed to `.bad`. */
+/** Our JSON files that have a `version` field. A file with such a name but no version would be taken for damaged, and renamed to `.bad`. */
 const versionedFiles: ReadonlySet<string> = new Set(
   'cluster settings newer-settings secrets tabs decoders cluster-ids topic-notes kafka-connect aws-glue drafts'
     .split(' ')
@@ -11,8 +13,9 @@ const versionedFiles: ReadonlySet<string> = new Set(
 
 /** Returns the name of an entry that someone else wrote, and that Brokerbench would replace, rename or delete in this directory. */
 export function findForeignEntry(dataDirectory: string): string | undefined {
-  // Every cluster leaves its lock file, so from then on an unexpected file is one of ours that was damaged.
-  if (/^process \d+ thread \d+$/m.test(readText(join(dataDirectory, '.lock')))) return undefined
+  // Our lock file stays after a cluster has stopped. If it is there, the directory is ours, and an odd file is merely damaged.
+  const hasOurLockFile = /^process \d+ thread \d+$/m.test(readText(join(dataDirectory, '.lock')))
+  if (hasOurLockFile) return undefined
   return listNames(dataDirectory).find(name => isForeign(dataDirectory, name))
 }
 
@@ -21,8 +24,9 @@ function isForeign(dataDirectory: string, name: string): boolean {
   if (/^broker-\d+$/.test(name)) return listNames(path).length > 0 && !existsSync(join(path, 'meta.properties'))
   if (name === 'security') return listNames(path).length > 0 && !isSecured(dataDirectory)
   if (name === '.lock') return readText(path) !== ''
+  // Our `running.json` always has a field named `proof`.
   if (name === 'running.json') return !isEmptyOrMatches(path, /"proof":/)
-  // A pattern also recognises a file of ours that was cut off. Other programs' settings may have comments, so they need not parse either.
+  // Look for a whole number in `version`. Parsing would not tell a truncated file of ours from another program's JSON with comments.
   return versionedFiles.has(name) && !isEmptyOrMatches(path, /"version": ?\d+\s*(?:[,}]|$)/)
 }
 
@@ -31,7 +35,7 @@ function isEmptyOrMatches(path: string, pattern: RegExp): boolean {
   return text === '' || pattern.test(text)
 }
 
-/** A file that cannot be read is reported when it is used. */
+/** A missing or unreadable file counts as empty. The error is reported later, when the file is used. */
 function readText(path: string): string {
   try {
     return readFileSync(path, 'utf8')
@@ -40,7 +44,7 @@ function readText(path: string): string {
   }
 }
 
-/** A directory that cannot be read is reported when it is used. */
+/** A missing or unreadable directory counts as empty. The error is reported later, when the directory is used. */
 function listNames(path: string): string[] {
   try {
     return readdirSync(path)

@@ -20,7 +20,7 @@ export interface KeyRanges {
   /** For each partition, the first offset after the earlier point in time, if one is given. */
   readonly sinceOffsets: ReadonlyMap<number, number> | undefined
   readonly offsetsTotal: number
-  /** The number of offsets before the log start offsets. */
+  /** The sum of the log start offsets, which is the number of offsets that have been deleted. */
   readonly offsetsDeleted: number
   /** The id of the scanned topic, by which later reads notice that it was recreated. */
   readonly known: KnownTopic
@@ -34,6 +34,7 @@ export async function resolveKeyRanges(reader: TopicReader, source: Omit<OffsetL
   const start = await reader.resolveStart({ partitions: request.partitions, start: { kind: 'oldest' }, signal })
   const logs = start.partitions.filter(({ partition }) => !start.unreadable.has(partition))
   const lookup = { ...source, logs }
+  // These lists, and those derived from them, have one offset for each entry of `logs`.
   const [requestedEnds, requestedSince] = await Promise.all([
     firstOffsetsAfter(request.at, lookup),
     request.since === null ? undefined : firstOffsetsAfter(request.since, lookup),
@@ -43,7 +44,7 @@ export async function resolveKeyRanges(reader: TopicReader, source: Omit<OffsetL
   const endOffsets = clampToLogs(requestedEnds, logs)
   const sinceOffsets = requestedSince && clampToLogs(requestedSince, logs)
   const ranges = logs.map(({ partition, startOffset: from }, index): ReadRange => {
-    // The reader advances `next` and `done` as it fetches the range.
+    // `next` and `done` are offsets that track the progress within the range. The reader advances them as it fetches.
     return { partition, from, to: endOffsets[index] ?? from, next: from, done: from }
   })
   return {

@@ -15,6 +15,7 @@ export interface NewestOfKeyRequest {
   readonly keys: NonNullable<ParsedOf<'transfer.export'>['keys']>
   readonly decoding: Decoding
   readonly signal: AbortSignal
+  /** The seed for hashing keys. */
   readonly seed: number
   readonly onProgress: (keys: TopicKeys) => void
 }
@@ -28,21 +29,31 @@ export async function createNewestOfKeyFilter(
 ): Promise<(partition: number, record: LogRecord) => boolean> {
   const { client, topic, partitions, isolation, signal, seed, decoding } = request
   const { at, since } = request.keys
-  const keys = await openKeys({ client, request: { topic, partitions, isolation, at, since }, filter: undefined, signal, seed })
-  if (keys.keyRanges.unreadable !== null) throw refused(keys.keyRanges.unreadable, 'Wait until the partition has a leader.')
-  await keys.read(() => request.onProgress(keys))
-  if (keys.counts.leftOut > 0)
+  const topicKeys = await openKeys({
+    client,
+    request: { topic, partitions, isolation, at, since },
+    filter: undefined,
+    signal,
+    seed,
+  })
+  if (topicKeys.keyRanges.unreadable !== null)
+    throw refused(topicKeys.keyRanges.unreadable, 'Wait until the partition has a leader.')
+  await topicKeys.read(() => request.onProgress(topicKeys))
+  const hasTooManyKeys = topicKeys.counts.leftOut > 0
+  if (hasTooManyKeys)
     throw refused(
       `the topic has more than ${keysMax.toLocaleString('en-US')} keys`,
       'Export single partitions one after another.',
     )
-  const { table } = keys
-  const isChosen = new Uint8Array(table.count)
-  const all = Uint32Array.from({ length: table.count }, (_, id) => id)
-  await prepareKeys(keys, decoding)
-  for (const id of filterKeys(keys, all, request.keys, decoding).ids) isChosen[id] = 1
+  // The table gives each key an id, counting from 0, and stores the offset of its newest record. `find` is negative for an unknown key.
+  const { table } = topicKeys
+  const isSelectedById = new Uint8Array(table.count)
+  const allIds = Uint32Array.from({ length: table.count }, (_, id) => id)
+  // The selection applies to decoded keys, so their format and schemas are loaded first.
+  await prepareKeys(topicKeys, decoding)
+  for (const id of filterKeys(topicKeys, allIds, request.keys, decoding).ids) isSelectedById[id] = 1
   return (partition, { key, offset }) => {
     const id = table.find(partition, key)
-    return id >= 0 && table.offsets[id] === offset && isChosen[id] === 1
+    return id >= 0 && table.offsets[id] === offset && isSelectedById[id] === 1
   }
 }

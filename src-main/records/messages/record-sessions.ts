@@ -1,3 +1,5 @@
+// A session is one view of a topic, which the user pages through forwards or backwards. A page merges the records of one cursor per
+// partition. It begins and ends at a `Cut`, which is a list with one offset for each partition, such as [10, 40].
 import { randomBytes } from 'node:crypto'
 import { describeTopicConfigs } from '../../../broker-core/client/admin/configs.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -27,7 +29,7 @@ import { BatchCache } from '../reading/batch-cache.ts'
 
 const sessionsMax = 256
 const sessionsPerCallerMax = 64
-const idleMs = 900_000
+const idleTimeoutMs = 900_000
 const sweepIntervalMs = 60_000
 /** The fetch budget that all cursors of a page share. Each gets between `cursorBytesMin` and `cursorBytesMax`. */
 const readBytesMax = 8_388_608
@@ -37,6 +39,7 @@ const cursorBytesMax = 524_288
 const forwardPages = 3
 
 interface Session {
+  /** The id of the client that has opened the session, such as a window of the UI. */
   readonly caller: string
   readonly reader: TopicReader
   readonly source: PartitionSource
@@ -46,6 +49,7 @@ interface Session {
   readonly include: (record: LogRecord) => boolean
   readonly decoding: Decoding
   readonly columns: RowColumns
+  /** The start and end offset of each partition, as of the last page. */
   readonly bounds: PartitionBounds[]
   /** The offsets at which the session started. Undefined for a time range, whose rows are ordered by timestamp alone. */
   readonly anchor: Cut | undefined
@@ -61,13 +65,13 @@ interface Session {
 }
 
 export interface RecordSessions {
-  /** `name` is the id of a session that is being reopened. */
+  /** Creates an id for the session, unless it is being reopened under `id`. */
   open(
     client: KafkaClient,
     request: ParsedOf<'records.open'>,
     decoding: Decoding,
     context: CallContext,
-    name?: string,
+    id?: string,
   ): Promise<RecordSession>
   has(session: string): boolean
   page(request: ParsedOf<'records.page'>, signal: AbortSignal): Promise<RecordPage>
@@ -80,13 +84,13 @@ export interface RecordSessions {
 export function createRecordSessions(nowMs: () => number): RecordSessions {
   const sessions = new Map<string, Session>()
   const sweeper = setInterval(() => {
-    for (const [id, session] of sessions) if (nowMs() - session.usedAtMs > idleMs) sessions.delete(id)
+    for (const [id, session] of sessions) if (nowMs() - session.usedAtMs > idleTimeoutMs) sessions.delete(id)
   }, sweepIntervalMs)
   sweeper.unref()
-  const watched = new WeakSet<Caller>()
-  const forgetWhenGone = (caller: Caller) => {
-    if (watched.has(caller)) return
-    watched.add(caller)
+  const watchedCallers = new WeakSet<Caller>()
+  const closeSessionsWithCaller = (caller: Caller) => {
+    if (watchedCallers.has(caller)) return
+    watchedCallers.add(caller)
     caller.onClose(() => {
       for (const [id, session] of sessions) if (session.caller === caller.id) sessions.delete(id)
     })
@@ -95,13 +99,14 @@ export function createRecordSessions(nowMs: () => number): RecordSessions {
     async open(client, request, decoding, context, id = randomBytes(12).toString('base64url')) {
       const { signal, caller } = context
       const columns = rowColumns(request, decoding)
-      // The first page needs the sample, so both are read at the same time.
+      // The first page needs the topic's usual formats, which are detected from a sample. Start that while the offsets are looked up.
       void decoding.loadUsualFormats()
+      // Pages get a connection of their own, so that the user does not wait behind other requests.
       const batches = new BatchCache(request.inBackground === true ? client : withConnection(client, 'pages'))
       const reader = new TopicReader(batches.wrap(), request)
       const [start, timestampType] = await Promise.all([
         reader.resolveStart({ ...request, signal }),
-        timestampTypeOf(client, request.topic, signal),
+        readTimestampType(client, request.topic, signal),
       ])
       const partitions = start.partitions.map(it => it.partition)
       evictIfFull(sessions, caller.id)
@@ -111,7 +116,7 @@ export function createRecordSessions(nowMs: () => number): RecordSessions {
       const reading = { reader, source, skipped, batches, partitions, include, decoding, columns, anchor }
       const session = { caller: caller.id, ...reading, bounds: [...start.partitions] }
       sessions.set(id, newSession(session, nowMs()))
-      forgetWhenGone(caller)
+      closeSessionsWithCaller(caller)
       return {
         session: id,
         topic: request.topic,
@@ -130,9 +135,10 @@ export function createRecordSessions(nowMs: () => number): RecordSessions {
       if (request.from.length !== session.partitions.length)
         throw badInput(`from must have ${session.partitions.length} offsets, one per partition`)
       session.usedAtMs = nowMs()
+      // Wait for the session's previous page, whether or not it succeeds.
       const result = session.last.then(
-        () => pageOf(session, request, signal, nowMs),
-        () => pageOf(session, request, signal, nowMs),
+        () => readPage(session, request, signal, nowMs),
+        () => readPage(session, request, signal, nowMs),
       )
       session.last = result.catch(() => undefined)
       return await result
@@ -146,7 +152,10 @@ export function createRecordSessions(nowMs: () => number): RecordSessions {
   }
 }
 
-/** A partition whose lookup has failed would be read from offset 0, which is right only for the oldest records. */
+/**
+ * Limits reading to the session's offset ranges. A partition whose start offset could not be looked up is skipped, unless the session
+ * starts at the oldest records, for which offset 0 will do.
+ */
 function limitToStart(reader: TopicReader, start: StartOffsets, isFromOldest: boolean): Pick<Session, 'source' | 'skipped'> {
   const ranges = new Map(start.ranges)
   const skipped: string[] = []
@@ -167,7 +176,7 @@ const newSession = (session: Omit<Session, 'lastCursors' | 'missing' | 'last' | 
   usedAtMs,
 })
 
-async function pageOf(
+async function readPage(
   session: Session,
   request: ParsedOf<'records.page'>,
   signal: AbortSignal,
@@ -176,7 +185,7 @@ async function pageOf(
   const startMs = nowMs()
   signal.throwIfAborted()
   session.missing = [...session.skipped]
-  const cursors = cursorsFor(session, request)
+  const cursors = prepareCursors(session, request)
   session.lastCursors.delete(request.direction)
   const bytesMax = Math.min(cursorBytesMax, Math.max(cursorBytesMin, Math.floor(readBytesMax / cursors.length)))
   const { anchor, decoding, columns } = session
@@ -189,43 +198,48 @@ async function pageOf(
 }
 
 /** Reuses the last page's cursors when this page continues it. Exhausted ones are replaced, because their partition may have grown. */
-function cursorsFor(session: Session, request: ParsedOf<'records.page'>): readonly PartitionCursor[] {
+function prepareCursors(session: Session, request: ParsedOf<'records.page'>): readonly PartitionCursor[] {
   const { direction, from } = request
   const last = session.lastCursors.get(direction)
-  const continues = last !== undefined && last.cut.every((offset, index) => offset === from[index])
-  const firstWidth = Math.ceil((request.count / session.partitions.length) * 1.25) + lookAhead + 1
-  const failed = (partition: number, error: unknown) => void session.missing.push(`partition ${partition}: ${reasonOf(error)}`)
+  const continuesLastPage = last !== undefined && last.cut.every((offset, index) => offset === from[index])
+  // Estimates what each cursor needs: its share of the page, a margin of 25%, and the records that it looks ahead at for sorting.
+  const recordsPerCursor = Math.ceil((request.count / session.partitions.length) * 1.25) + lookAhead + 1
+  const noteUnreadable = (partition: number, error: unknown) =>
+    void session.missing.push(`partition ${partition}: ${reasonOf(error)}`)
   return session.partitions.map((partition, index) => {
-    const lastCursor = continues ? last.cursors[index] : undefined
+    const lastCursor = continuesLastPage ? last.cursors[index] : undefined
     if (lastCursor !== undefined && !lastCursor.isExhausted()) return lastCursor
     const { source, include } = session
     const options: CursorOptions = { partition, source, include, bounds: session.bounds[index] as PartitionBounds }
     const at = from[index] as number
     return tolerantCursor(
-      direction === 'forward' ? forwardCursor(options, at, firstWidth * forwardPages) : backwardCursor(options, at, firstWidth),
-      failed,
+      direction === 'forward'
+        ? forwardCursor(options, at, recordsPerCursor * forwardPages)
+        : backwardCursor(options, at, recordsPerCursor),
+      noteUnreadable,
     )
   })
 }
 
 function createRecordPredicate(request: ParsedOf<'records.open'>): Session['include'] {
-  const isIn = inTimeRange(request)
-  return record => (request.showControl || record.control === null) && isIn(record)
+  const isInTimeRange = inTimeRange(request)
+  return record => (request.showControl || record.control === null) && isInTimeRange(record)
 }
 
 function evictIfFull(sessions: Map<string, Session>, caller: string): void {
-  const oldestOf = (candidates: readonly [string, Session][]) =>
-    candidates.reduce((oldest, it) => (it[1].usedAtMs < oldest[1].usedAtMs ? it : oldest))
-  const own = [...sessions].filter(([, session]) => session.caller === caller)
-  const first = own[0]
-  if (own.length >= sessionsPerCallerMax && first !== undefined) sessions.delete(oldestOf(own)[0])
-  else if (sessions.size >= sessionsMax) {
-    if (first === undefined) throw refused('too many topics are open in other windows: close some of them')
-    sessions.delete(oldestOf(own)[0])
-  }
+  const ownSessions = [...sessions].flatMap(([id, session]) => (session.caller === caller ? [{ id, session }] : []))
+  const isFull = ownSessions.length >= sessionsPerCallerMax || sessions.size >= sessionsMax
+  if (!isFull) return
+  if (ownSessions.length === 0) throw refused('too many topics are open in other windows: close some of them')
+  const leastRecentlyUsed = ownSessions.reduce((oldest, it) => (it.session.usedAtMs < oldest.session.usedAtMs ? it : oldest))
+  sessions.delete(leastRecentlyUsed.id)
 }
 
-async function timestampTypeOf(client: KafkaClient, topic: string, signal: AbortSignal): Promise<RecordSession['timestampType']> {
+async function readTimestampType(
+  client: KafkaClient,
+  topic: string,
+  signal: AbortSignal,
+): Promise<RecordSession['timestampType']> {
   const configs = await describeTopicConfigs(client, topic, { signal, timeoutMs: 2_000 }).catch(() => [])
   const value = configs.find(config => config.name === 'message.timestamp.type')?.value
   if (value === 'LogAppendTime') return 'append'

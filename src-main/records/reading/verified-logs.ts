@@ -1,4 +1,5 @@
-// Checks the scan cache against the broker before a scan uses it. The cache keeps one "log" of batches per partition, identified by an id.
+// A scan, such as a search, reads a whole range of a topic. The scan cache keeps the fetched batches, so that later scans need not fetch
+// them again. It has one "log" of batches per partition, identified by an id. This module checks those logs against the broker.
 import { describeConfigs } from '../../../broker-core/client/admin/configs.ts'
 import { type CancelSignal, orCancelled, throwIfCancelled } from '../../../broker-core/client/cancel.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
@@ -14,7 +15,7 @@ import type { CacheAccess, LogVersion, OpenedLog } from './scan-cache.ts'
 
 export type RemoteCache = Pick<RpcClient<CacheAccess>, 'call' | 'notify'>
 
-/** A cached log that must be compared with the leader's. */
+/** A cached log that must be compared with the leader's. Its `LogVersion` is the partition, the topic id and the leader epoch. */
 interface LogCheck extends LogVersion {
   readonly leaderId: number
   /** The log's id in the cache. */

@@ -9,7 +9,7 @@ export interface Needle {
   /** Every matching record contains these bytes, unless one of its `decodedParts` only reveals them when decoded. */
   readonly bytes: Uint8Array
   readonly caseSensitive: boolean
-  /** The parts whose decoded text may match although their bytes do not. */
+  /** The parts of a record, such as its key or value, whose decoded text may match although their bytes do not. */
   readonly decodedParts: readonly Part[]
   /** The bytes are a name in JSON, so they cannot be part of a hex dump or a number. */
   readonly isJsonName?: boolean
@@ -35,7 +35,10 @@ type ByteSearch = (from: number) => number
 
 const notFound = Number.POSITIVE_INFINITY
 
-/** Returns a function that prepares the search in a batch. Unless the needle is case sensitive, the case of ASCII letters is ignored. */
+/**
+ * Returns a function that prepares the search in a batch. Unless the needle is case sensitive, the case of ASCII letters is ignored.
+ * A letter may then also appear as a non-ASCII "lookalike", such as the Kelvin sign for `k`.
+ */
 export function needleSearch({
   bytes,
   caseSensitive,
@@ -47,6 +50,7 @@ export function needleSearch({
   const lookalikes = asciiLookalikes.filter(({ letter }) => caselessLetters.includes(letter))
   // A condition such as `total>850` is searched as text too. Its part `>850` is rare and has no letters, so one exact search for that
   // part rules out most batches.
+  // The pattern finds a comparison operator that is followed by at least two non-letters.
   const rareFragment = /[<>=!][^a-z]{2,}/i.exec(text)?.[0]
   return (batchBytes, segments = []) => {
     const buffer = Buffer.from(batchBytes.buffer, batchBytes.byteOffset, batchBytes.length)

@@ -36,11 +36,13 @@ export interface LagStore {
 }
 
 export function openLagStore({ nowMs, ...options }: HistoryOptions & { readonly nowMs: () => number }): LagStore {
+  // The history is stored in segment files, each for one period. The recorder decides which samples are worth storing.
   const folder = new HistoryFolder(options)
   const recorder = createLagRecorder()
   const stallTracker = createStallTracker()
   const query = <T>(run: (history: LagSegments) => Promise<T>) => folder.read(segments => run({ segments, pause: options.pause }))
   const startMs = nowMs()
+  // The history also notes each restart, before which no samples were taken for a while.
   folder.write(startMs, segment => segment.addRestart(startMs))
   return {
     add(atMs, groups, total, removed) {
@@ -62,6 +64,7 @@ export function openLagStore({ nowMs, ...options }: HistoryOptions & { readonly 
     lines: period => query(history => readLines(history, period, lagLinesMax)),
     liveLines(max, findTracker) {
       const toMs = nowMs()
+      // Selects the groups with the highest peak lag. A peak's `key` is the name of its group.
       const topGroups = createTopGroups(lagLinesMax)
       const doesGroupExist = (group: string) => findTracker(group) !== undefined
       for (const groupPeak of recorder.listRecentPeaks(toMs))

@@ -1,10 +1,9 @@
 import { formatPath, tryParsePath } from './field-path.ts'
 import { formatField, type RecordField } from './record-field.ts'
 
-/**
- * Converts between fields and the paths in the contract's `fields` and in stored columns. Those are older than queries, and spell a field
- * differently: `total`, `key:id`, `header:source`.
- */
+// The Messages table can show a field of each record as an extra column. A column path names that field, in API calls and in saved
+// columns. It has an older syntax than queries: `key:id` and `header:source` are `key.id` and `header.source` in a query, and `total`
+// is a field of the value in both. In a `RecordField`, `root` is the part of the record, and `steps` is the path within it.
 
 export const columnsMax = 16
 export const columnPathCharsMax = 400
@@ -26,15 +25,17 @@ function fromColumnPath(path: string): RecordField {
   const root = path.startsWith('key:') ? 'key' : 'value'
   const text = root === 'key' ? path.slice('key:'.length) : path
   const steps = tryParsePath(text)
+  // `tryParsePath` returns the position of a syntax error as a number. The whole text is then taken as the name of one property.
   return { root, steps: typeof steps === 'number' ? [text] : steps }
 }
 
 /** Returns the spelling that a query uses. It is the same for all paths to one field. */
 export const formatColumnTitle = (path: string): string => formatField(fromColumnPath(path))
 
-/** Appends the fields that can have a column and lack one, as far as the contract's limit allows. */
+/** Appends a column path for each of the fields that can have a column and has none yet, up to `columnsMax`. */
 export function appendColumnPaths(paths: readonly string[], fields: readonly RecordField[]): readonly string[] {
   const titles = new Set(paths.map(formatColumnTitle))
-  const added = new Set(fields.flatMap(field => (titles.has(formatField(field)) ? [] : (toColumnPath(field) ?? []))))
+  const newFields = fields.filter(field => !titles.has(formatField(field)))
+  const added = new Set(newFields.flatMap(field => toColumnPath(field) ?? []))
   return added.size === 0 ? paths : [...paths, ...added].slice(0, columnsMax)
 }

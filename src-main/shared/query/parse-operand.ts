@@ -3,6 +3,8 @@
 // - `total:10..20` and `total:[10 TO 20]` are ranges, `id:/^A-/` is a regular expression, and `total>100` is a comparison.
 // A comma is ambiguous. It may separate values, group the digits of a number (`1,000`), or be part of a value (`Smith,John`).
 // Where several interpretations are plausible, the test accepts all of them.
+// An item is the text between two commas, split at its wildcards into `Pieces`: `a*b,c` has the items ['a', 'b'] and ['c'].
+// A span is the operand's position in the query, to which an error points.
 import { parseSizeBytes } from '../text/amounts.ts'
 import { parseTime } from '../time/parse-time.ts'
 import type { RecordField } from '../fields/record-field.ts'
@@ -13,6 +15,7 @@ import { ungroupDigits } from '../text/typed-number.ts'
 
 export type Operator = ':' | '!=' | '<>' | ComparisonOperator
 
+/** One end of a range: a number such as `-5` or `1,000.5`, a date such as `2024-03-01`, or `*`. */
 const rangeEnd = String.raw`-?(?:\d+|\d{1,3}(?:,\d{3})+)(?:\.\d+)?|\d{4}-\d\d-\d\d|\*`
 /** `10..20`, where either end may be missing. */
 const dottedRange = new RegExp(String.raw`^(?<low>${rangeEnd})?\.\.(?<high>${rangeEnd})?$`)
@@ -118,6 +121,7 @@ function listExcluded(field: RecordField, operandText: string, items: readonly s
   return hasQuotes ? nonEmptyItems : [...nonEmptyItems, items.join(',')]
 }
 
+/** Whether the commas in an operand such as `1,500` can only be meant as thousands separators. */
 const isOneNumber = (field: RecordField, operandText: string): boolean =>
   groupedNumberFields.includes(field.root) || zeroPaddedGroup.test(operandText)
 
@@ -164,10 +168,10 @@ function normalizeOperand(
   }
   if (['partition', 'offset', 'leaderEpoch', 'producerId'].includes(field.root) && !isNumber)
     return { problem: `${field.root} is a number; for a field, write value.${field.root}` }
-  const time = parseTime(ungroupedOperand, validationTime)
-  const isValidTime = !('problem' in time)
+  const timeOrProblem = parseTime(ungroupedOperand, validationTime)
+  const isValidTime = !('problem' in timeOrProblem)
   if (isNumber || isValidTime) return ungroupedOperand
   // Other text is still a valid operand, unless the field needs a time, or the text is an ambiguous date such as 03/04/2024.
-  const mustBeValidTime = field.root === 'timestamp' || time.isUnclear === true
-  return mustBeValidTime ? time : ungroupedOperand
+  const mustBeValidTime = field.root === 'timestamp' || timeOrProblem.isUnclear === true
+  return mustBeValidTime ? timeOrProblem : ungroupedOperand
 }

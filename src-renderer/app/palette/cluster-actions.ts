@@ -1,3 +1,5 @@
+// Lists the command palette's actions for a whole cluster. `pageAction(texts, page, action, subject)` opens a page and triggers an action
+// on it, such as a dialog. `callAction` opens a page and calls the main process. `onlyIf` returns its actions, or an empty list.
 import type { SampleShopView } from '../../../src-main/contract/views/cluster.ts'
 import type { LocalBrokerView, LocalClusterView } from '../../../src-main/contract/views/local-cluster.ts'
 import type { ListedSnapshot } from '../../../src-main/contract/views/snapshots.ts'
@@ -17,8 +19,9 @@ export interface ClusterContext extends Target {
   readonly isSecured: boolean | undefined
   readonly hasConnect: boolean
   readonly hasRegistry: boolean
+  /** The sample shop is the built-in demo application. `isReading` is false while its consumers are paused. */
   readonly shop: Pick<SampleShopView, 'state' | 'isReading' | 'topics'> | undefined
-  /** Of the local cluster, newest first. */
+  /** The snapshots of the local cluster, newest first. */
   readonly snapshots: readonly Pick<ListedSnapshot, 'name'>[]
 }
 
@@ -54,7 +57,7 @@ export function otherActions(context: ClusterContext): Action[] {
   ]
 }
 
-/** Offered for read-only connections too, because their faults affect only the proxy's clients. */
+/** Fault injection is offered for read-only connections too. There, it only affects the clients that connect through the app's proxy. */
 function faultActions({ connection, local }: ClusterContext): Action[] {
   const page = { kind: 'faults', connection } as const
   return [
@@ -64,25 +67,26 @@ function faultActions({ connection, local }: ClusterContext): Action[] {
   ]
 }
 
+/** Snapshots exist only for the local cluster. A slice, which is an excerpt of a cluster's data, can be taken from any cluster. */
 function snapshotActions({ connection, local, snapshots }: ClusterContext): Action[] {
   const page = { kind: 'snapshots', connection } as const
   const slices = { kind: 'slices', connection } as const
-  const ofLocal = [
+  const localOnlyActions = [
     pageAction(words.saveState, page, 'save-state'),
     pageAction(words.restoreLatest, page, 'restore-snapshot'),
     ...snapshots.map(({ name }) => pageAction(words.restore(name), page, 'restore-snapshot', name)),
     pageAction(words.openBundle, slices, 'open-bundle'),
   ]
-  return [pageAction(words.takeSlice, slices, 'take-slice'), ...onlyIf(local !== undefined, ...ofLocal)]
+  return [pageAction(words.takeSlice, slices, 'take-slice'), ...onlyIf(local !== undefined, ...localOnlyActions)]
 }
 
 function localActions(connection: string, local: LocalClusterView): Action[] {
   const overview = { kind: 'overview', connection } as const
-  const hasStopped = local.brokers.some(({ state }) => state === 'stopped' || state === 'failed')
+  const hasStoppedBroker = local.brokers.some(({ state }) => state === 'stopped' || state === 'failed')
   return [
     ...local.brokers.flatMap(broker => singleBrokerActions(connection, broker)),
     ...onlyIf(
-      hasStopped,
+      hasStoppedBroker,
       callAction(words.startCluster, overview, () => bridge.call('local.start', undefined)),
     ),
     ...onlyIf(
@@ -111,9 +115,12 @@ function singleBrokerActions(connection: string, { brokerId, state, isVoter }: L
 function shopActions({ connection, shop }: ClusterContext): Action[] {
   if (shop === undefined) return []
   const overview = { kind: 'overview', connection } as const
-  const read = () => bridge.call('sampleShop.read', { connection, isReading: !shop.isReading })
+  const toggleConsumers = () => bridge.call('sampleShop.read', { connection, isReading: !shop.isReading })
   return [
-    ...onlyIf(shop.state === 'running', callAction(shop.isReading ? words.pauseShop : words.resumeShop, overview, read)),
+    ...onlyIf(
+      shop.state === 'running',
+      callAction(shop.isReading ? words.pauseShop : words.resumeShop, overview, toggleConsumers),
+    ),
     ...onlyIf(shop.topics.length > 0, pageAction(words.deleteShop, overview, 'delete-shop')),
   ]
 }

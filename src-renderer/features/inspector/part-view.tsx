@@ -48,11 +48,12 @@ export function PartView(props: PartViewProps) {
   return <Panes {...props} part={part} />
 }
 
+/** Shows the decoded text and the hex dump side by side, or only one of them. */
 function Panes(props: PartViewProps & { readonly part: DecodedPart }) {
   const { part, title, record, name, decoder } = props
   const isOnlyBytes = part.text === null || part.decoder === 'hex'
   const showsTextAndBytes = props.showHex && !isOnlyBytes
-  // The link highlights the same field in both panes, so it is only used while both are shown.
+  // When the user picks a field in the text or in the bytes, the field link highlights it in both. It needs both panes.
   const fieldLink = useFieldLink({ record, part: name, decoder })
   const activeLink = showsTextAndBytes ? fieldLink : undefined
   return (
@@ -77,7 +78,8 @@ function Panes(props: PartViewProps & { readonly part: DecodedPart }) {
 
 /** Warns if the part cannot be decoded or does not match its schema, or if its schema was guessed or not validated. */
 function DecodingBanners({ part, decoder, damage }: Pick<TextPaneProps, 'part' | 'decoder' | 'damage'>) {
-  // A poison record breaks its topic's usual format. The inspector has a separate banner for that, which replaces the first two.
+  // A poison record breaks its topic's usual format. The inspector has a separate banner for that, so the warnings about a decoding
+  // failure and a schema mismatch (`misfit`) are left out.
   const isPoisonRecord = part.poison !== undefined
   const usedDecoder = decoder === 'auto' ? part.decoder : decoder
   return (
@@ -156,6 +158,7 @@ function useTreeNodes({ name, part, tree }: TextPaneProps, longText: LongText) {
   const laterChunks = listChunksToParse(longText)
   const truncated = part.truncated && (longText.isLoading || !longText.isWhole)
   const isKeyOrValue = name === 'key' || name === 'value'
+  // Only a key or a value can be shown as a tree, whose paths then start with that name.
   const rootName = tree !== null && isKeyOrValue && hasTree(part) ? name : null
   return useMemo(
     () => rootName && listPartNodes(rootName, { language: part.language, text: firstChunk + laterChunks.join(''), truncated }),

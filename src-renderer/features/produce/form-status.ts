@@ -18,13 +18,14 @@ export type FormStatus = { readonly note: string; readonly mismatch?: TypeMismat
   | { readonly tone: 'warn'; readonly main: string; readonly rest: string }
 )
 
-/** Replaces the bytes of a header name that are not valid UTF-8. */
+/** A header name contains this character if its original bytes were not valid UTF-8. */
 const replacementCharacter = '\uFFFD'
 
+/** The status of a form with a template, which generates many records. */
 export const templateStatus: FormStatus = { tone: 'good', note: words.many }
 export const loadingStatus: FormStatus = { tone: 'good', note: words.loading }
 
-/** Says why the record cannot be sent. If it can, warns about what is unusual. */
+/** Shows `problem` if the record cannot be sent. Otherwise warns about oddities, such as a field whose type differs from other records. */
 export function findRecordStatus(form: ProduceForm, problem: string | undefined, usualTypes: UsualTypes | undefined): FormStatus {
   if (problem !== undefined) return { tone: 'warn', main: words.notReady, rest: '', note: problem }
   if (form.headers.some(({ name }) => name.includes(replacementCharacter))) return { tone: 'warn', ...texts.warnings.headerName }

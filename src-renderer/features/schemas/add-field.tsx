@@ -12,14 +12,15 @@ import { texts } from './texts.ts'
 import styles from './schemas.module.css'
 
 const words = texts.addField
-const types = (['text', 'integer', 'number', 'boolean'] as const).map(value => ({ value, label: words.types[value] }))
+const typeOptions = (['text', 'integer', 'number', 'boolean'] as const).map(value => ({ value, label: words.types[value] }))
 
 interface AddFieldProps {
   readonly draft: { readonly connection: string; readonly type: SchemaType; readonly schema: string }
+  /** Called with the new text of the schema. */
   readonly onAdded: (schema: string) => void
 }
 
-/** Adds an optional field to a draft, in the syntax of its format. */
+/** A button that opens a dialog for adding an optional field to the schema that is being edited, whatever its format. */
 export function AddField(props: AddFieldProps) {
   const [isOpen, setOpen] = useState(false)
   return (
@@ -51,7 +52,7 @@ function AddFieldDialog({ draft, onAdded, onClose }: AddFieldProps & { readonly 
     >
       <div className={styles.form}>
         <TextField label={words.name} hint={words.hint} value={name} onChange={setName} mono />
-        <Select label={words.type} value={type} options={types} onChange={setType} />
+        <Select label={words.type} value={type} options={typeOptions} onChange={setType} />
         {failure !== undefined && <FailureText failure={failure} />}
       </div>
     </FormDialog>

@@ -29,14 +29,15 @@ export interface FilterProps {
   readonly onFilter: (filter: TimelineFilter) => void
 }
 
-/** An option value that cannot collide with a topic, group or broker name. */
-const noChoice = '\u0000any'
+/** The value of the options that mean any topic, group or broker. It cannot collide with a real name. */
+const anyValue = '\u0000any'
 
-type Change = (part: { readonly [Name in keyof TimelineFilter]: TimelineFilter[Name] | undefined }) => void
+/** Updates some criteria of the filter. An undefined value removes its criterion. */
+type ChangeFilter = (part: { readonly [Name in keyof TimelineFilter]: TimelineFilter[Name] | undefined }) => void
 
-/** Filters the events. The filter is stored in the URL. */
+/** The filter above the timeline of cluster events: a search field, and a popover with the other criteria. It is stored in the URL. */
 export function FilterBar({ connection, brokers, filter, onFilter }: FilterProps) {
-  const change: Change = part => onFilter(omitUndefined({ ...filter, ...part }))
+  const change: ChangeFilter = part => onFilter(omitUndefined({ ...filter, ...part }))
   const summary = listActiveCriteria(filter).join(', ')
   return (
     <div className={styles.filters} role="group" aria-label={words.name}>
@@ -55,7 +56,7 @@ export function FilterBar({ connection, brokers, filter, onFilter }: FilterProps
             align="start"
             sideOffset={4}
           >
-            <Choices connection={connection} brokers={brokers} filter={filter} change={change} />
+            <CriteriaForm connection={connection} brokers={brokers} filter={filter} change={change} />
           </Popover.Content>
         </Popover.Portal>
       </Popover.Root>
@@ -76,7 +77,7 @@ function listActiveCriteria({
   return [
     topic,
     partition === undefined ? undefined : words.partition(partition),
-    group === undefined ? undefined : groupName(group),
+    group === undefined ? undefined : formatGroupName(group),
     brokerId === undefined ? undefined : words.brokerId(brokerId),
     transactionalId,
     kinds?.map(kind => axisTexts.kinds[kind]).join(', '),
@@ -84,12 +85,13 @@ function listActiveCriteria({
   ].filter(choice => choice !== undefined)
 }
 
-function Choices(props: SubjectsProps) {
+/** The content of the popover. It has no picker for a partition or a transactional id, so those criteria can only be removed. */
+function CriteriaForm(props: CriteriaProps) {
   const { filter, change } = props
   const { partition, transactionalId, onlyProblems, kinds } = filter
   return (
     <>
-      <Subjects {...props} />
+      <ResourcePickers {...props} />
       <KindMenu kinds={kinds} onKinds={next => change({ kinds: next })} />
       <Button
         isPressed={onlyProblems === true}
@@ -98,63 +100,63 @@ function Choices(props: SubjectsProps) {
         {words.problems}
       </Button>
       {partition !== undefined && (
-        <Removable what={words.partition(partition)} onRemove={() => change({ partition: undefined })} />
+        <RemovableCriterion what={words.partition(partition)} onRemove={() => change({ partition: undefined })} />
       )}
       {transactionalId !== undefined && (
-        <Removable what={words.transaction(transactionalId)} onRemove={() => change({ transactionalId: undefined })} />
+        <RemovableCriterion what={words.transaction(transactionalId)} onRemove={() => change({ transactionalId: undefined })} />
       )}
     </>
   )
 }
 
-type SubjectsProps = Pick<FilterProps, 'connection' | 'brokers' | 'filter'> & { readonly change: Change }
+type CriteriaProps = Pick<FilterProps, 'connection' | 'brokers' | 'filter'> & { readonly change: ChangeFilter }
 
 /** Searchable pickers for a topic, a group and a broker. */
-function Subjects({ connection, brokers, filter, change }: SubjectsProps) {
+function ResourcePickers({ connection, brokers, filter, change }: CriteriaProps) {
   const { topic, group, brokerId } = filter
   const topics = useTopicSummaries(connection) ?? []
   const groups = useGroupNamesAndTypes(connection) ?? []
-  const common = { placeholder: words.search, nothing: words.nothing }
-  const shown = {
+  const searchProps = { placeholder: words.search, nothing: words.nothing }
+  const captions = {
     topic: topic ?? words.anyTopic,
-    group: group === undefined ? words.anyGroup : groupName(group),
+    group: group === undefined ? words.anyGroup : formatGroupName(group),
     broker: brokerId === undefined ? words.anyBroker : words.brokerId(brokerId),
   }
   return (
     <>
       <SearchSelect
-        {...common}
-        label={words.choice(words.topic, shown.topic)}
-        value={topic ?? noChoice}
-        shown={shown.topic}
+        {...searchProps}
+        label={words.choice(words.topic, captions.topic)}
+        value={topic ?? anyValue}
+        shown={captions.topic}
         options={() => buildOptions(words.anyTopic, topics, ({ name }) => [name, name])}
-        onChange={name => change({ topic: chosen(name), partition: undefined })}
+        onChange={name => change({ topic: toCriterion(name), partition: undefined })}
       />
       <SearchSelect
-        {...common}
-        label={words.choice(words.group, shown.group)}
-        value={group ?? noChoice}
-        shown={shown.group}
-        options={() => buildOptions(words.anyGroup, groups, ({ group: id }) => [id, groupName(id)])}
-        onChange={id => change({ group: chosen(id) })}
+        {...searchProps}
+        label={words.choice(words.group, captions.group)}
+        value={group ?? anyValue}
+        shown={captions.group}
+        options={() => buildOptions(words.anyGroup, groups, ({ group: id }) => [id, formatGroupName(id)])}
+        onChange={id => change({ group: toCriterion(id) })}
       />
       <SearchSelect
-        {...common}
-        label={words.choice(words.broker, shown.broker)}
-        value={String(brokerId ?? noChoice)}
-        shown={shown.broker}
+        {...searchProps}
+        label={words.choice(words.broker, captions.broker)}
+        value={String(brokerId ?? anyValue)}
+        shown={captions.broker}
         options={() => buildOptions(words.anyBroker, brokers, ({ brokerId: id }) => [String(id), words.brokerId(id)])}
-        onChange={id => change({ brokerId: id === noChoice ? undefined : Number(id) })}
+        onChange={id => change({ brokerId: id === anyValue ? undefined : Number(id) })}
       />
     </>
   )
 }
 
-const chosen = (value: string): string | undefined => (value === noChoice ? undefined : value)
-const groupName = (group: string): string => (group === '' ? commonTexts.noGroupId : group)
+const toCriterion = (value: string): string | undefined => (value === anyValue ? undefined : value)
+const formatGroupName = (group: string): string => (group === '' ? commonTexts.noGroupId : group)
 
 const buildOptions = <T,>(anyLabel: string, all: readonly T[], optionOf: (one: T) => readonly [value: string, label: string]) => [
-  { value: noChoice, label: anyLabel },
+  { value: anyValue, label: anyLabel },
   ...all.map(one => {
     const [value, label] = optionOf(one)
     return { value, label }
@@ -166,13 +168,14 @@ const debounceMs = 250
 /** Debounces the input, so that the URL doesn't change with every keystroke. */
 function TextFilter({ text, onText }: { readonly text: string; readonly onText: (text: string) => void }) {
   const [typed, setTyped] = useState(text)
-  const settled = useDebounced(typed, debounceMs)
+  // Null while the user is still typing.
+  const debouncedText = useDebounced(typed, debounceMs)
   useEffect(() => setTyped(text), [text])
   const latest = useLatestValue({ text, onText })
   // Only typing updates the filter. A change of `text` comes from the URL.
   useEffect(() => {
-    if (settled !== null && settled !== latest.current.text) latest.current.onText(settled)
-  }, [settled, latest])
+    if (debouncedText !== null && debouncedText !== latest.current.text) latest.current.onText(debouncedText)
+  }, [debouncedText, latest])
   return (
     <div className={styles.filterText}>
       <TextField
@@ -189,13 +192,14 @@ function TextFilter({ text, onText }: { readonly text: string; readonly onText: 
   )
 }
 
+/** Selects the kinds of events, such as elections or rebalances. Undefined means all kinds, and so does unchecking the last one. */
 function KindMenu(props: {
   readonly kinds: readonly ShownKind[] | undefined
   readonly onKinds: (kinds: readonly ShownKind[] | undefined) => void
 }) {
   const chosen = props.kinds ?? timelineKinds
   const toggle = (kind: ShownKind) => {
-    const next = timelineKinds.filter(one => chosen.includes(one) !== (one === kind))
+    const next = timelineKinds.filter(other => (other === kind ? !chosen.includes(other) : chosen.includes(other)))
     props.onKinds(next.length === 0 || next.length === timelineKinds.length ? undefined : next)
   }
   return (
@@ -212,7 +216,7 @@ function KindMenu(props: {
   )
 }
 
-const Removable = ({ what, onRemove }: { readonly what: string; readonly onRemove: () => void }) => (
+const RemovableCriterion = ({ what, onRemove }: { readonly what: string; readonly onRemove: () => void }) => (
   <Button isPressed aria-label={words.remove(what)} title={what} onClick={onRemove}>
     <span className="cut">{what}</span>
     <X aria-hidden />

@@ -19,7 +19,7 @@ import { levelColours, type TrackName } from '../../common/monitoring/timeline-k
 import { texts } from '../../timeline/texts.ts'
 import styles from './timeline.module.css'
 
-const icons = {
+const kindIcons = {
   cluster: Boxes,
   broker: Server,
   disk: HardDrive,
@@ -49,8 +49,9 @@ export const Swatch = ({ event }: { readonly event: Pick<TimelineEvent, 'level'>
   <span className={styles.swatch} style={{ '--swatch': `var(${levelColours[event.level]})` } as CSSProperties} aria-hidden />
 )
 
+/** The icon and name of a kind of timeline event, such as an election. It is colored unless the event is mere information. */
 export function KindLabel({ kind, level = 'info' }: { readonly kind: ShownKind; readonly level?: TimelineEvent['level'] }) {
-  const Icon = icons[kind]
+  const Icon = kindIcons[kind]
   return (
     <span className={styles.kind} style={level === 'info' ? undefined : { color: `var(${levelColours[level]})` }}>
       <Icon size={14} strokeWidth={1.6} aria-hidden />
@@ -59,6 +60,7 @@ export function KindLabel({ kind, level = 'info' }: { readonly kind: ShownKind; 
   )
 }
 
+/** The icon and name of a track, which is a row of the timeline that groups related kinds of events. */
 export function TrackLabel({ name }: { readonly name: TrackName }) {
   const Icon = trackIcons[name]
   return (

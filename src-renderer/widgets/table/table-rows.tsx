@@ -51,7 +51,7 @@ export interface RowOptions<Row> {
 }
 
 export interface TableRowsProps<Row> extends RowOptions<Row> {
-  /** Which columns are shown, and how wide they are. */
+  /** Which columns are shown, and how wide they are. Its `template` is the CSS grid template of a row. */
   readonly choice: ColumnChoice<Row>
   readonly sorting: Sorting | null
   readonly onSort: (column: string) => void

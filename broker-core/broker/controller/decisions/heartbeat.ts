@@ -1,6 +1,6 @@
 // The controller's handling of BrokerHeartbeat (KIP-631). It returns the response and the metadata records to write, and changes
 // nothing itself. A broker normally goes from fenced to unfenced when it has caught up with the metadata, to controlled-shutdown
-// when it asks to stop, and to shutdown-now when it leads no partition any more. Ids such as REPL-19 refer to docs/rules.
+// when it asks to stop, and to shutdown-now when it leads no partition any more.
 
 import { errorCode } from '../../../kafka/model/kafka-errors.ts'
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
@@ -58,11 +58,12 @@ export function nextControlState(state: ControllerState, broker: BrokerRegistrat
 /** A broker may stop when it leads no partition, and all active brokers have read the records that moved its leaderships. */
 function mayShutDown(state: ControllerState, { brokerId }: BrokerRegistration): boolean {
   if (hasLeaderships(state, brokerId)) return false
+  // These are offsets in the metadata log: where this broker's leaderships were moved, and how far the slowest active broker has read.
   const shutdownOffset = state.sessions.shutdownOffset(brokerId)
   return shutdownOffset === undefined || shutdownOffset <= state.sessions.lowestActiveOffset()
 }
 
-/** BrokerHeartbeat (63). REPL-19 and REPL-20. */
+/** Handles a BrokerHeartbeat request (REPL-19, REPL-20). */
 export function decideBrokerHeartbeat(state: ControllerState, request: Request): ControllerDecision<Response> {
   const epochError = brokerEpochProblem(state.image, request.brokerId, request.brokerEpoch)
   const broker = state.image.brokers.get(request.brokerId)
@@ -102,7 +103,7 @@ function shouldTryUncleanRecovery(reports: readonly LogEndReport[] | undefined, 
   return supportsReports ? reports.length > 0 : isUnfencing
 }
 
-/** Returns the state as it will be once `records` are applied. */
+/** Returns the state as it will be once `records` are applied. The last argument of `evolveImage` keeps the image's offset and epoch. */
 const applyRecords = (state: ControllerState, records: readonly MetadataRecord[]): ControllerState =>
   records.length === 0 ? state : { ...state, image: evolveImage(state.image, records, state.image) }
 

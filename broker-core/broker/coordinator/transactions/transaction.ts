@@ -1,19 +1,23 @@
 import { assert } from '../../../kafka/base/assert.ts'
 import type { TransactionStatus } from '../../../kafka/protocol/persisted/transaction/transaction-record.ts'
 
-/** 0: first clients. 1: flexible records. 2: KIP-890, with an epoch per transaction and partitions added by the broker. */
+/**
+ * Kafka's `transaction.version`. 0 is the original protocol, and 1 only stores the state in flexible records. With 2 (KIP-890), each
+ * transaction gets a new epoch, and the broker adds the partitions instead of the client.
+ */
 export type TransactionVersion = 0 | 1 | 2
 
 export const noProducerId = -1
 export const noEpoch = -1
-/** TXN-04: the last epoch that a client may use. */
+/** The highest epoch that a client may use (TXN-04). */
 export const epochMax = 32_766
-/** The highest epoch, set only by a last abort or by the markers of a last transaction. No client ever has it. */
+/** This epoch is reserved for ending the last transaction of a producer id, which fences that id. No client ever gets it. */
 const fencingEpochMax = 32_767
 
+/** Partition numbers by topic. */
 export type Partitions = ReadonlyMap<string, ReadonlySet<number>>
 
-/** A transactional id with its present transaction: an immutable value that is stored as a whole. */
+/** The coordinator's state for one transactional id, including its current transaction. It is immutable, and stored as a whole. */
 export interface Transaction {
   readonly transactionalId: string
   readonly status: TransactionStatus
@@ -21,7 +25,7 @@ export interface Transaction {
   readonly producerEpoch: number
   /** The producer id before its last change. */
   readonly previousProducerId: number
-  /** In the Prepare states: the producer id with which the client continues after its epochs were used up (TXN-23). */
+  /** The producer id with which the client continues once its epochs are used up. Only set in the Prepare states (TXN-23). */
   readonly nextProducerId: number
   /**
    * The epoch before the last increase, if the client may not know the new one (TXN-03). Not stored, so it is lost with the
@@ -36,8 +40,8 @@ export interface Transaction {
   readonly clientVersion: TransactionVersion
 }
 
-/** The possible next states. Dead is a tombstone. Empty and Complete go to PrepareAbort only with version 2. */
-const transactionMoves: Readonly<Record<TransactionStatus, readonly TransactionStatus[]>> = {
+/** The valid next states. Dead is stored as a tombstone. Empty and the Complete states go to PrepareAbort only with version 2. */
+const validTransitions: Readonly<Record<TransactionStatus, readonly TransactionStatus[]>> = {
   Empty: ['Empty', 'Ongoing', 'PrepareAbort', 'Dead'],
   Ongoing: ['Ongoing', 'PrepareCommit', 'PrepareAbort'],
   PrepareCommit: ['CompleteCommit'],
@@ -45,24 +49,26 @@ const transactionMoves: Readonly<Record<TransactionStatus, readonly TransactionS
   CompleteCommit: ['Empty', 'Ongoing', 'PrepareAbort', 'Dead'],
   CompleteAbort: ['Empty', 'Ongoing', 'PrepareAbort', 'Dead'],
   Dead: [],
-  // In Kafka a step between Ongoing and PrepareAbort, which is never stored. Here both happen at once.
+  // Kafka passes through this state between Ongoing and PrepareAbort, but never stores it. This coordinator skips it.
   PrepareEpochFence: ['PrepareAbort'],
 }
 
+/** Returns the transaction with the change applied. Asserts that the change of state is valid. */
 export function next(
   transaction: Transaction,
   change: Partial<Transaction> & { readonly status: TransactionStatus },
 ): Transaction {
-  const isAllowed = transactionMoves[transaction.status].includes(change.status)
+  const isAllowed = validTransitions[transaction.status].includes(change.status)
   assert(isAllowed, `a transaction does not move from ${transaction.status} to ${change.status}`)
   return { ...transaction, ...change }
 }
 
 export const noPartitions: Partitions = new Map()
 
+/** Whether the epoch cannot be raised again for a client. It may still be raised once more, to fence the producer id. */
 export const isEpochExhausted = ({ producerEpoch }: Transaction): boolean => producerEpoch >= epochMax
 
-/** The last epoch of the producer id was used to fence it, so only another producer id can continue. */
+/** Whether even that fencing epoch has been used, so that the client can only continue with another producer id. */
 export const isEpochSpent = ({ producerEpoch }: Transaction): boolean => producerEpoch > epochMax
 
 export const epochAfter = ({ producerEpoch }: Transaction): number => Math.min(producerEpoch + 1, fencingEpochMax)

@@ -1,5 +1,6 @@
 // Checks the ACLs for the group APIs. Each check passes the allowed part of a request to `next`, the API's handler, and adds
-// authorization errors for the rest to the handler's response.
+// authorization errors for the rest to the handler's response. `access` checks the permissions of the request's principal, and records
+// each denial. `image` returns the current cluster metadata, and `response.zero` is a response with default values.
 
 import { aclOperation, aclResource, clusterName } from '../../../kafka/model/acls.ts'
 import { errorCode } from '../../../kafka/model/kafka-errors.ts'

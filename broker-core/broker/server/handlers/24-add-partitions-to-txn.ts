@@ -13,22 +13,21 @@ type Transaction = Request['transactions'][number]
 type Response = ResponseOf<typeof addPartitionsToTxn>
 type TopicResult = Response['resultsByTopicV3AndBelow'][number]
 
-const batchesSince = 4
-const producerFencedSince = 2
-const abortableSince = 5
+/** From this version on, the request comes from brokers instead of clients, and can have several transactions. */
+const firstBrokerVersion = 4
+/** The first versions that know the errors PRODUCER_FENCED and TRANSACTION_ABORTABLE. Older ones get a substitute. */
+const firstVersionWithFenced = 2
+const firstVersionWithAbortable = 5
 
 interface Deps {
   readonly transactions: Pick<TransactionCoordinator, 'addPartitions' | 'verifyPartitions'>
   readonly topics: Pick<TopicFinder, 'topic'>
 }
 
-/**
- * AddPartitionsToTxn v0-5: TXN-06. From version 4 on it is used by brokers, for several transactions and for verification
- * (TXN-07, TXN-20).
- */
+/** AddPartitionsToTxn v0-5 (TXN-06). A broker can also just verify that partitions belong to a transaction (TXN-07, TXN-20). */
 export function addPartitionsToTxnHandler(deps: Deps): Handler<typeof addPartitionsToTxn> {
   return handler(addPartitionsToTxn, async (request, { apiVersion }) => {
-    if (apiVersion < batchesSince) {
+    if (apiVersion < firstBrokerVersion) {
       const transaction: Transaction = {
         transactionalId: request.v3AndBelowTransactionalId,
         producerId: request.v3AndBelowProducerId,
@@ -38,59 +37,65 @@ export function addPartitionsToTxnHandler(deps: Deps): Handler<typeof addPartiti
       }
       return {
         ...addPartitionsToTxn.response.zero,
-        resultsByTopicV3AndBelow: await oneTransaction(deps, transaction, apiVersion),
+        resultsByTopicV3AndBelow: await handleTransaction(deps, transaction, apiVersion),
       }
     }
     const resultsByTransaction = await Promise.all(
       request.transactions.map(async transaction => ({
         transactionalId: transaction.transactionalId,
-        topicResults: await oneTransaction(deps, transaction, apiVersion),
+        topicResults: await handleTransaction(deps, transaction, apiVersion),
       })),
     )
     return { ...addPartitionsToTxn.response.zero, resultsByTransaction }
   })
 }
 
-async function oneTransaction(deps: Deps, transaction: Transaction, apiVersion: number): Promise<readonly TopicResult[]> {
-  const refusalOf = (topic: string, partition: number): KafkaErrorName | undefined => {
+async function handleTransaction(deps: Deps, transaction: Transaction, apiVersion: number): Promise<readonly TopicResult[]> {
+  const findPartitionError = (topic: string, partition: number): KafkaErrorName | undefined => {
     // Clients must use AddOffsetsToTxn for their offsets; brokers may add them directly.
-    if (apiVersion < batchesSince && isInternalTopic(topic)) return 'TOPIC_AUTHORIZATION_FAILED'
-    const count = deps.topics.topic(topic)?.partitionCount ?? 0
-    return partition >= 0 && partition < count ? undefined : 'UNKNOWN_TOPIC_OR_PARTITION'
+    if (apiVersion < firstBrokerVersion && isInternalTopic(topic)) return 'TOPIC_AUTHORIZATION_FAILED'
+    const partitionCount = deps.topics.topic(topic)?.partitionCount ?? 0
+    return partition >= 0 && partition < partitionCount ? undefined : 'UNKNOWN_TOPIC_OR_PARTITION'
   }
-  const isRefused = transaction.topics.some(({ name, partitions }) => partitions.some(partition => refusalOf(name, partition)))
-  if (isRefused) {
-    return results(transaction.topics, (topic, partition) => refusalOf(topic, partition) ?? 'OPERATION_NOT_ATTEMPTED')
+  const hasInvalidPartition = transaction.topics.some(({ name, partitions }) =>
+    partitions.some(partition => findPartitionError(name, partition)),
+  )
+  if (hasInvalidPartition) {
+    return toTopicResults(
+      transaction.topics,
+      (topic, partition) => findPartitionError(topic, partition) ?? 'OPERATION_NOT_ATTEMPTED',
+    )
   }
-  const reply = await requestedPartitions(deps, transaction, apiVersion)
-  let next = 0
-  return results(transaction.topics, () => {
-    const error = typeof reply === 'string' ? reply : (reply[next++] ?? 'UNKNOWN_SERVER_ERROR')
-    if (error === 'TRANSACTION_ABORTABLE' && apiVersion < abortableSince) return 'INVALID_TXN_STATE'
-    return fencedError(error, apiVersion, producerFencedSince)
+  const reply = await addOrVerifyPartitions(deps, transaction, apiVersion)
+  // The reply is one error for all partitions, or a list with one for each, in the order in which `toTopicResults` visits them.
+  let replyIndex = 0
+  return toTopicResults(transaction.topics, () => {
+    const error = typeof reply === 'string' ? reply : (reply[replyIndex++] ?? 'UNKNOWN_SERVER_ERROR')
+    if (error === 'TRANSACTION_ABORTABLE' && apiVersion < firstVersionWithAbortable) return 'INVALID_TXN_STATE'
+    return fencedError(error, apiVersion, firstVersionWithFenced)
   })
 }
 
-function requestedPartitions(
+function addOrVerifyPartitions(
   { transactions }: Deps,
   { transactionalId, producerId, producerEpoch, verifyOnly, topics }: Transaction,
   apiVersion: number,
 ): Promise<KafkaErrorName | readonly KafkaErrorName[]> {
-  const wanted: TopicPartitions[] = topics.map(({ name, partitions }) => ({ topic: name, partitions }))
-  const common = { transactionalId, producerId, producerEpoch, topics: wanted }
+  const requestedTopics: TopicPartitions[] = topics.map(({ name, partitions }) => ({ topic: name, partitions }))
+  const common = { transactionalId, producerId, producerEpoch, topics: requestedTopics }
   if (verifyOnly) return transactions.verifyPartitions(common)
-  // Newer clients leave this to the broker that they produce to (TXN-22).
-  return transactions.addPartitions({ ...common, clientVersion: apiVersion >= batchesSince ? 2 : 0 })
+  // A broker only adds partitions for clients with transaction version 2, which no longer send this request themselves (TXN-22).
+  return transactions.addPartitions({ ...common, clientVersion: apiVersion >= firstBrokerVersion ? 2 : 0 })
 }
 
-const results = (
+const toTopicResults = (
   topics: Transaction['topics'],
-  errorOf: (topic: string, partition: number) => KafkaErrorName,
+  findError: (topic: string, partition: number) => KafkaErrorName,
 ): readonly TopicResult[] =>
   topics.map(({ name, partitions }) => ({
     name,
     resultsByPartition: partitions.map(partitionIndex => ({
       partitionIndex,
-      partitionErrorCode: errorCode(errorOf(name, partitionIndex)),
+      partitionErrorCode: errorCode(findError(name, partitionIndex)),
     })),
   }))

@@ -43,10 +43,14 @@ interface DescribedConfig {
   readonly readOnly: boolean
   /** In order of precedence, so the first one has the effective value. */
   readonly layers: readonly ConfigLayer[]
+  /** The layers that the response lists. As in Kafka, they can be fewer than `layers`. */
   readonly synonyms: readonly ConfigLayer[]
 }
 
-/** DescribeConfigs v1-4 (META-08 in docs/rules). Requests for broker loggers are handled elsewhere, by `describingLoggers`. */
+/**
+ * DescribeConfigs v1-4 (META-08). `broker` provides this broker's id, its static properties, and the metadata image with the dynamic
+ * configs. Requests for broker loggers are handled elsewhere, by `describingLoggers`.
+ */
 export function describeConfigsHandler(broker: BrokerLayers): Handler<typeof describeConfigs> {
   return handler(describeConfigs, request => ({
     throttleTimeMs: 0,

@@ -6,17 +6,19 @@ import type { Cleanable } from './cleanable.ts'
 import { type CompactionOutput, type CompactionResult, CompactionRun, type Pause } from './compaction-run.ts'
 
 /**
- * CLEAN-01, CLEAN-09: a log is not compacted while it is copied (REPL-18). Otherwise the copy could have a record without its
- * tombstone.
+ * A log is not compacted while it is being copied to another log directory, because the copy could then have a record but miss the
+ * tombstone that deletes it (CLEAN-01, CLEAN-09, REPL-18).
  */
 export const mayBeCompacted = (log: Log): boolean => log.config.compact && !log.isClosed && !log.copying.isUnderWay
 
-/** `beside`: large files are synced in the background. `now`: for passes that run to their end at once. */
+/** How a new segment is synced to disk: `beside` does it in the background, and `now` blocks, for passes that run without a break. */
 export type SyncMode = 'now' | 'beside'
 
 /**
- * One pass over a log in small steps: the caller decides when to continue. Returns undefined when the log changed meanwhile
- * (truncated, deleted, segments removed) or may no longer be compacted; the remaining segments then stay as they are (CLEAN-09).
+ * Compacts the `cleanable` offset range of a log. The generator yields after each small step, so the caller decides when to continue.
+ * `CompactionRun` chooses the records to keep, with a key map of at most `mapBytesMax`, and `SegmentRewriter` writes them.
+ * Returns undefined if the log was truncated or deleted meanwhile, lost segments, or may no longer be compacted. The remaining segments
+ * then stay as they are (CLEAN-09).
  */
 export function* compactLog(
   log: Log,
@@ -33,27 +35,29 @@ export function* compactLog(
   }
 }
 
-/** Writes the remaining records into new segments, and replaces the old ones. */
+/** Writes the kept records into new segments that replace the old ones. For each, it gets `begin`, some appends, and `finish`. */
 class SegmentRewriter implements CompactionOutput {
   readonly #log: Log
   readonly #context: LogContext
-  readonly #generation: number
+  /** The log's generation increases whenever it is truncated or loses segments. */
+  readonly #startGeneration: number
   readonly #nowMs: number
   readonly #syncMode: SyncMode
+  /** The end of the range that is being compacted. */
   readonly #endOffset: number
-  #unfinished: Segment | undefined
+  #unfinishedSegment: Segment | undefined
 
   constructor(log: Log, context: LogContext, syncMode: SyncMode, endOffset: number) {
     this.#endOffset = endOffset
     this.#log = log
     this.#context = context
-    this.#generation = log.generation
+    this.#startGeneration = log.generation
     this.#nowMs = context.env.clock.nowMs()
     this.#syncMode = syncMode
   }
 
   get isStale(): boolean {
-    return !mayBeCompacted(this.#log) || this.#log.generation !== this.#generation
+    return !mayBeCompacted(this.#log) || this.#log.generation !== this.#startGeneration
   }
 
   begin(baseOffset: number): void {
@@ -63,29 +67,30 @@ class SegmentRewriter implements CompactionOutput {
       { logBytes: 0, indexBytes: 0, timeIndexBytes: 0, transactionIndexBytes: 0 },
       { nowMs: this.#nowMs, rollJitterMs: 0 },
     )
+    // An earlier pass may have left files with these names.
     for (const path of target.filePaths) this.#context.files.remove(path)
     this.#context.files.resize(target.logPath, 0)
-    this.#unfinished = target
+    this.#unfinishedSegment = target
   }
 
   append(bytes: Uint8Array): void {
-    this.#unfinished!.append(bytes, this.#log.config.indexIntervalBytes, this.#nowMs)
+    this.#unfinishedSegment!.append(bytes, this.#log.config.indexIntervalBytes, this.#nowMs)
   }
 
   appendAborted(transaction: AbortedTransaction): void {
-    this.#unfinished!.transactionIndex.append(transaction)
+    this.#unfinishedSegment!.transactionIndex.append(transaction)
   }
 
-  *finish(group: readonly Segment[]): Generator<Pause, void> {
-    const target = this.#unfinished!
+  *finish(oldSegments: readonly Segment[]): Generator<Pause, void> {
+    const target = this.#unfinishedSegment!
     target.seal()
     yield* this.#sync(target)
     if (this.isStale) return
     target.open()
     // Old values may go only when the records that supersede them survive a loss of power.
     if (this.#log.recoveryPoint < this.#endOffset) this.#log.flush()
-    this.#unfinished = undefined
-    this.#log.replaceSegments(group, target)
+    this.#unfinishedSegment = undefined
+    this.#log.replaceSegments(oldSegments, target)
   }
 
   *#sync(target: Segment): Generator<Pause, void> {
@@ -95,19 +100,20 @@ class SegmentRewriter implements CompactionOutput {
       () => (outcome = 'done'),
       (error: unknown) => (outcome = { error }),
     )
-    const ended = () => outcome
-    while (ended() === 'waiting') yield 'wait'
-    const how = ended()
-    if (typeof how === 'object') throw how.error
+    // The function keeps TypeScript from assuming that `outcome` is still 'waiting'.
+    const readOutcome = () => outcome
+    while (readOutcome() === 'waiting') yield 'wait'
+    const finalOutcome = readOutcome()
+    if (typeof finalOutcome === 'object') throw finalOutcome.error
   }
 
   /**
-   * Removes unfinished files after a failure or a change of the log. In an offline directory they stay for the next start
+   * Removes unfinished files after a failure or a change of the log. If the log directory is offline, they stay until the next start
    * (DISK-30).
    */
   dropUnfinished(): void {
-    if (this.#unfinished === undefined || this.#context.files.failure !== undefined) return
+    if (this.#unfinishedSegment === undefined || this.#context.files.failure !== undefined) return
     if (!this.#context.files.isDirectory(this.#log.directory)) return
-    for (const path of this.#unfinished.filePaths) this.#context.files.remove(path)
+    for (const path of this.#unfinishedSegment.filePaths) this.#context.files.remove(path)
   }
 }

@@ -2,7 +2,7 @@ import type { CancelTimer, Clock, Timers } from '../../../kafka/env/clock.ts'
 import type { DirectoryFiles } from './directory-files.ts'
 import { StorageFailure } from '../partition-log.ts'
 
-interface Due {
+interface PendingRemoval {
   readonly path: string
   readonly dueMs: number
 }
@@ -12,9 +12,10 @@ export class DelayedRemoval {
   readonly #files: DirectoryFiles
   readonly #clock: Clock
   readonly #timers: Timers
-  #due: Due[] = []
-  #cancel: CancelTimer | undefined
-  #armedForMs = Number.POSITIVE_INFINITY
+  #pending: PendingRemoval[] = []
+  #cancelTimer: CancelTimer | undefined
+  /** When the timer fires, or infinity while none is running. */
+  #timerDueMs = Number.POSITIVE_INFINITY
   #isStopped = false
 
   constructor(files: DirectoryFiles, clock: Clock, timers: Timers) {
@@ -24,47 +25,47 @@ export class DelayedRemoval {
   }
 
   get pendingCount(): number {
-    return this.#due.length
+    return this.#pending.length
   }
 
   add(path: string, delayMs: number): void {
     const dueMs = this.#clock.monotonicMs() + delayMs
-    this.#due.push({ path, dueMs })
-    if (dueMs < this.#armedForMs) this.#disarm()
-    this.#arm()
+    this.#pending.push({ path, dueMs })
+    if (dueMs < this.#timerDueMs) this.#stopTimer()
+    this.#ensureTimer()
   }
 
-  /** Entries that still wait stay on disk under their name, and the next start removes them. */
+  /** The pending paths stay on disk, and the next start of the broker removes them. */
   stop(): void {
     this.#isStopped = true
-    this.#disarm()
+    this.#stopTimer()
   }
 
-  #disarm(): void {
-    this.#cancel?.()
-    this.#cancel = undefined
-    this.#armedForMs = Number.POSITIVE_INFINITY
+  #stopTimer(): void {
+    this.#cancelTimer?.()
+    this.#cancelTimer = undefined
+    this.#timerDueMs = Number.POSITIVE_INFINITY
   }
 
-  #arm(): void {
-    if (this.#cancel !== undefined || this.#due.length === 0 || this.#isStopped) return
-    const nextMs = this.#due.reduce((least, due) => Math.min(least, due.dueMs), Number.POSITIVE_INFINITY)
-    this.#armedForMs = nextMs
-    this.#cancel = this.#timers.after(Math.max(0, nextMs - this.#clock.monotonicMs()), () => {
-      this.#disarm()
+  #ensureTimer(): void {
+    if (this.#cancelTimer !== undefined || this.#pending.length === 0 || this.#isStopped) return
+    const nextMs = this.#pending.reduce((earliestMs, removal) => Math.min(earliestMs, removal.dueMs), Number.POSITIVE_INFINITY)
+    this.#timerDueMs = nextMs
+    this.#cancelTimer = this.#timers.after(Math.max(0, nextMs - this.#clock.monotonicMs()), () => {
+      this.#stopTimer()
       this.#removeDue()
-      this.#arm()
+      this.#ensureTimer()
     })
   }
 
   #removeDue(): void {
     const nowMs = this.#clock.monotonicMs()
-    const due = this.#due.filter(one => one.dueMs <= nowMs)
-    this.#due = this.#due.filter(one => one.dueMs > nowMs)
+    const due = this.#pending.filter(removal => removal.dueMs <= nowMs)
+    this.#pending = this.#pending.filter(removal => removal.dueMs > nowMs)
     try {
-      for (const one of due) this.#files.removeInBackground(one.path)
+      for (const removal of due) this.#files.removeInBackground(removal.path)
     } catch (error) {
-      // The directory went offline and reported it; nothing can be removed any more.
+      // The log directory has gone offline, which has already been reported. Nothing can be removed from it any more.
       if (!(error instanceof StorageFailure)) throw error
       this.stop()
     }

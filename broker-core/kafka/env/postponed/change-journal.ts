@@ -1,20 +1,27 @@
+// On Windows, a file cannot be renamed or removed while another program, such as a virus scanner, has it open. The broker then
+// postpones that change, and continues as if it were done. This journal keeps the postponed changes of a log directory (`root`) on disk.
 import { type Disk, type DiskFile, DiskError, isBusy } from '../disk.ts'
 import { readWhole } from '../whole-file.ts'
 import type { Change } from './change-queue.ts'
 
-// After its header, a journal has one line of JSON for each postponed change, `{"id":1,"from":"a","to":"b"}`, and another once it is done, `{"id":1}`.
-// Paths are relative to the log directory. Each run begins a new file, because another program may be holding the last one.
+// After its header, a journal file has one line of JSON for each postponed change, such as `{"id":1,"from":"a","to":"b"}`, and another
+// once the change is done: `{"id":1}`. Paths are relative to the log directory. Each run of the broker begins a new, numbered file,
+// because another program may have the previous one open.
 
-// Each file is in a directory of its own, and both are named so that earlier releases take it for a partition's checkpoint in a newer
-// format. They then quote its first line and stop, before they touch a log. No topic name can contain `#`, which is also sorted first.
-const prefix = '#postponed-changes-'
+// File 1 is `#postponed-changes-1/leader-epoch-checkpoint`. Older releases don't know the journal, and must not start while it exists.
+// This path makes them take it for a partition's checkpoint with an unknown version, so they stop and print the header as that version.
+// The `#` cannot occur in a topic name. It also sorts first, so they stop before they have touched a log.
+const directoryPrefix = '#postponed-changes-'
 const fileName = 'leader-epoch-checkpoint'
 export const journalHeader = '1: start and stop the newer Brokerbench once, so that it finishes its postponed changes'
 
-const numberOf = (name: string): number => (name.startsWith(prefix) ? Number(name.slice(prefix.length)) : Number.NaN)
+/** Returns NaN unless this is the name of a journal directory. */
+const parseFileNumber = (name: string): number =>
+  name.startsWith(directoryPrefix) ? Number(name.slice(directoryPrefix.length)) : Number.NaN
 
-export const isJournalName = (name: string): boolean => Number.isSafeInteger(numberOf(name))
+export const isJournalName = (name: string): boolean => Number.isSafeInteger(parseFileNumber(name))
 
+/** One line of the journal. Without `from`, it marks the change with this id as done. */
 type Entry = Partial<Change> & Pick<Change, 'id'>
 
 export interface StoredJournal {
@@ -26,10 +33,12 @@ export interface StoredJournal {
 
 export function readJournal(root: string, disk: Disk): StoredJournal {
   const names = disk.isDirectory(root) ? disk.list(root).filter(isJournalName) : []
-  const numbers = names.map(numberOf).sort((a, b) => a - b)
+  const numbers = names.map(parseFileNumber).sort((a, b) => a - b)
   const pending = new Map<number, Change>()
   let nextId = 0
-  for (const { id, from, to } of numbers.flatMap(number => readEntries(`${root}/${prefix}${number}/${fileName}`, disk))) {
+  for (const { id, from, to } of numbers.flatMap(number =>
+    readEntries(`${root}/${directoryPrefix}${number}/${fileName}`, disk),
+  )) {
     nextId = Math.max(nextId, id + 1)
     if (from === undefined) pending.delete(id)
     else pending.set(id, { id, from: `${root}/${from}`, to: to === undefined ? undefined : `${root}/${to}` })
@@ -48,10 +57,13 @@ function readEntries(path: string, disk: Disk): Entry[] {
 }
 
 function parseEntry(line: string): Entry | undefined {
-  const isInside = (path: unknown) => path === undefined || (typeof path === 'string' && !path.split(/[/\\]/).includes('..'))
+  const isAbsentOrInsideRoot = (path: unknown) =>
+    path === undefined || (typeof path === 'string' && !path.split(/[/\\]/).includes('..'))
   try {
     const entry = JSON.parse(line) as Entry
-    return Number.isSafeInteger(entry.id) && isInside(entry.from) && isInside(entry.to) ? entry : undefined
+    return Number.isSafeInteger(entry.id) && isAbsentOrInsideRoot(entry.from) && isAbsentOrInsideRoot(entry.to)
+      ? entry
+      : undefined
   } catch {
     return undefined
   }
@@ -61,21 +73,21 @@ function parseEntry(line: string): Entry | undefined {
 export class ChangeJournal {
   readonly #root: string
   readonly #disk: Disk
-  #numbers: readonly number[]
+  #fileNumbers: readonly number[]
   #nextId: number
   #file: DiskFile | undefined
 
   constructor(root: string, disk: Disk, stored: StoredJournal) {
     this.#root = root
     this.#disk = disk
-    this.#numbers = stored.numbers
+    this.#fileNumbers = stored.numbers
     this.#nextId = stored.nextId
   }
 
   add(from: string, to: string | undefined): Change {
     const id = this.#nextId++
-    const start = this.#root.length + 1
-    this.#append({ id, from: from.slice(start), to: to?.slice(start) })
+    const rootPrefixLength = this.#root.length + 1
+    this.#append({ id, from: from.slice(rootPrefixLength), to: to?.slice(rootPrefixLength) })
     return { id, from, to }
   }
 
@@ -84,21 +96,22 @@ export class ChangeJournal {
   }
 
   /**
-   * To be called when all changes are done. Older files go first, because newer ones say that their changes are done. Returns false
-   * if one is in use.
+   * Deletes the journal, once all changes are done. Returns false if another program has one of its files open. The oldest file is
+   * deleted first, because its changes would look pending again without the newer files that mark them as done.
    */
   clear(): boolean {
-    for (const number of this.#numbers) {
-      if (this.#numbers.length === 1) this.close()
+    for (const number of this.#fileNumbers) {
+      // Only the newest file can be open.
+      if (this.#fileNumbers.length === 1) this.close()
       try {
-        const directory = `${this.#root}/${prefix}${number}`
+        const directory = `${this.#root}/${directoryPrefix}${number}`
         for (const path of [`${directory}/${fileName}`, directory]) this.#disk.remove(path, { waits: false })
       } catch (error) {
         if (isBusy(error)) return false
         throw error
       }
       this.#disk.syncDirectory(this.#root)
-      this.#numbers = this.#numbers.slice(1)
+      this.#fileNumbers = this.#fileNumbers.slice(1)
     }
     return true
   }
@@ -114,9 +127,9 @@ export class ChangeJournal {
   }
 
   #beginFile(): DiskFile {
-    const number = (this.#numbers.at(-1) ?? 0) + 1
-    this.#numbers = [...this.#numbers, number]
-    const directory = `${this.#root}/${prefix}${number}`
+    const number = (this.#fileNumbers.at(-1) ?? 0) + 1
+    this.#fileNumbers = [...this.#fileNumbers, number]
+    const directory = `${this.#root}/${directoryPrefix}${number}`
     this.#disk.makeDirectory(directory)
     const file = this.#disk.open(`${directory}/${fileName}`, 'create')
     try {

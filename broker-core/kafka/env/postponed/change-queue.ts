@@ -1,18 +1,22 @@
-/** A rename, or without `to` the removal of a file. Its paths are those that exist once all earlier changes are done. */
+// On Windows, a file cannot be renamed or removed while another program, such as a virus scanner, has it open. The broker then
+// postpones that change, and continues as if it were done. This queue holds the postponed changes. For example, while the rename of
+// `a` to `b` is pending, `locate('b/0.log')` returns `a/0.log`.
+
+/** A rename or, if `to` is missing, the removal of a file. Its paths assume that all earlier changes are done. */
 export interface Change {
   readonly id: number
   readonly from: string
   readonly to?: string | undefined
 }
 
-/** The renames and removals that are still to be done, in order, and where they leave each path meanwhile. */
+/** The renames and removals that are still to be done, in order. */
 export class ChangeQueue {
-  readonly #fold: (path: string) => string
+  readonly #normalizeCase: (path: string) => string
   #changes: readonly Change[]
 
   constructor(changes: readonly Change[], ignoresCase: boolean) {
     this.#changes = changes
-    this.#fold = ignoresCase ? path => path.toLowerCase() : path => path
+    this.#normalizeCase = ignoresCase ? path => path.toLowerCase() : path => path
   }
 
   get changes(): readonly Change[] {
@@ -27,7 +31,10 @@ export class ChangeQueue {
     this.#changes = this.#changes.filter(other => other !== change)
   }
 
-  /** Where the file that will be at `path` is now. Undefined if what is there now will be gone, and nothing takes its place. */
+  /**
+   * Takes a path as it will be after all changes, and returns where that file is on the disk now, by undoing the renames from last to
+   * first. Returns undefined if the changes leave nothing at this path.
+   */
   locate(path: string): string | undefined {
     let location = path
     for (const { from, to } of this.#changes.toReversed()) {
@@ -37,11 +44,14 @@ export class ChangeQueue {
     return location
   }
 
-  /** The names that a directory with `stored` in it may have once all changes are done. */
-  possibleNames(stored: readonly string[]): string[] {
-    const arriving = this.#changes.flatMap(({ to }) => (to === undefined ? [] : [to.slice(to.lastIndexOf('/') + 1)]))
-    // Of several spellings, the latest counts.
-    return [...new Map([...stored, ...arriving].map(name => [this.#fold(name), name])).values()]
+  /**
+   * Returns the names that a directory may contain once all changes are done: those that it has now, and the new names of all renames
+   * in any directory. The caller has to check which of them exist.
+   */
+  possibleNames(currentNames: readonly string[]): string[] {
+    const newNames = this.#changes.flatMap(({ to }) => (to === undefined ? [] : [to.slice(to.lastIndexOf('/') + 1)]))
+    // If the file system ignores case and names differ only in case, the last one wins.
+    return [...new Map([...currentNames, ...newNames].map(name => [this.#normalizeCase(name), name])).values()]
   }
 
   /** Whether one of the first `count` changes concerns `path`, something in it, or a directory above it. */
@@ -57,9 +67,9 @@ export class ChangeQueue {
     return !this.affects(change.from, index) && !this.affects(change.to, index)
   }
 
-  /** True for `directory` itself, too. */
+  /** Whether `path` is `directory` itself or lies below it. */
   isWithin(path: string, directory: string): boolean {
     if (path.length !== directory.length && path[directory.length] !== '/') return false
-    return this.#fold(path.slice(0, directory.length)) === this.#fold(directory)
+    return this.#normalizeCase(path.slice(0, directory.length)) === this.#normalizeCase(directory)
   }
 }

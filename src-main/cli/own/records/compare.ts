@@ -100,9 +100,11 @@ async function openTopics(context: Context, topic: string, toTopic: string) {
       decoding: selectDecoding(given, commandDecoders(given, io, registryAddress), { topic: name, client: () => client }),
     }
   }
+  // Without options of its own, `connect` uses the cluster that the command line names.
+  const defaultCluster = {}
   return {
-    first: await open(topic, {}, registry),
-    second: await open(toTopic, findTargetCluster(given) ?? {}, await findTargetRegistry(context, registry)),
+    first: await open(topic, defaultCluster, registry),
+    second: await open(toTopic, findTargetCluster(given) ?? defaultCluster, await findTargetRegistry(context, registry)),
   }
 }
 

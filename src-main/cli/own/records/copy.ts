@@ -60,6 +60,9 @@ const options = {
 
 type Context = CommandContext<typeof options>
 
+/** Creates an error with the command's default exit status. Each hint is printed on a line of its own after the message. */
+const createFailure = (message: string, hints: readonly string[]) => new CommandFailure(message, undefined, hints)
+
 export const copy = command({
   summary: 'Copies records with their headers, timestamps and schemas to a topic in any cluster.',
   options,
@@ -85,20 +88,23 @@ export const copy = command({
       const readsAllRecords = true
       return await printPreview(context, await previewCopy(copyContext, readsAllRecords), request)
     }
+    // Prints the values that `--keep-safe` leaves unmasked, while the user can still stop the command.
     announceSafeValues(io, copyContext.masker?.summarize().reports ?? [])
-    return await runCopy(context, copyContext, {
+    const resumeFields: Omit<ResumeFile, 'position'> = {
       version: request.masking === undefined ? plainFileVersion : maskedFileVersion,
       choice: optionsText,
       times: { start: remainingRequest.start, untilMs: remainingRequest.untilMs },
       // A query can contain relative times too.
       ...(given.query === undefined ? {} : { nowMs }),
-    })
+    }
+    return await runCopy(context, copyContext, resumeFields)
   },
 })
 
 function parseCopyRequest(context: Context, nowMs: number): CopyRequest {
   const { given } = context
-  const topic = parseTopic(context, ', and the target with --to-topic')
+  const adviceIfSeveralTopics = ', and the target with --to-topic'
+  const topic = parseTopic(context, adviceIfSeveralTopics)
   if (given['to-topic'] === undefined && findTargetCluster(given) === undefined)
     throw new UsageFailure('name the target with --to-topic, --to-bootstrap-server or --to-connection')
   requireExplicitSource(context)
@@ -155,7 +161,7 @@ async function createCopyContext(context: Context, request: CopyRequest): Promis
   return await withMasking(copyContext, schemas, { secret: () => readMaskingSecret(io) }).catch((error: unknown) => {
     if (!(error instanceof FailureError)) throw error
     const { message, hint } = error.failure
-    throw new CommandFailure(withoutControls(message), undefined, hint === undefined ? [] : [hint])
+    throw createFailure(withoutControls(message), hint === undefined ? [] : [hint])
   })
 }
 
@@ -172,8 +178,7 @@ async function printPreview({ given, io }: Context, preview: CopyPreview, { topi
     ...rows.slice(0, previewRowsMax).map(formatPreviewRow),
   ]
   await io.write(`${given.json ? JSON.stringify(preview) : lines.map(withoutControls).join('\n')}\n`)
-  if (problem !== null)
-    throw new CommandFailure(`The copy would be refused: ${problem}`, undefined, optionHintsFor(preview.problemReason))
+  if (problem !== null) throw createFailure(`The copy would be refused: ${problem}`, optionHintsFor(preview.problemReason))
   return 0
 }
 
@@ -213,11 +218,10 @@ async function runCopy(context: Context, copyContext: CopyContext, resumeFields:
   const resumePosition = lastProgress?.rest
   const resumeHints =
     resumePosition === undefined ? [] : [saveForResuming(context, { ...resumeFields, position: resumePosition })]
-  if (io.signal.aborted)
-    throw new CommandFailure(`Stopped after ${plural(lastProgress?.records ?? 0, 'record')}.`, undefined, resumeHints)
+  if (io.signal.aborted) throw createFailure(`Stopped after ${plural(lastProgress?.records ?? 0, 'record')}.`, resumeHints)
   if (!(copyError instanceof FailureError)) throw copyError
   const { message, hint, reason } = copyError.failure
-  throw new CommandFailure(message, undefined, [...(hint ? [hint] : []), ...optionHintsFor(reason), ...resumeHints])
+  throw createFailure(message, [...(hint ? [hint] : []), ...optionHintsFor(reason), ...resumeHints])
 }
 
 /** Writes the resume file of an unfinished copy, to a temporary path if `--resume` names none. Returns the instruction for the user. */

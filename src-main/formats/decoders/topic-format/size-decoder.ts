@@ -13,7 +13,7 @@ interface ValueTests {
   readonly fitsOtherFormat?: (bytes: Uint8Array) => boolean
 }
 
-/** Returns a copy of the decoder that recognises the values of one size, instead of judging each value on its own. */
+/** Returns a copy of the decoder that claims the values of one size. Its `recognise` returns the reason for that, or undefined. */
 export function applyToSize(decoder: Decoder, size: number, { isTypical, fitsOtherFormat }: ValueTests): Decoder {
   const reason = `${size} bytes, like other records of this topic`
   const applies = (bytes: Uint8Array): boolean => {
@@ -35,9 +35,11 @@ export const applyHexToSize = (size: number): Decoder => applyToSize(hex, size, 
 
 const uuidBytes = 16
 
-/** Valid JSON wins over any guess. So does the start of JSON or XML in 16 bytes, and Protobuf is more useful than hex. */
+/** Whether the format that was detected from this value alone takes precedence over the guess for the topic. */
 function overridesGuess(detectedFormat: Decoder['name'], bytes: Uint8Array, guessedDecoder: Decoder): boolean {
   if (detectedFormat === 'json') return true
+  // A value that begins like JSON or XML is text, even if it has the size of a UUID.
   if (bytes.length === uuidBytes && isMarkup(bytes)) return true
+  // Protobuf is more useful than a hex dump.
   return detectedFormat === 'protobuf' && guessedDecoder === hex
 }

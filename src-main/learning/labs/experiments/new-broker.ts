@@ -1,3 +1,5 @@
+// An experiment of the labs. The user predicts the answer to `question` by picking one of the `choices`. `run` then performs a variant
+// on a real cluster and reports each step, with a picture of the brokers. `conclude` says which choice came true.
 import { alterReassignments } from '../../../../broker-core/client/admin/reassignments.ts'
 import { waitFor } from '../../../base/scheduling/wait-for.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
@@ -6,10 +8,11 @@ import { brokerName, kafkaClient } from './on-brokers.ts'
 
 const topic = 'orders'
 const partitionCount = 6
-const newcomer = 4
+const newBrokerId = 4
+const stopTimeoutMs = 5_000
 
-interface Loads {
-  /** Partitions on the new broker at the end. */
+interface Outcome {
+  /** The number of partitions that the new broker has taken over in the end. */
   readonly taken: number
   readonly isRetired: boolean
 }
@@ -46,57 +49,67 @@ export const newBroker = experiment({
   why: 'A new broker gets replicas only of topics and partitions that are created from then on.',
   basis: ['LEAD-09', 'KIP-455'],
 
-  async run(stage: Stage, { afterwards }: { readonly afterwards: Afterwards }): Promise<Loads> {
+  async run(stage: Stage, { afterwards }: { readonly afterwards: Afterwards }): Promise<Outcome> {
     await stage.admin.createTopics([{ name: topic, numPartitions: partitionCount, replicationFactor: 1 }])
-    await stage.report({ actor: 'Admin', text: 'Three brokers share six partitions' }, () => picture(stage))
-    await stage.brokers.members.add(newcomer)
-    await stage.report({ actor: brokerName(newcomer), text: 'Broker 4 has joined', isDown: false }, () => picture(stage))
-    if (afterwards !== 'nothing') await move(stage, [0, 1], [newcomer, newcomer], 'Partitions 0 and 1 move to broker 4')
-    if (afterwards !== 'retires') return { taken: await countOn(stage, newcomer), isRetired: false }
-    await move(stage, [0, 1], [1, 2], 'Both move away again')
+    await stage.report({ actor: 'Admin', text: 'Three brokers share six partitions' }, () => drawBrokers(stage))
+    await stage.brokers.members.add(newBrokerId)
+    await stage.report({ actor: brokerName(newBrokerId), text: 'Broker 4 has joined', isDown: false }, () => drawBrokers(stage))
+    if (afterwards !== 'nothing')
+      await reassign(stage, { partitions: [0, 1], toBrokers: [newBrokerId, newBrokerId] }, 'Partitions 0 and 1 move to broker 4')
+    if (afterwards !== 'retires') return { taken: await countPartitionsOn(stage, newBrokerId), isRetired: false }
+    await reassign(stage, { partitions: [0, 1], toBrokers: [1, 2] }, 'Both move away again')
     stage.signal.throwIfAborted()
-    await stage.brokers.broker(newcomer).stop(5_000)
+    await stage.brokers.broker(newBrokerId).stop(stopTimeoutMs)
     await stage.report(
       {
-        actor: brokerName(newcomer),
+        actor: brokerName(newBrokerId),
         text: 'Broker 4 stops, and nothing is missing',
         isDown: true,
       },
-      () => picture(stage),
+      () => drawBrokers(stage),
     )
-    return { taken: await countOn(stage, newcomer), isRetired: true }
+    return { taken: await countPartitionsOn(stage, newBrokerId), isRetired: true }
   },
 
-  conclude({ taken, isRetired }) {
-    const end = isRetired ? ' It was decommissioned, and every partition has its leader.' : ''
-    const text = `Broker 4 has ${taken === 0 ? 'no partitions' : `${taken} partitions`} in the end.${end}`
-    return { choice: taken === 0 ? 'none' : 'some', text }
+  conclude({ taken: partitionsOnNewBroker, isRetired }) {
+    const retirementNote = isRetired ? ' It was decommissioned, and every partition has its leader.' : ''
+    const text = `Broker 4 has ${partitionsOnNewBroker === 0 ? 'no partitions' : `${partitionsOnNewBroker} partitions`} in the end.${retirementNote}`
+    return { choice: partitionsOnNewBroker === 0 ? 'none' : 'some', text }
   },
 })
 
-async function leaders(stage: Stage): Promise<readonly number[]> {
-  const [described] = await stage.admin.describeTopics([topic])
-  return (described?.partitions ?? []).map(({ leader }) => leader)
+/** Returns the leader of each partition, which is also its only replica. */
+async function readLeaders(stage: Stage): Promise<readonly number[]> {
+  const [description] = await stage.admin.describeTopics([topic])
+  return (description?.partitions ?? []).map(({ leader }) => leader)
 }
 
-const countOn = async (stage: Stage, brokerId: number): Promise<number> =>
-  (await leaders(stage)).filter(leader => leader === brokerId).length
+const countPartitionsOn = async (stage: Stage, brokerId: number): Promise<number> =>
+  (await readLeaders(stage)).filter(leader => leader === brokerId).length
 
-async function move(stage: Stage, partitions: readonly number[], to: readonly number[], text: string): Promise<void> {
-  const changes = partitions.map((partition, index) => ({ topic, partition, replicas: [to[index] ?? newcomer] }))
+/** Each partition moves to the broker at the same index. */
+interface Reassignment {
+  readonly partitions: readonly number[]
+  readonly toBrokers: readonly number[]
+}
+
+/** Waits until the reassignment is complete, and then reports it with `text`. */
+async function reassign(stage: Stage, { partitions, toBrokers }: Reassignment, text: string): Promise<void> {
+  const changes = partitions.map((partition, index) => ({ topic, partition, replicas: [toBrokers[index] ?? newBrokerId] }))
   await alterReassignments(kafkaClient(stage), changes)
   await waitFor(stage, 'the end of the move', async () => {
-    const now = await leaders(stage)
-    return partitions.every((partition, index) => now[partition] === to[index]) ? true : undefined
+    const leaders = await readLeaders(stage)
+    return partitions.every((partition, index) => leaders[partition] === toBrokers[index]) ? true : undefined
   })
-  await stage.report({ actor: 'Admin', to: brokerName(newcomer), text, tone: 'good' }, () => picture(stage))
+  await stage.report({ actor: 'Admin', to: brokerName(newBrokerId), text, tone: 'good' }, () => drawBrokers(stage))
 }
 
-async function picture(stage: Stage): Promise<Picture> {
-  const now = await leaders(stage)
+/** Draws each broker with a tile for each of its partitions. */
+async function drawBrokers(stage: Stage): Promise<Picture> {
+  const leaders = await readLeaders(stage)
   return stage.brokers.view.value.brokers.map(({ brokerId, state }) => ({
     label: brokerName(brokerId),
     isDown: state !== 'running',
-    tiles: now.flatMap((leader, partition) => (leader === brokerId ? [{ text: `P${partition}`, colour: partition }] : [])),
+    tiles: leaders.flatMap((leader, partition) => (leader === brokerId ? [{ text: `P${partition}`, colour: partition }] : [])),
   }))
 }

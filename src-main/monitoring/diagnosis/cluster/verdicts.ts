@@ -1,6 +1,7 @@
 // Combines findings into the diagnosis of a cluster or a topic, and chooses its verdict: the headline of the page.
 // The verdict is the worst finding, unless there are only hints and advice about settings. Then it says how healthy things look.
 // Example: "All good.", with the detail "3 brokers are running, and every group is keeping up."
+// A `Draft` is a finding as a check returns it, before it is ranked. Its level is problem, risk or hint.
 import { formatCount, formatDuration, plural } from '../../../shared/text/numbers.ts'
 import type { Diagnosis, Verdict } from '../../../contract/views/findings.ts'
 import { clusterBrief } from './brief.ts'
@@ -23,7 +24,7 @@ export interface OtherFindings {
 /** The part of a group's status that is known both for a whole cluster and for a single topic. */
 type GroupLagStatus = Pick<GroupStatus, 'group' | 'state' | 'lag' | 'lagMs'> & Partial<Pick<GroupStatus, 'topics'>>
 
-/** Most clients commit every 5 s, so younger records may well have been consumed. */
+/** A lag below this is not worth mentioning. Most clients commit every 5 s, so such young records may well have been consumed. */
 const normalLagMs = 10_000
 /** A group whose oldest unconsumed record is this old counts as late. Few clients commit less often than once a minute. */
 export const lateMs = 60_000
@@ -35,15 +36,15 @@ export function diagnoseCluster(cluster: ClusterState, otherFindings: OtherFindi
   const isOutage = detectOutage(cluster) !== undefined
   // During an outage, findings about groups are stale, or mere consequences.
   const groupDrafts = isRunning(cluster) && !isOutage ? otherFindings.groups : []
-  const diagnosis = buildDiagnosis(cluster, [...checkCluster(cluster), ...groupDrafts], otherFindings.clients)
-  const transition = isOutage ? null : judgeStoppedOrChanging(cluster)
+  const diagnosis = buildDiagnosis(cluster, [...checkCluster(cluster), ...groupDrafts, ...otherFindings.clients])
+  const stoppedOrChangingVerdict = isOutage ? null : judgeStoppedOrChanging(cluster)
   const brief = clusterBrief(cluster)
   const { uncheckedGroups = 0 } = otherFindings
   return {
     ...diagnosis,
     ...(brief && { brief }),
     ...(uncheckedGroups > 0 && { uncheckedGroups }),
-    verdict: transition ?? diagnosis.verdict ?? judgeClusterWithoutAlarms(cluster, groupDrafts, uncheckedGroups),
+    verdict: stoppedOrChangingVerdict ?? diagnosis.verdict ?? judgeClusterWithoutAlarms(cluster, groupDrafts, uncheckedGroups),
   }
 }
 
@@ -51,12 +52,8 @@ export function diagnoseCluster(cluster: ClusterState, otherFindings: OtherFindi
 const isAlarm = (draft: Draft): boolean => determineLevel(draft) !== 'hint' && !isAdvice(draft)
 
 /** The verdict is null if there is no alarm. */
-function buildDiagnosis(
-  { nowMs }: ClusterState,
-  clusterAndGroupDrafts: readonly Draft[],
-  clientDrafts: readonly Draft[],
-): Diagnosis {
-  const ranked = rankDrafts([...clusterAndGroupDrafts, ...clientDrafts], nowMs)
+function buildDiagnosis({ nowMs }: ClusterState, drafts: readonly Draft[]): Diagnosis {
+  const ranked = rankDrafts(drafts, nowMs)
   const findings = ranked.map(toFinding)
   const alarmCount = ranked.filter(isAlarm).length
   const verdict = alarmCount === 0 || findings[0] === undefined ? null : toVerdict(findings[0])
@@ -162,17 +159,14 @@ export interface TopicActivity {
 /** The findings about a topic and its groups, worded as in the cluster's diagnosis. */
 export function diagnoseTopic(cluster: ClusterState, activity: TopicActivity, otherFindings: OtherFindings): Diagnosis {
   const outage = detectOutage(cluster)
-  if (outage !== undefined) return buildDiagnosis(cluster, [outage], [])
-  if (!isRunning(cluster)) return { ...buildDiagnosis(cluster, [], []), verdict: judgeStoppedOrChanging(cluster) }
+  if (outage !== undefined) return buildDiagnosis(cluster, [outage])
+  if (!isRunning(cluster)) return { ...buildDiagnosis(cluster, []), verdict: judgeStoppedOrChanging(cluster) }
   const consumerGroupIds = new Set(activity.consumers?.map(it => it.group))
   const concernsTopic = ({ about, topics }: Draft) =>
     about.kind === 'group' ? consumerGroupIds.has(about.group) : topics?.includes(activity.topic.name)
   const topicDrafts = [...findPartitionProblems(cluster, activity.topic), ...otherFindings.groups.filter(concernsTopic)]
-  const diagnosis = buildDiagnosis(
-    cluster,
-    topicDrafts,
-    otherFindings.clients.filter(it => concernsTopic(it) && !isAdvice(it)),
-  )
+  const clientDrafts = otherFindings.clients.filter(it => concernsTopic(it) && !isAdvice(it))
+  const diagnosis = buildDiagnosis(cluster, [...topicDrafts, ...clientDrafts])
   return { ...diagnosis, verdict: diagnosis.verdict ?? judgeTopicWithoutAlarms(activity, topicDrafts) }
 }
 

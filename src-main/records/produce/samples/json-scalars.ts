@@ -15,6 +15,7 @@ export function createNumber(schemas: readonly Schema[], isInteger: boolean, nam
   const { low, high } = findBounds(schemas, isInteger)
   const preferred = isInteger ? values.integer(name) : values.float(name)
   const clamped = Math.min(high, Math.max(low, preferred))
+  // An example uses the clamped number. Random records use the callback, so that they don't all end up on a bound.
   const bounded = values.exampleOr(clamped, random => {
     if (preferred >= low && preferred <= high) return preferred
     if (high === Infinity) return trimRoundingError(low + preferred)
@@ -86,8 +87,10 @@ export function createString(schemas: readonly Schema[], name: string, values: S
 
 type CreateString = (values: SampleValues) => string
 
+/** Returns one map entry for each of several formats that share a generator. */
 const alias = (names: readonly string[], create: CreateString) => names.map(name => [name, create] as const)
 
+/** A generator for each value of the `format` keyword. */
 const formats: ReadonlyMap<string | undefined, CreateString> = new Map<string, CreateString>([
   ...alias(['date-time', 'iso-date-time'], values => values.instant()),
   ...alias(['time', 'iso-time'], values => values.instant().slice('YYYY-MM-DDT'.length)),

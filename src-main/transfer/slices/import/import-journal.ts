@@ -1,3 +1,5 @@
+// Importing a slice, which is an excerpt of another cluster, creates topics, schemas and groups. Each step is noted in a journal, so that
+// an import that was interrupted can be rolled back or completed.
 import { appendFile, mkdir, readFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { z } from 'zod'
@@ -9,12 +11,15 @@ const journalFormat = 1
 const importStep = z.discriminatedUnion('kind', [
   /** Written before the topic is created, and again with its id. */
   z.object({ kind: z.literal('topic'), name: z.string(), topicId: z.string().optional() }),
-  /** The subject is about to enter import mode. `before` is null if it had no mode of its own. */
+  /** A schema registry subject is about to enter IMPORT mode. `before` is its previous mode, or null if it had none of its own. */
   z.object({ kind: z.literal('mode'), subject: z.string(), before: z.string().nullable() }),
   z.object({ kind: z.literal('schema'), subject: z.string(), version: z.number(), id: z.number() }),
   /** Written only for groups that didn't exist before. */
   z.object({ kind: z.literal('group'), name: z.string(), isShare: z.boolean() }),
-  /** All records are imported. From this point the import is completed rather than rolled back, because producers may be writing. */
+  /**
+   * All records are imported, and the topics are about to be opened to producers by getting these final configs. From this point, an
+   * interrupted import is completed rather than rolled back, because producers may already be writing.
+   */
   z.object({
     kind: z.literal('open'),
     topics: z.array(z.object({ name: z.string(), settings: z.record(z.string(), z.string()) })),
@@ -32,7 +37,7 @@ export class ImportJournal {
     this.path = path
   }
 
-  /** Throws FailureError. */
+  /** Appends a step to the file. Throws FailureError if that fails. */
   async add(step: ImportStep): Promise<void> {
     await writingTo(this.path, async () => {
       if (this.steps.length === 0) await mkdir(dirname(this.path), { recursive: true, mode: 0o700 })
@@ -45,6 +50,7 @@ export class ImportJournal {
 
 /** Reads a journal. Ignores a torn last line, whose step never ran, and throws for any other invalid line. */
 export async function readImportJournal(path: string): Promise<ImportStep[]> {
+  // What follows the last line break is either empty or torn.
   const lines = (await readFile(path, 'utf8')).split('\n').slice(0, -1)
   return lines.map((line, index) => {
     const content = JSON.parse(line) as { readonly format?: unknown } | null

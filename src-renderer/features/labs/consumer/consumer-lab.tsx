@@ -27,34 +27,41 @@ const defaults: ConsumerLabInput = {
 
 /** An interactive consumer group: its members at the top, and the partitions that they consume below. */
 function ConsumerLab() {
+  // A run is one live consumer group with fixed settings. Its `history` is undefined until the first members have started.
   const run = useLabRun(defaults)
-  // This state lives here because the table unmounts while a run is starting.
-  const [commits, setCommits] = useState<CommitOutcomes>({})
-  const { history, settings, ended } = run
-  const { main, rest } = firstAndRest(headline(run))
+  // This state lives here because `CommitStrategyTable` unmounts while a run is starting.
+  const [commitOutcomes, setCommitOutcomes] = useState<CommitOutcomes>({})
+  const { history, settings, ended: endReason } = run
+  const { main: firstSentence, rest: otherSentences } = firstAndRest(describeLatestEvent(run))
   return (
     <>
       <SettingsBar run={run} />
-      {ended !== null && (
+      {endReason !== null && (
         <Banner tone="info" actions={<Button onClick={() => run.start(settings)}>{texts.again}</Button>}>
-          {ended}
+          {endReason}
         </Banner>
       )}
       <Stack>
         <div className={styles.headline}>
-          <PageHead tone="muted" isTitle main={<WithTerms>{main}</WithTerms>} rest="" note={<WithTerms>{rest}</WithTerms>} />
+          <PageHead
+            tone="muted"
+            isTitle
+            main={<WithTerms>{firstSentence}</WithTerms>}
+            rest=""
+            note={<WithTerms>{otherSentences}</WithTerms>}
+          />
         </div>
-        <div className={styles.lab} data-ended={ended !== null}>
+        <div className={styles.lab} data-ended={endReason !== null}>
           {history !== undefined && (
             <>
-              <div inert={ended !== null}>
+              <div inert={endReason !== null}>
                 <GroupStage item={history.item} protocol={settings.protocol} />
               </div>
               <div className={styles.below}>
-                <AssignmentStrips history={history} isRunning={ended === null} />
+                <AssignmentStrips history={history} isRunning={endReason === null} />
                 <aside className={styles.aside}>
-                  <Commits run={run} earlier={commits} onLeave={setCommits} />
-                  <History history={history} />
+                  <CommitStrategyTable run={run} earlier={commitOutcomes} onLeave={setCommitOutcomes} />
+                  <EarlierEvents history={history} />
                 </aside>
               </div>
             </>
@@ -82,24 +89,26 @@ export const consumerLab: InteractiveLab = {
   content: ConsumerLab,
 }
 
-function headline({ history }: LabRun): string {
+/** `history.news` lists the group's events, newest first. */
+function describeLatestEvent({ history }: LabRun): string {
   if (history === undefined) return texts.starting
   const [latest] = history.news
   if (latest !== undefined) return describeEvent(latest)
   return history.item.members.length === 0 ? texts.nobody : texts.joining
 }
 
-function History({ history }: { readonly history: NonNullable<LabRun['history']> }) {
+/** Lists up to eight events before the latest one, which is the headline. */
+function EarlierEvents({ history }: { readonly history: NonNullable<LabRun['history']> }) {
   const earlier = history.news.slice(1, 9)
   if (earlier.length === 0) return null
   return (
     <section aria-label={texts.history}>
       <h2 className={styles.title}>{texts.history}</h2>
       <ol className={styles.history}>
-        {earlier.map(news => (
-          <li key={`${news.atMs} ${describeEvent(news)}`}>
-            <time>{formatElapsed(news.atMs)}</time>
-            {describeEvent(news)}
+        {earlier.map(event => (
+          <li key={`${event.atMs} ${describeEvent(event)}`}>
+            <time>{formatElapsed(event.atMs)}</time>
+            {describeEvent(event)}
           </li>
         ))}
       </ol>
@@ -119,7 +128,7 @@ interface Outcome {
   readonly missed: number
 }
 
-interface CommitsProps {
+interface CommitStrategyTableProps {
   readonly run: LabRun
   readonly earlier: CommitOutcomes
   /** Called with all outcomes when the user picks another commit strategy, which starts a new run. */
@@ -127,11 +136,11 @@ interface CommitsProps {
 }
 
 /** Lists the commit strategies, each with the repeated and skipped records from its latest run. */
-function Commits({ run, earlier, onLeave }: CommitsProps) {
+function CommitStrategyTable({ run, earlier: earlierOutcomes, onLeave: saveOutcomes }: CommitStrategyTableProps) {
   const { settings, history } = run
-  const present = history === undefined ? undefined : outcomeOf(history.item)
+  const currentOutcome = history === undefined ? undefined : sumOutcome(history.item)
   const choose = (commit: ConsumerLabInput['commit']) => {
-    if (present !== undefined) onLeave({ ...earlier, [settings.commit]: present })
+    if (currentOutcome !== undefined) saveOutcomes({ ...earlierOutcomes, [settings.commit]: currentOutcome })
     run.start({ ...settings, commit })
   }
   return (
@@ -145,13 +154,13 @@ function Commits({ run, earlier, onLeave }: CommitsProps) {
       </thead>
       <tbody>
         {labCommits.map(commit => {
-          const isPresent = commit === settings.commit
-          const outcome = isPresent ? present : earlier[commit]
+          const isCurrent = commit === settings.commit
+          const outcome = isCurrent ? currentOutcome : earlierOutcomes[commit]
           return (
-            <tr key={commit} data-present={isPresent}>
+            <tr key={commit} data-present={isCurrent}>
               <td>
                 <label>
-                  <input type="radio" name="lab-commit" checked={isPresent} onChange={() => choose(commit)} />
+                  <input type="radio" name="lab-commit" checked={isCurrent} onChange={() => choose(commit)} />
                   {texts.commit[commit]}
                 </label>
               </td>
@@ -165,7 +174,7 @@ function Commits({ run, earlier, onLeave }: CommitsProps) {
   )
 }
 
-const outcomeOf = ({ partitions }: ConsumerLabItem): Outcome => ({
+const sumOutcome = ({ partitions }: ConsumerLabItem): Outcome => ({
   repeated: partitions.reduce((sum, { repeated }) => sum + repeated, 0),
   missed: partitions.reduce((sum, { missed }) => sum + missed, 0),
 })
@@ -176,7 +185,7 @@ const memberCounts = [1, 2, 3, 4, 5, 6, 8, 10, 15, 20]
 /** Changing one of these settings starts a new run, because an existing group cannot change them. */
 function SettingsBar({ run }: { readonly run: LabRun }) {
   const { settings } = run
-  const change = (some: Partial<ConsumerLabInput>) => run.start({ ...settings, ...some })
+  const change = (changedSettings: Partial<ConsumerLabInput>) => run.start({ ...settings, ...changedSettings })
   return (
     <LabBar breadcrumb={texts.title}>
       <Select

@@ -1,3 +1,5 @@
+// The producer lab can follow one record: it sends the record, and shows step by step how it passes through the interceptor, the
+// serializer, the partitioner, the accumulator and the sender to the broker. This module holds the state of that walkthrough.
 import { create } from 'zustand'
 import type { FollowedRecord } from '../../../../src-main/contract/views/lab-producer.ts'
 import { bridge, failureOf } from '../../../bridge/bridge.ts'
@@ -12,30 +14,43 @@ export interface FollowStep {
   readonly text: string
   /** How the record is represented at this stage. */
   readonly representation: string
-  /** Null while the record is still at this stage, and undefined for the first stage. */
+  /** How long this stage took. Null while the record is still at this stage, and undefined for the first stage. */
   readonly tookMs: number | null | undefined
 }
 
-const words = texts.steps
+const stepTexts = texts.steps
 
 /** Lists the stages that the record has reached, in order. */
 export function listFollowSteps(record: FollowedRecord): readonly FollowStep[] {
-  const { intercepted, serialized, placed, collected, sent, acknowledged } = record
-  const between = (from: { readonly atMs: number } | null, to: { readonly atMs: number } | null) =>
+  // Each of these events is null until it has happened. Its `atMs` counts from the call of `send`.
+  const { intercepted, serialized, placed: partitioned, collected: batched, sent, acknowledged } = record
+  const elapsedMs = (from: { readonly atMs: number } | null, to: { readonly atMs: number } | null) =>
     from === null || to === null ? null : to.atMs - from.atMs
-  const steps: FollowStep[] = [{ stage: 'program', ...words.program(record), tookMs: undefined }]
-  if (intercepted !== null) steps.push({ stage: 'interceptor', ...words.interceptor(intercepted), tookMs: intercepted.atMs })
+  const steps: FollowStep[] = [{ stage: 'program', ...stepTexts.program(record), tookMs: undefined }]
+  if (intercepted !== null) steps.push({ stage: 'interceptor', ...stepTexts.interceptor(intercepted), tookMs: intercepted.atMs })
   if (serialized !== null) {
-    steps.push({ stage: 'serializer', ...words.serializer(serialized), tookMs: between(intercepted, serialized) })
+    steps.push({ stage: 'serializer', ...stepTexts.serializer(serialized), tookMs: elapsedMs(intercepted, serialized) })
   }
-  if (placed !== null) {
-    steps.push({ stage: 'partitioner', ...words.partitioner(placed, record.key), tookMs: between(serialized, placed) })
-    steps.push({ stage: 'accumulator', ...words.accumulator(placed.partition, collected), tookMs: between(placed, collected) })
+  if (partitioned !== null) {
+    steps.push({
+      stage: 'partitioner',
+      ...stepTexts.partitioner(partitioned, record.key),
+      tookMs: elapsedMs(serialized, partitioned),
+    })
+    steps.push({
+      stage: 'accumulator',
+      ...stepTexts.accumulator(partitioned.partition, batched),
+      tookMs: elapsedMs(partitioned, batched),
+    })
   }
   if (sent !== null) {
-    steps.push({ stage: 'sender', ...words.sender(sent, collected), tookMs: between(collected, sent) })
+    steps.push({ stage: 'sender', ...stepTexts.sender(sent, batched), tookMs: elapsedMs(batched, sent) })
     const failure = record.failure ?? undefined
-    steps.push({ stage: 'broker', ...words.broker(sent.brokerId, acknowledged, failure), tookMs: between(sent, acknowledged) })
+    steps.push({
+      stage: 'broker',
+      ...stepTexts.broker(sent.brokerId, acknowledged, failure),
+      tookMs: elapsedMs(sent, acknowledged),
+    })
   }
   return steps
 }
@@ -50,10 +65,10 @@ export interface RecordFollowing {
 const notFollowing: RecordFollowing = { isOpen: false, record: undefined, step: 0 }
 export const useRecordFollowing = create<RecordFollowing>(() => notFollowing)
 
-let current = new AbortController()
+let activeStream = new AbortController()
 
 export function stopFollowing(): void {
-  current.abort()
+  activeStream.abort()
   useRecordFollowing.setState(notFollowing)
 }
 
@@ -65,16 +80,16 @@ export function showStep(step: number): void {
 
 /** Sends a record and shows its first step. Further steps appear as the record reaches them. */
 export async function followRecord(): Promise<void> {
-  current.abort()
-  const own = new AbortController()
-  current = own
+  activeStream.abort()
+  const thisStream = new AbortController()
+  activeStream = thisStream
   useRecordFollowing.setState({ step: 0 })
   try {
-    for await (const record of bridge.stream('labs.followRecord', {}, own.signal)) {
-      if (own.signal.aborted) return
+    for await (const record of bridge.stream('labs.followRecord', {}, thisStream.signal)) {
+      if (thisStream.signal.aborted) return
       useRecordFollowing.setState({ isOpen: true, record })
     }
   } catch (error) {
-    if (!own.signal.aborted) toast({ level: 'error', title: texts.notFollowed, detail: failureOf(error).message })
+    if (!thisStream.signal.aborted) toast({ level: 'error', title: texts.notFollowed, detail: failureOf(error).message })
   }
 }

@@ -1,3 +1,5 @@
+// Predicts what changes to a topic's configs would do, such as deleting records, so that the user sees it before applying them.
+// A `ChangeLine` is one changed config, with its value before and after. The `entries` are the topic's current configs.
 import type { GroupLoss, TopicForecast } from '../../../../src-main/contract/views/forecast.ts'
 import type { ConfigEntryView, PartitionView } from '../../../../src-main/contract/views/topics.ts'
 import { readableDuration } from '../../../common/configs/config-value-text.ts'
@@ -25,23 +27,25 @@ export function findRetentionChange(
   lines: readonly ChangeLine[],
   entries: readonly ConfigEntryView[],
 ): RetentionChange | undefined {
-  const now = valuesOf(entries)
-  const then = new Map([...now, ...lines.map(line => [line.name, line.after ?? ''] as const)])
-  const [before, after] = [now, then].map(deletedAfterMs) as [number, number]
-  if (after >= before) return undefined
-  return { name: lines.some(line => line.name === 'retention.ms') ? 'retention.ms' : 'cleanup.policy', retentionMs: after }
+  const currentConfigs = toValueMap(entries)
+  const proposedConfigs = new Map([...currentConfigs, ...lines.map(line => [line.name, line.after ?? ''] as const)])
+  const [currentMs, proposedMs] = [currentConfigs, proposedConfigs].map(findEffectiveRetentionMs) as [number, number]
+  if (proposedMs >= currentMs) return undefined
+  return { name: lines.some(line => line.name === 'retention.ms') ? 'retention.ms' : 'cleanup.policy', retentionMs: proposedMs }
 }
 
-const valuesOf = (entries: readonly ConfigEntryView[]) => new Map(entries.map(({ name, value }) => [name, value ?? '']))
+const toValueMap = (entries: readonly ConfigEntryView[]) => new Map(entries.map(({ name, value }) => [name, value ?? '']))
 
 /** Returns Infinity if records are never deleted by age. */
-function deletedAfterMs(configs: ReadonlyMap<string, string>): number {
+function findEffectiveRetentionMs(configs: ReadonlyMap<string, string>): number {
   const retentionMs = Number(configs.get('retention.ms') ?? -1)
-  return deletes(configs) && retentionMs >= 0 ? retentionMs : Number.POSITIVE_INFINITY
+  return hasDeletePolicy(configs) && retentionMs >= 0 ? retentionMs : Number.POSITIVE_INFINITY
 }
 
-const deletes = (configs: ReadonlyMap<string, string>): boolean => (configs.get('cleanup.policy') ?? 'delete').includes('delete')
+const hasDeletePolicy = (configs: ReadonlyMap<string, string>): boolean =>
+  (configs.get('cleanup.policy') ?? 'delete').includes('delete')
 
+/** The placeholder while the affected records are being counted. */
 export const counting: Effect = { text: words.counting, isLoss: false }
 
 /** `olderRecords` is undefined while they are being counted, and null if that failed. */
@@ -49,34 +53,41 @@ export function describeAgeEffect({ retentionMs }: RetentionChange, olderRecords
   if (olderRecords === undefined) return counting
   if (olderRecords === null) return { text: words.unknown, isLoss: true }
   if (olderRecords === 0) return { text: words.nothingDeleted, isLoss: false }
-  return { text: words.tooOld(recordsText(olderRecords), readableDuration(retentionMs)), isLoss: true }
+  return { text: words.tooOld(formatRecordCount(olderRecords), readableDuration(retentionMs)), isLoss: true }
 }
 
-const deletionNames = ['retention.ms', 'retention.bytes', 'cleanup.policy']
+const retentionConfigNames = ['retention.ms', 'retention.bytes', 'cleanup.policy']
 
 /** Returns the changed property next to which the combined effect on retention is shown. */
 export const findDeletionChange = (lines: readonly ChangeLine[]): string | undefined =>
-  deletionNames.find(name => lines.some(line => line.name === name))
+  retentionConfigNames.find(name => lines.some(line => line.name === name))
 
-const groupsShown = 3
+const listedGroupsMax = 3
 
-/** Describes what the next retention check would delete, as computed from the log files. */
-export function describeDeletionEffect({ now, tried }: Pick<TopicForecast, 'now' | 'tried'>): Effect {
-  if (tried === null || tried.records + tried.laterRecords === 0) return { text: words.nothingDeleted, isLoss: false }
-  const more = tried.records - now.records
-  if (more + tried.laterRecords - now.laterRecords <= 0) return { text: words.noMore, isLoss: false }
-  const moreText = now.records === 0 || more <= 0 ? null : formatCount(more)
+/**
+ * Describes what the next retention check would delete with the proposed configs, compared with the current ones. `laterRecords` have
+ * expired too, but survive that check because their segment also has newer records.
+ */
+export function describeDeletionEffect({ now: current, tried: proposed }: Pick<TopicForecast, 'now' | 'tried'>): Effect {
+  if (proposed === null || proposed.records + proposed.laterRecords === 0) return { text: words.nothingDeleted, isLoss: false }
+  const extraRecords = proposed.records - current.records
+  if (extraRecords + proposed.laterRecords - current.laterRecords <= 0) return { text: words.noMore, isLoss: false }
+  // The difference is only worth mentioning if the current configs delete some records too.
+  const extraRecordsText = current.records === 0 || extraRecords <= 0 ? null : formatCount(extraRecords)
   const parts = [
-    ...(tried.records === 0 ? [] : [words.byNextCheck(recordsText(tried.records), formatBytes(tried.bytes), moreText)]),
-    ...(tried.laterRecords === 0 ? [] : [words.later(recordsText(tried.laterRecords))]),
-    ...unreadText(tried.groups),
+    ...(proposed.records === 0
+      ? []
+      : [words.byNextCheck(formatRecordCount(proposed.records), formatBytes(proposed.bytes), extraRecordsText)]),
+    ...(proposed.laterRecords === 0 ? [] : [words.later(formatRecordCount(proposed.laterRecords))]),
+    ...describeUnreadRecords(proposed.groups),
   ]
   return { text: parts.join(' '), isLoss: true }
 }
 
-function unreadText(groups: readonly GroupLoss[]): string[] {
+/** Names the groups that have not yet consumed some of the records that would be deleted. */
+function describeUnreadRecords(groups: readonly GroupLoss[]): string[] {
   if (groups.length === 0) return []
-  const shown = groups.slice(0, groupsShown).map(it => words.unreadBy(it.group, recordsText(it.unreadRecords)))
+  const shown = groups.slice(0, listedGroupsMax).map(it => words.unreadBy(it.group, formatRecordCount(it.unreadRecords)))
   const others = groups.length - shown.length
   return [words.unread([...shown, ...(others === 0 ? [] : [words.otherGroups(others)])].join(', '))]
 }
@@ -89,7 +100,7 @@ export function estimateEffect(
 ): Effect | undefined {
   switch (line.name) {
     case 'retention.bytes':
-      return deletes(valuesOf(entries)) ? sizeEffect(Number(line.after ?? -1), partitions) : undefined
+      return hasDeletePolicy(toValueMap(entries)) ? estimateSizeEffect(Number(line.after ?? -1), partitions) : undefined
     case 'cleanup.policy': {
       const startsCompacting = line.after?.includes('compact') === true && line.before?.includes('compact') !== true
       return startsCompacting ? { text: words.compacted, isLoss: true } : undefined
@@ -104,17 +115,17 @@ export function estimateEffect(
 }
 
 /** Estimates the loss, assuming that all of a partition's records have the same size. */
-function sizeEffect(bytesMax: number, partitions: readonly PartitionView[]): Effect | undefined {
+function estimateSizeEffect(bytesMax: number, partitions: readonly PartitionView[]): Effect | undefined {
   if (bytesMax < 0) return undefined
-  const beyond = partitions.reduce((sum, { sizeBytes, startOffset, endOffset }) => {
+  const excessRecords = partitions.reduce((sum, { sizeBytes, startOffset, endOffset }) => {
     if (sizeBytes === null || startOffset === null || endOffset === null || sizeBytes <= bytesMax) return sum
     return sum + Math.round(((endOffset - startOffset) * (sizeBytes - bytesMax)) / sizeBytes)
   }, 0)
-  return beyond === 0
+  return excessRecords === 0
     ? { text: words.nothingDeleted, isLoss: false }
-    : { text: words.tooLarge(recordsText(beyond)), isLoss: true }
+    : { text: words.tooLarge(formatRecordCount(excessRecords)), isLoss: true }
 }
 
 /** Formats a record count, rounding large ones, for example `1.2 M records`. */
-const recordsText = (count: number): string =>
+const formatRecordCount = (count: number): string =>
   `${count < 100_000 ? formatCount(count) : formatCountShort(count)} ${count === 1 ? 'record' : 'records'}`

@@ -2,32 +2,35 @@ import type { PartitionView } from '../../../../src-main/contract/views/topics.t
 import { formatCount, formatCountShort } from '../../../../src-main/shared/text/numbers.ts'
 import { texts } from '../texts.ts'
 
-/** Returns the replicas that are out of sync, each with the reason. */
-function missingReplicas(row: PartitionView): { readonly brokerId: number; readonly word: MissingReason }[] {
-  const wordOf = (id: number) => (row.offline.includes(id) ? 'offline' : row.adding.includes(id) ? 'being added' : 'out of sync')
-  return row.replicas.filter(id => !row.inSync.includes(id)).map(brokerId => ({ brokerId, word: wordOf(brokerId) }))
+/** Why a replica can be missing from the ISR. */
+const missingReasons = ['offline', 'out of sync', 'being added'] as const
+type MissingReason = (typeof missingReasons)[number]
+
+/** Returns the replicas that are not in the ISR, each with the `word` that says why. */
+function listMissingReplicas(row: PartitionView): { readonly brokerId: number; readonly word: MissingReason }[] {
+  const findReason = (id: number) =>
+    row.offline.includes(id) ? 'offline' : row.adding.includes(id) ? 'being added' : 'out of sync'
+  return row.replicas.filter(id => !row.inSync.includes(id)).map(brokerId => ({ brokerId, word: findReason(brokerId) }))
 }
 
-const words = ['offline', 'out of sync', 'being added'] as const
-type MissingReason = (typeof words)[number]
-
 /** Whether any replica is offline or out of sync. Replicas that are being added don't count. */
-export const hasReplicaProblem = (row: PartitionView): boolean => missingReplicas(row).some(({ word }) => word !== 'being added')
+export const hasReplicaProblem = (row: PartitionView): boolean =>
+  listMissingReplicas(row).some(({ word }) => word !== 'being added')
 
 /** Formats the full ISR for copying and searching, such as `3, 2 · 1 offline`. */
 export const formatIsrList = (row: PartitionView): string =>
-  [row.inSync.join(', '), ...missingReplicas(row).map(({ brokerId, word }) => `${brokerId} ${word}`)].join(' · ')
+  [row.inSync.join(', '), ...listMissingReplicas(row).map(({ brokerId, word }) => `${brokerId} ${word}`)].join(' · ')
 
-const brokersText = (ids: readonly number[]): string => `${ids.length === 1 ? 'broker' : 'brokers'} ${ids.join(', ')}`
+const formatBrokers = (ids: readonly number[]): string => `${ids.length === 1 ? 'broker' : 'brokers'} ${ids.join(', ')}`
 
-/** Summarizes the ISR, such as `all 3` or `all but broker 1 (offline) and brokers 4, 5 (behind)`. */
+/** Summarizes the ISR, such as `all 3` or `all but broker 1 (offline) and brokers 4, 5 (lagging)`. */
 export function summarizeIsr(row: PartitionView): string {
-  const missing = missingReplicas(row)
+  const missing = listMissingReplicas(row)
   if (missing.length === 0) return row.replicas.length === 1 ? 'the only replica' : `all ${row.replicas.length}`
-  const exceptions = words
+  const exceptions = missingReasons
     .map(word => ({ word, ids: missing.filter(it => it.word === word).map(it => it.brokerId) }))
     .filter(({ ids }) => ids.length > 0)
-    .map(({ word, ids }) => `${brokersText(ids)} (${word === 'out of sync' ? 'lagging' : word})`)
+    .map(({ word, ids }) => `${formatBrokers(ids)} (${word === 'out of sync' ? 'lagging' : word})`)
   return `${row.inSync.length === 0 ? 'none:' : 'all but'} ${exceptions.join(' and ')}`
 }
 
@@ -44,9 +47,9 @@ export const formatFollowerLags = ({ followers }: PartitionView): string =>
 /** Lists only the followers whose lag is nonzero or unknown, such as `1,204 on broker 2`. Returns `0` if there are none. */
 export function summarizeFollowerLag({ followers }: PartitionView): string {
   if (followers.length === 0) return texts.partitions.noFollowers
-  const behind = followers.filter(({ lagRecords }) => lagRecords !== 0)
-  if (behind.length === 0) return '0'
-  return behind
+  const laggingFollowers = followers.filter(({ lagRecords }) => lagRecords !== 0)
+  if (laggingFollowers.length === 0) return '0'
+  return laggingFollowers
     .map(({ brokerId, lagRecords }) => `${lagRecords === null ? 'unknown' : formatCountShort(lagRecords)} on broker ${brokerId}`)
     .join(', ')
 }

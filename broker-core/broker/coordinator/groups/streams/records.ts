@@ -1,3 +1,7 @@
+// Converts between the facts of a streams group (KIP-1071) and its records in `__consumer_offsets`. A fact is one change to the group's
+// state. If its value is undefined, the record is a tombstone. A member's progress is its current assignment, with its epoch and state.
+// Streams groups reuse the assignment types of consumer groups, with a task key such as `activeTasks:0` in place of the topic id.
+// `listTasks` converts from that form to Kafka's lists of active, standby and warmup tasks, and `keyTasks` converts back.
 import type { RecordValueOf } from '../../../../kafka/protocol/persisted/coordinator-record.ts'
 import type { GroupRecord } from '../../../../kafka/protocol/persisted/group/group-record.ts'
 import {
@@ -18,12 +22,12 @@ import { keyTasks, listTasks, type TaskIds, taskKey } from './tasks.ts'
 
 type StoredProgress = RecordValueOf<typeof streamsGroupCurrentMemberAssignmentRecord>
 
-/** STR-11: a tagged field of the topology record. Kafka numbers its own from 0, and skips those that it does not know. */
+/** Our own tagged field for the topology's description (STR-11). Kafka numbers its tags from 0, and skips those that it does not know. */
 const descriptionTag = 10_000
 /** Unlike those of consumer groups, the stored member states start at 1. */
 const firstStateCode = 1
 
-/** Undefined for soft state. */
+/** Returns undefined for the facts that are kept only in memory. */
 export function encodeStreamsFact(fact: StreamsFact): PersistedRecord | undefined {
   const { groupId } = fact
   switch (fact.kind) {
@@ -55,15 +59,15 @@ export function encodeStreamsFact(fact: StreamsFact): PersistedRecord | undefine
 }
 
 function encodeProgress(progress: MemberProgress): StoredProgress {
-  const revoking = encodeOwned(progress.pendingRevocation)
+  const tasksToRevoke = encodeOwned(progress.pendingRevocation)
   return {
     memberEpoch: progress.epoch,
     previousMemberEpoch: progress.previousEpoch,
     state: memberStates.indexOf(progress.state) + firstStateCode,
     ...encodeOwned(progress.assigned),
-    activeTasksPendingRevocation: revoking.activeTasks,
-    standbyTasksPendingRevocation: revoking.standbyTasks,
-    warmupTasksPendingRevocation: revoking.warmupTasks,
+    activeTasksPendingRevocation: tasksToRevoke.activeTasks,
+    standbyTasksPendingRevocation: tasksToRevoke.standbyTasks,
+    warmupTasksPendingRevocation: tasksToRevoke.warmupTasks,
   }
 }
 
@@ -96,8 +100,8 @@ export function streamsFactOf(record: GroupRecord, timestampMs: number): Streams
       if (value === null) return { kind: 'streams-topology', ...key, topology: undefined }
       const topology = { epoch: value.epoch, subtopologies: value.subtopologies }
       // A copy, because the bytes are a view on a large part of the log.
-      const stored = findUnknownTag(value, descriptionTag)
-      return { kind: 'streams-topology', ...key, topology, description: stored && new Uint8Array(stored) }
+      const descriptionBytes = findUnknownTag(value, descriptionTag)
+      return { kind: 'streams-topology', ...key, topology, description: descriptionBytes && new Uint8Array(descriptionBytes) }
     }
     case 'StreamsGroupMemberMetadata':
       return { kind: 'streams-member', ...record.key, member: record.value ?? undefined }
@@ -113,7 +117,7 @@ export function streamsFactOf(record: GroupRecord, timestampMs: number): Streams
 }
 
 function decodeProgress(value: StoredProgress): MemberProgress {
-  const revoking = keyTasks({
+  const tasksToRevoke = keyTasks({
     activeTasks: value.activeTasksPendingRevocation,
     standbyTasks: value.standbyTasksPendingRevocation,
     warmupTasks: value.warmupTasksPendingRevocation,
@@ -121,9 +125,9 @@ function decodeProgress(value: StoredProgress): MemberProgress {
   return {
     epoch: value.memberEpoch,
     previousEpoch: value.previousMemberEpoch,
-    // An unknown state of a newer coordinator: the member must report its tasks before it continues.
+    // A newer coordinator may have stored an unknown state. It counts as `unrevoked`, so the member must report its tasks to continue.
     state: memberStates[value.state - firstStateCode] ?? 'unrevoked',
     assigned: decodeOwned(keyTasks(value), value.memberEpoch),
-    pendingRevocation: decodeOwned(revoking, value.memberEpoch),
+    pendingRevocation: decodeOwned(tasksToRevoke, value.memberEpoch),
   }
 }
