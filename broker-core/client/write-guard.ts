@@ -1,3 +1,4 @@
+// Lets the owner of a client block or audit every request that would change a cluster. This is how read-only connections are enforced.
 import { errorName } from '../kafka/model/kafka-errors.ts'
 import { KafkaClientError } from './client-error.ts'
 
@@ -24,12 +25,12 @@ export interface WriteGuard {
   admit(write: Write): EndWrite | undefined
 }
 
-/** For the local cluster, and for addresses that belong to no connection. */
+/** A guard that admits everything. It is used for the local cluster, and for addresses that belong to no saved connection. */
 export const allowWrites: WriteGuard = { isReadOnly: () => false, admit: () => undefined }
 
 class ReadOnlyConnection extends Error {}
 
-/** The client's error codes are a released union, so this error has one of Kafka's, and its cause tells it apart. */
+/** Uses Kafka's POLICY_VIOLATION, because a new code would change the client's public API. Its `cause` tells it from a broker's error. */
 export function readOnlyError(connectionName: string): KafkaClientError {
   const detail = `${connectionName} is a read-only connection: allow changes in the app to modify this cluster`
   return new KafkaClientError('POLICY_VIOLATION', {}, detail, new ReadOnlyConnection())
@@ -56,7 +57,10 @@ export function findResponseError(response: unknown): WriteError | undefined {
   return undefined
 }
 
-/** Yields the strings and numbers of a message, each with the name of its field. */
+/**
+ * Yields the strings and numbers of a message, each with the name of its field. Skips JoinGroup's `protocols`, because their `name` is
+ * an assignor and not a resource.
+ */
 function* walkFields(value: unknown, field = ''): Generator<readonly [field: string, value: string | number]> {
   if (typeof value === 'string' || typeof value === 'number') yield [field, value]
   else if (Array.isArray(value)) for (const item of value) yield* walkFields(item, field)

@@ -1,3 +1,5 @@
+// Tracks which clients a broker has authenticated ("signed in") or rejected, so that the user can see how applications react to a security
+// change, or to an injected security fault such as an expired certificate.
 import type { Client, ClientTracker } from './clients.ts'
 import { ActivityTable, truncateText } from './activity-table.ts'
 
@@ -18,6 +20,7 @@ export interface ClientAccess {
 
 /** The most recent rejection of a client, with the total count. */
 export interface ClientRefusal {
+  /** Whether authentication or authorization failed. */
   readonly step: 'sign-in' | 'permission'
   /** Empty for an authorization failure. */
   readonly listener: string
@@ -38,52 +41,61 @@ export interface AbandonedHandshakes extends Pick<ClientRefusal, 'listener' | 'r
 export interface AccessActivity {
   readonly clients: readonly ClientAccess[]
   readonly abandoned: readonly AbandonedHandshakes[]
-  readonly reached: readonly ReachedPeriod[]
+  readonly reached: readonly HandshakePeriod[]
 }
 
 /** A period in which clients got past the TLS handshake. */
-interface ReachedPeriod {
-  /** Null for any address. */
+interface HandshakePeriod {
+  /** Null if the period was merged from several, and so stands for any address. */
   readonly host: string | null
   readonly firstMs: number
   readonly lastMs: number
 }
 
-type Names = Pick<ClientAccess, 'host' | 'clientId' | 'user'>
+type ClientNames = Pick<ClientAccess, 'host' | 'clientId' | 'user'>
 type Mutable<Row> = { -readonly [Field in keyof Row]: Row[Field] }
 
 const rowsMax = 200
-const reasonMax = 400
+const reasonCharsMax = 400
 
-/** Tracks successful and failed authentications, so that the user can see how applications react to a security change. */
+interface Authentication {
+  lastMs: number
+  /** Whether the client was already authenticated at the last reset (`beginAgain`). */
+  wasThereBefore: boolean
+  /** When such a client first authenticated again. */
+  backAtMs: number | null
+}
+
 export class AuthenticationTracker {
   readonly #clients: ClientTracker
-  readonly #refusals = new ActivityTable<{ readonly names: Names; refusal: ClientRefusal; lastMs: number }>(rowsMax)
+  readonly #rejections = new ActivityTable<{ readonly names: ClientNames; refusal: ClientRefusal; lastMs: number }>(rowsMax)
   readonly #abandoned = new ActivityTable<Mutable<AbandonedHandshakes>>(rowsMax)
-  #reached: ReachedPeriod[] = []
-  readonly #signIns = new WeakMap<Client, { lastMs: number; wasThereBefore: boolean; backAtMs: number | null }>()
+  #handshakePeriods: HandshakePeriod[] = []
+  readonly #authentications = new WeakMap<Client, Authentication>()
 
   constructor(clients: ClientTracker) {
     this.#clients = clients
   }
 
   signedIn(client: Client, nowMs: number): void {
-    const { wasThereBefore = false, backAtMs = null } = this.#signIns.get(client) ?? {}
-    this.#signIns.set(client, { lastMs: nowMs, wasThereBefore, backAtMs: wasThereBefore ? (backAtMs ?? nowMs) : null })
-    this.#noteReached(client.identity.host, nowMs)
+    const { wasThereBefore = false, backAtMs = null } = this.#authentications.get(client) ?? {}
+    this.#authentications.set(client, { lastMs: nowMs, wasThereBefore, backAtMs: wasThereBefore ? (backAtMs ?? nowMs) : null })
+    this.#noteHandshake(client.identity.host, nowMs)
   }
 
-  refused({ host, clientId, user }: Names, why: Pick<ClientRefusal, 'step' | 'listener' | 'reason'>, nowMs: number): void {
+  refused({ host, clientId, user }: ClientNames, why: Pick<ClientRefusal, 'step' | 'listener' | 'reason'>, nowMs: number): void {
     const names = { host, clientId: truncateText(clientId), user: truncateText(user) }
-    const reason = why.reason.slice(0, reasonMax)
+    const reason = why.reason.slice(0, reasonCharsMax)
+    const isAnonymous = clientId === '' && user === ''
     // Anonymous clients can be distinguished only by the reason.
-    const key = JSON.stringify([names, clientId === '' && user === '' ? reason : ''])
-    if (why.step === 'sign-in' && `${clientId}${user}` !== '') this.#noteReached(host, nowMs)
-    const known = this.#refusals.get(key)
-    const { count = 0, firstMs = nowMs } = known?.refusal ?? {}
+    const key = JSON.stringify([names, isAnonymous ? reason : ''])
+    // A client that has sent its id or user name got past the TLS handshake.
+    if (why.step === 'sign-in' && !isAnonymous) this.#noteHandshake(host, nowMs)
+    const existingRow = this.#rejections.get(key)
+    const { count = 0, firstMs = nowMs } = existingRow?.refusal ?? {}
     const row = { names, lastMs: nowMs, refusal: { ...why, reason, count: count + 1, firstMs, lastMs: nowMs } }
-    if (known === undefined) this.#refusals.add(key, row)
-    else Object.assign(known, row)
+    if (existingRow === undefined) this.#rejections.add(key, row)
+    else Object.assign(existingRow, row)
   }
 
   abandoned(host: string, why: Pick<ClientRefusal, 'listener' | 'reason'>, nowMs: number): void {
@@ -94,46 +106,63 @@ export class AuthenticationTracker {
   }
 
   /**
-   * Clears all rejections. Also forgets the authentications of disconnected clients, unless the broker disconnected them (`wereCutOff`).
+   * Resets the tracker, for example when a fault starts. Rejections are cleared. Clients that are connected, or that the broker itself has
+   * disconnected, are remembered to see when they authenticate again. The others are forgotten.
    */
-  beginAgain(wereCutOff = false): void {
-    this.#refusals.clear()
+  beginAgain(wereDisconnectedByBroker = false): void {
+    this.#rejections.clear()
     this.#abandoned.clear()
-    this.#reached = []
-    for (const client of this.#clients.table.rows('all', 0)) {
-      const signIn = this.#signIns.get(client)
-      if (signIn === undefined) continue
-      if (wereCutOff || client.connections > 0) this.#signIns.set(client, { ...signIn, wasThereBefore: true, backAtMs: null })
-      else this.#signIns.delete(client)
+    this.#handshakePeriods = []
+    for (const client of this.#clients.table.allRows()) {
+      const authentication = this.#authentications.get(client)
+      if (authentication === undefined) continue
+      if (wereDisconnectedByBroker || client.connections > 0)
+        this.#authentications.set(client, { ...authentication, wasThereBefore: true, backAtMs: null })
+      else this.#authentications.delete(client)
     }
   }
 
   activity(): AccessActivity {
-    const signedIn = this.#clients.table.rows('all', 0).flatMap((client): ClientAccess[] => {
+    const signedIn = this.#clients.table.allRows().flatMap((client): ClientAccess[] => {
       const { host, clientId, user } = client.identity
       // A client has a user but no recorded authentication if it uses a client certificate, or stayed connected during a reset.
-      const isNamed = user !== '' && client.connections > 0
-      const signIn = this.#signIns.get(client) ?? (isNamed ? { lastMs: openedMs(client), backAtMs: null } : undefined)
-      if (signIn === undefined) return []
+      const isConnectedAsUser = user !== '' && client.connections > 0
+      const authentication =
+        this.#authentications.get(client) ??
+        (isConnectedAsUser ? { lastMs: findLastConnectMs(client), backAtMs: null } : undefined)
+      if (authentication === undefined) return []
       const { connections } = client
-      return [{ host, clientId, user, connections, lastSignInMs: signIn.lastMs, backAtMs: signIn.backAtMs, refusal: null }]
+      return [
+        {
+          host,
+          clientId,
+          user,
+          connections,
+          lastSignInMs: authentication.lastMs,
+          backAtMs: authentication.backAtMs,
+          refusal: null,
+        },
+      ]
     })
-    const refused = this.#refusals
-      .rows('all', 0)
+    const refused = this.#rejections
+      .allRows()
       .map(({ names, refusal }) => ({ ...names, connections: 0, lastSignInMs: null, backAtMs: null, refusal }))
-    const abandoned = this.#abandoned.rows('all', 0).map(row => ({ ...row }))
-    return { clients: [...signedIn, ...refused], abandoned, reached: [...this.#reached] }
+    const abandoned = this.#abandoned.allRows().map(row => ({ ...row }))
+    return { clients: [...signedIn, ...refused], abandoned, reached: [...this.#handshakePeriods] }
   }
 
-  /** At the limit, the two oldest periods are merged. That can hide a rejection, but never makes a healthy client look rejected. */
-  #noteReached(host: string, nowMs: number): void {
-    const last = this.#reached.at(-1)
-    if (last?.host === host && nowMs - last.lastMs < 1_000) this.#reached.splice(-1, 1, { ...last, lastMs: nowMs })
-    else this.#reached.push({ host, firstMs: nowMs, lastMs: nowMs })
-    const [oldest, next] = this.#reached
-    if (this.#reached.length > rowsMax && oldest && next)
-      this.#reached.splice(0, 2, { ...next, host: null, firstMs: oldest.firstMs })
+  /**
+   * Records a successful handshake. It extends the last period if that is of the same host and ended less than a second ago. At the limit,
+   * the two oldest periods are merged. That can hide a rejection, but never makes a healthy client look rejected.
+   */
+  #noteHandshake(host: string, nowMs: number): void {
+    const last = this.#handshakePeriods.at(-1)
+    if (last?.host === host && nowMs - last.lastMs < 1_000) this.#handshakePeriods.splice(-1, 1, { ...last, lastMs: nowMs })
+    else this.#handshakePeriods.push({ host, firstMs: nowMs, lastMs: nowMs })
+    const [oldest, next] = this.#handshakePeriods
+    if (this.#handshakePeriods.length > rowsMax && oldest && next)
+      this.#handshakePeriods.splice(0, 2, { ...next, host: null, firstMs: oldest.firstMs })
   }
 }
 
-const openedMs = (client: Client): number => client.tallies.opened.count('all', client.lastMs).lastMs
+const findLastConnectMs = (client: Client): number => client.tallies.opened.count('all', client.lastMs).lastMs

@@ -1,3 +1,5 @@
+// Observes OffsetFetch and OffsetCommit requests, to diagnose how consumers commit. It keeps a row for each client, group and topic, with
+// the committed offsets and some counters ("tallies"). An *exchange* is one request, with its client and connection.
 import type { RequestOf, ResponseOf } from '../kafka/protocol/api.ts'
 import { offsetCommit } from '../kafka/protocol/messages/08-offset-commit.ts'
 import { offsetFetch } from '../kafka/protocol/messages/09-offset-fetch.ts'
@@ -17,7 +19,8 @@ const countNames = [
   'records',
   /** Commits of a partition with a lower offset than before. */
   'backwards',
-  // Commits of the last delivered record's own offset, and of the offset after it. Only known where the coordinator is also the leader.
+  // Commits of the last delivered record's own offset (an off-by-one bug), and of the offset after it (correct). A broker can count these
+  // only if it is both the group's coordinator and the partition's leader.
   'atLastRecord',
   'afterLastRecord',
 ] as const
@@ -38,6 +41,7 @@ interface CommittedOffset {
   readonly partition: number
   /** Negative if there is none. */
   readonly offset: number
+  /** When the offset last changed. */
   readonly sinceMs: number
   /** The most recent distinct offsets that OffsetFetch returned to the client. */
   readonly resumedAt: readonly number[]
@@ -65,34 +69,43 @@ interface FetchedTopic {
   }[]
 }
 
+/** The table's memory limit, measured in partitions. Beyond it, the least recently used rows are evicted. */
 const partitionsMax = 50_000
 /** A row takes about as much memory as this many partitions. */
 const rowWeight = 10
-const resumesMax = 8
+const resumedOffsetsMax = 8
+const topicNameCharsMax = 249
 
-/** Consumers list their partitions. A client that fetches all offsets of a group is only monitoring it, and is ignored. */
+/**
+ * Returns the offsets in a consumer's OffsetFetch response. Consumers list their partitions, so a request for all offsets of a group, or
+ * for several groups, comes from a monitoring tool. No topics are returned for those.
+ */
 export function findRequestedOffsets(
   { groupId, groups, topics }: RequestOf<typeof offsetFetch>,
   response: ResponseOf<typeof offsetFetch> | undefined,
 ): { readonly groupId: string; readonly topics: readonly FetchedTopic[] } {
-  if (response === undefined || groups.length > 1 || (groups[0] ?? { topics }).topics === null) return { groupId, topics: [] }
+  // From version 8 on, requests and responses have a list of `groups`. Before that, the fields of the only group are at the top level.
+  const requestedTopics = groups[0] === undefined ? topics : groups[0].topics
+  const isMonitoring = groups.length > 1 || requestedTopics === null
+  if (response === undefined || isMonitoring) return { groupId, topics: [] }
   return { groupId: groups[0]?.groupId ?? groupId, topics: response.groups[0]?.topics ?? response.topics }
 }
 
 export class OffsetTracker {
   readonly table = new ActivityTable<OffsetRow>(partitionsMax, row => rowWeight + row.partitions.size)
   readonly observers: readonly ApiObserver[] = [
-    observe(offsetFetch, { answered: (...seen) => this.#fetched(...seen) }),
-    observe(offsetCommit, { answered: (...seen) => this.#committed(...seen) }),
+    observe(offsetFetch, { answered: (...args) => this.#onOffsetFetch(...args) }),
+    observe(offsetCommit, { answered: (...args) => this.#onOffsetCommit(...args) }),
   ]
-  readonly #names: TopicNames
+  readonly #topicNames: TopicNames
   readonly #fetches: Pick<FetchTracker, 'deliveredEnd'>
 
   constructor(names: TopicNames, fetches: Pick<FetchTracker, 'deliveredEnd'>) {
-    this.#names = names
+    this.#topicNames = names
     this.#fetches = fetches
   }
 
+  /** Returns the rows as plain data. The scope `recent` includes older rows only if their connection is still open. */
   activity(scope: Scope, nowMs: number): OffsetActivity[] {
     return this.table
       .rows(scope, nowMs, row => row.connection.closedMs === null)
@@ -105,52 +118,62 @@ export class OffsetTracker {
       }))
   }
 
-  #fetched(exchange: Exchange<typeof offsetFetch>, response: ResponseOf<typeof offsetFetch> | undefined, nowMs: number): void {
+  #onOffsetFetch(
+    exchange: Exchange<typeof offsetFetch>,
+    response: ResponseOf<typeof offsetFetch> | undefined,
+    nowMs: number,
+  ): void {
     const { groupId, topics } = findRequestedOffsets(exchange.request, response)
     for (const { name, topicId = '', partitions } of topics)
       for (const { partitionIndex, committedOffset, errorCode } of partitions) {
-        const row = errorCode === 0 ? this.#row(exchange, groupId, name, topicId, nowMs) : undefined
+        const row = errorCode === 0 ? this.#touchRow(exchange, groupId, name, topicId, nowMs) : undefined
         if (row === undefined) continue
         row.tallies.lookups.add(nowMs)
-        const committed = this.#set(row, partitionIndex, committedOffset, nowMs)
+        const committed = this.#storeOffset(row, partitionIndex, committedOffset, nowMs)
         if (committedOffset < 0) committed.missingMs = nowMs
         if (!committed.resumedAt.includes(committedOffset))
-          committed.resumedAt = [...committed.resumedAt, committedOffset].slice(-resumesMax)
+          committed.resumedAt = [...committed.resumedAt, committedOffset].slice(-resumedOffsetsMax)
       }
   }
 
-  #committed(
+  #onOffsetCommit(
     exchange: Exchange<typeof offsetCommit>,
     response: ResponseOf<typeof offsetCommit> | undefined,
     nowMs: number,
   ): void {
     if (response?.topics.some(topic => topic.partitions.some(it => it.errorCode !== 0))) return
     for (const { name, topicId, partitions } of exchange.request.topics) {
-      const row = this.#row(exchange, exchange.request.groupId, name, topicId, nowMs)
+      const row = this.#touchRow(exchange, exchange.request.groupId, name, topicId, nowMs)
       if (row === undefined) continue
-      let step = 0
+      let advancedBy = 0
       for (const { partitionIndex, committedOffset } of partitions) {
-        const before = row.partitions.get(partitionIndex)?.offset ?? -1
-        if (before >= 0) step += Math.max(0, committedOffset - before)
-        if (committedOffset < before && committedOffset >= 0) row.tallies.backwards.add(nowMs)
-        if (committedOffset > before) this.#compareWithDelivered(row, partitionIndex, committedOffset, nowMs)
-        this.#set(row, partitionIndex, committedOffset, nowMs)
+        const previousOffset = row.partitions.get(partitionIndex)?.offset ?? -1
+        if (previousOffset >= 0) advancedBy += Math.max(0, committedOffset - previousOffset)
+        if (committedOffset < previousOffset && committedOffset >= 0) row.tallies.backwards.add(nowMs)
+        if (committedOffset > previousOffset) this.#compareWithDelivered(row, partitionIndex, committedOffset, nowMs)
+        this.#storeOffset(row, partitionIndex, committedOffset, nowMs)
       }
-      if (step > 0) row.tallies.records.add(nowMs, step)
-      if (step > 0) row.tallies.steps.add(nowMs)
-      if (step === 1) row.tallies.stepsOfOne.add(nowMs)
+      if (advancedBy > 0) {
+        row.tallies.records.add(nowMs, advancedBy)
+        row.tallies.steps.add(nowMs)
+      }
+      if (advancedBy === 1) row.tallies.stepsOfOne.add(nowMs)
     }
   }
 
   #compareWithDelivered({ client, topic, tallies }: OffsetRow, partition: number, offset: number, nowMs: number): void {
-    const end = this.#fetches.deliveredEnd(client, topic, partition)
-    if (end > 0 && offset >= end - 1) (offset < end ? tallies.atLastRecord : tallies.afterLastRecord).add(nowMs)
+    // The offset after the last record that this broker has sent to the client, or -1 if it has sent none.
+    const deliveredEnd = this.#fetches.deliveredEnd(client, topic, partition)
+    if (deliveredEnd <= 0) return
+    if (offset >= deliveredEnd) tallies.afterLastRecord.add(nowMs)
+    else if (offset === deliveredEnd - 1) tallies.atLastRecord.add(nowMs)
   }
 
-  #set(row: OffsetRow, partition: number, offset: number, nowMs: number) {
+  #storeOffset(row: OffsetRow, partition: number, offset: number, nowMs: number) {
     let committed = row.partitions.get(partition)
     if (committed === undefined) {
-      row.partitions.set(partition, (committed = { offset, sinceMs: nowMs, resumedAt: [], missingMs: 0 }))
+      committed = { offset, sinceMs: nowMs, resumedAt: [], missingMs: 0 }
+      row.partitions.set(partition, committed)
       this.table.grew(1)
     }
     if (committed.offset !== offset) committed.sinceMs = nowMs
@@ -158,9 +181,10 @@ export class OffsetTracker {
     return committed
   }
 
-  #row({ client, connection }: Exchange, sentGroupId: string, name: string, topicId: string, lastMs: number) {
-    const topic = resolveTopicName(name, topicId, this.#names)
-    if (topic === undefined || topic.length > 249) return undefined
+  /** Finds or adds the row, and marks it as just used. Returns undefined if the topic id is unknown or the name is too long. */
+  #touchRow({ client, connection }: Exchange, sentGroupId: string, name: string, topicId: string, lastMs: number) {
+    const topic = resolveTopicName(name, topicId, this.#topicNames)
+    if (topic === undefined || topic.length > topicNameCharsMax) return undefined
     const groupId = truncateText(sentGroupId)
     const key = `${client.id} ${topic} ${groupId}`
     const row =

@@ -1,7 +1,7 @@
 import { FailureError } from './failure.ts'
 import type { PublicFinding } from './views/findings.ts'
 
-/** Programs rely on these ids, so none is ever renamed or removed. */
+/** A finding is a problem that the app has diagnosed. Users' scripts rely on these ids, so none is ever renamed or removed. */
 export const findingIds = [
   'aborted-records-read',
   'acknowledged-too-late',
@@ -111,14 +111,20 @@ export function createIgnoreFilter(rules: readonly IgnoreRule[]): (finding: Pick
     if (id === undefined && client === undefined) throw invalid('an ignore rule needs an id, a client or both')
     if (id !== undefined && !findingIds.some(it => it === id))
       throw invalid(`cannot ignore ${JSON.stringify(id)}: no finding has this id. The id is shown in brackets after each finding`)
-    const parts = client?.split('*').map(part => part.replace(/[^\w\s]/g, '\\$&'))
-    return { id, pattern: parts && new RegExp(`^${parts.join('.*')}$`, 's') }
+    return { id, clientPattern: client === undefined ? undefined : compileWildcards(client) }
   })
   return ({ id, clients }) => {
-    const patterns = matchers.filter(it => (it.id ?? id) === id).map(it => it.pattern)
-    if (patterns.includes(undefined)) return false
-    return clients.length === 0 || clients.some(client => !patterns.some(it => it?.test(client)))
+    const clientPatterns = matchers.filter(it => it.id === undefined || it.id === id).map(it => it.clientPattern)
+    const isIgnoredForAllClients = clientPatterns.includes(undefined)
+    if (isIgnoredForAllClients) return false
+    const isClientIgnored = (client: string) => clientPatterns.some(pattern => pattern?.test(client))
+    return clients.length === 0 || !clients.every(isClientIgnored)
   }
+}
+
+function compileWildcards(pattern: string): RegExp {
+  const escapedParts = pattern.split('*').map(part => part.replace(/[^\w\s]/g, '\\$&'))
+  return new RegExp(`^${escapedParts.join('.*')}$`, 's')
 }
 
 const invalid = (message: string): FailureError => new FailureError({ code: 'BAD_INPUT', message })

@@ -1,3 +1,5 @@
+// Finds, downloads and installs updates of the desktop app, with electron-updater. Installing returns an `ExitStep`: the part of the
+// work that has to wait until the brokers have stopped and the app is about to exit.
 import { once } from 'node:events'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -8,8 +10,11 @@ import { parseReleaseVersion, type Installer, type ExitStep } from './updates.ts
 import { ownImage, startProgram } from '../base/process/installation.ts'
 
 const timeoutMs = 10_000
+const noProgressBar = -1
+/** Makes electron-updater install without showing the installer's own windows. */
+const isSilent = true
 
-/** Reads the version from where the release page redirects to. Sends and stores no cookies. */
+/** The release page redirects to the newest release, so this reads the version from the redirect's URL. Sends and stores no cookies. */
 export function newestVersion(releasePage: string): Promise<string> {
   // Uses a separate session, because the app intercepts every request in the window's session.
   const request = net.request({
@@ -19,27 +24,28 @@ export function newestVersion(releasePage: string): Promise<string> {
     session: session.fromPartition('new-version'),
   })
   return new Promise<string>((resolve, reject) => {
-    const none = new Error('The release page lists no version')
+    const noVersionError = new Error('The release page lists no version')
     setTimeout(() => reject(new Error('The release page is not responding')), timeoutMs).unref()
     request.on('redirect', (_status, _method, address) => {
       const version = parseReleaseVersion(address)
-      if (version === undefined) reject(none)
+      if (version === undefined) reject(noVersionError)
       else resolve(version)
     })
-    request.on('response', () => reject(none))
+    request.on('response', () => reject(noVersionError))
     request.on('error', reject)
     request.end()
   }).finally(() => request.abort())
 }
 
-type Kind = 'NsisUpdater' | 'MacUpdater' | 'AppImageUpdater' | 'DebUpdater' | 'RpmUpdater'
+type UpdaterKind = 'NsisUpdater' | 'MacUpdater' | 'AppImageUpdater' | 'DebUpdater' | 'RpmUpdater'
 
 /** Undefined if the app was built without an update URL, or was not installed by an installer. */
-function updaterKind(): Kind | undefined {
+function detectUpdaterKind(): UpdaterKind | undefined {
   if (!existsSync(join(process.resourcesPath, 'app-update.yml'))) return undefined
   if (process.platform === 'win32') return 'NsisUpdater'
   if (process.platform === 'darwin') return 'MacUpdater'
-  if (ownImage() !== undefined) return 'AppImageUpdater'
+  const isAppImage = ownImage() !== undefined
+  if (isAppImage) return 'AppImageUpdater'
   const file = join(process.resourcesPath, 'package-type')
   const type = existsSync(file) ? readFileSync(file, 'utf8').trim() : undefined
   return type === 'deb' ? 'DebUpdater' : type === 'rpm' ? 'RpmUpdater' : undefined
@@ -47,34 +53,36 @@ function updaterKind(): Kind | undefined {
 
 /** Returns the update installer for this platform, if there is one. electron-updater is loaded with the first download. */
 export function systemInstaller(log: (line: string) => void): Installer | undefined {
-  const kind = updaterKind()
+  const kind = detectUpdaterKind()
   if (kind === undefined) return undefined
   let loaded: Promise<AppUpdater> | undefined
   const updater = () => (loaded ??= loadUpdater(kind, log))
   return {
-    download: async () => await download(await updater()).finally(() => showProgress(-1)),
+    download: async () => await download(await updater()).finally(() => showProgress(noProgressBar)),
     async install(version) {
-      if (kind === 'MacUpdater') return await installBundle()
-      const files = (await updater()) as BaseUpdater
+      if (kind === 'MacUpdater') return await installOnMac()
+      const baseUpdater = (await updater()) as BaseUpdater
       // Windows cannot replace a running executable, so the installer runs after exit and starts the new version.
-      if (kind === 'NsisUpdater') return () => files.install(true, true)
-      if (kind === 'DebUpdater') installDeb(files as unknown as DebCommands, () => installOnLinux(files), version)
-      else installOnLinux(files)
+      const runsAppAfterwards = true
+      if (kind === 'NsisUpdater') return () => baseUpdater.install(isSilent, runsAppAfterwards)
+      // On Linux, the update is installed now, and only the restart is left for the exit.
+      if (kind === 'DebUpdater') installDeb(baseUpdater as unknown as DebCommands, () => installOnLinux(baseUpdater), version)
+      else installOnLinux(baseUpdater)
       return restart
     },
   }
 }
 
-async function loadUpdater(kind: Kind, log: (line: string) => void): Promise<AppUpdater> {
+async function loadUpdater(kind: UpdaterKind, log: (line: string) => void): Promise<AppUpdater> {
   const updater = new (await import('electron-updater'))[kind]()
-  const add = (message: unknown) => log(`update: ${String(message)}`)
-  updater.logger = { info: add, warn: add, error: add }
+  const writeLog = (message: unknown) => log(`update: ${String(message)}`)
+  updater.logger = { info: writeLog, warn: writeLog, error: writeLog }
   updater.autoDownload = false
   updater.autoInstallOnAppQuit = false
   updater.disableWebInstaller = true
-  // A differential download would look for the old release's files next to the new one's.
+  // A differential download would look for the old release's files at the new release's URL.
   updater.disableDifferentialDownload = true
-  // Replaces a random id by which the server could recognize this computer.
+  // By default, this header has a random id by which the server could recognize this computer.
   updater.requestHeaders = { 'x-user-staging-id': 'none' }
   updater.on('download-progress', ({ percent }) => showProgress(percent / 100))
   updater.on('appimage-filename-updated', path => (process.env['APPIMAGE'] = path))
@@ -93,8 +101,8 @@ function showProgress(share: number): void {
   for (const window of BrowserWindow.getAllWindows()) window.setProgressBar(share)
 }
 
-/** Squirrel verifies the signature now, and replaces the bundle after the app has exited. */
-async function installBundle(): Promise<ExitStep> {
+/** Squirrel, the updater of macOS, verifies the signature now, and replaces the bundle after the app has exited. */
+async function installOnMac(): Promise<ExitStep> {
   const verified = once(squirrel, 'update-downloaded')
   squirrel.checkForUpdates()
   await verified
@@ -111,11 +119,12 @@ async function installBundle(): Promise<ExitStep> {
  */
 function installOnLinux(updater: BaseUpdater): void {
   let failure = new Error('The update could not be installed')
-  const keep = (error: Error) => (failure = error)
-  updater.on('error', keep)
-  const isInstalled = updater.install(true, false)
-  updater.off('error', keep)
-  // Otherwise the updater would ignore a retry.
+  const rememberFailure = (error: Error) => (failure = error)
+  updater.on('error', rememberFailure)
+  const runsAppAfterwards = false
+  const isInstalled = updater.install(isSilent, runsAppAfterwards)
+  updater.off('error', rememberFailure)
+  // The updater ignores further installs while this private flag is set, which would prevent a retry.
   Object.assign(updater, { quitAndInstallCalled: false })
   if (!isInstalled) throw failure
 }

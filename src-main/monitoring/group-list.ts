@@ -1,6 +1,8 @@
 // Builds the list of consumer groups, with one row per group. `listGroupSummaries` returns all rows once. `watchGroups` streams them
 // to a subscriber, and after the first time sends only the rows that have changed.
 // A small cluster is sampled completely in each poll. In a large one (`budget.isLimited`), the groups are sampled a few at a time.
+// A row combines two sources: the *sampler* polls offsets and members, and the *diagnosis* examines a group for problems ("findings").
+// A group is "checked" once it has been diagnosed.
 import { summarizeGroup } from '../admin/groups/group-views.ts'
 import { oncePer } from '../base/once.ts'
 import { createTimeSlicer } from '../base/scheduling/time-slicer.ts'
@@ -68,6 +70,7 @@ export async function* watchGroups(sources: Sources, signal: AbortSignal): Async
 }
 
 function toListedGroup({ monitor: { sampler }, findings }: Sources, group: ListedSampledGroup, isChecked: boolean): ListedGroup {
+  // The tracker has the group's latest sample and its lag history.
   const tracker = sampler.group(group.group)
   const summary = summarizeGroup(group, tracker, sampler.memberCount(group.group))
   const trend = toListedTrend(summary, findings.lastOfGroup(group.group), tracker)
@@ -85,6 +88,7 @@ function listMissing({ failure, groupsFailure, groups }: ClusterSample, namedMax
   ]
 }
 
+/** Returns the most severe finding of each group. It is computed once for each diagnosis of the cluster. */
 const getWorstByGroup = oncePer(findWorstByGroup)
 
 /** What a row was built from. Comparing it is much cheaper than building the row. */
@@ -118,7 +122,7 @@ class GroupChanges {
     this.#sources = sources
   }
 
-  /** Adopts the current list of groups, and returns the names that are gone. */
+  /** Adopts the current list of groups, and returns the names of those that are gone. */
   replaceGroups(groups: readonly ListedSampledGroup[]): string[] {
     if (groups === this.#groups) return []
     const previousRows = new Map(this.#sentRows.map(it => [it.group.group, it]))
@@ -140,6 +144,7 @@ class GroupChanges {
     }
   }
 
+  /** Returns the rows whose inputs have changed since they were sent, and remembers the current diagnosis for the next call. */
   #listOutdated(): SentRow[] {
     const isDiagnosisNew = this.#sources.findings.latest.value !== this.#diagnosis
     this.#diagnosis = this.#sources.findings.latest.value
@@ -184,6 +189,7 @@ function toComparableJson({ topics: _topics, asOfMs, ...otherFields }: ListedGro
   return JSON.stringify({ ...otherFields, isSampled: asOfMs !== null })
 }
 
+/** Whether the group's row is shown as checked. */
 function countsAsDiagnosed({ monitor, findings }: Sources, group: ListedSampledGroup): boolean {
   const clusterDiagnosis = findings.latest.value
   if (clusterDiagnosis === undefined) return false

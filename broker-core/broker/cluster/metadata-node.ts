@@ -1,5 +1,6 @@
 // Assembles the KRaft side of a node: its Raft replica of the metadata log, the loader that turns committed records into a
 // metadata image, the controller, and the node's registrations with the active controller.
+// "Hosted nodes" are those of the app's local cluster, which run in one process. `config.given` has the raw broker properties.
 
 import { assert } from '../../kafka/base/assert.ts'
 import { uuidFromRandom } from '../../kafka/base/bytes/uuid.ts'
@@ -51,6 +52,7 @@ export interface MetadataNode {
   readonly raft: RaftNode
   readonly metadata: MetadataLoader
   readonly controller: Controller
+  /** Sends requests to the active controller, whichever node that is. */
   readonly channel: ControllerChannel
   /** The broker epoch since this node last started; -1 before registration. */
   brokerEpoch(): number
@@ -72,7 +74,7 @@ export interface MetadataNode {
 
 export function metadataNode(options: MetadataNodeOptions): MetadataNode {
   const { config, storage } = options
-  const env: Env = { ...options.env, timers: guardedTimers(options.env.timers, options.bug) }
+  const env: Env = { ...options.env, timers: guardTimers(options.env.timers, options.bug) }
   const { connect, raft, closeQuorum } = openQuorum(options, env)
   const incarnationId = createIncarnationId(uuidFromRandom(env.random.bytes(16)), readHostedNodes(config.given))
   const metadata = startMetadataLoader(options, env, raft)
@@ -82,6 +84,7 @@ export function metadataNode(options: MetadataNodeOptions): MetadataNode {
     metadata,
     defaults: { ...controllerDefaults(config), ignoresCase: storage.directories.ignoresCase, ownIncarnationId: incarnationId },
     bootstrap: readBootstrap(config, env),
+    // This lets the controller notice that a broker has died before its session times out.
     watch: brokerWatch(env, options.bug),
   })
   const requestTimeoutMs = configNumber(config, 'controller.quorum.request.timeout.ms')
@@ -109,7 +112,7 @@ export function metadataNode(options: MetadataNodeOptions): MetadataNode {
     join,
     start() {
       join()
-      registration = registerBroker({ ...registrationOptions(options, channel, metadata), incarnationId })
+      registration = registerBroker({ ...buildRegistrationOptions(options, channel, metadata), incarnationId })
       return registration
     },
     announce: async nextConfig => await registration?.announce(listAdvertisedEndpoints(nextConfig, options.listeners)),
@@ -180,6 +183,7 @@ function openQuorum(options: MetadataNodeOptions, env: Env) {
   const voters = listVoters(options)
   const directoryId = storage.directories.all[0]?.directoryId
   assert(directoryId !== undefined, 'metadata: no log directory')
+  // The guarded disk reports its failures to `options.bug`, which stops the node.
   const disk = guardedDisk(storage.metadataDisk, options.bug)
   const isLogLost = hasLostMetadataLog(options, disk)
   if (isLogLost) requireAnotherVoter(options)
@@ -199,7 +203,8 @@ function openQuorum(options: MetadataNodeOptions, env: Env) {
     voterAddresses: readHostedNodes(config.given)?.voters,
     listeners: listControllerListeners(options),
     autoJoins: configBoolean(config, 'controller.quorum.auto.join.enable'),
-    // This flag keeps the node out of elections until it has fetched the log again. With two voters, nobody could be elected then.
+    // This flag keeps the node out of elections until it has fetched the log again. With only two voters it is not set, because no
+    // leader could then be elected.
     hasLostLog: isLogLost && countVoters(config) > 2,
     log,
     state: quorumStateFile({ directory, disk, clusterId, staticVoterIds: [...voters.keys()] }),
@@ -226,7 +231,7 @@ function openQuorum(options: MetadataNodeOptions, env: Env) {
   }
 }
 
-/** A controller that has partition logs must once have had the metadata that created them. */
+/** A controller with partition logs but an empty metadata log has lost that log, because the partitions were created from it. */
 function hasLostMetadataLog({ config, storage }: MetadataNodeOptions, disk: Disk): boolean {
   const isController = config.controllerListener !== undefined
   const hasPartitions = storage.directories.all.some(directory => [...directory.logs()].length > 0)
@@ -289,7 +294,7 @@ function listAdvertisedEndpoints(config: BrokerConfig, listeners: ListenerPair) 
   ]
 }
 
-function registrationOptions(options: MetadataNodeOptions, channel: ControllerChannel, metadata: MetadataLoader) {
+function buildRegistrationOptions(options: MetadataNodeOptions, channel: ControllerChannel, metadata: MetadataLoader) {
   const { config, env, listeners, storage } = options
   const { nodeId, rack } = config
   return {
@@ -315,7 +320,7 @@ function registrationOptions(options: MetadataNodeOptions, channel: ControllerCh
  * Wraps timers so that an error in a callback (a bug, a failed disk) is passed to `failed`. It then stops the broker in an
  * orderly way, instead of crashing the whole thread.
  */
-function guardedTimers(timers: Timers, failed: (error: unknown) => void): Timers {
+function guardTimers(timers: Timers, failed: (error: unknown) => void): Timers {
   const guarded = (callback: () => void) => () => {
     try {
       callback()

@@ -1,12 +1,13 @@
+// The voters of the KRaft quorum, as an immutable map. The functions that change it return a new one.
 import type { Endpoint } from '../../kafka/env/network.ts'
 
 /**
  * Identifies a replica of the metadata log by its node id and the id of the log's directory (KIP-853). A node that lost its disk
- * and comes back empty is another replica, and does not count for what the first one promised.
+ * and comes back empty is a different replica, because it has lost its votes and the records that it had acknowledged.
  */
 export interface ReplicaKey {
   readonly id: number
-  /** Undefined when unknown: static voters (kraft.version 0), requests of older versions. */
+  /** Undefined if it is unknown, as for static voters (kraft.version 0) and in older request versions. */
   readonly directoryId: string | undefined
 }
 
@@ -20,7 +21,7 @@ export interface KRaftVersionRange {
 }
 
 export interface Voter extends ReplicaKey {
-  /** The controller listeners; one of them has the same name as those of the other voters. */
+  /** The voter's controller listeners. All voters have one listener name in common, and use it to reach each other. */
   readonly listeners: readonly VoterListener[]
   readonly kraftVersions: KRaftVersionRange
 }
@@ -52,11 +53,11 @@ export const isSameReplica = (one: ReplicaKey, other: ReplicaKey): boolean =>
 
 export const majorityOf = (voters: VoterSet): number => Math.floor(voters.size / 2) + 1
 
-/** Returns undefined when the id is taken, even by another directory: that one must be removed first. */
+/** Adds a voter. Returns undefined if its id is taken, even by a voter with another directory, which must be removed first. */
 export const withVoter = (voters: VoterSet, voter: Voter): VoterSet | undefined =>
   voters.has(voter.id) ? undefined : voterSet([...voters.values(), voter])
 
-/** Returns undefined when it is not a voter, or the last one. */
+/** Removes a voter. Returns undefined if `key` is not a voter, or is the only one. */
 export function withoutVoter(voters: VoterSet, key: ReplicaKey): VoterSet | undefined {
   const voter = voters.get(key.id)
   if (voter === undefined || !isSameReplica(voter, key) || voters.size === 1) return undefined
@@ -68,12 +69,13 @@ export const withUpdatedVoter = (voters: VoterSet, voter: Voter): VoterSet | und
   isVoterOf(voters, voter) ? voterSet([...voters.values()].map(each => (each.id === voter.id ? voter : each))) : undefined
 
 /**
- * Whether every majority of one set shares a node with every majority of the other. They may differ by one replica; a replaced
- * directory counts as two. This makes single changes safe without a joint configuration.
+ * Whether every majority of one set is sure to overlap every majority of the other, which makes a change safe without joint consensus.
+ * That holds if at most one voter was added or removed. Replacing a voter's directory counts as a removal and an addition.
  */
 export function majoritiesMeet(one: VoterSet, other: VoterSet): boolean {
-  const lacks = (from: VoterSet, to: VoterSet) => [...from.values()].filter(voter => !isVoterOf(to, voter)).length
-  return lacks(one, other) + lacks(other, one) <= 1
+  const countOnlyInFirst = (first: VoterSet, second: VoterSet) =>
+    [...first.values()].filter(voter => !isVoterOf(second, voter)).length
+  return countOnlyInFirst(one, other) + countOnlyInFirst(other, one) <= 1
 }
 
 export const supportsKRaftVersion = (voter: Pick<Voter, 'kraftVersions'>, level: number): boolean =>
@@ -82,7 +84,7 @@ export const supportsKRaftVersion = (voter: Pick<Voter, 'kraftVersions'>, level:
 export const voterKeys = (voters: VoterSet): ReplicaKey[] =>
   [...voters.values()].map(({ id, directoryId }) => ({ id, directoryId }))
 
-/** The address of a voter: of its listener with the same name as ours, otherwise of its first one. */
+/** Returns the address of the voter's listener with this name, or else of its first listener. */
 export const endpointOfVoter = (voter: Voter | undefined, listenerName?: string): Endpoint | undefined => {
   const listener = listenerNamed(voter?.listeners ?? [], listenerName) ?? voter?.listeners[0]
   return listener === undefined ? undefined : { host: listener.host, port: listener.port }
@@ -101,6 +103,6 @@ export const isSameVoter = (one: Voter, other: Voter): boolean =>
 const isSameListener = (one: VoterListener, other: VoterListener | undefined): boolean =>
   one.name === other?.name && one.host === other.host && one.port === other.port
 
-/** For messages: `(id: 1, directoryId: …)`. */
+/** Names a replica in log and error messages. */
 export const keyText = (key: ReplicaKey): string =>
   key.directoryId === undefined ? `node ${key.id}` : `node ${key.id} (directory ${key.directoryId})`

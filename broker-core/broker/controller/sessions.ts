@@ -1,4 +1,4 @@
-// The active controller's broker sessions (KIP-631). They are kept only in memory. Ids such as REPL-20 refer to docs/rules.
+// The active controller's broker sessions (KIP-631). They are kept only in memory.
 
 import type { BrokerSessions } from './controller.ts'
 import type { MetadataImage } from './image.ts'
@@ -13,7 +13,7 @@ export interface SessionBook extends BrokerSessions {
   renew(brokerId: number, metadataOffset: number, nowMs: number): void
   /** Stores the log ends that a broker reported for unclean recovery. Does nothing if the broker has no session. */
   replaceLogEnds(brokerId: number, reports: readonly LogEndReport[]): void
-  /** Stores the offset of the last record that began the broker's controlled shutdown. Later calls for that broker are ignored. */
+  /** Stores the offset of the last metadata record that was written to begin a controlled shutdown. Only a broker's first call counts. */
   shutdownDecided(brokerId: number, offset: number): void
   forget(brokerId: number): void
   /** Treats all brokers as if they had just been in contact. */
@@ -97,6 +97,7 @@ export function openSessions(options: {
       return expiries.length === 0 ? undefined : Math.min(...expiries)
     },
     hasSession: brokerId => getExpiryMs(brokerId) > options.nowMs(),
+    /** The metadata offset that all active brokers have reached. Infinity if there are none. */
     lowestActiveOffset() {
       const activeBrokers = listUnfenced(options.image()).filter(broker => !broker.inControlledShutdown)
       const metadataOffsets = activeBrokers.map(({ brokerId }) => sessions.get(brokerId)?.metadataOffset ?? unknownOffset)

@@ -10,22 +10,26 @@ import { CorruptRecords } from '../../kafka/records/record-reader.ts'
 
 export type ReadingEnv = Pick<Env, 'disk' | 'crc32c' | 'compression'>
 
-/** Visits the batches of the latest snapshot in a log directory, and those after it, without opening or changing the log. */
-export function visitStoredLog(directory: string, outer: ReadingEnv, visit: (batch: Uint8Array) => void): void {
-  const env = { crc32c: outer.crc32c, disk: readSettled(directory, outer.disk) }
-  const log = `${directory}/__cluster_metadata-0`
-  const names = env.disk.exists(log) ? env.disk.list(log) : []
-  const [snapshot] = names.flatMap(name => parseCheckpointFileName(name) ?? []).sort((a, b) => b.endOffset - a.endOffset)
-  if (snapshot !== undefined) visitFile(`${log}/${checkpointFileName(snapshot)}`, 0, env, visit)
-  const fromOffset = snapshot?.endOffset ?? 0
-  const bases = baseOffsetsIn(names, '.log')
-  for (const [at, base] of bases.entries()) {
-    const isReplaced = (bases[at + 1] ?? Number.POSITIVE_INFINITY) <= fromOffset
-    if (!isReplaced && !visitFile(`${log}/${segmentFileName(base, '.log')}`, fromOffset, env, visit)) return
+/** Reads the KRaft metadata log in a log directory without changing it. Visits the batches of the latest snapshot, then all later ones. */
+export function visitStoredLog(directory: string, realEnv: ReadingEnv, visit: (batch: Uint8Array) => void): void {
+  // A broker may have postponed some renames and deletions of files. `readSettled` shows the directory as if they were done.
+  const env = { crc32c: realEnv.crc32c, disk: readSettled(directory, realEnv.disk) }
+  const logDirectory = `${directory}/__cluster_metadata-0`
+  const names = env.disk.exists(logDirectory) ? env.disk.list(logDirectory) : []
+  const [latestSnapshot] = names.flatMap(name => parseCheckpointFileName(name) ?? []).sort((a, b) => b.endOffset - a.endOffset)
+  if (latestSnapshot !== undefined) visitFile(`${logDirectory}/${checkpointFileName(latestSnapshot)}`, 0, env, visit)
+  const fromOffset = latestSnapshot?.endOffset ?? 0
+  const baseOffsets = baseOffsetsIn(names, '.log')
+  for (const [index, baseOffset] of baseOffsets.entries()) {
+    const segmentEndOffset = baseOffsets[index + 1] ?? Number.POSITIVE_INFINITY
+    const isCoveredBySnapshot = segmentEndOffset <= fromOffset
+    if (isCoveredBySnapshot) continue
+    const isIntact = visitFile(`${logDirectory}/${segmentFileName(baseOffset, '.log')}`, fromOffset, env, visit)
+    if (!isIntact) return
   }
 }
 
-/** Returns false at a damaged batch. */
+/** Visits the batches of a file that end at or after `fromOffset`. Stops and returns false at a batch with a wrong checksum. */
 export function visitFile(
   path: string,
   fromOffset: number,
@@ -39,7 +43,7 @@ export function visitFile(
   return true
 }
 
-/** Damage ends the reading silently: whoever opens the log reports or repairs it. */
+/** Runs `read`, and ignores errors from damaged or unreadable files. They are reported or repaired later, when the log is opened. */
 export function ignoringDamage(read: () => void): void {
   try {
     read()

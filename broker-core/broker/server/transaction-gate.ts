@@ -1,7 +1,7 @@
 // Verifies with the transaction coordinator that a partition belongs to a producer's transaction, before the leader appends a batch
 // (KIP-890). Older clients add the partition themselves, and the coordinator only checks it (mode `verify`). For newer clients, the
 // coordinator adds it now (mode `add`). The result is remembered until the transaction's marker is written to the partition.
-// Ids such as TXN-20 refer to docs/rules.
+// This check is called the gate, because a transactional batch must pass it before it is appended.
 
 import { partitionName, type TopicPartition } from '../../kafka/model/ids.ts'
 import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
@@ -13,20 +13,21 @@ export interface GatePartition {
   readonly topic: string
   readonly partition: number
   readonly leaderEpoch: number
-  /** First sequence of the batch; absent when there are no sequences. */
+  /** The first sequence number of the batch. Absent for a write without sequence numbers, such as a transactional offset commit. */
   readonly firstSequence?: number
 }
 
+/** A producer's claim that the partitions in `targets` belong to its transaction. */
 export interface GateRequest extends Omit<TransactionClaim, 'partitions'> {
   readonly targets: readonly GatePartition[]
 }
 
 /**
- * TXN-20, TXN-22: no batch may open a transaction in a partition that the coordinator does not know of, because no marker would ever
- * end that transaction.
+ * No batch may open a transaction in a partition that the coordinator does not know of, because no marker would ever end that
+ * transaction (TXN-20, TXN-22).
  */
 export interface TransactionGate {
-  /** True if the producer may write to all partitions at once: they are already verified, or verification is disabled. */
+  /** True if the producer may write to all partitions without waiting: they are already verified, or verification is disabled. */
   isVerified(request: Pick<GateRequest, 'producerId' | 'producerEpoch' | 'targets' | 'mode'>): boolean
   /** Verifies the partitions with the coordinator. Returns one error for each, in order; NONE means that the producer may write. */
   verify(request: GateRequest): Promise<readonly KafkaErrorName[]>
@@ -43,6 +44,7 @@ export function transactionGate(
   isVerificationEnabled: () => boolean = () => true,
 ): TransactionGate {
   const verifications = new Verifications()
+  // If a batch fails with a retriable error, this rejects the producer's later batches until it is retried, to keep their order.
   const awaitedBatches = new AwaitedBatches()
   const skipsVerification = (mode: GateRequest['mode']): boolean => mode === 'verify' && !isVerificationEnabled()
 

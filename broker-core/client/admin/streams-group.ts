@@ -10,7 +10,7 @@ export type StreamsTasks = StreamsGroup['members'][number]['assignment']
 export type TopologyDescription = NonNullable<StreamsGroup['topologyDescription']>
 
 /**
- * One attempt to describe a streams group (KIP-1071). Throws GROUP_ID_NOT_FOUND for a group of another type. With
+ * Describes a streams group (KIP-1071), without retrying. Throws GROUP_ID_NOT_FOUND for a group of another type. With
  * `includeTopologyDescription`, the result has the processors too, if the broker has them (KIP-1331).
  */
 export async function streamsGroupOf(
@@ -29,17 +29,20 @@ export async function streamsGroupOf(
   return group as StreamsGroup
 }
 
-/** Returns the active tasks whose changelog offsets were short of their ends. Streams reports an unknown end as the largest int64. */
+/** Returns the member's active tasks that are still restoring their state: their changelog offset is below its end offset. */
 export function findRestoringTasks(
   member: Pick<StreamsGroup['members'][number], 'assignment' | 'taskOffsets' | 'taskEndOffsets'>,
 ): Pick<StreamsTasks, 'activeTasks'> {
-  const index = (offsets: typeof member.taskOffsets) =>
-    new Map(offsets.map(it => [`${it.subtopologyId}_${it.partition}`, it.offset]))
-  const offsets = index(member.taskOffsets)
-  const endOffsets = index(member.taskEndOffsets)
+  const indexByTaskId = (taskOffsets: typeof member.taskOffsets) =>
+    new Map(taskOffsets.map(it => [`${it.subtopologyId}_${it.partition}`, it.offset]))
+  const offsets = indexByTaskId(member.taskOffsets)
+  const endOffsets = indexByTaskId(member.taskEndOffsets)
   const isRestoring = (task: string): boolean => {
     const endOffset = endOffsets.get(task) ?? 0
-    return Number.isSafeInteger(endOffset) && Math.max(0, offsets.get(task) ?? endOffset) < endOffset
+    // Streams reports an unknown end offset as the largest int64.
+    const isEndKnown = Number.isSafeInteger(endOffset)
+    const restoredOffset = Math.max(0, offsets.get(task) ?? endOffset)
+    return isEndKnown && restoredOffset < endOffset
   }
   const activeTasks = member.assignment.activeTasks.map(({ subtopologyId, partitions }) => ({
     subtopologyId,
@@ -48,14 +51,15 @@ export function findRestoringTasks(
   return { activeTasks }
 }
 
-/** An active task reads the partition with its number in each source topic of its part of the topology. */
+/** Returns the partitions that the active tasks consume. Task `0_3` consumes partition 3 of each source topic of subtopology 0. */
 export function partitionsOfTasks(
   { topology }: StreamsGroup,
   { activeTasks }: Pick<StreamsTasks, 'activeTasks'>,
 ): readonly TopicPartition[] {
   return activeTasks.flatMap(({ subtopologyId, partitions }) => {
-    const part = topology?.subtopologies?.find(it => it.subtopologyId === subtopologyId)
-    const topics = part === undefined ? [] : [...part.sourceTopics, ...part.repartitionSourceTopics.map(it => it.name)]
+    const subtopology = topology?.subtopologies?.find(it => it.subtopologyId === subtopologyId)
+    const topics =
+      subtopology === undefined ? [] : [...subtopology.sourceTopics, ...subtopology.repartitionSourceTopics.map(it => it.name)]
     return topics.flatMap(topic => partitions.map(partition => ({ topic, partition })))
   })
 }

@@ -11,8 +11,8 @@ const keyTypes: Readonly<Record<CoordinatorType, number>> = { group: 0, transact
 /** The number of remembered coordinators. The oldest is dropped first. */
 const entriesMax = 10_000
 
-export function coordinatorContext(of: CoordinatorType, key: string): ErrorContext {
-  return of === 'transaction' ? { transactionalId: key } : { group: key }
+export function coordinatorContext(type: CoordinatorType, key: string): ErrorContext {
+  return type === 'transaction' ? { transactionalId: key } : { group: key }
 }
 
 type SendRequest = (body: (version: number) => RequestOf<typeof findCoordinator>) => Promise<ResponseOf<typeof findCoordinator>>
@@ -21,7 +21,7 @@ type SendRequest = (body: (version: number) => RequestOf<typeof findCoordinator>
 export class CoordinatorCache {
   readonly #send: SendRequest
   readonly #nodes = new Map<string, BrokerNode>()
-  readonly #running = new Map<string, Promise<BrokerNode>>()
+  readonly #pendingLookups = new Map<string, Promise<BrokerNode>>()
 
   constructor(send: SendRequest) {
     this.#send = send
@@ -31,43 +31,44 @@ export class CoordinatorCache {
    * Sends a request if the coordinator is not known. Calls for the same key share it. Throws COORDINATOR_NOT_AVAILABLE and
    * similar errors.
    */
-  find(of: CoordinatorType, key: string): Promise<BrokerNode> {
-    const id = `${of}/${key}`
+  find(type: CoordinatorType, key: string): Promise<BrokerNode> {
+    const id = `${type}/${key}`
     const known = this.#nodes.get(id)
     if (known !== undefined) return Promise.resolve(known)
-    const running = this.#running.get(id)
-    if (running !== undefined) return running
-    const started = this.#lookUp(of, key)
+    const pendingLookup = this.#pendingLookups.get(id)
+    if (pendingLookup !== undefined) return pendingLookup
+    const lookup = this.#lookUp(type, key)
       .then(node => this.#remember(id, node))
-      .finally(() => this.#running.delete(id))
-    this.#running.set(id, started)
-    return started
+      .finally(() => this.#pendingLookups.delete(id))
+    this.#pendingLookups.set(id, lookup)
+    return lookup
   }
 
-  forget(of: CoordinatorType, key: string): void {
-    this.#nodes.delete(`${of}/${key}`)
+  forget(type: CoordinatorType, key: string): void {
+    this.#nodes.delete(`${type}/${key}`)
   }
 
   forgetAll(): void {
     this.#nodes.clear()
   }
 
-  /** The broker cannot be reached, so everything that it coordinated may have moved. */
+  /** Call this if a broker cannot be reached, because everything that it coordinated may have moved. */
   forgetNode(endpoint: Endpoint): void {
     for (const [id, node] of this.#nodes) {
       if (isSameEndpoint(node, endpoint)) this.#nodes.delete(id)
     }
   }
 
-  async #lookUp(of: CoordinatorType, key: string): Promise<BrokerNode> {
-    const zero = findCoordinator.request.zero
-    const keyType = keyTypes[of]
+  async #lookUp(type: CoordinatorType, key: string): Promise<BrokerNode> {
+    const defaults = findCoordinator.request.zero
+    const keyType = keyTypes[type]
+    // From version 4 on, requests and responses have a list of coordinators. Before that, the only one is at the top level.
     const reply = await this.#send(version =>
-      version >= 4 ? { ...zero, keyType, coordinatorKeys: [key] } : { ...zero, keyType, key },
+      version >= 4 ? { ...defaults, keyType, coordinatorKeys: [key] } : { ...defaults, keyType, key },
     )
-    const found = reply.coordinators[0] ?? reply
-    throwOnError(found.errorCode, { api: findCoordinator.name, ...coordinatorContext(of, key) }, found.errorMessage)
-    return { nodeId: found.nodeId, host: found.host, port: found.port, rack: null }
+    const coordinator = reply.coordinators[0] ?? reply
+    throwOnError(coordinator.errorCode, { api: findCoordinator.name, ...coordinatorContext(type, key) }, coordinator.errorMessage)
+    return { nodeId: coordinator.nodeId, host: coordinator.host, port: coordinator.port, rack: null }
   }
 
   #remember(id: string, node: BrokerNode): BrokerNode {

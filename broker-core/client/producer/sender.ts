@@ -19,8 +19,10 @@ import type { SendRules } from './send-rules.ts'
 import type { SenderSettings } from './sender-settings.ts'
 import type { TransactionSender } from './transactions.ts'
 
+/** The content of one Produce request. */
 interface BatchesForBroker {
   readonly brokerId: number
+  /** Each batch, with the queue of its partition. */
   readonly batches: Map<ProducerBatch, PartitionBatches>
   /** A request has at most one batch of each partition. */
   readonly partitions: Set<PartitionBatches>
@@ -70,6 +72,7 @@ export class Sender implements TransactionSender {
   /** Sets the only timer, for the earliest time at which something can be sent. */
   wakeIn(delayMs: number): void {
     const { clock, timers } = this.#client.env
+    // Time 0 stands for "as soon as possible", and so is earlier than any other timer.
     const atMs = delayMs <= 0 ? 0 : clock.monotonicMs() + delayMs
     if (this.#wakeUp !== undefined && this.#wakeUp.atMs <= atMs) return
     this.#wakeUp?.cancel()
@@ -97,6 +100,7 @@ export class Sender implements TransactionSender {
     )
   }
 
+  /** Fails the waiting batches that `isDropped` selects, without reporting that to the rules. */
   #drop(isDropped: (batch: ProducerBatch) => boolean, findReason: (batch: ProducerBatch) => KafkaClientError): void {
     let hasDropped = false
     for (const partition of this.#accumulator.activePartitions()) {
@@ -110,7 +114,7 @@ export class Sender implements TransactionSender {
     if (hasDropped) this.#wakeWaiters()
   }
 
-  /** Like `#drop`, but also reports each failure to the rules. */
+  /** Like `#drop`, but also reports each failure to the rules, so that it fails the current transaction, if there is one. */
   #failWaiting(isGivenUp: (batch: ProducerBatch) => boolean, findReason: (batch: ProducerBatch) => KafkaClientError): void {
     this.#drop(isGivenUp, batch => {
       const reason = findReason(batch)
@@ -160,7 +164,7 @@ export class Sender implements TransactionSender {
     this.wakeIn(0)
   }
 
-  #conditions(nowMs: number) {
+  #createSendConditions(nowMs: number) {
     return { nowMs, lingerMs: this.#settings.lingerMs, isUrgent: this.#accumulator.isFlushing() || this.needsRoom() }
   }
 
@@ -170,7 +174,7 @@ export class Sender implements TransactionSender {
    */
   #sendDue(identity: Identity, nowMs: number): boolean {
     const byBroker = new Map<number, BatchesForBroker>()
-    const conditions = this.#conditions(nowMs)
+    const conditions = this.#createSendConditions(nowMs)
     for (const partition of this.#accumulator.activePartitions()) this.#addBatch(byBroker, partition, identity, conditions)
     if (byBroker.size === 0) return false
     // The second pass adds batches that are not due yet to the requests that are sent anyway.
@@ -196,8 +200,8 @@ export class Sender implements TransactionSender {
     if (brokerBatches !== undefined && !this.#hasRoomFor(partition, brokerBatches)) return
     const batch = partition.take(brokerId, identity, conditions)
     if (batch === undefined) return
-    // Full batches were already reported when they were closed.
-    if (batch.attempts === 0 && batch.closedFor !== 'full') this.#events.emit?.(batchClosed(batch))
+    // Taking a batch closes it, which is reported on its first attempt. A full batch was already reported when it filled up.
+    if (batch.attempts === 0 && batch.closedFor !== 'full') this.#events.emit?.(toBatchClosedEvent(batch))
     if (brokerBatches === undefined) {
       brokerBatches = { brokerId, batches: new Map(), partitions: new Set(), bytes: 0 }
       byBroker.set(brokerId, brokerBatches)
@@ -212,7 +216,7 @@ export class Sender implements TransactionSender {
   }
 
   #wakeWhenDue(nowMs: number): void {
-    const dueAtMs = this.#accumulator.dueAtMs(this.#conditions(nowMs))
+    const dueAtMs = this.#accumulator.dueAtMs(this.#createSendConditions(nowMs))
     // No batch is waiting, or all are waiting for a response, which wakes the sender anyway.
     if (dueAtMs === Number.POSITIVE_INFINITY) return
     // A batch that is already due could not be sent, for example because its leader is unknown.
@@ -227,11 +231,13 @@ export class Sender implements TransactionSender {
     const onResult = (batch: ProducerBatch, result: BatchResult): void =>
       this.#handleResult(batches.get(batch) as PartitionBatches, batch, result)
     try {
+      // Within a transaction, the partitions may first have to be added to it.
       await this.#rules.prepare(batchList)
       for (const batch of batchList) {
+        // `stamp` has the producer id, epoch and base sequence. A producer without idempotence has none.
         batch.encoded ??= batch.builder.seal(batch.stamp ?? notNumbered, this.#settings.packing, this.#client.env)
       }
-      this.#events.emit?.(requestSent(request, brokerId, batchList))
+      this.#events.emit?.(toRequestSentEvent(request, brokerId, batchList))
       const target = { settings: this.#settings, nodeId: brokerId, transactionVersion: this.#identity.transactionVersion() }
       await sendProduceRequest(this.#client, target, batchList, onResult)
       this.#events.emit?.({ type: 'requestAnswered', request, brokerId })
@@ -276,6 +282,7 @@ export class Sender implements TransactionSender {
     this.#retry(partition, batch, error, pauseMs)
   }
 
+  /** Handles a sequence error: restarts the partition's sequence numbers, if that is allowed, and retries the batch. */
   #renumber(partition: PartitionBatches, batch: ProducerBatch, error: KafkaClientError): void {
     // If an earlier batch is still unacknowledged, that explains the error, and a retry is enough.
     if (!partition.hasPredecessor(batch)) {
@@ -326,7 +333,7 @@ export class Sender implements TransactionSender {
   }
 }
 
-type AfterFailure =
+type FailureAction =
   | 'retry'
   | 'split'
   /** The broker expects other sequence numbers from this producer. */
@@ -340,7 +347,7 @@ const sequenceErrors: ReadonlySet<string> = new Set([
 ])
 
 /** Decides what to do with a batch that was refused or got no response. */
-function decideAfterFailure(error: KafkaClientError, recordCount: number): AfterFailure {
+function decideAfterFailure(error: KafkaClientError, recordCount: number): FailureAction {
   if (error.code === 'MESSAGE_TOO_LARGE' && recordCount > 1) return 'split'
   if (error.retriable) return 'retry'
   return sequenceErrors.has(error.code) ? 'renumber' : 'give up'
@@ -358,7 +365,7 @@ const asKafkaError = (error: unknown): KafkaClientError =>
 
 const identifyBatch = ({ topic, partition, number }: ProducerBatch) => ({ topic, partition, batch: number })
 
-const batchClosed = (batch: ProducerBatch): ProducerEvent => ({
+const toBatchClosedEvent = (batch: ProducerBatch): ProducerEvent => ({
   type: 'batchClosed',
   ...identifyBatch(batch),
   reason: batch.closedFor ?? 'full',
@@ -366,7 +373,7 @@ const batchClosed = (batch: ProducerBatch): ProducerEvent => ({
   bytes: batch.builder.sizeBytes(),
 })
 
-const requestSent = (request: number, brokerId: number, batches: readonly ProducerBatch[]): ProducerEvent => ({
+const toRequestSentEvent = (request: number, brokerId: number, batches: readonly ProducerBatch[]): ProducerEvent => ({
   type: 'requestSent',
   request,
   brokerId,

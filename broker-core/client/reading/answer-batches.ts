@@ -1,3 +1,5 @@
+// Splits the records of a Fetch response into batches, and tolerates corrupt data: bytes that are not a valid batch become a
+// `DamagedBatch` with the offsets that they must have covered, and reading continues at the next valid batch.
 import type { Crc32c } from '../../kafka/env/codec.ts'
 import {
   batchBaseOffset,
@@ -15,11 +17,11 @@ import { claimedLastOffset, type DamagedBatch, magicEnd, nextBatchAt, problemAt 
 
 export interface AnswerContent {
   /**
-   * Complete valid batches, those of older message formats converted, and the damaged parts between them, in order of offsets. The first batch may start before the
-   * requested offset.
+   * The complete batches and the damaged parts between them, in offset order. Messages in the old formats (magic 0 and 1) have been
+   * converted to batches. The first batch may start before the requested offset.
    */
   readonly batches: readonly (Uint8Array | DamagedBatch)[]
-  /** Damaged bytes at the start of the response, whose end is not known. More bytes or later offsets have to be requested. */
+  /** Set if the response starts with damage whose end is unknown: all of its bytes. The caller must fetch more bytes or later offsets. */
   readonly unclear: Uint8Array | undefined
 }
 
@@ -29,48 +31,53 @@ export interface AnswerContent {
  */
 export function batchesInAnswer(
   bytes: Uint8Array,
-  { from, highWatermark }: { readonly from: number; readonly highWatermark: number },
+  { from: fetchOffset, highWatermark }: { readonly from: number; readonly highWatermark: number },
   codecs: BatchCodecs,
 ): AnswerContent {
   const { crc32c } = codecs
   const batches: (Uint8Array | DamagedBatch)[] = []
-  let next = -1
+  // The offset after the last batch so far, or -1 before the first one.
+  let nextOffset = -1
   for (let at = 0; at < bytes.length; ) {
     const end = batchEnd(bytes, at)
-    // Most responses end with an incomplete batch. A damaged length looks the same, but is detected when the next response starts
-    // with it.
+    // `end` is -1 if the batch is incomplete or its length is invalid. Most responses end with an incomplete batch. A damaged length
+    // looks the same, but is detected when the next response starts with it.
     if (end === -1 && batches.length > 0 && isCutOff(bytes, at)) break
     const isOld = isOldMessage(bytes, at, end, crc32c)
-    const problem = isOld ? undefined : (problemAt(bytes, at, crc32c) ?? offsetProblem(bytes, at, end, next, highWatermark))
+    const problem = isOld
+      ? undefined
+      : (problemAt(bytes, at, crc32c) ?? findOffsetProblem(bytes, at, end, nextOffset, highWatermark))
     if (isOld) {
-      const old = convertOldMessages(bytes, at, codecs)
-      if (old.end === at) return { batches, unclear: batches.length === 0 ? bytes : undefined }
-      batches.push(...old.batches)
-      at = old.end
-      const last = old.batches.at(-1)
-      if (last !== undefined) next = (last instanceof Uint8Array ? batchLastOffset(last, 0) : last.lastOffset) + 1
+      const converted = convertOldMessages(bytes, at, codecs)
+      const isUnreadable = converted.end === at
+      if (isUnreadable) return { batches, unclear: batches.length === 0 ? bytes : undefined }
+      batches.push(...converted.batches)
+      at = converted.end
+      const last = converted.batches.at(-1)
+      if (last !== undefined) nextOffset = (last instanceof Uint8Array ? batchLastOffset(last, 0) : last.lastOffset) + 1
     } else if (problem === undefined) {
       batches.push(bytes.subarray(at, end))
-      next = batchLastOffset(bytes, at) + 1
+      nextOffset = batchLastOffset(bytes, at) + 1
       at = end
     } else {
-      const behind = nextBatchAt(bytes, at, Math.max(from, next), crc32c)
-      if (behind === -1) return { batches, unclear: batches.length === 0 ? bytes : undefined }
-      const damaged = damagedBatch(bytes.subarray(at, behind), problem, {
-        from: Math.max(next, 0),
-        to: batchBaseOffset(bytes, behind) - 1,
-        requested: from,
+      const nextBatchStart = nextBatchAt(bytes, at, Math.max(fetchOffset, nextOffset), crc32c)
+      if (nextBatchStart === -1) return { batches, unclear: batches.length === 0 ? bytes : undefined }
+      const damaged = damagedBatch(bytes.subarray(at, nextBatchStart), problem, {
+        from: Math.max(nextOffset, 0),
+        to: batchBaseOffset(bytes, nextBatchStart) - 1,
+        requested: fetchOffset,
       })
       batches.push(damaged)
-      at = behind
-      next = damaged.lastOffset + 1
+      at = nextBatchStart
+      nextOffset = damaged.lastOffset + 1
     }
   }
   return { batches, unclear: undefined }
 }
 
 /**
- * The checksum does not cover the byte with the record format. If it is valid for the current format, only that byte is damaged.
+ * Whether the bytes at `at` are a message in an old format. The checksum does not cover the magic byte, so an old magic with a checksum
+ * that is valid for the current format means a current batch whose magic byte is damaged.
  */
 const isOldMessage = (bytes: Uint8Array, at: number, end: number, crc32c: Crc32c): boolean =>
   bytes.length - at >= magicEnd && batchMagic(bytes, at) < currentMagic && (end === -1 || !batchCrcIsValid(bytes, at, crc32c))
@@ -78,28 +85,44 @@ const isOldMessage = (bytes: Uint8Array, at: number, end: number, crc32c: Crc32c
 const isCutOff = (bytes: Uint8Array, at: number): boolean =>
   bytes.length - at < batchHeaderBytes || at + batchSizeBytes(bytes, at) > bytes.length
 
-/** `from` and `to` are the offsets between the neighbouring batches. `requested` is an offset in between. */
+const baseOffsetBytes = 8
+
+/**
+ * Works out which offsets the damaged bytes cover. `from` and `to` are the first and last offset between the neighbouring batches, and
+ * `requested` is the fetch offset. The offsets in the damaged header are used only if they are plausible.
+ */
 export function damagedBatch(
   bytes: Uint8Array,
   damage: string,
   { from, to, requested }: { readonly from: number; readonly to: number; readonly requested: number },
 ): DamagedBatch {
   const lastOffset = claimedLastOffset(bytes, Math.max(from, Math.min(requested, to)), to) ?? to
-  const base = bytes.length < 8 ? -1 : batchBaseOffset(bytes, 0)
-  const isPossible = base >= from && base <= lastOffset && (from > 0 || base <= requested)
-  return { firstOffset: isPossible ? base : Math.max(from, Math.min(requested, lastOffset)), lastOffset, damage, bytes }
+  const claimedFirstOffset = bytes.length < baseOffsetBytes ? -1 : batchBaseOffset(bytes, 0)
+  const isInRange = claimedFirstOffset >= from && claimedFirstOffset <= lastOffset
+  // `from` is 0 if no batch comes before the damage. The damaged part must then not start after the fetch offset.
+  const isPlausible = isInRange && (from > 0 || claimedFirstOffset <= requested)
+  const firstOffset = isPlausible ? claimedFirstOffset : Math.max(from, Math.min(requested, lastOffset))
+  return { firstOffset, lastOffset, damage, bytes }
 }
 
-/** How far offsets may be after the known end of the log, which may be older than the records. */
-const beyondEndMax = 1_000_000_000
+/** The high watermark may be older than the records, so an offset counts as damaged only if it is this far past it. */
+const offsetsPastHighWatermarkMax = 1_000_000_000
 
 /** The checksum does not cover the offset of a batch, so it has to fit the neighbouring batches. */
-function offsetProblem(bytes: Uint8Array, at: number, end: number, next: number, highWatermark: number): string | undefined {
+function findOffsetProblem(
+  bytes: Uint8Array,
+  at: number,
+  end: number,
+  nextOffset: number,
+  highWatermark: number,
+): string | undefined {
   const base = batchBaseOffset(bytes, at)
   const last = batchLastOffset(bytes, at)
-  const hasNext = end + batchHeaderBytes <= bytes.length && batchMagic(bytes, end) === currentMagic
-  const following = hasNext ? batchBaseOffset(bytes, end) : Number.POSITIVE_INFINITY
-  const isInOrder = base >= Math.max(next, 0) && (last < following || following < next)
-  const isSound = isInOrder && last <= highWatermark + beyondEndMax
-  return isSound ? undefined : `impossible offset: ${base}`
+  const hasFollowingBatch = end + batchHeaderBytes <= bytes.length && batchMagic(bytes, end) === currentMagic
+  const followingBase = hasFollowingBatch ? batchBaseOffset(bytes, end) : Number.POSITIVE_INFINITY
+  // If the following batch overlaps even the previous one, the damaged offset is its own.
+  const isFollowingDamaged = followingBase < nextOffset
+  const isInOrder = base >= Math.max(nextOffset, 0) && (last < followingBase || isFollowingDamaged)
+  const isPossible = isInOrder && last <= highWatermark + offsetsPastHighWatermarkMax
+  return isPossible ? undefined : `impossible offset: ${base}`
 }

@@ -1,6 +1,7 @@
 import type { TopicConfigDefinition } from './topic-configs.ts'
 
-/** Tiered storage (KIP-405) is not offered here, but tools read and set its topic configurations. */
+// These brokers don't support tiered storage (KIP-405). Its topic configs are defined anyway, because tools read and set them.
+
 const tieredOnly = 'Tiered storage only. '
 
 export const localRetentionConfigs: readonly TopicConfigDefinition[] = [

@@ -1,15 +1,15 @@
 import { choiceProblem, valueProblem } from './config-value.ts'
 import { topicConfig, topicConfigNumber, type TopicConfigDefinition } from './topic-configs.ts'
 
-/** The reason why `value` is invalid for the topic configuration `name` (INVALID_CONFIG); undefined when it is valid. */
+/** Returns the message of the INVALID_CONFIG error for this value of a topic config, or undefined if the value is valid. */
 export function topicConfigProblem(name: string, value: string, displayName = name): string | undefined {
   const definition = topicConfig(name)
   if (definition === undefined) return `Unknown topic config name: ${name}`
-  const problem = typeProblem(definition, value.trim())
+  const problem = findValueProblem(definition, value.trim())
   return problem === undefined ? undefined : `Invalid value ${value} for configuration ${displayName}: ${problem}`
 }
 
-/** Problems that only appear when all values are combined. */
+/** Checks each value, and then that the two compaction lags are consistent. Returns the first problem. */
 export function topicConfigsProblem(values: Readonly<Record<string, string>>): string | undefined {
   for (const [name, value] of Object.entries(values)) {
     const problem = topicConfigProblem(name, value)
@@ -21,23 +21,27 @@ export function topicConfigsProblem(values: Readonly<Record<string, string>>): s
   return undefined
 }
 
-function typeProblem(definition: TopicConfigDefinition, value: string): string | undefined {
+function findValueProblem(definition: TopicConfigDefinition, value: string): string | undefined {
   const { name, type } = definition
-  if (type === 'list') return listProblem(definition, value)
+  if (type === 'list') return findListProblem(definition, value)
   const problem = valueProblem(definition, value)
   if (problem !== undefined) return problem
+  // A switch for a feature that these brokers lack has an `unsupportedReason`, and may only be false.
   if (type === 'boolean') return value.toLowerCase() === 'true' ? definition.unsupportedReason : undefined
+  // The range of gzip levels has a gap at 0, which a minimum and a maximum cannot express.
   return name === 'compression.gzip.level' && Number(value) === 0 ? 'Value must be between 1 and 9 or equal to -1' : undefined
 }
 
-const throttledReplicas = /^\d+:\d+$/
+const throttledReplicaPattern = /^\d+:\d+$/
 
-function listProblem(definition: TopicConfigDefinition, value: string): string | undefined {
+function findListProblem(definition: TopicConfigDefinition, value: string): string | undefined {
   const items = value === '' ? [] : value.split(',').map(item => item.trim())
   if (definition.oneOf !== undefined)
     return items.map(item => choiceProblem(definition, item)).find(problem => problem !== undefined)
-  if (items.length === 0 || (items.length === 1 && ['*', 'none'].includes(items[0]!))) return undefined
-  return items.every(item => throttledReplicas.test(item))
+  // The only lists without fixed choices are the two `replication.throttled.replicas` configs.
+  const isAllOrNone = items.length === 1 && ['*', 'none'].includes(items[0]!)
+  if (items.length === 0 || isAllOrNone) return undefined
+  return items.every(item => throttledReplicaPattern.test(item))
     ? undefined
     : 'Expected [partitionId:brokerId],[partitionId:brokerId],… or *'
 }

@@ -3,21 +3,22 @@ import type { Codec } from './schema/wire.ts'
 
 export type { Records } from './schema/wire.ts'
 
-/** The listener for a request: clients and brokers use the broker's, the quorum and forwarded requests the controller's. */
+/** Clients and other brokers send requests to the broker listener. Raft requests and forwarded ones go to the controller listener. */
 export type ListenerKind = 'broker' | 'controller'
 
 /** One API of the protocol: its request and response in all versions. */
 // oxlint-disable-next-line typescript/no-explicit-any -- without arguments it stands for "some API", as in a dispatch table
 export interface Api<Req = any, Res = any> {
   readonly key: number
-  /** Kafka's name, `ListOffsets`. */
+  /** Kafka's name for the API, such as `ListOffsets`. */
   readonly name: string
   /** Both inclusive. */
   readonly versions: readonly [min: number, max: number]
-  /** Kafka 4 has dropped version 0 (KIP-896), but the client still sends it to Kafka 1.1, which knows no other. */
+  /** Set if Kafka 4 has dropped version 0 of this API (KIP-896), but our client still needs it for Kafka 1.1, which has no other. */
   readonly hasRetiredVersion0?: true
   /** First version with compact lengths, tagged fields and flexible headers; Infinity when there is none. */
   readonly flexibleSince: number
+  /** The listeners that serve this API. */
   readonly listeners: readonly ListenerKind[]
   /** The newest version is not final, and only advertised if an operator enables such versions (WIRE-12). */
   readonly latestVersionUnstable?: boolean

@@ -1,6 +1,7 @@
 // The worker's handlers for moving records: produce, import, export, copy, slices and the replay of dead-letter records.
-// Short calls use the connection's shared Kafka client, from `sources.open`. A long job gets its own client from `sources.run`, and
-// `emitted(signal, work, newest)` turns its progress reports into a stream, in which a newer report replaces an unread one.
+// A "source" is the Kafka client and the schemas of a connection, whether it is read or written. Short calls use the shared one, from
+// `sources.open`. A long job gets its own from `sources.run`.
+// `emitted(signal, work, newest)` turns a job's progress reports into a stream, in which a newer report replaces an unread one.
 import { setMaxListeners } from 'node:events'
 import { basename, isAbsolute } from 'node:path'
 import { emitted, newest } from '../../base/calls/emitted.ts'
@@ -38,8 +39,8 @@ import { autoDecoders, createRequestDecoding, newSeed, scanClientId, openSource,
 /** Handlers that write records or files. The main process checks whether that is allowed, and passes absolute paths. */
 export function transferWorkerCalls(context: WorkerContext): Partial<Handlers> {
   const { sources } = context
-  const runs = createProduceRuns({ nowMs: Date.now, pathOf: path => path })
-  /** The check compares new records with the format and the schemas that the topic already uses. */
+  const produceRuns = createProduceRuns({ nowMs: Date.now, pathOf: path => path })
+  /** A write check compares new records with the format and the schemas that the topic already uses (its "write side"). */
   const openWriteCheck = ({ connection, topic }: { readonly connection: string; readonly topic: string }, source: OpenSource) =>
     WriteCheck.open({ ...describeWriteSide(context, connection, source), topic })
   return {
@@ -53,11 +54,11 @@ export function transferWorkerCalls(context: WorkerContext): Partial<Handlers> {
     },
     'records.produceMany': (request, { signal }) =>
       sources.run(request.connection, scanClientId, async function* (source) {
-        yield* runs.start(source.client, request, signal, await openWriteCheck(request, source))
+        yield* produceRuns.start(source.client, request, signal, await openWriteCheck(request, source))
       }),
     // Commits or aborts the open transaction of a `records.produceMany` run.
     async 'records.endProduce'(request) {
-      runs.end(request)
+      produceRuns.end(request)
       return await Promise.resolve(null)
     },
     'transfer.export': (request, { signal }) =>
@@ -68,7 +69,7 @@ export function transferWorkerCalls(context: WorkerContext): Partial<Handlers> {
           signal,
           async (emit, runSignal) => {
             const exportJob = { ...jobInput, signal: runSignal, emit }
-            // With `keys`, the topic's table of keys is exported instead of its records.
+            // With `keys`, only the latest record of each key is exported.
             if (keys === undefined) await exportRecords(exportJob)
             else await exportKeys(exportJob, keys, newSeed())
           },
@@ -157,7 +158,7 @@ function withBothClients<Item>(
   )
 }
 
-/** Sets up the masking of a copy, if its request asks for any. */
+/** Sets up masking, which replaces sensitive values with pseudonyms, if the request asks for it. They are derived from a secret. */
 function prepareCopy(
   context: WorkerContext,
   { copy, sourceSchemas }: CopyClients,
@@ -175,8 +176,8 @@ function combineSignals(...signals: AbortSignal[]): AbortSignal {
 }
 
 /**
- * Handlers that take a *slice*: an extract of a cluster's topics. It is written to a bundle file, or to a staging folder from which the main
- * process imports it. The main process passes absolute paths.
+ * Handlers that take a *slice*: an extract of a cluster's topics. It is written to a bundle file, or to a staging folder from which the
+ * main process imports it. The main process passes absolute paths.
  */
 export function sliceCalls(context: WorkerContext): Partial<Handlers> {
   const { sources } = context
@@ -216,6 +217,7 @@ export function sliceCalls(context: WorkerContext): Partial<Handlers> {
 /** Handlers for dead-letter records. The shared worker serves the short calls; reading, planning and replaying get a dedicated one. */
 export function deadLetterCalls(context: WorkerContext): Partial<Handlers> {
   const { sources } = context
+  /** A reader is just the client, the topic and the signal with which dead-letter records are read. */
   const openReader = async (
     { connection, topic }: { readonly connection: string; readonly topic: string },
     signal: AbortSignal,

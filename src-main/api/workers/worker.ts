@@ -1,20 +1,21 @@
+// The entry point of a worker process. It runs `worker-code.cjs`, the bundle of `serve-worker.ts`, with V8's code cache to start faster.
 import { join } from 'node:path'
 import { runWithCompiledCode } from '../../base/process/compiled-code.ts'
 import { trimHeapRegularly } from '../../base/process/heap-trimmer.ts'
 import type { ToWorker } from './messages.ts'
 import { parentPort, type ParentPort } from './parent-port.ts'
 
-/** By then, V8 has compiled what the first call needed. */
+/** The code cache is saved this long after the first call. By then, V8 has compiled the functions that the call needed. */
 const saveAfterCallMs = 1_000
 
-// Entry point of a worker process. It runs the bundled `serve-worker.ts` with V8's code cache.
-const folder = process.env['BROKERBENCH_COMPILED_FOLDER'] ?? join(import.meta.dirname, '..', 'compiled')
+const cacheFolder = process.env['BROKERBENCH_COMPILED_FOLDER'] ?? join(import.meta.dirname, '..', 'compiled')
 const parent = parentPort()
-const code = runWithCompiledCode(join(import.meta.dirname, 'worker-code.cjs'), folder, saveAfterFirstCall)
-const { serveWorker } = code as { serveWorker(parent: ParentPort): void }
+const workerExports = runWithCompiledCode(join(import.meta.dirname, 'worker-code.cjs'), cacheFolder, saveAfterFirstCall)
+const { serveWorker } = workerExports as { serveWorker(parent: ParentPort): void }
 serveWorker(parent)
 trimHeapRegularly()
 
+/** Called if there is no usable code cache yet. `save` writes one. Messages of the kind `port` carry the calls. */
 function saveAfterFirstCall(save: () => void): void {
   let timer: NodeJS.Timeout | undefined
   parent.onMessage(message => {

@@ -3,7 +3,7 @@ import type { Readable } from 'node:stream'
 
 export type Environment = Readonly<Record<string, string | undefined>>
 
-/** Pass it as `detached`, so that a child can be ended together with everything that it starts. */
+/** Pass this as `spawn`'s option `detached`. The child then gets its own process group, and can be killed along with its subprocesses. */
 export const hasProcessGroups = process.platform !== 'win32'
 
 /** On macOS, apps started from the desktop don't have the package managers' folders in their PATH. */
@@ -42,7 +42,7 @@ export class ChildProcessFailure extends Error {
   }
 }
 
-/** Rejects with a `ChildProcessFailure` unless the process succeeds. That never contains stdout, which may be a token. */
+/** Waits for the process to succeed, or rejects with a `ChildProcessFailure`. The error never contains stdout, which may be a token. */
 export function collectOutput(
   child: ChildProcessByStdio<null, Readable, Readable>,
   name: string,
@@ -51,40 +51,48 @@ export function collectOutput(
   return new Promise((resolve, reject) => {
     let stdout = ''
     let stderr = ''
-    let gaveUp: string | undefined
-    const fail = (reason: string): void => {
-      gaveUp ??= reason
+    let killReason: string | undefined
+    const killChild = (reason: string): void => {
+      killReason ??= reason
       killProcessGroup(child)
       // A process outside the group may hold the pipes open.
       for (const pipe of [child.stdout, child.stderr]) pipe.destroy()
     }
-    const timer = setTimeout(() => fail(`did not finish within ${limitMs / 1_000} s`), limitMs)
+    const timer = setTimeout(() => killChild(`did not finish within ${limitMs / 1_000} s`), limitMs)
     child.stdout.setEncoding('utf8').on('data', (text: string) => {
       stdout += text
-      if (stdout.length > outputBytesMax) fail('printed more than 1 MiB')
+      if (stdout.length > outputBytesMax) killChild('printed more than 1 MiB')
     })
     child.stderr.on('data', (bytes: Buffer) => {
       stderr = `${stderr}${bytes.toString('utf8')}`.slice(-stderrCharsMax)
     })
-    child.on('error', error => fail(`could not be started: ${error.message}`))
+    child.on('error', error => killChild(`could not be started: ${error.message}`))
     child.on('close', status => {
       clearTimeout(timer)
-      if (status === 0 && gaveUp === undefined) resolve({ stdout, stderr })
+      if (status === 0 && killReason === undefined) resolve({ stdout, stderr })
       else
-        reject(new ChildProcessFailure(`${name} ${gaveUp ?? `failed with exit status ${status}`}`, stderr, gaveUp !== undefined))
+        reject(
+          new ChildProcessFailure(
+            `${name} ${killReason ?? `failed with exit status ${status}`}`,
+            stderr,
+            killReason !== undefined,
+          ),
+        )
     })
   })
 }
 
 /**
- * A killed process cannot clean up, so a shell does. Its stdin closes when this process exits, and the last line lists the process groups.
- * It is not a Node script, because the desktop app cannot run as Node.
+ * If this process is killed, it cannot clean up, so a separate shell (the *guard*) does. The guard reads lines of process group ids until
+ * its stdin closes, which happens when this process exits. It then kills the groups in the last line, and removes the folder `$1`.
+ * It is not a Node script, because the desktop app's executable cannot run one.
  */
 const guardScript = `while read -r line; do groups=$line; done
 for group in $groups; do kill -s KILL -- "-$group"; done
 [ -z "$1" ] || rm -rf -- "$1"`
 
 export interface Guard {
+  /** Replaces the list of process groups to kill. */
   watch(groups: readonly number[]): void
   /** Cleans up now. */
   close(): void

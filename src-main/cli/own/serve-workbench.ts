@@ -27,8 +27,8 @@ export type ServedWorkbenchOptions = Omit<ServeOptions, 'open'> & {
 
 /**
  * Serves the workbench until a signal ends it. Prints a `ready` line to stdout when every broker accepts requests. If the start
- * fails, it prints the reason to stderr and exits with status 1, or 2 for a mistake on the command line. Without the UI, which
- * could start them again, it also exits with status 1 when the brokers have failed for good.
+ * fails, it prints the reason to stderr and exits with status 1, or 2 for a mistake on the command line. If the brokers fail
+ * for good, it exits with status 1 too, unless it is serving the UI, from which the user can restart them.
  */
 export async function serveWorkbench(
   mainFolder: string,
@@ -38,10 +38,12 @@ export async function serveWorkbench(
   let app: RunningApp | undefined
   let server: WebServer | undefined
   let temporaryDirectory: TemporaryData | undefined
+  // `endWith` runs this cleanup before the process exits, after a signal or after `shutdown.end(exitStatus)`.
   const shutdown = endWith(async () => {
     await Promise.all([server?.close(), app?.close()])
     temporaryDirectory?.remove()
   })
+  // `watchParent` calls back when the parent process is gone.
   if (isStartedByNpmRunServe) watchParent(() => shutdown.end(0))
   limitHeapGrowthWhenLarge()
   try {
@@ -78,7 +80,7 @@ export async function serveWorkbench(
   }
 }
 
-/** Stays pending while the cluster is running, and rejects when its brokers have failed and will not restart. */
+/** Stays pending while the cluster is running, and rejects when its brokers have failed for good. `view` is the cluster's live status. */
 function rejectWhenBrokersFail({ view }: ClusterHost): Promise<never> {
   return new Promise((_resolve, reject) => {
     const report = () => reject(new Error(`the cluster has stopped: ${view.value.failure}`))

@@ -2,7 +2,7 @@ import type { HttpAddress } from './http-address.ts'
 import { HttpError } from './http-error.ts'
 import { addSystemTrust } from './http-targets.ts'
 
-/** Returns the headers that authenticate a request. Throws HttpError if no token can be obtained. */
+/** Returns the headers that authenticate a request to a schema registry or Kafka Connect. Throws HttpError if no token can be obtained. */
 export async function authorize(address: HttpAddress): Promise<Readonly<Record<string, string>>> {
   const { oauth, username, password, logicalCluster, identityPool } = address
   if (oauth === undefined && username !== null)
@@ -11,15 +11,20 @@ export async function authorize(address: HttpAddress): Promise<Readonly<Record<s
   if (!token) return {}
   return {
     authorization: `Bearer ${token}`,
+    // Confluent Cloud needs these two headers along with a token.
     ...(logicalCluster === undefined ? {} : { 'target-sr-cluster': logicalCluster }),
     ...(identityPool === undefined ? {} : { 'confluent-identity-pool-id': identityPool }),
   }
 }
 
-/** HTTP clients are short-lived, so all those with the same credentials share a token. At the limit, the cache starts again. */
+/**
+ * A token source returns a cached OAuth token, and renews it when necessary. HTTP clients are short-lived, so all those with the same
+ * credentials share one source. At the limit, this map is cleared.
+ */
 const tokenSources = new Map<string, () => Promise<string>>()
 const tokenSourcesMax = 100
 
+/** Fails with an HttpError of the kind `outage`, which means that no request to the service can succeed for now. */
 async function obtainToken(oauth: NonNullable<HttpAddress['oauth']>, { clientSecret, caPem }: HttpAddress): Promise<string> {
   if (!clientSecret)
     throw new HttpError(
@@ -30,6 +35,7 @@ async function obtainToken(oauth: NonNullable<HttpAddress['oauth']>, { clientSec
     import('../authentication/token-source.ts'),
     import('../authentication/token-endpoint.ts'),
   ])
+  // The token code is shared with SASL/OAUTHBEARER, so it takes credentials in that shape.
   const credentials = { ...oauth, mechanism: 'OAUTHBEARER', clientSecret, extensions: {}, command: null, caPem: null } as const
   const requestToken = async () =>
     await tokenFromEndpoint({ ...credentials, caPem: caPem ? await addSystemTrust(caPem) : null }, new URL(oauth.tokenUrl))

@@ -9,19 +9,24 @@ import { isSwitchedOn } from './tls-settings.ts'
 /** In `USE_TLS` or `REQUIRE_SSL`, the first word names no service. */
 const switchVerb = /^(?:use|enabled?|require)$/
 
+/** `kafkaAddresses` are the settings in the same text that hold bootstrap servers. */
 export function isTlsHint(setting: Setting, kafkaAddresses: readonly SettingLocation[]): boolean {
   const words = splitSettingName(setting).filter(word => !switchVerb.test(word))
   const tlsIndex = words.findIndex(word => word === 'ssl' || word === 'tls')
   const isForRegistry = words.join('.').includes('schema.registry')
   if (tlsIndex < 0 || isForRegistry || !isSwitchedOn(setting.value)) return false
+  // The service path is the words before `tls` that name a service: `['smtp']` for `SMTP_TLS_ENABLED`, and empty for `KAFKA_TLS`.
   const { servicePath } = locateByPrefix(setting, words.slice(0, tlsIndex))
   const appliesToWholeText = servicePath.length === 0 && !setting.section
   if (appliesToWholeText) return true
-  return kafkaAddresses.some(address => startsWith(address.servicePath, servicePath) && canReach(setting, address.setting))
+  return kafkaAddresses.some(address => startsWith(address.servicePath, servicePath) && canApplyTo(setting, address.setting))
 }
 
-/** A setting must be in the section of the address. An environment variable may also come from another one, such as a ConfigMap. */
-function canReach(setting: Setting, address: Setting): boolean {
+/**
+ * A section is a part of the pasted text, such as a Spring profile or a container. A setting applies to an address in the same section. An
+ * environment variable may also come from another section, such as a ConfigMap, unless that is another profile or container.
+ */
+function canApplyTo(setting: Setting, address: Setting): boolean {
   const isVariable = /^[A-Z_]+$/.test(setting.name)
   return isVariable ? !isHiddenFrom(setting, address) : setting.section === address.section
 }

@@ -1,3 +1,4 @@
+// The calls that search, summarize, compare and follow records, with the schemas of their inputs.
 import { z } from 'zod'
 import type { Histogram, ScanItem, TailItem, TraceItem } from '../views/search.ts'
 import type { Downstream } from '../views/downstream.ts'
@@ -7,14 +8,15 @@ import type { FieldStats } from '../views/stats.ts'
 import { call, offset, onConnection, onTopic, partition, stream, timestampMs, topicName } from './common.ts'
 import { decoder, fields, start } from './records.ts'
 
-const reading = {
+const readOptions = {
   /** Null means all partitions. */
   partitions: z.array(partition).min(1).max(10_000).nullable().default(null),
   isolation: z.enum(['read-committed', 'read-uncommitted']).default('read-committed'),
   keyDecoder: decoder.default('auto'),
   valueDecoder: decoder.default('auto'),
+  /** The payload fields to return as extra columns of each row, such as `lines[0].price`. */
   fields,
-  /** Fills `RecordRow.batch`. */
+  /** Adds the details of its batch to each row, as `RecordRow.batch`. */
   batchFacts: z.boolean().default(false),
 }
 
@@ -47,7 +49,7 @@ const singleFilter = z.discriminatedUnion('kind', [
     caseSensitive: z.boolean().default(false),
     /** True if the text must match completely, not only a part. */
     isWhole: z.boolean().optional(),
-    /** Each word may occur anywhere in the record or its row, as in the UI's search field. See `shared/text/text-search.ts`. */
+    /** Searches for each word separately, anywhere in the record, as the UI's search field does. See `shared/text/text-search.ts`. */
     byWords: z.boolean().optional(),
     /** For words that are dates or times. Default: UTC. */
     timeZone,
@@ -63,7 +65,7 @@ const singleFilter = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('exactKey'), key: z.base64().max(1_500_000) }),
   /** A header with this name and, if given, this text. */
   z.object({ kind: z.literal('header'), name: text, value: z.string().max(10_000).nullable().default(null) }),
-  /** A field of a value decoded as JSON, such as `lines[0].price`. Compared as numbers or times if both sides are. */
+  /** A field of a value decoded as JSON, such as `lines[0].price`. Two numbers, or two times, are compared by value. */
   z.object({
     kind: z.literal('path'),
     path: text,
@@ -79,7 +81,7 @@ const singleFilter = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('javascript'), expression: z.string().min(1).max(20_000) }),
   /** The key has exactly the bytes of this text, or is binary and displayed as this text, like a number or a UUID. */
   z.object({ kind: z.literal('key'), text: z.string().max(10_000) }),
-  /** The records that `records.stats` counts for one of its top values, or as missing if `equals` is null. */
+  /** The field has this value, compared as `records.stats` does when it counts values. If `equals` is null, the field is missing. */
   z.object({
     kind: z.literal('field'),
     field: recordField,
@@ -96,9 +98,9 @@ export const filter = z.discriminatedUnion('kind', [
 
 /** Reads all records of a range, until the range is finished, `hitsMax` are found, or it is cancelled. */
 const scanRecords = onTopic.extend({
-  ...reading,
+  ...readOptions,
   filter,
-  /** Where to start in each partition. `newest` scans backwards from the end in slices, so that the newest hits come first. */
+  /** Where to start in each partition. `newest` scans backwards from the end in chunks, so that the newest hits come first. */
   start: start.default({ kind: 'oldest' }),
   /** Excludes records at or after this time. Null means up to the current end. */
   untilMs: timestampMs.nullable().default(null),
@@ -121,7 +123,7 @@ const fieldStats = scanRecords.omit({ fields: true, batchFacts: true, ranges: tr
   untilOffset: offset.nullable().default(null),
   /** Only this many of the newest matching records. */
   newest: z.number().int().min(1).nullable().default(null),
-  /** Also summarizes the field for each value of this one. */
+  /** Groups the records by this other field, and summarizes `field` for each group too. */
   by: recordField.optional(),
   /** Counts only the newest record of each key in each partition, unless it is a tombstone. `filter` and `newest` then apply to those. */
   latest: z.boolean().optional(),
@@ -129,16 +131,21 @@ const fieldStats = scanRecords.omit({ fields: true, batchFacts: true, ranges: tr
   top: z.number().int().min(1).max(1_000).default(20),
 })
 
-/** The selection applies to the first topic. Only committed records count. */
+/** Looks for the first topic's records in a second topic. The range and the filter apply to the first. Only committed records count. */
 const compareTopics = fieldStats.omit({ field: true, by: true, latest: true, top: true, isolation: true }).extend({
   /** The field that identifies a record in both topics. */
   link: recordField.default('key'),
   /** The second topic, with its own name for the link field. */
-  to: onTopic.extend({ link: recordField.optional(), keyDecoder: reading.keyDecoder, valueDecoder: reading.valueDecoder }),
+  to: onTopic.extend({
+    link: recordField.optional(),
+    keyDecoder: readOptions.keyDecoder,
+    valueDecoder: readOptions.valueDecoder,
+  }),
   /** Identifies a record by the bytes of its key, value and headers. `link` then only labels the listed records. */
   comparesContent: z.boolean().default(false),
-  /** Nothing is in flight, so an absent record is missing even if no later one has overtaken it. */
+  /** Set this if no records are still in flight. Otherwise an absent record only counts as missing once a later one has arrived. */
   isSettled: z.boolean().default(false),
+  /** How many affected records of each kind the result lists. */
   listMax: z.number().int().min(0).max(1_000).default(20),
 })
 
@@ -153,31 +160,32 @@ const testFilter = z.object({
 })
 
 const tailRecords = onTopic.extend({
-  ...reading,
+  ...readOptions,
   /**
-   * The maximum number of rows per second. If there are more, only some are sent, and the item contains the number of the others.
+   * The maximum number of rows per second. Further rows are only counted, and not sent.
    */
   rowsPerSecondMax: z.number().int().min(1).max(10_000).default(200),
   filter: filter.nullable().default(null),
-  /** Continues an earlier live view: the `next` of its last item. Null starts with new records. */
+  /** The offset at which to start in each partition: pass `next` from the last item of an earlier stream. Null starts at the end. */
   from: z.array(offset).min(1).max(10_000).readonly().nullable().default(null),
 })
 
 const histogram = onTopic.extend({
-  partitions: reading.partitions,
+  partitions: readOptions.partitions,
   /** Null means the whole topic. */
   fromMs: timestampMs.nullable().default(null),
   toMs: timestampMs.nullable().default(null),
   buckets: z.number().int().min(1).max(500).default(120),
   /** Rounds the length of a bucket to a duration such as 5 s. `buckets` is then the maximum number. */
   roundBuckets: z.boolean().default(false),
+  /** Also returns each partition's offsets at the bucket boundaries. */
   withOffsets: z.boolean().default(false),
 })
 
 /** Searches all topics for a text, or with a filter. */
 const followTrace = onConnection
   .extend({
-    /** Instead of `text`. */
+    /** Exactly one of `filter` and `text` must be given. */
     filter: filter.optional(),
     text: text.optional(),
     /** `key` finds keys that are equal to the text. The others find texts that contain it. */
@@ -200,7 +208,7 @@ const explainRecord = onTopic.extend({
       kind: z.literal('offset'),
       partition,
       offset,
-      /** Selects the record that the leader of this epoch had at the offset, which a later leader may have reused. */
+      /** After a truncation, the same offset can hold another record. This selects the one that was written in this leader epoch. */
       leaderEpoch: z.number().int().min(0).max(2_147_483_647).optional(),
       /** The record's key, if the caller knows it. After compaction, only this can identify the newer record. */
       key: keyText.optional(),
@@ -210,17 +218,18 @@ const explainRecord = onTopic.extend({
     /** The newest match, including aborted records and those of open transactions. */
     z.object({ kind: z.literal('filter'), filter }),
   ]),
-  keyDecoder: reading.keyDecoder,
-  valueDecoder: reading.valueDecoder,
+  keyDecoder: readOptions.keyDecoder,
+  valueDecoder: readOptions.valueDecoder,
 })
 
 const followDownstream = onTopic.extend({
   partition,
   offset,
-  /** `key`, a header or a field, as in a query. Default: the trace id if the record has one, and otherwise its key. */
+  /** What identifies the record in later topics: `key`, a header or a field. Default: its trace id if it has one, or else its key. */
   link: recordField.optional(),
 })
 
+/** `call` has one response and `stream` has many. `transports` lists who may make a call; by default only the UI. */
 export const searchCalls = {
   /** Reads all records of a range and returns those that match. Ends after the range, or with its signal. */
   'records.scan': stream<ScanItem>()(scanRecords, { writes: false }),

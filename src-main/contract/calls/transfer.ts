@@ -47,7 +47,7 @@ const exportRecords = onTopic.extend({
   overwrite: z.boolean().default(false),
 })
 
-/** A chunk of a file that the user chose in the UI. `from` 0 starts a new file. */
+/** A chunk of a file that the user chose in the UI. `from` is its byte position in the file, and 0 starts a new file. */
 const uploadFile = z.object({
   name: z.string().min(1).max(255),
   from: z.number().int().min(0).max(1_073_741_824),
@@ -110,8 +110,8 @@ export const importPosition = z.object({
         /** A checksum of the acknowledged records. */
         sum: wholeNumber,
         /**
-         * Null if `records` is exact. Otherwise the last attempt failed with records in flight, and this is the number that it had got
-         * acknowledged. For example, if it sent 50 and this is 30, the next attempt checks how many of the other 20 were written.
+         * Null if `records` is exact. Otherwise the last attempt failed with records in flight, and this is how many of that attempt's
+         * records were acknowledged. If it sent 50 and this is 30, the next attempt checks how many of the other 20 were written.
          */
         unsureAfter: wholeNumber.nullable(),
         /** The last acknowledged record. If it is gone when the import resumes, the log has been rolled back. */
@@ -143,6 +143,7 @@ const importRecords = importedFile.extend({
   continueFrom: importPosition.optional(),
 })
 
+/** `call` has one response and `stream` has many. `writes` says whether a call changes the cluster; writing a local file does not count. */
 export const transferCalls = {
   /** Writes a file on this machine. */
   'transfer.export': stream<ExportProgress>()(exportRecords, { writes: false }),

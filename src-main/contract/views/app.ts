@@ -1,3 +1,4 @@
+// The data that the main process sends to the UI about the app itself: preferences, notices, local schemas and saved connections.
 import type { TunnelSuggestion, TunnelSecretName, TunnelOptions } from './tunnels.ts'
 
 export interface AppInfo {
@@ -9,7 +10,7 @@ export interface AppInfo {
   /** For example `Node 24.3 · Electron 45.4.1`. */
   readonly runtime: string
   readonly dataDirectory: string | null
-  /** False if the app was only opened for another cluster. */
+  /** False if the app was started without its built-in local cluster, only to work with a remote one. */
   readonly hasLocalCluster: boolean
   /** The connection to show first. */
   readonly firstConnection: string | null
@@ -25,7 +26,7 @@ export interface Notice {
   readonly title: string
   readonly detail: string
   readonly connection: string | null
-  /** If a finding tracks whether the cause persists: that finding's id, and the client id it refers to. */
+  /** Set if a finding (a diagnosed problem) shows whether the notice still applies: the finding's id, and the client that it is about. */
   readonly cause?: { readonly finding: string; readonly clientId?: string }
 }
 
@@ -75,6 +76,7 @@ export interface CustomDecoderFile {
   readonly path: string
 }
 
+/** A schema in the user's schema folder, with which records can be decoded without a registry. */
 export interface LocalSchema {
   /** Used as a decoder with `schema:NAME`. */
   readonly name: string
@@ -93,14 +95,17 @@ export interface ConnectionView {
   /** `local`, or a random id. Other calls pass it as `connection`. */
   readonly id: string
   readonly name: string
-  /** `directory`: the files of a stopped broker, always read-only. `practice`: the cluster of an open lab, also read-only. */
+  /**
+   * `local`: the built-in cluster. `foreign`: a remote cluster. `directory`: the files of a stopped broker, always read-only.
+   * `practice`: the cluster of an open lab, also read-only.
+   */
   readonly kind: 'local' | 'foreign' | 'directory' | 'practice'
   readonly bootstrap: readonly string[]
-  /** Connections to other clusters start out read-only. Calls that would change the cluster then fail with READ_ONLY. */
+  /** Connections to remote clusters start out read-only. Calls that would change the cluster then fail with READ_ONLY. */
   readonly readOnly: boolean
-  /** If true, another cluster is also polled while nobody is using it, so that its lag history has no gaps. */
+  /** If true, a remote cluster is also polled while nobody is using it, so that its lag history has no gaps. */
   readonly backgroundLagHistory?: boolean | undefined
-  /** The colour of the connection's band: the name of a design token. */
+  /** The colour that marks the connection in the UI, as the name of a design token. */
   readonly colour: string | null
   readonly security: ConnectionSecurity | null
   readonly registry: RegistrySettings | null
@@ -108,7 +113,7 @@ export interface ConnectionView {
   readonly connect?: RegistrySettings | null | undefined
   /** Missing if the connection fetches no schemas from AWS Glue. */
   readonly glue?: GlueSettings | null | undefined
-  /** Missing or null if this computer reaches the cluster directly. */
+  /** The tunnel to the cluster, such as SSH. Missing or null if this computer reaches the cluster directly. */
   readonly route?: TunnelOptions | null | undefined
   /** Which secrets are stored, and where, but never the secrets themselves. */
   readonly secretsKept: {
@@ -139,6 +144,7 @@ export interface ConnectionSecurity {
   readonly caPem: string | null
   readonly certificatePem: string | null
   readonly serverName: string | null
+  /** Whether the broker's TLS certificate is verified. */
   readonly verify: boolean
   /** False accepts a trusted certificate with any name. */
   readonly verifyName?: boolean | undefined
@@ -152,8 +158,9 @@ export interface OauthSettings {
   readonly scope: string | null
   readonly extensions: Readonly<Record<string, string>>
   readonly caPem: string | null
+  /** A command that prints a token. */
   readonly command: string | null
-  /** Without a method, tokens come from the command, or from the endpoint in exchange for a client secret. */
+  /** Without a method, tokens come from `command`, or from `tokenUrl` in exchange for a client secret. */
   readonly method?: OauthMethod | undefined
   readonly audience?: string | undefined
   /** A file with the token, the assertion or its private key, instead of the secret `oauthSecret`. */
@@ -191,6 +198,7 @@ export interface AssertionSettings {
   readonly audience: string | null
   readonly lifetimeSeconds: number
   readonly notBeforeSeconds: number
+  /** Whether the JWT gets a random `jti` claim. */
   readonly includesId: boolean
   /** A JSON file with further fields for the `header` and the `payload`. */
   readonly templateFile: string | null
@@ -273,5 +281,6 @@ export interface ConnectionTestStep {
   readonly state: 'ok' | 'failed' | 'skipped'
   readonly detail: string
   readonly durationMs: number
+  /** A change to the tunnel settings that would fix this step. */
   readonly offer?: TunnelSuggestion
 }

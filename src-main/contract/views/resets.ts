@@ -1,4 +1,4 @@
-/** The effect of a reset, partition by partition. Nothing has been changed. */
+/** The preview of a reset of a group's committed offsets, partition by partition. Nothing has been changed yet. */
 export interface ResetPlan {
   readonly group: string
   readonly asOfMs: number
@@ -10,15 +10,16 @@ export interface ResetPlan {
 export interface ResetRow {
   readonly topic: string
   readonly partition: number
-  /** Null if nothing is committed yet. */
+  /** The committed offset before the reset. Null if nothing is committed yet. */
   readonly from: number | null
+  /** The offset that the reset will commit. */
   readonly to: number
   /** `to` minus `from`; null without `from`. */
   readonly delta: number | null
   readonly startOffset: number
   readonly endOffset: number
   readonly lagAfter: number
-  /** Timestamp of the record at the target; null at the end. */
+  /** The timestamp of the record at `to`. Null if `to` is the end of the partition. */
   readonly targetTimestampMs: number | null
   /** Explains a difference from the requested offset: `500 is past the end: using the end`. */
   readonly note: string | null
@@ -40,7 +41,7 @@ export interface ResetResult {
     readonly after: number | null
     readonly error: string | null
   }[]
-  /** Moves that undo the reset with `groups.applyReset`. Partitions without an earlier offset are left out. */
+  /** The offset changes that undo the reset with `groups.applyReset`. Partitions without an earlier offset are left out. */
   readonly undo: readonly {
     readonly topic: string
     readonly partition: number

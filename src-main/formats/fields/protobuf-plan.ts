@@ -1,6 +1,8 @@
 // The plans that tell `protobuf-walk.ts` what to do with each field of a message: skip it, read it, or leave it to the full decoder,
 // which is slower because it builds the whole JSON. `protobuf-compile.ts` fills them in from a schema and a query.
 // A query has field paths, whose values it needs, and search words ("needles"), which it looks for in the decoded JSON.
+// The walk reads the raw bytes to find out which needles that JSON would contain ("show"), without building it. It also adds up an
+// upper bound for the length of the JSON, from the `textCharsMax` of the plans. A `NeedleMask` is a set with one bit for each needle.
 import type { FieldType, MessageType } from '../decoders/protobuf/proto-types.ts'
 import type { PathTree } from '../json/json-path.ts'
 import type { NeedleMask } from './needles.ts'
@@ -13,7 +15,7 @@ const fixed32Wire = 5
 /** A tag has the field number above three bits for the wire type. */
 const wireTypeBits = 3
 
-/** What to do with one field of a message. All have the same shape, which keeps the walk fast. */
+/** What to do with one field of a message. Every instance has all properties, which keeps the walk fast in V8. */
 export class FieldPlan {
   readonly field: FieldType
   /** The wire type of one value or map entry. */
@@ -22,6 +24,7 @@ export class FieldPlan {
   readonly isString: boolean
   /** An integer without zigzag encoding. */
   readonly isPlainInteger: boolean
+  /** The field refers to a type that the schema does not define. */
   readonly hasUndefinedType: boolean
   /** For a message field, the plan of that message. For a map, the plan of its entries. */
   message: MessagePlan | undefined = undefined
@@ -36,11 +39,11 @@ export class FieldPlan {
   seenBit = 0
   /** Set if the mask had no bit left for the field. The walk then rules out a duplicate by requiring ascending field numbers. */
   requiresAscendingNumbers = false
-  /** The needles in the field's name. */
+  /** The needles in the field's name, which the JSON contains whenever the field is present. */
   needlesAlwaysShown: NeedleMask = 0
   /** The needles that may or may not be in the text of a value, such as "42" for an int32. */
   needlesToCheck: NeedleMask = 0
-  /** For an enum, the JSON and the needles of each number that takes one byte. */
+  /** For an enum: the JSON of each value and the needles in it, indexed by number. It covers only the numbers that take one byte. */
   symbols: readonly { readonly text: string; readonly needlesAlwaysShown: NeedleMask }[] = []
   /** Whether no path or needle concerns the field's values. */
   isSkipped = false
@@ -70,7 +73,7 @@ interface FieldDefault {
 export const cannotSkip = 0
 export const skipsVarint = 1
 const skipsLengthDelimited = 2
-/** A string with escapes cannot be skipped, because they may complete a needle. */
+/** Skips a string unless it has control characters. JSON escapes those, as in `\n`, and the escape could be part of a needle. */
 export const skipsUnescapedString = 3
 export const skipsFixed32 = 4
 export const skipsFixed64 = 5
@@ -107,7 +110,7 @@ export class MessagePlan {
   wholeMessagePath: PathTree | undefined = undefined
   /** The paths into the fields with `needsFullDecoder`, if there are any. */
   fullDecoderPath: PathTree | undefined = undefined
-  /** The needles that the message always shows. */
+  /** The needles that the message's JSON always contains. */
   needlesAlwaysShown: NeedleMask = 0
   /** The needles that the special JSON form of a well-known type may show. */
   needlesToCheck: NeedleMask = 0
@@ -122,6 +125,7 @@ export class MessagePlan {
   /** For an `Any`, finds the plan for a type URL that is given as a JSON string. */
   findPlanOfTypeUrl: ((url: string) => MessagePlan | undefined) | undefined = undefined
 
+  /** Fills in this plan. Undefined once it has run. */
   #pendingCompilation: ((plan: MessagePlan) => void) | undefined
 
   constructor(type: MessageType | undefined, compile?: (plan: MessagePlan) => void) {
@@ -137,23 +141,23 @@ export class MessagePlan {
     compile(this)
   }
 
-  add(field: FieldPlan): void {
-    const { number } = field.field
+  add(plan: FieldPlan): void {
+    const { number } = plan.field
     const hasOneByteTag = number > 0 && number < firstTwoByteTagNumber
-    const skipMode = hasOneByteTag ? chooseSkipMode(field) : cannotSkip
+    const skipMode = hasOneByteTag ? chooseSkipMode(plan) : cannotSkip
     if (skipMode !== cannotSkip) {
-      const tag = (number << wireTypeBits) | field.wireType
+      const tag = (number << wireTypeBits) | plan.wireType
       this.skipModesByTag[tag] = skipMode
-      this.skippedFieldTextCharsMax = Math.max(this.skippedFieldTextCharsMax, field.textCharsMax)
+      this.skippedFieldTextCharsMax = Math.max(this.skippedFieldTextCharsMax, plan.textCharsMax)
     }
     const isSmallNumber = number > 0 && number < smallNumbersMax
     if (!isSmallNumber) {
-      this.fieldsByLargeNumber.set(number, field)
+      this.fieldsByLargeNumber.set(number, plan)
       return
     }
     // An array without holes is faster to read.
     while (this.fieldsBySmallNumber.length <= number) this.fieldsBySmallNumber.push(undefined)
-    this.fieldsBySmallNumber[number] = field
+    this.fieldsBySmallNumber[number] = plan
   }
 }
 
@@ -161,6 +165,7 @@ function chooseSkipMode(plan: FieldPlan): number {
   const isOccurrenceTracked = plan.seenBit !== 0 || plan.requiresAscendingNumbers
   if (isOccurrenceTracked || plan.needsFullDecoder) return cannotSkip
   if (plan.isSkipped) return skipModesByWireType[plan.wireType] ?? cannotSkip
+  // Needles in a string's own characters can be found in the raw bytes, so only its escapes need a check here.
   const needsOnlyEscapeCheck = plan.isString && plan.path === undefined && plan.needlesAlwaysShown === 0
   return needsOnlyEscapeCheck ? skipsUnescapedString : cannotSkip
 }

@@ -11,10 +11,10 @@ import { modelApplications } from './application-model.ts'
 import { findGroupInClientId, parseStreamsClientId } from './client-ids.ts'
 
 /** A new member is left out for this long, because it usually makes its first commit within that time. */
-const firstCommitMs = 10_000
+const firstCommitWithinMs = 10_000
 
-/** The offset after the last record that the consumer has received. */
-const fetchedUpTo = ({ offset, deliveries, deliveredEnd }: Position): number =>
+/** The offset after the last received record. That is the fetch offset, unless that fetch has already delivered records. */
+const findFetchedEnd = ({ offset, deliveries, deliveredEnd }: Position): number =>
   Math.max(offset, deliveries > 0 ? deliveredEnd : 0)
 
 type EndOffsetLookup = (topic: string, partition: number) => number | undefined
@@ -23,10 +23,10 @@ type EndOffsetLookup = (topic: string, partition: number) => number | undefined
 export function listFetchLags(
   activity: ClientActivity,
   groups: readonly Pick<SampledGroup, 'group' | 'topics'>[],
-  endOffset: EndOffsetLookup,
+  findEndOffset: EndOffsetLookup,
 ): FetchLag[] {
   const byConsumer = groupedBy(listUncommittedFetches(activity, groups), it => `${it.name} ${it.topic}`)
-  return [...byConsumer.keys()].sort().map(key => toFetchLag(byConsumer.get(key) ?? [], endOffset))
+  return [...byConsumer.keys()].sort().map(key => toFetchLag(byConsumer.get(key) ?? [], findEndOffset))
 }
 
 /** The fetch position of a consumer in one partition. `name` is the consumer's group if that is known, or else its client name. */
@@ -43,9 +43,11 @@ function listUncommittedFetches(
   const committedTopics = new Set(groups.flatMap(({ group, topics }) => topics.map(topic => `${topic} ${group}`)))
   const clients = new Map(activity.clients.map(it => [it.key, it]))
   const memberships = groupedBy(activity.members, it => it.client)
+  // The model matches clients to groups, including those clients that commit for a group without being its members.
   const model = modelApplications(activity)
   return activity.consumed.flatMap(({ client: key, topic, positions }) => {
     const client = clients.get(key)
+    // This app's own clients are not listed.
     if (client === undefined || isOurOwn(client)) return []
     // Kafka Streams leaves its restore consumers connected after they have read a changelog, so their lag means nothing.
     if (parseStreamsClientId(client.clientId)?.role === 'restore-consumer') return []
@@ -54,22 +56,22 @@ function listUncommittedFetches(
     const name = membership?.groupId ?? findGroupInClientId(client.clientId) ?? clientName(client)
     const possibleGroups = [name, ...model.listGroups(key).map(it => it.groupId)]
     const isCommitted = possibleGroups.some(group => committedTopics.has(`${topic} ${group}`))
-    const hasJustJoined = membership !== undefined && activity.asOfMs - membership.firstMs < firstCommitMs
+    const hasJustJoined = membership !== undefined && activity.asOfMs - membership.firstMs < firstCommitWithinMs
     if (isCommitted || hasJustJoined) return []
     return positions.filter(it => it.isConnected).map(position => ({ name, topic, position }))
   })
 }
 
 /** Sums the lag of one consumer over the partitions of one topic. */
-function toFetchLag(fetches: readonly PartitionFetch[], endOffset: EndOffsetLookup): FetchLag {
+function toFetchLag(fetches: readonly PartitionFetch[], findEndOffset: EndOffsetLookup): FetchLag {
   const { name, topic } = fetches[0] as PartitionFetch
   // A partition may have moved between the consumers of one application, so its latest position counts.
   const positions = fetches.map(it => it.position).sort((a, b) => a.requestedMs - b.requestedMs)
   const latestByPartition = new Map(positions.map(it => [it.partition, it]))
   const lags = [...latestByPartition.values()].map(position => {
-    const end = endOffset(topic, position.partition)
+    const end = findEndOffset(topic, position.partition)
     // The end offset is sampled periodically, so a consumer may already have fetched beyond it.
-    return toLag(end === undefined ? null : Math.max(0, end - fetchedUpTo(position)))
+    return toLag(end === undefined ? null : Math.max(0, end - findFetchedEnd(position)))
   })
   return { name, topic, lag: sumLags(lags) }
 }

@@ -1,5 +1,5 @@
-// The commits that the brokers have observed in the record's partition. Brokers don't remember each commit, but merge consecutive ones:
-// if a member commits 150 and then 200 while its group is at 100, that is one series from 100 to 200.
+// Tells when a group committed past the record whose history is being explained. Brokers don't remember each commit, but merge consecutive
+// ones: if a member commits 150 and then 200 while its group is at 100, that is one series from 100 to 200.
 import type { Author } from '../../../broker-core/traffic/record-history/authors.ts'
 import type { OffsetMove } from '../../../broker-core/traffic/record-history/offset-moves.ts'
 import { findSpan, type Period, type Run } from '../../../broker-core/traffic/record-history/offset-runs.ts'
@@ -39,8 +39,9 @@ export function toCommitSeries(run: Run<OffsetMove>): CommitSeries {
   return { groupId, client, memberId, previousOffset: previous, firstOffset, finalOffset: endOffset, firstMs: atMs, lastMs, run }
 }
 
-/** Returns undefined if the series did not pass this offset. */
+/** Returns the commit with which the series passed this offset, or undefined if it did not. */
 export function findCommitPast(series: CommitSeries, offset: number): PassingCommit | undefined {
+  // A run is divided into spans, which are ranges of offsets that were committed at about the same time.
   const span = findSpan(series.run, offset)
   return span && { ...series, time: span.time, committedOffset: span.endOffset }
 }

@@ -7,7 +7,10 @@ import type { HistoryEvent } from '../../contract/views/record-history.ts'
 import { clientName } from '../diagnosis/libraries.ts'
 import { attributeToClient, createEvent, type RecordEvidence } from './record-evidence.ts'
 
-/** Requires that all requests since the append were observed. Otherwise a later deletion could be mistaken for the one that removed it. */
+/**
+ * Returns the "deleted" event for a record's history. `appendTime` is the period within which the record was appended. All requests since
+ * then must have been observed. Otherwise a later deletion could be mistaken for the one that removed the record.
+ */
 export function explainDeletion(evidence: RecordEvidence, offset: number, appendTime: Period): HistoryEvent {
   const deletedByMs = findDeletedByMs(evidence, offset)
   const request = findFirstDeleteRequest(evidence, offset, appendTime)
@@ -21,7 +24,9 @@ export function explainDeletion(evidence: RecordEvidence, offset: number, append
 
 /** The earliest time at which a Fetch response reported a log start offset past the record, or the present if none did. */
 export function findDeletedByMs({ observed, asOfMs, source }: RecordEvidence, offset: number): number {
+  // Only the local brokers report the requests of all clients.
   if (source !== 'requests') return asOfMs
+  // A fetcher is a consumer of the partition. It has the highest log start offset in its responses, and when that first appeared.
   const fetchers = observed.brokers.flatMap(it => it.deliveries).map(run => run.source.fetcher)
   return fetchers.filter(it => it.startOffset > offset).reduce((least, it) => Math.min(least, it.startOffsetMs), asOfMs)
 }
@@ -53,7 +58,9 @@ function describeRetention(evidence: RecordEvidence, retentionEvents: readonly T
 /** A retention event that summarizes several deletions has no offset. */
 const isSummary = ({ offset }: TimelineEvent): boolean => offset === null
 
+/** Returns the client and the time of the earliest DeleteRecords request that covered the offset, if there is one. */
 function findFirstDeleteRequest({ observed }: RecordEvidence, offset: number, appendTime: Period) {
+  // A run is a range of offsets that one client has deleted. It is divided into spans, each with the time of its requests.
   const runs = observed.brokers.flatMap(it => it.deletions)
   const requests = runs.flatMap(run => {
     const span = findSpan(run, offset)
@@ -65,7 +72,7 @@ function findFirstDeleteRequest({ observed }: RecordEvidence, offset: number, ap
   return relevant.sort((one, other) => one.time.fromMs - other.time.fromMs)[0]
 }
 
-/** The events that may have deleted the record, including all summaries since it was appended. */
+/** Returns the retention events since the append that moved the log start offset (`it.offset`) past the record, or that are summaries. */
 function listRetentionEvents({ retention }: RecordEvidence, offset: number, appendTime: Period): TimelineEvent[] {
   return retention.filter(it => (it.untilMs ?? it.atMs) >= appendTime.fromMs && (it.offset ?? Infinity) > offset)
 }

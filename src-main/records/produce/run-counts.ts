@@ -19,6 +19,7 @@ export function createRunCounts(monotonicMs: () => number): RunCounts {
   let sent = 0
   let acked = 0
   let bytes = 0
+  /** The partition and offset of the last acknowledged record. */
   let last: ProduceProgress['last'] = null
   let lastAckMs = startMs
   /** The value of `acked` at the last call of `progress`. */
@@ -38,6 +39,7 @@ export function createRunCounts(monotonicMs: () => number): RunCounts {
     progress(options) {
       const seconds = Math.max(lastAckMs - startMs, 1) / 1_000
       const tookMs = monotonicMs() - startMs
+      // The latencies of the records that were acknowledged since the last call, newest first.
       const recentLatencies = Array.from(
         { length: Math.min(latenciesMax, acked - ackedAtLastProgress) },
         (_, stepsBack) => latencies[(acked - 1 - stepsBack) % latenciesMax] ?? 0,

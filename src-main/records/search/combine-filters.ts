@@ -7,9 +7,9 @@ import { anyScreen, everyScreen, type Screen } from './raw-screen.ts'
 export interface RecordFilter {
   /** Throws DecodeError, or whatever the user's expression throws. Callers count such records and continue. */
   readonly matches: (partition: number, record: LogRecord) => boolean
-  /** Undefined if no record can be ruled out by its raw bytes. */
+  /** A quick check of the raw bytes that rules out records before they are decoded. Undefined if the filter has no such check. */
   readonly screen: Screen | undefined
-  /** The parts that it may have to decode. */
+  /** Which of the key and the value the filter may have to decode. */
   readonly parts: readonly PayloadPart[]
 }
 
@@ -27,27 +27,27 @@ export function allOf(filters: readonly RecordFilter[]): RecordFilter {
   }
 }
 
-/** An undecodable part matters only if no other alternative matches. */
+/** Matches if any of the filters does. If one of them cannot decode the record, its error is thrown only if no other one matches. */
 export function anyOf(filters: readonly RecordFilter[]): RecordFilter {
   return {
     screen: anyScreen(filters.map(it => it.screen)),
     parts: listParts(filters),
     matches(partition, record) {
-      let problem: DecodeError | undefined
+      let firstDecodeError: DecodeError | undefined
       for (const filter of filters)
         try {
           if (filter.matches(partition, record)) return true
         } catch (error) {
           if (!(error instanceof DecodeError)) throw error
-          problem ??= error
+          firstDecodeError ??= error
         }
-      if (problem !== undefined) throw problem
+      if (firstDecodeError !== undefined) throw firstDecodeError
       return false
     },
   }
 }
 
-/** A record that cannot be decoded matches neither a filter nor its negation. */
+/** A DecodeError is passed on, so a record that cannot be decoded matches neither a filter nor its negation. */
 export const negate = ({ matches, parts }: RecordFilter): RecordFilter => ({
   screen: undefined,
   parts,

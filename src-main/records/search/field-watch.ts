@@ -14,7 +14,7 @@ import type { RecordFields } from './record-fields.ts'
 import { createConditionReader, createJsonReader, decodeJson } from './record-field.ts'
 
 /** Field names for suggestions are collected from this many records, and from up to `sampledRecordsMax` while a field is still missing. */
-const firstRecords = 50
+const sampledRecordsMin = 50
 export const sampledRecordsMax = 500
 export const sampledBytesMax = 262_144
 const knownFieldsMax = 2_000
@@ -24,10 +24,12 @@ interface WatchedField {
   readonly field: RecordField
   /** Whether a record has the field. */
   readonly isIn: RecordFilter['matches']
+  /** Passes the records that may have the field. Undefined if no record can be ruled out. */
   readonly screen: Screen | undefined
 }
 
 export class FieldWatch {
+  /** Decodes records and reads their fields. */
   readonly #fields: RecordFields
   /** The fields that no record has had so far. */
   readonly #missingFields = new Set<WatchedField>()
@@ -49,6 +51,7 @@ export class FieldWatch {
    * field, because a query such as `urn:order:7` was then probably not meant as a condition.
    */
   add(field: RecordField, literal?: RecordFilter): void {
+    // `root` is the part of the record, and `steps` is the path within it: `value.address.city` has two steps.
     const isJsonField = 'steps' in field && field.steps.length > 0
     const isBuiltIn = field.root !== 'header' && !isJsonField
     if (isBuiltIn) {
@@ -81,12 +84,12 @@ export class FieldWatch {
   get isSettled(): boolean {
     if (this.#missingFields.size > 0) return false
     const needsSample = this.#builtInNames.size > 0 || this.#needsNames
-    return !needsSample || this.#sampledCount >= firstRecords
+    return !needsSample || this.#sampledCount >= sampledRecordsMin
   }
 
   /** Extends a filter's screen, so that it also passes the first records, and those that may have a field that is still missing. */
   widen(screen: Screen | undefined): Screen | undefined {
-    const firstRecordsScreen = passWhile(() => this.#sampledCount < firstRecords && !this.isSettled)
+    const firstRecordsScreen = passWhile(() => this.#sampledCount < sampledRecordsMin && !this.isSettled)
     const candidateScreens = [...this.#missingFields].map(watched =>
       everyScreen([passWhile(() => this.#missingFields.has(watched)), watched.screen]),
     )
@@ -133,7 +136,7 @@ export class FieldWatch {
   }
 }
 
-/** Returns a screen that ignores the record, and passes while the condition holds. Only the kind `position` takes an arbitrary test. */
+/** Returns a screen that passes every record while the condition holds. Its kind is `position`, because only that takes a callback. */
 const passWhile = (condition: () => boolean): Screen => ({ kind: 'position', test: condition })
 
 function unlessUndecodable<Result>(read: () => Result): Result | undefined {
@@ -153,9 +156,9 @@ const describeMissingField = (field: string, suggestion: string | undefined): Fi
 })
 
 /** Returns `city` for `address.city`, and `tags` for `tags[*]`. */
-const lastName = (field: string): string => /[^.[\]"*]+(?=[.[\]"*]*$)/.exec(field)?.[0] ?? field
-/** Makes `value.order_id` and `orderId` equal. */
-const withoutSyntax = (field: string): string => field.toLowerCase().replaceAll(/^value\.|[^\p{L}\p{N}]/gu, '')
+const getLastName = (field: string): string => /[^.[\]"*]+(?=[.[\]"*]*$)/.exec(field)?.[0] ?? field
+/** Drops the prefix `value.`, letter case and punctuation, so that `value.order_id` and `orderId` are equal. */
+const normalizeName = (field: string): string => field.toLowerCase().replaceAll(/^value\.|[^\p{L}\p{N}]/gu, '')
 
 /** Translates the names that ksqlDB, Lenses and kafbat UI have for the record's own fields, such as `ROWKEY` and `_offset`. */
 function findRecordField(name: string): string | undefined {
@@ -170,9 +173,9 @@ function findRecordField(name: string): string | undefined {
 
 /** Returns the known field that the user most likely meant. */
 function findNearestField(field: string, knownFields: readonly string[]): string | undefined {
-  const name = lastName(field)
+  const name = getLastName(field)
   // `orderId` → `order_id`
-  const inOtherNotation = knownFields.find(it => withoutSyntax(it) === withoutSyntax(field))
+  const inOtherNotation = knownFields.find(it => normalizeName(it) === normalizeName(field))
   if (inOtherNotation !== undefined) return inOtherNotation
   // `city` → `address.city`
   const atOtherPath = findByLastName(name, field, knownFields)
@@ -181,12 +184,12 @@ function findNearestField(field: string, knownFields: readonly string[]): string
   const similarField = findRecordField(name) ?? closestName(field, knownFields)
   if (similarField !== undefined) return similarField
   // `ctiy` → `address.city`
-  const similarName = closestName(name, knownFields.map(lastName))
+  const similarName = closestName(name, knownFields.map(getLastName))
   return similarName === undefined ? undefined : findByLastName(similarName, field, knownFields)
 }
 
 /** If several known fields end in this name, returns the one that is most like the typed field. */
 function findByLastName(name: string, typedField: string, knownFields: readonly string[]): string | undefined {
-  const candidates = knownFields.filter(it => withoutSyntax(lastName(it)) === withoutSyntax(name))
+  const candidates = knownFields.filter(it => normalizeName(getLastName(it)) === normalizeName(name))
   return closestName(typedField, candidates) ?? candidates[0]
 }

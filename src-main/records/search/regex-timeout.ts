@@ -5,8 +5,9 @@ import { badInput } from '../../base/failures.ts'
 export type RunWithTimeout = (work: () => void) => void
 
 /**
- * Only a script's timeout can interrupt a regular expression that backtracks. The app kills its worker process sooner, but the CLI and MCP
- * have none. Each call starts a thread, so pass many records at once.
+ * Limits the time of a search with a user's regular expression. Only the timeout of a `node:vm` script can interrupt one that backtracks.
+ * The CLI and the MCP server depend on this, because unlike the app they don't search in a worker process that could be killed.
+ * Node starts a watchdog thread for each run, so `work` should process many records at once.
  */
 export function createRegexTimeout(timeoutMs = 5_000): RunWithTimeout {
   const context = createContext({})

@@ -1,16 +1,20 @@
+// The schema registry's state in memory, as replayed from the topic `_schemas`. The terms are those of Confluent's registry:
+// - A *context* is a namespace of subjects. Each has its own schema ids, but a schema's GUID is a hash of its content, and so is global.
+// - An *association* links a subject to a topic.
+// - Settings and modes whose subject is null are the global ones.
 import type { Association, AssociationKey } from '../associations/association.ts'
 import { computeGuid, isLegacyGuid, computeLegacyGuid } from '../guid.ts'
 import type { Mode, SubjectSettings } from '../settings.ts'
 import { contextOfSubject, isInScope } from '../subject-name.ts'
 import type { RegistryChange, SchemaContent, StoredVersion } from './records.ts'
 
-/** The read-only view that decisions are based on. */
+/** The read-only part of the state, against which requests are validated. */
 export type RegistryView = Omit<RegistryState, 'apply' | 'contents'>
 
 /** A change that sets one entry of the registry. */
 export type RegistryEntry = Extract<RegistryChange, { kind: 'version' | 'settings' | 'mode' | 'association' }>
 
-/** The registry including new versions that are decided but not written yet. `state` is not changed. */
+/** A view of `state` plus new versions that have been accepted but not written yet. `state` itself is not changed. */
 export class RegistryWithPending implements RegistryView {
   readonly #state: RegistryView
   readonly #added = new RegistryState()
@@ -80,21 +84,23 @@ export class RegistryWithPending implements RegistryView {
 }
 
 /** The schemas of one context by id. */
-interface Ids {
+interface IdIndex {
   highest: number
+  /** For each schema id, the subject versions that use it. */
   readonly versions: Map<number, readonly StoredVersion[]>
-  /** The ids by content, because a schema has only one id, however many subjects use it. */
+  /** The id of each schema by its GUID. A schema has only one id, however many subjects use it. */
   readonly byContent: Map<string, number>
 }
 
 /** The content of `_schemas` in memory. Only `apply` changes it. */
 export class RegistryState {
   readonly #subjects = new Map<string, Map<number, StoredVersion>>()
-  readonly #contexts = new Map<string, Ids>()
-  readonly #listed = new Set<string>()
+  readonly #contexts = new Map<string, IdIndex>()
+  readonly #listedContexts = new Set<string>()
   readonly #settings = new Map<string | null, SubjectSettings>()
   readonly #modes = new Map<string | null, Mode>()
   readonly #associations = new Map<string | null, Association>()
+  /** The total length of the schemas of all versions. */
   #characters = 0
 
   get size(): { readonly subjects: number; readonly characters: number } {
@@ -112,70 +118,72 @@ export class RegistryState {
           if (version.version <= change.upTo && !version.isDeleted) this.#put({ ...version, isDeleted: true })
         return
       case 'subject cleared':
-        return this.#clear(change.subject)
+        return this.#removeSoftDeleted(change.subject)
       case 'settings':
-        return set(this.#settings, change.subject, change.settings)
+        return setOrDelete(this.#settings, change.subject, change.settings)
       case 'mode':
-        return set(this.#modes, change.subject, change.mode)
+        return setOrDelete(this.#modes, change.subject, change.mode)
       case 'association':
-        return set(this.#associations, JSON.stringify(change.key), change.association)
+        return setOrDelete(this.#associations, JSON.stringify(change.key), change.association)
       case 'context':
-        if (change.isListed) this.#listed.add(change.context)
-        else this.#listed.delete(change.context)
+        if (change.isListed) this.#listedContexts.add(change.context)
+        else this.#listedContexts.delete(change.context)
         return
       case 'highest ids':
         for (const [context, id] of Object.entries(change.ids)) {
-          const ids = this.#ids(context)
+          const ids = this.#getOrAddIdIndex(context)
           ids.highest = Math.max(ids.highest, id)
         }
     }
   }
 
-  #clear(scope: string | null): void {
+  /** `scope` is a subject or a context, or null for all subjects. */
+  #removeSoftDeleted(scope: string | null): void {
     for (const subject of this.subjects())
       if (isInScope(scope, subject))
         for (const { version, isDeleted } of this.versionsOf(subject)) if (isDeleted) this.#remove(subject, version)
   }
 
-  #put(next: StoredVersion): void {
-    const { subject, version, id, content } = next
+  #put(newVersion: StoredVersion): void {
+    const { subject, version, id, content } = newVersion
     this.#remove(subject, version)
     const versions = this.#subjects.get(subject) ?? new Map<number, StoredVersion>()
     this.#subjects.set(subject, versions)
-    const ids = this.#ids(contextOfSubject(subject))
-    const same = ids.versions.get(id) ?? []
-    const key = computeGuid(content)
+    const ids = this.#getOrAddIdIndex(contextOfSubject(subject))
+    const versionsWithId = ids.versions.get(id) ?? []
+    const guid = computeGuid(content)
     // All subjects with the same schema share one text in memory.
-    const known = ids.byContent.get(key) === id ? same[0] : undefined
-    const kept = known === undefined ? next : { ...next, content: known.content }
-    versions.set(version, kept)
-    ids.versions.set(id, [...same, kept])
+    const versionWithSameSchema = ids.byContent.get(guid) === id ? versionsWithId[0] : undefined
+    const storedVersion =
+      versionWithSameSchema === undefined ? newVersion : { ...newVersion, content: versionWithSameSchema.content }
+    versions.set(version, storedVersion)
+    ids.versions.set(id, [...versionsWithId, storedVersion])
     ids.highest = Math.max(ids.highest, id)
-    if (!ids.byContent.has(key)) ids.byContent.set(key, id)
+    if (!ids.byContent.has(guid)) ids.byContent.set(guid, id)
     this.#characters += content.schema.length
   }
 
   #remove(subject: string, version: number): void {
     const versions = this.#subjects.get(subject)
-    const old = versions?.get(version)
-    if (versions === undefined || old === undefined) return
+    const removedVersion = versions?.get(version)
+    if (versions === undefined || removedVersion === undefined) return
     versions.delete(version)
     if (versions.size === 0) this.#subjects.delete(subject)
-    const ids = this.#ids(contextOfSubject(subject))
-    const left = (ids.versions.get(old.id) ?? []).filter(it => it !== old)
-    if (left.length > 0) ids.versions.set(old.id, left)
+    const ids = this.#getOrAddIdIndex(contextOfSubject(subject))
+    const remainingVersions = (ids.versions.get(removedVersion.id) ?? []).filter(it => it !== removedVersion)
+    if (remainingVersions.length > 0) ids.versions.set(removedVersion.id, remainingVersions)
     else {
-      ids.versions.delete(old.id)
-      const key = computeGuid(old.content)
-      if (ids.byContent.get(key) === old.id) ids.byContent.delete(key)
+      ids.versions.delete(removedVersion.id)
+      const guid = computeGuid(removedVersion.content)
+      if (ids.byContent.get(guid) === removedVersion.id) ids.byContent.delete(guid)
     }
-    this.#characters -= old.content.schema.length
+    this.#characters -= removedVersion.content.schema.length
   }
 
-  #ids(context: string): Ids {
+  #getOrAddIdIndex(context: string): IdIndex {
     const known = this.#contexts.get(context)
     if (known !== undefined) return known
-    const ids: Ids = { highest: 0, versions: new Map(), byContent: new Map() }
+    const ids: IdIndex = { highest: 0, versions: new Map(), byContent: new Map() }
     this.#contexts.set(context, ids)
     return ids
   }
@@ -216,7 +224,7 @@ export class RegistryState {
     return this.#contexts.get(context)?.byContent.get(computeGuid(content))
   }
 
-  /** The schema is the same in every context; one from the default context comes first. */
+  /** Returns the versions with this schema from the first context that has it. The default context is tried first. */
   withGuid(guid: string): readonly StoredVersion[] {
     for (const context of this.contexts()) {
       const ids = this.#contexts.get(context)
@@ -226,10 +234,11 @@ export class RegistryState {
     return isLegacyGuid(guid) ? this.#withLegacyGuid(guid) : []
   }
 
-  /** Rare, so there is no index for it. */
+  /** Older releases of this app computed GUIDs differently. Such lookups are rare, so they search all schemas. */
   #withLegacyGuid(guid: string): readonly StoredVersion[] {
     for (const { versions } of this.#contexts.values())
-      for (const same of versions.values()) if (same[0] !== undefined && computeLegacyGuid(same[0].content) === guid) return same
+      for (const versionsWithId of versions.values())
+        if (versionsWithId[0] !== undefined && computeLegacyGuid(versionsWithId[0].content) === guid) return versionsWithId
     return []
   }
 
@@ -243,9 +252,9 @@ export class RegistryState {
     return [...this.#contexts.keys()].sort()
   }
 
-  /** True until the context is deleted, even if it has no subjects left. */
+  /** Whether the context is in the registry's list of contexts. It stays there until it is deleted, even without subjects. */
   isListed(context: string): boolean {
-    return this.#listed.has(context)
+    return this.#listedContexts.has(context)
   }
 
   /** Undefined if there are none for this subject. */
@@ -262,7 +271,7 @@ export class RegistryState {
   }
 }
 
-function set<T>(values: Map<string | null, T>, subject: string | null, value: T | null): void {
-  if (value === null) values.delete(subject)
-  else values.set(subject, value)
+function setOrDelete<T>(values: Map<string | null, T>, key: string | null, value: T | null): void {
+  if (value === null) values.delete(key)
+  else values.set(key, value)
 }

@@ -5,7 +5,9 @@ import type { Explained, FieldHint, QueryExplanation, QueryHint, TermShare } fro
 
 export const noExplanation: QueryExplanation = { terms: [], hints: [] }
 
+/** The explanation of one part of a scan. Its `fieldHints` are about field names, and `explanation.hints` about the rest of the query. */
 export interface ExplainedPart extends Explained {
+  /** The number of records in this part. */
   readonly scanned: number
 }
 

@@ -28,8 +28,11 @@ interface Literal {
   readonly end: number
 }
 
+/** ` IS NULL` or ` IS NOT NULL`. In these patterns, the group `space` locates the operator for syntax highlighting. */
 const nullCheck = /(?<space>\s+)(?<operator>IS(?<not>\s+(?:NOT|not))?)\s+(?:NULL|null)/y
+/** ` IN`, ` LIKE`, ` ILIKE` or ` BETWEEN` in any case, with an optional `NOT` before it, and a space, bracket or quote after it. */
 const operatorPattern = /(?<space>\s+)(?<operator>(?<not>NOT\s+)?(?<name>IN|I?LIKE|BETWEEN))(?:\s+|(?=[(['"]))/iy
+/** A value without quotes. It ends at white space or at list punctuation. */
 const bareLiteral = /[^\s,;()[\]'"]+/y
 const listStart = /[([]\s*/y
 const listSeparator = /\s*,\s*/y
@@ -38,12 +41,13 @@ const betweenSeparator = /(?<space>\s+)AND\s+/iy
 
 export const sqlKeyword = /^(?:IN|IS|I?LIKE|BETWEEN)$/
 
-/** Consumes nothing. Throws QueryError for a range that no value could be in. */
+/** Returns the condition that follows the field, if there is one. Throws QueryError for a range that no value could be in. */
 export function peekSqlCondition(cursor: QueryCursor, field: RecordField, fieldEnd: number): SqlCondition | undefined {
   const condition = peekNullCheck(cursor, fieldEnd) ?? peekOperation(cursor, field, fieldEnd)
   if (condition === undefined) return undefined
   const end = condition.tokens.at(-1)?.to ?? fieldEnd
-  // `isBoundary` accepts `)` only inside a group. But a lookahead, as after `or` in `or (a IS NULL)`, happens before the group is opened.
+  // The condition must end where a term can end. `)` needs its own check, because `isBoundary` accepts it only inside a group, and the
+  // parser may look ahead before it has entered the group, as after `or` in `or (a IS NULL)`.
   return cursor.isBoundary(end) || cursor.text[end] === ')' ? condition : undefined
 }
 
@@ -69,6 +73,7 @@ function peekOperation(cursor: QueryCursor, field: RecordField, at: number): Sql
   const isUppercase = sqlKeyword.test(name)
   if (!isUppercase && !operand.isUnmistakable) return undefined
   const positiveTest = operand.createTest()
+  // As in SQL, a null value passes neither `IN` nor `NOT IN`.
   const test: ValueTest = negation === undefined ? positiveTest : { kind: 'none', test: positiveTest, skipsNull: true }
   return { test, tokens: [toOperatorToken(match), ...operand.tokens] }
 }
@@ -85,6 +90,7 @@ function peekLiteral(cursor: QueryCursor, at: number): Literal | undefined {
   const hasClosingQuote = cursor.text.includes(possibleQuote, at + 1)
   const quotedText = hasClosingQuote ? readQuoted(cursor, at) : undefined
   if (quotedText !== undefined) return { ...quotedText, isQuoted: true }
+  // A time such as `yesterday 14:00` is one literal, although it contains a space.
   const text = (cursor.peek(spacedTime, at) ?? cursor.peek(bareLiteral, at))?.[0]
   return text === undefined ? undefined : { text, isQuoted: false, end: at + text.length }
 }
@@ -124,7 +130,7 @@ function peekRange(cursor: QueryCursor, from: number, field: RecordField): Opera
       { kind: 'keyword', from: andFrom, to: andFrom + 'AND'.length },
       { kind: 'value', from: highFrom, to: high.end },
     ],
-    isUnmistakable: [low, high].every(end => end.isQuoted || /^-?\d/.test(end.text)),
+    isUnmistakable: [low, high].every(bound => bound.isQuoted || /^-?\d/.test(bound.text)),
   }
 }
 
@@ -139,6 +145,7 @@ function peekLikePattern(cursor: QueryCursor, from: number): Operand | undefined
   }
 }
 
+/** Matches one character, together with its backslash if it is `\%`, `\_` or `\\`. */
 const escapeOrCharacter = /\\[%_\\]|./gsu
 const removeEscape = (character: string): string => character.replace(/^\\(?=.)/, '')
 

@@ -1,3 +1,5 @@
+// The topic configs from which the storage forecast predicts deletion and compaction. The user can try out other values without
+// changing the topic; those have the source `tried`.
 import { describeTopicConfigs } from '../../../broker-core/client/admin/configs.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { topicConfigsProblem } from '../../../broker-core/kafka/model/topic-config-checks.ts'
@@ -8,7 +10,7 @@ import { badInput } from '../../base/failures.ts'
 import { inheritedValue } from '../../admin/topics/topic-config.ts'
 
 interface TopicSetting extends ForecastSetting {
-  /** The value after a reset. */
+  /** The value that applies if the topic's own override is removed. */
   readonly inherited: string
 }
 
@@ -16,7 +18,7 @@ interface TopicSetting extends ForecastSetting {
 export type TopicSettings = ReadonlyMap<string, TopicSetting>
 
 /** The settings that control deletion and compaction. */
-const shownNames = [
+const forecastSettingNames = [
   'cleanup.policy',
   'retention.ms',
   'retention.bytes',
@@ -50,22 +52,23 @@ export async function fetchTopicSettings(
   }
 }
 
-/** Kafka's defaults, with the topic's known overrides applied. */
-export const assumedSettings = (known: Readonly<Record<string, string>>): TopicSettings =>
+/** The fallback if no broker reports the configs: Kafka's defaults, with the topic's known overrides applied. */
+export const assumedSettings = (overrides: Readonly<Record<string, string>>): TopicSettings =>
   new Map(
     definitions.map(({ name, defaultValue }) => [
       name,
       {
         name,
-        value: known[name] ?? defaultValue,
+        value: overrides[name] ?? defaultValue,
         inherited: defaultValue,
-        source: known[name] === undefined ? 'assumed' : 'topic',
+        source: overrides[name] === undefined ? 'assumed' : 'topic',
       },
     ]),
   )
 
 interface Change {
   readonly set: Readonly<Record<string, string>>
+  /** The names of the overrides to remove. */
   readonly reset: readonly string[]
 }
 
@@ -74,20 +77,21 @@ export function applyProposedChange(settings: TopicSettings, { set, reset }: Cha
   if (Object.keys(set).length + reset.length === 0) return undefined
   const tried = new Map(settings)
   for (const name of reset) {
-    const known = settings.get(name)
-    if (known !== undefined) tried.set(name, { ...known, value: known.inherited, source: 'tried' })
+    const current = settings.get(name)
+    if (current !== undefined) tried.set(name, { ...current, value: current.inherited, source: 'tried' })
   }
   for (const [name, value] of Object.entries(set))
     tried.set(name, { name, value, source: 'tried', inherited: settings.get(name)?.inherited ?? value })
-  // A newer broker can have settings that are not known here. They do not matter for a forecast.
-  const checked = Object.entries(set).filter(([name]) => topicConfig(name) !== undefined || !settings.has(name))
-  const problem = topicConfigsProblem({ ...lagsOf(tried), ...Object.fromEntries(checked) })
+  // A newer broker can report settings for which we have no definition. Those are not validated, and don't affect the forecast.
+  const isKnownOnlyToBroker = (name: string) => topicConfig(name) === undefined && settings.has(name)
+  const entriesToValidate = Object.entries(set).filter(([name]) => !isKnownOnlyToBroker(name))
+  const problem = topicConfigsProblem({ ...pickCompactionLags(tried), ...Object.fromEntries(entriesToValidate) })
   if (problem !== undefined) throw badInput(problem)
   return tried
 }
 
 /** The two compaction lags, which are validated against each other. */
-const lagsOf = (settings: TopicSettings): Record<string, string> =>
+const pickCompactionLags = (settings: TopicSettings): Record<string, string> =>
   Object.fromEntries(
     ['min.compaction.lag.ms', 'max.compaction.lag.ms'].flatMap(name => {
       const value = settings.get(name)?.value
@@ -101,7 +105,7 @@ export const toConfigValues = (settings: TopicSettings): Record<string, string> 
   Object.fromEntries([...settings].map(([name, { value }]) => [name, value]))
 
 export const shownSettings = (settings: TopicSettings): ForecastSetting[] =>
-  shownNames.map(name => ({
+  forecastSettingNames.map(name => ({
     name,
     value: settings.get(name)?.value ?? topicConfigText({}, name),
     source: settings.get(name)?.source ?? 'assumed',

@@ -1,3 +1,5 @@
+// A journal file for each dead-letter topic remembers which of its records were replayed, so that none is sent twice by accident.
+// Records are noted as `perhaps` before they are sent, and afterwards as `sent`, or as `unsent` if they certainly were not.
 import { createHash } from 'node:crypto'
 import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -8,18 +10,18 @@ import { discardPathSync, replaceFileSync, retryWhileLockedSync } from '../../ba
 import type { ReplayedRecords, ReplayState } from '../../contract/views/dead-letters.ts'
 import type { DeadLetterReader } from './dead-letter-records.ts'
 
-const format = 1
+const formatVersion = 1
 
-/** One JSON line of the journal. `unsent` cancels an earlier `perhaps`. */
-const line = z.object({
-  version: z.literal(format),
+/** One JSON line of the journal. `to` is the target topic, and `letters` has the ids of the dead-letter records. */
+const lineSchema = z.object({
+  version: z.literal(formatVersion),
   state: z.enum(['sent', 'perhaps', 'unsent']),
   atMs: z.number(),
   to: z.string(),
   letters: z.array(z.string()),
 })
 
-type Entry = Omit<z.output<typeof line>, 'version'>
+type Entry = Omit<z.output<typeof lineSchema>, 'version'>
 
 /** Beyond these limits, the oldest replayed records and the least recently used topics are evicted. */
 const defaultLimits = { letters: 200_000, fileBytes: 25_000_000, topics: 100 }
@@ -27,8 +29,8 @@ const defaultLimits = { letters: 200_000, fileBytes: 25_000_000, topics: 100 }
 /** Returns the path of a topic's journal. A recreated topic has a new id, and so starts with an empty journal. */
 export async function journalPath(folder: string, { client, topic, signal }: DeadLetterReader): Promise<string> {
   const { topicId } = await client.topic(topic, { signal })
-  const name = createHash('sha256').update(JSON.stringify([client.cluster().clusterId, topicId, topic]))
-  return join(folder, `${name.digest('hex').slice(0, 32)}.jsonl`)
+  const hash = createHash('sha256').update(JSON.stringify([client.cluster().clusterId, topicId, topic]))
+  return join(folder, `${hash.digest('hex').slice(0, 32)}.jsonl`)
 }
 
 /**
@@ -38,35 +40,40 @@ export async function journalPath(folder: string, { client, topic, signal }: Dea
 export class ReplayJournal {
   readonly #path: string
   readonly #limits: typeof defaultLimits
-  readonly #deadLetters = new Map<string, Entry>()
+  readonly #entriesByRecordId = new Map<string, Entry>()
 
   /** Throws REFUSED if a newer release wrote the file. */
   constructor(path: string, limits = defaultLimits) {
     this.#path = path
     this.#limits = limits
     for (const text of existsSync(path) ? readFileSync(path, 'utf8').split('\n') : []) {
-      const entry = entryOf(text, path)
+      const entry = parseLine(text, path)
       if (entry !== undefined) this.#apply(entry)
     }
   }
 
   stateOf(id: string): ReplayState | undefined {
-    return this.#deadLetters.get(id)?.state as ReplayState | undefined
+    return this.#entriesByRecordId.get(id)?.state as ReplayState | undefined
   }
 
+  /** Returns each entry with the ids of the records for which it is still the latest. */
   entries(): ReplayedRecords[] {
-    const ids = new Map<Entry, string[]>()
-    for (const [id, entry] of this.#deadLetters) (ids.get(entry) ?? ids.set(entry, []).get(entry))?.push(id)
-    return [...ids].map(([{ state, atMs, to }, letters]) => ({ state: state as ReplayState, atMs, to, letters }))
+    const idsByEntry = new Map<Entry, string[]>()
+    for (const [id, entry] of this.#entriesByRecordId) {
+      const ids = idsByEntry.get(entry)
+      if (ids === undefined) idsByEntry.set(entry, [id])
+      else ids.push(id)
+    }
+    return [...idsByEntry].map(([{ state, atMs, to }, letters]) => ({ state: state as ReplayState, atMs, to, letters }))
   }
 
   /** Throws REFUSED if the journal can't be written. */
   add(entry: Entry): void {
     if (entry.letters.length === 0) return
     try {
-      if (!existsSync(this.#path)) this.#makeRoom()
-      else if (statSync(this.#path).size > this.#limits.fileBytes) this.#rewrite()
-      retryWhileLockedSync(() => appendFileSync(this.#path, lineOf(entry), { mode: 0o600, flush: true }))
+      if (!existsSync(this.#path)) this.#makeRoomForNewJournal()
+      else if (statSync(this.#path).size > this.#limits.fileBytes) this.#compact()
+      retryWhileLockedSync(() => appendFileSync(this.#path, formatLine(entry), { mode: 0o600, flush: true }))
     } catch (error) {
       throw refused(`cannot write the replay journal: ${reasonOf(error)}`, `Check that ${this.#path} can be written.`)
     }
@@ -75,20 +82,23 @@ export class ReplayJournal {
 
   /** A record that is marked `sent` stays so, regardless of the outcome of later attempts. */
   #apply({ letters, ...rest }: Entry): void {
+    // All records of the line share this object. It needs no list of ids, because those are the keys of the map.
     const entry = { ...rest, letters: [] }
     for (const id of letters) {
       if (entry.state !== 'sent' && this.stateOf(id) === 'sent') continue
-      this.#deadLetters.delete(id)
-      if (entry.state !== 'unsent') this.#deadLetters.set(id, entry)
+      // Deleting first moves the record to the end of the map, where it is evicted last.
+      this.#entriesByRecordId.delete(id)
+      if (entry.state !== 'unsent') this.#entriesByRecordId.set(id, entry)
     }
-    dropOldest(this.#deadLetters, this.#limits.letters)
+    dropOldest(this.#entriesByRecordId, this.#limits.letters)
   }
 
-  #rewrite(): void {
-    replaceFileSync(this.#path, this.entries().map(lineOf).join(''))
+  #compact(): void {
+    replaceFileSync(this.#path, this.entries().map(formatLine).join(''))
   }
 
-  #makeRoom(): void {
+  /** Creates the folder, and deletes the least recently written journals so that one more fits within the limit. */
+  #makeRoomForNewJournal(): void {
     const folder = dirname(this.#path)
     mkdirSync(folder, { recursive: true })
     const files = readdirSync(folder).map(name => ({ path: join(folder, name), atMs: statSync(join(folder, name)).mtimeMs }))
@@ -98,16 +108,18 @@ export class ReplayJournal {
 }
 
 /** Starts with a line break, which terminates a torn previous line. */
-const lineOf = (entry: Entry | ReplayedRecords): string => `\n${JSON.stringify({ version: format, ...entry })}`
+const formatLine = (entry: Entry | ReplayedRecords): string => `\n${JSON.stringify({ version: formatVersion, ...entry })}`
 
-function entryOf(text: string, path: string): Entry | undefined {
-  if (Number(/^\{"version":(\d+)/.exec(text)?.[1]) > format)
+/** Returns undefined for an empty or torn line. */
+function parseLine(text: string, path: string): Entry | undefined {
+  const lineVersion = Number(/^\{"version":(\d+)/.exec(text)?.[1])
+  if (lineVersion > formatVersion)
     throw refused(
       `${path} was written by a newer version of Brokerbench`,
       'Update Brokerbench to see which records were replayed.',
     )
   try {
-    return line.parse(JSON.parse(text))
+    return lineSchema.parse(JSON.parse(text))
   } catch {
     return undefined
   }

@@ -9,12 +9,14 @@ import { Button } from '../../widgets/controls/button.tsx'
 import { Bar, Grow, Page, Stack } from '../../widgets/layout/layout.tsx'
 import { EmptyState } from '../../widgets/display/states.tsx'
 
-/** Shows the current or last scenario run, or else the list of scenarios. */
+/** A scenario injects faults to test an application. This page shows the current or last run, or else the list of scenarios. */
 export function ScenariosPage({ connection }: { readonly connection: string }) {
   const { run: lastRun } = useFaults(connection)
   const [isRunClosed, setRunClosed] = useState(false)
+  // Only a run that has ended can stay closed, so a new run is always shown.
   if (isRunClosed && lastRun?.phase !== 'ended') setRunClosed(false)
   const run = isRunClosed ? undefined : lastRun
+  // The action `choose-scenario`, which other parts of the UI can request, returns to the list.
   usePageAction({ kind: 'scenarios', connection }, 'choose-scenario', () => setRunClosed(true))
   if (useConnection(connection)?.kind !== 'local') return <EmptyState title="Scenarios run only on the local cluster" />
   return (

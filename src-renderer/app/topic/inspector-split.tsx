@@ -5,10 +5,12 @@ import { useWidth, useWindowHeight } from '../../widgets/layout/use-width.ts'
 import { texts } from '../texts.ts'
 import styles from './topic-page.module.css'
 
-const besideFromPx = 1_000
-/** In a lower window, as at 200% zoom, an inspector below the list would have room for only a few lines. */
-const belowFromHeightPx = 560
-const besideAtLeastPx = 640
+/** From this width on, the inspector is beside the list. */
+const besideWidthMinPx = 1_000
+/** In a shorter window, as at 200% zoom, an inspector below the list would have only a few lines. So it moves beside the list sooner. */
+const shortWindowHeightPx = 560
+const besideWidthMinInShortWindowPx = 640
+/** How far an arrow key moves the edge. */
 const keyStepPx = 24
 
 /** The inspector's two layouts. Each has its own stored size. */
@@ -35,20 +37,23 @@ const layouts = {
 
 const isSize = (value: unknown): value is number | null => value === null || typeof value === 'number'
 
-/** A list with the inspector on its right, or below it in a narrow window. The edge between them can be dragged. */
+/** Shows the selected record's details (the inspector) to the right of a list, or below it in a narrow window. The edge is draggable. */
 export function InspectorSplit({ list, inspector }: { readonly list: ReactNode; readonly inspector: ReactNode | null }) {
-  const [frame, widthPx] = useWidth()
-  const isLow = useWindowHeight() < belowFromHeightPx
-  const layoutName = widthPx > 0 && widthPx < (isLow ? besideAtLeastPx : besideFromPx) ? 'below' : 'beside'
+  const [frameRef, widthPx] = useWidth()
+  const isShortWindow = useWindowHeight() < shortWindowHeightPx
+  const neededWidthPx = isShortWindow ? besideWidthMinInShortWindowPx : besideWidthMinPx
+  const isMeasured = widthPx > 0
+  const layoutName = isMeasured && widthPx < neededWidthPx ? 'below' : 'beside'
   const layout = layouts[layoutName]
-  const [chosenWidthPx, keepWidth] = useRemembered<number | null>(layouts.beside.storageKey, null, isSize)
-  const [chosenHeightPx, keepHeight] = useRemembered<number | null>(layouts.below.storageKey, null, isSize)
-  const [chosenPx, keep] = layoutName === 'beside' ? [chosenWidthPx, keepWidth] : [chosenHeightPx, keepHeight]
+  // Both sizes are null until the user moves the edge.
+  const [storedWidthPx, storeWidth] = useRemembered<number | null>(layouts.beside.storageKey, null, isSize)
+  const [storedHeightPx, storeHeight] = useRemembered<number | null>(layouts.below.storageKey, null, isSize)
+  const [storedSizePx, storeSize] = layoutName === 'beside' ? [storedWidthPx, storeWidth] : [storedHeightPx, storeHeight]
   const [pane, setPane] = useState<HTMLDivElement | null>(null)
-  const sizeNow = () => pane?.[layout.size] ?? 0
-  const resize = (nextPx: number) => keep(Math.max(layout.minPx, Math.round(nextPx)))
+  const measureInspectorPx = () => pane?.[layout.size] ?? 0
+  const resize = (nextPx: number) => storeSize(Math.max(layout.minPx, Math.round(nextPx)))
   return (
-    <div ref={frame} className={styles.split} data-place={layoutName}>
+    <div ref={frameRef} className={styles.split} data-place={layoutName}>
       <div className={styles.list}>{list}</div>
       {inspector !== null && (
         <>
@@ -56,19 +61,19 @@ export function InspectorSplit({ list, inspector }: { readonly list: ReactNode; 
             role="separator"
             aria-orientation={layout.orientation}
             aria-label={layout.label}
-            aria-valuenow={chosenPx ?? sizeNow()}
+            aria-valuenow={storedSizePx ?? measureInspectorPx()}
             tabIndex={0}
             className={styles.edge}
             onPointerDown={event => {
-              const startPx = sizeNow()
+              const startPx = measureInspectorPx()
               followDrag(event, moved => resize(startPx - moved[layout.axis]))
             }}
             onKeyDown={event => {
               const step = layout.keys[event.key]
-              if (step !== undefined) resize(sizeNow() + step)
+              if (step !== undefined) resize(measureInspectorPx() + step)
             }}
           />
-          <div ref={setPane} className={styles.inspector} style={chosenPx === null ? {} : { flexBasis: chosenPx }}>
+          <div ref={setPane} className={styles.inspector} style={storedSizePx === null ? {} : { flexBasis: storedSizePx }}>
             {inspector}
           </div>
         </>

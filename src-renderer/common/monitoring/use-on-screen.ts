@@ -32,7 +32,7 @@ export function useOnScreen(connection: string): (names: VisibleNames) => void {
       const isDue = key !== lastReport.key || performance.now() - lastReport.atMs >= repeatAfterMs
       if (!isDue || groups.length + topics.length === 0 || document.hidden) return
       lastReport = { key, atMs: performance.now() }
-      // After a failure, the rows show the age of their figures until the next report.
+      // A failure is ignored. The rows are only refreshed later, and the report is repeated soon.
       bridge.call('cluster.show', { connection, groups, topics }).catch(() => undefined)
     }
     report()

@@ -1,5 +1,6 @@
 // Draws the application map in three columns: producers (`writers`), topics and consumers (`readers`). Each node is a box for one
 // topic or application. If a column has too many, names with a common prefix are collapsed into one node with several `members`.
+// Each arrow stands for a *use*: an application produces to a topic or consumes from it (`does` is `writes` or `reads`).
 import { useMemo, useState } from 'react'
 import type { Application, ApplicationMap } from '../../../src-main/contract/views/applications.ts'
 import type { Finding } from '../../../src-main/contract/views/findings.ts'
@@ -65,6 +66,7 @@ export function MapView(props: MapViewProps) {
 
 interface Columns {
   readonly leftPx: Readonly<Record<MapSide, number>>
+  /** The width of a node. */
   readonly nodePx: number
   /** The length of an arrow's straight part, below its label. */
   readonly straightPx: number
@@ -92,7 +94,7 @@ interface ArrowsProps {
 
 function Arrows({ arrows, columns, isHighlighted, nowMs }: ArrowsProps) {
   const toFlowArrow = (positioned: PositionedArrow): FlowArrow => {
-    const { arrow, atApplicationPx } = positioned
+    const { arrow, atApplicationPx: applicationY } = positioned
     const { does, perSecond } = arrow
     const lagText = describeLag(arrow)
     return {
@@ -102,7 +104,7 @@ function Arrows({ arrows, columns, isHighlighted, nowMs }: ArrowsProps) {
       isDashed: !perSecond,
       isFaded: !isHighlighted(arrow),
       label: (
-        <text x={does === 'writes' ? columns.nodePx + 8 : columns.leftPx.readers - 12} y={atApplicationPx - 6}>
+        <text x={does === 'writes' ? columns.nodePx + 8 : columns.leftPx.readers - 12} y={applicationY - 6}>
           {texts.rate(arrow, nowMs)}
           {lagText !== undefined && <tspan> · {lagText}</tspan>}
         </text>
@@ -116,17 +118,23 @@ function Arrows({ arrows, columns, isHighlighted, nowMs }: ArrowsProps) {
 const describeLag = ({ total: lag }: MapArrow): string | undefined =>
   lag === null || isCaughtUp(lag) ? undefined : texts.lag(lag)
 
-/** Returns an SVG path that is straight next to the application, and curved next to the topic. */
+/**
+ * Returns an SVG path that is straight next to the application, and curved next to the topic. It ends `headPx` before its target, which
+ * leaves room for the arrowhead.
+ */
 function buildArrowPath(
-  { arrow, atApplicationPx: y, atTopicPx }: PositionedArrow,
+  { arrow, atApplicationPx: applicationY, atTopicPx: topicY }: PositionedArrow,
   { leftPx, nodePx, straightPx }: Columns,
 ): string {
   if (arrow.does === 'writes') {
     const bendX = nodePx + straightPx / 2
-    return `M${nodePx} ${y}H${bendX}${curve(bendX, y, leftPx.topics - headPx - 4, atTopicPx)}h4`
+    const straightEndPx = 4
+    const curveToTopic = curve(bendX, applicationY, leftPx.topics - headPx - straightEndPx, topicY)
+    return `M${nodePx} ${applicationY}H${bendX}${curveToTopic}h${straightEndPx}`
   }
   const fromX = leftPx.topics + nodePx
-  return `M${fromX} ${atTopicPx}${curve(fromX, atTopicPx, leftPx.readers - straightPx, y)}H${leftPx.readers - headPx}`
+  const curveFromTopic = curve(fromX, topicY, leftPx.readers - straightPx, applicationY)
+  return `M${fromX} ${topicY}${curveFromTopic}H${leftPx.readers - headPx}`
 }
 
 interface BoxProps extends MapViewProps {
@@ -135,6 +143,7 @@ interface BoxProps extends MapViewProps {
   readonly onActivate: (id: string | null) => void
 }
 
+/** Draws one node. Clicking it expands a collapsed node, or opens the page of its application or topic. */
 function Box({
   connection,
   map,

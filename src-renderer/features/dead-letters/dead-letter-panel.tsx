@@ -29,8 +29,11 @@ const words = texts.recordPanel
 interface DeadLetterPanelProps {
   readonly connection: string
   readonly topic: string
+  /** The failure that this record shares with others: the same error, application and topic. */
   readonly cause: DeadLetterCause
+  /** The selected dead-letter record. */
   readonly letter: DeadLetterRow
+  /** Set if the record has already been replayed. */
   readonly sent: ReplayedRecords | undefined
   /** Why replay is unavailable, if it is. */
   readonly reason: string | undefined
@@ -43,17 +46,18 @@ export function DeadLetterPanel(props: DeadLetterPanelProps) {
   const { connection, topic, letter, onInspect, onReplay } = props
   const state = useCall('deadLetters.detail', { connection, topic, letter: letter.id })
   const { data: detail } = state
-  const reason = props.reason ?? (detail?.sends === null ? words.nothingToReplay : undefined)
-  const edit = () => detail && onReplay({ recordIds: [letter.id], edit: { letter, detail } })
+  // `sends` is null if the dead-letter record has no payload and the original cannot be read.
+  const disabledReason = props.reason ?? (detail?.sends === null ? words.nothingToReplay : undefined)
+  const editAndReplay = () => detail && onReplay({ recordIds: [letter.id], edit: { letter, detail } })
   return (
     <section className={styles.panel} aria-label={words.label}>
       <div className={styles.row}>
         <Button onClick={() => onInspect(letter)}>{words.inspect}</Button>
-        <Button disabled={detail === undefined} disabledReason={reason} onClick={edit}>
+        <Button disabled={detail === undefined} disabledReason={disabledReason} onClick={editAndReplay}>
           {words.edit}
         </Button>
         <Button
-          disabledReason={reason}
+          disabledReason={disabledReason}
           onClick={() => onReplay({ recordIds: [letter.id], failedAgain: countFailedAgain([letter]) })}
         >
           {words.replay}
@@ -71,6 +75,7 @@ export function DeadLetterPanel(props: DeadLetterPanelProps) {
   )
 }
 
+/** Lists the record's details as pairs of a label and a value. */
 function DeadLetterFacts({
   connection,
   topic,
@@ -84,23 +89,27 @@ function DeadLetterFacts({
     [words.position, positionName({ topic, partition: letter.partition, offset: letter.offset })],
     [words.original, renderOriginal(connection, letter, detail)],
   ]
-  if (cause.id !== otherCauses) facts.push([words.source, cause.writer])
-  if (cause.reader !== null) facts.push([words.consumerLabel(cause.writer), cause.reader])
-  if (letter.replayOf !== undefined) facts.push([texts.recordList.states.again, words.afterReplay])
+  const { writer: framework, reader: failedGroupOrConnector } = cause
+  // `otherCauses` is the catch-all cause, whose records may come from any framework.
+  if (cause.id !== otherCauses) facts.push([words.source, framework])
+  if (failedGroupOrConnector !== null) facts.push([words.consumerLabel(framework), failedGroupOrConnector])
+  const hasFailedAfterReplay = letter.replayOf !== undefined
+  if (hasFailedAfterReplay) facts.push([texts.recordList.states.again, words.afterReplay])
   if (sent !== undefined)
     facts.push([texts.recordList.states[sent.state], words.replayedTo(sent.to, recordTime(sent.atMs, timeZone).text)])
   return <Facts facts={[...facts, ...detail.facts]} />
 }
 
+/** Links to the record that failed, unless it has been deleted, and to its history. */
 function renderOriginal(connection: string, { origin }: DeadLetterRow, { original }: DeadLetterDetail): ReactNode {
   const { topic, partition, offset } = origin
   if (topic === null || partition === null || offset === null) return words.noOrigin
   const record = { topic, partition, offset }
-  const messages = { kind: 'topic', connection, topic, view: 'messages', at: { kind: 'record', partition, offset } } as const
+  const recordRoute = { kind: 'topic', connection, topic, view: 'messages', at: { kind: 'record', partition, offset } } as const
   return (
     <>
       {original === 'gone' && `${positionName(record)} ${words.gone}`}
-      <div className="accent">{original !== 'gone' && <PageLink route={messages}>{positionName(record)}</PageLink>}</div>
+      <div className="accent">{original !== 'gone' && <PageLink route={recordRoute}>{positionName(record)}</PageLink>}</div>
       <div className="accent">
         <PageLink route={historyRoute(connection, record)}>{commonTexts.recordHistory}</PageLink>
       </div>
@@ -129,6 +138,7 @@ function Trace({ trace }: { readonly trace: string }) {
   )
 }
 
+/** Shows stack frames. Consecutive frames from libraries are collapsed. */
 const Frames = ({ frames }: { readonly frames: readonly string[] }) =>
   groupFrames(frames)
     .map((run, position) => ({ ...run, position }))

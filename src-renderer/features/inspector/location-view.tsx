@@ -1,3 +1,5 @@
+// Shows where a record is stored on disk. A `RecordCopy` is the record in one replica. Its `file` has the position of its batch in the
+// segment, and the entry of the offset index from which a broker scans forward to that batch.
 import { useState, type CSSProperties } from 'react'
 import { useCall } from '../../bridge/use-call.ts'
 import type { FilePosition, RecordCopy, RecordLocation } from '../../../src-main/contract/views/storage.ts'
@@ -53,10 +55,12 @@ export function LocationView({ record }: { readonly record: RecordId }) {
 }
 
 function Location({ location, record }: { readonly location: RecordLocation; readonly record: RecordId }) {
-  const [chosen, choose] = useState<number | undefined>(undefined)
+  const [chosenBrokerId, setChosenBrokerId] = useState<number | undefined>(undefined)
+  // `reason` says why the files cannot be read, as on a remote cluster. The columns for the segment and the position are then left out.
   const { copies, reason } = location
-  const shown = copies.find(copy => copy.brokerId === chosen) ?? copies[0]
-  const shownColumns = reason === null ? columns : columns.slice(0, 3)
+  const areFilesKnown = reason === null
+  const shownCopy = copies.find(copy => copy.brokerId === chosenBrokerId) ?? copies[0]
+  const shownColumns = areFilesKnown ? columns : columns.slice(0, 3)
   return (
     <div className={styles.location}>
       <DataTable
@@ -65,16 +69,16 @@ function Location({ location, record }: { readonly location: RecordLocation; rea
         rows={copies}
         columns={shownColumns}
         rowKey={copy => String(copy.brokerId)}
-        storageKey={reason === null ? 'inspector-copies' : 'inspector-copies-told'}
+        storageKey={areFilesKnown ? 'inspector-copies' : 'inspector-copies-told'}
         isFitted
-        selectedKey={String(shown?.brokerId)}
-        onSelect={copy => choose(copy.brokerId)}
+        selectedKey={String(shownCopy?.brokerId)}
+        onSelect={copy => setChosenBrokerId(copy.brokerId)}
         rowMenu={copy => [{ label: words.copyPath, run: () => void copyText(segmentPath(copy) ?? '', words.copiedPath) }]}
         empty={<p className={styles.nothing}>{words.none}</p>}
       />
       {reason !== null && <p className={styles.nothing}>{`${reason.charAt(0).toUpperCase()}${reason.slice(1)}.`}</p>}
-      {reason === null && shown !== undefined && <Copy copy={shown} offset={location.offset} />}
-      {reason === null && copies.some(copy => copy.file !== null) && <StorageLink record={record} />}
+      {areFilesKnown && shownCopy !== undefined && <ReplicaDetails copy={shownCopy} offset={location.offset} />}
+      {areFilesKnown && copies.some(copy => copy.file !== null) && <StorageLink record={record} />}
     </div>
   )
 }
@@ -90,7 +94,7 @@ function StorageLink({ record }: { readonly record: RecordId }) {
   )
 }
 
-function Copy({ copy, offset }: { readonly copy: RecordCopy; readonly offset: number }) {
+function ReplicaDetails({ copy, offset }: { readonly copy: RecordCopy; readonly offset: number }) {
   const { file } = copy
   if (file === null) return <p className={styles.nothing}>{words.missing(copy.brokerId, copy.missing ?? unknownText)}</p>
   return (
@@ -111,7 +115,7 @@ function Copy({ copy, offset }: { readonly copy: RecordCopy; readonly offset: nu
 /** The segment drawn to scale: the position from the index, the bytes read from there, and the batch. */
 function SegmentStrip({ file }: { readonly file: FilePosition }) {
   const { entryShare, batchShare, endShare } = segmentStrip(file)
-  const at = { '--entry': entryShare, '--batch': batchShare, '--end': endShare } as CSSProperties
+  const positionsStyle = { '--entry': entryShare, '--batch': batchShare, '--end': endShare } as CSSProperties
   return (
     <figure className={styles.figure} aria-label={words.segment}>
       <figcaption className={styles.caption}>
@@ -120,7 +124,7 @@ function SegmentStrip({ file }: { readonly file: FilePosition }) {
           {formatBytes(file.segmentBytes)} · {file.isActive ? words.active : words.closed} · {words.segments(file.segmentCount)}
         </span>
       </figcaption>
-      <div className={styles.strip} style={at} aria-hidden>
+      <div className={styles.strip} style={positionsStyle} aria-hidden>
         <i className={styles.scanned} />
         <i className={styles.batch} />
         <i className={styles.entry} />
@@ -134,7 +138,7 @@ function SegmentStrip({ file }: { readonly file: FilePosition }) {
   )
 }
 
-/** Positions as shares of the segment's length, from 0 to 1. */
+/** The positions of the index entry, and of the batch's start and end, as fractions of the segment's length. */
 interface SegmentShares {
   readonly entryShare: number
   readonly batchShare: number
@@ -161,11 +165,15 @@ interface Step {
 /** Describes the steps that a broker takes to find the record. */
 export function batchSteps(file: FilePosition, offset: number): readonly Step[] {
   const { index, position, sizeBytes, scannedBatches, baseOffset, lastOffset } = file
+  // `index.entry` is the number of the entry at which the scan starts, counted from 1. It is 0 if no entry precedes the offset.
+  const hasEntry = index.entry !== 0
+  const isLastEntry = index.entry === index.entries
   // A broker writes index entries in groups, so those for the latest records may not be on disk yet.
-  const isNewest = file.isActive && index.entry === index.entries && scannedBatches > 1
-  const entry = words.entry(index.entry, index.entries, index.offset, index.position)
+  const mayHaveNewerEntries = file.isActive && isLastEntry && scannedBatches > 1
+  const entryText = words.entry(index.entry, index.entries, index.offset, index.position)
+  const newerEntriesNote = mayHaveNewerEntries ? words.newerInMemory : ''
   return [
-    { title: words.index, text: index.entry === 0 ? withoutEntry(index) : `${entry}${isNewest ? words.newerInMemory : ''}` },
+    { title: words.index, text: hasEntry ? `${entryText}${newerEntriesNote}` : describeMissingEntry(index) },
     {
       title: words.scan,
       text: scannedBatches <= 1 ? words.noScan : words.skipped(scannedBatches - 1, position - index.position),
@@ -175,4 +183,5 @@ export function batchSteps(file: FilePosition, offset: number): readonly Step[] 
   ]
 }
 
-const withoutEntry = ({ entries }: FilePosition['index']): string => (entries === 0 ? words.noEntries : words.noneBefore(entries))
+const describeMissingEntry = ({ entries }: FilePosition['index']): string =>
+  entries === 0 ? words.noEntries : words.noneBefore(entries)

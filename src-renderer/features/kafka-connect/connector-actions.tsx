@@ -14,9 +14,10 @@ import { texts } from './texts.ts'
 
 const words = texts.actions
 
+/** The actions that run without confirmation. */
 type Control = Exclude<InputOf<'connect.control'>['action'], 'stop'>
 
-/** The dialog to open. `preset` overrides the connector's current config. */
+/** The dialog to open. Editing the connector `null` creates a new one. `preset` overrides the connector's current config. */
 type DialogRequest =
   | { readonly kind: 'edit'; readonly connector: string | null; readonly preset?: ConnectorConfig }
   | { readonly kind: 'stop' | 'delete'; readonly connector: string }
@@ -29,6 +30,7 @@ export interface ConnectorActions {
   /** Opens the dialog for an action. */
   readonly openDialog: (dialogRequest: DialogRequest) => void
   readonly menu: (connector: ConnectorSummary) => MenuEntry[]
+  /** The open dialog, if any. The caller must render it. */
   readonly dialog: ReactNode
 }
 
@@ -36,11 +38,14 @@ export interface ConnectorActions {
 export function useConnectorActions(connection: string, onChanged: () => Promise<unknown>): ConnectorActions {
   const readOnly = useReadOnlyReason(connection)
   const [dialogRequest, openDialog] = useState<DialogRequest | null>(null)
-  /** Restarts show a toast, because a task that fails again immediately would look as if nothing had happened. */
-  const run = async (change: Promise<null>, restarted?: string) => {
+  /**
+   * Waits for a call and then reloads, or shows its error. A restart passes `restartedName` and is confirmed with a toast, because a task
+   * that fails again immediately would look as if nothing had happened.
+   */
+  const awaitChange = async (change: Promise<null>, restartedName?: string) => {
     try {
       await change
-      if (restarted !== undefined) toast({ level: 'info', title: words.restarted(restarted), detail: '' })
+      if (restartedName !== undefined) toast({ level: 'info', title: words.restarted(restartedName), detail: '' })
       await onChanged()
     } catch (error) {
       const { message, hint = '' } = failureOf(error)
@@ -48,7 +53,7 @@ export function useConnectorActions(connection: string, onChanged: () => Promise
     }
   }
   const control = (connector: string, action: Control) =>
-    void run(
+    void awaitChange(
       bridge.call('connect.control', { connection, connector, action }),
       action.startsWith('restart') ? connector : undefined,
     )
@@ -56,7 +61,7 @@ export function useConnectorActions(connection: string, onChanged: () => Promise
   return {
     ...actions,
     restartTask: (connector, task) =>
-      void run(bridge.call('connect.restartTask', { connection, connector, task }), `Task ${task} of ${connector}`),
+      void awaitChange(bridge.call('connect.restartTask', { connection, connector, task }), `Task ${task} of ${connector}`),
     menu: connector => buildMenu(connector, actions),
     dialog: dialogRequest !== null && (
       <ActionDialog
@@ -75,15 +80,15 @@ function buildMenu(
 ): MenuEntry[] {
   const { name: connector, state } = summary
   const entry = (label: string, run: () => void) => ({ label, run, disabledReason: actions.readOnly })
-  const control = (action: Control, isOffered: boolean) =>
+  const controlEntryIf = (action: Control, isOffered: boolean) =>
     isOffered ? [entry(words[action], () => actions.control(connector, action))] : []
   return [
     entry(words.edit, () => actions.openDialog({ kind: 'edit', connector })),
-    ...control('resume', state === 'PAUSED' || state === 'STOPPED'),
-    ...control('pause', state !== 'PAUSED'),
+    ...controlEntryIf('resume', state === 'PAUSED' || state === 'STOPPED'),
+    ...controlEntryIf('pause', state !== 'PAUSED'),
     ...(state === 'STOPPED' ? [] : [entry(`${words.stop}…`, () => actions.openDialog({ kind: 'stop', connector }))]),
-    ...control('restart-failed', hasFailed(summary)),
-    ...control('restart', state !== 'STOPPED'),
+    ...controlEntryIf('restart-failed', hasFailed(summary)),
+    ...controlEntryIf('restart', state !== 'STOPPED'),
     { kind: 'separator' },
     { ...entry(words.delete, () => actions.openDialog({ kind: 'delete', connector })), tone: 'danger' },
   ]

@@ -15,7 +15,7 @@ type SetForm = (change: SetStateAction<ProduceForm>) => void
  * 2. The stored draft: what the user last typed for this topic.
  * 3. A copy of the newest record. If the topic has too few records to show its format, its registry subjects are selected.
  *
- * `isLoading` is true until the form has been filled or cleared.
+ * `isLoading` is true until the form has been filled or cleared. `isTooLarge` means that the form is too large to be stored as a draft.
  */
 export function useProduceForm(connection: string, topic: string) {
   const [form, setForm] = useState<ProduceForm>(emptyProduceForm)
@@ -24,6 +24,7 @@ export function useProduceForm(connection: string, topic: string) {
 
   // Every change creates a new form object, so comparing the objects shows whether anything has changed.
   const isUntouched = form === emptyProduceForm || form === prefilledForm
+  // With null as its input, the call is not made.
   const { data: subjects, failure } = useCall('records.topicSchemas', isUntouched ? { connection, topic } : null)
   // Selects the topic's subjects in the prefilled form, unless its records have already shown which format to use.
   useEffect(() => {
@@ -38,6 +39,7 @@ export function useProduceForm(connection: string, topic: string) {
   // Opening the page must not store a draft, so only the user's own changes count.
   const [isEditedByUser, setEditedByUser] = useState(false)
   const { isTooLarge, forget: forgetStoredDraft } = useStoredDraft(connection, topic, isEditedByUser ? form : undefined)
+  /** `isAutomatic` marks a default that a field has filled in without the user. */
   const edit = (change: SetStateAction<ProduceForm>, isAutomatic = false) => {
     if (!isAutomatic) setEditedByUser(true)
     setForm(change)
@@ -67,7 +69,7 @@ function useInitialForm(connection: string, topic: string, setForm: SetForm) {
   const [prefilledForm, setPrefilledForm] = useState<ProduceForm | undefined>()
   const [restoredForm, setRestoredForm] = useState<ProduceForm | undefined>()
   const isDiscarded = useRef(false)
-  // Whether the copied record's format is shared by enough records to be trusted.
+  // Whether enough of the newest records have the copied record's format, such as Avro, to treat it as the topic's usual one.
   const hasUsualFormat = useRef(false)
   useEffect(() => {
     const abort = new AbortController()
@@ -141,5 +143,6 @@ async function loadNewestRecord(connection: string, topic: string, signal: Abort
   if (row === undefined) return undefined
   const record = { connection, topic, partition: row.partition, offset: row.offset }
   const detail = await bridge.call('records.detail', { ...record, inBackground: true }, signal)
-  return { draft: await loadDraft(record, detail, { key: 'auto', value: 'auto' }), isUsual: usualRows.length >= usualRecordsMin }
+  const decoders = { key: 'auto', value: 'auto' } as const
+  return { draft: await loadDraft(record, detail, decoders), isUsual: usualRows.length >= usualRecordsMin }
 }

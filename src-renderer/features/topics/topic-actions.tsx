@@ -1,3 +1,4 @@
+// The menu entries for topics, and the dialogs that they open. `readOnlyReason` is set if the connection does not allow changes.
 import type { NamedOutcome } from '../../../src-main/contract/views/topics.ts'
 import { openWithAction } from '../../navigation/page-actions.ts'
 import { runTask } from '../../tasks/tasks.ts'
@@ -65,10 +66,14 @@ export const markActions = (
 ]
 
 /** A topic's menu entries, shared by the list and the topic's page. */
-export function topicActions(row: TopicRow, readOnly: string | undefined, onAction: (action: TopicAction) => void): MenuEntry[] {
-  const disabledReason = deleteBlockedReason([row], readOnly)
+export function topicActions(
+  row: TopicRow,
+  readOnlyReason: string | undefined,
+  onAction: (action: TopicAction) => void,
+): MenuEntry[] {
+  const disabledReason = deleteBlockedReason([row], readOnlyReason)
   return [
-    { label: texts.clone, disabledReason: readOnly, run: () => onAction({ kind: 'create', like: row.topic.name }) },
+    { label: texts.clone, disabledReason: readOnlyReason, run: () => onAction({ kind: 'create', like: row.topic.name }) },
     { kind: 'separator' },
     { label: texts.empty, tone: 'danger', disabledReason, run: () => onAction({ kind: 'empty', rows: [row] }) },
     { label: texts.delete, tone: 'danger', disabledReason, run: () => onAction({ kind: 'delete', rows: [row] }) },
@@ -77,20 +82,20 @@ export function topicActions(row: TopicRow, readOnly: string | undefined, onActi
 
 export function multipleTopicActions(
   rows: readonly TopicRow[],
-  readOnly: string | undefined,
+  readOnlyReason: string | undefined,
   onAction: (action: TopicAction) => void,
 ): MenuEntry[] {
-  const which = rows.length === 1 ? (rows[0]?.topic.name ?? '') : plural(rows.length, 'topic')
-  const disabledReason = deleteBlockedReason(rows, readOnly)
+  const topicsLabel = rows.length === 1 ? (rows[0]?.topic.name ?? '') : plural(rows.length, 'topic')
+  const disabledReason = deleteBlockedReason(rows, readOnlyReason)
   return [
-    { label: words.emptyThese(which), tone: 'danger', disabledReason, run: () => onAction({ kind: 'empty', rows }) },
-    { label: words.deleteThese(which), tone: 'danger', disabledReason, run: () => onAction({ kind: 'delete', rows }) },
+    { label: words.emptyThese(topicsLabel), tone: 'danger', disabledReason, run: () => onAction({ kind: 'empty', rows }) },
+    { label: words.deleteThese(topicsLabel), tone: 'danger', disabledReason, run: () => onAction({ kind: 'delete', rows }) },
   ]
 }
 
 /** Returns why these topics cannot be emptied or deleted, if so. */
-export const deleteBlockedReason = (rows: readonly TopicRow[], readOnly: string | undefined): string | undefined =>
-  readOnly ?? (rows.some(row => row.topic.internal) ? words.isInternal : undefined)
+export const deleteBlockedReason = (rows: readonly TopicRow[], readOnlyReason: string | undefined): string | undefined =>
+  readOnlyReason ?? (rows.some(row => row.topic.internal) ? words.isInternal : undefined)
 
 function DeleteTopicsDialog(props: TopicsDialogProps) {
   const { connection } = props
@@ -100,14 +105,18 @@ function DeleteTopicsDialog(props: TopicsDialogProps) {
 }
 
 const emptyingWords = texts.emptying
+const compactedNamesMax = 20
 
 function EmptyTopicsDialog(props: TopicsDialogProps) {
   const { connection, rows } = props
-  const compacted = rows
+  // The dialog warns about topics that are only compacted, because Kafka rejects DeleteRecords for them.
+  const compactedNames = rows
     .filter(({ topic }) => topic.cleanupPolicy !== null && !topic.cleanupPolicy.includes('delete'))
-    .slice(0, 20)
+    .slice(0, compactedNamesMax)
     .map(row => row.topic.name)
-  const empty = async ([topic = '']: readonly string[], signal: AbortSignal) => {
+  // `topics.empty` takes a single topic, so each batch has just one.
+  const batchSize = 1
+  const emptyTopic = async ([topic = '']: readonly string[], signal: AbortSignal) => {
     await bridge.call('topics.empty', { connection, topic }, signal)
     return [{ name: topic, error: null, message: null }]
   }
@@ -115,8 +124,10 @@ function EmptyTopicsDialog(props: TopicsDialogProps) {
     <ConfirmTopicsDialog
       {...props}
       words={emptyingWords}
-      run={(title, names) => runInBatches(title, names, empty, 1)}
-      warning={compacted.length > 0 && <p className={styles.warning}>{emptyingWords.compacted(compacted.join(', '))}</p>}
+      run={(title, names) => runInBatches(title, names, emptyTopic, batchSize)}
+      warning={
+        compactedNames.length > 0 && <p className={styles.warning}>{emptyingWords.compacted(compactedNames.join(', '))}</p>
+      }
     />
   )
 }
@@ -131,15 +142,19 @@ async function runInBatches(
   title: string,
   topics: readonly string[],
   act: (topics: readonly string[], signal: AbortSignal) => Promise<readonly NamedOutcome[]>,
-  step: number = topicsPerBatch,
+  batchSize: number = topicsPerBatch,
 ): Promise<NamedOutcome[]> {
   const outcomes: NamedOutcome[] = []
   await runTask<number>({
     title,
     async *run(signal) {
-      for (let at = 0; at < topics.length; at += step) {
-        const names = topics.slice(at, at + step)
-        outcomes.push(...(signal.aborted ? names.map(cancelled) : await act(names, signal).catch(rejected(names))))
+      for (let at = 0; at < topics.length; at += batchSize) {
+        const names = topics.slice(at, at + batchSize)
+        outcomes.push(
+          ...(signal.aborted
+            ? names.map(toCancelledOutcome)
+            : await act(names, signal).catch(error => toFailedOutcomes(names, error))),
+        )
         yield outcomes.length
       }
     },
@@ -148,11 +163,9 @@ async function runInBatches(
   return outcomes
 }
 
-const cancelled = (name: string): NamedOutcome => ({ name, error: 'CANCELLED', message: texts.loss.notStarted })
+const toCancelledOutcome = (name: string): NamedOutcome => ({ name, error: 'CANCELLED', message: texts.loss.notStarted })
 
-const rejected =
-  (names: readonly string[]) =>
-  (error: unknown): NamedOutcome[] => {
-    const failure = failureOf(error)
-    return names.map(name => ({ name, error: failure.kafkaError ?? failure.code, message: failure.message }))
-  }
+function toFailedOutcomes(names: readonly string[], error: unknown): NamedOutcome[] {
+  const failure = failureOf(error)
+  return names.map(name => ({ name, error: failure.kafkaError ?? failure.code, message: failure.message }))
+}

@@ -7,7 +7,7 @@ import { texts } from './texts.ts'
 
 const words = texts.table
 
-const stateText = (state: string): string => words.states[state] ?? state
+const formatState = (state: string): string => words.states[state] ?? state
 
 const tones: Readonly<Record<string, Tone>> = {
   Ongoing: 'warn',
@@ -16,18 +16,22 @@ const tones: Readonly<Record<string, Tone>> = {
   CompleteCommit: 'good',
 }
 
-const ageOf = ({ startedAtMs, state }: TransactionRow, nowMs: number): number | null =>
+/** Null if no transaction is open. */
+const computeAgeMs = ({ startedAtMs, state }: TransactionRow, nowMs: number): number | null =>
   startedAtMs === null || state.startsWith('Complete') ? null : Math.max(0, nowMs - startedAtMs)
 
-/** Ages are relative to the time of the response, so that rows don't change until the next one. */
+/**
+ * The columns of the table of transactions. Ages are relative to `asOfMs`, the time of the response, so that rows don't change until the
+ * next one. A narrow table drops the columns that have a `spare` rank, lowest first.
+ */
 export const transactionColumns = (asOfMs: number): readonly Column<TransactionRow>[] => [
   { id: 'id', title: words.id, widthPx: 150, grows: true, mono: true, value: it => it.transactionalId },
   {
     id: 'state',
     title: words.state,
     widthPx: 106,
-    value: it => stateText(it.state),
-    render: it => <Status tone={tones[it.state] ?? 'muted'}>{stateText(it.state)}</Status>,
+    value: it => formatState(it.state),
+    render: it => <Status tone={tones[it.state] ?? 'muted'}>{formatState(it.state)}</Status>,
   },
   {
     id: 'age',
@@ -36,9 +40,9 @@ export const transactionColumns = (asOfMs: number): readonly Column<TransactionR
     widthPx: 100,
     align: 'end',
     mono: true,
-    value: it => ageOf(it, asOfMs),
+    value: it => computeAgeMs(it, asOfMs),
     render: it => {
-      const ageMs = ageOf(it, asOfMs)
+      const ageMs = computeAgeMs(it, asOfMs)
       return ageMs === null ? unknownText : <span className={ageMs > 60_000 ? 'warn' : undefined}>{formatDuration(ageMs)}</span>
     },
   },
@@ -67,8 +71,8 @@ export const transactionColumns = (asOfMs: number): readonly Column<TransactionR
   { id: 'coordinator', title: words.coordinator, widthPx: 98, spare: 1, align: 'end', value: it => it.coordinatorId },
 ]
 
-const namesShown = 4
+const namesShownMax = 4
 
 export const partitionNames = (partitions: TransactionRow['partitions']): string =>
-  partitions.slice(0, namesShown).map(partitionName).join(', ') +
-  (partitions.length > namesShown ? ` +${partitions.length - namesShown}` : '')
+  partitions.slice(0, namesShownMax).map(partitionName).join(', ') +
+  (partitions.length > namesShownMax ? ` +${partitions.length - namesShownMax}` : '')

@@ -1,8 +1,10 @@
+// Builds the transactions for the timeline from the coordinators' log. A *step* is one logged state of a transactional id, such as Ongoing,
+// PrepareCommit or CompleteCommit. A *span* is one transaction from its start to its end, with all of its steps.
 import { partitionName } from '../../common/topics/partition-name.ts'
 import type { TransactionRow, TransactionStep } from '../../../src-main/contract/views/transactions.ts'
 
 /** The most partitions and steps to keep in memory. Beyond this, the oldest transactions are dropped. */
-const keptMax = 100_000
+const defaultSizeMax = 100_000
 
 export interface CachedSpans {
   /** Ordered by their first step. */
@@ -13,22 +15,23 @@ export interface CachedSpans {
 
 export const noSpans: CachedSpans = { byKey: new Map(), droppedUntilMs: null }
 
-export function appendSteps(before: CachedSpans, steps: readonly TransactionStep[], sizeMax = keptMax): CachedSpans {
-  const byKey = new Map(before.byKey)
+/** Returns a new cache with the steps added, and without the oldest spans if it has become too large. */
+export function appendSteps(cache: CachedSpans, steps: readonly TransactionStep[], sizeMax = defaultSizeMax): CachedSpans {
+  const byKey = new Map(cache.byKey)
   for (const step of steps) addStep(byKey, step)
   let size = 0
-  for (const span of byKey.values()) size += sizeOf(span)
-  let { droppedUntilMs } = before
+  for (const span of byKey.values()) size += measureSpan(span)
+  let { droppedUntilMs } = cache
   for (const [key, span] of byKey) {
     if (size <= sizeMax || byKey.size === 1) break
-    size -= sizeOf(span)
+    size -= measureSpan(span)
     byKey.delete(key)
     droppedUntilMs = Math.max(droppedUntilMs ?? 0, span.startedAtMs)
   }
   return { byKey, droppedUntilMs }
 }
 
-const sizeOf = ({ steps, partitions }: TransactionSpan): number => steps.length + partitions.length
+const measureSpan = ({ steps, partitions }: TransactionSpan): number => steps.length + partitions.length
 
 type Partitions = TransactionStep['partitions']
 
@@ -39,7 +42,6 @@ interface SpanStep {
   readonly added: Partitions
 }
 
-/** A transaction from its start to its end. */
 export interface TransactionSpan {
   readonly key: string
   readonly transactionalId: string
@@ -67,8 +69,8 @@ const spanKey = (transactionalId: string, startedAtMs: number): string => `${tra
 function addStep(spans: Map<string, TransactionSpan>, step: TransactionStep): void {
   if (step.startedAtMs === null || !isOfTransaction(step)) return
   const key = spanKey(step.transactionalId, step.startedAtMs)
-  const before = spans.get(key) ?? startSpan(key, step, step.startedAtMs)
-  spans.set(key, applyStep(before, step))
+  const span = spans.get(key) ?? startSpan(key, step, step.startedAtMs)
+  spans.set(key, applyStep(span, step))
 }
 
 const startSpan = (key: string, step: TransactionStep, startedAtMs: number): TransactionSpan => ({
@@ -95,17 +97,18 @@ function applyStep(span: TransactionSpan, step: TransactionStep): TransactionSpa
   if (state === 'Ongoing') return { ...span, steps, partitions }
   const outcome = state.endsWith('Commit') ? 'committed' : 'aborted'
   if (state.startsWith('Complete')) return { ...span, steps, partitions, outcome, endedAtMs: atMs }
-  const reason = outcome === 'aborted' ? reasonOf(span, step) : null
+  // What remains is PrepareCommit or PrepareAbort, which is when the outcome is decided.
+  const reason = outcome === 'aborted' ? inferAbortReason(span, step) : null
   return { ...span, steps, partitions, outcome, reason, decidedAtMs: atMs }
 }
 
 /**
- * A coordinator bumps the producer epoch when it aborts a transaction itself. With transaction version 2, the epoch is bumped for every
- * transaction, so fencing cannot be detected.
+ * A coordinator bumps the producer epoch when it aborts a transaction itself, so a higher epoch before the timeout means fencing. With
+ * transaction version 2 (`clientVersion`), the epoch is bumped for every transaction, so fencing cannot be detected.
  */
-function reasonOf(span: TransactionSpan, decided: TransactionStep): TransactionSpan['reason'] {
-  if (decided.atMs - span.startedAtMs >= span.timeoutMs) return 'timeout'
-  return decided.clientVersion < 2 && decided.producerEpoch > span.producerEpoch ? 'fenced' : null
+function inferAbortReason(span: TransactionSpan, prepareStep: TransactionStep): TransactionSpan['reason'] {
+  if (prepareStep.atMs - span.startedAtMs >= span.timeoutMs) return 'timeout'
+  return prepareStep.clientVersion < 2 && prepareStep.producerEpoch > span.producerEpoch ? 'fenced' : null
 }
 
 /**

@@ -46,10 +46,11 @@ function useTransactionList(connection: string) {
 
 /** Lists the transactional ids with their transactions, and shows what the open ones block. */
 export function TransactionsPage({ connection, chosen: linkedTransaction }: TransactionsPageProps) {
-  const mayBeLimited = useMayBeLimited(connection)
+  // A remote cluster silently omits the transactions that the user is not authorized to describe.
+  const mayBeIncomplete = useMayBeLimited(connection)
   const state = useTransactionList(connection)
   const [abortRequest, setAbortRequest] = useState<AbortRequest | null>(null)
-  // Undefined until the user selects a transaction, which shows a blocking one by default. Null if nothing is to be shown.
+  // The transaction whose details are shown. While this is undefined, a blocking transaction is shown by default. Null shows none.
   const [selection, setSelection] = useState<TransactionSelection | null | undefined>(linkedTransaction)
   const readOnlyReason = useReadOnlyReason(connection)
   const dialogProps = { connection, onClose: () => setAbortRequest(null), onDone: () => void state.reload() }
@@ -64,7 +65,9 @@ export function TransactionsPage({ connection, chosen: linkedTransaction }: Tran
   const selectTransaction = (transactionalId: string) => setSelection({ transactionalId, atMs: Date.now() })
   const onAbort = (blocker: BlockingTransaction) =>
     blocker.row === undefined ? setAbortRequest({ kind: 'hanging', blocker }) : abortRow(blocker.row)
-  usePageAction({ kind: 'transactions', connection }, 'abort-transaction', state.data && (() => abortFirst(blockers, onAbort)))
+  // Other parts of the UI can request the action `abort-transaction`. It stays pending until the list has loaded.
+  const onAbortAction = state.data && (() => abortFirst(blockers, onAbort))
+  usePageAction({ kind: 'transactions', connection }, 'abort-transaction', onAbortAction)
   const table = (
     <DataTable
       name={texts.page}
@@ -77,7 +80,7 @@ export function TransactionsPage({ connection, chosen: linkedTransaction }: Tran
       initialSorting={{ column: 'age', descending: true }}
       rowMenu={row => buildRowMenu(row, readOnlyReason, abortRow)}
       onSelect={row => selectTransaction(row.transactionalId)}
-      empty={<EmptyState title={words.none}>{mayBeLimited ? words.noneVisibleHint : words.noneHint}</EmptyState>}
+      empty={<EmptyState title={words.none}>{mayBeIncomplete ? words.noneVisibleHint : words.noneHint}</EmptyState>}
     />
   )
   return (
@@ -121,6 +124,7 @@ const buildRowMenu = (
   { label: words.abort, tone: 'danger', disabledReason: readOnlyReason ?? explainNotAbortable(row), run: () => abort(row) },
 ]
 
+/** Opens the abort dialog for the first blocking transaction that can be aborted. */
 function abortFirst(blockers: readonly BlockingTransaction[], onAbort: (blocker: BlockingTransaction) => void): void {
   // Only the kinds that cannot be aborted have a text that explains why.
   const isAbortable = ({ kind }: BlockingTransaction) => texts.blocking.notAbortable[kind] === undefined

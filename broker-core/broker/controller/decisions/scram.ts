@@ -11,14 +11,14 @@ type Response = ResponseOf<typeof alterUserScramCredentials>
 type Upsertion = Request['upsertions'][number]
 type Deletion = Request['deletions'][number]
 
-const hashes: ReadonlyMap<number, HashName> = new Map([
+const hashesByMechanism: ReadonlyMap<number, HashName> = new Map([
   [1, 'sha-256'],
   [2, 'sha-512'],
 ])
 const iterationsMin = 4096
 const iterationsMax = 16_384
 
-/** AlterUserScramCredentials (51), SEC-07: each user's credentials change completely or not at all. */
+/** Handles AlterUserScramCredentials. For each user, either all requested changes are made or none (SEC-07). */
 export function decideScramCredentials(state: ControllerState, request: Request): ControllerDecision<Response> {
   const users = new Set([...request.deletions, ...request.upsertions].map(each => each.name))
   const records: MetadataRecord[] = []
@@ -35,6 +35,7 @@ export function decideScramCredentials(state: ControllerState, request: Request)
   return { records, reply: { throttleTimeMs: 0, results } }
 }
 
+/** Returns the metadata records for one user's changes, or the error that rejects them all. */
 function alterUser(
   state: ControllerState,
   deletions: readonly Deletion[],
@@ -43,7 +44,7 @@ function alterUser(
   const mechanisms = [...deletions, ...upsertions].map(each => each.mechanism)
   if ([...deletions, ...upsertions].some(each => each.name === ''))
     return refusal('UNACCEPTABLE_CREDENTIAL', 'Username must not be empty')
-  if (mechanisms.some(mechanism => !hashes.has(mechanism)))
+  if (mechanisms.some(mechanism => !hashesByMechanism.has(mechanism)))
     return refusal('UNSUPPORTED_SASL_MECHANISM', 'Unknown SCRAM mechanism')
   if (new Set(mechanisms).size !== mechanisms.length) {
     return refusal('DUPLICATE_RESOURCE', 'A user credential cannot be altered twice in the same request')
@@ -55,16 +56,15 @@ function alterUser(
   if (upsertions.some(each => each.iterations > iterationsMax)) return refusal('UNACCEPTABLE_CREDENTIAL', 'Too many iterations')
   return [
     ...deletions.map(({ name, mechanism }): MetadataRecord => ({ type: 'RemoveUserScramCredentialRecord', name, mechanism })),
-    ...upsertions.map(upsertion => credentialRecord(upsertion, state.digest)),
+    ...upsertions.map(upsertion => toCredentialRecord(upsertion, state.digest)),
   ]
 }
 
-/** RFC 5802, section 3: stores values that verify a password but do not contain it. */
-/** The record that stores a credential. */
-function credentialRecord({ name, mechanism, iterations, salt, saltedPassword }: Upsertion, digest: Digest): MetadataRecord {
-  const hash = hashes.get(mechanism) ?? 'sha-256'
-  const text = (value: string) => new TextEncoder().encode(value)
-  const storedKey = digest.hash(hash, digest.hmac(hash, saltedPassword, text('Client Key')))
-  const serverKey = digest.hmac(hash, saltedPassword, text('Server Key'))
+/** Derives the stored key and the server key, which can verify a password without revealing it (RFC 5802, section 3). */
+function toCredentialRecord({ name, mechanism, iterations, salt, saltedPassword }: Upsertion, digest: Digest): MetadataRecord {
+  const hash = hashesByMechanism.get(mechanism) ?? 'sha-256'
+  const toUtf8 = (value: string) => new TextEncoder().encode(value)
+  const storedKey = digest.hash(hash, digest.hmac(hash, saltedPassword, toUtf8('Client Key')))
+  const serverKey = digest.hmac(hash, saltedPassword, toUtf8('Server Key'))
   return { type: 'UserScramCredentialRecord', name, mechanism, salt, storedKey, serverKey, iterations }
 }

@@ -17,7 +17,7 @@ export interface GroupReport {
   }[]
 }
 
-/** DescribeGroups; undefined when there is no such classic group (GRP-14, CG-12). */
+/** Returns a group's entry in a DescribeGroups response. Undefined if it does not exist or is not a classic group (GRP-14, CG-12). */
 export function describeClassicGroup(state: GroupsState, groupId: string): GroupReport | undefined {
   const group = state.groups.get(groupId)
   if (group?.type !== 'classic') return undefined
@@ -46,25 +46,25 @@ export interface GroupInList {
   readonly type: Group['type']
 }
 
+/** Both sets are in lower case. An empty set matches every group. */
 export interface GroupFilters {
-  /** Lower case; empty: all. */
   readonly states: ReadonlySet<string>
   readonly types: ReadonlySet<string>
 }
 
-/** ListGroups: state filter (KIP-518), type filter (KIP-848); both ignore case. */
+/** Returns the groups for a ListGroups response, filtered by state (KIP-518) and by type (KIP-848). */
 export function listGroupsIn(state: GroupsState, filters: GroupFilters): GroupInList[] {
   const listed: GroupInList[] = []
   for (const group of state.groups.values()) {
-    const line = listedGroup(group)
-    if (filters.states.size > 0 && !filters.states.has(line.state.toLowerCase())) continue
-    if (filters.types.size > 0 && !filters.types.has(line.type)) continue
-    listed.push(line)
+    const entry = toListEntry(group)
+    if (filters.states.size > 0 && !filters.states.has(entry.state.toLowerCase())) continue
+    if (filters.types.size > 0 && !filters.types.has(entry.type)) continue
+    listed.push(entry)
   }
   return listed
 }
 
-const listedGroup = (group: Group): GroupInList => ({
+const toListEntry = (group: Group): GroupInList => ({
   groupId: group.groupId,
   protocolType: protocolTypeOf(group) ?? '',
   state: stateNameOf(group),

@@ -7,7 +7,7 @@ import { deleteShareGroupState } from '../../../kafka/protocol/messages/86-delet
 import { readShareGroupStateSummary } from '../../../kafka/protocol/messages/87-read-share-group-state-summary.ts'
 import type { SharePartitionId, ShareStateStore, StoreAnswer } from './store.ts'
 
-/** Rejects when the broker cannot be reached or does not respond. */
+/** Sends one request to a broker. Rejects if the broker cannot be reached or does not respond. */
 export type AskBroker = <A extends Api>(api: A, request: RequestOf<A>) => Promise<ResponseOf<A>>
 
 interface PartitionResult {
@@ -16,24 +16,26 @@ interface PartitionResult {
   readonly errorMessage: string | null
 }
 
-/** The share coordinator of another broker, ours or Kafka's. Nothing is tried again. */
-export const remoteStore = (ask: AskBroker): ShareStateStore => ({
-  read: (id, leaderEpoch) => answerOf(ask(readShareGroupState, requestOf(id, { leaderEpoch }))),
-  write: (id, change) => answerOf(ask(writeShareGroupState, requestOf(id, change))),
-  initialize: (id, start) => answerOf(ask(initializeShareGroupState, requestOf(id, start))),
-  summary: id => answerOf(ask(readShareGroupStateSummary, requestOf(id, { leaderEpoch: -1 }))),
-  delete: id => answerOf(ask(deleteShareGroupState, requestOf(id, {}))),
+/** Reads and writes share group state by sending requests to the share coordinator on another broker. It does not retry. */
+export const remoteStore = (callBroker: AskBroker): ShareStateStore => ({
+  read: (id, leaderEpoch) => readPartitionResult(callBroker(readShareGroupState, buildRequest(id, { leaderEpoch }))),
+  write: (id, change) => readPartitionResult(callBroker(writeShareGroupState, buildRequest(id, change))),
+  initialize: (id, start) => readPartitionResult(callBroker(initializeShareGroupState, buildRequest(id, start))),
+  summary: id => readPartitionResult(callBroker(readShareGroupStateSummary, buildRequest(id, { leaderEpoch: -1 }))),
+  delete: id => readPartitionResult(callBroker(deleteShareGroupState, buildRequest(id, {}))),
 })
 
-const requestOf = <Fields>({ groupId, partition, topicId }: SharePartitionId, fields: Fields) => ({
+/** All five APIs take lists of topics and partitions. This builds a request for one partition, with the API's own `fields`. */
+const buildRequest = <Fields>({ groupId, partition, topicId }: SharePartitionId, fields: Fields) => ({
   groupId,
   topics: [{ topicId, partitions: [{ ...fields, partition }] }],
 })
 
-async function answerOf<Result extends PartitionResult>(
-  asked: Promise<{ readonly results: readonly { readonly partitions: readonly Result[] }[] }>,
+/** Returns the error of the response's only partition, or else its other fields. */
+async function readPartitionResult<Result extends PartitionResult>(
+  pendingResponse: Promise<{ readonly results: readonly { readonly partitions: readonly Result[] }[] }>,
 ): Promise<StoreAnswer<Omit<Result, keyof PartitionResult>>> {
-  const response = await asked.catch(() => undefined)
+  const response = await pendingResponse.catch(() => undefined)
   if (response === undefined) return { error: 'COORDINATOR_NOT_AVAILABLE' }
   const result = response.results[0]?.partitions[0]
   if (result === undefined) return { error: 'UNKNOWN_SERVER_ERROR', message: 'The share coordinator left out the partition.' }

@@ -1,3 +1,5 @@
+// Building blocks for the ACL checks. Each API has a check that wraps its handler: it passes the parts of a request that the user is
+// authorized for on to the handler, and responds to the other parts with an authorization error.
 import { zeroUuid } from '../../../kafka/base/bytes/uuid.ts'
 import { aclOperation, aclResource, clusterName } from '../../../kafka/model/acls.ts'
 import { errorCode, errorMessage, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
@@ -6,7 +8,8 @@ import type { MetadataImage } from '../../controller/image.ts'
 import type { Access } from '../../server/access.ts'
 import type { Handler, RequestContext } from '../../server/handler.ts'
 
-type Answer<A> = Promise<ResponseOf<A> | undefined> | ResponseOf<A> | undefined
+/** A response, now or later. Undefined if the request gets none, like a Produce request with acks=0. */
+type HandlerResult<A> = Promise<ResponseOf<A> | undefined> | ResponseOf<A> | undefined
 
 /** What the checks need to know about the node that runs them. */
 export interface NodeFacts {
@@ -19,35 +22,41 @@ export interface NodeFacts {
 export interface CheckedRequest<A extends Api> extends NodeFacts {
   readonly request: RequestOf<A>
   readonly context: RequestContext
+  /** Tells what the user is authorized to do. */
   readonly access: Access
-  /** Carries out the request, or what is left of it. */
-  next(request: RequestOf<A>): Answer<A>
+  /** Calls the API's handler with the request, or with its authorized part. */
+  next(request: RequestOf<A>): HandlerResult<A>
 }
 
-/** What one API needs permission for (SEC-13). */
+/** The ACL check of the API with this key (SEC-13). */
 export interface PermissionCheck {
   readonly key: number
-  secure(inner: Handler, facts: NodeFacts): Handler
+  /** Wraps the API's handler in the check. */
+  secure(handler: Handler, node: NodeFacts): Handler
 }
 
-/** `check` passes on what the user may do and answers the rest itself. */
-export function permissionCheck<A extends Api>(api: A, check: (asked: CheckedRequest<A>) => Answer<A>): PermissionCheck {
+/** Defines an API's check. `check` calls `next` with what the user is authorized for, and builds the response to the rest itself. */
+export function permissionCheck<A extends Api>(
+  api: A,
+  check: (checkedRequest: CheckedRequest<A>) => HandlerResult<A>,
+): PermissionCheck {
   return {
     key: api.key,
-    secure: (inner, { createsTopics, image }) => ({
-      ...inner,
+    secure: (handler, { createsTopics, image }) => ({
+      ...handler,
       handle(request: RequestOf<A>, context) {
         const { access } = context
-        if (access === undefined) return inner.handle(request, context)
-        const next = (allowed: RequestOf<A>) => inner.handle(allowed, context) as Answer<A>
+        // There is no `access` if authorization is disabled.
+        if (access === undefined) return handler.handle(request, context)
+        const next = (allowed: RequestOf<A>) => handler.handle(allowed, context) as HandlerResult<A>
         return check({ request, context, access, image, createsTopics, next })
       },
     }),
   }
 }
 
-/** Passes every request on. The place that lists an API with it says why that is safe. */
-export const unchecked = ({ key }: Api): PermissionCheck => ({ key, secure: inner => inner })
+/** A check that allows every request. Each use must explain why that is safe for its API. */
+export const unchecked = ({ key }: Api): PermissionCheck => ({ key, secure: handler => handler })
 
 export const clusterAuthorizationFailed: KafkaErrorName = 'CLUSTER_AUTHORIZATION_FAILED'
 export const topicAuthorizationFailed: KafkaErrorName = 'TOPIC_AUTHORIZATION_FAILED'
@@ -56,32 +65,33 @@ export const transactionalIdAuthorizationFailed: KafkaErrorName = 'TRANSACTIONAL
 
 export const errorFields = (error: KafkaErrorName) => ({ errorCode: errorCode(error), errorMessage: errorMessage(error) })
 
-/** An answer that consists of an error. */
+/** Builds a response with a top-level error. All other fields have their defaults, which `zero` holds. */
 export function errorResponse<A extends Api>(api: A, error: KafkaErrorName): ResponseOf<A> {
   const zero = api.response.zero as ResponseOf<A> & { errorMessage?: unknown }
   return { ...zero, ...('errorMessage' in zero ? errorFields(error) : { errorCode: errorCode(error) }) } as ResponseOf<A>
 }
 
-export const mayOnCluster = (access: Access, wanted: number): boolean => access.may(wanted, aclResource.cluster, clusterName)
+export const mayOnCluster = (access: Access, operation: number): boolean =>
+  access.may(operation, aclResource.cluster, clusterName)
 
-/** An API that needs one operation on the cluster. Without `refused`, the answer has one error for all. */
+/** Defines the check of an API that needs one operation on the cluster resource. By default, a denied request gets a top-level error. */
 export function onCluster<A extends Api>(
   api: A,
-  wanted: keyof typeof aclOperation,
-  refused: (request: RequestOf<A>) => ResponseOf<A> = () => errorResponse(api, clusterAuthorizationFailed),
+  operation: keyof typeof aclOperation,
+  buildDeniedResponse: (request: RequestOf<A>) => ResponseOf<A> = () => errorResponse(api, clusterAuthorizationFailed),
 ): PermissionCheck {
   return permissionCheck(api, ({ access, next, request }) =>
-    mayOnCluster(access, aclOperation[wanted]) ? next(request) : refused(request),
+    mayOnCluster(access, aclOperation[operation]) ? next(request) : buildDeniedResponse(request),
   )
 }
 
-/** Changes an answer, whether it comes at once or later. A request without an answer stays without one. */
+/** Applies `change` to a handler's response, which may be a promise. If there is no response, the result is undefined too. */
 export function mapResponse<T>(
-  answer: Promise<T | undefined> | T | undefined,
+  result: Promise<T | undefined> | T | undefined,
   change: (value: T) => T,
 ): Promise<T | undefined> | T | undefined {
-  if (answer instanceof Promise) return answer.then(value => (value === undefined ? undefined : change(value)))
-  return answer === undefined ? undefined : change(answer)
+  if (result instanceof Promise) return result.then(value => (value === undefined ? undefined : change(value)))
+  return result === undefined ? undefined : change(result)
 }
 
 /** Splits a list into what is allowed and what is refused. Usually everything is allowed, and the list is not copied. */
@@ -91,11 +101,11 @@ export function splitByPermission<T>(
 ): { allowed: readonly T[]; refused: readonly T[] } {
   const refused = items.filter(item => !isAllowed(item))
   if (refused.length === 0) return { allowed: items, refused }
-  const left = new Set(refused)
-  return { allowed: items.filter(item => !left.has(item)), refused }
+  const deniedItems = new Set(refused)
+  return { allowed: items.filter(item => !deniedItems.has(item)), refused }
 }
 
-/** The name of the topic that a request means. An id (KIP-516) counts before a name. Undefined for an unknown id. */
+/** Returns the name of the topic that a request refers to. Its id (KIP-516) takes precedence. Undefined if the id is unknown. */
 export function topicNameOf(
   image: MetadataImage,
   { name, topicId }: { readonly name?: string | null; readonly topicId: string },

@@ -24,6 +24,7 @@ export interface Fetched extends PartitionId {
 
 /** The records that this request has acquired in one partition. */
 interface Acquired {
+  /** The partition's entry in the share session. */
   readonly entry: SessionEntry
   /** The share partition's in-flight records, and the members that hold them. */
   readonly deliveries: Deliveries
@@ -70,6 +71,7 @@ export class ShareFetching {
     for (const [index, { acquisition, deliveries, entry }] of acquired.entries()) {
       const canDeliver = confirmations[index] === true && !deliveries.isEnded && !this.#session.isEnded
       if (canDeliver) {
+        // This starts the acquisition lock.
         deliveries.handOver(acquisition, this.#caller)
         results.push({ topicId: entry.topicId, partition: entry.partition, error: 'NONE', acquisition })
       } else {
@@ -126,6 +128,7 @@ export class ShareFetching {
     return remainingMs <= 0 || this.#entries.length === 0 || hasErrorToReturn
   }
 
+  /** Waits until there are enough bytes, loading has finished, the session or a share partition has closed, or the time is up. */
   #waitForChange(timeoutMs: number, wasLoading: boolean): Promise<void> {
     const shares = this.#listUsableShares()
     const hasLoaded = () => wasLoading && !shares.some(({ isLoading }) => isLoading)
@@ -156,6 +159,7 @@ export class ShareFetching {
     return this.#errors.has(entry) ? undefined : entry.share?.deliveries
   }
 
+  /** Whether the partitions together have at least `min_bytes` available to acquire. */
   #hasMinBytes(): boolean {
     const { maxBytes, maxRecords, minBytes } = this.#request
     if (maxRecords <= 0 || maxBytes <= 0) return false
@@ -193,6 +197,9 @@ export class ShareFetching {
   }
 }
 
-/** Must run in the same turn of the event loop as the acquisition, so that it can share a write with the request's acknowledgements. */
+/**
+ * Starts the writes of step 3. This must run in the same turn of the event loop as the acquisition, so that it can share a write with the
+ * request's acknowledgements.
+ */
 const requestConfirmations = (acquired: readonly Acquired[]): AcquiredWithConfirmation[] =>
   acquired.map(it => ({ ...it, isConfirmed: it.deliveries.confirm() }))

@@ -15,8 +15,11 @@ import { commandPart, type ObservedResult, parseLine, splitLines } from './run-r
 export interface CommandOptions {
   /** Shell commands, which come only from the command line. */
   readonly commands: { readonly reset: string | undefined; readonly result: string | undefined }
+  /** Environment variables for the commands. */
   readonly variables: Readonly<Record<string, string>>
+  /** The time limit for the application's start, which also applies to each command. */
   readonly startTimeoutMs: number
+  /** The result of running the application without faults. Absent during those runs themselves. */
   readonly baseline?: ScenarioBaseline
   write(line: string): void
 }
@@ -57,9 +60,13 @@ export class UserCommands {
   /** Runs the --result command, which prints what the application has stored, and parses its lines. */
   async readResult(signal: AbortSignal): Promise<Omit<ObservedResult, 'changedMs'>> {
     const outcome = await this.#run('result', signal)
-    if (outcome instanceof ChildProcessFailure)
-      return { parts: new Map(), failure: `${this.#report(outcome).replace('the', 'The')}.` }
+    if (outcome instanceof ChildProcessFailure) {
+      // The summary starts with "the --result command".
+      const sentence = `${this.#report(outcome).replace('the', 'The')}.`
+      return { parts: new Map(), failure: sentence }
+    }
     this.lines.after = outcome
+    // A result can have several parts, such as one for each output topic. All lines of the command form a single part.
     return { parts: new Map([[commandPart, outcome.map(parseLine)]]) }
   }
 

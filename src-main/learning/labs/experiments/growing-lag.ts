@@ -1,3 +1,5 @@
+// A lab experiment: the user predicts whether a second consumer stops the lag from growing, and then runs each variant on a practice
+// cluster. The `stage` gives a run its clients and shows its progress. A "worker" is a group member with a simulated processing time.
 import { setTimeout as pause } from 'node:timers/promises'
 import { waitFor } from '../../../base/scheduling/wait-for.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
@@ -5,14 +7,14 @@ import { experiment, type Stage } from './experiment.ts'
 import { isSettled, joinLabGroup, type LabMember } from './members.ts'
 
 const topic = 'orders'
-const arrivals = 24
+const orderCount = 24
 const arrivesEveryMs = 120
 /** One and a half times the interval between two orders: working on one order at a time falls behind, and two at a time keeps up. */
 const workMs = 180
 /** The step of the simulated clock. The working time and the interval between orders are multiples of it. */
 const tickMs = 60
-/** The number of orders between two reported steps. */
-const perStep = 6
+/** The number of orders between two progress reports. */
+const ordersPerReport = 6
 /** A final lag of at least this much counts as growing. Two workers always have one or two orders in progress. */
 const growingLagMin = 6
 
@@ -52,16 +54,18 @@ export const growingLag = experiment({
     },
   ],
   why: 'In a consumer group, another member helps only if there is a partition for it. A share group (KIP-932) has no such limit, and does not preserve ordering.',
+  // The sources of the claims above.
   basis: ['SH-01', 'KIP-932', 'KafkaConsumer'],
 
   async run(stage: Stage, { partitions, members, atOnce }: Settings): Promise<readonly [arrived: number, done: number]> {
     await stage.admin.createTopics([{ name: topic, numPartitions: partitions, replicationFactor: 1 }])
     const workers = ['Ada', 'Ben'].slice(0, members).map(name => startWorker(stage, name, atOnce))
     const group = workers.map(({ member }) => member)
+    // `waitFor` polls until the callback returns something other than undefined.
     await waitFor(stage, 'the partition assignment', () => isSettled(group, partitions) || undefined)
     const arrived: Order[] = []
     const producer = stage.producer({ 'linger.ms': 0 })
-    for (let atMs = 0; atMs < arrivals * arrivesEveryMs; atMs += tickMs) {
+    for (let atMs = 0; atMs < orderCount * arrivesEveryMs; atMs += tickMs) {
       if (atMs % arrivesEveryMs === 0) {
         const order = { value: String(arrived.length + 1), partition: (arrived.length + 1) % partitions }
         const { offset } = await producer.send({ topic, ...order })
@@ -71,7 +75,8 @@ export const growingLag = experiment({
       await waitFor(stage, 'the next orders', () => workers.every(worker => !worker.isFetching(arrived)) || undefined)
       await pause(tickMs)
       for (const worker of workers) worker.tick()
-      if ((atMs + tickMs) % (perStep * arrivesEveryMs) === 0) reportProgress(stage, arrived, workers)
+      const isReportDue = (atMs + tickMs) % (ordersPerReport * arrivesEveryMs) === 0
+      if (isReportDue) reportProgress(stage, arrived, workers)
     }
     return [arrived.length, workers.flatMap(({ done }) => done).length]
   },
@@ -100,6 +105,7 @@ interface Worker {
 
 function startWorker(stage: Stage, name: string, atOnce: number): Worker {
   const done: string[] = []
+  // The orders in progress. `tick` counts down `leftMs` and then calls `finish`, which lets the consumer commit and poll again.
   let work: { readonly orders: readonly string[]; leftMs: number; finish(): void } | undefined
   const properties = { 'max.poll.records': atOnce, 'enable.auto.commit': false }
   const member = joinLabGroup(stage, name, topic, properties, async records => {
@@ -107,11 +113,11 @@ function startWorker(stage: Stage, name: string, atOnce: number): Worker {
     await new Promise<void>(finish => (work = { orders: records.map(({ value }) => value ?? ''), leftMs: workMs, finish }))
     await member.consumer.commitSync()
   })
-  const waits = ({ value, partition }: Order) => member.partitions().includes(partition) && !done.includes(value)
+  const isWaitingForWorker = ({ value, partition }: Order) => member.partitions().includes(partition) && !done.includes(value)
   return {
     member,
     done,
-    isFetching: arrived => work === undefined && arrived.some(waits),
+    isFetching: arrived => work === undefined && arrived.some(isWaitingForWorker),
     tick() {
       if (work === undefined) return
       work.leftMs -= tickMs
@@ -126,13 +132,16 @@ function startWorker(stage: Stage, name: string, atOnce: number): Worker {
 function reportProgress(stage: Stage, arrived: readonly Order[], workers: readonly Worker[]): void {
   const finished = workers.flatMap(({ done }) => done)
   const waiting = arrived.map(({ value }) => value).filter(order => !finished.includes(order))
+  // Each order is drawn as a tile.
+  const waitingColour = 1
+  const doneColour = 2
   const toTiles = (values: readonly string[], colour: number) =>
     arrived
       .filter(({ value }) => values.includes(value))
       .map(({ value, partition, offset }) => ({ text: value, colour, position: { topic, partition, offset } }))
   const picture: Picture = [
-    { label: 'Lag', note: String(waiting.length), tiles: toTiles(waiting, 1) },
-    ...workers.map(({ member, done }) => ({ label: `${member.name} processed`, tiles: toTiles(done, 2) })),
+    { label: 'Lag', note: String(waiting.length), tiles: toTiles(waiting, waitingColour) },
+    ...workers.map(({ member, done }) => ({ label: `${member.name} processed`, tiles: toTiles(done, doneColour) })),
   ]
   stage.report({ actor: 'Customers', text: `${arrived.length} orders have arrived: the lag is ${waiting.length}`, picture })
 }

@@ -1,6 +1,8 @@
 // Finds consumers that disconnected soon after receiving a record, and so may have crashed on it. That is only reported if one of
 // the received records is odd: it is in another format than its neighbours, or contradicts its schema.
 // Example: billing committed offset 40, received offsets 40 to 44 and disconnected. Offset 42 is malformed JSON, so it is reported.
+// A `Position` is what the brokers have observed of a consumer's fetches in one partition. A `Draft` is a finding before it is merged
+// with others that have the same cause.
 import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
 import type { Position } from '../../../../broker-core/traffic/positions.ts'
 import type { Draft } from '../finding.ts'
@@ -16,7 +18,7 @@ import {
 } from './client-context.ts'
 import { findRetryLoops } from './retry-loops.ts'
 
-/** The partition and offset at which a consumer disconnected. */
+/** The partition and offset at which a consumer disconnected. The record that it failed on, if any, is at or after that offset. */
 interface Exit extends Stop {
   readonly consumed: ConsumedTopic
   readonly groupId: string | undefined
@@ -26,7 +28,7 @@ interface Exit extends Stop {
 /** A consumer that fails on a record exits soon after receiving it. Its library may retry for a while first. */
 const exitWithinMs = 15_000
 
-/** A consumer that keeps coming back to the record is reported as `poison-record` instead. */
+/** Reports each exit at an odd record, unless the consumer keeps coming back to the record. That is reported as `poison-record`. */
 export const exitAtOddRecord: Check = context => {
   const loops = findRetryLoops(context)
   const isLooping = ({ groupId, topic, partition }: Exit) =>
@@ -60,6 +62,7 @@ function listExits(context: ClientContext, consumed: ConsumedTopic, position: Po
  * last, and any other group that disconnected after the records began to arrive.
  */
 function listCandidateGroups(context: ClientContext, consumed: ConsumedTopic, position: Position): CommittedPartition[] {
+  // There is one entry for each group in which this client has fetched or committed an offset. Its `row` has the group and the times.
   const groupCommits = listCommitted(context, consumed, position.partition)
   const [lastActive, ...others] = groupCommits.sort((one, other) => other.row.lastMs - one.row.lastMs)
   if (lastActive === undefined) return []
@@ -86,6 +89,7 @@ function findExit(
   if (wasProcessedByOtherMember(receivedEnd, groupOffset, ownCommit)) return undefined
 
   const hasUncommittedRecords = groupOffset !== undefined && groupOffset < receivedEnd
+  // The consumer's last Fetch request stands for the time of its exit.
   const hasExitedSoon = requestedMs - deliveredMs <= exitWithinMs
   if (!hasUncommittedRecords && !hasExitedSoon) return undefined
 
@@ -104,7 +108,7 @@ function findExit(
   }
 }
 
-/** Whether the group has committed past the received records, and further than this client has. Then they can be processed. */
+/** Whether the group has committed past the received records, and further than this client has. If so, those records are harmless. */
 function wasProcessedByOtherMember(
   receivedEnd: number,
   groupOffset: number | undefined,

@@ -1,8 +1,10 @@
-// Estimates how fast a group's lag is changing now, from the lag right after each commit. Each of those lags is an error bar, so
-// the result is a range: the slopes of all straight lines that pass through the bars. If that range excludes 0, the lag has a direction.
+// Estimates how fast a group's lag is changing now, from the lag right after each commit. Sampling gives each of those lags only as an
+// error bar, from `low` to `high`. So the result is a range too: the slopes of all straight lines that pass through the bars. If that
+// range excludes 0, the lag has a direction.
 // 1. Fit lines to the last 3 commits, then to the last 5, 8 and so on. Each longer period narrows the range.
 // 2. Stop at the first period that contradicts the more recent ones, because the trend has changed within it.
 // Before each fit, the bars are lengthened by the lag's ordinary fluctuation, so that it is not mistaken for a trend.
+// A "decline" is a run of commits that each leave a lower lag than the one before. It is "short" if it has up to three commits.
 import { type CommitLag, type Decline, isShortDecline, listDeclines } from './lag-at-commits.ts'
 import { commitIntervalMaxMs } from './lag-points.ts'
 import { computeMidpoint, type ErrorBar, findSlopeRange, measureNoise, type SlopeRange } from './slope-range.ts'
@@ -46,8 +48,9 @@ function listPeriods(commits: readonly CommitLag[]): (readonly CommitLag[])[] {
   })
 }
 
-/** The measured noise may be only a third of a sudden step in the lag, because a line can be tilted to pass close to both sides. */
+/** Noise is measured as the distance from a fitted line. That can be as little as a third of a sudden step in the lag, so it is tripled. */
 const noiseMargin = 3
+/** The safety factor for sawtooth heights and bursts. */
 const sawtoothMargin = 1.5
 
 function measureFluctuation(commits: readonly CommitLag[]): Fluctuation {
@@ -61,7 +64,8 @@ function measureFluctuation(commits: readonly CommitLag[]): Fluctuation {
 
 /** Returns the size of the largest decline that is likely to recur. */
 function estimateSawtoothHeight(declines: readonly Decline[], nowMs: number): number {
-  const isRecent = ({ last }: Decline) => nowMs - last.atMs <= commitIntervalMaxMs
+  const isRecent = ({ last: lastCommit }: Decline) => nowMs - lastCommit.atMs <= commitIntervalMaxMs
+  // Only declines that are larger than the error bars count.
   const largestFirst = declines.filter(it => it.exceedsError).sort((one, other) => other.records - one.records)
   // The largest short decline counts only if it is recent. An old one may have been a single event, so the second largest is used.
   const [largest, secondLargest] = largestFirst.filter(isShortDecline)
@@ -73,7 +77,7 @@ function estimateSawtoothHeight(declines: readonly Decline[], nowMs: number): nu
 
 /** Returns the slopes that fit the commits of one period. */
 function fitPeriod(period: readonly CommitLag[], { sawtoothHeight, deviation }: Fluctuation): SlopeRange {
-  // The burst of the first commit lies before the period.
+  // A commit's `burst` is the largest sudden rise in lag since the previous commit. For the first commit, that lies before the period.
   const largestBurst = period.slice(1).reduce((most, it) => Math.max(most, it.burst), 0)
   const noiseAllowance = noiseMargin * measureNoise(period)
   const sawtoothAllowance = sawtoothMargin * Math.max(sawtoothHeight, largestBurst)

@@ -1,4 +1,5 @@
-// Sentences about a group's lag, shared by its findings and its headline.
+// Sentences about a group's lag, shared by its findings and its headline. Lag counts offsets, whereas `waitingRecords` is 0 if those
+// offsets hold nothing that a consumer would receive.
 import { formatDuration } from '../../../shared/text/numbers.ts'
 import type { PartitionState } from './partition-state.ts'
 import type { GroupContext } from './group-context.ts'
@@ -25,6 +26,7 @@ export function explainEmptyLag({ partitions, waitingRecords }: GroupContext): s
   return hasLagWithoutRecords ? 'Its lag consists of transaction markers or aborted records.' : undefined
 }
 
+/** Says how many records are waiting to be consumed, and for how long the oldest one has been. */
 export function describeBacklog(context: GroupContext): string {
   const { detail, partitions, waitingRecords } = context
   if (waitingRecords === 0)
@@ -32,6 +34,7 @@ export function describeBacklog(context: GroupContext): string {
       hasUnknownLag(partitions) ? describeUnknownLag(partitions) : 'No records are waiting.',
       explainEmptyLag(context),
     )
+  // If no partition knows the age, the time lag of the whole group is used.
   const ageMs = findOldestAgeMs(partitions) ?? detail.summary.lagMs
   return asSentence(`${formatWaiting(partitions)}${ageMs === null ? '' : `, the oldest for ${formatDuration(ageMs)}`}`)
 }

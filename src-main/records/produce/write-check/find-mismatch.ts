@@ -2,6 +2,8 @@
 // with a sample of the topic's records, and with the topic's subject in the registry.
 // Example: plain JSON for a topic of Avro records → "is plain JSON, but the topic’s recent values are Avro…".
 // A part is "framed", or has an "envelope", if a prefix or a header names its schema.
+// The sample (`usage`) consists of *windows*: consecutive records from several positions in the topic. `usage.expected` is the format that
+// most of them have, and `hasEstablishedFormat` says that there are enough of them to trust it over the registry.
 import { contextPrefix } from '../../../connections/registry/schema-reader.ts'
 import { formatNames } from '../../../contract/envelope.ts'
 import { findInvalidUuid } from '../../../formats/decoders/avro/avro-write.ts'
@@ -64,14 +66,14 @@ function findPoisonProblem(
 const describeConflict = (format: PartFormat, { part, usage: { mostFrequent } }: MismatchContext): string | undefined =>
   mostFrequent && `is ${format.label}, but the topic’s recent ${part}s are ${mostFrequent.label}`
 
-/** The record list can show every framing and binary format, but a consumer reads only the topic's usual one. */
+/** Reports a part in another format than the topic's usual one. This app could decode it, but the topic's consumers could not. */
 function findFormatMismatch(format: PartFormat, context: MismatchContext): string | undefined {
   const { mostFrequent, windows, hasEstablishedFormat, expected } = context.usage
   if (mostFrequent === undefined || !hasEstablishedFormat) return undefined
   if (format.problem !== undefined && mostFrequent.kind === 'envelope') return `cannot be read with its schema: ${format.problem}`
   // A topic that is migrating to a schema still has plain records.
   if (expected.kind === 'partly-framed' && format.kind === 'text') return undefined
-  // The sample has windows from several positions in the topic. The conflict must hold for them too, not just for the newest records.
+  // The conflict must hold for most of the sample, not just for the newest records.
   const isConflict = conflicts(format, mostFrequent) && isDominant(windows, sampled => conflicts(format, sampled))
   return isConflict ? describeConflict(format, context) : undefined
 }
@@ -84,6 +86,7 @@ function conflicts(format: PartFormat, sampled: PartFormat): boolean {
   if (sampled.kind === 'envelope') return !format.hasUnavailableSchema
   if (sampled.hasUnavailableSchema) return format.kind === 'text'
   // The sampled part is binary without a schema. Such formats are detected by heuristics, so two of them never count as a conflict.
+  // The framing `bare` means that the record does not name its schema. `hex` is the decoder for unrecognized bytes.
   const isFramed = format.envelope !== undefined && format.envelope.framing !== 'bare'
   const isSampledFormatRecognized = sampled.decoder !== 'hex'
   return isFramed || format.isJson || (format.kind === 'text' && isSampledFormatRecognized)
@@ -133,14 +136,14 @@ function findForeignSubject(
   { part, usage, subject, getsNewSchemaIds }: MismatchContext,
 ): string | undefined {
   if (usedSubject === undefined || removeContext(usedSubject) === subject.name) return undefined
-  // A copy moves a schema to the target's subject, unless its subject is named after the record.
+  // A copy registers a schema from a subject such as `source-value` under the target's own subject, so that is no mismatch.
   if (getsNewSchemaIds && usedSubject.endsWith(`-${part}`)) return undefined
   const sampledSubjects = usage.windows.flat().flatMap(it => it.envelope?.subject ?? [])
   const sampleUsesOnlyTopicSubject = sampledSubjects.every(it => removeContext(it) === subject.name)
   return sampleUsesOnlyTopicSubject ? `uses the subject ${usedSubject}, but the topic’s subject is ${subject.name}` : undefined
 }
 
-/** Avro allows any string, but consumers that convert the logical type fail. */
+/** Reports an invalid value in an Avro field of the logical type `uuid`. Avro accepts any string, but consumers that convert it fail. */
 function findUuidMismatch(
   bytes: Uint8Array,
   record: WrittenBytes,

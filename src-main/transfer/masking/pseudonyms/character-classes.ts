@@ -1,3 +1,4 @@
+// Masking replaces sensitive text with a pseudonym. This file makes the pseudonym as hard to process as the original.
 // A consumer may fail on an emoji, an accent or a quote, so a pseudonym has characters of the same classes as its original. The
 // classes are emoji and the four ranges in `letterClasses`. Symbols are kept as they are.
 // Example: the id `Zoë` first gets an ASCII pseudonym such as `Kwb`. `restoreClasses` turns that into `Kwà`, because `b` is the
@@ -6,7 +7,7 @@ import { letterA } from '../ascii.ts'
 
 const alphabetSize = 26
 
-/** 26 replacements for each range of codes. They have the same size in UTF-8 as their originals, and the first range is Latin-1. */
+/** 26 replacement letters for each range of code points: Latin-1, extended Latin, other two-byte UTF-8, and three-byte UTF-8. */
 const letterClasses = [
   { highestCode: 0xff, letters: 'éàáâãäåæçèêëìíîïðñòóôõöøùú' },
   { highestCode: 0x36f, letters: 'łāăąćčďēėęěğīľńňőřśşšťūůźž' },
@@ -17,7 +18,7 @@ const letterClasses = [
 const firstEmoji = 0x1f400
 const emojiCount = 256
 
-/** Punctuation, spaces, currency signs, invisible characters and broken Unicode stay, as ASCII punctuation does. */
+/** Whether a character has no class: ASCII, punctuation, spaces, currency signs, invisible characters and broken Unicode. */
 const isSymbol = (character: string): boolean => /[\p{ASCII}\p{P}\p{Z}\p{Sc}\p{Cc}\p{Cf}\p{Cs}\uFFFD]/u.test(character)
 
 const isSurrogatePair = (character: string): boolean => character.length > 1
@@ -30,13 +31,16 @@ function pickFromClass(character: string, index: number): string {
   return letterClass?.letters.charAt(index) ?? ''
 }
 
-/** `pseudonym` has a lower-case ASCII letter wherever `original` has a code beyond ASCII. Those letters choose the new characters. */
+/**
+ * Gives an ASCII pseudonym the character classes of its original. Wherever `original` has a non-ASCII code unit, `pseudonym` has a
+ * lower-case letter, which selects the replacement from the class.
+ */
 export function restoreClasses(original: string, pseudonym: string): string {
   const letterIndexAt = (at: number) => pseudonym.charCodeAt(at) - letterA
   const restoreCharacter = (character: string, at: number) => {
     const isAscii = character < '\u0080'
     if (isAscii) return pseudonym.charAt(at)
-    // An emoji takes two codes, so the pseudonym has two letters for it. They are read as a number in base 26.
+    // An emoji takes two code units, so the pseudonym has two letters for it. They are read as a number in base 26.
     const index = isSurrogatePair(character) ? letterIndexAt(at) * alphabetSize + letterIndexAt(at + 1) : letterIndexAt(at)
     const replacement = pickFromClass(character, index)
     const isUppercase = /\p{Lu}/u.test(character)
@@ -46,8 +50,8 @@ export function restoreClasses(original: string, pseudonym: string): string {
 }
 
 /**
- * Returns one character for each class of non-ASCII characters in a text, and each symbol that often needs escaping: `Zoë
- * O'Brién` gives `'é`. The result is sorted, so that it reveals neither positions nor counts.
+ * Returns one character for each class of non-ASCII characters in a text, and each symbol that often needs escaping:
+ * `Zoë O'Brién` gives `'é`. The result is sorted, so that it reveals neither positions nor counts.
  */
 export function sampleUnusualCharacters(text: string): string {
   const unusualCharacters = text.match(/["%&';<>\\|]|[^ -~]/gu)

@@ -7,10 +7,10 @@ const lengthBytesPerEntry = 2
 /** What an entry takes in the hash table: a slot has 8 bytes, and the table is at most half full. */
 const slotBytes = 16
 
-/** No entry starts at position 0. */
+/** The position that stands for "not found", and that marks an empty slot. No entry starts there. */
 export const notCached = 0
 
-/** Scratch space for one text and its pseudonym. UTF-8 takes at most three bytes for each code. */
+/** Scratch space for one text and its pseudonym. UTF-8 takes at most three bytes for each UTF-16 code unit. */
 const scratch = Buffer.allocUnsafeSlow(3 * 2 * textBytesMax)
 
 /**

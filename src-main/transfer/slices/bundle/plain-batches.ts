@@ -14,36 +14,45 @@ import type { BatchCodecs } from '../../../../broker-core/kafka/records/batch-wr
 import { CorruptRecords } from '../../../../broker-core/kafka/records/record-varint.ts'
 
 /*
- * zstd gains little on individually compressed batches, so a bundle stores them uncompressed. The original codec is stored in the
- * leader epoch field, which is meaningless in another cluster.
+ * A bundle is a file with an extract (a "slice") of a cluster's topics. It compresses many batches together with zstd, which gains
+ * little on batches that are already compressed. So each batch is decompressed first. The number of its original codec is stored in its
+ * leader epoch field, which is meaningless in another cluster. 0 means that the batch is stored as it was.
  */
 
-/** Converts batches to the form in which a bundle stores them. Each result is valid only until the next one. */
+/** Leaves the compression level to the codec. */
+const defaultLevel = undefined
+
+/** Converts batches to the form in which a bundle stores them. Each result is valid only until the next, which may reuse its buffer. */
 export function* plainBatches(chunks: readonly Uint8Array[], codecs: BatchCodecs): Generator<Uint8Array> {
-  let copy = new Uint8Array()
+  let copyBuffer = new Uint8Array()
   for (const chunk of chunks)
     for (const batch of batchesIn(chunk)) {
       const codec = batchCompression(batch, 0) ?? 'none'
-      const plain = codec === 'none' || batchRecordCount(batch, 0) === 0 ? undefined : decompressed(batch, codecs)
-      if (plain === undefined && batch.length > copy.length) copy = new Uint8Array(batch.length * 2)
-      if (plain === undefined) copy.set(batch)
-      const stored = plain ?? copy.subarray(0, batch.length)
-      stampOffsetAndEpoch(stored, 0, batchBaseOffset(batch, 0), plain === undefined ? 0 : compressionNames.indexOf(codec))
+      const hasCompressedRecords = codec !== 'none' && batchRecordCount(batch, 0) !== 0
+      const decompressed = hasCompressedRecords ? tryDecompress(batch, codecs) : undefined
+      if (decompressed === undefined) {
+        // The batch is copied, so that overwriting its leader epoch does not change the caller's bytes.
+        if (batch.length > copyBuffer.length) copyBuffer = new Uint8Array(batch.length * 2)
+        copyBuffer.set(batch)
+      }
+      const stored = decompressed ?? copyBuffer.subarray(0, batch.length)
+      const codecNumber = decompressed === undefined ? 0 : compressionNames.indexOf(codec)
+      stampOffsetAndEpoch(stored, 0, batchBaseOffset(batch, 0), codecNumber)
       yield stored
     }
 }
 
-/** A batch that can't be decompressed is kept unchanged: it may be the very bug that the slice is meant to reproduce. */
-function decompressed(batch: Uint8Array, codecs: BatchCodecs): Uint8Array | undefined {
+/** Returns undefined for a corrupt batch. It is then stored unchanged, because it may be the bug that the slice is meant to reproduce. */
+function tryDecompress(batch: Uint8Array, codecs: BatchCodecs): Uint8Array | undefined {
   try {
-    return recompressBatch(batch, 'none', undefined, codecs)
+    return recompressBatch(batch, 'none', defaultLevel, codecs)
   } catch (error) {
     if (error instanceof CorruptRecords || error instanceof CompressionError) return undefined
     throw error
   }
 }
 
-/** Recompresses the batches of a stored piece with their original codecs. Throws CorruptRecords. */
+/** Recompresses a piece (consecutive batches of one partition, as read from a bundle) with the original codecs. Throws CorruptRecords. */
 export function restoreCodecs(piece: Uint8Array, codecs: BatchCodecs): Uint8Array {
   if (wholeBatchesBytes(piece) < piece.length) throw new CorruptRecords('a batch is cut off')
   const batches = [...batchesIn(piece)]
@@ -57,5 +66,5 @@ function restoreCodec(batch: Uint8Array, codecs: BatchCodecs): Uint8Array {
   if (codec === undefined || batchCompression(batch, 0) !== 'none') throw new CorruptRecords('a batch names no valid codec')
   // Recompressing computes a new checksum, which would hide any corruption.
   if (!batchCrcIsValid(batch, 0, codecs.crc32c)) throw new CorruptRecords('a batch has a wrong checksum')
-  return recompressBatch(batch, codec, undefined, codecs)
+  return recompressBatch(batch, codec, defaultLevel, codecs)
 }

@@ -22,6 +22,7 @@ sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule require
 
 export interface PasteBoxProps {
   readonly isOpen: boolean
+  /** Focuses the text field even if the box is open from the start. It always gets the focus when the user opens the box. */
   readonly hasFocus: boolean
   readonly onOpen: (isOpen: boolean) => void
   readonly onPaste: (pasted: PastedConnection) => void
@@ -33,8 +34,9 @@ export function PasteBox({ isOpen, hasFocus, onOpen, onPaste }: PasteBoxProps) {
   const [text, setText] = useState('')
   const [pasted, setPasted] = useState<PastedConnection | undefined>()
   const [failure, setFailure] = useState<Failure | undefined>()
+  // If the text configures several clusters, these are their names, and the user has to pick one.
   const [clusters, setClusters] = useState<readonly string[]>([])
-  const read = async (settings: string, cluster?: string) => {
+  const applySettings = async (settings: string, cluster?: string) => {
     try {
       const found = await bridge.call('connections.readSettings', { text: settings, cluster })
       setClusters(found.clusters ?? [])
@@ -73,12 +75,12 @@ export function PasteBox({ isOpen, hasFocus, onOpen, onPaste }: PasteBoxProps) {
           setText(changed)
           setClusters([])
         }}
-        onPaste={({ clipboardData }) => text === '' && void read(clipboardData.getData('text').slice(0, charactersMax))}
+        onPaste={({ clipboardData }) => text === '' && void applySettings(clipboardData.getData('text').slice(0, charactersMax))}
         hint={words.hint}
         autoFocus={hasFocus || !wasOpenAtStart || pasted !== undefined}
       />
       {failure !== undefined && <FailureText failure={failure} />}
-      {clusters.length > 0 && <ClusterChoice clusters={clusters} onChoose={cluster => void read(text, cluster)} />}
+      {clusters.length > 0 && <ClusterChoice clusters={clusters} onChoose={cluster => void applySettings(text, cluster)} />}
       <div className={styles.pasteActions}>
         <SettingsFile
           onText={loaded => {
@@ -87,7 +89,7 @@ export function PasteBox({ isOpen, hasFocus, onOpen, onPaste }: PasteBoxProps) {
           }}
           onFailure={setFailure}
         />
-        <Button disabled={text.trim() === ''} onClick={() => void read(text)}>
+        <Button disabled={text.trim() === ''} onClick={() => void applySettings(text)}>
           {words.fill}
         </Button>
       </div>
@@ -111,15 +113,16 @@ const ClusterChoice = ({ clusters, onChoose }: ClusterChoiceProps) => (
   </div>
 )
 
-interface FileButtonProps {
+interface SettingsFileProps {
   readonly onText: (text: string) => void
   readonly onFailure: (failure: Failure | undefined) => void
 }
 
 /** Loads a file into the text field, so that the user can review it first. */
-function SettingsFile({ onText, onFailure }: FileButtonProps) {
+function SettingsFile({ onText, onFailure }: SettingsFileProps) {
   const read = async (file: File) => {
     try {
+      // A file in UTF-16 has two bytes for each character.
       if (file.size > charactersMax * 2) throw new Error(words.tooLarge(file.name))
       onText(decodeText(new Uint8Array(await file.arrayBuffer())).text.slice(0, charactersMax))
       onFailure(undefined)
@@ -134,11 +137,12 @@ function SettingsFile({ onText, onFailure }: FileButtonProps) {
   )
 }
 
+/** Reports which settings were taken from the text, and which were not. */
 function Outcome({ pasted }: { readonly pasted: PastedConnection }) {
-  const { form, bootstrap, sources, problems, withoutEffect, unknown, outOfScope } = pasted
+  const { form: detectedFormat, bootstrap, sources, problems, withoutEffect, unknown, outOfScope } = pasted
   return (
     <div className={styles.outcome} role="status">
-      <span>{sources.length === 0 ? words.nothing : words.readAs(form)}</span>
+      <span>{sources.length === 0 ? words.nothing : words.readAs(detectedFormat)}</span>
       {sources.length > 0 && <Sources sources={sources} />}
       {sources.length > 0 && bootstrap === null && <span className="warn">{words.noAddress}</span>}
       {problems.map(problem => (
@@ -167,6 +171,6 @@ const Sources = ({ sources }: Pick<PastedConnection, 'sources'>) => (
 )
 
 function formatNames(names: readonly string[]): string {
-  const more = names.length - namesShownMax
-  return more > 0 ? words.more(names.slice(0, namesShownMax).join(', '), more) : names.join(', ')
+  const hiddenCount = names.length - namesShownMax
+  return hiddenCount > 0 ? words.more(names.slice(0, namesShownMax).join(', '), hiddenCount) : names.join(', ')
 }

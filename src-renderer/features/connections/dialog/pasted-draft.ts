@@ -1,9 +1,12 @@
+// Converts pasted client settings and key store files to fields of the *draft*, which is the state of the connection dialog's form.
 import type { KeyStoreContents, PastedConnection } from '../../../../src-main/contract/views/pasted.ts'
 import type { ConnectionDraft } from './draft.ts'
 import { createSaslDraft } from '../security/sasl-draft.ts'
 import { createRegistryOauthDraft } from './service-draft.ts'
 
-const secret = (text: string) => ({ text, isForgotten: false })
+/** `isForgotten` would mean that the user wants the stored secret deleted. */
+const toSecretField = (text: string) => ({ text, isForgotten: false })
+const toOptionalSecretField = (text: string | undefined) => (text === undefined ? undefined : toSecretField(text))
 
 /** Returns only the draft fields that the pasted settings specify, so that the others keep their values. */
 export function draftFromPastedSettings({ bootstrap, security, secrets, registry }: PastedConnection): Partial<ConnectionDraft> {
@@ -18,16 +21,16 @@ export function draftFromPastedSettings({ bootstrap, security, secrets, registry
     serverName,
     verify,
     verifyName,
-    password: secrets.password === undefined ? undefined : secret(secrets.password),
-    keyPem: secrets.keyPem === undefined ? undefined : secret(secrets.keyPem),
-    oauthSecret: secrets.oauthSecret === undefined ? undefined : secret(secrets.oauthSecret),
-    sessionToken: secrets.sessionToken === undefined ? undefined : secret(secrets.sessionToken),
+    password: toOptionalSecretField(secrets.password),
+    keyPem: toOptionalSecretField(secrets.keyPem),
+    oauthSecret: toOptionalSecretField(secrets.oauthSecret),
+    sessionToken: toOptionalSecretField(secrets.sessionToken),
     registryUrl: registry.url,
     registryUsername: registry.username,
-    registryPassword: secrets.registryPassword === undefined ? undefined : secret(secrets.registryPassword),
-    registryToken: secrets.registryToken === undefined ? undefined : secret(secrets.registryToken),
-    registryClientSecret: secrets.registryClientSecret === undefined ? undefined : secret(secrets.registryClientSecret),
-    // Another registry must not get the tokens of the previous one.
+    registryPassword: toOptionalSecretField(secrets.registryPassword),
+    registryToken: toOptionalSecretField(secrets.registryToken),
+    registryClientSecret: toOptionalSecretField(secrets.registryClientSecret),
+    // A pasted registry URL replaces the OAuth fields too, even with empty ones, so that it does not get the previous registry's tokens.
     ...((registry.url ?? registry.oauth) && createRegistryOauthDraft(registry.oauth)),
     logicalCluster: registry.logicalCluster,
     identityPool: registry.identityPool,
@@ -46,9 +49,10 @@ export function draftFromKeyStore(
   { trustedPem, certificatePem, keyPem }: KeyStoreContents,
   draft: Pick<ConnectionDraft, 'caPem'>,
 ): Partial<ConnectionDraft> {
+  const keepsExistingCa = keyPem !== null && draft.caPem !== ''
   return {
-    ...(trustedPem === null || (keyPem !== null && draft.caPem !== '') ? {} : { caPem: trustedPem }),
+    ...(trustedPem === null || keepsExistingCa ? {} : { caPem: trustedPem }),
     ...(certificatePem === null ? {} : { certificatePem }),
-    ...(keyPem === null ? {} : { keyPem: secret(keyPem), keyPassword: '' }),
+    ...(keyPem === null ? {} : { keyPem: toSecretField(keyPem), keyPassword: '' }),
   }
 }

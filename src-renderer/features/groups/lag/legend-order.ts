@@ -1,3 +1,4 @@
+// Orders the legend of the lag chart, which has one line for each consumer group.
 import { useState } from 'react'
 import { greatestValue, type TimeRange } from '../../../charts/series.ts'
 import type { LagLine } from './use-lag-lines.ts'
@@ -24,6 +25,7 @@ export function orderGroups(lines: readonly LagLine[], range: TimeRange, previou
   return orderedGroups
 }
 
+/** Calls `orderGroups` with the order of the previous render. */
 export function useLegendOrder(lines: readonly LagLine[], range: TimeRange): readonly string[] {
   const [previous, setPrevious] = useState<readonly string[]>([])
   const ordered = orderGroups(lines, range, previous)

@@ -16,7 +16,7 @@ interface OffsetRow {
 }
 
 const headerLine = 'topic,partition,offset'
-/** Matches the limit in the contract. */
+/** A reset request takes at most this many offsets. */
 const linesMax = 100_000
 
 export function formatOffsetsAsCsv(
@@ -39,7 +39,8 @@ export type ParsedOffsets =
 
 /**
  * Parses a table of topics, partitions and offsets, as written by Kafka's tools or a spreadsheet. Columns are identified by their
- * headers, or else assumed to be in that order. If there is a group column, only the rows for `group` are used. Errors include the line number.
+ * headers, or else assumed to be in that order. If there is a group column, only the rows for `group` are used.
+ * Errors include the line number.
  */
 export function parseOffsetsCsv(text: string, group: string): ParsedOffsets {
   try {
@@ -94,6 +95,7 @@ const countRequiredHeaders = (headers: readonly string[]): number =>
 /** Splits the text into rows, and finds the columns by the header row. Without a complete header, they are inferred. */
 function parseTable(text: string): Table {
   const textWithoutBom = text.replace(/^\uFEFF/, '')
+  // `findLayout` detects the separator and the header row. It prefers the row with the most known headers.
   const { separator, head: headerRow } = findLayout(textWithoutBom, countRequiredHeaders)
   const parser = new CsvParser(separator)
   const rows = [...parser.take(textWithoutBom), ...parser.end()].filter(row => !isComment(row))
@@ -123,7 +125,7 @@ function inferColumns(rows: readonly CsvRow[]): Table {
     : { rows, columns: { topic: 0, partition: 1, offset: 2 }, groupColumn: undefined }
 }
 
-/** Also matches a line such as `sep=;`, which tells Excel the separator. */
+/** Matches a line that starts with `#`, and one such as `sep=;`, which tells Excel the separator. */
 const isComment = ({ cells: [first] }: CsvRow): boolean => /^\s*(#|sep=.$)/.test(first?.text ?? '')
 
 function readOffsets({ rows, columns }: Table): ParsedOffsets {
@@ -174,7 +176,7 @@ function parseOffsetRow({ topic, partition, offset }: Cells): OffsetRow | string
   return { topic, partition: partitionNumber, offset: offsetNumber }
 }
 
-/** An ambiguous number has an error message in `ambiguity` instead of a value, but is still a number. */
+/** A number whose separator can be read in two ways has an error message in `ambiguity` instead of a value, but is still a number. */
 const looksLikeNumber = ({ value, ambiguity }: ParsedNumber): boolean => (value ?? ambiguity) !== undefined
 
 const isNumberCell = (text: string): boolean => looksLikeNumber(parseNumberCell(text))

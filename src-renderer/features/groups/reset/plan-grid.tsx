@@ -1,3 +1,4 @@
+// The preview of an offset reset. For each partition, `from` is the committed offset now, and `to` is the one after the reset.
 import { memo } from 'react'
 import type { ResetPlan, ResetRow } from '../../../../src-main/contract/views/resets.ts'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
@@ -65,6 +66,7 @@ const columns: readonly Column<ResetRow>[] = [
   { id: 'note', title: planTexts.note, widthPx: 170, value: ({ note }) => note, render: ({ note }) => note ?? '' },
 ]
 
+/** Shows the timestamp of the record that the group will consume first after the reset. */
 function RecordTime({ row }: { readonly row: ResetRow }) {
   const timeZone = useTimeZone()
   if (row.to >= row.endOffset) return <span className="muted">{planTexts.atEnd}</span>

@@ -6,6 +6,7 @@ import type { StateStore, Subtopology } from '../../../../src-main/contract/view
 export type GraphNode = { readonly id: string } & (
   | { readonly kind: 'topic'; readonly topic: string }
   | { readonly kind: 'subtopology'; readonly subtopology: Subtopology }
+  /** A sink whose topic is chosen for each record, and so is unknown. */
   | { readonly kind: 'dynamic-sink' }
   | { readonly kind: 'store'; readonly store: StateStore }
 )

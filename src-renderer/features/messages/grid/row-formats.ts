@@ -16,24 +16,28 @@ export interface RowFormats {
 /** The number of rows checked. Most topics have one format. */
 const sampleRows = 50
 
-/** The formats of all keys or values, the most frequent first. Null if no row has any. */
+/** Names the formats in a sample of the keys or values, the most frequent first, such as "JSON, Text". Null if the sample is empty. */
 export function detectFormat(rows: readonly RecordRow[], part: 'key' | 'value'): DetectedFormat | null {
   const sample = samplePreviews(rows, part)
   const counts = new Map<string, number>()
   for (const { decoder } of sample) counts.set(decoder, (counts.get(decoder) ?? 0) + 1)
-  const names = [...counts].toSorted((a, b) => b[1] - a[1]).map(([name]) => name)
-  const [first] = names
-  if (first === undefined) return null
-  const reason = sample.find(({ decoder }) => decoder === first)?.reason ?? ''
-  const title = names.map(decoderTitle).join(', ')
+  const decoders = [...counts].toSorted((a, b) => b[1] - a[1]).map(([name]) => name)
+  const [mostFrequent] = decoders
+  if (mostFrequent === undefined) return null
+  const reason = sample.find(({ decoder }) => decoder === mostFrequent)?.reason ?? ''
+  const title = decoders.map(decoderTitle).join(', ')
   return { title, reason: texts.view.readAs(title, reason) }
 }
 
-/** Stops early, because the live view passes thousands of rows ten times a second. */
+/**
+ * Returns the first decoded keys or values. Skips transaction markers, damaged rows, empty payloads, and poison pills, which lack the
+ * topic's format. It stops early, because the live view passes thousands of rows ten times a second.
+ */
 function samplePreviews(rows: readonly RecordRow[], part: 'key' | 'value'): Preview[] {
   const sample: Preview[] = []
   for (const row of rows) {
-    const preview = row.control === null && row.damage === undefined ? row[part] : null
+    const isDataRecord = row.control === null && row.damage === undefined
+    const preview = isDataRecord ? row[part] : null
     if (preview !== null && preview.decoder !== 'empty' && preview.poison === undefined) sample.push(preview)
     if (sample.length === sampleRows) break
   }

@@ -78,8 +78,9 @@ function planScan(
 ): { readonly scope: 'none' | 'truncated' | 'all'; readonly rowsToScan: readonly RecordRow[] } {
   // In the live view, words are only matched against the previews.
   if (filter === null || (usesPreviews && isLive)) return { scope: 'none', rowsToScan: [] }
+  // For a single word, a complete preview decides, so only truncated rows need a scan.
   if (isOneWord(filter)) return { scope: 'truncated', rowsToScan: loadedRows.filter(hasTruncatedPreview) }
-  // Only the worker evaluates conditions, and only it can explain several words that may have been misread.
+  // Only the worker evaluates conditions. Several words are scanned too, because the explanation can point out a mistyped condition.
   return { scope: 'all', rowsToScan: loadedRows }
 }
 
@@ -92,6 +93,7 @@ function chooseState(usesPreviews: boolean, scanResult: RowScan | undefined, isS
 
 /** While the first scan for a new query is running, the previous query's rows stay on screen. */
 function useRowsOnScreen(matchingRows: readonly RecordRow[], loadedRows: readonly RecordRow[], isOutdated: boolean) {
+  // `useLast` returns the last value that was not undefined.
   const previousRows = useLast(isOutdated ? undefined : matchingRows)
   return useMemo(
     () => (isOutdated ? keepLoaded(previousRows ?? [], loadedRows) : matchingRows),
@@ -107,6 +109,7 @@ function useExplanation(scanResult: RowScan | undefined, scansAllRows: boolean) 
   return { explanation: lastExplanation, isExplanationOutdated: scanResult === undefined }
 }
 
+/** Whether the query is a single word of letters, digits, `_` and `-`, which cannot be mistaken for a condition. */
 const isOneWord = (filter: ScanFilter): boolean => filter.kind === 'query' && /^[\p{L}\p{N}][\p{L}\p{N}_-]*$/u.test(filter.text)
 
 /** Returns undefined unless the query consists only of plain words. */
@@ -177,6 +180,7 @@ async function scanNewRows(previousScan: RowScan, rows: readonly RecordRow[], si
     if (item.kind === 'hits') for (const row of item.rows) hits.add(rowKey(row))
     const isComplete = item.kind === 'done' && item.reason === 'range-done'
     if (!isComplete) continue
+    // Rows keep their earlier result. The others match if this scan has found them.
     const matches = new Map(rows.map(rowKey).map(key => [key, previousScan.matches.get(key) ?? hits.has(key)]))
     return { ...previousScan, matches, scanned: previousScan.scanned + item.scanned, ...mergeExplanations(previousScan, item) }
   }

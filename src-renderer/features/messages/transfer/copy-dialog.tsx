@@ -35,6 +35,7 @@ const ratePerSecondMax = 100_000_000
  * copy of this topic was interrupted, it is shown first.
  */
 export function CopyDialog({ onClose, ...origin }: CopyOrigin & { readonly onClose: () => void }) {
+  // `origin` is the state of the message list from which the dialog was opened: its topic, search and selection.
   const { connection, topic } = origin.context
   const writableConnections = useConnections(state => state.connections).filter(it => !it.readOnly)
   const writableConnectionIds = writableConnections.map(target => target.id)
@@ -44,6 +45,7 @@ export function CopyDialog({ onClose, ...origin }: CopyOrigin & { readonly onClo
   const requestOrProblem = buildCopyRequest(origin, form)
   const request = 'problem' in requestOrProblem ? null : requestOrProblem
   const formProblem = 'problem' in requestOrProblem ? requestOrProblem.problem : undefined
+  // With null as its input, the call is not made.
   const preview = useCall('transfer.previewCopy', useDebounced(run === undefined ? request : null, debounceMs))
   const ratePerSecond = parseRecordRate(form.rate).value ?? null
   const disabledReason = formProblem ?? findRateProblem(form.rate) ?? findPreviewProblem(preview)
@@ -87,6 +89,7 @@ export function CopyDialog({ onClose, ...origin }: CopyOrigin & { readonly onClo
 
 function findRateProblem(text: string): string | undefined {
   if (text.trim() === '') return undefined
+  // `ambiguity` is an error message for a number that can be read in two ways.
   const { value, ambiguity } = parseRecordRate(text)
   const isValid = value !== undefined && Number.isInteger(value) && value > 0 && value <= ratePerSecondMax
   return isValid ? undefined : (ambiguity ?? copyTexts.badRate)
@@ -140,6 +143,7 @@ interface RunningCopyProps {
   readonly onClose: () => void
 }
 
+/** Shows the progress or the result of a copy. Continuing an interrupted copy starts a new run, which is then shown. */
 function RunningCopy({ run, onShowRun, onClose }: RunningCopyProps) {
   const { request } = run
   // The run is always a copy, but its type also covers imports and exports.

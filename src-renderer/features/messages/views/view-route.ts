@@ -2,6 +2,8 @@ import type { SavedView } from '../../../../src-main/contract/calls/saved.ts'
 import type { RouteOf } from '../../../navigation/pages.ts'
 import { texts } from './texts.ts'
 
+// A saved view is a named search with its table layout, for one topic or for any. A route is the address of a page in the UI.
+
 /** The topic that the user has open. `at` is the position at which it was opened. */
 export type OpenTopic = Pick<RouteOf<'topic'>, 'connection' | 'topic'> & { readonly at?: RouteOf<'topic'>['at'] | undefined }
 
@@ -15,6 +17,7 @@ export function toViewRoute({ name, topic }: SavedView, open: OpenTopic): RouteO
     kind: 'topic',
     connection: open.connection,
     topic: topic ?? open.topic,
+    // This `view` is the tab of the topic's page. The saved view is in `shown`.
     view: 'messages',
     ...startPosition,
     shown: { view: name },

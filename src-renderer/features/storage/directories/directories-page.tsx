@@ -1,3 +1,4 @@
+// An *entry* is a folder or file in a log directory, usually the folder of one partition. Its `directory` is an index into `directories`.
 import { useEffect, useMemo, useRef, useState } from 'react'
 import type { Failure } from '../../../../src-main/contract/failure.ts'
 import type { DirectoriesItem, DirectoryEntry, LogDirectoryView } from '../../../../src-main/contract/views/directories.ts'
@@ -25,65 +26,56 @@ export function DirectoriesPage({ connection }: { readonly connection: string })
         <EmptyState title={texts.none}>{texts.noneHint}</EmptyState>
       </Page>
     )
-  return (
-    <Page label={texts.page}>
-      {data === undefined ? (
-        failure === undefined ? (
-          <Skeleton lines={12} />
-        ) : (
-          <FailureState failure={failure} />
-        )
-      ) : (
-        <Directories connection={connection} state={data} />
-      )}
-    </Page>
-  )
+  const placeholder = failure === undefined ? <Skeleton lines={12} /> : <FailureState failure={failure} />
+  return <Page label={texts.page}>{data === undefined ? placeholder : <Directories connection={connection} state={data} />}</Page>
 }
 
 function Directories({ connection, state }: { readonly connection: string; readonly state: DirectoriesState }) {
   const { directories, entries, isComplete } = state
-  const [chosen, choose] = useState<number | null>(null)
+  const [chosenDirectory, setChosenDirectory] = useState<number | null>(null)
   const [tab, setTab] = useState<ContentsTab>('topics')
-  const shown = useMemo(
-    () => (chosen === null ? entries : entries.filter(({ directory }) => directory === chosen)),
-    [entries, chosen],
+  const shownEntries = useMemo(
+    () => (chosenDirectory === null ? entries : entries.filter(({ directory }) => directory === chosenDirectory)),
+    [entries, chosenDirectory],
   )
-  const topics = useMemo(() => computeTopicUsage(shown), [shown])
-  const others = useMemo(() => shown.filter(({ kind }) => kind !== 'partition'), [shown])
-  const sum = (value: 'readCount' | 'entryCount') => directories.reduce((all, it) => all + it[value], 0)
-  const facts = texts.facts(
+  const topics = useMemo(() => computeTopicUsage(shownEntries), [shownEntries])
+  const nonPartitionEntries = useMemo(() => shownEntries.filter(({ kind }) => kind !== 'partition'), [shownEntries])
+  const sumCounts = (field: 'readCount' | 'entryCount') => directories.reduce((all, it) => all + it[field], 0)
+  const totalsText = texts.facts(
     topics.length,
     topics.reduce((all, { replicaCount }) => all + replicaCount, 0),
-    shown.reduce((all, { sizeBytes }) => all + sizeBytes, 0),
+    shownEntries.reduce((all, { sizeBytes }) => all + sizeBytes, 0),
   )
-  const summary = useMemo(() => summarizeSpace(directories, shown, topics), [directories, shown, topics])
+  const summary = useMemo(() => summarizeSpace(directories, shownEntries, topics), [directories, shownEntries, topics])
   const formatBroker = (directory: number) => texts.directories.broker(directories[directory]?.brokerId ?? null)
   const open = (topic: string, partition?: number) =>
     openPage({ kind: 'topic', connection, topic, view: 'storage', ...(partition === undefined ? {} : { part: { partition } }) })
+  // Until all entries have been read, the headline shows the progress.
+  const headline = isComplete
+    ? describeSpace(summary)
+    : ({ tone: 'muted', main: texts.reading(sumCounts('readCount'), sumCounts('entryCount')), rest: '' } as const)
   return (
     <>
       <PageHead
-        {...(isComplete
-          ? describeSpace(summary)
-          : { tone: 'muted', main: texts.reading(sum('readCount'), sum('entryCount')), rest: '' })}
+        {...headline}
         isTitle
         isLive={false}
         note={
           <>
-            {facts}
+            {totalsText}
             {isComplete && <Findings summary={summary} onOpen={open} onRemovable={() => setTab(tabForRemovable(summary))} />}
           </>
         }
       />
       <div className={styles.page}>
-        <DirectoryList directories={directories} entries={entries} chosen={chosen} onChoose={choose} />
-        <SpaceMap topics={topics} others={others} nameOf={formatBroker} onOpen={open} />
+        <DirectoryList directories={directories} entries={entries} chosen={chosenDirectory} onChoose={setChosenDirectory} />
+        <SpaceMap topics={topics} others={nonPartitionEntries} nameOf={formatBroker} onOpen={open} />
         <ContentsCard
           connection={connection}
           topics={topics}
           directories={directories}
           tab={tab}
-          entries={shown}
+          entries={shownEntries}
           onTab={setTab}
         />
       </div>
@@ -91,7 +83,7 @@ function Directories({ connection, state }: { readonly connection: string; reado
   )
 }
 
-/** Returns the tab that lists removable data: whole replicas are under other files, and leftover files under their topic. */
+/** Returns the tab that lists removable data. Stray and deleted replicas are in `others`, and leftover segment files in `topics`. */
 const tabForRemovable = ({ removable }: SpaceSummary): ContentsTab =>
   removable.strayBytes > 0 || removable.deletedBytes > 0 ? 'others' : 'topics'
 
@@ -106,12 +98,13 @@ interface FindingsProps {
 
 /** Links to removable files and to the most skewed topic, if there are any. */
 function Findings({ summary: { removable, uneven }, onOpen, onRemovable }: FindingsProps) {
-  const soonBytes = removable.leftoverBytes + removable.deletedBytes
+  // Brokers remove leftover files and deleted replicas by themselves. Stray replicas stay until the user deletes them.
+  const autoRemovedBytes = removable.leftoverBytes + removable.deletedBytes
   return (
     <>
-      {soonBytes + removable.strayBytes > 0 && (
+      {autoRemovedBytes + removable.strayBytes > 0 && (
         <button type="button" className={styles.finding} title={words.removableHint} onClick={onRemovable}>
-          {words.removable(soonBytes, removable.strayBytes)}
+          {words.removable(autoRemovedBytes, removable.strayBytes)}
         </button>
       )}
       {uneven !== undefined && (
@@ -145,24 +138,22 @@ function useDirectories(connection: string): {
     timer.current = undefined
     setData({ directories, isComplete, entries: [...entries.current.values()] })
   }
-  const latest = useRef<DirectoriesItem | undefined>(undefined)
+  const latestItem = useRef<DirectoriesItem | undefined>(undefined)
   useEffect(() => () => clearTimeout(timer.current), [])
-  const { failure } = useStream(
-    'directories.watch',
-    { connection },
-    item => {
-      for (const entry of item.entries) entries.current.set(`${entry.directory} ${entry.name}`, entry)
-      for (const key of item.gone) entries.current.delete(key)
-      const isFirst = latest.current === undefined
-      latest.current = item
-      if (item.isComplete || isFirst) show(item)
-      else timer.current ??= setTimeout(() => latest.current !== undefined && show(latest.current), showEveryMs)
-    },
-    () => {
-      entries.current.clear()
-      latest.current = undefined
-    },
-  )
+  // Each item has only the entries that have changed, and the keys of those that are gone.
+  const applyItem = (item: DirectoriesItem) => {
+    for (const entry of item.entries) entries.current.set(`${entry.directory} ${entry.name}`, entry)
+    for (const key of item.gone) entries.current.delete(key)
+    const isFirst = latestItem.current === undefined
+    latestItem.current = item
+    if (item.isComplete || isFirst) show(item)
+    else timer.current ??= setTimeout(() => latestItem.current !== undefined && show(latestItem.current), showEveryMs)
+  }
+  const resetOnStreamStart = () => {
+    entries.current.clear()
+    latestItem.current = undefined
+  }
+  const { failure } = useStream('directories.watch', { connection }, applyItem, resetOnStreamStart)
   return { data, failure }
 }
 

@@ -7,9 +7,10 @@ import { fitView, type StripItem, type StripView } from './strip-layout.ts'
  * segments, batches and records that have been loaded. The view is the visible byte range.
  * The selection is a `StoragePart`: a partition, segment, batch or record. For example, `{ partition: 0, segment: 500, batch: 4096 }`
  * is the batch at byte 4,096 of the segment with the base offset 500.
+ * A layer's `items` are byte ranges on the axis, and `partOf(index)` returns the part that an item stands for.
  */
 
-/** Returns the partition, and its broker if one is selected, that a part belongs to. */
+/** Returns the partition that a part belongs to. It keeps `broker`, which says whose replica is shown. */
 export const toPartitionPart = ({
   partition,
   broker,

@@ -1,3 +1,4 @@
+// Builds the StreamsGroupHeartbeat responses (KIP-1071). Each starts from `response.zero`, which has the default of every field.
 import { errorCode } from '../../../../kafka/model/kafka-errors.ts'
 import { streamsGroupHeartbeat } from '../../../../kafka/protocol/messages/88-streams-group-heartbeat.ts'
 import { listInputTopics, streamsStatus } from '../../../../kafka/protocol/streams-group-parts.ts'
@@ -14,16 +15,18 @@ import { type ResolvedTopology, summarize, type Topology } from './topology.ts'
 type Response = StreamsHeartbeatReply['response']
 type Status = NonNullable<Response['status']>[number]
 
-/** What a heartbeat has led to. */
+/** The state after the coordinator has processed a heartbeat. */
 interface Outcome {
   readonly group: StreamsGroup
   readonly member: StreamsMember
-  /** The member before the heartbeat. */
+  /** The member before the heartbeat. Undefined if it is new. */
   readonly before: StreamsMember | undefined
+  /** The tasks that the member says it owns. Null if the heartbeat does not list them. */
   readonly reported: readonly TopicIdPartitions[] | null
   readonly topology: Topology
+  /** The topology, checked against the topics that exist. */
   readonly resolved: ResolvedTopology
-  /** The setting that delays the assignment. */
+  /** The name of the setting that is delaying the new assignment, if there is one. */
   readonly delayedBy: string | undefined
 }
 
@@ -37,13 +40,14 @@ export const acceptLeave = ({ memberId, memberEpoch }: StreamsHeartbeat): Stream
   missingTopics: [],
 })
 
-/** STR-08 */
+/** Builds the response to a successful heartbeat. It includes the tasks and the endpoints only if the member may lack them (STR-08). */
 export function acceptHeartbeat(request: StreamsHeartbeat, outcome: Outcome, context: GroupContext): StreamsHeartbeatReply {
   const { group, member, before, reported } = outcome
   const isJoining = request.memberEpoch === joinEpoch
-  const hasChanged = before === undefined || !haveSamePartitions(before.assigned, member.assigned)
+  const hasAssignmentChanged = before === undefined || !haveSamePartitions(before.assigned, member.assigned)
   // A client reports its tasks after a failed heartbeat. The response that it missed may have changed its assignment.
-  const isBehind = reported !== null && !reportsExactly(reported, member.assigned)
+  const reportsOtherTasks = reported !== null && !reportsExactly(reported, member.assigned)
+  // The coordinator asks for a description of the topology when a member joins, and until it has stored or rejected one.
   const lacksDescription = isJoining || (group.description === undefined && !group.isDescriptionRejected)
   const response: Response = {
     ...streamsGroupHeartbeat.response.zero,
@@ -53,7 +57,7 @@ export function acceptHeartbeat(request: StreamsHeartbeat, outcome: Outcome, con
     taskOffsetIntervalMs: streamsSetting(context, group.groupId, 'task.offset.interval.ms'),
     acceptableRecoveryLag: streamsSetting(context, group.groupId, 'acceptable.recovery.lag'),
     status: listStatuses(request, outcome, context),
-    ...(isJoining || hasChanged || isBehind ? listTasks(member.assigned) : {}),
+    ...(isJoining || hasAssignmentChanged || reportsOtherTasks ? listTasks(member.assigned) : {}),
     topologyDescriptionRequired:
       request.caller.apiVersion >= 1 && lacksDescription && member.topologyEpoch === outcome.topology.epoch,
     endpointInformationEpoch: group.endpointEpoch,
@@ -71,6 +75,7 @@ function listStatuses({ caller }: StreamsHeartbeat, outcome: Outcome, context: G
   if (member.topologyEpoch < topology.epoch)
     add('STALE_TOPOLOGY', `The member has topology epoch ${member.topologyEpoch}, but the group has ${topology.epoch}.`)
   if (delayedBy !== undefined) add('ASSIGNMENT_DELAYED', `The assignment is waiting for ${delayedBy}.`)
+  // INVALID is not one of the protocol's status codes.
   if (problem !== undefined && problem.status !== 'INVALID') add(problem.status, problem.detail)
   if (group.shutdownMemberId !== undefined)
     add('SHUTDOWN_APPLICATION', `Member ${group.shutdownMemberId.slice(0, 200)} requested the shutdown of the application.`)
@@ -80,7 +85,7 @@ function listStatuses({ caller }: StreamsHeartbeat, outcome: Outcome, context: G
   return statuses
 }
 
-/** For interactive queries: the input partitions of each member that has an `application.server`. */
+/** For interactive queries, returns the input partitions of each member that has an `application.server`. */
 function listEndpoints({ group, topology }: Outcome, { metadata }: GroupContext): Response['partitionsByUserEndpoint'] {
   const inputs = new Map(topology.subtopologies.map(it => [it.subtopologyId, listInputTopics(it)]))
   const listPartitions = ({ subtopologyId, partitions }: TaskIds) =>
