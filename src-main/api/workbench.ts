@@ -66,12 +66,12 @@ export interface ApiOptions {
   readonly env?: ClientEnv | undefined
 }
 
-/** What handlers can use without opening the workbench. */
+/** What handlers can use without opening the workbench. A `Once` is a function that creates its value on the first call. */
 export interface ApiContext extends ApiOptions, Time {
   readonly state: {
     /** Without a UI, the workbench only observes the cluster and never moves leaders by itself. */
     hasUi: boolean
-    /** The groups that were running during the last reset of a test cluster. */
+    /** The groups that kept running while the last reset of a test cluster deleted their records. */
     emptiedGroups: ReadonlySet<string>
     /** Called when the local cluster's data has been replaced, for example by a reset. Unset until the workbench is open. */
     onReplaced?: (event: ClusterReplaced) => void
@@ -113,6 +113,7 @@ export async function openWorkbench(context: ApiContext): Promise<Workbench> {
   // The first access to a monitor starts it.
   if (host !== undefined) monitors.of(localConnection)
   context.state.onReplaced = event => {
+    // The new brokers may have other addresses, so the connection and its client are renewed.
     connections.localMoved(context.requireHost().bootstrap)
     void clusters.replace(localConnection, event)
     // Poll as soon as the new brokers are running, because a window may have triggered the first poll too early.
@@ -155,6 +156,7 @@ function openClients(context: ApiContext, directoryEnv: ClientEnv | undefined) {
   const storedClusterIds = openClusterIds(dataDirectory, reportProblem)
   // Each connection is pinned to a cluster id, so that it cannot reach another cluster at the same address unnoticed.
   const pins = connectionPins({ connections, stored: storedClusterIds, localClusterId: () => host?.shape.clusterId })
+  // The write guards reject changes on read-only connections, and record the others in the audit log.
   const writeGuards = createWriteGuards(connections, { add: entry => void context.auditLog().then(log => log.add(entry)) })
   const clusters = openClusters(
     connections,
@@ -228,6 +230,7 @@ function createMonitoring(
   const timelines = createTimelines({
     folderOf: connection => findHistoryFolder('timeline', connection),
     hostOf: connection => (connection === localConnection ? host : undefined),
+    // No local cluster is passed, so the timeline reads the metadata log's files only for an opened log directory.
     metadataLogOf: metadataDirectory(undefined, openTarget),
     nowMs,
     timers,

@@ -7,7 +7,7 @@ import type { AuditEntry } from '../contract/views/app.ts'
 import { feed } from '../base/scheduling/watch.ts'
 import { replaceFileSync, retryWhileLockedSync } from '../base/files/file-operations.ts'
 
-const entry = z.object({
+const entrySchema = z.object({
   atMs: z.number(),
   connection: z.string(),
   connectionName: z.string(),
@@ -19,55 +19,60 @@ const entry = z.object({
   tookMs: z.number(),
 })
 
-/** The list of changes to other clusters. Keeps the last `auditMax` entries, also across restarts. */
+/** The list of changes that the user has made to external clusters. It keeps the last `auditMax` entries, even across restarts. */
 export interface AuditLog {
   add(entry: Omit<AuditEntry, 'id'>): void
+  /** Yields the existing entries, and then new ones until the signal aborts. A null connection means all connections. */
   read(connection: string | null, signal: AbortSignal): AsyncGenerator<AuditEntry, void>
 }
 
 const pollIntervalMs = 1_000
 
 /**
- * Opens a file of JSON lines, to which the app and any number of commands append. It is trimmed to the newest `auditMax` entries
+ * Opens a file of JSON lines, to which the app and any number of CLI commands append. It is trimmed to the newest `auditMax` entries
  * whenever it reaches twice as many.
  */
 export function openAuditLog(dataDirectory: string, reportProblem: (problem: string) => void): AuditLog {
   const path = join(dataDirectory, 'audit.jsonl')
+  // The entries in memory. A feed keeps the newest items, and streams them to its readers.
   const entries = feed<AuditEntry>(auditMax)
-  const push = (one: Omit<AuditEntry, 'id'>) => entries.push({ id: entries.pushed + 1, ...one })
+  const publish = (entry: Omit<AuditEntry, 'id'>) => entries.push({ id: entries.pushed + 1, ...entry })
   let knownLines: readonly string[] = []
-  /** Loads the entries that are new in the file. Returns false if its last line is incomplete. */
-  const load = (): boolean => {
+  /** Publishes the entries that are new in the file. Returns false if its last line is incomplete, as after a crash. */
+  const loadNewEntries = (): boolean => {
     const lines = readText(path).split('\n')
     const isComplete = lines.pop() === ''
-    for (const one of lines.slice(countOverlap(knownLines, lines)).map(parseLine)) if (one !== undefined) push(one)
+    const newLines = lines.slice(countOverlap(knownLines, lines))
+    for (const entry of newLines.map(parseLine)) if (entry !== undefined) publish(entry)
     knownLines = lines
     return isComplete
   }
-  const append = (one: Omit<AuditEntry, 'id'>) => {
+  const append = (entry: Omit<AuditEntry, 'id'>) => {
     mkdirSync(dataDirectory, { recursive: true, mode: 0o700 })
-    const lineBreak = load() ? '' : '\n'
+    const isLastLineComplete = loadNewEntries()
+    const lineBreak = isLastLineComplete ? '' : '\n'
     if (knownLines.length + 1 >= auditMax * 2) trim(path, knownLines.slice(-auditMax))
-    retryWhileLockedSync(() => appendFileSync(path, `${lineBreak}${JSON.stringify(one)}\n`, { mode: 0o600 }))
+    retryWhileLockedSync(() => appendFileSync(path, `${lineBreak}${JSON.stringify(entry)}\n`, { mode: 0o600 }))
   }
-  let isBroken = false
+  let hasReportedFailure = false
   return {
-    add(one) {
+    add(entry) {
       try {
-        append(one)
-        isBroken = false
-        load()
+        append(entry)
+        hasReportedFailure = false
+        // The entry is published by reading it back, in order with those of other processes.
+        loadNewEntries()
       } catch (error) {
-        if (!isBroken) reportProblem(`could not write the audit log: ${(error as Error).message}`)
-        isBroken = true
-        push(one)
+        if (!hasReportedFailure) reportProblem(`could not write the audit log: ${(error as Error).message}`)
+        hasReportedFailure = true
+        publish(entry)
       }
     },
     async *read(connection, signal) {
-      const timer = setInterval(load, pollIntervalMs).unref()
+      const timer = setInterval(loadNewEntries, pollIntervalMs).unref()
       try {
-        load()
-        for await (const one of entries.read(signal)) if (connection === null || one.connection === connection) yield one
+        loadNewEntries()
+        for await (const entry of entries.read(signal)) if (connection === null || entry.connection === connection) yield entry
       } finally {
         clearInterval(timer)
       }
@@ -83,7 +88,10 @@ function trim(path: string, keptLines: readonly string[]): void {
   }
 }
 
-/** Returns how many lines at the start of the file were read before. Another process may have trimmed it since. */
+/**
+ * Returns how many lines at the start of the file were read before. Another process may have trimmed the file since, so this finds the
+ * longest ending of `known` with which `lines` starts. For `a b c` and `b c d`, the result is 2.
+ */
 function countOverlap(known: readonly string[], lines: readonly string[]): number {
   const start = known.findIndex((_, from) => known.slice(from).every((line, index) => line === lines[index]))
   return start < 0 ? 0 : known.length - start
@@ -98,4 +106,4 @@ function readText(path: string): string {
 }
 
 /** Undefined for an invalid line: a crash may have cut off the last one. */
-const parseLine = (line: string): Omit<AuditEntry, 'id'> | undefined => entry.safeParse(tryParseJson(line)).data
+const parseLine = (line: string): Omit<AuditEntry, 'id'> | undefined => entrySchema.safeParse(tryParseJson(line)).data

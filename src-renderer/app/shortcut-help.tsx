@@ -7,33 +7,41 @@ import { texts } from './texts.ts'
 
 const words = texts.keys
 
-const always = [
+/** The shortcuts that are listed on every screen. */
+const commonShortcuts = [
   ['↑ ↓', words.move],
   ['Enter', words.open],
   ['Home End', words.ends],
   ['Esc', words.close],
 ] as const
 
-const names: Readonly<Record<string, string>> = { ' ': 'Space', PageDown: 'Page down', PageUp: 'Page up' }
-const keyText = ({ key, mod }: ScreenKey) =>
-  `${mod === true ? 'Ctrl ' : ''}${names[key] ?? (key.length === 1 && mod === true ? key.toUpperCase() : key)}`
+const keyNames: Readonly<Record<string, string>> = { ' ': 'Space', PageDown: 'Page down', PageUp: 'Page up' }
 
+/** For example `Ctrl K` or `Page down`. */
+function formatShortcut({ key, mod: needsCtrl }: ScreenKey): string {
+  const isCtrlWithCharacter = needsCtrl === true && key.length === 1
+  const name = keyNames[key] ?? (isCtrlWithCharacter ? key.toUpperCase() : key)
+  return needsCtrl === true ? `Ctrl ${name}` : name
+}
+
+/** The dialog that lists the keyboard shortcuts. */
 export function ShortcutHelp() {
   const isOpen = useOverlays(state => state.isHelpOpen)
+  // Each mounted screen or panel has registered a list of shortcuts. The latest one is shown first.
   const screens = useScreenShortcuts(state => state.screens)
   const keys = screens.toReversed().flat()
   return (
     <Dialog title={words.title} isOpen={isOpen} onClose={() => setHelpOpen(false)} widthPx={420}>
       <div className={styles.keys}>
         {keys.map(key => (
-          <Fragment key={`${keyText(key)} ${key.label}`}>
+          <Fragment key={`${formatShortcut(key)} ${key.label}`}>
             <span>
-              <kbd>{keyText(key)}</kbd>
+              <kbd>{formatShortcut(key)}</kbd>
             </span>
             <span>{key.label}</span>
           </Fragment>
         ))}
-        {always.map(([key, label]) => (
+        {commonShortcuts.map(([key, label]) => (
           <Fragment key={key}>
             <span>
               <kbd>{key}</kbd>

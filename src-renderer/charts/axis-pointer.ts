@@ -1,3 +1,5 @@
+// Pointer input for a chart's horizontal axis: dragging pans it or selects a range, and the wheel zooms. The chart describes itself as an
+// `InteractiveAxis`, and `useAxisPointer` converts pixel positions to values in the axis's own unit, such as milliseconds or offsets.
 import { useEffect, useMemo, type MouseEvent, type PointerEvent, type RefObject } from 'react'
 import { useLatestValue } from '../bridge/use-latest-value.ts'
 import type { AxisRange } from './axis-range.ts'
@@ -10,7 +12,7 @@ type WheelStep =
 
 /** Some mice and browsers report lines instead of pixels. */
 const linePx = 16
-/** Browsers report a pinch as a wheel with Ctrl, in much smaller steps. */
+/** The zoom speeds, per scrolled pixel. Browsers report a pinch as a wheel event with Ctrl, in much smaller steps. */
 const wheelZoom = 0.003
 const pinchZoom = 0.01
 
@@ -18,7 +20,8 @@ type Wheel = Pick<WheelEvent, 'deltaX' | 'deltaY' | 'deltaMode' | 'shiftKey' | '
 
 /** The wheel zooms. With Shift, or when scrolling horizontally, it pans. */
 export function wheelStep(event: Wheel, atPx: number): WheelStep {
-  const unitPx = event.deltaMode === 0 ? 1 : linePx
+  const isInPixels = event.deltaMode === 0
+  const unitPx = isInPixels ? 1 : linePx
   const deltaX = event.deltaX * unitPx
   const deltaY = event.deltaY * unitPx
   if (event.shiftKey || Math.abs(deltaX) > Math.abs(deltaY)) return { kind: 'pan', byPx: deltaX === 0 ? deltaY : deltaX }
@@ -41,7 +44,8 @@ export function pointIn({ currentTarget, clientX, clientY }: MouseEvent | WheelE
 export interface InteractiveAxis {
   readonly widthPx: number
   readonly range: () => AxisRange
-  readonly pan: (from: AxisRange, by: number) => void
+  /** Shows `startRange` shifted by `distance`. */
+  readonly pan: (startRange: AxisRange, distance: number) => void
   /** Returns false to let the page scroll as usual. */
   readonly zoom: (factor: number, around: number, isPinch: boolean) => boolean
   /** If a drag from this point selects a range instead of panning, returns the callback that receives the range. */
@@ -54,10 +58,18 @@ export interface InteractiveAxis {
 /** A press becomes a drag when the pointer has moved this far. */
 const dragThresholdPx = 4
 
+/** The state at the moment when the button was pressed. */
+interface Press {
+  readonly x: number
+  readonly range: AxisRange
+  /** Receives the selected range, if dragging selects one instead of panning. */
+  readonly mark: ((part: AxisRange) => void) | undefined
+}
+
 /** Distinguishes clicks from drags, and converts pixels to the axis's unit. */
 export class AxisGesture {
   readonly #axis: () => InteractiveAxis
-  #press: { readonly x: number; readonly range: AxisRange; readonly mark: ((part: AxisRange) => void) | undefined } | null = null
+  #press: Press | null = null
   #isDrag = false
 
   constructor(axis: () => InteractiveAxis) {
@@ -75,10 +87,10 @@ export class AxisGesture {
     this.#isDrag = press !== null && (this.#isDrag || Math.abs(point.x - press.x) >= dragThresholdPx)
     this.#axis().onHover(this.#isDrag ? null : point)
     if (press === null || !this.#isDrag) return false
-    const start = this.#at(press.x, press.range)
-    const now = this.#at(point.x, press.range)
-    if (press.mark === undefined) this.#axis().pan(press.range, start - now)
-    else press.mark({ from: Math.min(start, now), to: Math.max(start, now) })
+    const pressedValue = this.#toAxisValue(press.x, press.range)
+    const currentValue = this.#toAxisValue(point.x, press.range)
+    if (press.mark === undefined) this.#axis().pan(press.range, pressedValue - currentValue)
+    else press.mark({ from: Math.min(pressedValue, currentValue), to: Math.max(pressedValue, currentValue) })
     return true
   }
 
@@ -88,15 +100,16 @@ export class AxisGesture {
     this.#press = null
   }
 
-  /** Returns whether the axis handled the wheel step. */
+  /** Applies a turn of the wheel. Returns whether the axis handled it. */
   turn(step: WheelStep): boolean {
     const range = this.#axis().range()
-    if (step.kind === 'zoom') return this.#axis().zoom(step.factor, this.#at(step.atPx, range), step.isPinch)
-    this.#axis().pan(range, this.#at(step.byPx, range) - range.from)
+    if (step.kind === 'zoom') return this.#axis().zoom(step.factor, this.#toAxisValue(step.atPx, range), step.isPinch)
+    const distance = this.#toAxisValue(step.byPx, range) - range.from
+    this.#axis().pan(range, distance)
     return true
   }
 
-  #at(x: number, { from, to }: AxisRange): number {
+  #toAxisValue(x: number, { from, to }: AxisRange): number {
     return from + (x / Math.max(1, this.#axis().widthPx)) * (to - from)
   }
 }
@@ -111,6 +124,7 @@ export function useAxisPointer(box: RefObject<HTMLElement | null>, axis: Interac
       if (event.button === 0) gesture.press(pointIn(event), event.shiftKey)
     },
     onPointerMove: (event: PointerEvent) => {
+      // If no button is down, any earlier press has ended outside the element.
       if (event.buttons === 0) gesture.release(null)
       if (gesture.move(pointIn(event))) event.currentTarget.setPointerCapture(event.pointerId)
     },

@@ -17,10 +17,12 @@ interface SparklineProps {
 /** A sparkline for tables and cards. Hidden from screen readers, because the number beside it conveys what matters. */
 export function Sparkline({ points, range, colour, widthPx = 120, heightPx = 20, isArea = false, top }: SparklineProps) {
   const series = { id: 'line', name: '', colour, points }
-  const greatest = Math.max(1, top ?? 0, greatestValue(points, range))
-  const drawn = chartRows([series], range, widthPx / 2).map(row => {
+  const scaleMax = Math.max(1, top ?? 0, greatestValue(points, range))
+  // Downsamples to one row per two pixels. A row has its position `x`, from 0 to 1, and a value for each series, here only series 0.
+  const pixelPoints = chartRows([series], range, widthPx / 2).map(row => {
     const value = row[valueKey(0)] ?? null
-    return { x: row.x * widthPx, y: value === null ? null : 1 + (heightPx - 2) * (1 - value / greatest) }
+    // The y axis points down, and one pixel stays free at the top and at the bottom. A null is drawn as a gap.
+    return { x: row.x * widthPx, y: value === null ? null : 1 + (heightPx - 2) * (1 - value / scaleMax) }
   })
   return (
     <svg
@@ -31,9 +33,9 @@ export function Sparkline({ points, range, colour, widthPx = 120, heightPx = 20,
       aria-hidden
     >
       {isArea && (
-        <Curve type="linear" points={drawn} baseLine={heightPx} className={styles.area ?? ''} style={{ fill: colour }} />
+        <Curve type="linear" points={pixelPoints} baseLine={heightPx} className={styles.area ?? ''} style={{ fill: colour }} />
       )}
-      <Curve type="linear" points={drawn} className={styles.line ?? ''} style={{ stroke: colour }} />
+      <Curve type="linear" points={pixelPoints} className={styles.line ?? ''} style={{ stroke: colour }} />
     </svg>
   )
 }

@@ -27,34 +27,39 @@ interface DataPlaneOptions {
   readonly env: Env
   readonly directories: LogDirectories
   readonly metadata: MetadataView
+  /** The static and dynamic configs, from which effective values are computed. */
   readonly layers: BrokerLayers
   readonly controller: ControllerChannel
   brokerEpoch(): number
-  /** LEAD-07: `reports` returns the current ones whenever it is called. */
+  /** LEAD-07: tells the controller where this broker's logs end, for an unclean recovery. `reports` returns the current log ends. */
   reportLogEnds(reports: () => readonly LogEndReport[]): void
   storageFailed(failure: StorageFailure): void
   leadershipChanged(change: LeadershipChange): void
+  /** Reports an unexpected error. */
   bug(error: unknown): void
 }
 
 export interface DataPlane {
   readonly replicas: Replicas
+  /** Creates and removes replicas, and changes their roles, according to the metadata. */
   readonly assignment: ReplicaAssignment
+  /** Moves replicas between this broker's log directories. */
   readonly moves: ReplicaMoves
-  /** Applies the current image and all that follow, and starts to watch ISRs. Resolves when the first image is applied. */
+  /** Applies the current metadata image and all later changes, and starts the periodic ISR check. Resolves once the image is applied. */
   start(): Promise<void>
   /** Stops following leaders and applying metadata; logs stay as they are. */
   stop(): void
 }
 
-/** The replicas of one broker, kept as the metadata says, and the loops that follow their leaders. */
+/** Creates a broker's data plane: the replicas that the metadata assigns to it, and a fetch loop for each leader that they follow. */
 export function dataPlane(options: DataPlaneOptions): DataPlane {
   const { config, env, metadata } = options
   const replicas = new Replicas()
-  const limit = new ReplicationThrottle('follower', options.layers, () => env.clock.monotonicMs())
-  const followers = new Followers(leaderId => followerLoop(options, leaderId, limit))
-  const choices = directoryChoices({ ...toController(options), timers: env.timers, logger: env.logger })
-  const moves = replicaMoves(options, replicas, choices.chosen)
+  const followerThrottle = new ReplicationThrottle('follower', options.layers, () => env.clock.monotonicMs())
+  const followers = new Followers(leaderId => createFollowerLoop(options, leaderId, followerThrottle))
+  // Tells the controller which log directory this broker has chosen for each replica.
+  const directoryReporter = directoryChoices({ ...buildControllerOptions(options), timers: env.timers, logger: env.logger })
+  const moves = createReplicaMoves(options, replicas, directoryReporter.chosen)
   const assignment = new ReplicaAssignment({
     nodeId: config.nodeId,
     replicas,
@@ -62,20 +67,20 @@ export function dataPlane(options: DataPlaneOptions): DataPlane {
     directories: options.directories,
     moves,
     recovery: new ReplicaRecovery({ nodeId: config.nodeId, logger: env.logger, reportLogEnds: options.reportLogEnds }),
-    partitionPorts: partitionPorts(options),
+    partitionPorts: createPartitionPorts(options),
     layers: options.layers,
     logger: env.logger,
     leadershipChanged: options.leadershipChanged,
-    directoryChosen: choices.chosen,
+    directoryChosen: directoryReporter.chosen,
     bug: options.bug,
   })
   const shrinkEveryMs = configNumber(config, 'replica.lag.time.max.ms') / 2
   let unsubscribe = () => {}
   let cancelShrink = () => {}
-  const shrinkLater = () => {
+  const scheduleIsrShrink = () => {
     cancelShrink = env.timers.after(shrinkEveryMs, () => {
       for (const replica of replicas.all()) replica.shrinkIsr()
-      shrinkLater()
+      scheduleIsrShrink()
     })
   }
   return {
@@ -83,10 +88,10 @@ export function dataPlane(options: DataPlaneOptions): DataPlane {
     assignment,
     moves,
     start() {
-      const isApplied = assignment.applyAll(metadata.image())
+      const imageApplied = assignment.applyAll(metadata.image())
       unsubscribe = metadata.subscribe(delta => assignment.apply(delta))
-      shrinkLater()
-      return isApplied
+      scheduleIsrShrink()
+      return imageApplied
     },
     stop() {
       unsubscribe()
@@ -94,12 +99,16 @@ export function dataPlane(options: DataPlaneOptions): DataPlane {
       moves.stop()
       cancelShrink()
       followers.stop()
-      choices.close()
+      directoryReporter.close()
     },
   }
 }
 
-function replicaMoves(options: DataPlaneOptions, replicas: Replicas, chosen: (choice: DirectoryChoice) => void): ReplicaMoves {
+function createReplicaMoves(
+  options: DataPlaneOptions,
+  replicas: Replicas,
+  onDirectoryChosen: (choice: DirectoryChoice) => void,
+): ReplicaMoves {
   const { bug, config, directories, env, layers, metadata } = options
   return new ReplicaMoves({
     brokerId: config.nodeId,
@@ -111,30 +120,34 @@ function replicaMoves(options: DataPlaneOptions, replicas: Replicas, chosen: (ch
     throttle: new MoveThrottle(layers, () => env.clock.monotonicMs()),
     configOf: topic => effectiveTopicConfig(layers, topic),
     directoryIdInMetadata(topicId, partition) {
-      const found = metadata.image().topicsById.get(topicId)?.partitions[partition]
-      return found?.directories[found.replicas.indexOf(config.nodeId)]
+      // A partition lists the directory of each replica, in the order of `replicas`.
+      const partitionImage = metadata.image().topicsById.get(topicId)?.partitions[partition]
+      return partitionImage?.directories[partitionImage.replicas.indexOf(config.nodeId)]
     },
-    directoryChosen: chosen,
+    directoryChosen: onDirectoryChosen,
     bug,
   })
 }
 
-const toController = ({ brokerEpoch, config, controller }: DataPlaneOptions) => ({
+/** The options that are common to this broker's requests to the controller. */
+const buildControllerOptions = ({ brokerEpoch, config, controller }: DataPlaneOptions) => ({
   brokerId: config.nodeId,
   brokerEpoch,
   controller,
   timeoutMs: configNumber(config, 'request.timeout.ms'),
 })
 
-function partitionPorts(options: DataPlaneOptions): PartitionPorts {
+/** Collects the dependencies that each replica needs. */
+function createPartitionPorts(options: DataPlaneOptions): PartitionPorts {
   const { config, env, metadata } = options
   return {
     clock: env.clock,
     timers: env.timers,
     logger: env.logger,
-    isrChannel: isrChannel(toController(options)),
+    isrChannel: isrChannel(buildControllerOptions(options)),
     replicaLagTimeMaxMs: configNumber(config, 'replica.lag.time.max.ms'),
     brokers: {
+      // A broker that is unknown, fenced or shutting down has no active epoch, which is expressed as -1.
       activeEpochOf(brokerId) {
         const broker = metadata.image().brokers.get(brokerId)
         return broker === undefined || broker.fenced || broker.inControlledShutdown ? -1 : broker.brokerEpoch
@@ -145,13 +158,13 @@ function partitionPorts(options: DataPlaneOptions): PartitionPorts {
   }
 }
 
-function followerLoop(options: DataPlaneOptions, leaderId: number, limit: CatchUpLimit): FollowerLoop {
+function createFollowerLoop(options: DataPlaneOptions, leaderId: number, limit: CatchUpLimit): FollowerLoop {
   const { config, env, metadata } = options
   const connectionOptions = {
     clientId: `broker-${config.nodeId}-fetcher-0`,
     requestTimeoutMs: configNumber(config, 'replica.socket.timeout.ms'),
     inFlightMax: 1,
-    // A follower writes what it reads at once.
+    // A follower writes the records before its next fetch, so it can borrow the connection's buffer instead of getting a copy.
     lendsBytes: true,
   }
   return new FollowerLoop(

@@ -1,3 +1,6 @@
+// Lists the request handlers of a node's two kinds of listener: the client listeners of a broker, and the controller listener.
+// Requests that change metadata are decided by the active controller, so a broker only forwards them. All others are handled locally,
+// many of them from the `image`, which is the node's current copy of the cluster metadata.
 import type { RaftNode } from '../consensus/raft-node.ts'
 import { endpointOfVoter } from '../consensus/voter-set.ts'
 import { supportedFeatures } from '../controller/feature-levels.ts'
@@ -71,48 +74,54 @@ interface HandlerParts {
   readonly security: BrokerSecurity
   readonly env: Env
   readonly loggers: BrokerLoggers
+  /** This node's part in the metadata quorum, with its `channel` to the active controller. */
   readonly node: MetadataNode
   readonly replicas: Replicas
   readonly directories: LogDirectories
+  /** The static and dynamic configs, from which effective values are computed. */
   readonly layers: BrokerLayers
   readonly topics: TopicCreators
+  /** Verifies with the transaction coordinator that a producer may write to a partition. */
   readonly gate: TransactionGate
+  /** Moves replicas between this broker's log directories. */
   readonly moves: ReplicaMoves
-  /** The APIs of this listener's dispatch, which is made from these handlers. */
+  /** The APIs that this listener serves. It is a function, because they are known only once all handlers have been created. */
   served(): readonly ServedApi[]
 }
 
-/** Brokers check changes of configurations before they forward them. */
-const checkedFirst: readonly Api[] = [alterConfigs, incrementalAlterConfigs]
+/** A broker validates config changes before it forwards them, so these APIs have handlers of their own. */
+const validatedApis: readonly Api[] = [alterConfigs, incrementalAlterConfigs]
 
-/** Forwarded to the active controller by every broker (META-02). */
-const forwarded: readonly Api[] = [
-  ...decisions.map(({ api }) => api).filter(api => api.listeners.includes('broker') && !checkedFirst.includes(api)),
+/** The APIs that a broker forwards as they are (META-02). `decisions` lists APIs whose whole response comes from the active controller. */
+const forwardedApis: readonly Api[] = [
+  ...decisions.map(({ api }) => api).filter(api => api.listeners.includes('broker') && !validatedApis.includes(api)),
   alterUserScramCredentials,
   describeQuorum,
   addRaftVoter,
   removeRaftVoter,
 ]
 
-/** Only the controller checks the permissions for these. Changes of configurations are not among them: brokers answer a part themselves. */
-export const decidedByController: ReadonlySet<number> = new Set([...forwarded, createAcls, deleteAcls].map(({ key }) => key))
+/** The keys of the APIs that only the controller authorizes. Config changes are not included, since brokers handle some themselves. */
+export const decidedByController: ReadonlySet<number> = new Set([...forwardedApis, createAcls, deleteAcls].map(({ key }) => key))
 
 /** The handlers of the client listener, except those that need coordinators. */
 export function clientHandlers(parts: HandlerParts): Handler[] {
   const { config, directories, env, layers, node, replicas } = parts
   const image = () => node.metadata.image()
-  const directory = { replicas, image }
+  const partitionLookup = { replicas, image }
+  // A random number from 0 to 1.
   const fraction = () => env.random.fraction()
   const sessions = new FetchSessions({
     slots: configNumber(config, 'max.incremental.fetch.session.cache.slots'),
+    // A session checks all of its partitions at least this often. That must be well within the time after which a follower lags.
     checkAllWithinMs: configNumber(config, 'replica.lag.time.max.ms') / 6,
     nowMs: () => env.clock.monotonicMs(),
     fraction,
   })
   return [
-    produceHandler({ ...directory, timers: env.timers, gate: parts.gate }),
+    produceHandler({ ...partitionLookup, timers: env.timers, gate: parts.gate }),
     fetchHandler({
-      ...directory,
+      ...partitionLookup,
       clock: env.clock,
       timers: env.timers,
       sessions,
@@ -120,7 +129,7 @@ export function clientHandlers(parts: HandlerParts): Handler[] {
       selectsByRack: configValue(config, 'replica.selector.class').endsWith('RackAwareReplicaSelector'),
       catchUpLimit: new ReplicationThrottle('leader', layers, () => env.clock.monotonicMs()),
     }),
-    listOffsetsHandler(directory),
+    listOffsetsHandler(partitionLookup),
     metadataHandler({
       image,
       fraction,
@@ -128,31 +137,36 @@ export function clientHandlers(parts: HandlerParts): Handler[] {
       createTopics: names => parts.topics.createByName(names),
     }),
     versionsHandler(parts),
-    deleteRecordsHandler({ ...directory, timers: env.timers, cleanupPolicy: topic => cleanupPolicy(layers, topic) }),
-    offsetForLeaderEpochHandler(directory),
+    deleteRecordsHandler({ ...partitionLookup, timers: env.timers, cleanupPolicy: topic => readCleanupPolicy(layers, topic) }),
+    offsetForLeaderEpochHandler(partitionLookup),
     ...securityHandlers(parts),
-    ...forwardedSecurity(parts),
+    ...forwardingSecurityHandlers(parts),
+    // `describingLoggers` handles the resources that are broker loggers, and passes the others on.
     describingLoggers(describeConfigsHandler(layers), { nodeId: config.nodeId, loggers: parts.loggers }),
     alterReplicaLogDirsHandler({
       move: (path, topic, partition) => parts.moves.alter(path, topic, partition),
     }),
     describeLogDirsHandler({ directories: () => directories.describe() }),
     describeClusterHandler({ image, fraction }),
-    describeProducersHandler(directory),
+    describeProducersHandler(partitionLookup),
     listConfigResourcesHandler({ image }),
     describeTopicPartitionsHandler({ image, partitionsMax: configNumber(config, 'max.request.partition.size.limit') }),
     describeClientQuotasHandler({ image }),
-    ...forwarded.map(api => forwardedHandler(api, node.channel)),
-    ...alteringConfigs(parts),
+    ...forwardedApis.map(api => forwardedHandler(api, node.channel)),
+    ...alterConfigsHandlers(parts),
   ]
 }
 
-function alteringConfigs(parts: HandlerParts): Handler[] {
+/**
+ * Each handler wraps the next: `alteringLoggers` applies changes of log levels, `ownConfigsHandler` validates what only this broker can
+ * check, such as key store paths, and `forwardedHandler` sends the rest to the controller.
+ */
+function alterConfigsHandlers(parts: HandlerParts): Handler[] {
   const { config, loggers, node } = parts
-  const own = ownConfigChecks(parts)
+  const brokerChecks = ownConfigChecks(parts)
   return [
-    ownConfigsHandler(forwardedHandler(alterConfigs, node.channel), own),
-    alteringLoggers(ownConfigsHandler(forwardedHandler(incrementalAlterConfigs, node.channel), own), {
+    ownConfigsHandler(forwardedHandler(alterConfigs, node.channel), brokerChecks),
+    alteringLoggers(ownConfigsHandler(forwardedHandler(incrementalAlterConfigs, node.channel), brokerChecks), {
       nodeId: config.nodeId,
       loggers,
     }),
@@ -161,7 +175,7 @@ function alteringConfigs(parts: HandlerParts): Handler[] {
 
 type SecurityParts = Pick<HandlerParts, 'node' | 'security'>
 
-/** On both listeners, answered from the metadata. */
+/** The security APIs that both kinds of listener handle locally. */
 function securityHandlers({ node, security }: SecurityParts): Handler[] {
   const image = () => node.metadata.image()
   return [
@@ -173,28 +187,28 @@ function securityHandlers({ node, security }: SecurityParts): Handler[] {
   ]
 }
 
-/** Chooses the handler for each request, because a running broker can get an authorizer. */
-const byAuthorizer = (secured: Handler, open: Handler): Handler => ({
+/** Uses `secured` while there is an authorizer, and `open` otherwise. It checks on each request, since a running broker can get one. */
+const chooseByAuthorizer = (secured: Handler, open: Handler): Handler => ({
   ...secured,
   handle: (request, context) => (context.access === undefined ? open : secured).handle(request, context),
 })
 
-/** On the client listeners: permissions and tokens are changed by the controller. */
-function forwardedSecurity({ node: { channel }, security: { tokens } }: SecurityParts): Handler[] {
+/** The client listeners forward changes of ACLs and delegation tokens. The `checked…` wrappers reject invalid token requests first. */
+function forwardingSecurityHandlers({ node: { channel }, security: { tokens } }: SecurityParts): Handler[] {
   return [
-    byAuthorizer(forwardedHandler(createAcls, channel), createNoAclsHandler()),
-    byAuthorizer(forwardedHandler(deleteAcls, channel), deleteNoAclsHandler()),
+    chooseByAuthorizer(forwardedHandler(createAcls, channel), createNoAclsHandler()),
+    chooseByAuthorizer(forwardedHandler(deleteAcls, channel), deleteNoAclsHandler()),
     checkedCreateTokenHandler(tokens, forwardedHandler(createDelegationToken, channel)),
     checkedChangeTokenHandler(renewDelegationToken, tokens, forwardedHandler(renewDelegationToken, channel)),
     checkedChangeTokenHandler(expireDelegationToken, tokens, forwardedHandler(expireDelegationToken, channel)),
   ]
 }
 
-/** On the controller listener. */
-function decidedSecurity({ node: { controller }, security: { tokens } }: SecurityParts): Handler[] {
+/** The controller listener applies those changes of ACLs and delegation tokens. */
+function controllerSecurityHandlers({ node: { controller }, security: { tokens } }: SecurityParts): Handler[] {
   return [
-    byAuthorizer(createAclsHandler(controller), createNoAclsHandler()),
-    byAuthorizer(deleteAclsHandler(controller), deleteNoAclsHandler()),
+    chooseByAuthorizer(createAclsHandler(controller), createNoAclsHandler()),
+    chooseByAuthorizer(deleteAclsHandler(controller), deleteNoAclsHandler()),
     checkedCreateTokenHandler(tokens, createDelegationTokenHandler(controller, tokens)),
     checkedChangeTokenHandler(renewDelegationToken, tokens, renewDelegationTokenHandler(controller, tokens)),
     checkedChangeTokenHandler(expireDelegationToken, tokens, expireDelegationTokenHandler(controller, tokens)),
@@ -202,7 +216,9 @@ function decidedSecurity({ node: { controller }, security: { tokens } }: Securit
 }
 
 interface ControllerHandlerParts extends Pick<HandlerParts, 'config' | 'env' | 'node' | 'security' | 'served'> {
+  /** Awaited before new feature levels are written to the metadata log. */
   readonly beforeLevels?: BeforeLevels | undefined
+  /** Returns this listener's dispatcher, which runs the requests that brokers have forwarded. */
   dispatch(): Dispatch
 }
 
@@ -219,18 +235,19 @@ export function controllerListenerHandlers(parts: ControllerHandlerParts): Handl
     }),
     describeConfigsHandler({ nodeId: config.nodeId, given: config.given, image: () => node.metadata.image() }),
     ...securityHandlers(parts),
-    ...decidedSecurity(parts),
+    ...controllerSecurityHandlers(parts),
     versionsHandler(parts),
     describeClusterHandler({
       image: () => node.metadata.image(),
       fraction: () => env.random.fraction(),
-      controllers: { leaderId: () => raft.leaderAndEpoch().leaderId ?? -1, nodes: () => votersOf(raft) },
+      controllers: { leaderId: () => raft.leaderAndEpoch().leaderId ?? -1, nodes: () => listVoterEndpoints(raft) },
     }),
   ]
+  // Puts the authorization check of its API in front of each handler.
   return checkedHandlers(handlers, 'controller', { image: () => node.metadata.image(), createsTopics: false })
 }
 
-const votersOf = (raft: RaftNode) =>
+const listVoterEndpoints = (raft: RaftNode) =>
   [...raft.membership().voters.values()].flatMap(voter => {
     const endpoint = endpointOfVoter(voter)
     return endpoint === undefined ? [] : [{ nodeId: voter.id, ...endpoint }]
@@ -252,5 +269,5 @@ function versionsHandler({ config, node, served, env }: Pick<HandlerParts, 'conf
   })
 }
 
-const cleanupPolicy = (layers: BrokerLayers, topic: string): readonly string[] =>
+const readCleanupPolicy = (layers: BrokerLayers, topic: string): readonly string[] =>
   topicConfigList(effectiveTopicConfig(layers, topic), 'cleanup.policy')

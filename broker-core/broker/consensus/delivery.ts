@@ -3,16 +3,19 @@ import type { CancelTimer, Timers } from '../../kafka/env/clock.ts'
 import type { OffsetAndEpoch, RaftLog } from './ports.ts'
 import type { RaftListener } from './raft-node.ts'
 
-/** Bytes of committed records that are delivered at once; more follows in a later turn of the event loop. */
+/** About this many bytes of committed records are delivered at once. The rest follows in a later turn of the event loop. */
 const deliveryBytesMax = 1024 * 1024
+/** Added for each batch, so that batches without values also count towards that limit. */
+const batchOverheadBytes = 64
 
+/** A caller of `whenDelivered`, which is waiting for the record that this node appended as the leader of `epoch`. */
 interface Waiter {
   readonly offset: number
   readonly epoch: number
   readonly resolve: (committed: boolean) => void
 }
 
-/** The leader as this node may announce it. */
+/** The quorum's current leader, as far as this node knows. */
 interface Leadership {
   readonly leaderId: number | undefined
   readonly epoch: number
@@ -21,8 +24,8 @@ interface Leadership {
 }
 
 /**
- * Delivers committed records and changes of the leader to the listeners, in order, and then resolves the waits for single
- * records.
+ * Passes the committed records of the metadata quorum's Raft log, and changes of its leader, to the listeners in order. It also lets the
+ * leader wait until a record that it has appended is committed and delivered.
  */
 export class RaftDelivery {
   readonly #log: RaftLog
@@ -31,11 +34,12 @@ export class RaftDelivery {
   readonly #listeners: RaftListener[] = []
   #waiters: Waiter[] = []
   #highWatermark = 0
+  /** The offset of the next record to deliver. */
   #delivered = 0
   #isDelivering = false
   #isStopped = false
   #announced: { readonly leaderId: number | undefined; readonly epoch: number } = { leaderId: undefined, epoch: -1 }
-  #cancelRest: CancelTimer = () => {}
+  #cancelNextDelivery: CancelTimer = () => {}
 
   constructor(log: RaftLog, timers: Timers, leadership: () => Leadership) {
     this.#log = log
@@ -51,7 +55,7 @@ export class RaftDelivery {
     this.#listeners.push(listener)
   }
 
-  /** The high watermark never moves back. */
+  /** Raises the high watermark and delivers the newly committed records. A lower value is ignored. */
   advance(to: number): void {
     if (to <= this.#highWatermark) return
     this.#highWatermark = to
@@ -59,7 +63,7 @@ export class RaftDelivery {
     this.#deliver()
   }
 
-  /** The snapshot `id` is now the start of the log. */
+  /** Called when the log has come to start at the snapshot `id`. Passes the snapshot's content to the listeners. */
   snapshotLoaded(id: OffsetAndEpoch): void {
     assert(id.endOffset >= this.#delivered, `raft: snapshot ${id.endOffset} is older than what was delivered, ${this.#delivered}`)
     this.#highWatermark = Math.max(this.#highWatermark, id.endOffset)
@@ -69,20 +73,23 @@ export class RaftDelivery {
     for (const listener of this.#listeners) listener.loadSnapshot(values, id.endOffset, id.epoch)
   }
 
-  /** For the leader of `epoch`: true once `offset` is delivered, false when `lose` came first. */
+  /** For the leader of `epoch`: resolves to true once `offset` is delivered, or to false if the node stops leading before that. */
   whenDelivered(offset: number, epoch: number): Promise<boolean> {
     if (this.#delivered > offset) return Promise.resolve(true)
     return new Promise(resolve => this.#waiters.push({ offset, epoch, resolve }))
   }
 
-  /** Ends the waits for records of any epoch other than `epoch`: they are lost. */
+  /** Resolves the waiters of all other epochs with false. `epoch` is the one in which this node leads; undefined fails all waiters. */
   failWaitersOfOtherEpochs(epoch: number | undefined): void {
     const lost = this.#waiters.filter(waiter => waiter.epoch !== epoch)
     this.#waiters = this.#waiters.filter(waiter => waiter.epoch === epoch)
     for (const waiter of lost) waiter.resolve(false)
   }
 
-  /** Announces this node's own leadership only after the first record of its epoch was delivered. */
+  /**
+   * Tells the listeners about a new leader or epoch. This node is announced as the leader only after the first record of its epoch has
+   * been delivered, because only then do the listeners have everything that earlier leaders committed.
+   */
   announce(): void {
     const { leaderId, epoch, ownEpochStartOffset } = this.#leadership()
     const isReady = ownEpochStartOffset === undefined || this.#delivered > ownEpochStartOffset
@@ -94,7 +101,7 @@ export class RaftDelivery {
 
   stop(): void {
     this.#isStopped = true
-    this.#cancelRest()
+    this.#cancelNextDelivery()
     this.failWaitersOfOtherEpochs(undefined)
   }
 
@@ -107,7 +114,7 @@ export class RaftDelivery {
       for (const batch of this.#log.readBatches(this.#delivered, this.#highWatermark, deliveryBytesMax)) {
         for (const listener of this.#listeners) listener.commit(batch)
         for (const value of batch.values) bytes += value.length
-        bytes += 64
+        bytes += batchOverheadBytes
         this.#delivered = batch.lastOffset + 1
       }
     }
@@ -117,8 +124,8 @@ export class RaftDelivery {
     for (const waiter of due) waiter.resolve(true)
     this.announce()
     if (this.#delivered < this.#highWatermark) {
-      this.#cancelRest()
-      this.#cancelRest = this.#timers.soon(() => this.#deliver())
+      this.#cancelNextDelivery()
+      this.#cancelNextDelivery = this.#timers.soon(() => this.#deliver())
     }
   }
 }

@@ -9,7 +9,7 @@ import {
   type ReadResult,
 } from '../storage/partition-log.ts'
 import { WatchList } from './delayed/watch-list.ts'
-import { startWithWhole } from './follower-rules.ts'
+import { startWithWhole as alignEmptyLogToBatch } from './follower-rules.ts'
 import { Leadership } from './leadership.ts'
 import type { AppendOptions, AppendOutcome, PartitionAssignment, PartitionPorts } from './partition-types.ts'
 import { appendPlaced, type PlacedBatches } from './placed-batches.ts'
@@ -17,7 +17,10 @@ import type { FetchSeen, ReplicaProgress } from './replica-progress.ts'
 
 /**
  * One replica of a partition on this broker: its log, its role, and the requests that wait for it. All calls are synchronous on
- * the broker's thread.
+ * the broker's thread. While the replica is the leader, a `Leadership` tracks its followers, the ISR and the high watermark.
+ *
+ * A disk operation can fail in two ways. If the disk has failed, the replica goes offline. If another program has locked a file, only that
+ * operation fails, and it can be retried.
  */
 export class Partition {
   readonly topic: string
@@ -27,7 +30,7 @@ export class Partition {
   readonly watermarkMoved = new WatchList()
   /** Notified when the log end or the assignment changes. */
   readonly logEndMoved = new WatchList()
-  /** Notified when the low watermark or the role changes (REPL-09). */
+  /** Notified when the low watermark (the smallest log start offset of all live replicas, REPL-09) or the role changes. */
   readonly lowWatermarkMoved = new WatchList()
   #log: PartitionLog
   readonly #brokerId: number
@@ -38,7 +41,7 @@ export class Partition {
   #leadsSince = -1
   #offlineError: KafkaErrorName | undefined
   #minInsyncReplicas = 1
-  /** The earlier log start that a crash would bring back; undefined once the current one is stored. */
+  /** The previous log start offset, which a crash would bring back. Undefined once the current one has been flushed to disk. */
   #earlierLogStartOffset: number | undefined
 
   constructor(log: PartitionLog, brokerId: number, assignment: PartitionAssignment, ports: PartitionPorts) {
@@ -48,6 +51,7 @@ export class Partition {
     this.#log = log
     this.#brokerId = brokerId
     this.#ports = ports
+    // The epochs start at -1, so that the first call of `assign` counts as a new leader epoch.
     this.#assignment = { ...assignment, leader: -1, leaderEpoch: -1, partitionEpoch: -1 }
   }
 
@@ -78,7 +82,7 @@ export class Partition {
   get isUnderMinIsr(): boolean {
     return this.isr.length < this.#effectiveMinIsr()
   }
-  /** RET-08: what a follower may report, because its leader then acknowledges DeleteRecords. */
+  /** RET-08: the log start offset that would survive a crash. A follower reports only this, since DeleteRecords relies on it. */
   get storedLogStartOffset(): number {
     return Math.min(this.#earlierLogStartOffset ?? Number.POSITIVE_INFINITY, this.#log.logStartOffset)
   }
@@ -99,6 +103,7 @@ export class Partition {
       this.#leadership?.end()
       this.#leadership = assignment.leader === this.#brokerId ? this.#lead(assignment) : undefined
     } else {
+      // The leader epoch is the same, but the controller has committed another ISR or replica set.
       this.#leadership?.committed(assignment)
     }
     this.#leadership?.advanceHighWatermark()
@@ -120,11 +125,11 @@ export class Partition {
     if (this.#leadership?.advanceHighWatermark() === true) this.watermarkMoved.notify()
   }
 
-  /** PROD-07..10. Offsets and epoch are written into the given bytes. */
+  /** PROD-07..10: appends batches as the leader. Their offsets and the leader epoch are written into the given bytes. */
   append(batches: Uint8Array, options: AppendOptions): AppendOutcome {
-    const refusal = this.#appendRefusal(options)
-    if (refusal !== undefined) return { ok: false, error: refusal, message: '' }
-    const before = this.#log.logEndOffset
+    const error = this.#findAppendError(options)
+    if (error !== undefined) return { ok: false, error, message: '' }
+    const previousEndOffset = this.#log.logEndOffset
     const result = this.#guardDisk(() =>
       this.#log.appendAsLeader(batches, {
         leaderEpoch: this.#assignment.leaderEpoch,
@@ -135,7 +140,7 @@ export class Partition {
     )
     if (result === undefined) return { ok: false, error: 'KAFKA_STORAGE_ERROR', message: '' }
     if (!result.ok) return { ok: false, ...result.rejection }
-    if (this.#log.logEndOffset > before) this.#appended()
+    if (this.#log.logEndOffset > previousEndOffset) this.#handleLogGrowth()
     return {
       ok: true,
       firstOffset: result.firstOffset,
@@ -146,16 +151,16 @@ export class Partition {
   }
 
   /** For imports: appends batches at the offsets that they already have. The followers fetch them like any others. */
-  place(placed: PlacedBatches): KafkaErrorName {
+  place(importedBatches: PlacedBatches): KafkaErrorName {
     if (!this.isLeader) return this.#offlineError ?? 'NOT_LEADER_OR_FOLLOWER'
-    const outcome = this.#guardDisk(() => appendPlaced(this.#log, placed, this.leaderEpoch))
-    if (outcome === 'NONE') this.#appended()
+    const outcome = this.#guardDisk(() => appendPlaced(this.#log, importedBatches, this.leaderEpoch))
+    if (outcome === 'NONE') this.#handleLogGrowth()
     return outcome ?? 'KAFKA_STORAGE_ERROR'
   }
 
   /**
-   * PROD-09: the state of a write that ends at `lastOffset`: `waiting` until the high watermark has passed it. The epoch may rise
-   * meanwhile without a change of leader, when a replica is removed (REPL-10).
+   * PROD-09: returns the result of an acks=all write that ends at `lastOffset`, or `waiting` until the high watermark has passed it.
+   * `leaderEpoch` is that of the write. It may be older than the current one, because removing a replica also raises the epoch (REPL-10).
    */
   acknowledgement(lastOffset: number, leaderEpoch: number): 'waiting' | KafkaErrorName {
     if (this.#offlineError !== undefined) return this.#offlineError
@@ -164,7 +169,7 @@ export class Partition {
     return this.isUnderMinIsr ? 'NOT_ENOUGH_REPLICAS_AFTER_APPEND' : 'NONE'
   }
 
-  /** FETCH-06, and whether this replica may answer at all. With `currentLeaderEpoch` -1 the epoch is not checked. */
+  /** FETCH-06: returns the error if this replica may not serve a request. A `currentLeaderEpoch` of -1 skips the epoch check. */
   accessRefusal(currentLeaderEpoch: number, mayBeFollower: boolean): KafkaErrorName | undefined {
     if (this.#offlineError !== undefined) return this.#offlineError
     if (currentLeaderEpoch >= 0) {
@@ -174,27 +179,28 @@ export class Partition {
     return this.isLeader || mayBeFollower ? undefined : 'NOT_LEADER_OR_FOLLOWER'
   }
 
-  /** Whole batches as stored; undefined when the disk failed, or a file is locked. The caller must have checked the offset (FETCH-02). */
+  /** Reads whole batches as stored. Undefined if the disk operation failed. The caller must have checked the offset (FETCH-02). */
   read(query: ReadQuery): ReadResult | undefined {
     return this.#guardDisk(() => this.#log.read(query))
   }
 
-  /** TXN-31; undefined as for `read`. */
+  /** TXN-31: lists the aborted transactions in a range of offsets. Undefined if the disk operation failed. */
   abortedTransactions(fromOffset: number, toOffset: number): readonly AbortedRange[] | undefined {
     return this.#guardDisk(() => this.#log.abortedTransactions(fromOffset, toOffset))
   }
 
-  /** REPL-01: a follower fetched. `leaderLogEndOffset` is the log end at the time of the read. */
-  followerFetched(brokerId: number, seen: FetchSeen): void {
+  /** REPL-01: records a follower's fetch. `fetch.leaderLogEndOffset` is this log's end offset at the time of the read. */
+  followerFetched(brokerId: number, fetch: FetchSeen): void {
     const leadership = this.#leadership
     if (leadership === undefined) return
-    const lowBefore = this.lowWatermarkMoved.size > 0 ? leadership.lowWatermark() : 0
-    if (leadership.followerFetched(brokerId, seen)) this.watermarkMoved.notify()
-    if (this.lowWatermarkMoved.size > 0 && leadership.lowWatermark() !== lowBefore) this.lowWatermarkMoved.notify()
+    // The low watermark is computed only if a request is waiting for it.
+    const previousLowWatermark = this.lowWatermarkMoved.size > 0 ? leadership.lowWatermark() : 0
+    if (leadership.followerFetched(brokerId, fetch)) this.watermarkMoved.notify()
+    if (this.lowWatermarkMoved.size > 0 && leadership.lowWatermark() !== previousLowWatermark) this.lowWatermarkMoved.notify()
   }
 
   /**
-   * A short cut for a follower that is still at the log end and in the ISR: only the time is recorded (REPL-02). When it returns
+   * A fast path for a follower that is still at the log end and in the ISR: only the time is recorded (REPL-02). When it returns
    * false, call `followerFetched`.
    */
   tryRecordIdleFetch(
@@ -215,12 +221,12 @@ export class Partition {
     return this.#assignment.replicas.includes(brokerId)
   }
 
-  /** REPL-03; called every half of `replica.lag.time.max.ms`. */
+  /** REPL-03: proposes to remove lagging followers from the ISR. It is called every half of `replica.lag.time.max.ms`. */
   shrinkIsr(): void {
     this.#leadership?.shrink()
   }
 
-  /** FETCH-09, LO-04: a new leader does not know yet up to where records are committed. */
+  /** FETCH-09, LO-04: true while a new leader does not know yet up to which offset records are committed. */
   get isCatchingUpHighWatermark(): boolean {
     return this.#leadership !== undefined && this.#log.highWatermark < this.#leadership.epochStartOffset
   }
@@ -230,16 +236,16 @@ export class Partition {
     if (!this.isLeader) return this.#offlineError ?? 'NOT_LEADER_OR_FOLLOWER'
     const target = offset === -1 ? this.#log.highWatermark : offset
     if (target < 0 || target > this.#log.highWatermark) return 'OFFSET_OUT_OF_RANGE'
-    const moved = this.#guardDisk(() => this.#advanceLogStartOffset(target))
-    if (moved === undefined) return 'KAFKA_STORAGE_ERROR'
-    if (moved) {
+    const hasMoved = this.#guardDisk(() => this.#advanceLogStartOffset(target))
+    if (hasMoved === undefined) return 'KAFKA_STORAGE_ERROR'
+    if (hasMoved) {
       this.lowWatermarkMoved.notify()
       this.logEndMoved.notify()
     }
     return target
   }
 
-  /** RET-08: deleted records must not come back after a crash. Returns false when the disk failed, or a file is locked. */
+  /** RET-08: stores the log start offset, so that deleted records stay deleted after a crash. False if the disk operation failed. */
   flushLogStartOffset(): boolean {
     const isFlushed = this.#guardDisk(() => {
       this.#log.flushLogStartOffset()
@@ -249,15 +255,16 @@ export class Partition {
     return isFlushed === true
   }
 
-  /** For followers: appends bytes from the leader (REPL-08, REPL-15). Returns false when the disk failed, or a file is locked. */
+  /** For followers: appends bytes from the leader (REPL-08, REPL-15). Returns false if the disk operation failed. */
   appendFromLeader(
     chunks: readonly Uint8Array[],
     leader: { highWatermark: number; logStartOffset: number; leaderEpoch: number },
   ): boolean {
     assert(this.#leadership === undefined, 'a leader does not follow')
     const isAppended = this.#guardDisk(() => {
-      const [first] = chunks
-      if (first !== undefined) startWithWhole(this.#log, first)
+      const [firstChunk] = chunks
+      // After DeleteRecords, the leader's log may start within a batch. An empty log then restarts at that batch's base offset.
+      if (firstChunk !== undefined) alignEmptyLogToBatch(this.#log, firstChunk)
       for (const chunk of chunks) this.#log.appendAsFollower(chunk, { leaderEpochMax: leader.leaderEpoch })
       this.#advanceLogStartOffset(Math.min(leader.logStartOffset, this.#log.logEndOffset))
       if (this.#log.advanceHighWatermark(leader.highWatermark)) this.watermarkMoved.notify()
@@ -267,7 +274,7 @@ export class Partition {
     return isAppended === true
   }
 
-  /** REPL-13; only for a follower's log. Returns false when the disk failed, or a file is locked. */
+  /** REPL-13: for followers, removes the records from `offset` on. Returns false if the disk operation failed. */
   truncateTo(offset: number): boolean {
     assert(this.#leadership === undefined, 'a leader does not truncate')
     const isTruncated = this.#guardDisk(() => {
@@ -277,7 +284,10 @@ export class Partition {
     return isTruncated === true
   }
 
-  /** DISK-42; only for a follower's log. If a file is locked, the replica goes offline, because it must not join the ISR with a gap. */
+  /**
+   * DISK-42: for followers, truncates the log where records are missing, so that they are fetched again. Returns the directory in which
+   * the later records were backed up, if any. Even a locked file takes the replica offline, because it must not join the ISR with a gap.
+   */
   truncateToFirstGap(): string | undefined {
     assert(this.#leadership === undefined, 'a leader does not truncate')
     const outcome = this.#guardDisk(() => ({ keptIn: this.#log.truncateToFirstGap() }))
@@ -285,7 +295,7 @@ export class Partition {
     return outcome?.keptIn
   }
 
-  /** REPL-14; only for a follower's log. */
+  /** REPL-14: for followers, deletes all records and starts an empty log at `offset`. */
   restartAt(offset: number): void {
     assert(this.#leadership === undefined, 'a leader does not drop its log')
     this.#guardDisk(() => this.#log.truncateFullyAndStartAt(offset))
@@ -320,7 +330,7 @@ export class Partition {
     )
   }
 
-  #appendRefusal(options: AppendOptions): KafkaErrorName | undefined {
+  #findAppendError(options: AppendOptions): KafkaErrorName | undefined {
     if (this.#offlineError !== undefined) return this.#offlineError
     if (!this.isLeader) return 'NOT_LEADER_OR_FOLLOWER'
     const isOtherEpoch = options.expectedLeaderEpoch !== undefined && options.expectedLeaderEpoch !== this.#assignment.leaderEpoch
@@ -328,7 +338,7 @@ export class Partition {
     return options.requiresIsr && this.isUnderMinIsr ? 'NOT_ENOUGH_REPLICAS' : undefined
   }
 
-  #appended(): void {
+  #handleLogGrowth(): void {
     const hasMoved = this.#leadership?.advanceHighWatermark() === true
     this.logEndMoved.notify()
     if (hasMoved) this.watermarkMoved.notify()
@@ -338,6 +348,7 @@ export class Partition {
     return Math.min(this.#minInsyncReplicas, this.#assignment.replicas.length)
   }
 
+  /** Runs a disk operation, and returns undefined if it failed. Unless a file was merely locked, the replica also goes offline. */
   #guardDisk<T>(work: () => T): T | undefined {
     try {
       return work()

@@ -59,6 +59,7 @@ export async function listOffsets(
   const attempt = async (): Promise<void> => {
     failures.clear()
     const unansweredQueries = queries.filter(it => !answers.has(it))
+    // This adds each query to one of the two maps. Throwing a retriable failure then makes `retry` start another attempt.
     await queryLeaders(client, unansweredQueries, { answers, failures }, options)
     const [failure] = failures.values()
     if (failure !== undefined) throw failure
@@ -103,6 +104,7 @@ interface Outcomes {
 function recordError(client: KafkaClient, outcomes: Outcomes, queries: readonly OffsetQuery[], code: ClientErrorCode): void {
   const [{ topic, partition }] = queries as [OffsetQuery]
   const failure = new KafkaClientError(code, { topic, partition })
+  // `noteFailure` makes the client refresh its metadata if the error shows that it is outdated.
   if (failure.retriable) client.noteFailure(failure)
   for (const query of queries)
     if (failure.retriable) outcomes.failures.set(query, failure)
@@ -193,6 +195,7 @@ async function queryLeader(
 ): Promise<void> {
   const queries = leaderQueries.map(it => it.query)
   const body = {
+    // `zero` has the default value of each field.
     ...listOffsetsApi.request.zero,
     replicaId: options.includesUnreplicated === true ? debuggingReplicaId : consumerReplicaId,
     isolationLevel: isolationCodes[options.isolation ?? 'read_uncommitted'],

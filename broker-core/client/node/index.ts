@@ -1,3 +1,5 @@
+// The entry point of the client library for Node.js. The client classes are platform-independent, and the subclasses here give them
+// Node's network, clock and codecs (`env`), and their TLS and SASL settings.
 import type { ClientEnv } from '../client-options.ts'
 import { KafkaAdmin } from '../admin/admin.ts'
 import { KafkaConsumer } from '../consumer/consumer.ts'
@@ -16,7 +18,7 @@ import { nodeNetwork } from '../../kafka/env/node/network/network.ts'
 import { nodeRandom } from '../../kafka/env/node/random.ts'
 import { nodeTimers } from '../../kafka/env/node/timers.ts'
 import { type ClientNetwork, networkProperty } from './network-property.ts'
-import { type SecurityProperties, withoutSecurity } from './security-properties.ts'
+import { type SecurityProperties, withoutSecurity as splitOffSecurity } from './security-properties.ts'
 
 export { KafkaClientError } from '../client-error.ts'
 export type {
@@ -58,7 +60,7 @@ export type { Logger } from '../warnings.ts'
 export type { TopicPartition } from '../../kafka/model/ids.ts'
 export type { ClientProperties, ConsumerProperties, ProducerProperties, SecurityProperties, ShareConsumerProperties }
 
-/** `String(record.value)` then gives the text. */
+/** Wraps bytes as a Buffer without copying them. Applications get Buffers, so that `String(record.value)` gives the text. */
 const asBuffer = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
 
 const env: ClientEnv = {
@@ -75,19 +77,20 @@ const env: ClientEnv = {
   digest: nodeDigest,
 }
 
-function envOf(properties: object): ClientEnv {
+/** Brokerbench's own clients can replace Node's network through a property whose key is a private symbol. */
+function chooseEnv(properties: object): ClientEnv {
   const { [networkProperty]: network } = properties as { readonly [networkProperty]?: ClientNetwork }
   return network === undefined ? env : { ...env, network }
 }
 
-/** Without a choice, trouble is told on the console, once for each kind. */
-const loggerOf = ({ logger }: ClientProperties): Logger | null => (logger === undefined ? console : logger)
+/** By default, warnings go to the console. A null logger turns them off. */
+const chooseLogger = ({ logger }: ClientProperties): Logger | null => (logger === undefined ? console : logger)
 
 /** Sends records to a Kafka cluster. It connects when the first record is sent. */
 export class Producer<K = Uint8Array | string, V = Uint8Array | string> extends KafkaProducer<K, V> implements AsyncDisposable {
   constructor(properties: ProducerProperties<K, V> & SecurityProperties) {
-    const { rest, security } = withoutSecurity(properties)
-    super({ ...rest, logger: loggerOf(rest) }, envOf(properties), security)
+    const { rest, security } = splitOffSecurity(properties)
+    super({ ...rest, logger: chooseLogger(rest) }, chooseEnv(properties), security)
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -98,8 +101,8 @@ export class Producer<K = Uint8Array | string, V = Uint8Array | string> extends 
 /** Reads records from a Kafka cluster, alone or as a member of a group. It connects at the first poll. */
 export class Consumer<K = Uint8Array, V = Uint8Array> extends KafkaConsumer<K, V> implements AsyncDisposable {
   constructor(properties: ConsumerProperties<K, V> & SecurityProperties) {
-    const { rest, security } = withoutSecurity(properties)
-    super({ ...rest, logger: loggerOf(rest) }, envOf(properties), security)
+    const { rest, security } = splitOffSecurity(properties)
+    super({ ...rest, logger: chooseLogger(rest) }, chooseEnv(properties), security)
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -110,8 +113,8 @@ export class Consumer<K = Uint8Array, V = Uint8Array> extends KafkaConsumer<K, V
 /** Reads topics like a queue, as a member of a share group. It connects at the first poll. */
 export class ShareConsumer<K = Uint8Array, V = Uint8Array> extends KafkaShareConsumer<K, V> implements AsyncDisposable {
   constructor(properties: ShareConsumerProperties<K, V> & SecurityProperties) {
-    const { rest, security } = withoutSecurity(properties)
-    super({ ...rest, logger: loggerOf(rest) }, envOf(properties), security)
+    const { rest, security } = splitOffSecurity(properties)
+    super({ ...rest, logger: chooseLogger(rest) }, chooseEnv(properties), security)
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -122,8 +125,8 @@ export class ShareConsumer<K = Uint8Array, V = Uint8Array> extends KafkaShareCon
 /** Manages topics, configurations, groups, offsets and records of a Kafka cluster. */
 export class Admin extends KafkaAdmin implements AsyncDisposable {
   constructor(properties: ClientProperties & SecurityProperties) {
-    const { rest, security } = withoutSecurity(properties)
-    super({ ...rest, logger: loggerOf(rest) }, envOf(properties), security)
+    const { rest, security } = splitOffSecurity(properties)
+    super({ ...rest, logger: chooseLogger(rest) }, chooseEnv(properties), security)
   }
 
   [Symbol.asyncDispose](): Promise<void> {

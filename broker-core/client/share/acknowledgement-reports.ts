@@ -4,43 +4,49 @@ import type { Acknowledgement } from './acquired-records.ts'
 import type { AcknowledgementResult } from './share-session.ts'
 import type { AcknowledgementCommitCallback, CommittedAcknowledgements } from './share-types.ts'
 
-const offsetsOf = ({ firstOffset, lastOffset, type }: Acknowledgement): number[] =>
+/** A `gap` is a range of offsets without records, which the client acknowledges by itself. It is not reported. */
+const listOffsets = ({ firstOffset, lastOffset, type }: Acknowledgement): number[] =>
   type === 'gap' ? [] : Array.from({ length: lastOffset - firstOffset + 1 }, (_, at) => firstOffset + at)
 
-/** Tells a program what became of its acknowledgements: in the result of a commit, by its callback, or else in the log. */
+/**
+ * Reports the results of a share consumer's acknowledgements to the application: in the result of each running commit, and to its
+ * callback. Without a callback, failures are logged.
+ */
 export class AcknowledgementReports {
   callback: AcknowledgementCommitCallback | null = null
   readonly #logger: Logger | null
-  readonly #name: string
-  readonly #failed: (at: PartitionOffset) => void
-  readonly #commits = new Set<CommittedAcknowledgements[]>()
-  readonly #said = new Set<string>()
+  readonly #consumerName: string
+  readonly #onFailed: (at: PartitionOffset) => void
+  /** One list of results for each commit that is in progress. */
+  readonly #runningCommits = new Set<CommittedAcknowledgements[]>()
+  readonly #warnedKinds = new Set<string>()
 
-  constructor(logger: Logger | null, name: string, failed: (at: PartitionOffset) => void) {
+  /** `consumerName` prefixes each warning. `onFailed` is called for each record whose acknowledgement has failed. */
+  constructor(logger: Logger | null, consumerName: string, onFailed: (at: PartitionOffset) => void) {
     this.#logger = logger
-    this.#name = name
-    this.#failed = failed
+    this.#consumerName = consumerName
+    this.#onFailed = onFailed
   }
 
-  /** Returns the results that arrive until `commit` resolves. */
+  /** Runs `commit`, and returns the results that `add` has received in the meantime. */
   async during(commit: () => Promise<void>): Promise<readonly CommittedAcknowledgements[]> {
     const results: CommittedAcknowledgements[] = []
-    this.#commits.add(results)
-    await commit().finally(() => this.#commits.delete(results))
+    this.#runningCommits.add(results)
+    await commit().finally(() => this.#runningCommits.delete(results))
     return results
   }
 
   add(results: readonly AcknowledgementResult[]): void {
     for (const { topic, partition, acknowledgements, error } of results) {
-      const offsets = acknowledgements.flatMap(offsetsOf)
-      if (error !== undefined) for (const offset of offsets) this.#failed({ topic, partition, offset })
-      if (offsets.length > 0) this.#tell({ topic, partition, offsets, error })
+      const offsets = acknowledgements.flatMap(listOffsets)
+      if (error !== undefined) for (const offset of offsets) this.#onFailed({ topic, partition, offset })
+      if (offsets.length > 0) this.#report({ topic, partition, offsets, error })
     }
   }
 
-  #tell(result: CommittedAcknowledgements): void {
+  #report(result: CommittedAcknowledgements): void {
     const { error } = result
-    for (const results of this.#commits) results.push(result)
+    for (const results of this.#runningCommits) results.push(result)
     if (error !== undefined && this.callback === null) {
       const hint =
         error.code === 'INVALID_RECORD_STATE' ? ' If their locks ran out, take fewer records at once, or renew them.' : ''
@@ -49,13 +55,13 @@ export class AcknowledgementReports {
     try {
       this.callback?.(result)
     } catch (thrown) {
-      // It must not end the session, which would release all records.
+      // An error in the callback must not end the share session, because that would release all acquired records.
       this.#warnOnce('callback', `the callback for acknowledgements has thrown: ${String(thrown)}`)
     }
   }
 
   #warnOnce(kind: string, text: string): void {
-    if (!this.#said.has(kind)) this.#logger?.warn(`${this.#name}: ${text}`)
-    this.#said.add(kind)
+    if (!this.#warnedKinds.has(kind)) this.#logger?.warn(`${this.#consumerName}: ${text}`)
+    this.#warnedKinds.add(kind)
   }
 }

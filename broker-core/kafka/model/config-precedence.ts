@@ -1,16 +1,18 @@
-import { brokerConfigTable, ofOneListener } from './broker-config-table.ts'
+// Lists the values that a config has in each of its sources, in order of precedence, like the synonyms in a DescribeConfigs response.
+// Each value is a "layer". Example: a topic's `retention.ms` overrides the broker's `log.retention.hours`, which overrides the default.
+import { brokerConfigTable, ofOneListener as stripListenerPrefix } from './broker-config-table.ts'
 import { configSource, inMilliseconds } from './config-values.ts'
 import type { TopicConfigDefinition } from './topic-configs.ts'
 
 type Values = ReadonlyMap<string, string>
 
-/** The places where a broker property can be set. */
+/** The sources of a broker property, from the highest precedence to the lowest. */
 export interface PropertySources {
-  /** Set for this broker while it runs. The controller decides for all brokers, and has none. */
+  /** The dynamic configs of this broker. Absent on the controller, whose decisions apply to all brokers. */
   readonly broker?: Values
-  /** Set for all brokers while they run. */
+  /** The dynamic defaults for all brokers. */
   readonly cluster: Values
-  /** From `server.properties`. */
+  /** The static configs from `server.properties`. */
   readonly given: Values
 }
 
@@ -24,7 +26,7 @@ export interface ConfigLayer {
 
 /** All values of a broker property, the effective one first (KIP-226). */
 export function layersOfProperty({ broker, cluster, given }: PropertySources, property: string): ConfigLayer[] {
-  const names = [property, ...widerNames(property)]
+  const names = [property, ...listFallbackNames(property)]
   const layers: ConfigLayer[] = []
   const add = (name: string, value: string | null | undefined, source: ConfigLayer['source']) => {
     if (value !== undefined && value !== null) layers.push({ name, value, source })
@@ -38,22 +40,23 @@ export function layersOfProperty({ broker, cluster, given }: PropertySources, pr
   return layers
 }
 
-/** All values of a topic configuration, the effective one first. `own` has those set on the topic. Times are in the topic's unit. */
+/** All values of a topic configuration, the effective one first. Times are converted to milliseconds, as topics use them. */
 export function layersOfTopicConfig(
   sources: PropertySources,
-  own: Values | undefined,
+  topicOverrides: Values | undefined,
   { name, brokerProperty, defaultValue }: TopicConfigDefinition,
 ): readonly [ConfigLayer, ...ConfigLayer[]] {
-  const value = own?.get(name)
+  const value = topicOverrides?.get(name)
   const layers: ConfigLayer[] = value === undefined ? [] : [{ name, value, source: configSource.topic }]
-  for (const layer of brokerProperty === null ? [] : layersOfProperty(sources, brokerProperty))
+  const brokerLayers = brokerProperty === null ? [] : layersOfProperty(sources, brokerProperty)
+  for (const layer of brokerLayers)
     layers.push({ ...layer, value: inMilliseconds(layer.name, layer.value), asGiven: layer.value })
   if (layers.at(-1)?.source !== configSource.builtIn) layers.push({ name, value: defaultValue, source: configSource.builtIn })
   return layers as [ConfigLayer, ...ConfigLayer[]]
 }
 
-/** Names that apply when `name` has no value: those in larger units, or of all listeners together. */
-function widerNames(name: string): readonly string[] {
+/** Returns the properties that apply when `name` has no value, such as the same time in a larger unit. */
+function listFallbackNames(name: string): readonly string[] {
   switch (name) {
     case 'log.retention.ms':
       return ['log.retention.minutes', 'log.retention.hours']
@@ -64,6 +67,7 @@ function widerNames(name: string): readonly string[] {
     case 'log.flush.interval.ms':
       return ['log.flush.scheduler.interval.ms']
     default:
-      return [ofOneListener(name) ?? []].flat()
+      // A property of one listener, such as `listener.name.internal.ssl.protocol`, falls back to `ssl.protocol`.
+      return [stripListenerPrefix(name) ?? []].flat()
   }
 }

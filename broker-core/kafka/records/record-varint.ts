@@ -1,7 +1,7 @@
-/**
- * Zig-zag varints inside records (WIRE-05), on plain byte arrays. Nothing is allocated per number, because records are read one
- * by one. Values beyond 2^53 are refused, not rounded.
- */
+// Reads and writes the zigzag varints inside records (WIRE-05). Zigzag maps 0, -1, 1, -2 … to 0, 1, 2, 3 …. Each byte then holds seven
+// bits of that number, lowest first, and is 128 or more if another byte follows. Larger numbers are divided instead of shifted, because
+// JavaScript's bit operators have only 32 bits. Reading a value beyond 2^53 throws instead of rounding it.
+
 export class CorruptRecords extends Error {
   override readonly name = 'CorruptRecords'
 }
@@ -30,7 +30,7 @@ export function writeVarint(into: Uint8Array, at: number, value: number): number
 
 const zigZag = (value: number): number => (value >= 0 ? value * 2 : -value * 2 - 1)
 
-/** Reads varints from `at` on; `value()` moves forward. Each record cursor has one, so that no result objects are allocated. */
+/** Reads the varints between `at` and `limit`. `next()` returns one and advances `at`, so no result object is allocated per number. */
 export class VarintReader {
   readonly bytes: Uint8Array
   at: number
@@ -47,27 +47,27 @@ export class VarintReader {
     let at = this.at
     if (at >= limit) throw new CorruptRecords('varint cut off')
     let byte = bytes[at++]!
-    // Nearly all numbers in records have one byte or two: whole arithmetic is enough for them, and faster.
+    // Fast paths for one and two bytes, which cover nearly all numbers in records. `(n >>> 1) ^ -(n & 1)` reverses the zigzag mapping.
     if (byte < 128) {
       this.at = at
       return (byte >>> 1) ^ -(byte & 1)
     }
     if (at < limit && bytes[at]! < 128) {
-      const short = (byte & 127) | (bytes[at]! << 7)
+      const twoByteValue = (byte & 127) | (bytes[at]! << 7)
       this.at = at + 1
-      return (short >>> 1) ^ -(short & 1)
+      return (twoByteValue >>> 1) ^ -(twoByteValue & 1)
     }
-    let raw = byte & 127
+    let unsigned = byte & 127
     let scale = 128
     while (byte >= 128) {
       if (at >= limit) throw new CorruptRecords('varint cut off')
       byte = bytes[at++]!
-      raw += (byte & 127) * scale
-      if (raw > Number.MAX_SAFE_INTEGER) throw new CorruptRecords('varint beyond 2^53')
+      unsigned += (byte & 127) * scale
+      if (unsigned > Number.MAX_SAFE_INTEGER) throw new CorruptRecords('varint beyond 2^53')
       scale *= 128
       if (scale > 2 ** 70) throw new CorruptRecords('varint longer than ten bytes')
     }
     this.at = at
-    return raw % 2 === 0 ? raw / 2 : -(raw + 1) / 2
+    return unsigned % 2 === 0 ? unsigned / 2 : -(unsigned + 1) / 2
   }
 }

@@ -1,3 +1,4 @@
+// Reads and changes a cluster's client quotas, SCRAM users and ACLs, and converts them to and from the views that the UI shows.
 import {
   isStorable,
   operationName,
@@ -22,6 +23,7 @@ import { controllerCall, signalOf } from '../../../broker-core/client/admin/cont
 import { describeClientQuotas } from '../../../broker-core/kafka/protocol/messages/48-describe-client-quotas.ts'
 import { alterClientQuotas } from '../../../broker-core/kafka/protocol/messages/49-alter-client-quotas.ts'
 
+/** Whom a quota applies to, such as a user together with a client id. */
 type Entity = QuotaView['entity']
 
 const quotaEntityOrder = ['user', 'client-id', 'ip']
@@ -30,6 +32,7 @@ const quotaEntityOrder = ['user', 'client-id', 'ip']
 export const listQuotas = (client: KafkaClient, options: RetryOptions): Promise<readonly QuotaView[] | null> =>
   client
     .retry(async () => {
+      // A filter without components matches all quotas.
       const reply = await client.send(describeClientQuotas, { components: [], strict: false }, { to: 'any' }, signalOf(options))
       throwOnError(reply.errorCode, { api: describeClientQuotas.name }, reply.errorMessage)
       return (reply.entries ?? []).map(({ entity, values }) => ({
@@ -52,6 +55,7 @@ export async function setQuota(
     ops: Object.entries(limits).map(([key, value]) => ({ key, value: value ?? 0, remove: value === null })),
   }
   const body = { entries: [entry], validateOnly: false }
+  // The callback extracts the response's error codes, from which `controllerCall` decides whether to retry.
   const reply = await controllerCall(client, alterClientQuotas, body, it => it.entries.map(one => one.errorCode), options)
   throwFirstError(
     reply.entries.map(it => outcomeOf(it.errorCode, it.errorMessage)),
@@ -150,20 +154,23 @@ const toAclView = ({ host, operation, permission, principal, resource }: AclBind
 /** Throws BAD_INPUT for an unknown resource type or operation. */
 const toAclBinding = (view: AccessRuleView): AclBinding => ({
   resource: {
-    type: codeOf(resourceNames, view.resourceType, 'kind of resource'),
+    type: findCode(resourceNames, view.resourceType, 'kind of resource'),
     name: view.resource,
     pattern: patternNames.indexOf(view.pattern),
   },
   principal: view.principal,
   host: view.host,
-  operation: codeOf(operationNames, view.operation, 'operation'),
+  operation: findCode(operationNames, view.operation, 'operation'),
   permission: permissionNames.indexOf(view.permission),
 })
 
-/** Also rejects ANY, because a removal with it would match more than one ACL. */
-function codeOf(names: readonly string[], name: string, what: string): number {
+/**
+ * Returns the protocol's code for a name, which is its index in `names`. The first two names, UNKNOWN and ANY, are rejected: they are
+ * only for filters, and a removal with ANY would match more than one ACL.
+ */
+function findCode(names: readonly string[], name: string, noun: string): number {
   const code = names.indexOf(name)
   if (!isStorable(names, code))
-    throw badInput(`${JSON.stringify(name)} is not a valid ${what}; expected one of ${names.slice(2).join(', ')}`)
+    throw badInput(`${JSON.stringify(name)} is not a valid ${noun}; expected one of ${names.slice(2).join(', ')}`)
   return code
 }

@@ -1,3 +1,5 @@
+// The messages between the main process and its worker processes, which read and decode records. A worker that crashes or hangs is
+// replaced with a new one.
 import { setNewest } from '../../../broker-core/kafka/base/newest-entries.ts'
 import type { ClusterId, Mismatch, PinSnapshot } from '../../../broker-core/kafka/wire/cluster-pin.ts'
 import type { ToMain, ToWindow } from '../../contract/messages.ts'
@@ -16,11 +18,11 @@ export interface RecordSource {
   /** The display name. */
   readonly name: string
   readonly bootstrap: string
-  /** The cluster that the connection has to stay on. */
+  /** The id of the cluster that the connection is pinned to. Reaching a cluster with another id is an error, called a mismatch. */
   readonly pin: PinSnapshot
   readonly security: ClientSecurity
   readonly isWritable: boolean
-  /** The main process owns the tunnel. */
+  /** How to reach the connection's tunnel, if it has one. The tunnel itself is run by the main process. */
   readonly route?: ClientTunnel | undefined
   /** The path of a log directory, if that is read instead of a cluster. */
   readonly directory: string | null
@@ -42,17 +44,20 @@ export interface RecordSource {
 }
 
 /**
- * A worker serves the contract: each caller has a port to it, which carries the messages of `contract/messages.ts`. The other kinds of
- * message manage the process.
+ * A worker handles calls of the app's API. Each caller, such as a window, has a `port`: a named channel that carries its requests and
+ * responses. The other kinds of message manage the process.
  */
 export type ToWorker =
   | { readonly kind: 'port'; readonly port: string; readonly message: ToMain }
   /** The caller has disconnected, so everything that is running for it can be cancelled. */
   | { readonly kind: 'closed'; readonly port: string }
   | { readonly kind: 'ping' }
-  /** Applies to everything that is sent after it. */
+  /**
+   * Settings for all later calls. `guard` lists the values that have crashed a worker, which must not be decoded again. `hasCache` says
+   * whether there is a scan cache, which keeps fetched records in the main process.
+   */
   | { readonly kind: 'guard'; readonly guard: DecodeGuard; readonly hasCache: boolean }
-  /** A response from the cache of a page. */
+  /** A response from the scan cache. */
   | { readonly kind: 'cache'; readonly message: unknown }
   /** Sent before the first call that uses the connection, and again when it changes. Null means that it was removed. */
   | { readonly kind: 'source'; readonly connection: string; readonly source: RecordSource | null }
@@ -61,14 +66,14 @@ export type ToWorker =
 
 export type FromWorker =
   | { readonly kind: 'port'; readonly port: string; readonly message: ToWindow }
-  /** An `ok` without binary data, with its value as JSON, which takes half the time to write and read. */
+  /** The successful result of the call `id`, as JSON text. It is used for results without binary data, and halves the transfer time. */
   | { readonly kind: 'json'; readonly port: string; readonly id: number; readonly text: string }
   | { readonly kind: 'pong' }
-  /** A request to the cache of a page. */
+  /** A request to the scan cache. */
   | { readonly kind: 'cache'; readonly message: unknown }
   /** The worker was the first to reach the cluster of this connection. */
   | { readonly kind: 'cluster-id'; readonly connection: string; readonly edition: number; readonly clusterId: ClusterId }
-  /** The worker has logged in to another cluster than that of this connection. */
+  /** The worker has logged in to a cluster other than the one that this connection is pinned to. */
   | { readonly kind: 'mismatch'; readonly connection: string; readonly edition: number; readonly mismatch: Mismatch }
   /** A broker is enforcing a quota on one of the worker's clients. */
   | { readonly kind: 'throttled'; readonly connection: string; readonly throttleTimeMs: number }

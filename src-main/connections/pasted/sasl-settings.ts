@@ -49,7 +49,7 @@ export function applyJaas(value: string, draft: ConnectionDraft): string | undef
 
 const describeIgnored = (subject: string): string => `${subject} is not supported, so the login may differ from your client’s.`
 
-/** The options that the handlers of the login modules apply or reject. */
+/** The JAAS options that the handlers of the login modules apply or reject. */
 const handledOptions = [
   /^(username|password|tokenauth|clientId|clientSecret|scope|serviceName|principal|keyTab|ticketCache|useKeyTab|useTicketCache)$/,
   /^(extension_|oauth\.sasl\.extension\.|unsecuredLogin|azure\.|awsRole|awsProfileName$|awsAddDefaultProviders$)/,
@@ -62,7 +62,7 @@ const harmlessOptions =
 function isKnownOption(name: string): boolean {
   if ([...handledOptions, harmlessOptions].some(names => names.test(name))) return true
   const isOauthSetting = Object.hasOwn(oauthSettings, name.replaceAll('-', '.'))
-  // Unlike a setting, a JAAS option never has a prefix.
+  // `isWithoutEffect` takes a name with and without the application's prefix. A JAAS option never has one.
   const nameWithoutPrefix = name
   return isOauthSetting || isWithoutEffect(name, nameWithoutPrefix)
 }
@@ -143,8 +143,8 @@ const applyCallbackHandler: SettingHandler = (value, draft) => {
 }
 
 /**
- * librdkafka accepts an endpoint without a scheme, which gets `http://` only if it is on this computer. Java's `file:/path`
- * becomes `file:///path`.
+ * Stores the token endpoint. librdkafka accepts one without a scheme, so `http://` is added, but only for an address on this computer.
+ * Java's `file:/path` becomes `file:///path`.
  */
 const applyTokenUrl = createSetter(({ oauth }, value) => {
   const isLoopback = /^(?:localhost|127\.0\.0\.1):\d+(?:\/|$)/.test(value)
@@ -168,7 +168,7 @@ const applyAccessKey = createSetter(({ security, aws }, value) => {
 
 /**
  * Creates the handler for a setting that selects an implementation in the Java client, such as a login class. Only the standard
- * implementations are supported, so any other value gets a warning.
+ * implementations are supported, so any other value gets a warning. In the patterns below, `^$` accepts an empty value.
  */
 const warnUnlessMatches =
   (supported: RegExp): SettingHandler =>

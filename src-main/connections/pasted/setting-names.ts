@@ -47,6 +47,7 @@ export function splitName(name: string): readonly string[] {
   return normalizeName(dotted.toLowerCase()).split('.')
 }
 
+/** Tested on a section's title and a setting's name, joined by a space. It matches if both are about security, as in `ssl ssl.ca`. */
 const securityNameAfterTitle = /^(?:security|sasl|ssl|tls) (?:security|sasl|ssl|tls)[._]/i
 
 /** Splits a setting's name into words, including its implied prefix: `username` below `[sasl]` results in `sasl`, `username`. */

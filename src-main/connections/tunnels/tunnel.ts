@@ -1,12 +1,13 @@
+// A tunnel carries a client's TCP connections into another network. Its *transport* is the SSH session or kubectl process that does the
+// carrying. The transport may end and be restarted many times, while the tunnel stays the same.
 import type { Duplex } from 'node:stream'
 import { type Endpoint, NetworkError, type NetworkErrorKind } from '../../../broker-core/kafka/env/network.ts'
 import type { TunnelSuggestion, TunnelSecretName } from '../../contract/views/tunnels.ts'
 
 export type TunnelSecrets = Readonly<Record<TunnelSecretName, string | null>>
 
-/** Carries connections into another network. */
 export interface Tunnel {
-  /** Names are resolved at the other end. Rejects with NetworkError. */
+  /** Opens a connection. Host names are resolved at the other end. Rejects with NetworkError. */
   open(endpoint: Endpoint): Promise<Duplex>
   /** Forgets a failure, so that the next connection tries again. */
   retry(): void
@@ -15,12 +16,13 @@ export interface Tunnel {
 
 interface TunnelErrorOptions {
   readonly kind?: NetworkErrorKind
+  /** A change of the tunnel's settings that would fix the error. */
   readonly offer?: TunnelSuggestion
   /** The backoff before the next attempt. */
   readonly pauseMs?: number
 }
 
-/** The tunnel itself fails, as opposed to an address behind it. */
+/** A failure of the tunnel itself, as opposed to one of an address behind it. */
 export class TunnelError extends NetworkError {
   readonly offer: TunnelSuggestion | undefined
   readonly pauseMs: number | undefined
@@ -36,8 +38,8 @@ export const rejectedLogin = (detail: string): TunnelError =>
   new TunnelError(`${detail}. To try again, save the connection or restart the command`, { pauseMs: Number.POSITIVE_INFINITY })
 
 /**
- * Starts an SSH session or a kubectl process. It must abort `life` when it ends, with a TunnelError if it has broken down, and stop when
- * `life` is aborted.
+ * Starts a transport, and resolves with the function that opens connections through it. `life` works in both directions: the transport
+ * must stop when it is aborted, and must abort it when it ends by itself, with a TunnelError as the reason if it has broken down.
  */
 export type StartTransport = (life: AbortController) => Promise<Tunnel['open']>
 
@@ -51,18 +53,22 @@ const idleMs = 60_000
  */
 export function restartingTunnel(start: StartTransport, nowMs = (): number => performance.now()): Tunnel {
   let running: { readonly life: AbortController; readonly open: Promise<Tunnel['open']> } | undefined
-  let failed: { readonly error: unknown; readonly pauseMs: number; readonly atMs: number } | undefined
+  let lastFailure: { readonly error: unknown; readonly pauseMs: number; readonly atMs: number } | undefined
   let isClosed = false
-  const users = idleTracker(() => running?.life.abort())
+  const connections = createIdleTracker(() => running?.life.abort())
   const backOff = (error: unknown) => {
-    const grownMs = Math.min(2 * (failed?.pauseMs ?? pauseMinMs / 2), pauseMaxMs)
-    failed = { error, pauseMs: (error instanceof TunnelError ? error.pauseMs : undefined) ?? grownMs, atMs: nowMs() }
+    const doubledMs = lastFailure === undefined ? pauseMinMs : Math.min(2 * lastFailure.pauseMs, pauseMaxMs)
+    const requestedMs = error instanceof TunnelError ? error.pauseMs : undefined
+    lastFailure = { error, pauseMs: requestedMs ?? doubledMs, atMs: nowMs() }
   }
-  const started = async (life: AbortController) => {
-    life.signal.addEventListener('abort', () => life.signal.reason instanceof TunnelError && backOff(life.signal.reason))
+  const startTransport = async (life: AbortController) => {
+    life.signal.addEventListener('abort', () => {
+      const hasBrokenDown = life.signal.reason instanceof TunnelError
+      if (hasBrokenDown) backOff(life.signal.reason)
+    })
     try {
       const open = await start(life)
-      failed = undefined
+      lastFailure = undefined
       return open
     } catch (error) {
       backOff(error)
@@ -70,18 +76,22 @@ export function restartingTunnel(start: StartTransport, nowMs = (): number => pe
       throw error
     }
   }
-  const transport = () => {
+  const ensureTransport = () => {
     if (isClosed) throw new TunnelError('the tunnel was closed')
     if (running?.life.signal.aborted === false) return running.open
-    if (failed !== undefined && nowMs() - failed.atMs < failed.pauseMs) throw failed.error
+    if (lastFailure !== undefined && nowMs() - lastFailure.atMs < lastFailure.pauseMs) throw lastFailure.error
     const life = new AbortController()
-    running = { life, open: started(life) }
+    running = { life, open: startTransport(life) }
     return running.open
   }
   return {
-    open: endpoint => users.count(async () => await (await transport())(endpoint)),
+    open: endpoint =>
+      connections.count(async () => {
+        const openThroughTransport = await ensureTransport()
+        return await openThroughTransport(endpoint)
+      }),
     retry() {
-      failed = undefined
+      lastFailure = undefined
     },
     close() {
       isClosed = true
@@ -90,21 +100,22 @@ export function restartingTunnel(start: StartTransport, nowMs = (): number => pe
   }
 }
 
-function idleTracker(onIdle: () => void) {
-  let count = 0
+/** Calls `onIdle` once no connection has been open for `idleMs`. `count` opens a connection, and counts it until it closes or fails. */
+function createIdleTracker(onIdle: () => void) {
+  let openCount = 0
   let timer: NodeJS.Timeout | undefined
-  const leave = () => {
-    count -= 1
-    if (count === 0) timer = setTimeout(onIdle, idleMs).unref()
+  const release = () => {
+    openCount -= 1
+    if (openCount === 0) timer = setTimeout(onIdle, idleMs).unref()
   }
   return {
     async count(open: () => Promise<Duplex>): Promise<Duplex> {
-      count += 1
+      openCount += 1
       clearTimeout(timer)
       try {
-        return (await open()).once('close', leave)
+        return (await open()).once('close', release)
       } catch (error) {
-        leave()
+        release()
         throw error
       }
     },

@@ -1,5 +1,5 @@
-// The calls for saving records to produce, and views of the Messages page, under a name. They are stored in a YAML file, which a team may
-// share. The last two calls store the unsent content of a topic's Produce form as a draft.
+// The calls for two kinds of named entries that the user can save: records to produce, and views of the Messages page. Both are stored in
+// a YAML file, which a team may share. The last two calls store the unsent content of a topic's Produce form as a draft.
 import { z } from 'zod'
 import { draftCharsMax, savedNameCharsMax } from '../limits.ts'
 import { call, noInput, onTopic, partition, stream, topicName } from './common.ts'
@@ -87,6 +87,7 @@ const useFile = z.object({
   create: z.boolean().default(false),
 })
 
+/** Each call is declared as `call<Result>()(inputSchema, policy)`. `writes: false` means that it does not change a cluster. */
 export const savedCalls = {
   /** The saved records and views, initially and whenever their file changes. */
   'saved.watch': stream<SavedFileState>()(noInput, { writes: false }),

@@ -1,3 +1,5 @@
+// Handles the `labs.*` calls. A lab is an interactive lesson that runs real clients on the practice cluster, a temporary local cluster,
+// and streams what happens. There is a consumer lab, a producer lab, and a list of scripted experiments, each with several variants.
 import { FailureError } from '../../contract/failure.ts'
 import type { ExperimentItem } from '../../contract/views/labs.ts'
 import type { Handlers } from '../../base/calls/handlers.ts'
@@ -18,25 +20,26 @@ export interface Labs {
 /** Handlers for all calls of the labs. `mainFolder` contains the built entry points. */
 export function labHandlers(mainFolder: string, connection: PracticeConnection): Labs {
   const cluster = createPracticeCluster(mainFolder, connection)
-  const room = createLabRoom(cluster)
+  // The runner runs one lab at a time, and stops the cluster when nobody is watching it any more.
+  const runner = createLabRoom(cluster)
   return {
     handlers: {
       'labs.cluster': (_input, { signal }) => {
-        room.keepAlive(signal)
+        runner.keepAlive(signal)
         return cluster.view.read(signal)
       },
-      ...consumerLabHandlers(room),
+      ...consumerLabHandlers(runner),
       'labs.experiments': async () => experiments.map(({ view }) => view),
       'labs.runExperiment': ({ experiment, variant }, { signal }) =>
-        room.run(withConnection(findLab(experiment, variant), connection), signal),
-      ...producerLabHandlers(room),
+        runner.run(addConnectionToSteps(findLab(experiment, variant), connection), signal),
+      ...producerLabHandlers(runner),
     },
-    close: () => room.close(),
+    close: () => runner.close(),
   }
 }
 
-/** Tells each step on which connection its records can be opened. */
-const withConnection = (lab: Lab<ExperimentItem>, connection: PracticeConnection): Lab<ExperimentItem> =>
+/** Adds the practice cluster's connection id to each step that the lab reports, so that the UI can open the step's records. */
+const addConnectionToSteps = (lab: Lab<ExperimentItem>, connection: PracticeConnection): Lab<ExperimentItem> =>
   async function* (tools) {
     for await (const item of lab(tools)) yield item.kind === 'step' ? { ...item, connection: connection.id } : item
   }

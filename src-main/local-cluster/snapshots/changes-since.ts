@@ -1,3 +1,4 @@
+// Summarizes what has changed in the local cluster since a snapshot was taken: records, topics, settings, groups and schemas.
 import type { ChangesSince } from '../../contract/views/snapshots.ts'
 
 interface OffsetRange {
@@ -24,7 +25,7 @@ export interface ComparedContent {
   readonly schemaChanges: number
 }
 
-const unknown: ChangesSince = {
+const unknownChanges: ChangesSince = {
   records: null,
   removedRecords: null,
   newTopics: null,
@@ -36,36 +37,46 @@ const unknown: ChangesSince = {
   schemaChanges: null,
 }
 
-/** A state is undefined if its files could not be read. */
-export function changesSince(then: ComparedContent | undefined, now: ComparedContent | undefined): ChangesSince {
-  if (then === undefined || now === undefined) return unknown
-  const namesOnlyIn = (one: ComparedContent, other: ComparedContent) =>
+/** Either content is undefined if its files could not be read. All changes are then unknown. */
+export function changesSince(snapshot: ComparedContent | undefined, current: ComparedContent | undefined): ChangesSince {
+  if (snapshot === undefined || current === undefined) return unknownChanges
+  const listTopicsOnlyIn = (one: ComparedContent, other: ComparedContent) =>
     [...one.topics].flatMap(([id, { name }]) => (other.topics.has(id) ? [] : name)).sort()
-  const changesPerTopic = [...now.topics].map(
-    ([id, { settings }]) => differing(then.topics.get(id)?.settings ?? settings, settings).length,
+  // A new topic is compared with itself, so that its settings do not count as changes.
+  const settingChangesPerTopic = [...current.topics].map(
+    ([id, { settings }]) => listChangedKeys(snapshot.topics.get(id)?.settings ?? settings, settings).length,
   )
+  const changedGroups = listChangedKeys(snapshot.groups, current.groups)
   return {
-    records: offsetsOnlyIn(now, then),
-    removedRecords: offsetsOnlyIn(then, now),
-    newTopics: namesOnlyIn(now, then),
-    deletedTopics: namesOnlyIn(then, now),
-    changedSettings: sum(changesPerTopic) + differing(then.settings, now.settings).length,
-    newGroups: differing(then.groups, now.groups).filter(id => !then.groups.has(id)),
-    deletedGroups: differing(then.groups, now.groups).filter(id => !now.groups.has(id)),
-    movedGroups: differing(then.groups, now.groups).filter(id => then.groups.has(id) && now.groups.has(id)),
-    schemaChanges: Math.abs(now.schemaChanges - then.schemaChanges),
+    records: countOffsetsOnlyIn(current, snapshot),
+    removedRecords: countOffsetsOnlyIn(snapshot, current),
+    newTopics: listTopicsOnlyIn(current, snapshot),
+    deletedTopics: listTopicsOnlyIn(snapshot, current),
+    changedSettings: sum(settingChangesPerTopic) + listChangedKeys(snapshot.settings, current.settings).length,
+    newGroups: changedGroups.filter(id => !snapshot.groups.has(id)),
+    deletedGroups: changedGroups.filter(id => !current.groups.has(id)),
+    // The groups whose committed offsets have changed.
+    movedGroups: changedGroups.filter(id => snapshot.groups.has(id) && current.groups.has(id)),
+    schemaChanges: Math.abs(current.schemaChanges - snapshot.schemaChanges),
   }
 }
 
-function offsetsOnlyIn(one: ComparedContent, other: ComparedContent): number {
-  const outside = ({ start, end }: OffsetRange, its: OffsetRange = { start: 0, end: 0 }) =>
-    end - start - Math.max(0, Math.min(end, its.end) - Math.max(start, its.start))
-  return sum(
-    [...one.topics].flatMap(([id, { ranges }]) => ranges.map((range, at) => outside(range, other.topics.get(id)?.ranges[at]))),
+/** Counts the offsets that `one` has and `other` lacks, over all partitions. */
+function countOffsetsOnlyIn(one: ComparedContent, other: ComparedContent): number {
+  const countsPerPartition = [...one.topics].flatMap(([id, { ranges }]) =>
+    ranges.map((range, partition) => countOffsetsOutside(range, other.topics.get(id)?.ranges[partition])),
   )
+  return sum(countsPerPartition)
 }
 
-const differing = (one: ReadonlyMap<string, string>, other: ReadonlyMap<string, string>): string[] =>
+/** Counts the offsets of `range` that are not in `other`. A missing partition counts as an empty range. */
+function countOffsetsOutside(range: OffsetRange, other: OffsetRange = { start: 0, end: 0 }): number {
+  const overlap = Math.max(0, Math.min(range.end, other.end) - Math.max(range.start, other.start))
+  return range.end - range.start - overlap
+}
+
+/** Returns the keys that were added or removed, or whose values differ. */
+const listChangedKeys = (one: ReadonlyMap<string, string>, other: ReadonlyMap<string, string>): string[] =>
   [...new Set([...one.keys(), ...other.keys()])].filter(key => one.get(key) !== other.get(key)).sort()
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, it) => total + it, 0)

@@ -37,18 +37,19 @@ export async function findIdenticalRecords(
   return { records, isComplete: !hasMore }
 }
 
-/** A preview shows only the start of a long value, so such records must also have the same timestamp. */
+/** Compares size, key and value. If the key or value is null or truncated, that proves less, so the timestamps must be equal too. */
 function isCopy(other: RecordRow, row: RecordRow): boolean {
   if (other.offset === row.offset || other.transaction !== null) return false
   const isAlike = other.sizeBytes === row.sizeBytes && hasSameText(other.key, row.key) && hasSameText(other.value, row.value)
-  const isWhole = row.key?.truncated === false && row.value?.truncated === false
-  return isAlike && (isWhole || other.timestampMs === row.timestampMs)
+  const isFullyCompared = row.key?.truncated === false && row.value?.truncated === false
+  return isAlike && (isFullyCompared || other.timestampMs === row.timestampMs)
 }
 
 const hasSameText = (one: Preview | null, other: Preview | null): boolean => one?.text === other?.text
 
 const describeCopy = ({ offset, timestampMs, batch }: RecordRow, row: RecordRow): IdenticalRecord => ({
   offset,
+  // A retry without idempotence repeats the timestamp, has no producer id, and is stored in another batch.
   isLikeRetry:
     timestampMs === row.timestampMs && batch?.producerId === noProducerId && batch.baseOffset !== row.batch?.baseOffset,
 })

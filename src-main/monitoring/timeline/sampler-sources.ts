@@ -61,9 +61,11 @@ export function startSamplerSources(timeline: Timeline, cluster: SampledCluster,
   ]
   return {
     read() {
+      // `asOfMs` is the time of the last successful poll, and 0 before the first.
       const isClusterResponding = latestSample.value.asOfMs > 0 && latestSample.value.failure === null
       if (isClusterResponding) for (const poll of polls) poll.runIfDue(nowMs(), timeline)
     },
+    // `turnMs` is the duration of one cycle through all transactional ids.
     listGaps: () => [
       ...describeSlowCycle(
         'topic’s configs are',
@@ -94,10 +96,12 @@ async function followFeed<Item extends { readonly id: number; readonly atMs: num
   }
 }
 
+/** Adds the leader elections that happened between two samples and show only in the leader epochs. */
 async function followElections(timeline: Timeline, { now: latestSample, stopped }: ClusterSampler): Promise<void> {
   let before: ClusterSnapshot | undefined
   for await (const sample of latestSample.read(stopped)) {
-    const hasNewMetadata = sample.asOfMs !== 0 && sample.cluster.topics !== before?.cluster.topics
+    const hasBeenPolled = sample.asOfMs !== 0
+    const hasNewMetadata = hasBeenPolled && sample.cluster.topics !== before?.cluster.topics
     if (!hasNewMetadata) continue
     if (before !== undefined) for (const election of detectMissedElections(before, sample)) timeline.add(election)
     before = sample

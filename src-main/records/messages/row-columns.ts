@@ -15,12 +15,14 @@ import { RecordFields } from '../search/record-fields.ts'
 
 /** The optional columns of a row: user-defined fields and batch metadata. */
 export interface RowColumns {
+  /** Returns the text of each requested field, or null where the record lacks it. */
   fields(record: LogRecord): readonly (string | null)[]
   batch(record: LogRecord): RowBatch | null
 }
 
 /** Controls how much of a field is extracted, and how it is formatted. */
 interface FieldFormat {
+  /** A larger key or value gets no fields. */
   readonly valueBytesMax: number
   readonly header: (bytes: Uint8Array, record: LogRecord, decoding: Decoding) => string
   /** Formats the JSON tokens that a path selects. */
@@ -55,7 +57,7 @@ export const wholeFields = (fields: readonly string[], decoding: Decoding, recor
 
 export const noColumns: RowColumns = { fields: () => [], batch: () => null }
 
-/** Builds the requested columns. Throws BAD_INPUT for an invalid path. */
+/** Builds the requested columns. `batchFacts` requests the batch metadata. Throws BAD_INPUT for an invalid path. */
 export function rowColumns(
   request: { readonly fields: readonly string[]; readonly batchFacts: boolean },
   decoding: Decoding,

@@ -34,7 +34,10 @@ interface DecodedSamples {
 /** The column of a partition that is omitted from the table. */
 const noColumn = -1
 
-/** If the table would be too large, it has only the partitions with the highest lag. */
+/**
+ * If the table would be too large, it has only the partitions with the highest lag. `pause` is awaited between steps, so that other tasks
+ * can run during this long computation.
+ */
 export async function tabulatePartitions(samples: readonly StoredSample[], pause: YieldPoint): Promise<LagPartitionTable> {
   const { lagsBySample, partitionsById, peaksById } = await decodeAll(samples, pause)
   const columns = chooseColumns(partitionsById, peaksById, samples.length)
@@ -74,6 +77,7 @@ async function decodeAll(samples: readonly StoredSample[], pause: YieldPoint): P
   const numbering = createNumbering(pause)
   const lagsBySample: (NumberedLags | undefined)[] = []
   const peaksById: number[] = []
+  // A stored sample has its list of partitions and their lags as two encoded byte arrays.
   for (const { partitions } of samples) {
     if (partitions === undefined) lagsBySample.push(undefined)
     else {

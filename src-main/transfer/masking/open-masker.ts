@@ -28,6 +28,7 @@ export const scanNewest =
   async (name, onRecords) =>
     await onRecords(await sampleTopic(source, { name }))
 
+/** Surveys the records that `scan` supplies. `budget` limits the memory for distinct values, and several surveys may share it. */
 export async function surveyTopic(
   source: MaskSource,
   name: string,
@@ -37,9 +38,11 @@ export async function surveyTopic(
   const { partitions } = await client.topic(name, { signal })
   const survey = new TopicSurvey(name, partitions.length, { masking, schemas, budget })
   await scan(name, async records => {
+    // `prepare` loads the schemas that these records need.
     await survey.parts.decoding.prepare(records)
     survey.add(records)
   })
+  // If the scan had too few records to draw conclusions from, a sample of the whole topic is added.
   if (survey.needsSample()) {
     const sample = await sampleWholeTopic(source, name, partitions.length)
     await survey.parts.decoding.prepare(sample)
@@ -49,9 +52,11 @@ export async function surveyTopic(
 }
 
 export interface MaskRequest {
+  /** The rules that say which fields to mask or keep. */
   readonly masking: Masking
+  /** The key from which pseudonyms are derived. */
   readonly secret: string
-  /** What an interrupted run had decided. */
+  /** When an interrupted run is resumed: its decisions, so that the remaining records are masked in the same way. */
   readonly earlier?: MaskingState | undefined
 }
 
@@ -70,7 +75,10 @@ export async function createMasker(
   return new Masker({ ...request, surveys, otherTopicSurveys })
 }
 
-/** Checks that the other topics that rules name exist, and surveys those whose keys may be masked. */
+/**
+ * Rules may name topics that are not being masked now. This checks that those topics exist. It also surveys the ones whose keys may be
+ * masked, because pseudonyms are chosen so that masked keys stay in their partitions.
+ */
 async function surveyOtherTopics(
   source: MaskSource,
   masking: Masking,
@@ -97,7 +105,7 @@ async function surveyOtherTopics(
 /** Only a rule that masks has `as`, the kind of its pseudonyms. The other rules keep a field. */
 const isMaskRule = (rule: MaskRule | KeepRule): boolean => 'as' in rule
 
-/** Reads all records once, and rejects whatever would make the result differ from the request, before anything is written. */
+/** Like `createMasker`, but throws if the masking would not do what the user has requested. Nothing has been written at that point. */
 export async function openMasker(
   originalSource: MaskSource,
   request: MaskRequest,
@@ -109,17 +117,17 @@ export async function openMasker(
   const registry = watchRegistry(originalSource.schemas)
   const source = { ...originalSource, schemas: registry.schemas }
   const masker = await createMasker(source, request, topics, scan)
-  const unreadRecords = masker.surveys.flatMap(survey => survey.unread.all())
-  checkSchemasWereFetched(registry.problem(), unreadRecords)
+  const decodeFailures = masker.surveys.flatMap(survey => survey.unread.all())
+  checkSchemasWereFetched(registry.problem(), decodeFailures)
   checkProposalMasksSomething(masking, masker.surveys)
   const misspelledRules = await findMisspelledRules(source, masker, masking, topics)
-  if (misspelledRules.length > 0) throw createTypoFailure(misspelledRules, unreadRecords[0])
+  if (misspelledRules.length > 0) throw createTypoFailure(misspelledRules, decodeFailures[0])
   return masker
 }
 
 /** A failure of the registry only matters if some records could not be decoded for lack of a schema. */
-function checkSchemasWereFetched(registryProblem: string | undefined, unreadRecords: readonly { reason: string }[]): void {
-  const lacksSchemas = unreadRecords.some(({ reason }) => reason.includes('registry'))
+function checkSchemasWereFetched(registryProblem: string | undefined, decodeFailures: readonly { reason: string }[]): void {
+  const lacksSchemas = decodeFailures.some(({ reason }) => reason.includes('registry'))
   if (registryProblem !== undefined && lacksSchemas)
     throw new FailureError({
       code: 'UNREACHABLE',
@@ -143,7 +151,7 @@ function checkProposalMasksSomething({ proposed, rules }: Masking, surveys: read
     throw badInput('no field looks private, so nothing would be masked', 'Name the fields with --mask, or use --anonymize.')
 }
 
-/** A small selection may lack a field that its topic does have, so the newest records are checked too. */
+/** Returns the required rules that match no field. The scanned records may lack a field by chance, so the newest are checked too. */
 async function findMisspelledRules(
   source: MaskSource,
   masker: Masker,
@@ -161,10 +169,10 @@ async function findMisspelledRules(
 
 function createTypoFailure(
   rules: readonly (MaskRule | KeepRule)[],
-  unreadRecords: { reason: string; records: number } | undefined,
+  decodeFailures: { reason: string; records: number } | undefined,
 ): Error {
   const unreadNote =
-    unreadRecords === undefined ? '' : `; ${unreadRecords.records} could not be read, because ${unreadRecords.reason}`
+    decodeFailures === undefined ? '' : `; ${decodeFailures.records} could not be read, because ${decodeFailures.reason}`
   return badInput(
     `no record has the field ${rules.map(formatRuleName).join(', ')}${unreadNote}`,
     'Check its spelling: brokerbench mask TOPIC lists the fields. If only rare records have it, make the rule optional.',

@@ -34,7 +34,7 @@ export const useClusterStatus = (connection: string | null): { readonly data: Cl
   data: useStatuses(state => (connection === null ? undefined : state.byConnection[connection])),
 })
 
-/** True for a cluster that is too large to be read completely in each poll. */
+/** True for a cluster that is too large to be read completely in each poll. Only then does its status report the `progress` of a cycle. */
 export const useIsSampledInTurns = (connection: string): boolean =>
   useStatuses(state => state.byConnection[connection]?.progress !== undefined)
 
@@ -44,12 +44,13 @@ export interface StatusLabel {
   readonly text: string
 }
 
-/** The state of a local cluster that is not running. It is known without a diagnosis. */
+/** Returns the label for a local cluster that is not running, and undefined for any other cluster. */
 export function notRunningState(local: LocalClusterView | undefined): StatusLabel | undefined {
   if (local === undefined) return undefined
   const isRunning = local.state === 'running' || overallState(local) === 'running'
   if (isRunning) return undefined
   if (local.state !== 'failed') return { tone: 'faint', text: clusterTexts.states[local.state] }
+  // Only a broker that failed after it had started has a `restart` state.
   const wasRunning = local.brokers.some(broker => broker.restart !== undefined)
   return { tone: 'bad', text: wasRunning ? clusterTexts.stoppedAfterFailure : clusterTexts.states.failed }
 }
@@ -60,6 +61,7 @@ const unknownState: StatusLabel = { tone: 'faint', text: '' }
 export function useClusterState(connection: string | null): StatusLabel {
   const isLogDirectory = useConnection(connection ?? '')?.kind === 'directory'
   const notRunningLabel = notRunningState(useLocalOf(connection))
+  // The diagnosis is the app's continuous health check of a cluster, and `brief` is its short summary.
   const tone = useDiagnosisSelector(connection, it => it?.brief?.tone)
   const text = useDiagnosisSelector(connection, it => it?.brief?.text ?? '')
   if (isLogDirectory) return unknownState

@@ -53,7 +53,7 @@ export function useNarrowingQuery(): NarrowingQuery {
   }
   const addedText = draft.text.trim().slice(submitted.text.length).trim()
   const debouncedText = useDebounced(addedText, debounceMs)
-  // While the user is typing, the previous text stays in effect. Deleting all added text takes effect immediately.
+  // `debouncedText` is null while the user is typing, and the previous text then stays in effect. Deleting it all takes effect at once.
   const settledText = useLast(debouncedText ?? undefined) ?? ''
   const narrowing = { text: addedText === '' ? '' : settledText, caseSensitive: draft.caseSensitive }
   return { draft, submitted, filter, narrowing, edit, submit }

@@ -14,13 +14,15 @@ const clientsShownMax = 10
 
 /** Starts and stops a connection's proxy, and shows how clients can use it. */
 export function ProxyPage({ connection }: { readonly connection: string }) {
-  const view = useConnection(connection)
+  const connectionView = useConnection(connection)
+  // The proxy is undefined while loading, and null if it is not running.
   const proxy = useProxy(connection)
-  if (view === undefined || proxy === undefined) return null
-  if (view.kind !== 'foreign') return <EmptyState title="Only a connection to another cluster has a proxy" />
-  const note = `Connect your applications through the proxy to see their requests and findings, and to inject faults. It listens only on this computer, where any program can use it with this connection’s permissions${view.readOnly ? ' (read-only)' : ''}.`
+  if (connectionView === undefined || proxy === undefined) return null
+  // A `foreign` connection leads to a cluster that this app does not run.
+  if (connectionView.kind !== 'foreign') return <EmptyState title="Only a connection to another cluster has a proxy" />
+  const note = `Connect your applications through the proxy to see their requests and findings, and to inject faults. It listens only on this computer, where any program can use it with this connection’s permissions${connectionView.readOnly ? ' (read-only)' : ''}.`
   return (
-    <Page label={`Proxy for ${view.name}`}>
+    <Page label={`Proxy for ${connectionView.name}`}>
       <PageHead tone="muted" main={proxy ? 'The proxy is running.' : 'The proxy is not running.'} rest="" note={note}>
         {proxy && <Button onClick={() => switchPage({ kind: 'wire', connection })}>Show requests</Button>}
         <ProxyButton connection={connection} isOn={proxy !== null} />

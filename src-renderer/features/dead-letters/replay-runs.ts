@@ -6,7 +6,7 @@ import { runTask } from '../../tasks/tasks.ts'
 import { toast } from '../../widgets/dialogs/toasts.ts'
 import { texts } from './texts.ts'
 
-const words = texts.run
+const runTexts = texts.run
 
 interface ReplayRun {
   readonly sent: number
@@ -20,24 +20,28 @@ const useReplays = create<Readonly<Record<string, ReplayRun | undefined>>>(() =>
 export const useReplayRun = (connection: string, topic: string): ReplayRun | undefined =>
   useReplays(runs => runs[`${connection} ${topic}`])
 
-/** Replays records in the background. Rejects on failure, and reports any other outcome in a toast. */
+/** Replays `total` dead-letter records in the background. Rejects on failure, and reports any other outcome in a toast. */
 export async function runReplay(input: InputOf<'deadLetters.send'>, total: number): Promise<void> {
   const { connection, topic } = input
   const result = await runTask({
-    title: words.task(topic),
+    title: runTexts.task(topic),
     run: signal => bridge.stream('deadLetters.send', input, signal),
-    status: ({ sent }) => ({ fraction: sent / total, detail: words.progress(sent, total) }),
+    status: ({ sent }) => ({ fraction: sent / total, detail: runTexts.progress(sent, total) }),
     onChange({ phase, progress, cancel }) {
       const run = phase === 'running' ? { sent: progress?.sent ?? 0, total, cancel } : undefined
       useReplays.setState({ [`${connection} ${topic}`]: run })
     },
   })
   if (result.failure !== null) throw new FailureError(result.failure)
-  if (result.phase === 'cancelled') return toast({ level: 'info', title: words.stopped, detail: words.seeList })
+  if (result.phase === 'cancelled') return toast({ level: 'info', title: runTexts.stopped, detail: runTexts.seeList })
   const sent = result.progress?.sent ?? 0
-  toast({ level: 'info', title: words.done(sent), detail: sent < total ? words.missing(total - sent) : words.from(topic) })
+  toast({
+    level: 'info',
+    title: runTexts.done(sent),
+    detail: sent < total ? runTexts.missing(total - sent) : runTexts.from(topic),
+  })
 }
 
 export function showReplayFailure(error: unknown): void {
-  toast({ level: 'error', title: words.failed(failureOf(error).message), detail: failureOf(error).hint ?? words.seeList })
+  toast({ level: 'error', title: runTexts.failed(failureOf(error).message), detail: failureOf(error).hint ?? runTexts.seeList })
 }

@@ -16,6 +16,7 @@ export const texts = {
   query: 'Search dead-letter records',
   queryPlaceholder: 'A word, or a query such as customer.city:Lyon total>100',
   noMatch: 'No dead-letter record matches the query',
+  // Typing only narrows the loaded rows by their visible text. Enter submits the query.
   narrowed: (count: number, all: number) =>
     `${formatCount(count)} of ${formatRecordCount(all)} ${chooseByCount(count, 'has', 'have')} this text in the key, the cause or the start of the value.`,
   noneWith: (text: string) => `No listed record shows the text “${text}”.`,
@@ -23,6 +24,7 @@ export const texts = {
   onlyMatches: 'Only records that match the query are counted.',
   noneDetail: 'None of the loaded records has error headers from Spring, Kafka Connect, Kafka Streams or a share group.',
 
+  // The summary, such as "12 records from orders failed, with 2 causes." `fromTopics` and `causes` supply its two phrases.
   failed: (count: number, origin: string, causes: string) => `${formatRecordCount(count)}${origin} failed, ${causes}.`,
   fromTopics(topics: readonly string[]) {
     if (topics.length === 0) return ''
@@ -112,6 +114,7 @@ export const texts = {
     withoutHeaders: (count: number) => `${formatRecordCount(count)} will have no headers, because the original no longer exists.`,
     duplicatesUnchecked: (reason: string) => `${reason}. If someone else has replayed these records, they may arrive twice.`,
     leftOut: (count: number, reason: string) => `${formatRecordCount(count)} will be skipped: ${reason}.`,
+    // Why a record is skipped. Each reason completes the `leftOut` sentence.
     reasons: {
       sent: 'already replayed',
       perhaps: 'an earlier replay was never acknowledged, and may have succeeded',

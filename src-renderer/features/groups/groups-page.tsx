@@ -18,7 +18,7 @@ import { DataTable } from '../../widgets/table/data-table.tsx'
 import { useIsListReady } from '../../widgets/table/use-list-ready.ts'
 import { copyText } from '../../widgets/input/clipboard.ts'
 import { DeleteGroupDialog } from './delete-dialogs.tsx'
-import { groupColumns, RecentLines } from './group-columns.tsx'
+import { groupColumns, RecentLines as SparklinesContext } from './group-columns.tsx'
 import { NewGroupDialog } from './reset/new-group-dialog.tsx'
 import { ResetDialog } from './reset/reset-dialog.tsx'
 import { texts as shareTexts } from './share/texts.ts'
@@ -36,11 +36,14 @@ export function GroupsPage({ connection }: { readonly connection: string }) {
   const list = useGroups(connection)
   const names = useGroupNames(connection)
   const reload = () => retryGroups(connection)
+  // `asOfMs` is the time of the last successful poll, and 0 before the first.
   const hasNeverLoaded = list?.failure !== undefined && list.asOfMs === 0
   const data = hasNeverLoaded ? undefined : list
   const [dialog, setDialog] = useState<OpenDialog | null>(null)
   const close = () => setDialog(null)
+  // A long list is rendered a moment later, so that the rest of the page appears first.
   const isReady = useIsListReady(names.length)
+  // Lets other parts of the app, such as the command palette, open this page's dialog.
   usePageAction({ kind: 'groups', connection }, 'new-group', () => setDialog({ kind: 'new' }))
   return (
     <Page label={pageTexts.page}>
@@ -76,9 +79,12 @@ interface GroupsTableProps {
 }
 
 function GroupsTable({ connection, groups, onDialog }: GroupsTableProps) {
-  const mayBeLimited = useMayBeLimited(connection)
+  // An external cluster omits the groups that the user may not describe.
+  const mayHideGroups = useMayBeLimited(connection)
   const sparklines = useCall('groups.lagLines', { connection, max: sparklinePointsMax }, { refreshMs: sparklineRefreshMs }).data
+  // Only the groups with the highest lag get a sparkline. The last one says whether others were left out.
   const hasMoreGroups = sparklines?.at(-1)?.hasMoreGroups === true
+  // True if the cluster is too large for all groups to be sampled in each poll.
   const isSampledInTurns = useIsSampledInTurns(connection)
   const idLength = useMemo(() => findMedianIdLength(groups), [groups])
   const columns = useMemo(
@@ -87,13 +93,14 @@ function GroupsTable({ connection, groups, onDialog }: GroupsTableProps) {
   )
   const readOnlyReason = useReadOnlyReason(connection)
   const rowMenu = useMemo(() => createRowMenu(connection, readOnlyReason, onDialog), [connection, readOnlyReason, onDialog])
+  // The sampler gives priority to the groups that are on screen.
   const reportVisibleGroups = useOnScreen(connection)
   const onVisibleRows = useCallback(
     (rows: readonly WatchedGroup[]) => reportVisibleGroups({ groups: rows.map(groupKey) }),
     [reportVisibleGroups],
   )
   return (
-    <RecentLines.Provider value={sparklines}>
+    <SparklinesContext.Provider value={sparklines}>
       <DataTable
         name={pageTexts.page}
         rowNoun={pageTexts.rowNoun}
@@ -108,14 +115,14 @@ function GroupsTable({ connection, groups, onDialog }: GroupsTableProps) {
         tools={<SamplingNote connection={connection} />}
         empty={
           <EmptyState
-            title={mayBeLimited ? pageTexts.noneVisible : pageTexts.none}
+            title={mayHideGroups ? pageTexts.noneVisible : pageTexts.none}
             actions={<Button onClick={() => openPage({ kind: 'overview', connection })}>{pageTexts.toOverview}</Button>}
           >
-            {mayBeLimited ? pageTexts.noneVisibleHint : pageTexts.noneHint}
+            {mayHideGroups ? pageTexts.noneVisibleHint : pageTexts.noneHint}
           </EmptyState>
         }
       />
-    </RecentLines.Provider>
+    </SparklinesContext.Provider>
   )
 }
 

@@ -4,7 +4,7 @@ import type { FieldLink } from './use-field-link.ts'
 import { texts } from './texts.ts'
 import styles from './hex-pane.module.css'
 
-/** An inclusive range of selected bytes. The keyboard moves `to`. */
+/** An inclusive range of selected bytes. The keyboard moves `to`, which may therefore be before `from`. */
 export interface ByteSelection {
   readonly from: number
   readonly to: number
@@ -63,6 +63,7 @@ function readLoadedBytes(readByte: HexSelectionProps['at'], start: number, end: 
 /** Names the field that the selected bytes belong to, or says why it is unknown. */
 function FieldName({ link }: { readonly link: FieldLink | undefined }) {
   if (link?.chosen !== undefined) {
+    // `chosen` is the field that contains the selection. An empty path stands for the whole value.
     const { path } = link.chosen.field
     return path === '' ? (
       <span className="muted">{texts.bytes.wholeValue}</span>

@@ -10,20 +10,22 @@ import { type BrokerRow, formatDelay, describeDisk } from './broker-rows.ts'
 import { texts } from './broker-texts.ts'
 import styles from './overview.module.css'
 
-const words = texts.brokers
-const titles = words.columns
-const actionWords = texts.brokerActions
+const brokerTexts = texts.brokers
+const titles = brokerTexts.columns
+const actionTexts = texts.brokerActions
 
 export interface BrokerColumnOptions {
+  /** True for the local cluster, whose brokers this app runs and can start or stop. */
   readonly isLocal: boolean
   readonly nowMs: number
   readonly menu: (row: BrokerRow) => readonly MenuEntry[]
+  /** Starts, stops, restarts or kills a broker. */
   readonly act: (action: BrokerAction, row: BrokerRow) => void
 }
 
+/** Builds the columns of the broker table on the Overview page. */
 export function buildColumns({ isLocal, nowMs, menu, act }: BrokerColumnOptions): readonly Column<BrokerRow>[] {
-  const uptime = (row: BrokerRow) => (row.startedAtMs === null ? null : Math.max(0, nowMs - row.startedAtMs))
-  const count = (id: string, title: string, value: (row: BrokerRow) => number | null): Column<BrokerRow> => ({
+  const countColumn = (id: string, title: string, value: (row: BrokerRow) => number | null): Column<BrokerRow> => ({
     id,
     title,
     widthPx: 68,
@@ -37,17 +39,15 @@ export function buildColumns({ isLocal, nowMs, menu, act }: BrokerColumnOptions)
     { id: 'host', title: titles.host, widthPx: 136, grows: true, mono: true, value: row => row.address },
     { id: 'role', title: titles.role, widthPx: 134, value: row => row.roles.join(', '), render: row => <Roles row={row} /> },
     { id: 'rack', title: titles.rack, widthPx: 74, value: row => row.rack, hiddenAtFirst: isLocal },
-    ...(isLocal
-      ? [{ id: 'uptime', title: titles.uptime, widthPx: 80, align: 'end' as const, value: uptime, render: durationOf(uptime) }]
-      : []),
-    count('leaders', titles.leaders, row => row.leaderCount),
+    ...(isLocal ? [buildUptimeColumn(nowMs)] : []),
+    countColumn('leaders', titles.leaders, row => row.leaderCount),
     {
-      ...count('replicas', titles.replicas, row => row.replicaCount),
+      ...countColumn('replicas', titles.replicas, row => row.replicaCount),
       widthPx: 92,
-      hint: words.replicasHint,
+      hint: brokerTexts.replicasHint,
       render: row => <Replicas row={row} />,
     },
-    { ...count('inSync', titles.inSync, row => row.inSyncCount), hiddenAtFirst: true },
+    { ...countColumn('inSync', titles.inSync, row => row.inSyncCount), hiddenAtFirst: true },
     {
       id: 'disk',
       title: titles.disk,
@@ -65,7 +65,7 @@ export function buildColumns({ isLocal, nowMs, menu, act }: BrokerColumnOptions)
       title: titles.in,
       widthPx: 86,
       align: 'end',
-      hint: words.inHint,
+      hint: brokerTexts.inHint,
       value: row => row.recordsInPerSecond,
       render: row => formatRate(row.recordsInPerSecond),
     },
@@ -76,7 +76,7 @@ export function buildColumns({ isLocal, nowMs, menu, act }: BrokerColumnOptions)
             title: titles.delay,
             widthPx: 64,
             align: 'end' as const,
-            hint: words.delayHint,
+            hint: brokerTexts.delayHint,
             value: (row: BrokerRow) => row.eventLoopDelayMs,
             render: (row: BrokerRow) => formatDelay(row.eventLoopDelayMs),
           },
@@ -92,7 +92,18 @@ export function buildColumns({ isLocal, nowMs, menu, act }: BrokerColumnOptions)
   ]
 }
 
-const durationOf = (value: (row: BrokerRow) => number | null) => (row: BrokerRow) => formatDuration(value(row))
+function buildUptimeColumn(nowMs: number): Column<BrokerRow> {
+  const uptime = (row: BrokerRow) => (row.startedAtMs === null ? null : Math.max(0, nowMs - row.startedAtMs))
+  return {
+    id: 'uptime',
+    title: titles.uptime,
+    widthPx: 80,
+    align: 'end',
+    value: uptime,
+    render: row => formatDuration(uptime(row)),
+  }
+}
+
 const State = ({ row }: { readonly row: BrokerRow }) => (
   <span title={row.state.reason ?? undefined}>
     <Status tone={row.state.tone}>{row.state.word}</Status>
@@ -109,8 +120,8 @@ const Roles = ({ row }: { readonly row: BrokerRow }) => (
 function Replicas({ row: { inSyncCount, replicaCount } }: { readonly row: BrokerRow }) {
   if (inSyncCount === null || replicaCount === null || inSyncCount >= replicaCount) return formatCount(replicaCount)
   return (
-    <span className="warn" title={words.outOfSync(replicaCount - inSyncCount)}>
-      {words.inSyncOf(inSyncCount, replicaCount)}
+    <span className="warn" title={brokerTexts.outOfSync(replicaCount - inSyncCount)}>
+      {brokerTexts.inSyncOf(inSyncCount, replicaCount)}
     </span>
   )
 }
@@ -122,31 +133,34 @@ const icons: Readonly<Record<BrokerVerb, React.ReactElement>> = {
   Kill: <Zap aria-hidden />,
 }
 
+/** A broker's menu. A local broker also gets a button for each action that its state allows. */
 export function RowActions({ row, menu, act }: { readonly row: BrokerRow } & Pick<BrokerColumnOptions, 'menu' | 'act'>) {
-  const { local, brokerId } = row
-  if (local === null)
+  const { local: localBroker, brokerId } = row
+  if (localBroker === null)
     return (
       <Menu entries={menu(row)} align="end">
-        <IconButton label={words.more(brokerId)}>
+        <IconButton label={brokerTexts.more(brokerId)}>
           <Ellipsis aria-hidden />
         </IconButton>
       </Menu>
     )
-  const shown = brokerActions.filter(action => unavailableReason(action.verb, brokerId, local.state) === undefined)
+  const availableActions = brokerActions.filter(
+    action => unavailableReason(action.verb, brokerId, localBroker.state) === undefined,
+  )
   return (
     <span className={styles.rowActions}>
-      {shown.map(action => (
+      {availableActions.map(action => (
         <IconButton
           key={action.verb}
-          label={actionWords.name(action.verb, brokerId)}
-          title={`${actionWords.name(action.verb, brokerId)} ${action.hint}`}
+          label={actionTexts.name(action.verb, brokerId)}
+          title={`${actionTexts.name(action.verb, brokerId)} ${action.hint}`}
           onClick={() => act(action, row)}
         >
           {icons[action.verb]}
         </IconButton>
       ))}
       <Menu entries={menu(row)} align="end">
-        <IconButton label={words.more(brokerId)}>
+        <IconButton label={brokerTexts.more(brokerId)}>
           <Ellipsis aria-hidden />
         </IconButton>
       </Menu>

@@ -22,10 +22,11 @@ export interface SendListProps {
   readonly connection: string
   readonly topic: string
   readonly sends: readonly Send[]
+  /** Fills the form with a sent record again. */
   readonly onReuse: (form: ProduceForm) => void
 }
 
-/** The latest records, with their offsets or errors. */
+/** Lists the latest records that the user has sent from the Produce form, each with its offset or error. */
 export function SendList({ connection, topic, sends, onReuse }: SendListProps) {
   return (
     <Section title={words.title} aside={sends.length > 0 && <span className="muted">{words.count(sends.length)}</span>}>
@@ -47,6 +48,8 @@ type SendLineProps = Omit<SendListProps, 'sends'> & { readonly send: Send }
 function SendLine({ connection, topic, send, onReuse }: SendLineProps) {
   const timeZone = useTimeZone()
   const { ack, failure, form } = send
+  // With acks=0, the broker does not respond, and the offset is -1.
+  const hasOffset = ack !== undefined && ack.offset >= 0
   return (
     <li className={styles.send}>
       <div className={styles.sendHead}>
@@ -63,12 +66,12 @@ function SendLine({ connection, topic, send, onReuse }: SendLineProps) {
       </div>
       {failure !== undefined && <FailureText failure={failure} />}
       <div className="mono muted cut">
-        {partText(form.key)} → {partText(form.value)}
+        {formatPreview(form.key)} → {formatPreview(form.value)}
       </div>
       <div className={styles.sendFoot}>
         <span className="muted">{formatTime(send.sentAtMs, timeZone, 'time')}</span>
         <span className="grow" />
-        {ack !== undefined && ack.offset >= 0 && (
+        {hasOffset && (
           <Button
             tone="quiet"
             onClick={() => {
@@ -87,11 +90,13 @@ function SendLine({ connection, topic, send, onReuse }: SendLineProps) {
   )
 }
 
-const partText = ({ text, isNull }: PartField): string => (isNull ? 'null' : text.slice(0, 120).replace(/\s+/g, ' '))
+/** Formats the start of a key or value as one line. */
+const formatPreview = ({ text, isNull }: PartField): string => (isNull ? 'null' : text.slice(0, 120).replace(/\s+/g, ' '))
 
-/** When there are more, the oldest disappear. */
+/** Only this many sends are listed. The oldest are dropped. */
 const sendsMax = 50
 
+/** One attempt to produce a record. */
 interface Send {
   readonly id: number
   readonly sentAtMs: number
@@ -112,13 +117,13 @@ export function useSends(): Sends {
   const [sends, setSends] = useState<readonly Send[]>([])
   const send = useCallback(async (input: InputOf<'records.produce'>, form: ProduceForm) => {
     const id = nextId()
-    const started: Send = { id, sentAtMs: Date.now(), form, state: 'sending', ack: undefined, failure: undefined }
-    setSends(before => [started, ...before].slice(0, sendsMax))
-    const end = (change: Partial<Send>) => setSends(before => before.map(one => (one.id === id ? { ...one, ...change } : one)))
+    const newSend: Send = { id, sentAtMs: Date.now(), form, state: 'sending', ack: undefined, failure: undefined }
+    setSends(previous => [newSend, ...previous].slice(0, sendsMax))
+    const finish = (change: Partial<Send>) => setSends(previous => previous.map(it => (it.id === id ? { ...it, ...change } : it)))
     try {
-      end({ state: 'sent', ack: await bridge.call('records.produce', input) })
+      finish({ state: 'sent', ack: await bridge.call('records.produce', input) })
     } catch (error) {
-      end({ state: 'failed', failure: failureOf(error) })
+      finish({ state: 'failed', failure: failureOf(error) })
     }
   }, [])
   return { sends, send }
@@ -129,8 +134,8 @@ const nextId = () => (lastId += 1)
 
 /** For example `partition 2 · offset 41 · 3.2 ms`. With acks=0 the offset is unknown. */
 export function ackText({ partition, offset, latencyMs }: Produced): string {
-  const where = offset < 0 ? texts.sent.notAcknowledged : texts.sent.offset(offset)
-  return `${texts.sent.partition(partition)} · ${where} · ${latencyText(latencyMs)}`
+  const offsetText = offset < 0 ? texts.sent.notAcknowledged : texts.sent.offset(offset)
+  return `${texts.sent.partition(partition)} · ${offsetText} · ${latencyText(latencyMs)}`
 }
 
 export const latencyText = (ms: number): string => `${ms < 100 ? ms.toFixed(1) : formatCount(ms)} ms`

@@ -66,10 +66,12 @@ export function HistoryView({ connection, history }: { readonly connection: stri
   const { topic, position, row, headline, basis } = history
   const [showsAllGroups, setShowsAllGroups] = useState(false)
   const [groups, moreGroupsButton] = usePaged(showsAllGroups ? history.groups : history.groups.slice(0, groupsShownAtFirst))
+  // These are the consumers that have fetched the record's partition outside those groups.
   const [consumers, moreConsumersButton] = usePaged(history.consumers ?? [])
   // A rejected record has no position. A deleted one has a position, but no `row`, because it can no longer be read.
   const record = position && { topic, partition: position.partition, offset: position.offset }
   const readableRecord = row === null ? null : record
+  // A headline has a short statement (`main`), and an explanation (`rest`).
   const isHeadlineLong = headline.main.length + headline.rest.length > headlineCharsMax
   return (
     <section aria-label={words.title}>
@@ -223,6 +225,7 @@ function EventList({ connection, events }: { readonly connection: string; readon
   )
 }
 
+/** Returns the page that shows the evidence for an event. The `wire` route is the Requests page. */
 function toRoute(connection: string, link: EvidenceLink): Route {
   switch (link.kind) {
     case 'record': {

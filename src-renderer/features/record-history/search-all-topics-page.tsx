@@ -44,6 +44,7 @@ const timeRanges: readonly SearchTimeRange[] = ['quarter', 'hour', 'day', 'week'
 
 const allTopics = '*'
 
+/** In routes and calls, this search is named `trace`. */
 type SearchRoute = RouteOf<'trace'>
 
 /** Finds records in all topics, and shows the history of one of them, or of the route's offset. */
@@ -51,6 +52,7 @@ export function SearchAllTopicsPage(route: SearchRoute) {
   const { connection, record } = route
   const timeZone = useTimeZone()
   const topics = useTopicSummaries(connection) ?? []
+  // `request` is the submitted search, and `draft` is the text in the query box. `submit(change)` searches with the draft and the change.
   const { request, draft, setDraft, submit } = useRequest(route)
   const input = useMemo(() => toSearchInput(connection, request, timeZone), [connection, request, timeZone])
   const run = useSearchRun(record === undefined ? input : null)
@@ -182,11 +184,11 @@ function SearchOutcome(props: SearchOutcomeProps) {
 }
 
 /** Returns the first gaps, followed by notes on the remaining ones and on the limit of matches. */
-function listShownGaps({ gaps, isFull, found }: SearchResults) {
+function listShownGaps({ gaps, isFull: hasReachedMatchLimit, found }: SearchResults) {
   const unlistedGapCount = gaps.length - gapsShownMax
   const limitNotes: string[] = []
   if (unlistedGapCount > 0) limitNotes.push(texts.moreGaps(unlistedGapCount))
-  if (isFull) limitNotes.push(texts.full(found.length))
+  if (hasReachedMatchLimit) limitNotes.push(texts.full(found.length))
   return [...gaps.slice(0, gapsShownMax), ...limitNotes.map(detail => createGap('limit', { detail }))]
 }
 
@@ -212,7 +214,8 @@ function useNewestMatchHistory(connection: string, { query, range, topic, nowMs 
 /** Explains what the search could not find: records before its time range, and those that a broker rejected. */
 function MissingRecordNotes({ connection, run: { results }, request, onChange }: SearchOutcomeProps) {
   const { range, topic } = request
-  const mayBeLimited = useMayBeLimited(connection)
+  // An external cluster omits the topics that the user may not describe.
+  const mayHideTopics = useMayBeLimited(connection)
   const hasMatches = results.found.length > 0
   const history = useNewestMatchHistory(connection, request, hasMatches)
   if (hasMatches)
@@ -227,7 +230,7 @@ function MissingRecordNotes({ connection, run: { results }, request, onChange }:
       </Scroll>
     )
   const hints = [searchedRangeText]
-  if (topic === undefined) hints.push(mayBeLimited ? texts.skippedTopics : '', texts.chooseTopic)
+  if (topic === undefined) hints.push(mayHideTopics ? texts.skippedTopics : '', texts.chooseTopic)
   return (
     <EmptyState title={texts.nothing} actions={searchAllButton}>
       {hints.join(' ')}
@@ -256,11 +259,12 @@ function useSearchRun(input: InputOf<'trace.follow'> | null): SearchRun {
   const [stoppedInput, setStoppedInput] = useState<InputOf<'trace.follow'> | null>(null)
   // Each submitted search has a new input object, so a later search is not stopped, even if its query is the same.
   const isStopped = input !== null && stoppedInput === input
+  const clearResults = () => setResults(noSearchResults)
   const { failure, isEnded } = useStream(
     'trace.follow',
     isStopped ? null : input,
     item => setResults(previous => applySearchItem(previous, item)),
-    () => setResults(noSearchResults),
+    clearResults,
     { whileHidden: true },
   )
   const findPhase = (): SearchRun['phase'] => {

@@ -10,39 +10,43 @@ import { SettingRow, SettingsSection } from './setting-row.tsx'
 import styles from './settings.module.css'
 import { texts } from './texts.ts'
 
-const words = texts.saved
+const savedTexts = texts.saved
 
 /** Chooses the file that holds the saved records and views. */
 export function SavedSection() {
   const { data, failure } = useLatest('saved.watch', undefined)
   const problem = data?.problem ?? failure?.message
-  const chosen = data?.isChosen === true ? data.path : null
-  const content = data?.problem === null ? words.content(data.records.length, data.views.length, data.path) : undefined
+  // Null while the default file is in use.
+  const chosenPath = data?.isChosen === true ? data.path : null
+  const summary = data?.problem === null ? savedTexts.content(data.records.length, data.views.length, data.path) : undefined
   return (
-    <SettingsSection title={words.title}>
-      <SettingRow name={words.fileTitle} note={words.note} />
-      <FileField key={chosen} chosen={chosen} />
-      {problem === undefined ? <p className={`muted ${styles.problem}`}>{content}</p> : <Banner tone="warn">{problem}</Banner>}
+    <SettingsSection title={savedTexts.title}>
+      <SettingRow name={savedTexts.fileTitle} note={savedTexts.note} />
+      <FileField key={chosenPath} chosen={chosenPath} />
+      {problem === undefined ? <p className={`muted ${styles.problem}`}>{summary}</p> : <Banner tone="warn">{problem}</Banner>}
       {data?.warnings.map(({ message }) => (
         <Banner key={message} tone="warn">
-          {words.warning(message)}
+          {savedTexts.warning(message)}
         </Banner>
       ))}
     </SettingsSection>
   )
 }
 
-function FileField({ chosen }: { readonly chosen: string | null }) {
-  const [text, setText] = useState(chosen ?? '')
-  const entered = text.trim() === '' ? null : text.trim()
-  const { run, failure, clearFailure } = useAction((path: string | null, create: boolean) =>
-    bridge.call('saved.useFile', { path, create }),
-  )
+/** The path of the file, with buttons to use it, to create it if it is missing, and to return to the default file (a null path). */
+function FileField({ chosen: chosenPath }: { readonly chosen: string | null }) {
+  const [text, setText] = useState(chosenPath ?? '')
+  const enteredPath = text.trim() === '' ? null : text.trim()
+  const {
+    run: selectFile,
+    failure,
+    clearFailure,
+  } = useAction((path: string | null, { create }: { readonly create: boolean }) => bridge.call('saved.useFile', { path, create }))
   const chooseFolder = useAction(async () => {
     const folder = await bridge.call('app.chooseFolder', undefined)
     if (folder === null) return
     setText(folder)
-    await run(folder, false)
+    await selectFile(folder, { create: false })
   })
   return (
     <>
@@ -50,11 +54,11 @@ function FileField({ chosen }: { readonly chosen: string | null }) {
         className={styles.form}
         onSubmit={event => {
           event.preventDefault()
-          void run(entered, false)
+          void selectFile(enteredPath, { create: false })
         }}
       >
         <TextField
-          label={words.file}
+          label={savedTexts.file}
           hideLabel
           mono
           value={text}
@@ -62,18 +66,20 @@ function FileField({ chosen }: { readonly chosen: string | null }) {
             setText(next)
             clearFailure()
           }}
-          placeholder={words.placeholder}
+          placeholder={savedTexts.placeholder}
         />
-        {isDesktop() && <Button onClick={() => void chooseFolder.run()}>{words.choose}</Button>}
-        <Button submits disabledReason={entered === chosen ? words.inUse : undefined}>
-          {words.use}
+        {isDesktop() && <Button onClick={() => void chooseFolder.run()}>{savedTexts.choose}</Button>}
+        <Button submits disabledReason={enteredPath === chosenPath ? savedTexts.inUse : undefined}>
+          {savedTexts.use}
         </Button>
-        {chosen !== null && <Button onClick={() => void run(null, false)}>{words.toDefault}</Button>}
+        {chosenPath !== null && <Button onClick={() => void selectFile(null, { create: false })}>{savedTexts.toDefault}</Button>}
       </form>
       {failure !== undefined && (
         <div className={styles.form}>
           <FailureText failure={failure} />
-          {failure.code === 'NOT_FOUND' && <Button onClick={() => void run(entered, true)}>{words.create}</Button>}
+          {failure.code === 'NOT_FOUND' && (
+            <Button onClick={() => void selectFile(enteredPath, { create: true })}>{savedTexts.create}</Button>
+          )}
         </div>
       )}
     </>

@@ -82,6 +82,7 @@ type ParsedBound = number | null | Problem
 
 function parseOffsetField(text: string): ParsedBound {
   if (text.trim() === '') return null
+  // `ambiguity` is the message for a number that can be read in two ways, depending on the locale.
   const { value, ambiguity } = parseWholeNumber(text)
   return value ?? { problem: ambiguity ?? words.offset }
 }
@@ -134,7 +135,7 @@ export function buildMasking({ isMasked, keepSafe, treatment, topics, keptFields
 const topicCharsMax = 180
 const slugCharsMax = 60
 
-/** Names each topic that already exists locally: the name that the user entered, or a default such as `orders-from-production`. */
+/** Returns a new name for each topic whose name is taken locally: what the user entered, or a default such as `orders-from-production`. */
 export const localNames = (
   takenNames: readonly string[],
   typedNames: ReadonlyMap<string, string>,

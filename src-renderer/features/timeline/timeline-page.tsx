@@ -50,6 +50,7 @@ export interface TimelinePageProps extends TimelineChoice {
 
 /** Shows everything that happened in a cluster on one time axis. */
 export function TimelinePage({ connection, filter = noFilter, atMs }: TimelinePageProps) {
+  // `view` holds and changes the visible period, which may move on every frame. `range` is a debounced copy of that period.
   const view = useAxisView(initialSpanMs)
   const range = useSettledRange(view)
   const kind = useConnection(connection)?.kind
@@ -62,6 +63,7 @@ export function TimelinePage({ connection, filter = noFilter, atMs }: TimelinePa
   const uncertain = loadedPeriod?.response.uncertain
   // The notes below the timeline say which events may be missing or imprecise.
   const notes: string[] = []
+  // The events of a cluster that this app does not run (`foreign`) are known only from polling.
   if (kind === 'foreign') notes.push(texts.foreign)
   notes.push(...gapNotes)
   if (uncertain !== undefined) notes.push(texts.uncertain(uncertain))
@@ -194,6 +196,7 @@ interface TimelineHeadProps {
 function TimelineHead({ connection, view, periodHeadline, filter }: TimelineHeadProps) {
   const isLive = useStore(view.store, state => state.isLive)
   const showsWholeCluster = useConnection(connection)?.kind !== 'directory' && Object.values(filter).every(it => it === undefined)
+  // The verdict is the Overview's headline. It names the worst current `finding`, if there is one.
   const verdict = useDiagnosis(connection)?.verdict ?? null
   if (!isLive || !showsWholeCluster || verdict === null) return <PageHead {...periodHeadline} isOneLine />
   const { tone, main, rest, finding } = verdict

@@ -15,6 +15,7 @@ const words = texts.table
 export interface TableMenusProps<Row> {
   /** All columns, including hidden ones. */
   readonly columns: readonly Column<Row>[]
+  /** Which columns are shown, with the functions to change that. */
   readonly choice: ColumnChoice<Row>
   /** The rows to copy. */
   readonly rows: readonly Row[]
@@ -30,19 +31,19 @@ export const TableMenus = <Row,>(props: TableMenusProps<Row>) => (
   </>
 )
 
-export function CopyRowsMenu<Row>({ choice, rows, complete }: Omit<TableMenusProps<Row>, 'columns'>) {
+export function CopyRowsMenu<Row>({ choice, rows, complete: loadFullRows }: Omit<TableMenusProps<Row>, 'columns'>) {
   const copy = async (format: CopyFormat) => {
     try {
-      const whole = complete === undefined ? rows : await complete(rows)
-      await copyText(rowsAsText(whole, choice.shown, format), words.rowsCopied(plural(rows.length, 'row'), format))
+      const fullRows = loadFullRows === undefined ? rows : await loadFullRows(rows)
+      await copyText(rowsAsText(fullRows, choice.shown, format), words.rowsCopied(plural(rows.length, 'row'), format))
     } catch (error) {
       const { message, hint = '' } = failureOf(error)
       toast({ level: 'error', title: texts.clipboard.notCopied, detail: `${message} ${hint}`.trim() })
     }
   }
-  const copies = copyFormats.map(format => ({ label: words.copyAs(format), run: () => void copy(format) }))
+  const copyEntries = copyFormats.map(format => ({ label: words.copyAs(format), run: () => void copy(format) }))
   return (
-    <Menu entries={copies} align="end">
+    <Menu entries={copyEntries} align="end">
       <IconButton label={words.copyRows}>
         <Copy aria-hidden />
       </IconButton>

@@ -1,4 +1,7 @@
-/** Broker configuration of the group coordinator, in Kafka's names; defaults are Kafka's (docs/rules/defaults.md). */
+/**
+ * The broker configs of the group coordinator. Each comment names Kafka's properties for the fields below it. "With .min and .max" stands
+ * for the two properties that limit a group's own value, such as group.consumer.min.session.timeout.ms.
+ */
 export interface GroupSettings {
   /** offsets.topic.num.partitions, offsets.topic.replication.factor, offsets.topic.segment.bytes */
   readonly offsetsTopicPartitions: number
@@ -32,25 +35,25 @@ export interface GroupSettings {
   /** group.consumer.migration.policy */
   readonly consumerMigrationPolicy: 'disabled' | 'upgrade' | 'downgrade' | 'bidirectional'
   /**
-   * group.consumer.assignment.interval.ms, which may change at any time, with .min and .max. By default 0: with Kafka's default
-   * of one second, a member that joins right after another would wait for its partitions until its next heartbeat.
+   * group.consumer.assignment.interval.ms with .min and .max. It is a function, because the config is dynamic. Our default is 0: with
+   * Kafka's default of one second, a member that joins right after another would wait for its partitions until its next heartbeat.
    */
   readonly consumerAssignmentIntervalMs: () => number
   readonly consumerAssignmentIntervalMsMin: number
   readonly consumerAssignmentIntervalMsMax: number
-  /** group.coordinator.rebalance.protocols */
+  /** Whether group.coordinator.rebalance.protocols includes `consumer`. */
   readonly hasConsumerProtocol: boolean
   /** group.share.max.size */
   readonly shareGroupSizeMax: number
-  /** group.share.NAME with .min and .max. The assignment interval is 0 by default, as for consumer groups. */
+  /** group.share.<key> for each key, with .min and .max. The assignment interval is 0 by default, as for consumer groups. */
   readonly shareTimes: Readonly<Record<'session.timeout.ms' | 'heartbeat.interval.ms' | 'assignment.interval.ms', BoundedSetting>>
-  /** group.coordinator.rebalance.protocols */
+  /** Whether group.coordinator.rebalance.protocols includes `streams`. */
   readonly hasStreamsProtocol: boolean
   /** group.streams.max.size */
   readonly streamsGroupSizeMax: number
   /** group.streams.rack.aware.assignment.tags */
   readonly streamsRackAwareTags: readonly string[]
-  /** group.streams.NAME with .min and .max. The assignment interval is 0 by default, as for consumer groups. */
+  /** group.streams.<key> for each key, with .min and .max. The assignment interval is 0 by default, as for consumer groups. */
   readonly streams: Readonly<Record<StreamsSettingName, BoundedSetting>>
 }
 
@@ -61,7 +64,7 @@ type StreamsSettingName =
   | 'task.offset.interval.ms'
   | 'acceptable.recovery.lag'
 
-/** The broker's value, and the limits for a group's own. */
+/** A setting that a group may override: the broker's default, and the limits for the group's own value. */
 export interface BoundedSetting {
   readonly getDefault: () => number
   readonly min: number
@@ -113,15 +116,13 @@ export const defaultGroupSettings: GroupSettings = {
   },
 }
 
-/**
- * Limits of our own, where Kafka has none. Beyond them only the request fails.
- * - Groups in one partition of the offsets topic: COORDINATOR_NOT_AVAILABLE for one more.
- * - Members of a group, including assigned member ids: GROUP_MAX_SIZE_REACHED, because each step of a group takes time in
- *   proportion to its members.
- * - The metadata of a member in all its protocols: INVALID_REQUEST, because the whole group must fit into one record.
- */
+// Kafka has none of the following three limits. Exceeding one fails only that request.
+
+/** The groups in one partition of the offsets topic. Creating another fails with COORDINATOR_NOT_AVAILABLE. */
 export const groupsPerPartitionMax = 100_000
+/** The members of a group, including pending ones, since each change takes time per member. More get GROUP_MAX_SIZE_REACHED. */
 export const membersPerGroupMax = 2_000
+/** The size of one member's protocols, since the whole group must fit into one record. More fails with INVALID_REQUEST. */
 export const protocolBytesMax = 1_048_576
 
 /**

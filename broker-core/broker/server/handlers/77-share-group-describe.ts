@@ -12,7 +12,8 @@ import { shareErrorFields } from './share-errors.ts'
 type GroupResponse = ResponseOf<typeof shareGroupDescribe>['groups'][number]
 type Topics = Pick<CoordinatorMetadata, 'topicById'>
 
-const nothing = {
+/** The remaining fields of a group that is reported with an error. */
+const emptyGroupFields = {
   groupState: '',
   groupEpoch: 0,
   assignmentEpoch: 0,
@@ -27,9 +28,9 @@ export function shareGroupDescribeHandler(deps: {
   readonly topics: Topics
 }): Handler<typeof shareGroupDescribe> {
   return handler(shareGroupDescribe, async request => {
-    const describe = async (groupId: string): Promise<GroupResponse> => {
+    const describeGroup = async (groupId: string): Promise<GroupResponse> => {
       const group = await deps.groups.describeShareGroup(groupId)
-      if ('error' in group) return { ...nothing, groupId, ...shareErrorFields(group) }
+      if ('error' in group) return { ...emptyGroupFields, groupId, ...shareErrorFields(group) }
       return {
         errorCode: 0,
         errorMessage: null,
@@ -38,15 +39,15 @@ export function shareGroupDescribeHandler(deps: {
         groupEpoch: group.epoch,
         assignmentEpoch: group.targetEpoch,
         assignorName: shareAssignorName,
-        members: [...group.members.values()].map(member => describedMember(member, deps.topics)),
+        members: [...group.members.values()].map(member => describeMember(member, deps.topics)),
         authorizedOperations: request.includeAuthorizedOperations ? groupOperations : operationsNotRequested,
       }
     }
-    return { throttleTimeMs: 0, groups: await Promise.all(request.groupIds.map(describe)) }
+    return { throttleTimeMs: 0, groups: await Promise.all(request.groupIds.map(describeGroup)) }
   })
 }
 
-function describedMember(member: ShareMember, topics: Topics): GroupResponse['members'][number] {
+function describeMember(member: ShareMember, topics: Topics): GroupResponse['members'][number] {
   const { memberId, rackId, clientId, clientHost } = member
   const topicPartitions = listPartitions(member.assigned).flatMap(assigned => {
     const topic = topics.topicById(assigned.topicId)

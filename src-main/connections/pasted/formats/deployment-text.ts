@@ -47,6 +47,7 @@ function unwrapDataEntry(setting: Setting, { kind, title, documentNumber }: Mani
   if (!hasData || key === undefined) return { setting, wasBase64: false }
   const wasBase64 = kind === 'Secret' && field === 'data' && base64.test(setting.value)
   const value = wasBase64 ? Buffer.from(setting.value, 'base64').toString('utf8') : setting.value
+  // `isVerbatim` means that a `$name` in the value is not a reference to a variable.
   return { setting: { ...setting, name: key, value, section: `${title} ${documentNumber}`, isVerbatim: true }, wasBase64 }
 }
 
@@ -68,6 +69,7 @@ async function expandEmbeddedFile(
     return {
       ...defaults,
       ...innerSetting,
+      // A Spring profile or ini section keeps its label. All other settings get one that is unique to this file.
       section: isInProfile(innerSetting) ? section : `${fileName}${section} ${documentNumber}`,
       // The lines of a Base64 value do not exist in the pasted text, so its settings get the line of the entry.
       line: wasBase64 ? fileLine : fileLine + line,
@@ -138,7 +140,10 @@ interface ItemField {
 
 /** An item of a list such as `env`, `extraEnvVars` or `secrets`, with or without its index, or a bare index. */
 const listItem = String.raw`\w*(?:[eE]nv|[sS]ecrets)\w*(?:\.\d+)?|\d+`
-/** The container's path is matched lazily, and may be absent, so that a list such as `env.0` is not taken for a part of it. */
+/**
+ * Splits `containers.0.env.1.valueFrom.secretKeyRef.key` into the container's path `containers.0`, the field `valueFrom` and the subfield
+ * `.secretKeyRef.key`. The path is matched lazily, and may be absent, so that a list such as `env.0` is not taken for a part of it.
+ */
 const itemFieldName = new RegExp(
   String.raw`^(?:(?<containerPath>.*?)\.)??(?:${listItem})\.(?<field>name|value|valueFrom)(?<subfield>\..*)?$`,
 )
@@ -179,7 +184,10 @@ function parseMappedVariable(setting: Setting): Variable | undefined {
   return { setting: { ...unescapeDollars(setting), name }, containerPath, containerId: `${setting.section} ${containerPath}` }
 }
 
-/** In Compose, `$$` is a literal dollar sign. References get braces, so that a literal `$b` is not expanded later: `a$$b$HOST` becomes `a$b${HOST}`. */
+/**
+ * In Compose, `$$` is a literal dollar sign. The result is marked as verbatim, so that a literal `$b` is not expanded later. Real
+ * references get braces, which keeps them working: `a$$b$HOST` becomes `a$b${HOST}`.
+ */
 function unescapeDollars(setting: Setting): Setting {
   if (!/(?:^|\.)environment\./.test(setting.name) || !setting.value.includes('$$')) return setting
   const value = setting.value.replace(/\$(?:\$|\w+)/g, match => (match === '$$' ? '$' : `\${${match.slice(1)}}`))

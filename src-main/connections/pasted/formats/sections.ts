@@ -3,7 +3,7 @@
 // `[prod.sasl]` does both.
 import type { Setting } from '../connection-draft.ts'
 
-/** A section header of an ini or TOML file. */
+/** A section header of an ini or TOML file: a line such as `[prod]` or `[[clusters]]`, which may end with a `#` comment. */
 export const sectionHeader = /^[ \t]*\[\[?[^[\]\n=,]*\]\]?[ \t]*(?:#.*)?$/gm
 
 /** Titles that only group the settings of one cluster. The pattern also matches the empty title. */
@@ -33,6 +33,7 @@ function parseTitle(title: string, occurrence: number): SectionTags {
   return { section, ...toPrefixTag(prefixParts.join('.')) }
 }
 
+/** A profile names a cluster, unless the profile or the enclosing section has a grouping title, such as `default`. */
 function parseProfile(profile: string, title: string): SectionTags {
   const onlyGroupsSettings = groupingTitle.test(profile) || groupingTitle.test(title)
   return onlyGroupsSettings ? toPrefixTag(profile) : { section: `[${profile}]` }

@@ -46,7 +46,10 @@ const formNotes: Readonly<Record<Form, string>> = {
   confluent: ', after a 5-byte header',
 }
 
-/** `path` is the schema's file, as shown to users. */
+/**
+ * `path` is the schema's file, as shown to users. The decoder's `recognise` serves automatic detection: it returns the reason for choosing
+ * this decoder, or undefined if the value is unlikely to be of this schema.
+ */
 export function localDecoder(path: string, format: PayloadFormat): Decoder {
   const { name, spans, layout, isLikelyMatch } = format
   const decode = (bytes: Uint8Array) => decodeAnyForm(path, format, bytes)

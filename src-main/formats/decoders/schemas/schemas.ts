@@ -2,7 +2,8 @@
 // schema's format (JSON, Avro or Protobuf), which skips the prefix with the schema id and reads the payload after it.
 //
 // A `Framing` is how a value refers to its schema: a prefix or a header with an id. For example, `00 00 00 00 05 …` is framed with
-// schema 5, and its payload starts at position 5.
+// schema 5, and its payload starts at position 5. A value's *layout* is its type together with that position, and its *spans* are the byte
+// ranges of its fields. A *shared decoding* is a fast decoder that can be reused for all values with the same prefix and headers.
 import type { SchemaKey } from './schema-keys.ts'
 import type { SubjectVersion } from '../../../contract/views/registry.ts'
 import { type Decoder, type ValueLayout, type SchemaCheck, type SharedLayout, DecodeError } from '../decoder.ts'
@@ -206,7 +207,7 @@ function isNumberInsteadOfId({ isInHeaders }: Framing, read: FramedReader['read'
   return mayBeNumber && !canRead(read, bytes)
 }
 
-/** The printer is compiled once for the type, which makes it fast. Values that it cannot handle are left to the general reader. */
+/** Reads values with a JSON printer that is compiled once for their type. Values that it cannot handle are left to the general reader. */
 function createFastReader(layout: SharedLayout): FramedReader['read'] {
   const print = createLayoutPrinter(layout)
   return bytes => print(bytes) ?? readByLayout(layout, bytes)
@@ -294,6 +295,7 @@ function createProtobufReader(registered: RegisteredSchema, framing: Framing, fi
   const messages = registeredMessages(registered.schema, registered.references, findExternalMessage)
   const readMessage = (bytes: Uint8Array) => identifyMessage(messages, framing, bytes.subarray(framing.start))
   const describeGuess = (bytes: Uint8Array) => {
+    // `path` has Confluent's message indexes, which select one message type of the schema. It is absent if a name selects the type.
     const { path, messageBytes } = readMessage(bytes)
     return path && messages.describeAmbiguity(path, messageBytes)
   }

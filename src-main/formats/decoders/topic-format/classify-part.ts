@@ -9,6 +9,7 @@ import { startsLikeJson } from '../text.ts'
 import { type CheckedPart, checkFramedPart, isSchemaIdLikelyReal } from './framed-part.ts'
 import type { PartClass } from './usual-format.ts'
 
+/** `choice` has the topic's name and schemas, and `decoding` has its decoders. `checked` is the key or value to classify. */
 export function classifyPart(choice: DecodingChoice, decoding: PartDecoding, checked: CheckedPart): PartClass {
   const { part, bytes } = checked
   if (isWrappedByStreams(choice, decoding, checked)) return { kind: 'other' }
@@ -16,6 +17,7 @@ export function classifyPart(choice: DecodingChoice, decoding: PartDecoding, che
   if (schemaCheck === undefined) return { kind: classifyWithoutSchemaId(bytes) }
   // `unchecked` means that the schema exists, but our validator could not judge the part.
   if (schemaCheck.state === 'valid' || schemaCheck.state === 'unchecked') {
+    // The subject is reported only if it is the topic's own, such as `orders-value`.
     const subject = schemaCheck.schema.registeredAs?.subject
     return { kind: 'framed', type: schemaCheck.schema.type, subject: subject === `${choice.topic}-${part}` ? subject : undefined }
   }
@@ -47,6 +49,7 @@ export function isWrappedByStreams(
   decoding: PartDecoding,
   { part, bytes, context }: CheckedPart,
 ): boolean {
+  // Streams wraps values only in the changelog of an outer join's store.
   if (part === 'value') return isOuterJoinStore(topic)
   try {
     // `listKeyForms` returns the texts of a key with and without its window, and undefined for a key that is not wrapped.

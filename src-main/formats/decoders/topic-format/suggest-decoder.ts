@@ -5,17 +5,27 @@ import { detectDecoder } from '../decode.ts'
 import type { Decoder } from '../decoder.ts'
 import { resemblesProtobuf } from '../protobuf/protobuf-tree.ts'
 
+/** `magic` is how the compressed data starts, and `step` is the decoding step that decompresses it. */
 const compressions = [
   { name: 'gzip', step: 'gunzip', magic: Buffer.of(0x1f, 0x8b, 0x08) },
   { name: 'zstd', step: 'zstd', magic: Buffer.of(0x28, 0xb5, 0x2f, 0xfd) },
   { name: 'LZ4', step: 'lz4', magic: Buffer.of(0x04, 0x22, 0x4d, 0x18) },
 ] as const
 
+/** The start of `{"schema": {…}, "payload": …}`, as written by Kafka Connect's JsonConverter. */
 const connectStart = /^\s*\{\s*"schema"\s*:\s*\{\s*"(?:type|fields|name|optional)"/
 
-/** Recognises formats that are not applied automatically, because field paths or values would change, or exports would lose the original bytes. */
-export function suggestDecoder(part: 'key' | 'value', value: Uint8Array, ofSchema: Decoder | undefined): FormatHint | undefined {
-  if (ofSchema !== undefined) return suggestForSchema(part, value, ofSchema)
+/**
+ * Returns a hint if another decoder would show more of this key or value than the `current` one. Such decoders are never chosen
+ * automatically, because field paths or values would change, or exports would lose the original bytes. `schemaDecoder` is the decoder
+ * of the data's schema, if it has one.
+ */
+export function suggestDecoder(
+  part: 'key' | 'value',
+  value: Uint8Array,
+  schemaDecoder: Decoder | undefined,
+): FormatHint | undefined {
+  if (schemaDecoder !== undefined) return suggestForSchema(part, value, schemaDecoder)
   const bytes = Buffer.from(value.buffer, value.byteOffset, value.length)
   const compression = compressions.find(({ magic }) => bytes.length > 8 && magic.equals(bytes.subarray(0, magic.length)))
   if (compression !== undefined)
@@ -23,6 +33,7 @@ export function suggestDecoder(part: 'key' | 'value', value: Uint8Array, ofSchem
       part,
       text: `The ${part}s are compressed with ${compression.name}.`,
       current: 'hex',
+      // `gunzip>auto` is a chain of steps: decompress, then detect the format.
       choices: [`${compression.step}>auto`],
     }
   if (connectStart.test(bytes.toString('latin1', 0, 64)) && bytes.includes('"payload"'))

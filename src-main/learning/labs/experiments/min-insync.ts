@@ -1,3 +1,5 @@
+// A lab experiment: the user predicts the answer to `question`, `run` tries out one variant on real brokers, and `conclude` says which
+// of the `choices` came true. `stage.report` shows each step, optionally with a picture: a row per broker, with a tile per record.
 import { waitFor } from '../../../base/scheduling/wait-for.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
 import { experiment, type Stage } from './experiment.ts'
@@ -16,8 +18,12 @@ const topic = 'orders'
 
 const orders = ['Order 1', 'Order 2'] as const
 
+/** Marks a tile whose record is at or above the high watermark. */
+const notReadable = { tone: 'warn', note: 'not readable yet' } as const
+
 interface Settings {
   readonly replicas: number
+  /** The topic's `min.insync.replicas`. */
   readonly min: number
   readonly acks: 1 | 'all'
 }
@@ -25,6 +31,7 @@ interface Settings {
 interface Result {
   /** The error code with which the leader rejected the second order; null if it accepted it. */
   readonly errorCode: string | null
+  /** The size of the ISR after the follower has died. */
   readonly inSync: number
   readonly min: number
   /** Whether a consumer got the second order before the dead replica came back. */
@@ -67,29 +74,30 @@ export const minInsync = experiment({
     },
   ],
   why: 'acks=all waits for the replicas that are in sync, however few they are. min.insync.replicas sets the minimum.',
+  // The sources for these texts.
   basis: ['PROD-08', 'PROD-09', 'REPL-07', 'KIP-966'],
 
   async run(stage: Stage, { replicas, min, acks }: Settings): Promise<Result> {
     const configs = { 'min.insync.replicas': String(min) }
     await stage.admin.createTopics([{ name: topic, numPartitions: 1, replicationFactor: replicas, configs }])
-    const { leader, replicas: ids } = await partitionState(stage, topic)
-    const follower = ids.find(id => id !== leader) ?? leader
-    const picture = async (): Promise<Picture> => {
-      const [{ isr }, readable] = await Promise.all([partitionState(stage, topic), logEntries(stage, topic)])
-      return ids
+    const { leader, replicas: replicaIds } = await partitionState(stage, topic)
+    const follower = replicaIds.find(id => id !== leader) ?? leader
+    const drawPicture = async (): Promise<Picture> => {
+      const [{ isr }, readableRecords] = await Promise.all([partitionState(stage, topic), logEntries(stage, topic)])
+      return replicaIds
         .toSorted((a, b) => a - b)
         .map(id => ({
           label: brokerName(id),
           note: id === leader ? 'leader' : isr.includes(id) ? 'in sync' : '',
           isDown: !isr.includes(id),
           tiles: replicaTiles(stage, topic, id).map(tile =>
-            tile.record.offset < readable.length ? tile : { ...tile, ...notReadable },
+            tile.record.offset < readableRecords.length ? tile : { ...tile, ...notReadable },
           ),
         }))
     }
 
     await stage.producer({ 'linger.ms': 0 }).send({ topic, value: orders[0] })
-    await stage.report({ actor: 'Producer', to: brokerName(leader), text: 'Order 1 is stored', tone: 'good' }, picture)
+    await stage.report({ actor: 'Producer', to: brokerName(leader), text: 'Order 1 is stored', tone: 'good' }, drawPicture)
     await killBroker(stage, follower, `Broker ${follower} dies`)
     const inSync = await waitFor(stage, 'fewer replicas in sync', async () => {
       const { isr } = await partitionState(stage, topic)
@@ -101,21 +109,21 @@ export const minInsync = experiment({
         text: `${inSync} of ${replicas} replicas in sync`,
         tone: 'warn',
       },
-      picture,
+      drawPicture,
     )
 
     stage.report({ actor: 'Producer', to: brokerName(leader), text: orders[1] })
     const producer = stage.producer({ 'linger.ms': 0, retries: 0, acks, 'enable.idempotence': false })
     const errorCode = await errorCodeOf(producer.send({ topic, value: orders[1] }))
-    const answer =
+    const response =
       errorCode === null ? ({ text: 'Order 2 is stored', tone: 'good' } as const) : ({ text: errorCode, tone: 'bad' } as const)
-    await stage.report({ actor: brokerName(leader), to: 'Producer', ...answer }, picture)
-    const isReadable = async () => (await storedRecords(stage, topic)).length === orders.length
-    const result = { errorCode, inSync, min, isReadable: await isReadable() }
+    await stage.report({ actor: brokerName(leader), to: 'Producer', ...response }, drawPicture)
+    const canReadBothOrders = async () => (await storedRecords(stage, topic)).length === orders.length
+    const result = { errorCode, inSync, min, isReadable: await canReadBothOrders() }
     if (errorCode === null && !result.isReadable) {
       await restartBroker(stage, follower, `Broker ${follower} comes back`)
-      await waitFor(stage, 'order 2 to be readable', async () => (await isReadable()) || undefined)
-      await stage.report({ actor: brokerName(leader), text: 'Consumers get order 2 now', tone: 'good' }, picture)
+      await waitFor(stage, 'order 2 to be readable', async () => (await canReadBothOrders()) || undefined)
+      await stage.report({ actor: brokerName(leader), text: 'Consumers get order 2 now', tone: 'good' }, drawPicture)
     }
     return result
   },
@@ -123,9 +131,7 @@ export const minInsync = experiment({
   conclude({ errorCode, inSync, min, isReadable }) {
     const state = `${inSync} ${inSync === 1 ? 'replica was' : 'replicas were'} in sync, and the minimum is ${min}`
     if (errorCode !== null) return { choice: 'refuses', text: `The leader rejected the order: ${state}.` }
-    const reading = isReadable ? '' : ' But no consumer got it until the other replica was back.'
-    return { choice: 'takes', text: `The leader accepted the order: ${state}.${reading}` }
+    const delayNote = isReadable ? '' : ' But no consumer got it until the other replica was back.'
+    return { choice: 'takes', text: `The leader accepted the order: ${state}.${delayNote}` }
   },
 })
-
-const notReadable = { tone: 'warn', note: 'not readable yet' } as const

@@ -1,3 +1,5 @@
+// A lab experiment: the user predicts the answer to `question`, `run` tries out one variant on real brokers, and `conclude` says which
+// of the `choices` came true. `stage.report` shows each step, optionally with a picture: a row per broker, with a tile per record.
 import { alterReassignments } from '../../../../broker-core/client/admin/reassignments.ts'
 import { waitFor } from '../../../base/scheduling/wait-for.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
@@ -34,13 +36,14 @@ export const raiseReplicas = experiment({
     },
   ],
   why: 'The replication factor can be raised while a topic is in use, by a reassignment that names more brokers. A new replica copies the partition from its first record on. Once it has caught up, it is in sync and can take over.',
+  // The sources for these texts.
   basis: ['LEAD-09', 'REPL-04', 'KIP-455'],
 
-  async run(stage: Stage, { raises }: { readonly raises: boolean }): Promise<Outcome> {
+  async run(stage: Stage, { raises: addsReplicas }: { readonly raises: boolean }): Promise<Outcome> {
     await stage.admin.createTopics([{ name: topic, numPartitions: 1, replicationFactor: 1 }])
     const { leader } = await partitionState(stage, topic)
     const brokerIds = [1, 2, 3]
-    const picture = async (): Promise<Picture> => {
+    const drawPicture = async (): Promise<Picture> => {
       const state = await partitionState(stage, topic)
       return brokerIds.map(id => {
         const isDown = stage.brokers.broker(id).view.state !== 'running'
@@ -50,33 +53,34 @@ export const raiseReplicas = experiment({
     }
     const producer = stage.producer({ 'linger.ms': 0 })
     await Promise.all(orders.map(value => producer.send({ topic, value })))
-    await stage.report({ actor: brokerName(leader), text: `Broker ${leader} alone has three orders` }, picture)
-    if (raises) {
+    await stage.report({ actor: brokerName(leader), text: `Broker ${leader} alone has three orders` }, drawPicture)
+    if (addsReplicas) {
       const replicas = [leader, ...brokerIds.filter(id => id !== leader)]
       await alterReassignments(kafkaClient(stage), [{ topic, partition: 0, replicas }])
       stage.report({ actor: 'Admin', to: brokerName(leader), text: 'Two replicas are added' })
       await waitFor(stage, 'new replicas in sync', async () =>
         (await partitionState(stage, topic)).isr.length === 3 ? true : undefined,
       )
-      await stage.report({ actor: brokerName(leader), text: 'The new replicas have caught up', tone: 'good' }, picture)
+      await stage.report({ actor: brokerName(leader), text: 'The new replicas have caught up', tone: 'good' }, drawPicture)
     }
     await killBroker(stage, leader, `Broker ${leader} dies`)
-    const next = await waitFor(stage, 'the controller’s decision', async () => {
+    const newLeader = await waitFor(stage, 'the controller’s decision', async () => {
       const state = await partitionState(stage, topic)
       return state.leader === leader ? undefined : state.leader
     })
-    if (next < 0) {
-      await stage.report({ actor: 'Admin', text: 'The partition has no leader', tone: 'bad' }, picture)
+    const hasNoLeader = newLeader < 0
+    if (hasNoLeader) {
+      await stage.report({ actor: 'Admin', text: 'The partition has no leader', tone: 'bad' }, drawPicture)
       return { left: null }
     }
-    await stage.report({ actor: brokerName(next), text: `Broker ${next} takes over`, tone: 'good' }, picture)
+    await stage.report({ actor: brokerName(newLeader), text: `Broker ${newLeader} takes over`, tone: 'good' }, drawPicture)
     return { left: (await storedRecords(stage, topic)).map(({ value }) => value) }
   },
 
-  conclude({ left }) {
-    if (left === null)
+  conclude({ left: readableOrders }) {
+    if (readableOrders === null)
       return { choice: 'nothing', text: 'The partition has no leader: nothing can be read until its broker is back.' }
-    const text = `${left.length} of ${orders.length} orders can be read from the new leader.`
-    return { choice: left.length === orders.length ? 'all' : 'nothing', text }
+    const text = `${readableOrders.length} of ${orders.length} orders can be read from the new leader.`
+    return { choice: readableOrders.length === orders.length ? 'all' : 'nothing', text }
   },
 })

@@ -1,5 +1,7 @@
 // Hints about consumers that work correctly but wastefully: eager rebalances, a commit per record, and fetching in a busy loop.
-// Each check turns the client activity that the brokers have observed into drafts of findings.
+// Each check turns the client activity that the brokers have observed into drafts of findings. In a draft, `cure` is the fix, `settings`
+// are the client settings for it, and `cost` compares a rate `now` with the rate after the fix (`cured`). An activity counter has a
+// `total`, the number of `seconds` in which it increased, and the times of its first and last increase.
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
 import type { GroupIncidents } from '../../../../broker-core/traffic/group-incidents.ts'
 import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'

@@ -3,7 +3,7 @@
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { DroppedRecords, PartitionInFlight } from '../../../../broker-core/kafka/model/records-in-flight.ts'
 import { plural } from '../../../shared/text/numbers.ts'
-import { countRunRecords } from '../../../contract/views/in-flight.ts'
+import { countRunRecords as countRecordsInRange } from '../../../contract/views/in-flight.ts'
 import type { GroupContext } from './group-context.ts'
 import type { Draft } from '../finding.ts'
 import { Harm } from '../harm.ts'
@@ -14,6 +14,7 @@ import { recordAt } from './share-groups.ts'
 /** How many ranges of dropped records a leader remembers per partition. */
 const rememberedDropsMax = 20
 
+/** The finding for each kind of drop. `outcome` completes "3 records were …", and `cure` is the suggested fix. */
 const dropKinds = {
   deadLetterLost: {
     id: 'dead-letter-lost',
@@ -57,7 +58,7 @@ interface PartitionDrop {
   readonly drop: DroppedRecords
 }
 
-/** Reports recent drops, with one draft for each of the `dropKinds`. */
+/** Reports recent drops, with one draft of a finding for each of the `dropKinds` that occurred. */
 export function checkDrops(context: GroupContext): Draft[] {
   const drops = listRecentDrops(context)
   const byPartition = groupedBy(drops, it => it.inFlight)
@@ -65,13 +66,14 @@ export function checkDrops(context: GroupContext): Draft[] {
   const mayBeMore = [...byPartition.values()].some(partitionDrops => partitionDrops.length >= rememberedDropsMax)
   return [...groupedBy(drops, it => classifyDrop(it.drop))].map(([kind, dropsOfKind]) => {
     const { id, cure, outcome, isLoss } = dropKinds[kind]
-    const count = dropsOfKind.reduce((sum, it) => sum + countRunRecords(it.drop), 0)
+    const count = dropsOfKind.reduce((sum, it) => sum + countRecordsInRange(it.drop), 0)
     const memberIds = new Set(dropsOfKind.map(it => it.drop.memberId))
     const { inFlight, drop: newestDrop } = findNewest(dropsOfKind)
     const record = recordAt(inFlight, newestDrop.lastOffset)
     return groupDraft(context, {
       id,
       cure,
+      // A draft with `harm` becomes a finding of the level `problem`.
       ...(isLoss ? { harm: Harm.fromState('records-lost', dropsOfKind) } : { level: 'hint' }),
       sentence: `${mayBeMore ? 'At least ' : ''}${plural(count, 'record')} ${count === 1 ? 'was' : 'were'} ${outcome}.`,
       evidence: `${formatPosition(record)} ${describeDropCause(newestDrop)} ${formatSeconds(newestDrop.agoMs)} ago. It is not delivered to ${context.name} again.`,

@@ -16,7 +16,10 @@ const commitRateWindowMs = 10_000
 /** Estimates are raised by this factor, because rates vary, and the offsets of one sample are not read at the same instant. */
 const errorMargin = 1.1
 
-/** Returns the lag at each commit that the samples prove. */
+/**
+ * Returns the lag at each commit that the samples prove. A point is one sample, and its `records` is the total lag. `commitRate` is the
+ * average number of records per second by which the committed offsets advance.
+ */
 export function listCommitLags(points: readonly LagPoint[], commitRate: number): CommitLag[] {
   const commits: CommitLag[] = []
   let largestBurst = 0

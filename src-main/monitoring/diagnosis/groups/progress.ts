@@ -37,6 +37,7 @@ interface Totals {
 interface Step {
   readonly atMs: number
   readonly previousMs: number
+  /** True if the sampler was busy with other groups during the interval. */
   readonly wasQueued: boolean
 }
 
@@ -50,9 +51,11 @@ interface SampleSummary {
 
 /** A longer interval between two samples is a gap, unless sampling is always that slow. */
 const gapMinMs = 10_000
+/** A wait is the time that records spent waiting for one commit. Each partition keeps this many of its latest waits. */
 const waitsMax = 8
-/** This many records may be in flight when a consumer commits. */
+/** A commit may miss this many records without leaving a backlog, because they can still be on their way to the consumer. */
 export const fewRecords = 10
+/** Consume and produce rates are averaged over this time. */
 const ratesOverMs = 30_000
 const noRows = new ProgressRows([])
 

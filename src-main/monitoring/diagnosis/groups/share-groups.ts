@@ -2,6 +2,7 @@
 // drafts of findings. As in KIP-932, the records in flight lie between the start offset and the end offset of a share partition.
 // Example: one member holds the record at the start offset, and all later ones are done. Once the limit of records in flight is
 // reached, no more can be delivered, which gives "One record is blocking orders-0".
+// In a draft, `of` tells findings with the same id apart, `cure` is the fix, and `harmless` says when the user can ignore the finding.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import type { PartitionInFlight, RecordRun } from '../../../../broker-core/kafka/model/records-in-flight.ts'
@@ -55,6 +56,7 @@ function isMerelyBusy({ runs, recordLocksMax }: PartitionInFlight): boolean {
   return unfinishedRecords > recordLocksMax * unfinishedFractionMax
 }
 
+/** Reports partitions that are at their limit because one member has been holding the record at the start offset. */
 function checkInFlightLimit(context: GroupContext, { partitions }: ShareGroupActivity): Draft[] {
   const atLimit = partitions.filter(isAtLimit)
   if (atLimit.length === 0) return []
@@ -105,6 +107,7 @@ function checkLocks(context: GroupContext, { lostLocks, partitions }: ShareGroup
     return groupDraft(context, {
       id: acknowledgesTooLate ? 'acknowledged-too-late' : 'locks-run-out',
       of: consumer.member.memberId,
+      // With `harm`, the finding is a problem. An empty list gives no harm, so the finding is then only a risk.
       harm: Harm.fromState('records-rejected', acknowledgesTooLate ? memberLosses : []),
       harmless: 'This is harmless if the member was restarted.',
       sentence: acknowledgesTooLate ? `${consumer.name} acknowledges too late.` : `The locks of ${consumer.name} keep expiring.`,
@@ -120,6 +123,7 @@ function checkLocks(context: GroupContext, { lostLocks, partitions }: ShareGroup
   })
 }
 
+/** Returns one draft for all partitions with repeatedly delivered records. Its evidence names the most often delivered record. */
 function checkRedeliveries(context: GroupContext, { partitions }: ShareGroupActivity): Draft[] {
   const redelivered = partitions
     .filter(isRedelivered)

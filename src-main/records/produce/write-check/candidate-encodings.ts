@@ -20,6 +20,7 @@ export async function listEncodingTiers(
   loadSchema: LoadSchema,
 ): Promise<PartEncoding[][]> {
   const usage = await topicUsage.describe(part)
+  // `mostFrequent` is a sampled key or value in the most frequent format. It is undefined for an empty topic.
   const { mostFrequent, isMostlyText, hasEstablishedFormat } = usage
   // A topic with enough plain text records needs no encoding.
   if (isMostlyText && hasEstablishedFormat) return []
@@ -37,13 +38,14 @@ export async function listEncodingTiers(
 
 /** Returns one encoding for each distinct schema and message among all sampled records. */
 async function listSampledEncodings(topicUsage: TopicUsage, part: 'key' | 'value'): Promise<PartEncoding[]> {
+  // The sample consists of windows of consecutive records. An envelope says which schema a record names, and in which way.
   const recordsPerWindow = Number.POSITIVE_INFINITY
   const envelopes = await topicUsage.listEnvelopes(part, 'auto', recordsPerWindow)
   const withSchema = envelopes.filter(it => it.format !== undefined)
   return keepFirstOfEach(withSchema, it => JSON.stringify([it.id, it.version, it.localSchema, it.message])).map(toEncoding)
 }
 
-/** A rare event may be missing from the sample, but its message is in the same Protobuf schema. */
+/** Returns encodings for the other message types of the sampled Protobuf schemas, because rare events may be missing from the sample. */
 async function listOtherMessages(sampledEncodings: readonly PartEncoding[], loadSchema: LoadSchema): Promise<PartEncoding[]> {
   const protobufEncodings = sampledEncodings.filter(it => it.encoding === 'registry' && it.envelope?.format === 'PROTOBUF')
   const otherEncodings: PartEncoding[] = []
@@ -67,12 +69,14 @@ function mayStartUsingSubject({ mostFrequent, isMostlyText, expected }: PartUsag
 
 /** Returns one tier for the latest version of a subject, and one for each older version. A Protobuf tier has an encoding per message. */
 function listSubjectTiers(subject: string, latest: RegisteredSchema): PartEncoding[][] {
+  // Other formats have no message types, so their tiers have a single encoding without one.
   const messages = latest.type === 'PROTOBUF' ? messageNames(latest.schema).map(name => ({ name })) : [undefined]
   const latestVersion = latest.registeredAs?.version ?? 1
   const olderCount = Math.min(latestVersion - 1, olderVersionsMax)
   const olderVersions = Array.from({ length: olderCount }, (_, index) => latestVersion - 1 - index)
   const listEncodings = (version?: number) =>
     messages.map((message): PartEncoding => ({ encoding: 'registry', subject, version, message }))
+  // An encoding without a version means the latest one.
   return [listEncodings(), ...olderVersions.map(listEncodings)]
 }
 

@@ -10,6 +10,7 @@ import { maskText } from './mask-json.ts'
 /** Each pattern matches a quoted field, an unquoted field, or one delimiter or line break. */
 const dialects = [',', ';', '\t', '|'].map(delimiter => {
   const separators = `${delimiter}\\r\\n`
+  // Inside quotes, `""` is an escaped quote. The closing quote must be followed by a separator or by the end of the text.
   const quotedField = `"(?<quotedContent>[^"]*(?:""[^"]*)*)"(?![^${separators}])`
   return { delimiter, tokenPattern: new RegExp(`${quotedField}|[^${separators}]+|[${separators}]`, 'g') }
 })
@@ -52,26 +53,29 @@ function countColumns(text: string, delimiter: string): number {
   return isSentence ? 0 : text.split(delimiter).length
 }
 
-function maskColumn(written: string, quotedContent: string | undefined, node: FieldNode): string {
-  if (quotedContent === undefined) return maskText(written, node, columnDepth) ?? written
+function maskColumn(rawField: string, quotedContent: string | undefined, node: FieldNode): string {
+  if (quotedContent === undefined) return maskText(rawField, node, columnDepth) ?? rawField
   const masked = maskText(quotedContent.replaceAll('""', '"'), node, columnDepth)
-  return masked === undefined ? written : `"${masked.replaceAll('"', '""')}"`
+  return masked === undefined ? rawField : `"${masked.replaceAll('"', '""')}"`
 }
 
-/** Matches colour codes, which stay, and captures the text between control characters and the `=` after a tag. */
+/** Matches either an ANSI colour code, or a `piece`: text between separators, which are control characters and `=` (as in FIX's `35=D`). */
 // oxlint-disable-next-line no-control-regex -- the pattern is meant to match control characters
 const separatedPattern = /\u001B\[[\d;]{0,20}m|(?<piece>[^\u0000-\u001F=]+)/g
+/** Matches `{"` or `[{"`, even after whitespace and control characters. */
 const jsonObjectStart = /^[\s\p{Cc}]*(?:\[\s*)?\{\s*"/u
 
 /** Masks text with separators, such as FIX, piece by piece. Returns undefined for binary data. Throws Unmaskable. */
 export function maskSeparated(bytes: Buffer, node: FieldNode): Uint8Array | undefined {
   if (detectDecoder(bytes) !== 'text' || !isUtf8(bytes)) return undefined
   const text = bytes.toString()
+  // JSON with raw control characters is invalid, so its fields cannot be found.
   if (node.mayNeedMasking && jsonObjectStart.test(text)) throw new Unmaskable('is not valid JSON')
   if (node.masksOnlyInnerFields) throw new Unmaskable('is text without fields')
   // The report warns that the record's value was masked without knowing its structure.
   if (node.isMasked && node.path === 'value') node.tree.visitor.notePlainText?.()
-  // Text that is kept is still searched for the record's masked values. It is not split for that, because one may span a separator.
+  // In an unmasked field, `visitValue` still replaces values that are masked elsewhere in the record. It gets the whole text, because
+  // such a value may contain a separator.
   const masked = node.isMasked ? maskPieces(text, node) : (node.visitValue(text, 'text') ?? text)
   return masked === text ? bytes : Buffer.from(masked)
 }

@@ -37,6 +37,7 @@ export const texts = {
     main: `Subtopologies ${formatList(ids)} are lagging about equally.`,
     note: `${describeLag(worstPartition)}${isOneThread ? ' They share a stream thread, so raise num.stream.threads to find the slow one.' : ''}`,
   }),
+  // `isObserved` means that the application's requests could be observed, as on the local cluster or through the proxy.
   inferred: (isObserved: boolean) =>
     isObserved
       ? 'The classic protocol reports no topology. Solid arrows follow from the tasks of each thread; dashed arrows are inferred from names, keys and timing.'

@@ -12,7 +12,10 @@ import styles from './stage.module.css'
 import { labMemberName, describeMemberState, texts } from './texts.ts'
 import type { ConsumerLabInput } from './use-lab-run.ts'
 
-/** Shows members as cards, and partitions as chips that move to the member that consumes them. */
+/**
+ * The consumer lab's picture of a group. Members are cards, and partitions are chips that move onto the card of their member. Unassigned
+ * partitions lie on a shelf below the cards. `item` is the latest state of the group, in which each member is identified by a number.
+ */
 export function GroupStage({
   item,
   protocol,
@@ -21,13 +24,16 @@ export function GroupStage({
   readonly protocol: ConsumerLabInput['protocol']
 }) {
   const [box, widthPx] = useWidth()
-  const partitions = item.partitions.length
-  // Ten items arrive per second, but few of them change the layout.
-  const membersKey = JSON.stringify(item.members.map(({ member, state, partitions: own }) => [member, state, own]))
+  const partitionCount = item.partitions.length
+  // Ten updates arrive per second, but few of them change the layout.
+  const membersKey = JSON.stringify(item.members.map(({ member, state, partitions }) => [member, state, partitions]))
   // oxlint-disable-next-line react-hooks/exhaustive-deps -- `membersKey` represents the members
-  const layout = useMemo(() => layoutGroupStage(item.members, partitions, widthPx), [membersKey, partitions, widthPx])
-  const consumers = new Map(
-    item.members.filter(isConsuming).flatMap(({ member, partitions: own }) => own.map(one => [one, member] as const)),
+  const layout = useMemo(() => layoutGroupStage(item.members, partitionCount, widthPx), [membersKey, partitionCount, widthPx])
+  const { free: addButtonPosition, shelved: unassignedCount } = layout
+  const membersByPartition = new Map(
+    item.members
+      .filter(isConsuming)
+      .flatMap(({ member, partitions }) => partitions.map(partition => [partition, member] as const)),
   )
   return (
     <div ref={box} className={styles.stage} style={{ height: layout.heightPx }} role="group" aria-label={texts.group}>
@@ -52,16 +58,16 @@ export function GroupStage({
             <button
               type="button"
               className={styles.add}
-              style={{ ...translateTo(layout.free), width: layout.cardWidthPx, height: layout.cardHeightPx }}
+              style={{ ...translateTo(addButtonPosition), width: layout.cardWidthPx, height: layout.cardHeightPx }}
               aria-label={texts.add}
-              onClick={() => act({ kind: 'add' })}
+              onClick={() => sendAction({ kind: 'add' })}
             >
               <Plus aria-hidden />
               {layout.isWide && texts.add}
             </button>
           )}
           <div className={styles.shelf} style={{ top: layout.shelfY, height: layout.chipPx }}>
-            {layout.shelved > 0 && texts.unread}
+            {unassignedCount > 0 && texts.unread}
           </div>
           {layout.chips.map((position, partition) => (
             <Chip
@@ -71,7 +77,7 @@ export function GroupStage({
               x={position.x}
               y={position.y}
               sizePx={layout.chipPx}
-              member={consumers.get(partition)}
+              member={membersByPartition.get(partition)}
             />
           ))}
         </>
@@ -87,6 +93,7 @@ interface ChipProps {
   readonly x: number
   readonly y: number
   readonly sizePx: number
+  /** Undefined if no member is consuming the partition. */
   readonly member: number | undefined
 }
 
@@ -118,6 +125,7 @@ interface MemberCardProps {
   readonly position: Point
   readonly widthPx: number
   readonly heightPx: number
+  /** A wide card has a button for each action, and a narrow one has a menu instead. */
   readonly isWide: boolean
 }
 
@@ -126,7 +134,7 @@ const translateTo = ({ x, y }: Point): CSSProperties => ({ transform: `translate
 const MemberCard = memo((props: MemberCardProps) => {
   const { member, state, text, generation, partitions, isWide } = props
   const name = labMemberName(member)
-  const actions = actionsFor(state, props.isSlow)
+  const actions = listActions(state, props.isSlow)
   const bounds: CSSProperties = { ...translateTo(props.position), width: props.widthPx, height: props.heightPx }
   return (
     <section
@@ -144,7 +152,7 @@ const MemberCard = memo((props: MemberCardProps) => {
           {state === 'running' && <span className={styles.generation}>{generation}</span>}
         </div>
       ) : (
-        <Menu entries={actions.map(kind => menuEntry(kind, member))}>
+        <Menu entries={actions.map(kind => toMenuEntry(kind, member))}>
           <button type="button" className={styles.cardHead} aria-label={texts.actionsOf(member)} title={text}>
             <strong>{name}</strong>
             {state !== 'running' && <span className={styles.state}>{state}</span>}
@@ -153,11 +161,14 @@ const MemberCard = memo((props: MemberCardProps) => {
       )}
       {isWide && (
         <div className={styles.actions}>
-          {actions.map(kind => (
-            <Button key={kind} tone="quiet" title={texts.actions[kind][1]} onClick={() => act({ kind, member })}>
-              {texts.actions[kind][0]}
-            </Button>
-          ))}
+          {actions.map(kind => {
+            const [label, hint] = texts.actions[kind]
+            return (
+              <Button key={kind} tone="quiet" title={hint} onClick={() => sendAction({ kind, member })}>
+                {label}
+              </Button>
+            )
+          })}
         </div>
       )}
     </section>
@@ -166,19 +177,18 @@ const MemberCard = memo((props: MemberCardProps) => {
 
 type Action = keyof typeof texts.actions
 
-const menuEntry = (kind: Action, member: number): MenuEntry => ({
-  label: texts.actions[kind][0],
-  hint: texts.actions[kind][1],
-  run: () => act({ kind, member }),
-})
+function toMenuEntry(kind: Action, member: number): MenuEntry {
+  const [label, hint] = texts.actions[kind]
+  return { label, hint, run: () => sendAction({ kind, member }) }
+}
 
-function actionsFor(state: LabMemberState, isSlow: boolean): readonly Action[] {
+function listActions(state: LabMemberState, isSlow: boolean): readonly Action[] {
   if (state === 'stopping') return []
   if (state === 'killed' || state === 'stopped') return ['start']
   return [state === 'paused' ? 'resume' : 'pause', isSlow ? 'fast' : 'slow', 'stop', 'kill']
 }
 
-/** The effect arrives through the run's stream. A failed call means that the run has ended, which the page already shows. */
-function act(action: InputOf<'labs.consumerAct'>): void {
+/** Sends an action to the running lab, whose next update shows the effect. A failure means that the lab has ended, which the page shows. */
+function sendAction(action: InputOf<'labs.consumerAct'>): void {
   bridge.call('labs.consumerAct', action).catch(() => undefined)
 }

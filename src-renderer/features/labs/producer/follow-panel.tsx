@@ -7,15 +7,16 @@ import { texts } from './texts.ts'
 
 const words = texts.following
 
-/** Shows step by step what happens to one record. */
+/** The producer lab's panel that follows one record from `send()` to its acknowledgement, with a step for each stage of the producer. */
 export function FollowPanel() {
-  const { record, step } = useRecordFollowing()
+  const { record, step: stepIndex } = useRecordFollowing()
   const steps = record === undefined ? [] : listFollowSteps(record)
-  const shown = steps[step]
+  const currentStep = steps[stepIndex]
+  // The record's times are measured from the call of `send()`.
   const totalMs = record?.acknowledged?.atMs
   useScreenKeys([
-    { key: 'ArrowLeft', label: words.back, run: () => showStep(step - 1) },
-    { key: 'ArrowRight', label: words.next, run: () => showStep(step + 1) },
+    { key: 'ArrowLeft', label: words.back, run: () => showStep(stepIndex - 1) },
+    { key: 'ArrowRight', label: words.next, run: () => showStep(stepIndex + 1) },
     { key: 'Escape', label: words.close, run: stopFollowing },
   ])
   return (
@@ -23,20 +24,20 @@ export function FollowPanel() {
       <ol className={styles.steps}>
         {steps.map((it, index) => (
           <li key={it.stage} style={{ flexGrow: 1 }}>
-            <button type="button" aria-current={index === step ? 'step' : undefined} onClick={() => showStep(index)}>
-              <b>{texts.stages[it.stage][0]}</b>
-              <span>{timeText(it)}</span>
+            <button type="button" aria-current={index === stepIndex ? 'step' : undefined} onClick={() => showStep(index)}>
+              <b>{getStageTitle(it)}</b>
+              <span>{describeDuration(it)}</span>
             </button>
           </li>
         ))}
       </ol>
-      {shown !== undefined && <Step step={shown} />}
+      {currentStep !== undefined && <Step step={currentStep} />}
       <div className={styles.followKeys}>
-        <Button onClick={() => showStep(step - 1)} disabled={step === 0}>
+        <Button onClick={() => showStep(stepIndex - 1)} disabled={stepIndex === 0}>
           <ChevronLeft aria-hidden />
           {words.back}
         </Button>
-        <Button tone="primary" onClick={() => showStep(step + 1)} disabled={step >= steps.length - 1}>
+        <Button tone="primary" onClick={() => showStep(stepIndex + 1)} disabled={stepIndex >= steps.length - 1}>
           {words.next}
           <ChevronRight aria-hidden />
         </Button>
@@ -51,8 +52,17 @@ export function FollowPanel() {
   )
 }
 
-const timeText = ({ tookMs }: FollowStep): string =>
-  tookMs === undefined ? '\u00a0' : tookMs === null ? words.waiting : words.took(tookMs)
+function getStageTitle({ stage }: FollowStep): string {
+  const [title] = texts.stages[stage]
+  return title
+}
+
+function describeDuration({ tookMs }: FollowStep): string {
+  // The first stage has no duration. A non-breaking space keeps its button as high as the others.
+  if (tookMs === undefined) return '\u00a0'
+  const isStillAtStage = tookMs === null
+  return isStillAtStage ? words.waiting : words.took(tookMs)
+}
 
 const Step = ({ step }: { readonly step: FollowStep }) => (
   <div className={styles.step} aria-live="polite">

@@ -1,3 +1,6 @@
+// The geometry of the producer lab's drawing, in which records travel from left to right. They first pass four stations: the application,
+// the interceptor, the serializer and the partitioner. In the accumulator, each partition has a horizontal lane with its batches. The
+// sender then takes the batches to the brokers.
 import type { Point } from '../../../charts/axis-pointer.ts'
 
 /** The scene's width in SVG units. The whole scene, including its text, is scaled to fit the page. */
@@ -23,9 +26,10 @@ export const columns = {
 export const stageNames = ['program', 'interceptor', 'serializer', 'partitioner', 'accumulator', 'sender', 'broker'] as const
 export type StageName = (typeof stageNames)[number]
 
-const top = 70
+const topMargin = 70
+const bottomMargin = 6
 const laneHeight = 40
-const betweenBrokers = 14
+const brokerGap = 14
 
 interface LanePosition {
   readonly partition: number
@@ -53,18 +57,18 @@ export interface SceneLayout {
 export function layoutScene(partitions: readonly { readonly partition: number; readonly leader: number }[]): SceneLayout {
   const lanes: LanePosition[] = []
   const brokers: BrokerPosition[] = []
-  let y = top
+  let y = topMargin
   for (const brokerId of [...new Set(partitions.map(it => it.leader))].sort((a, b) => a - b)) {
-    const from = y
+    const brokerTop = y
     for (const { partition } of partitions.filter(it => it.leader === brokerId)) {
       lanes.push({ partition, brokerId, y: y + laneHeight / 2 })
       y += laneHeight
     }
-    brokers.push({ brokerId, top: from, bottom: y, y: (from + y) / 2 })
-    y += betweenBrokers
+    brokers.push({ brokerId, top: brokerTop, bottom: y, y: (brokerTop + y) / 2 })
+    y += brokerGap
   }
-  const bottom = Math.max(y - betweenBrokers, top)
-  return { height: bottom + 6, y: (top + bottom) / 2, lanes, brokers }
+  const bottom = Math.max(y - brokerGap, topMargin)
+  return { height: bottom + bottomMargin, y: (topMargin + bottom) / 2, lanes, brokers }
 }
 
 /** Builds an SVG path for a curve that is horizontal at both ends. */
@@ -73,10 +77,13 @@ export const curvePath = (from: Point, to: Point): string => {
   return `M${from.x},${from.y} C${middle},${from.y} ${middle},${to.y} ${to.x},${to.y}`
 }
 
-/** Returns a point on that curve, for `progress` from 0 to 1. */
+/**
+ * Returns a point on the curve of `curvePath`, for `progress` from 0 to 1. This is the cubic Bézier formula, simplified because both
+ * control points are halfway along x, one at the height of each end.
+ */
 export function pointOnCurve(from: Point, to: Point, progress: number): Point {
-  const rest = 1 - progress
-  const middle = 3 * progress * rest * ((from.x + to.x) / 2)
-  const bent = 3 * progress * progress * rest + progress ** 3
-  return { x: from.x * rest ** 3 + middle + to.x * progress ** 3, y: from.y + (to.y - from.y) * bent }
+  const remaining = 1 - progress
+  const controlPointsX = 3 * progress * remaining * ((from.x + to.x) / 2)
+  const verticalProgress = 3 * progress * progress * remaining + progress ** 3
+  return { x: from.x * remaining ** 3 + controlPointsX + to.x * progress ** 3, y: from.y + (to.y - from.y) * verticalProgress }
 }

@@ -22,7 +22,7 @@ const noFields: string[] = []
 export function useRowSource({ connection, topic }: TopicTab, initialState: TabState) {
   // The paths of the columns that the user has added.
   const [fields, setFields] = useRemembered(fieldsKey(connection, topic), noFields, isStringList)
-  // Where to start reading, and what to include.
+  // The user's choices: where to start (`choice`), and whether to show control records. `context` has them in the form that reads need.
   const reading = useReading(connection, topic, initialState)
   const { context, choice, showControl, restartCount } = reading
   const startAt = (kind: StartKind) => reading.choose({ ...choice, kind })
@@ -32,16 +32,18 @@ export function useRowSource({ connection, topic }: TopicTab, initialState: TabS
   const { scan, search } = searching
   // Whether the rows need batch metadata.
   const batchFacts = useBatchFacts(topic)
-  const tail = useLive(isLive ? context : null, {
+  // A source that is given null instead of the context stays idle.
+  const liveView = useLive(isLive ? context : null, {
     fields: appendColumnPaths(fields, searching.queryFields),
     batchFacts,
     filter: searching.filter,
   })
   const isPaging = !isLive && scan === null
+  // The pager starts again whenever `restartCount` changes. At first, it restores the tab's saved scroll position.
   const pager = useSession(isPaging ? context : null, { fields, batchFacts, showControl }, restartCount, initialState.position)
-  const loadedRows = scan?.rows ?? (isLive ? tail.shown.rows : pager.window.rows)
+  const loadedRows = scan?.rows ?? (isLive ? liveView.shown.rows : pager.window.rows)
   // What the user has typed but not submitted yet.
   const unsubmittedText = useMemo(() => narrowingText(search), [search])
-  const live = isLive ? tail : null
+  const live = isLive ? liveView : null
   return { fields, setFields, reading, context, startAt, searching, scan, live, isPaging, pager, loadedRows, unsubmittedText }
 }

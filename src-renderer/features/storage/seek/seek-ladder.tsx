@@ -16,12 +16,18 @@ const batchesMax = 500
 interface SeekLadderProps {
   readonly replica: Replica
   readonly storage: PartitionStorage
+  /** The offset or time that was looked up. */
   readonly to: SeekTarget
+  /** What the lookup found at each level. */
   readonly found: SeekExplanation
+  /** Shows the found batch on the map of the partition's files. */
   readonly onMap: () => void
 }
 
-/** Shows how a broker looks up an offset or a time, level by level: segment, index, batch, record. */
+/**
+ * Shows how a broker looks up an offset or a time, level by level: segment, index, batch, record. Each level is a rung of the ladder: a
+ * row of cells, such as all segments, in which the found one is highlighted.
+ */
 export function SeekLadder({ replica, storage, to, found, onMap }: SeekLadderProps) {
   const timeZone = useTimeZone()
   const rungs = buildSeekRungs(found, { segments: storage.segments, ...useSurroundings(replica, found) })
@@ -42,27 +48,32 @@ export function SeekLadder({ replica, storage, to, found, onMap }: SeekLadderPro
   )
 }
 
+/** Loads what is drawn around the result: the scanned batches, the records near the found one, and that record's bytes. */
 function useSurroundings(replica: Replica, found: SeekExplanation): Omit<SeekSurroundings, 'segments'> {
   const { segment, batch, record, offsetIndex, scannedBatches } = found
-  const location = segment === null || batch === null ? null : { ...replica, segment, position: batch.position }
-  const scanned = { at: offsetIndex?.position ?? 0, count: Math.min(batchesMax, scannedBatches + 1) }
-  const fromRecord = Math.max(
-    0,
-    Math.min((record?.index ?? 0) - recordsShown / 2, (batch?.header?.recordCount ?? 0) - recordsShown),
-  )
+  const batchLocation = segment === null || batch === null ? null : { ...replica, segment, position: batch.position }
+  // The broker scans from the byte position in the offset index. One more batch is loaded, to show what follows the found one.
+  const scannedRange = { at: offsetIndex?.position ?? 0, count: Math.min(batchesMax, scannedBatches + 1) }
+  const scanRequest = batchLocation && { ...replica, segment: batchLocation.segment, ...scannedRange }
+  // The shown records are centered on the found one, as far as the ends of the batch allow.
+  const centeredStart = (record?.index ?? 0) - recordsShown / 2
+  const lastPossibleStart = (batch?.header?.recordCount ?? 0) - recordsShown
+  const fromRecord = Math.max(0, Math.min(centeredStart, lastPossibleStart))
+  // A call with a null input is not made.
   return {
-    batches: useCall('storage.batches', location && { ...replica, segment: location.segment, ...scanned }).data?.batches ?? [],
-    records: useCall('storage.batch', record && location && { ...location, fromRecord }).data?.records ?? [],
-    bytes: useCall('storage.record', record && location && { ...location, record: record.index }).data,
+    batches: useCall('storage.batches', scanRequest).data?.batches ?? [],
+    records: useCall('storage.batch', record && batchLocation && { ...batchLocation, fromRecord }).data?.records ?? [],
+    bytes: useCall('storage.record', record && batchLocation && { ...batchLocation, record: record.index }).data,
   }
 }
 
+/** A cell's weight is its relative width. */
 const sumWeights = (cells: readonly RungCell[]): number => cells.reduce((sum, { weight }) => sum + weight, 0)
 
 /** One level, with a funnel from the matching cell to the next level. Decorative, because the adjacent text says the same. */
 function Rung({ cells }: { readonly cells: readonly RungCell[] }) {
-  const at = cells.findIndex(({ kind }) => kind === 'found')
-  const share = (count: number) => `${(sumWeights(cells.slice(0, count)) / sumWeights(cells)) * 100}%`
+  const foundIndex = cells.findIndex(({ kind }) => kind === 'found')
+  const findLeftEdge = (cellIndex: number) => `${(sumWeights(cells.slice(0, cellIndex)) / sumWeights(cells)) * 100}%`
   return (
     <div className={styles.rung} aria-hidden>
       <div className={styles.cells}>
@@ -73,7 +84,12 @@ function Rung({ cells }: { readonly cells: readonly RungCell[] }) {
           </span>
         ))}
       </div>
-      {at >= 0 && <i className={styles.funnel} style={{ '--from': share(at), '--to': share(at + 1) } as CSSProperties} />}
+      {foundIndex >= 0 && (
+        <i
+          className={styles.funnel}
+          style={{ '--from': findLeftEdge(foundIndex), '--to': findLeftEdge(foundIndex + 1) } as CSSProperties}
+        />
+      )}
     </div>
   )
 }

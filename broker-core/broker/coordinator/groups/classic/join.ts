@@ -1,6 +1,7 @@
 // Handles JoinGroup in the classic protocol. It validates the request, adds or updates the member, and starts a rebalance if one is
-// needed. The response usually has to wait until all members have joined, so the member keeps a `joinTicket` to be answered later.
-// Changes are collected in a `ClassicDraft`, a working copy of the group. Ids such as GRP-01 refer to docs/rules.
+// needed. A ticket is the handle of a request that is waiting for its response. The response to JoinGroup usually has to wait until all
+// members have joined, so the member keeps a `joinTicket` until then. Changes are collected in a `ClassicDraft`, a working copy of the
+// group. Its `decision()` returns them to the coordinator, together with the responses to send and the timers to set.
 
 import { assert, unreachable } from '../../../../kafka/base/assert.ts'
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
@@ -35,11 +36,12 @@ export function decideJoin(
   settings: GroupSettings,
 ): GroupDecision {
   const { memberId, ticket } = command
-  const refusal = validateJoin(group, command, settings)
-  if (refusal !== undefined) return answer(ticket, joinRefusal(refusal, memberId))
+  const error = validateJoin(group, command, settings)
+  if (error !== undefined) return answer(ticket, joinRefusal(error, memberId))
   if (group !== undefined && !hasRoomFor(group, memberId, settings)) return rejectForSize(group, command, nowMs)
   const currentGroup = group ?? emptyClassicGroup(command.groupId, nowMs)
-  const draft = new ClassicDraft(currentGroup, nowMs, group === undefined)
+  const isNewGroup = group === undefined
+  const draft = new ClassicDraft(currentGroup, nowMs, isNewGroup)
   if (!supportsProtocols(currentGroup, command.protocolType, command.protocols)) {
     return answer(ticket, joinRefusal('INCONSISTENT_GROUP_PROTOCOL', memberId))
   }
@@ -105,6 +107,7 @@ function rejectForSize(group: ClassicGroup, command: JoinCommand, nowMs: number)
 
 function joinNewMember(draft: ClassicDraft, command: JoinCommand, settings: GroupSettings): void {
   const { groupInstanceId, caller } = command
+  // `freshId` is random.
   const memberId = `${groupInstanceId ?? caller.clientId}-${command.freshId}`
   const oldMemberId = groupInstanceId === null ? undefined : draft.group.staticMembers.get(groupInstanceId)
   if (oldMemberId !== undefined) {
@@ -125,9 +128,9 @@ function joinKnownMember(draft: ClassicDraft, command: JoinCommand, settings: Gr
     addMember(draft, memberId, command, settings)
     return
   }
-  const refusal = memberRefusal(group, command)
-  if (refusal !== undefined) {
-    draft.reply(ticket, joinRefusal(refusal, memberId))
+  const error = memberRefusal(group, command)
+  if (error !== undefined) {
+    draft.reply(ticket, joinRefusal(error, memberId))
     return
   }
   const member = group.members.get(memberId)
@@ -176,6 +179,7 @@ function addMember(draft: ClassicDraft, memberId: string, command: JoinCommand, 
   if (draft.group.members.size === 0) draft.update({ protocolType: command.protocolType })
   draft.putMember(createMember(memberId, command))
   draft.sessionTimer(memberId, newMemberJoinTimeoutMs)
+  // The first rebalance of an empty group is delayed, and that delay is extended if members keep joining.
   if (draft.group.isInitialRebalance) draft.update({ memberJoinedWhileDelayed: true })
   rebalanceOrCompleteJoin(draft, settings)
 }
@@ -217,6 +221,7 @@ function replaceStaticMember(
   assert(oldMember !== undefined, 'an instance id stands for a member')
   const formerLeaderId = draft.group.leaderId
   const wasLeader = formerLeaderId === oldMemberId
+  // `pendingSync` has the members whose SyncGroup the coordinator is still waiting for.
   const wasPendingSync = draft.group.pendingSync.has(oldMemberId)
   draft.removeMember(oldMemberId, 'FENCED_INSTANCE_ID')
   const newMember = { ...createMember(memberId, command), assignment: oldMember.assignment, isNew: false }
@@ -232,6 +237,7 @@ function replaceStaticMember(
     return
   }
   draft.reply(command.ticket, buildReplyWithoutRebalance(group, { command, memberId, oldMemberId }, formerLeaderId))
+  // The JoinGroup has been answered, so the member gives up its ticket. The group is written to the log with the new member id.
   draft.putMember(withoutTickets(newMember, 'join'))
   draft.store()
 }
