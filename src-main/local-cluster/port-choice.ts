@@ -8,7 +8,8 @@ import { isFreeOnIpv6, loopback } from '../../broker-core/kafka/env/node/network
 export const defaultPort = 9092
 const portMax = 65_535
 /**
- * The first port that controllers use: above Kafka's usual ports, and below the range from which systems choose ports for outgoing connections.
+ * The first port that controllers use: above Kafka's usual ports, and below the range from which systems choose ports for outgoing
+ * connections.
  */
 const firstControllerPort = 29_092
 
@@ -40,33 +41,33 @@ export async function chooseClientPorts(request: PortRequest, isFree: IsPortFree
   const { host, count } = request
   if (request.port === 0) return { ok: true, ports: await anyFreePorts(host, count, isFree), movedFrom: [] }
   if (request.port !== undefined) {
-    const taken = await findTaken(host, consecutive(request.port, count), isFree)
-    return taken.length === 0 ? { ok: true, ports: consecutive(request.port, count), movedFrom: [] } : { ok: false, taken }
+    const taken = await findTaken(host, listConsecutive(request.port, count), isFree)
+    return taken.length === 0 ? { ok: true, ports: listConsecutive(request.port, count), movedFrom: [] } : { ok: false, taken }
   }
-  const preferred = request.remembered?.length === count ? request.remembered : consecutive(defaultPort, count)
+  const preferred = request.remembered?.length === count ? request.remembered : listConsecutive(defaultPort, count)
   const taken = await findTaken(host, preferred, isFree)
   if (taken.length === 0) return { ok: true, ports: preferred, movedFrom: [] }
-  return { ok: true, ports: await nextFreePorts(host, Math.max(...preferred) + 1, count, isFree), movedFrom: taken }
+  return { ok: true, ports: await findNextFreePorts(host, Math.max(...preferred) + 1, count, isFree), movedFrom: taken }
 }
 
 /**
- * This range is below both the controller ports of other clusters and the system's ephemeral ports, so that a broker's port is still free
- * when the broker starts or restarts.
+ * The search for arbitrary ports starts in this range. It is below both the controller ports of other clusters and the system's ephemeral
+ * ports, so that a broker's port is still free when the broker starts or restarts.
  */
-const anyPorts = { from: 10_000, to: 19_900 }
+const randomStartRange = { from: 10_000, to: 19_900 }
 
 /** Starts at a random port, so that clusters that start at the same moment rarely choose the same ones. */
 export async function anyFreePorts(host: string, count: number, isFree: IsPortFree): Promise<readonly number[]> {
-  return await nextFreePorts(host, randomInt(anyPorts.from, anyPorts.to), count, isFree)
+  return await findNextFreePorts(host, randomInt(randomStartRange.from, randomStartRange.to), count, isFree)
 }
 
 /**
- * The number of positions at which the search for controller ports can start.
- * A prime, so that client ports 9092 and 19092 get different ones.
+ * The range above `firstControllerPort` is divided into this many blocks, and a cluster's client port selects the block in which its
+ * search starts. The number is a prime, so that client ports such as 9092 and 19092 select different blocks.
  */
-const searchPositions = 907
-/** The distance between two positions, which leaves room for the three controllers of a usual cluster. */
-const portsPerPosition = 3
+const blockCount = 907
+/** A block has room for the three controllers of a usual cluster. */
+const portsPerBlock = 3
 
 /**
  * Chooses controller ports: any free ones will do, since only brokers use them. Where the search starts depends on the first
@@ -78,13 +79,14 @@ export async function chooseControllerPorts(
   isFree: IsPortFree,
   clientPort: number,
 ): Promise<readonly number[]> {
-  const searchStart = firstControllerPort + (clientPort % searchPositions) * portsPerPosition
-  return await nextFreePorts(host, searchStart, count, isFree)
+  const searchStart = firstControllerPort + (clientPort % blockCount) * portsPerBlock
+  return await findNextFreePorts(host, searchStart, count, isFree)
 }
 
 /**
  * Chooses a client port for each broker that was added to the cluster. `lastPorts` has one entry per broker: its port in the last
- * run, if any. That port is kept if it is free. Otherwise the broker gets the next free port above `fixedPorts` and earlier choices.
+ * run, if any. That port is kept if it is free. Otherwise the broker gets the next free port above `fixedPorts` (the ports that
+ * the cluster already uses) and above earlier choices.
  */
 export async function chooseAddedPorts(
   host: string,
@@ -97,23 +99,23 @@ export async function chooseAddedPorts(
     const taken = [...fixedPorts, ...chosenPorts]
     const isAvailable: IsPortFree = async (address, port) => !taken.includes(port) && (await isFree(address, port))
     const isStillFree = lastPort !== undefined && (await isAvailable(host, lastPort))
-    const ports = isStillFree ? [lastPort] : await nextFreePorts(host, Math.max(0, ...taken) + 1, 1, isAvailable)
+    const ports = isStillFree ? [lastPort] : await findNextFreePorts(host, Math.max(0, ...taken) + 1, 1, isAvailable)
     chosenPorts.push(...ports)
   }
   return chosenPorts
 }
 
-const consecutive = (first: number, count: number): number[] => Array.from({ length: count }, (_, index) => first + index)
+const listConsecutive = (first: number, count: number): number[] => Array.from({ length: count }, (_, index) => first + index)
 
 async function findTaken(host: string, ports: readonly number[], isFree: IsPortFree): Promise<number[]> {
   const free = await Promise.all(ports.map(port => (port > portMax ? false : isFree(host, port))))
   return ports.filter((_, index) => free[index] !== true)
 }
 
-async function nextFreePorts(host: string, from: number, count: number, isFree: IsPortFree): Promise<number[]> {
+async function findNextFreePorts(host: string, from: number, count: number, isFree: IsPortFree): Promise<number[]> {
   for (let first = from; first + count - 1 <= portMax; ) {
-    const taken = await findTaken(host, consecutive(first, count), isFree)
-    if (taken.length === 0) return consecutive(first, count)
+    const taken = await findTaken(host, listConsecutive(first, count), isFree)
+    if (taken.length === 0) return listConsecutive(first, count)
     first = Math.max(...taken) + 1
   }
   throw new Error(`cannot find ${count} free ports from ${from} upward`)

@@ -10,7 +10,10 @@ import type {
 import type { ClusterHost } from './cluster-host.ts'
 import { localSaslCredentials } from './security/secured-properties.ts'
 
-/** What a lab or a scenario may use during a run. Everything created through it is closed and removed when the run ends. */
+/**
+ * The brokers and clients for one run of a lab (an interactive lesson) or of a failure scenario. All clients that are created through it
+ * are closed when the run ends.
+ */
 export interface RunTools {
   /** The brokers, which a lab may stop, kill, add and restart. */
   readonly brokers: ClusterHost
@@ -20,7 +23,7 @@ export interface RunTools {
   readonly signal: AbortSignal
   producer<K = string, V = string>(properties?: Partial<ProducerProperties<K, V>>): Producer<K, V>
   consumer<K = Uint8Array, V = Uint8Array>(properties?: Partial<ConsumerProperties<K, V>>): Consumer<K, V>
-  /** Registers an action for the end of the run. The latest runs first, and errors are ignored. */
+  /** Registers an action for the end of the run. Actions run in reverse order, and errors are ignored. */
   atEnd(action: () => Promise<unknown>): void
 }
 
@@ -31,30 +34,30 @@ export interface OpenTools extends RunTools {
 
 export function openRunTools(brokers: ClusterHost, signal: AbortSignal): OpenTools {
   const { bootstrap } = brokers
-  const actions: (() => Promise<unknown>)[] = []
+  const cleanupActions: (() => Promise<unknown>)[] = []
   const closeAtEnd = <T extends { close(): Promise<void> }>(client: T): T => {
-    actions.push(() => client.close())
+    cleanupActions.push(() => client.close())
     return client
   }
   let closing: Promise<void> | undefined
-  const close = () => (closing ??= runAll(actions))
-  // Pending calls of the lab then fail, so that it ends.
+  const close = () => (closing ??= runCleanupActions(cleanupActions))
+  // On abort, close the clients. Their pending calls then fail, which ends the run.
   signal.addEventListener('abort', () => void close(), { once: true })
-  const address = { 'bootstrap.servers': bootstrap, ...securityProperties(brokers) }
+  const connectionProperties = { 'bootstrap.servers': bootstrap, ...securityProperties(brokers) }
   return {
     brokers,
     bootstrap,
     signal,
-    admin: closeAtEnd(new RunAdmin(address)),
+    admin: closeAtEnd(new RunAdmin(connectionProperties)),
     producer(properties) {
       signal.throwIfAborted()
-      return closeAtEnd(new Producer({ ...address, ...properties }))
+      return closeAtEnd(new Producer({ ...connectionProperties, ...properties }))
     },
     consumer(properties) {
       signal.throwIfAborted()
-      return closeAtEnd(new Consumer({ ...address, ...properties }))
+      return closeAtEnd(new Consumer({ ...connectionProperties, ...properties }))
     },
-    atEnd: action => void actions.push(action),
+    atEnd: action => void cleanupActions.push(action),
     close,
   }
 }
@@ -73,8 +76,8 @@ function securityProperties({ shape }: ClusterHost): SecurityProperties {
 
 const closeTimeoutMs = 3_000
 
-async function runAll(actions: readonly (() => Promise<unknown>)[]): Promise<void> {
-  for (const action of actions.toReversed())
+async function runCleanupActions(cleanupActions: readonly (() => Promise<unknown>)[]): Promise<void> {
+  for (const action of cleanupActions.toReversed())
     await within(
       closeTimeoutMs,
       action().catch(() => undefined),
@@ -92,7 +95,7 @@ export async function within(limitMs: number, action: Promise<unknown>): Promise
 }
 
 const describeAttemptsMax = 200
-const describeEveryMs = 50
+const describeRetryDelayMs = 50
 
 class RunAdmin extends Admin {
   /** Replaces existing topics. A run that was cancelled while its CreateTopics request was in flight may have left one behind. */
@@ -115,7 +118,7 @@ class RunAdmin extends Admin {
       } catch (error) {
         const isUnknown = error instanceof KafkaClientError && error.code === 'UNKNOWN_TOPIC_OR_PARTITION'
         if (!isUnknown || attempt === describeAttemptsMax) throw error
-        await pause(describeEveryMs)
+        await pause(describeRetryDelayMs)
       }
   }
 }

@@ -1,17 +1,21 @@
 /** Escaping of CSV cells, so that their text survives a round trip through a spreadsheet. */
 
 /**
- * Marks binary data as Base64. On its own it means an empty string, because a spreadsheet turns `""` into an empty cell, which means a
- * tombstone.
+ * The prefix of a cell that holds binary data in Base64. An empty string is written as this prefix alone, because a spreadsheet would
+ * turn `""` into an empty cell, and an empty cell means null (a tombstone).
  */
 export const base64Mark = 'base64:'
 
-/** A spreadsheet treats cells that begin like this as formulas, unless an apostrophe precedes them. */
-const formula = /^'*[=+\-@\t\r]/
+/**
+ * A spreadsheet evaluates a cell such as `=1+1`, so it is escaped with an apostrophe: `'=1+1`. A text that already looks escaped gets
+ * one more (`''=1+1`), so that an import can always remove exactly one.
+ */
+const needsEscapePattern = /^'*[=+\-@\t\r]/
 
+/** Whether a spreadsheet would treat the text as a formula. */
 export const isFormula = (text: string): boolean => /^[=+\-@\t\r]/.test(text)
 
-/** True for exactly the texts to which `escapeFormula` adds an apostrophe. */
-export const isEscapedFormula = (text: string): boolean => text.startsWith("'") && formula.test(text)
+/** Whether the first character is an apostrophe that `escapeFormula` would have added. */
+export const isEscapedFormula = (text: string): boolean => text.startsWith("'") && needsEscapePattern.test(text)
 
-export const escapeFormula = (text: string): string => (formula.test(text) ? `'${text}` : text)
+export const escapeFormula = (text: string): string => (needsEscapePattern.test(text) ? `'${text}` : text)

@@ -6,7 +6,7 @@ import type { Route } from './pages.ts'
 import { pageTitle } from './route.ts'
 import { openPage } from './tabs.ts'
 
-/** The page that shows what a finding is about. */
+/** Returns the page for the subject of a finding. A finding is a problem or hint that monitoring reports, such as a stuck group. */
 export function routeOfSubject(connection: string, about: Subject): Route {
   switch (about.kind) {
     case 'cluster':
@@ -20,6 +20,7 @@ export function routeOfSubject(connection: string, about: Subject): Route {
     case 'clients':
       return { kind: 'findings', connection, clients: about.keys }
     default:
+      // Every other kind of subject has a page of the same name.
       return { kind: about.kind, connection }
   }
 }

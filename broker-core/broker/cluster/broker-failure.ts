@@ -1,12 +1,13 @@
 import { DiskError } from '../../kafka/env/disk.ts'
 import { NewerLevelError } from '../controller/newer-levels.ts'
 
-/** The unexpected end of a broker. The first reason counts, later ones are its consequences. */
+/** Records that a broker has failed, and why. Only the first error is kept, because later ones are its consequences. */
 export interface BrokerFailure {
+  /** Resolves with the error when the broker fails. */
   readonly failed: Promise<Error>
   readonly error: Error | undefined
   fail(reason: unknown): void
-  /** Called once, when `fail` is called for the first time. */
+  /** Registers a callback for the first call of `fail`. */
   onFail(callback: (error: Error) => void): void
 }
 
@@ -30,6 +31,6 @@ export function brokerFailure(): BrokerFailure {
   }
 }
 
-/** For the log. A level that is too new or a disk that fails is no bug, so its sentence needs no stack trace. */
+/** Formats an error for the log. An unsupported feature level or a disk error is not a bug, so it gets no stack trace. */
 export const failureText = (error: Error): string =>
   error instanceof NewerLevelError || error instanceof DiskError ? error.message : (error.stack ?? error.message)

@@ -4,10 +4,10 @@ export interface ConfigProblem {
   readonly message: string
 }
 
-/** Values that no broker can start with. */
+/** Thrown for a configuration with which a broker cannot start. */
 export class ConfigError extends Error {
   override readonly name = 'ConfigError'
-  /** By property, if properties are the cause. */
+  /** One entry for each invalid property. Empty if the error has another cause, such as a damaged file. */
   readonly problems: readonly ConfigProblem[]
 
   constructor(message: string, problems: readonly ConfigProblem[] = []) {
@@ -18,9 +18,9 @@ export class ConfigError extends Error {
 
 export const wrongValue = (name: string, message: string): ConfigError => new ConfigError(message, [{ name, message }])
 
-/** Receives remarks on a configuration that a broker can start with. */
+/** Receives warnings about a configuration that is still usable. */
 export interface ConfigNotices {
   warn(message: string): void
-  /** Works here, but Kafka refuses it. */
+  /** Reports a setting that this broker accepts, but that Apache Kafka would reject. */
   kafkaRefuses(problem: ConfigProblem): void
 }

@@ -13,13 +13,14 @@ import {
 import { setNewest } from '../../kafka/base/newest-entries.ts'
 
 interface MembersOptions {
+  /** This node's id and directory id. */
   readonly self: ReplicaKey
   readonly log: RaftLog
   /** `controller.quorum.voters`: these voters apply with kraft.version 0, where the log has no voter records. */
   readonly staticVoters: ReadonlyMap<number, Endpoint>
   /** `controller.quorum.bootstrap.servers` */
   readonly bootstrapServers: readonly Endpoint[]
-  /** The addresses of all voters by id, if they are known for certain. No other address is used then. */
+  /** The addresses of all voters by id, if the program that starts this node knows them. They replace all other addresses of voters. */
   readonly voterAddresses?: Readonly<Record<number, Endpoint>> | undefined
   /** Name of the controller listener. */
   readonly listenerName: string
@@ -34,8 +35,8 @@ const addressesMax = 32
 const firstBootstrapServerId = -2
 
 /**
- * Tracks the voters of the KRaft quorum according to this node's log, and the addresses of other nodes. The code that changes the
- * log must report each change through one of the `on…` methods.
+ * Tracks the membership of the KRaft quorum (its voters and `kraft.version`) according to this node's log, and the addresses of other
+ * nodes. The code that changes the log must report each change through one of the `on…` methods.
  */
 export class Members {
   readonly #options: MembersOptions
@@ -88,6 +89,7 @@ export class Members {
    * record, its log is the most complete one, and no other node could win an election (Raft dissertation, 4.2.2).
    */
   canBeCandidate(highWatermark: number): boolean {
+    // The latest change of the voters is uncommitted while its offset is at or above the high watermark.
     const { before: previousMembership, offset } = this.#history.latestChange()
     return this.isVoter() || (offset >= highWatermark && isVoterOf(previousMembership.voters, this.#options.self))
   }

@@ -18,47 +18,57 @@ import { checkpointFileName } from '../../kafka/model/file-names.ts'
  */
 export const bootstrapFileName = 'bootstrap.checkpoint'
 
+const bootstrapSnapshotId = { endOffset: 0, epoch: 0 }
+
 type BootstrapEnv = Pick<Env, 'disk' | 'crc32c' | 'compression'>
 
-/** Returns undefined when there is no file. Throws ConfigError when it is damaged or asks for unknown levels. */
+/** Returns undefined when there is no file. Throws ConfigError when it is damaged or has unsupported feature levels. */
 export function readBootstrapFile(directory: string, env: BootstrapEnv): readonly MetadataRecord[] | undefined {
   const path = bootstrapPathIn(directory, env)
   if (path === undefined) return undefined
-  const records = recordsOf(path, env)
-  const problem = levelProblem(records)
+  const records = readVerifiedRecords(path, env)
+  const problem = findFeatureLevelProblem(records)
   if (problem !== undefined) throw new ConfigError(`${path}: ${problem}`)
   return records
 }
 
-/** From 4.4 on, Kafka puts these records into the snapshot at offset 0 instead (KIP-1170). */
+/**
+ * Returns the path of the file with the bootstrap records, if there is one. From 4.4 on, Kafka puts them into the metadata snapshot at
+ * offset 0 (KIP-1170), so that snapshot takes precedence if it has any metadata records.
+ */
 export function bootstrapPathIn(directory: string, env: BootstrapEnv): string | undefined {
-  const snapshot = `${directory}/__cluster_metadata-0/${checkpointFileName({ endOffset: 0, epoch: 0 })}`
+  const snapshot = `${directory}/__cluster_metadata-0/${checkpointFileName(bootstrapSnapshotId)}`
   const hasRecords = (path: string) => [...batchesIn(readWhole(path, env.disk))].some(batch => !batchIsControl(batch, 0))
   if (env.disk.exists(snapshot) && hasRecords(snapshot)) return snapshot
   const file = `${directory}/${bootstrapFileName}`
   return env.disk.exists(file) ? file : undefined
 }
 
-function recordsOf(path: string, env: BootstrapEnv): MetadataRecord[] {
+function readVerifiedRecords(path: string, env: BootstrapEnv): MetadataRecord[] {
   const bytes = readWhole(path, env.disk)
-  const damaged = (why: string) => new ConfigError(`${path} is damaged (${why}): format the directory again, or delete the file`)
+  const createDamageError = (why: string) =>
+    new ConfigError(`${path} is damaged (${why}): format the directory again, or delete the file`)
   try {
     const batches = [...batchesIn(bytes)]
     for (const batch of batches) {
-      if (batchMagic(batch, 0) !== currentMagic) throw damaged('it has no record batches')
-      if (!batchCrcIsValid(batch, 0, env.crc32c)) throw damaged('a checksum is wrong')
+      if (batchMagic(batch, 0) !== currentMagic) throw createDamageError('it has no record batches')
+      if (!batchCrcIsValid(batch, 0, env.crc32c)) throw createDamageError('a checksum is wrong')
     }
-    const last = batches.at(-1)
-    const hasEnd = last !== undefined && batchIsControl(last, 0) && wholeBatchesBytes(bytes) === bytes.length
-    if (!hasEnd) throw damaged('its end is missing')
+    // A complete snapshot ends with a control batch, its footer.
+    const lastBatch = batches.at(-1)
+    const endsWithFooter = lastBatch !== undefined && batchIsControl(lastBatch, 0) && wholeBatchesBytes(bytes) === bytes.length
+    if (!endsWithFooter) throw createDamageError('its end is missing')
     return snapshotValues(bytes, env).map(decodeMetadataRecord)
   } catch (error) {
-    throw error instanceof WireFormatError ? damaged(error.message) : error
+    throw error instanceof WireFormatError ? createDamageError(error.message) : error
   }
 }
 
-function levelProblem(records: readonly MetadataRecord[]): string | undefined {
-  const { features } = evolveImage(emptyImage(''), records, { offset: 0, epoch: 0 })
+/** Returns the cluster metadata that results from these records alone. Its cluster id is left empty. */
+const buildImage = (records: readonly MetadataRecord[]) => evolveImage(emptyImage(''), records, { offset: 0, epoch: 0 })
+
+function findFeatureLevelProblem(records: readonly MetadataRecord[]): string | undefined {
+  const { features } = buildImage(records)
   if (!features.has(metadataFeature)) return `${metadataFeature} is missing`
   for (const [name, level] of features) {
     const range = supportedFeatures.get(name)
@@ -69,7 +79,8 @@ function levelProblem(records: readonly MetadataRecord[]): string | undefined {
 }
 
 export function writeBootstrapFile(directory: string, records: readonly MetadataRecord[], { disk, clock, ...codecs }: Env): void {
-  const level = metadataVersionOf(evolveImage(emptyImage(''), records, { offset: 0, epoch: 0 }))
-  const content = { values: encodeMetadataRecords(records, level), membership: [], lastAppendTimeMs: clock.nowMs() }
-  replaceWhole(directory, bootstrapFileName, snapshotBatches({ endOffset: 0, epoch: 0 }, content, codecs), disk)
+  const metadataVersion = metadataVersionOf(buildImage(records))
+  // The file has no records about the quorum's voters, so `membership` is empty.
+  const content = { values: encodeMetadataRecords(records, metadataVersion), membership: [], lastAppendTimeMs: clock.nowMs() }
+  replaceWhole(directory, bootstrapFileName, snapshotBatches(bootstrapSnapshotId, content, codecs), disk)
 }

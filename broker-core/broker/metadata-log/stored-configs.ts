@@ -6,14 +6,17 @@ import type { BrokerConfig } from '../config/broker-config.ts'
 import { decodeMetadataRecord } from '../controller/metadata-record-codec.ts'
 import { ignoringDamage, type ReadingEnv, visitStoredLog } from './stored-log.ts'
 
-/** A node's dynamic configs at the end of its own metadata log. It needs its stores before it can reach the quorum. */
+/**
+ * Reads a node's dynamic configs from its own copy of the metadata log. These may name its key store and trust store, which the node
+ * needs before it can connect to the quorum. If the log is damaged, returns the configs up to the damage.
+ */
 export function readStoredConfigs({ logDirectories: [directory], nodeId }: BrokerConfig, env: ReadingEnv): Map<string, string> {
   const configs = new Map<string, string>()
-  const apply = (batch: Uint8Array): void => {
+  const applyBatch = (batch: Uint8Array): void => {
     if (batchIsControl(batch, 0)) return
     for (const { value } of recordsOf(batch, env.compression)) {
       if (value === null) continue
-      // A record begins with the version of its frame and its type, one byte each.
+      // Only config records are decoded. A record's second byte is its type, which the schema calls `key`.
       const record = value[1] === configRecord.key ? decodeMetadataRecord(value) : undefined
       if (record?.type !== 'ConfigRecord') continue
       if (record.resourceType !== resourceTypes.broker || record.resourceName !== String(nodeId)) continue
@@ -21,6 +24,6 @@ export function readStoredConfigs({ logDirectories: [directory], nodeId }: Broke
       else configs.set(record.name, record.value)
     }
   }
-  if (directory !== undefined) ignoringDamage(() => visitStoredLog(directory, env, apply))
+  if (directory !== undefined) ignoringDamage(() => visitStoredLog(directory, env, applyBatch))
   return configs
 }

@@ -1,5 +1,4 @@
 // The types around `Partition`, this broker's replica of one partition: its metadata, its dependencies, and its appends.
-// Ids such as DISK-38 refer to docs/rules.
 
 import type { Clock, Timers } from '../../kafka/env/clock.ts'
 import type { Logger } from '../../kafka/env/logger.ts'
@@ -58,8 +57,9 @@ export interface AppendOptions {
   readonly origin: 'client' | 'coordinator'
   /** PROD-08: true for acks=all, which needs `min.insync.replicas`. */
   readonly requiresIsr: boolean
+  /** The API version of the Produce request, if the append comes from one. */
   readonly produceVersion?: number
-  /** Only set for transaction markers. */
+  /** The `transaction.version` that applies to a transaction marker. Not set for other appends. */
   readonly transactionVersion?: number
   /** The append is rejected unless this is still the leader epoch. Used by coordinators. */
   readonly expectedLeaderEpoch?: number

@@ -2,19 +2,22 @@ import { batchBaseOffset, stampOffsetAndEpoch } from '../../kafka/records/batch-
 import { batchStarts } from '../../kafka/records/batch-iterator.ts'
 import type { PartitionLog } from '../storage/partition-log.ts'
 
-/** Batches of another cluster that keep their offsets. Only the owner of a broker can ask for this, since no API does. */
+/**
+ * Batches that are imported ("placed") from another cluster, and keep their original offsets. Kafka's protocol has no API for this, so only
+ * the program that runs the broker can do it.
+ */
 export interface PlacedBatches {
   readonly topicId: string
   readonly partition: number
-  /** Where the log must end. A log that never had a record begins here. */
+  /** The expected log end offset before the append. A log that has never had a record is moved forward to start here. */
   readonly endOffset: number
-  /** Whole and checked, in order, from `endOffset` on. Their leader epoch is replaced in place. */
+  /** Complete, validated batches in offset order, from `endOffset` on. The append overwrites their leader epoch in these bytes. */
   readonly batches: Uint8Array
-  /** Makes the log durable afterwards. */
+  /** Set for the last append of a partition's import, after which the log is flushed. */
   readonly isLast: boolean
 }
 
-/** Appends to a leader's log. Changes nothing if that ends elsewhere. */
+/** Appends the batches to the leader's log. Returns OFFSET_OUT_OF_RANGE, and changes nothing, if the log does not end at `endOffset`. */
 export function appendPlaced(
   log: PartitionLog,
   { batches, endOffset, isLast }: PlacedBatches,
@@ -26,6 +29,7 @@ export function appendPlaced(
   }
   if (log.logEndOffset !== endOffset) return 'OFFSET_OUT_OF_RANGE'
   for (const at of batchStarts(batches)) stampOffsetAndEpoch(batches, at, batchBaseOffset(batches, at), leaderEpoch)
+  // Unlike a leader's append, a follower's does not assign new offsets.
   log.appendAsFollower(batches, { leaderEpochMax: leaderEpoch })
   if (isLast) log.flush()
   return 'NONE'

@@ -1,3 +1,5 @@
+// Lists the APIs that the active controller handles. For each, a `decide…` function turns the request and the current metadata into a
+// decision: the records to append to the metadata log, and the response to send once they are committed.
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
 import type { Api, RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
 import { createTopics } from '../../kafka/protocol/messages/19-create-topics.ts'
@@ -37,22 +39,27 @@ import { type BeforeLevels, updateFeaturesHandler } from './handlers/57-update-f
 
 interface DecidedApi {
   readonly api: Api
+  /** `beforeLevels` is a hook for UpdateFeatures, which runs before new feature levels are written. */
   handler(controller: Controller, beforeLevels?: BeforeLevels): Handler
 }
 
-const decision = <A extends Api>(
+const defineDecidedApi = <A extends Api>(
   api: A,
   decide: (state: ControllerState, request: RequestOf<A>) => ControllerDecision<ResponseOf<A>>,
   /** The response of a node that is not the active controller. */
-  refuse: (request: RequestOf<A>) => ResponseOf<A>,
-): DecidedApi => ({ api, handler: controller => decided(api, controller, decide, refuse) })
+  respondNotController: (request: RequestOf<A>) => ResponseOf<A>,
+): DecidedApi => ({ api, handler: controller => decided(api, controller, decide, respondNotController) })
 
+// `notController` has the `errorCode` and `errorMessage` of NOT_CONTROLLER. Some responses have only the code.
 const { errorCode } = notController
 
-/** APIs whose whole response is one decision of the active controller. Brokers forward those that clients may send. */
+/**
+ * The APIs whose whole response is one decision. Brokers forward those that clients may send to the controller. In each entry, the last
+ * argument builds the NOT_CONTROLLER response.
+ */
 export const decisions: readonly DecidedApi[] = [
   // CreateTopics (19): META-05.
-  decision(createTopics, decideCreateTopics, request => ({
+  defineDecidedApi(createTopics, decideCreateTopics, request => ({
     throttleTimeMs: 0,
     topics: request.topics.map(({ name }) => ({
       name,
@@ -65,7 +72,7 @@ export const decisions: readonly DecidedApi[] = [
     })),
   })),
   // DeleteTopics (20): META-06.
-  decision(deleteTopics, decideDeleteTopics, request => ({
+  defineDecidedApi(deleteTopics, decideDeleteTopics, request => ({
     throttleTimeMs: 0,
     responses: [
       ...request.topics.map(topic => ({ ...topic, ...notController })),
@@ -73,17 +80,17 @@ export const decisions: readonly DecidedApi[] = [
     ],
   })),
   // AlterConfigs (33): META-09.
-  decision(alterConfigs, decideAlterConfigs, request => ({
+  defineDecidedApi(alterConfigs, decideAlterConfigs, request => ({
     throttleTimeMs: 0,
     responses: request.resources.map(({ resourceType, resourceName }) => ({ ...notController, resourceType, resourceName })),
   })),
   // CreatePartitions (37): META-07.
-  decision(createPartitions, decideCreatePartitions, request => ({
+  defineDecidedApi(createPartitions, decideCreatePartitions, request => ({
     throttleTimeMs: 0,
     results: request.topics.map(({ name }) => ({ name, ...notController })),
   })),
   // ElectLeaders (43): LEAD-02, LEAD-03.
-  decision(electLeaders, decideElectLeaders, request => ({
+  defineDecidedApi(electLeaders, decideElectLeaders, request => ({
     throttleTimeMs: 0,
     errorCode,
     // Version 0 has no top-level error, only errors of partitions.
@@ -93,58 +100,58 @@ export const decisions: readonly DecidedApi[] = [
     })),
   })),
   // IncrementalAlterConfigs (44): META-09.
-  decision(incrementalAlterConfigs, decideIncrementalAlterConfigs, request => ({
+  defineDecidedApi(incrementalAlterConfigs, decideIncrementalAlterConfigs, request => ({
     throttleTimeMs: 0,
     responses: request.resources.map(({ resourceType, resourceName }) => ({ ...notController, resourceType, resourceName })),
   })),
   // AlterPartitionReassignments (45): LEAD-09 to LEAD-11.
-  decision(alterPartitionReassignments, decideReassignments, request => ({
+  defineDecidedApi(alterPartitionReassignments, decideReassignments, request => ({
     throttleTimeMs: 0,
     allowReplicationFactorChange: request.allowReplicationFactorChange,
     ...notController,
     responses: [],
   })),
   // ListPartitionReassignments (46): LEAD-11.
-  decision(listPartitionReassignments, decideListReassignments, () => ({
+  defineDecidedApi(listPartitionReassignments, decideListReassignments, () => ({
     throttleTimeMs: 0,
     ...notController,
     topics: [],
   })),
   // AlterClientQuotas (49): QUO-07.
-  decision(alterClientQuotas, decideClientQuotas, request => ({
+  defineDecidedApi(alterClientQuotas, decideClientQuotas, request => ({
     throttleTimeMs: 0,
     entries: request.entries.map(({ entity }) => ({ ...notController, entity })),
   })),
   // AlterPartition (56): REPL-05.
-  decision(alterPartition, decideAlterPartition, () => ({ throttleTimeMs: 0, errorCode, topics: [] })),
+  defineDecidedApi(alterPartition, decideAlterPartition, () => ({ throttleTimeMs: 0, errorCode, topics: [] })),
   // UpdateFeatures (57): META-11.
   { api: updateFeatures, handler: updateFeaturesHandler },
   // BrokerRegistration (62).
-  decision(brokerRegistration, decideBrokerRegistration, () => ({
+  defineDecidedApi(brokerRegistration, decideBrokerRegistration, () => ({
     throttleTimeMs: 0,
     errorCode,
     brokerEpoch: -1,
   })),
   // UnregisterBroker (64).
-  decision(unregisterBroker, decideUnregisterBroker, () => ({ throttleTimeMs: 0, ...notController })),
+  defineDecidedApi(unregisterBroker, decideUnregisterBroker, () => ({ throttleTimeMs: 0, ...notController })),
   // AllocateProducerIds (67): IDEM-01.
-  decision(allocateProducerIds, decideAllocateProducerIds, () => ({
+  defineDecidedApi(allocateProducerIds, decideAllocateProducerIds, () => ({
     throttleTimeMs: 0,
     errorCode,
     producerIdStart: 0,
     producerIdLen: 0,
   })),
   // ControllerRegistration (70): KIP-919.
-  decision(controllerRegistration, decideControllerRegistration, () => ({
+  defineDecidedApi(controllerRegistration, decideControllerRegistration, () => ({
     throttleTimeMs: 0,
     ...notController,
   })),
   // AssignReplicasToDirs (73): KIP-858.
-  decision(assignReplicasToDirs, decideAssignDirectories, () => ({
+  defineDecidedApi(assignReplicasToDirs, decideAssignDirectories, () => ({
     throttleTimeMs: 0,
     errorCode,
     directories: [],
   })),
   // UnregisterController (94).
-  decision(unregisterController, decideUnregisterController, () => ({ throttleTimeMs: 0, ...notController })),
+  defineDecidedApi(unregisterController, decideUnregisterController, () => ({ throttleTimeMs: 0, ...notController })),
 ]

@@ -10,7 +10,7 @@ interface TailBuffer {
   /** Replaced by an empty array when the buffer is dropped, so that its memory is freed even while the owner still lists it. */
   bytes: Uint8Array
   usedBytes: number
-  /** The position of each append. */
+  /** The position in `bytes` at which each append starts. An append is one or more batches. */
   appendStarts: number[]
   readonly baseOffset: number
   lastOffset: number
@@ -47,6 +47,7 @@ export class TailBudget {
     this.#usedBytes += buffer.bytes.length
     while (this.#usedBytes > this.bytesMax) {
       const [oldest] = this.#buffers
+      // The owner removes that buffer from its list and calls `release`, which lowers `#usedBytes`.
       oldest!.owner.dropOldest()
     }
   }
@@ -78,9 +79,9 @@ export class TailCache {
   /** Caches an append. If it is too large, the whole cache is cleared, because the cache must reach the log end without a gap. */
   add(batches: Uint8Array, baseOffset: number, lastOffset: number): void {
     if (batches.length > Math.min(appendBytesMax, this.#budget.bytesMax)) return this.clear()
-    const last = this.#findNewestBuffer()
-    const hasRoom = last !== undefined && last.usedBytes + batches.length <= last.bytes.length
-    const buffer = hasRoom ? last : this.#addBuffer(last, batches.length, baseOffset)
+    const newest = this.#findNewestBuffer()
+    const hasRoom = newest !== undefined && newest.usedBytes + batches.length <= newest.bytes.length
+    const buffer = hasRoom ? newest : this.#addBuffer(newest, batches.length, baseOffset)
     buffer.bytes.set(batches, buffer.usedBytes)
     buffer.appendStarts.push(buffer.usedBytes)
     buffer.usedBytes += batches.length
@@ -92,11 +93,11 @@ export class TailCache {
   }
 
   /** Each buffer is twice as large as the previous one, within limits, so that an idle partition uses little memory. */
-  #addBuffer(last: TailBuffer | undefined, bytesMin: number, baseOffset: number): TailBuffer {
+  #addBuffer(previous: TailBuffer | undefined, bytesMin: number, baseOffset: number): TailBuffer {
     const preferredBytes = Math.min(
       bufferBytesMax,
       this.#budget.bytesMax,
-      Math.max(bufferBytesMin, (last?.bytes.length ?? 0) * 2),
+      Math.max(bufferBytesMin, (previous?.bytes.length ?? 0) * 2),
     )
     const bytes = new Uint8Array(Math.max(preferredBytes, bytesMin))
     const buffer: TailBuffer = { owner: this, bytes, usedBytes: 0, appendStarts: [], baseOffset, lastOffset: -1 }

@@ -28,11 +28,11 @@ export interface ProducerProperties<K = Uint8Array | string, V = Uint8Array | st
    * so records can be lost unnoticed.
    */
   readonly acks?: 'all' | -1 | 0 | 1
-  /** The size before compression at which a batch is sent at the latest. */
+  /** A batch is sent as soon as it has this many bytes before compression. */
   readonly 'batch.size'?: number
   /** How long a batch waits for more records. */
   readonly 'linger.ms'?: number
-  /** Limit for all waiting and sent records. */
+  /** The memory limit for all records that are waiting to be sent or acknowledged. */
   readonly 'buffer.memory'?: number
   /** How long `send` waits for space in `buffer.memory` and for the partitions of a topic. */
   readonly 'max.block.ms'?: number
@@ -66,6 +66,7 @@ export interface ProducerProperties<K = Uint8Array | string, V = Uint8Array | st
 
 export type ProducerValues<K, V> = Values<ProducerProperties<K, V>>
 
+/** A rule has a property's default (`fallback`), and a `read` that returns the parsed value, or the valid `names` for an error message. */
 const acks: PropertyRule<-1 | 0 | 1> = {
   fallback: -1,
   read(given) {
@@ -74,6 +75,7 @@ const acks: PropertyRule<-1 | 0 | 1> = {
   },
 }
 
+/** The first argument of each rule is the default. Any further arguments of `wholeNumber` are the minimum and the maximum. */
 export function producerRules<K, V>(): Rules<ProducerProperties<K, V>> {
   const isSerializer = (given: unknown): given is Serializer<unknown> => isFunction(given)
   const serializer = objectProperty<Serializer<unknown>>(defaultSerializer, isSerializer, 'a function, such as serializers.json')
@@ -113,31 +115,34 @@ export function producerRules<K, V>(): Rules<ProducerProperties<K, V>> {
 
 const inFlightMaxWithIdempotence = 5
 
-/** Refuses contradictory settings, as Kafka does, unless one of them is only a default. */
+/**
+ * Validates the properties, and fills in the defaults. As in Kafka, a setting that conflicts with idempotence is an error if idempotence
+ * was requested explicitly or by a transactional id. Otherwise it just disables idempotence.
+ */
 export function readProducerProperties<K, V>(given: Shareable<ProducerProperties<K, V>>): ProducerValues<K, V> {
   const values = readProperties(producerRules<K, V>(), given, propertiesWithoutEffect)
-  const obstacle = obstacleToIdempotence(values)
-  const isWanted = given['enable.idempotence'] !== undefined && values['enable.idempotence']
-  const isNeeded = values['transactional.id'] !== null
-  if (obstacle !== undefined && (isWanted || isNeeded)) {
-    const name = isNeeded ? 'transactional.id' : 'enable.idempotence'
-    throw new KafkaClientError('INVALID_CONFIG', {}, `${name} needs ${obstacle}.`)
+  const unmetRequirement = findUnmetIdempotenceRequirement(values)
+  const isExplicitlyEnabled = given['enable.idempotence'] !== undefined && values['enable.idempotence']
+  const isTransactional = values['transactional.id'] !== null
+  if (unmetRequirement !== undefined && (isExplicitlyEnabled || isTransactional)) {
+    const name = isTransactional ? 'transactional.id' : 'enable.idempotence'
+    throw new KafkaClientError('INVALID_CONFIG', {}, `${name} needs ${unmetRequirement}.`)
   }
-  if (isNeeded && !values['enable.idempotence'])
+  if (isTransactional && !values['enable.idempotence'])
     throw new KafkaClientError('INVALID_CONFIG', {}, 'transactional.id needs enable.idempotence=true.')
   checkDeliveryTimeout(values, given['delivery.timeout.ms'] !== undefined)
-  return { ...values, 'enable.idempotence': values['enable.idempotence'] && obstacle === undefined }
+  return { ...values, 'enable.idempotence': values['enable.idempotence'] && unmetRequirement === undefined }
 }
 
-/** Otherwise, a batch could fail before its first response. */
-function checkDeliveryTimeout<K, V>(values: ProducerValues<K, V>, isGiven: boolean): void {
-  const least = values['linger.ms'] + values['request.timeout.ms']
-  if (!isGiven || values['delivery.timeout.ms'] >= least) return
-  const text = `delivery.timeout.ms must be at least linger.ms and request.timeout.ms together, which is ${least}.`
+/** Throws if the user has set `delivery.timeout.ms` so low that a batch could expire before its first response. */
+function checkDeliveryTimeout<K, V>(values: ProducerValues<K, V>, isSetExplicitly: boolean): void {
+  const timeoutMinMs = values['linger.ms'] + values['request.timeout.ms']
+  if (!isSetExplicitly || values['delivery.timeout.ms'] >= timeoutMinMs) return
+  const text = `delivery.timeout.ms must be at least linger.ms and request.timeout.ms together, which is ${timeoutMinMs}.`
   throw new KafkaClientError('INVALID_CONFIG', {}, text)
 }
 
-function obstacleToIdempotence<K, V>(values: ProducerValues<K, V>): string | undefined {
+function findUnmetIdempotenceRequirement<K, V>(values: ProducerValues<K, V>): string | undefined {
   if (values.acks !== -1) return 'acks=all'
   if (values.retries === 0) return 'retries above 0'
   return values['max.in.flight.requests.per.connection'] > inFlightMaxWithIdempotence

@@ -1,27 +1,27 @@
-/**
- * An immutable map that is cheap to change. Entries are in small shards, and a new version copies only the shards that change.
- * The order of iteration has no meaning. With 10,000 entries, one change copies about 20 entries and a list of 512.
- */
 const shardCount = 512
 
 type Key = string | number
 
+/**
+ * An immutable map that is cheap to change. Entries are in small shards, and a new version copies only the shards that change.
+ * The order of iteration has no meaning. With 10,000 entries, one change copies about 20 entries and the list of 512 shards.
+ */
 export class ShardedMap<K extends Key, V> implements ReadonlyMap<K, V> {
   readonly size: number
   private readonly shards: readonly (ReadonlyMap<K, V> | undefined)[]
 
-  /** For `ShardedMapEdit` and the empty map. */
+  /** Call it without arguments to create an empty map. Only `ShardedMapEdit` passes shards. */
   constructor(shards: readonly (ReadonlyMap<K, V> | undefined)[] = [], size = 0) {
     this.shards = shards
     this.size = size
   }
 
   get(key: K): V | undefined {
-    return this.shards[shardOf(key)]?.get(key)
+    return this.shards[findShardIndex(key)]?.get(key)
   }
 
   has(key: K): boolean {
-    return this.shards[shardOf(key)]?.has(key) ?? false
+    return this.shards[findShardIndex(key)]?.has(key) ?? false
   }
 
   *entries(): MapIterator<[K, V]> {
@@ -49,9 +49,10 @@ export class ShardedMap<K extends Key, V> implements ReadonlyMap<K, V> {
   }
 }
 
-/** Collects changes for the next version; the original map stays as it is. `finish` ends it. */
+/** Collects changes for the next version; the original map stays as it is. `finish` returns the new version. */
 export class ShardedMapEdit<K extends Key, V> {
   private readonly shards: (ReadonlyMap<K, V> | undefined)[]
+  /** The shards that this edit has copied, by index. Only these may be modified; the others are shared with the original map. */
   private readonly own = new Map<number, Map<K, V>>()
   private size: number
 
@@ -61,18 +62,18 @@ export class ShardedMapEdit<K extends Key, V> {
   }
 
   get(key: K): V | undefined {
-    return this.shards[shardOf(key)]?.get(key)
+    return this.shards[findShardIndex(key)]?.get(key)
   }
 
   set(key: K, value: V): void {
-    const shard = this.ownShard(shardOf(key))
-    const before = shard.size
+    const shard = this.ownShard(findShardIndex(key))
+    const sizeBefore = shard.size
     shard.set(key, value)
-    this.size += shard.size - before
+    this.size += shard.size - sizeBefore
   }
 
   delete(key: K): boolean {
-    const index = shardOf(key)
+    const index = findShardIndex(key)
     if (this.shards[index]?.has(key) !== true) return false
     this.ownShard(index).delete(key)
     this.size -= 1
@@ -83,6 +84,7 @@ export class ShardedMapEdit<K extends Key, V> {
     return new ShardedMap(this.shards, this.size)
   }
 
+  /** Returns a modifiable copy of the shard, creating it on first use. */
   private ownShard(index: number): Map<K, V> {
     let shard = this.own.get(index)
     if (shard === undefined) {
@@ -94,7 +96,7 @@ export class ShardedMapEdit<K extends Key, V> {
   }
 }
 
-function shardOf(key: Key): number {
+function findShardIndex(key: Key): number {
   if (typeof key === 'number') return (key >>> 0) % shardCount
   let hash = 0
   for (let i = 0; i < key.length; i++) hash = (hash * 31 + key.charCodeAt(i)) | 0

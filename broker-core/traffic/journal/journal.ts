@@ -1,3 +1,6 @@
+// The journal records what clients do during a failure scenario (produce, fetch, commit and so on), so that the scenario can be judged.
+// It lives in shared memory, which has four sections: bytes reserved for request-hold.ts, four counters, the names of topics, groups and
+// members, and the entries. Each entry is a row of 64-bit floats, which is why all of its fields are numbers.
 import { crc32, murmur2 } from '../../kafka/base/bytes/hashes.ts'
 import type { RecordCursor } from '../../kafka/records/record-reader.ts'
 import { holdBytes } from './request-hold.ts'
@@ -6,8 +9,9 @@ export const entryKinds = { produce: 0, fetch: 1, commit: 2, commitTransaction: 
 
 /** One thing that a client did during a scenario. A record that is resent gets one entry per attempt. */
 export interface JournalEntry {
+  /** One of `entryKinds`. */
   readonly kind: number
-  /** 1 unless the request came from the scenario's feed or another client of Brokerbench itself. */
+  /** 1 for the application under test. 0 for Brokerbench's own clients, such as the one that produces the scenario's input. */
   readonly isApplication: number
   readonly broker: number
   /** Topics, groups and members are stored as their `nameHash`, or 0. */
@@ -19,15 +23,17 @@ export interface JournalEntry {
   readonly offset: number
   /** The number of fetched offsets. */
   readonly count: number
+  /** The `recordChecksum` of a produced record. */
   readonly checksum: number
   /** The checksum of a produced record's key, or -1. */
   readonly key: number
   readonly timestamp: number
   readonly acks: number
-  /** The producer id and epoch within a transaction, or -1. */
+  /** The producer id and epoch, packed by `producerOf`. -1 outside of a transaction. */
   readonly producer: number
   /** The error code of the response, or `unanswered`. */
   readonly code: number
+  /** When the response was sent; 0 until then. */
   readonly answeredMs: number
   /** When the request arrived. Fetches and assignments are recorded with their response. */
   readonly atMs: number
@@ -35,6 +41,7 @@ export interface JournalEntry {
 
 export const unanswered = -1_000
 
+/** The default values. The order of these fields is also the order of the columns in a row. */
 export const emptyEntry: JournalEntry = {
   kind: entryKinds.produce,
   isApplication: 1,
@@ -57,114 +64,126 @@ export const emptyEntry: JournalEntry = {
 }
 
 const fields = Object.keys(emptyEntry) as (keyof JournalEntry)[]
-const offsetAt = fields.indexOf('offset')
-const codeAt = fields.indexOf('code')
-const answeredAt = fields.indexOf('answeredMs')
+const offsetColumn = fields.indexOf('offset')
+const codeColumn = fields.indexOf('code')
+const answeredMsColumn = fields.indexOf('answeredMs')
 
-const cells = { entries: 0, namesEnd: 1, produced: 2, consumed: 3 }
-const cellsBytes = 16
+/** The index of each 32-bit counter. `namesEnd` is the number of bytes used by names. */
+const counterIndex = { entries: 0, namesEnd: 1, produced: 2, consumed: 3 }
+const countersBytes = 16
 const namesBytes = 262_144
-const entriesAt = holdBytes + cellsBytes + namesBytes
+const entriesStart = holdBytes + countersBytes + namesBytes
 
-export const journalBytes = (entriesMax: number): number => entriesAt + entriesMax * fields.length * 8
+export const journalBytes = (entriesMax: number): number => entriesStart + entriesMax * fields.length * 8
 export const nameHash = (name: string): number => murmur2(new TextEncoder().encode(name))
 
+/** Packs a producer id and its epoch into one number. */
 export const producerOf = (id: number, epoch: number): number => id * 2 ** 16 + epoch
 export const producerIdOf = (producer: number): number => Math.floor(producer / 2 ** 16)
 
 /** A 53-bit hash. */
 export const checksumOf = (bytes: Uint8Array): number => (crc32(bytes) >>> 0) * 2 ** 21 + (murmur2(bytes) >>> 11)
 
-/** Covers key and value only. Clients change the other fields when they resend a record, and brokers may recompress a batch. */
+/** Hashes only the key and the value. Clients change the other fields when they resend a record, and brokers may recompress a batch. */
 export const recordChecksum = ({ bytes, keyAt, valueAt, valueLength }: RecordCursor): number =>
   checksumOf(bytes.subarray(keyAt, valueAt + Math.max(0, valueLength)))
 
 /**
- * Stores entries in memory shared by all brokers and their host, so that they survive a broker and have one order across the cluster.
- * On overflow, further entries are dropped.
+ * Stores entries in memory shared by all brokers and the thread that runs them, so that they survive a broker and have one order
+ * across the cluster. On overflow, further entries are dropped.
  */
 export class Journal {
-  readonly #cells: Int32Array
+  readonly #counters: Int32Array
   readonly #names: Uint8Array
   readonly #rows: Float64Array
   readonly #capacity: number
-  readonly #hashes = new Map<string, number>()
-  readonly #settled: JournalEntry[] = []
+  /** The names that this instance has already stored. */
+  readonly #hashesByName = new Map<string, number>()
+  /** A cache of the entries that can no longer change, by row. */
+  readonly #finalEntries: JournalEntry[] = []
 
   constructor(memory: ArrayBufferLike) {
-    this.#cells = new Int32Array(memory, holdBytes, cellsBytes / 4)
-    this.#names = new Uint8Array(memory, holdBytes + cellsBytes, namesBytes)
-    this.#rows = new Float64Array(memory, entriesAt)
+    this.#counters = new Int32Array(memory, holdBytes, countersBytes / 4)
+    this.#names = new Uint8Array(memory, holdBytes + countersBytes, namesBytes)
+    this.#rows = new Float64Array(memory, entriesStart)
     this.#capacity = this.#rows.length / fields.length
   }
 
   get hasOverflowed(): boolean {
-    return Atomics.load(this.#cells, cells.entries) > this.#capacity
+    return Atomics.load(this.#counters, counterIndex.entries) > this.#capacity
   }
 
   /** How many records were acknowledged to any producer. */
   get produced(): number {
-    return Atomics.load(this.#cells, cells.produced)
+    return Atomics.load(this.#counters, counterIndex.produced)
   }
 
   /** How many records applications have fetched. */
   get consumed(): number {
-    return Atomics.load(this.#cells, cells.consumed)
+    return Atomics.load(this.#counters, counterIndex.consumed)
   }
 
   /** In order of arrival. Skips entries that a broker is still writing. */
   entries(): JournalEntry[] {
-    const length = Math.min(Atomics.load(this.#cells, cells.entries), this.#capacity)
-    const all = Array.from({ length }, (_, row) => this.#settled[row] ?? this.#read(row))
+    const length = Math.min(Atomics.load(this.#counters, counterIndex.entries), this.#capacity)
+    const all = Array.from({ length }, (_, row) => this.#finalEntries[row] ?? this.#read(row))
     return all.filter(({ atMs }) => atMs !== 0)
   }
 
   /** Returns the row of the entry, or -1 if the memory is full. */
   add(entry: JournalEntry): number {
-    const row = Atomics.add(this.#cells, cells.entries, 1)
+    const row = Atomics.add(this.#counters, counterIndex.entries, 1)
     if (row >= this.#capacity) return -1
     for (const [index, field] of fields.entries()) this.#rows[row * fields.length + index] = entry[field]
-    if (entry.kind === entryKinds.fetch) Atomics.add(this.#cells, cells.consumed, entry.count)
+    if (entry.kind === entryKinds.fetch) Atomics.add(this.#counters, counterIndex.consumed, entry.count)
     return row
   }
 
-  /** `offset` is given only for a produced record that was acknowledged. */
+  /** Adds the response to the entry in `row`, unless `add` has dropped it. `offset` is given only for an acknowledged record. */
   answer(row: number, code: number, atMs: number, offset?: number): void {
     if (row < 0) return
     if (offset !== undefined) {
-      this.#rows[row * fields.length + offsetAt] = offset
-      Atomics.add(this.#cells, cells.produced, 1)
+      this.#rows[row * fields.length + offsetColumn] = offset
+      Atomics.add(this.#counters, counterIndex.produced, 1)
     }
-    this.#rows[row * fields.length + answeredAt] = atMs
-    this.#rows[row * fields.length + codeAt] = code
+    this.#rows[row * fields.length + answeredMsColumn] = atMs
+    this.#rows[row * fields.length + codeColumn] = code
   }
 
   /** Returns the hash of a name, and stores the name for `names` while there is room. */
   intern(name: string): number {
-    const known = this.#hashes.get(name)
-    if (known !== undefined) return known
+    const knownHash = this.#hashesByName.get(name)
+    if (knownHash !== undefined) return knownHash
     const bytes = new TextEncoder().encode(`${name}\0`)
-    const at =
-      Atomics.load(this.#cells, cells.namesEnd) < namesBytes ? Atomics.add(this.#cells, cells.namesEnd, bytes.length) : -1
-    if (at >= 0 && at + bytes.length <= namesBytes) {
-      this.#names.set(bytes, at)
-      this.#hashes.set(name, nameHash(name))
+    const isFull = Atomics.load(this.#counters, counterIndex.namesEnd) >= namesBytes
+    if (isFull) return nameHash(name)
+    const start = Atomics.add(this.#counters, counterIndex.namesEnd, bytes.length)
+    if (start + bytes.length <= namesBytes) {
+      this.#names.set(bytes, start)
+      this.#hashesByName.set(name, nameHash(name))
     }
     return nameHash(name)
   }
 
+  /** Returns the stored names by their hash. */
   names(): ReadonlyMap<number, string> {
-    const text = new TextDecoder().decode(this.#names.slice(0, Atomics.load(this.#cells, cells.namesEnd)))
+    const text = new TextDecoder().decode(this.#names.slice(0, Atomics.load(this.#counters, counterIndex.namesEnd)))
     return new Map(text.split('\0').map(name => [nameHash(name), name]))
   }
 
   #read(row: number): JournalEntry {
     const entry = { ...emptyEntry }
-    // The reverse of the order of writing.
+    // A broker may be writing this row. Reading backwards gets `atMs` first: if that is set, all other fields have been written.
     for (let index = fields.length - 1; index >= 0; index -= 1)
       entry[fields[index] as keyof JournalEntry] = this.#rows[row * fields.length + index] ?? 0
-    if (entry.atMs !== 0 && entry.answeredMs !== 0 && entry.code !== unanswered && (entry.code !== 0 || entry.offset >= 0))
-      this.#settled[row] = entry
+    if (isFinal(entry)) this.#finalEntries[row] = entry
     return entry
   }
+}
+
+/** Whether the entry has been written completely, including all fields of its response. */
+function isFinal({ atMs, answeredMs, code, offset }: JournalEntry): boolean {
+  const hasResponse = answeredMs !== 0 && code !== unanswered
+  const hasErrorOrOffset = code !== 0 || offset >= 0
+  return atMs !== 0 && hasResponse && hasErrorOrOffset
 }

@@ -11,95 +11,106 @@ export interface BrokerForPlan {
 }
 
 /**
- * Distributes the replicas evenly and moves few of them. A replica stays on its broker as long as that broker has no more than
+ * Returns a new replica list for each partition. It distributes the replicas evenly, and moves few of them.
+ * A replica stays on its broker as long as that broker has no more than
  * its share. The others go to the brokers with the fewest replicas, if possible on racks that the partition does not use yet.
  * Then the preferred leaders are evened out by reordering the replicas. Throws RangeError if there are fewer brokers than
- * replicas.
+ * replicas. A `replicationFactor` of null keeps that of each partition.
  */
 export function balanceReplicas(
   partitions: readonly PartitionReplicas[],
   brokers: readonly BrokerForPlan[],
   replicationFactor: number | null,
 ): readonly number[][] {
-  const counts = new Map(brokers.map(broker => [broker.brokerId, 0]))
+  const replicaCounts = new Map(brokers.map(broker => [broker.brokerId, 0]))
   const factors = partitions.map(it => replicationFactor ?? it.replicas.length)
-  const most = factors.reduce((highest, factor) => Math.max(highest, factor), 0)
-  if (most > brokers.length) throw new RangeError(`${most} replicas need ${most} brokers, but there are only ${brokers.length}`)
-  const share = Math.ceil(factors.reduce((sum, factor) => sum + factor, 0) / brokers.length)
+  const highestFactor = factors.reduce((highest, factor) => Math.max(highest, factor), 0)
+  if (highestFactor > brokers.length)
+    throw new RangeError(`${highestFactor} replicas need ${highestFactor} brokers, but there are only ${brokers.length}`)
+  const replicasPerBrokerMax = Math.ceil(factors.reduce((sum, factor) => sum + factor, 0) / brokers.length)
   const racks = new Map(brokers.map(broker => [broker.brokerId, broker.rack]))
-  const layouts = partitions.map((it, index) => {
+  // Keep each replica whose broker is part of the plan and still has room.
+  const assignments = partitions.map((partition, index) => {
     const kept: number[] = []
-    for (const brokerId of it.replicas) {
-      const count = counts.get(brokerId)
-      if (count === undefined || count >= share || kept.length >= (factors[index] as number)) continue
-      counts.set(brokerId, count + 1)
+    for (const brokerId of partition.replicas) {
+      const count = replicaCounts.get(brokerId)
+      const brokerHasRoom = count !== undefined && count < replicasPerBrokerMax
+      if (!brokerHasRoom || kept.length >= (factors[index] as number)) continue
+      replicaCounts.set(brokerId, count + 1)
       kept.push(brokerId)
     }
     return kept
   })
-  for (const [index, layout] of layouts.entries()) {
-    while (layout.length < (factors[index] as number)) {
-      const chosen = leastUsed(layout, counts, racks)
-      counts.set(chosen, (counts.get(chosen) ?? 0) + 1)
-      layout.push(chosen)
+  // Fill each list up to its replication factor.
+  for (const [index, replicas] of assignments.entries()) {
+    while (replicas.length < (factors[index] as number)) {
+      const chosen = chooseNextBroker(replicas, replicaCounts, racks)
+      replicaCounts.set(chosen, (replicaCounts.get(chosen) ?? 0) + 1)
+      replicas.push(chosen)
     }
   }
-  balanceCounts(layouts, partitions, counts)
-  balanceLeaders(layouts)
-  return layouts
+  balanceCounts(assignments, partitions, replicaCounts)
+  balanceLeaders(assignments)
+  return assignments
 }
 
-/** Moves single replicas from the fullest to the emptiest broker until the counts are even. Changes `layouts`. */
+/** Moves single replicas from the fullest to the emptiest broker until the counts are even. Changes `assignments` and `replicaCounts`. */
 function balanceCounts(
-  layouts: readonly number[][],
+  assignments: readonly number[][],
   partitions: readonly PartitionReplicas[],
-  counts: Map<number, number>,
+  replicaCounts: Map<number, number>,
 ): void {
   for (;;) {
-    const byCount = [...counts].sort((a, b) => b[1] - a[1])
+    const byCount = [...replicaCounts].sort((a, b) => b[1] - a[1])
     const [fullest, most] = byCount[0] ?? [0, 0]
     const [emptiest, least] = byCount.at(-1) ?? [0, 0]
     if (most - least <= 1) return
-    const candidates = layouts.flatMap((layout, index) => (layout.includes(fullest) && !layout.includes(emptiest) ? [index] : []))
-    // Prefer a replica that has to be copied anyway.
+    const candidates = assignments.flatMap((replicas, index) =>
+      replicas.includes(fullest) && !replicas.includes(emptiest) ? [index] : [],
+    )
+    // Prefer a replica that the plan has newly put on the fullest broker, because its data has to be copied anyway.
     const index = candidates.find(at => !partitions[at]?.replicas.includes(fullest)) ?? candidates[0]
     if (index === undefined) return
-    const layout = layouts[index] as number[]
-    layout[layout.indexOf(fullest)] = emptiest
-    counts.set(fullest, most - 1)
-    counts.set(emptiest, least + 1)
+    const replicas = assignments[index] as number[]
+    replicas[replicas.indexOf(fullest)] = emptiest
+    replicaCounts.set(fullest, most - 1)
+    replicaCounts.set(emptiest, least + 1)
   }
 }
 
-function leastUsed(
-  layout: readonly number[],
-  counts: ReadonlyMap<number, number>,
+/** Added to a broker's replica count if the partition already uses its rack, because a new rack matters more than even counts. */
+const usedRackPenalty = 1_000_000
+
+/** Returns the broker for one more replica of a partition: the one with the fewest replicas, on an unused rack if possible. */
+function chooseNextBroker(
+  replicas: readonly number[],
+  replicaCounts: ReadonlyMap<number, number>,
   racks: ReadonlyMap<number, string | null>,
 ): number {
-  const usedRacks = new Set(layout.map(brokerId => racks.get(brokerId)).filter(rack => rack !== null))
-  const candidates = [...counts].filter(([brokerId]) => !layout.includes(brokerId))
-  const weight = ([brokerId, count]: readonly [number, number]) => {
+  const usedRacks = new Set(replicas.map(brokerId => racks.get(brokerId)).filter(rack => rack !== null))
+  const candidates = [...replicaCounts].filter(([brokerId]) => !replicas.includes(brokerId))
+  const computeCost = ([brokerId, count]: readonly [number, number]) => {
     const rack = racks.get(brokerId) ?? null
-    // A new rack is more important than even counts.
-    return count + (rack !== null && usedRacks.has(rack) ? 1_000_000 : 0)
+    return count + (rack !== null && usedRacks.has(rack) ? usedRackPenalty : 0)
   }
-  return candidates.reduce((best, candidate) => (weight(candidate) < weight(best) ? candidate : best))[0]
+  return candidates.reduce((best, candidate) => (computeCost(candidate) < computeCost(best) ? candidate : best))[0]
 }
 
-/** Makes another replica the preferred leader if its broker leads fewer partitions. Changes `layouts`. */
-function balanceLeaders(layouts: readonly number[][]): void {
-  const leads = new Map<number, number>()
-  for (const layout of layouts) leads.set(layout[0] as number, (leads.get(layout[0] as number) ?? 0) + 1)
-  for (const layout of layouts) {
-    const leader = layout[0] as number
-    const ofLeader = leads.get(leader) ?? 0
-    let best = 0
-    for (let at = 1; at < layout.length; at += 1)
-      if ((leads.get(layout[at] as number) ?? 0) < (leads.get(layout[best] as number) ?? 0)) best = at
-    if ((leads.get(layout[best] as number) ?? 0) + 1 >= ofLeader) continue
-    leads.set(leader, ofLeader - 1)
-    leads.set(layout[best] as number, (leads.get(layout[best] as number) ?? 0) + 1)
-    layout[0] = layout[best] as number
-    layout[best] = leader
+/** Makes another replica the preferred leader (the first in its list) if that evens out the leaders. Changes `assignments`. */
+function balanceLeaders(assignments: readonly number[][]): void {
+  const leaderCounts = new Map<number, number>()
+  const getLeaderCount = (brokerId: number) => leaderCounts.get(brokerId) ?? 0
+  const changeLeaderCount = (brokerId: number, delta: number) => leaderCounts.set(brokerId, getLeaderCount(brokerId) + delta)
+  for (const replicas of assignments) changeLeaderCount(replicas[0] as number, 1)
+  for (const replicas of assignments) {
+    const leader = replicas[0] as number
+    let leastLoaded = leader
+    for (const brokerId of replicas) if (getLeaderCount(brokerId) < getLeaderCount(leastLoaded)) leastLoaded = brokerId
+    // With a difference of 1, a swap would only move the imbalance to the other broker.
+    if (getLeaderCount(leader) - getLeaderCount(leastLoaded) <= 1) continue
+    changeLeaderCount(leader, -1)
+    changeLeaderCount(leastLoaded, 1)
+    replicas[replicas.indexOf(leastLoaded)] = leader
+    replicas[0] = leastLoaded
   }
 }

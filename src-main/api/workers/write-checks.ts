@@ -4,7 +4,8 @@ import { chooseBackgroundClient, createRequestDecoding, type WorkerContext } fro
 
 /**
  * Before records are produced or copied, a check compares them with the format and the schemas that the topic already uses. This collects
- * what the check needs from a connection: its clients, its registry, and a way to decode existing records.
+ * what the check needs from the target connection: its clients, its registry, and a way to decode existing records. `source` holds the
+ * client and the schemas that this worker process has opened for that connection.
  */
 export function describeWriteSide(context: WorkerContext, connection: string, source: OpenSource): Omit<WriteTarget, 'topic'> {
   return {

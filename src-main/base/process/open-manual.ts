@@ -6,24 +6,24 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { FailureError } from '../../contract/failure.ts'
 import { manualFolder, manualIndex } from '../../shared/wording/manual-links.ts'
-import { ownImage } from './installation.ts'
+import { ownImage as findOwnAppImage } from './installation.ts'
 
-const topicName = /^[a-z0-9-]+$/
+const topicNamePattern = /^[a-z0-9-]+$/
 
 /**
- * Returns the `file:` URL of the manual, or of one topic: a page's name or a finding's id. With `opensBrowser`, it also opens that URL.
- * Throws for an unknown topic.
+ * Returns the `file:` URL of the manual, or of one help topic: a page's name or a finding's id. With `opensBrowser`, it also opens
+ * that URL. `mainFolder` is the folder of the app's built entry points. Throws for an unknown topic.
  */
 export async function openManual(mainFolder: string, topic: string | undefined, opensBrowser: boolean): Promise<string> {
   const installedFolder = findInstalledManual(mainFolder)
   const file = topic === undefined ? manualIndex : join('topics', `${topic}.html`)
-  const isKnownTopic = topic === undefined || (topicName.test(topic) && existsSync(join(installedFolder, file)))
+  const isKnownTopic = topic === undefined || (topicNamePattern.test(topic) && existsSync(join(installedFolder, file)))
   if (!isKnownTopic) {
     const message = `the manual has no page or finding ${JSON.stringify(topic)}; "brokerbench help manual" opens its index`
     throw new FailureError({ code: 'NOT_FOUND', message })
   }
-  const isAppImage = ownImage() !== undefined
-  const folder = isAppImage ? await copyOutOfImage(installedFolder) : installedFolder
+  const isAppImage = findOwnAppImage() !== undefined
+  const folder = isAppImage ? await copyOutOfAppImage(installedFolder) : installedFolder
   const url = pathToFileURL(join(folder, file)).href
   if (opensBrowser) startBrowser(url)
   return url
@@ -34,7 +34,7 @@ const findInstalledManual = (mainFolder: string): string =>
   join(mainFolder, '..', 'renderer', manualFolder).replace(/[\\/]app\.asar(?=[\\/])/, archive => `${archive}.unpacked`)
 
 /** An AppImage is unmounted as soon as the command exits, so the browser needs a copy of the manual. */
-async function copyOutOfImage(folder: string): Promise<string> {
+async function copyOutOfAppImage(folder: string): Promise<string> {
   const copy = await mkdtemp(join(tmpdir(), 'brokerbench-manual-'))
   await cp(folder, copy, { recursive: true })
   return copy

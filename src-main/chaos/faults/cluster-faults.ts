@@ -28,6 +28,7 @@ const handOverTimeoutMs = 10_000
 /** The broker id of log entries that concern no particular broker. */
 const wholeClusterId = -1
 
+/** The cluster's brokers (`all()`), and its `shape`: their ids and ports, and its security settings. */
 type Members = ReturnType<FaultTarget['members']>
 type Undo = () => Promise<void>
 
@@ -55,6 +56,7 @@ class ClusterFaultInjector implements FaultInjector {
     this.#list = new FaultList({
       ...this.#env,
       memory: sizeBytes => new SharedArrayBuffer(sizeBytes),
+      // Returns what the clients are doing right now, bypassing the cached result.
       activity() {
         traffic.expire()
         return traffic.activity('all')
@@ -65,6 +67,7 @@ class ClusterFaultInjector implements FaultInjector {
       end: active => this.#end(active),
     })
     this.#list.watch(changedFault => log.add(wholeClusterId, toFaultEvent(changedFault)))
+    // Callers get the list itself, extended by two methods.
     this.faults = Object.assign(this.#list, {
       forRegistry: () => this.#forRegistry(),
       keepJournal: (memory: SharedArrayBuffer | undefined) => {
@@ -190,6 +193,7 @@ class ClusterFaultInjector implements FaultInjector {
     const { moveCoordinator } = await import('./move-coordinator.ts')
     const originalCoordinator = await moveCoordinator(this.#members().shape, coordinator, signal)
     return async () => {
+      // With a target broker as its last argument, this moves the coordinator back.
       if (!signal.aborted) await moveCoordinator(this.#members().shape, coordinator, signal, originalCoordinator)
     }
   }
@@ -205,6 +209,7 @@ class ClusterFaultInjector implements FaultInjector {
   }
 }
 
+/** Creates the log entry for a fault. `sentence` describes it, and `hits` counts the requests or writes that it has affected. */
 export const toFaultEvent = ({ id, sentence, fault, hits, ended }: FaultStatus): BrokerEvent => ({
   level: 'info',
   event: 'host.fault',
@@ -222,6 +227,7 @@ const takesBrokerDown = ({ kill, stop }: Fault): boolean => (kill ?? stop) === t
 
 const letsBrokerShutDown = ({ fault }: ActiveFault): boolean => fault.pause === undefined && fault.disk !== 'slow'
 
+/** Returns each broker's client port, and its controller port and secured port if it has them. */
 const listPortsByBroker = (shape: ClusterShape): Map<number, number[]> =>
   new Map(
     membersOf(shape).map(({ brokerId, port }) => [
@@ -253,7 +259,7 @@ function validateBrokers(fault: Fault, members: Members): void {
   if (kind === 'stop' && !isRunning) throw new FaultRefused(`broker ${fault.broker} is not running, so it cannot be stopped`)
 }
 
-/** Two such faults would undo each other's changes when the first one ends. */
+/** Rejects a second move of the same coordinator, and a second security fault: ending either fault would also undo the other. */
 function rejectConflicts(fault: Fault, otherFaults: readonly Fault[]): void {
   if (kindOf(fault) === 'coordinator' && otherFaults.some(other => other.coordinator === fault.coordinator))
     throw new FaultRefused(`another fault has already moved the coordinator of ${fault.coordinator}: remove it first`)

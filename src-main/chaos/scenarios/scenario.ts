@@ -23,13 +23,13 @@ export interface Scenario {
   /** What a correct application does. */
   readonly correct: string
   readonly guarantee: Guarantee
-  /** Whether the requested guarantee, or else the scenario's own, is exactly-once. */
+  /** Whether duplicates count as failures, which they do under exactly-once. A guarantee that the user requests overrides the file's. */
   readonly countsDuplicates: boolean
-  /** Whether the CLI first runs the application without faults, and fits the scenario to what it sees. */
+  /** Whether the CLI first runs the application without faults, and adapts the scenario to the result of that run, the baseline. */
   readonly hasBaseline: boolean
-  /** If set, the steady feed produces exactly this many records, however long the run takes. */
+  /** If set, the `SteadyFeed` produces exactly this many records, however long the run takes. */
   readonly inputSize?: number
-  /** How many records the application has had in an earlier run. The feed continues after them. */
+  /** How many input records earlier runs have used. The feed continues after them. */
   readonly usedRecords?: number
   /** The bugs that the scenario is designed to find. */
   readonly catches: readonly string[]
@@ -38,6 +38,7 @@ export interface Scenario {
   /** Which field of an output record repeats which field of its input record. */
   readonly link: ScenarioLink | undefined
   readonly brokers: number
+  /** The brokers' server properties. */
   readonly properties: Readonly<Record<string, string>>
   readonly topics: readonly ScenarioTopic[]
   readonly feeds: readonly ScenarioFeed[]
@@ -69,6 +70,7 @@ export interface SteadyFeed {
   readonly atMs: number
   readonly rate: number
   readonly forMs: number
+  /** Each record's value, in which `{n}` is replaced with the record's number. */
   readonly value: string
   /** The number of distinct keys. Undefined gives every record its own. */
   readonly keys: number | undefined
@@ -93,7 +95,7 @@ export interface Trigger {
   readonly isFirst?: boolean
 }
 
-/** A fault on the cluster, which has `fault`, or on the application's process, which has `application`. */
+/** A fault in the timeline. It has `fault` if it hits the cluster, or `application` if it hits the application's process. */
 export type PlannedFault = { readonly atMs: number; readonly untilMs: number; readonly trigger: Trigger | undefined } & (
   | (NormalizedFault & { readonly application?: undefined })
   | { readonly application: ApplicationFault; readonly fault?: undefined; readonly warning?: undefined }
@@ -112,7 +114,10 @@ interface Flow {
   readonly mayDropInputs?: boolean
 }
 
-/** The expectations that a run with a baseline adds. `topics` are the output topics, and no `input` means a pure producer. */
+/**
+ * The expectations that a run with a baseline adds. `topics` are the output topics. `input` is the input topic, or undefined if the
+ * application only produces. `parts` has the expected content of each output.
+ */
 type ResultExpectation = { readonly input: string | undefined; readonly topics: readonly string[] | undefined } & (
   | { readonly kind: 'baseline' }
   | { readonly kind: 'result'; readonly isExactlyOnce: boolean; readonly parts: readonly ExpectedPart[] }
@@ -124,7 +129,7 @@ export type FlowExpectation =
   | (Flow & { readonly kind: 'reordered' | 'read-aborted' })
   | (Flow & { readonly kind: 'committed-early'; readonly group: string })
 
-/** Without `topics`, an expectation applies to all topics. */
+/** Without `topics`, an expectation applies to all topics. `under` is a lag, and `withinMs` is the time allowed for recovery. */
 export type Expectation =
   | FlowExpectation
   | ResultExpectation
@@ -140,28 +145,28 @@ export const listExpectedGroups = ({ expectations }: Pick<Scenario, 'expectation
 
 export const formatFullList = (names: readonly string[]): string => formatList(names, Infinity)
 
-export function describeExpectation(it: Expectation): string {
-  switch (it.kind) {
+export function describeExpectation(expectation: Expectation): string {
+  switch (expectation.kind) {
     case 'baseline':
       return 'The application has a stable result without faults'
     case 'result':
-      return it.isExactlyOnce ? 'The result equals the baseline' : 'Nothing of the baseline is missing from the result'
+      return expectation.isExactlyOnce ? 'The result equals the baseline' : 'Nothing of the baseline is missing from the result'
     case 'keys':
-      return `Every record of ${it.from} reaches ${it.to} ${it.isExactlyOnce ? 'once' : 'at least once'}`
+      return `Every record of ${expectation.from} reaches ${expectation.to} ${expectation.isExactlyOnce ? 'once' : 'at least once'}`
     case 'reordered':
-      return `The records of each key reach ${it.to} in order`
+      return `The records of each key reach ${expectation.to} in order`
     case 'committed-early':
-      return `${it.group} commits no offset before its output is in ${it.to}`
+      return `${expectation.group} commits no offset before its output is in ${expectation.to}`
     case 'read-aborted':
-      return `No aborted record of ${it.from} reaches ${it.to}`
+      return `No aborted record of ${expectation.from} reaches ${expectation.to}`
     case 'group':
-      return `The lag of ${it.group} is below ${formatCount(it.under)} within ${durationText(it.withinMs)}`
+      return `The lag of ${expectation.group} is below ${formatCount(expectation.under)} within ${durationText(expectation.withinMs)}`
     case 'writable':
-      return `${formatFullList(it.topics ?? ['All topics'])} accept${it.topics?.length === 1 ? 's' : ''} records again within ${durationText(it.withinMs)}`
+      return `${formatFullList(expectation.topics ?? ['All topics'])} accept${expectation.topics?.length === 1 ? 's' : ''} records again within ${durationText(expectation.withinMs)}`
     default:
-      return it.topics === undefined
-        ? producerProblemTitles[it.kind]
-        : `${producerProblemTitles[it.kind]} in ${formatFullList(it.topics)}`
+      return expectation.topics === undefined
+        ? producerProblemTitles[expectation.kind]
+        : `${producerProblemTitles[expectation.kind]} in ${formatFullList(expectation.topics)}`
   }
 }
 

@@ -76,7 +76,7 @@ async function fromWebIdentity(region: string | null, environment: Environment):
       webIdentityTokenFile,
       roleArn,
       roleSessionName,
-      clientConfig: configureSts(region, environment),
+      clientConfig: buildStsConfig(region, environment),
     })()
   } catch (error) {
     throw new Error(`cannot get keys with AWS_WEB_IDENTITY_TOKEN_FILE: ${(error as Error).message}`, { cause: error })
@@ -101,7 +101,7 @@ export function cacheUntilExpiry(obtain: () => Promise<AwsKeys>, nowMs: () => nu
   }
 }
 
-/** Version 1 of the Java SDK also accepts the shorter name. */
+/** `AWS_SECRET_KEY` is accepted too, as in version 1 of the AWS SDK for Java. */
 const findSecretKey = (environment: Environment): string | undefined =>
   environment['AWS_SECRET_ACCESS_KEY'] || environment['AWS_SECRET_KEY']
 
@@ -119,7 +119,7 @@ async function fromProfile(profile: string, region: string | null, environment: 
   const { fromIni } = await import('@aws-sdk/credential-provider-ini')
   try {
     rejectMetadataSource(profile, await readProfiles(environment))
-    const clientConfig = configureSts(region, environment)
+    const clientConfig = buildStsConfig(region, environment)
     const keys = await fromIni({ ...locateFiles(environment), profile, clientConfig, clientPlugins: [stableSessionName] })()
     const { accessKeyId, secretAccessKey, sessionToken, expiration } = keys
     return { accessKeyId, secretAccessKey, ...(sessionToken ? { sessionToken } : {}), ...(expiration ? { expiration } : {}) }
@@ -139,7 +139,10 @@ export async function readProfiles(environment: Environment): Promise<Profiles> 
   return await parseKnownFiles(locateFiles(environment))
 }
 
-function configureSts(region: string | null, environment: Environment): { readonly region?: string; readonly endpoint?: string } {
+function buildStsConfig(
+  region: string | null,
+  environment: Environment,
+): { readonly region?: string; readonly endpoint?: string } {
   const endpoint = environment['AWS_ENDPOINT_URL_STS']
   return { ...(region === null ? {} : { region }), ...(endpoint ? { endpoint } : {}) }
 }
@@ -147,15 +150,15 @@ function configureSts(region: string | null, environment: Environment): { readon
 type ClientPlugin = NonNullable<FromIniInit['clientPlugins']>[number]
 
 /**
- * Without `role_session_name` in the profile, the AWS SDK derives a name from the current time. But the name is part of the principal,
- * and MSK closes a connection that reauthenticates as another principal.
+ * Replaces a generated role session name with a fixed one. Without `role_session_name` in the profile, the AWS SDK derives the name from
+ * the current time. But the name is part of the principal, and MSK closes a connection that reauthenticates as another principal.
  */
 const stableSessionName: ClientPlugin = {
   applyToStack(stack) {
     stack.add(
       next => call => {
-        const isFromClock = /^aws-sdk-js-(?:session-)?\d+$/.test(call.input.RoleSessionName ?? '')
-        return next(isFromClock ? { ...call, input: { ...call.input, RoleSessionName: defaultSessionName } } : call)
+        const isGeneratedName = /^aws-sdk-js-(?:session-)?\d+$/.test(call.input.RoleSessionName ?? '')
+        return next(isGeneratedName ? { ...call, input: { ...call.input, RoleSessionName: defaultSessionName } } : call)
       },
       { step: 'initialize' },
     )

@@ -1,33 +1,40 @@
+// Obtains and caches the tokens for SASL/OAUTHBEARER.
 import { TokenUnavailable } from '../../../broker-core/kafka/wire/connection-errors.ts'
 import { tokenFromFile } from './credential-file.ts'
 import { type FreshToken, tokenFromCommand } from './token-command.ts'
 import { ProviderUnavailable, tokenFromEndpoint, tokenFromManagedIdentity, type OauthCredentials } from './token-endpoint.ts'
 
 /** A token is renewed after this fraction of its lifetime, as in Kafka's clients. */
-const renewAfter = 0.8
+const renewalFraction = 0.8
 /** The lifetime of tokens that do not state one. */
 const lifetimeMsDefault = 300_000
 
 /** Returns a function that provides a cached token. When it has to be renewed, concurrent callers share one request. */
 export function tokenSource(
   credentials: OauthCredentials,
-  fetchToken: (credentials: OauthCredentials) => Promise<FreshToken> = newToken,
+  fetchToken: (credentials: OauthCredentials) => Promise<FreshToken> = fetchNewToken,
   nowMs: () => number = Date.now,
 ): () => Promise<string> {
+  // The token is used without renewal until `untilMs`, and as a fallback until `expiresAtMs`.
   let cached: { readonly token: string; readonly untilMs: number; readonly expiresAtMs: number } | undefined
   let inFlight: Promise<string> | undefined
   const renew = async (): Promise<string> => {
     const requestedAtMs = nowMs()
     try {
       const fresh = await fetchToken(credentials)
-      const validForMs = lifetimeMs(fresh, requestedAtMs)
-      cached = { token: fresh.token, untilMs: requestedAtMs + renewAfter * validForMs, expiresAtMs: requestedAtMs + validForMs }
+      const validForMs = computeLifetimeMs(fresh, requestedAtMs)
+      cached = {
+        token: fresh.token,
+        untilMs: requestedAtMs + renewalFraction * validForMs,
+        expiresAtMs: requestedAtMs + validForMs,
+      }
       return fresh.token
     } catch (error) {
-      // If the first request fails, the settings are probably wrong. Rejected credentials are never retried.
+      // Only an outage of a provider that has worked before counts as temporary. Any other failure probably means wrong settings.
       if (cached === undefined || !(error instanceof ProviderUnavailable)) throw error
       if (nowMs() < cached.expiresAtMs) return cached.token
-      throw new TokenUnavailable(error, true)
+      const isTemporary = true
+      throw new TokenUnavailable(error, isTemporary)
     }
   }
   return () => {
@@ -37,14 +44,14 @@ export function tokenSource(
   }
 }
 
-/** A JSON web token contains its expiry time, which takes precedence. */
-function lifetimeMs({ token, expiresInSeconds }: FreshToken, nowMs: number): number {
-  const endsAtSeconds = claimsOf(token)?.['exp']
+/** If the token is a JSON web token with an `exp` claim, that claim takes precedence over the lifetime that the provider reported. */
+function computeLifetimeMs({ token, expiresInSeconds }: FreshToken, nowMs: number): number {
+  const endsAtSeconds = parseJwtClaims(token)?.['exp']
   if (typeof endsAtSeconds === 'number') return Math.max(endsAtSeconds * 1_000 - nowMs, 0)
   return expiresInSeconds === undefined ? lifetimeMsDefault : expiresInSeconds * 1_000
 }
 
-function claimsOf(token: string): Readonly<Record<string, unknown>> | undefined {
+function parseJwtClaims(token: string): Readonly<Record<string, unknown>> | undefined {
   try {
     const claims: unknown = JSON.parse(Buffer.from(token.split('.')[1] ?? '', 'base64url').toString('utf8'))
     return typeof claims === 'object' && claims !== null ? (claims as Record<string, unknown>) : undefined
@@ -53,7 +60,7 @@ function claimsOf(token: string): Readonly<Record<string, unknown>> | undefined 
   }
 }
 
-async function newToken(credentials: OauthCredentials): Promise<FreshToken> {
+async function fetchNewToken(credentials: OauthCredentials): Promise<FreshToken> {
   const { method, command, tokenUrl, file, oauthSecret } = credentials
   if (method === 'access-token')
     return checkUnexpired(file ? await tokenFromFile(file) : { token: oauthSecret ?? '', expiresInSeconds: undefined })
@@ -63,8 +70,8 @@ async function newToken(credentials: OauthCredentials): Promise<FreshToken> {
   return tokenUrl.startsWith('file:') ? await tokenFromFile(tokenUrl) : await tokenFromEndpoint(credentials, new URL(tokenUrl))
 }
 
-/** A broker would only report `invalid_token`. */
+/** Throws a clear error for an expired token, for which a broker would only report `invalid_token`. */
 function checkUnexpired(fresh: FreshToken): FreshToken {
-  if (lifetimeMs(fresh, Date.now()) === 0) throw new Error('the access token has expired: replace it with a new one')
+  if (computeLifetimeMs(fresh, Date.now()) === 0) throw new Error('the access token has expired: replace it with a new one')
   return fresh
 }

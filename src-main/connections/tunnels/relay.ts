@@ -8,8 +8,9 @@ import { type Endpoint, NetworkError, type NetworkErrorKind } from '../../../bro
 import type { Tunnel } from './tunnel.ts'
 
 /**
- * A local socket through which all clients of a connection share its tunnel, including those in worker processes. A client sends one line
- * with the token and an address, and receives one line that is empty or contains an error. After that, bytes are piped unchanged.
+ * A relay is a local socket through which all Kafka clients of one cluster, including those in worker processes, share its tunnel (such as
+ * SSH). A client sends one line: the token, followed by the broker's address as JSON. It receives one line, which is empty on success, or
+ * has an error as JSON. After that, bytes are piped unchanged.
  */
 export interface RelayAddress {
   readonly path: string
@@ -30,7 +31,7 @@ export function openRelay(tunnel: Tunnel, tunnelName: string): { readonly addres
   const server = createServer(socket => {
     sockets.add(socket)
     socket.on('error', () => {}).on('close', () => sockets.delete(socket))
-    serve(socket, address.token, tunnel).catch(() => socket.destroy())
+    serveClient(socket, address.token, tunnel).catch(() => socket.destroy())
   })
   server.maxConnections = connectionsMax
   // If listening fails, the clients report the error when they connect.
@@ -45,16 +46,17 @@ export function openRelay(tunnel: Tunnel, tunnelName: string): { readonly addres
   }
 }
 
-/** On Linux and Windows, the socket disappears with the process, even after a kill. */
+/** Uses a named pipe on Windows and an abstract socket (`\0…`) on Linux, because those disappear with the process, even after a kill. */
 function newSocketPath(): string {
   const name = `brokerbench-${randomBytes(9).toString('hex')}`
   if (process.platform === 'win32') return `\\\\.\\pipe\\${name}`
   return process.platform === 'linux' ? `\0${name}` : join(tmpdir(), name)
 }
 
-async function serve(socket: Socket, token: string, tunnel: Tunnel): Promise<void> {
+async function serveClient(socket: Socket, token: string, tunnel: Tunnel): Promise<void> {
   const line = await readLine(socket, greetingTimeoutMs)
-  if (!timingSafeEqual(Buffer.from(line.slice(0, token.length)), Buffer.from(token))) return void socket.destroy()
+  const hasValidToken = timingSafeEqual(Buffer.from(line.slice(0, token.length)), Buffer.from(token))
+  if (!hasValidToken) return void socket.destroy()
   try {
     const stream = await tunnel.open(JSON.parse(line.slice(token.length)) as Endpoint)
     socket.write('\n')
@@ -62,6 +64,7 @@ async function serve(socket: Socket, token: string, tunnel: Tunnel): Promise<voi
     pipeAndFlush(stream, socket)
   } catch (error) {
     const { kind, detail } = error instanceof NetworkError ? error : { kind: 'unreachable', detail: (error as Error).message }
+    // `resume` discards any unread input, which would keep the socket from closing.
     socket.resume().end(`${JSON.stringify({ kind, detail: detail.slice(0, 1_000) })}\n`)
   }
 }
@@ -74,7 +77,7 @@ function pipeAndFlush(from: Duplex, to: Duplex): void {
   else from.once('close', finish).pipe(to)
 }
 
-/** Rejects with NetworkError. */
+/** Connects to a broker through the relay. Rejects with NetworkError. */
 export async function dialRelay(relay: RelayAddress, { host, port }: Endpoint, timeoutMs: number): Promise<Socket> {
   const socket = connect(relay.path).on('error', () => {})
   socket.write(`${relay.token}${JSON.stringify({ host, port })}\n`)
@@ -93,12 +96,12 @@ function readLine(socket: Socket, timeoutMs: number): Promise<string> {
     let bytes = Buffer.alloc(0)
     const timer = setTimeout(() => fail('timeout', `no connection within ${timeoutMs} ms`), timeoutMs)
     const onClose = () => fail('reset', 'the tunnel is closed')
-    function settle(): void {
+    function stopListening(): void {
       clearTimeout(timer)
       socket.off('readable', read).off('close', onClose)
     }
     function fail(kind: NetworkErrorKind, detail: string): void {
-      settle()
+      stopListening()
       socket.destroy()
       reject(new NetworkError(kind, detail))
     }
@@ -106,7 +109,7 @@ function readLine(socket: Socket, timeoutMs: number): Promise<string> {
       bytes = Buffer.concat([bytes, (socket.read() as Buffer | null) ?? Buffer.alloc(0)])
       const end = bytes.indexOf('\n')
       if (end === -1) return bytes.length > lineBytesMax ? fail('reset', 'the line is too long') : undefined
-      settle()
+      stopListening()
       if (end + 1 < bytes.length) socket.unshift(bytes.subarray(end + 1))
       resolve(bytes.toString('utf8', 0, end))
     }

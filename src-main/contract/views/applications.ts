@@ -6,7 +6,7 @@ export interface Application {
   readonly id: string
   readonly name: string
   readonly isGroup: boolean
-  /** The keys of its clients, as used in findings and on the Requests page. Empty for remote clusters. */
+  /** The identifiers ("keys") by which findings and the Requests page refer to its clients. Empty for remote clusters. */
   readonly clients: readonly string[]
 }
 
@@ -18,9 +18,9 @@ export interface TopicUse {
   readonly does: 'writes' | 'reads'
   /** The recent rate in records per second; null if unknown. */
   readonly perSecond: number | null
-  /** Null unless the application is a group with committed offsets for the topic. */
+  /** The total lag in the topic. Null unless the application is a group with committed offsets for it. */
   readonly total: Lag | null
-  /** @deprecated Does not tell a lower bound from an exact lag. */
+  /** @deprecated Use `total`. This number does not say whether the lag is exact or only a lower bound. */
   readonly lag: number | null
   /** When an idle producer last produced; null for all others. */
   readonly idleSinceMs: number | null
@@ -41,13 +41,16 @@ export interface ApplicationMap {
   readonly topicCount: number
   readonly applications: readonly Application[]
   readonly uses: readonly TopicUse[]
-  /** Present if a search or `usesMax` has narrowed the lists. `omittedUses` match the search, but were beyond `usesMax`. */
+  /**
+   * Present if the request's search text or its limit, `usesMax`, has shortened the lists. `applications` and `usedTopics` are the counts
+   * before that. `omittedUses` counts the uses that match the search, but exceed the limit.
+   */
   readonly whole?: { readonly applications: number; readonly usedTopics: number; readonly omittedUses: number }
 }
 
 /** The producer of a record and the groups that consume it. */
 export interface RecordClients {
-  /** Null if unknown. */
+  /** The producing application's name, and the key of its client. Null if unknown. */
   readonly author: { readonly name: string; readonly client: string } | null
   /** The groups whose committed offset is past the record. */
   readonly committedBy: readonly string[]

@@ -1,18 +1,20 @@
-/** A fault with the names of docs/guides/faults.md, such as `{ api: 'Produce', lose: 'response', count: 1 }`. */
+/** A fault to inject, with the fields that docs/guides/faults.md lists, such as `{ api: 'Produce', lose: 'response', count: 1 }`. */
 export type FaultFields = Readonly<Record<string, string | number | boolean | readonly number[] | undefined>>
 
+/** A fault that has been injected. Each request or disk write that it affects is a "hit". */
 export interface FaultView {
   readonly id: number
   readonly fault: FaultFields
+  /** Describes the fault for the user. */
   readonly sentence: string
   readonly startedAtMs: number
-  /** The number of affected requests or writes; null for continuous faults such as a pause. */
+  /** The number of hits so far; null for continuous faults such as a pause. */
   readonly hits: number | null
   /** The remaining time; 0 once the fault has ended. */
   readonly leftMs: number
-  /** Null while the fault is active. */
+  /** Null while the fault is active. It ends when its time is up, when it has had `count` hits, or when the user removes it. */
   readonly ended: { readonly atMs: number; readonly by: 'time' | 'count' | 'removal' } | null
-  /** Set until the first hit if no known client matched the fault when it was added, or if Kafka never behaves this way. */
+  /** Set if the fault matched no known client when it was added, or if Kafka never behaves this way. Removed at the first hit. */
   readonly warning?: string
 }
 
@@ -22,7 +24,7 @@ export interface FaultPreview {
   readonly lastsMs: number
   /** Which requests can get the fault's error, if not all can. */
   readonly restriction?: string | undefined
-  /** Set if no known client matches, or if Kafka never behaves this way. */
+  /** Set if the fault matches no known client, or if a real Kafka broker never behaves this way. */
   readonly warning?: string | undefined
 }
 

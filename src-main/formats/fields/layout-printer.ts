@@ -3,9 +3,9 @@ import { compileAvroPrinter } from './avro-print.ts'
 import { JsonOutput } from './json-output.ts'
 import { compileProtobufPrinter } from './protobuf-print.ts'
 
-/** The text of a larger value might not fit into the output. */
+/** Larger values are not printed here, because their JSON might not fit into the output buffer. */
 const printedBytesMax = 8_192
-/** Shared, because printing is synchronous. */
+/** One output buffer serves all printers, which is safe because printing is synchronous. */
 let sharedOutput: JsonOutput | undefined
 
 /**
@@ -14,6 +14,7 @@ let sharedOutput: JsonOutput | undefined
  * large or damaged value, which the caller then passes to that decoder.
  */
 export function createLayoutPrinter(layout: SharedLayout): (bytes: Uint8Array) => string | undefined {
+  // Compiled on first use. It writes the JSON into `output`, and returns whether it has succeeded.
   let print: ((output: JsonOutput, bytes: Uint8Array, from: number) => boolean) | undefined
   return bytes => {
     if (bytes.length > printedBytesMax) return undefined

@@ -5,8 +5,8 @@ import { type ActiveFault, blockThread, isOver } from '../../../broker-core/traf
 import { BrokerFaults, type FaultUpdate } from '../../../broker-core/traffic/faults/broker-faults.ts'
 import { serveRpc } from '../../base/process/thread-rpc.ts'
 
-// Blocks a broker's thread: for a pause, for a slow disk, and while a snapshot is saved. A blocked thread has no event loop, so the calls
-// that it must still serve arrive on separate ports, which it polls.
+// Blocks a broker's thread: for an injected fault (a pause or a slow disk), and while a snapshot of its files is saved. A blocked thread
+// has no event loop, so the calls that it must still serve arrive on separate message ports, which it polls.
 
 /** One number in shared memory. A thread that waits for the latch is blocked while that number is 0. */
 export type Latch = Int32Array<SharedArrayBuffer>
@@ -19,7 +19,10 @@ export function openLatch(latch: Latch): void {
 }
 
 export interface HoldCalls {
-  /** Calls `RunningBroker.readyForCopy`, and then blocks the broker until the latch opens. Also works while the broker is paused. */
+  /**
+   * Freezes the broker for a snapshot: prepares its files for copying, and then blocks it until the latch opens. Returns the files that a
+   * clean shutdown would write, which the snapshot includes. Also works while the broker is paused.
+   */
   hold(latch: Latch): StopFiles
 }
 
@@ -28,21 +31,22 @@ export interface FaultCalls {
   setFaults(update: FaultUpdate): void
 }
 
-/** Returns a function that serves one pending call, for use while the thread is paused between two tasks. */
+/** Serves `hold` calls on the port. Returns a function that polls for one such call, for use while the broker is paused. */
 export function serveHolds(port: MessagePort, readyForCopy: () => StopFiles): () => void {
-  let current: Latch | undefined
+  let currentLatch: Latch | undefined
   const hold = (latch: Latch) => {
-    current = latch
+    currentLatch = latch
     return readyForCopy()
   }
-  const handle = serveRpc<HoldCalls>(port, { hold }, { mayFail: [] })
-  const waitForLatch = () => current && Atomics.wait(current, 0, 0)
+  // With an empty `mayFail`, any error in a call crashes the thread.
+  const handleCall = serveRpc<HoldCalls>(port, { hold }, { mayFail: [] })
+  const waitForLatch = () => currentLatch && Atomics.wait(currentLatch, 0, 0)
   // This listener runs after the response has been sent.
   port.on('message', waitForLatch)
   return () => {
     const next = receiveMessageOnPort(port)
     if (next === undefined) return
-    handle(next.message)
+    handleCall(next.message)
     waitForLatch()
   }
 }
@@ -50,47 +54,52 @@ export function serveHolds(port: MessagePort, readyForCopy: () => StopFiles): ()
 const pollIntervalMs = 20
 
 /**
- * Applies faults to the broker in this thread. A pause takes effect only after `ready` was called, because the caller that starts the broker
- * would otherwise wait forever. `betweenTasks` is called periodically during a pause, unless the pause began in the middle of a write.
+ * Applies faults to the broker in this thread. A pause takes effect only after `ready` was called, because the caller that starts the
+ * broker would otherwise wait forever. `whilePaused` is called periodically during a pause, so that a snapshot can still be taken. It is
+ * not called if the pause began in the middle of a disk write.
  */
 export function serveFaults(
   port: MessagePort,
   env: Env,
-  betweenTasks: () => void,
+  whilePaused: () => void,
 ): { readonly faults: BrokerFaults; ready(): void } {
-  const faults = new BrokerFaults(env, (active, forMs) => {
-    block(active, forMs)
+  // The callback simulates a slow disk. It is called before a write.
+  const faults = new BrokerFaults(env, (injected, forMs) => {
+    blockDuring(injected, forMs)
     // A pause may have been added in the meantime.
-    pause()
+    blockWhilePaused()
   })
-  const handle = serveRpc<FaultCalls>(port, { setFaults: update => faults.set(update) }, { mayFail: [] })
+  const handleCall = serveRpc<FaultCalls>(port, { setFaults: update => faults.set(update) }, { mayFail: [] })
   let isReady = false
-  const isActive = (active: ActiveFault) => !isOver(active) && faults.own.some(({ id }) => id === active.id)
-  const findPause = () => faults.own.find(active => isReady && active.fault.pause === true && isActive(active))
+  // `faults.own` lists the faults that currently target this broker.
+  const isInEffect = (injected: ActiveFault) => !isOver(injected) && faults.own.some(({ id }) => id === injected.id)
+  const findPause = () => faults.own.find(injected => isReady && injected.fault.pause === true && isInEffect(injected))
 
   function servePending(): void {
-    for (let next = receiveMessageOnPort(port); next !== undefined; next = receiveMessageOnPort(port)) handle(next.message)
+    for (let next = receiveMessageOnPort(port); next !== undefined; next = receiveMessageOnPort(port)) handleCall(next.message)
   }
-  function block(active: ActiveFault, forMs: number, meanwhile?: () => void): void {
+  /** Blocks for `forMs`, or until the fault ends. Wakes up regularly to serve calls, which may remove the fault. */
+  function blockDuring(injected: ActiveFault, forMs: number, onEachPoll?: () => void): void {
     const endMs = env.clock.monotonicMs() + forMs
-    for (let leftMs = forMs; leftMs > 0 && isActive(active); leftMs = endMs - env.clock.monotonicMs()) {
-      blockThread(active, Math.min(leftMs, pollIntervalMs))
+    for (let leftMs = forMs; leftMs > 0 && isInEffect(injected); leftMs = endMs - env.clock.monotonicMs()) {
+      blockThread(injected, Math.min(leftMs, pollIntervalMs))
       servePending()
-      meanwhile?.()
+      onEachPoll?.()
     }
   }
-  function pause(meanwhile?: () => void): void {
-    for (let active = findPause(); active !== undefined; active = findPause()) block(active, Number.POSITIVE_INFINITY, meanwhile)
+  function blockWhilePaused(onEachPoll?: () => void): void {
+    for (let injected = findPause(); injected !== undefined; injected = findPause())
+      blockDuring(injected, Number.POSITIVE_INFINITY, onEachPoll)
   }
 
   // This listener runs after the faults have been replaced and the response has been sent.
-  port.on('message', () => pause(betweenTasks))
+  port.on('message', () => blockWhilePaused(whilePaused))
   servePending()
   return {
     faults,
     ready() {
       isReady = true
-      pause(betweenTasks)
+      blockWhilePaused(whilePaused)
     },
   }
 }

@@ -1,3 +1,6 @@
+// Opens the local cluster's data directory, which has a folder for each broker and `cluster.json` with the cluster's identity and ports.
+// That file has two format versions. The second marks a cluster that older releases must not open, because it is secured or has feature
+// levels of Kafka 4.4. "Voters" are the original brokers, which are also the KRaft controllers.
 import { randomBytes } from 'node:crypto'
 import { accessSync, constants, existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -28,11 +31,13 @@ import {
 } from './directory-format.ts'
 import { diskFullFailure, writeFailure } from '../../base/files/file-errors.ts'
 
+const uuidPattern = /^[A-Za-z0-9_-]{22}$/
 const port = z.number().int().min(1).max(65_535)
 export const clusterFile = z.object({
   version: z.literal([firstFormat, secondFormat]),
+  /** The second format means a secured cluster, unless this is set. */
   isUnsecured: z.literal(true).optional(),
-  clusterId: z.string().regex(/^[A-Za-z0-9_-]{22}$/),
+  clusterId: z.string().regex(uuidPattern),
   /** The number of voters. They are the nodes 1 to this number and never change. */
   brokers: z.number().int().min(1).max(brokersMax),
   /** Client ports of the voters. */
@@ -40,10 +45,7 @@ export const clusterFile = z.object({
   /** Controller ports of the last run. The quorum forms sooner when they stay the same. */
   controllerPorts: z.array(port).max(brokersMax).default([]),
   /** Directory ids that the voters were formatted with (kraft.version 1). Empty for a cluster with static voters. */
-  voterDirectoryIds: z
-    .array(z.string().regex(/^[A-Za-z0-9_-]{22}$/))
-    .max(brokersMax)
-    .default([]),
+  voterDirectoryIds: z.array(z.string().regex(uuidPattern)).max(brokersMax).default([]),
   /** False until the voters' directories are formatted, so that an interrupted format is repeated. */
   isFormatted: z.boolean().default(true),
   /** Brokers that were added to the running cluster. */
@@ -55,7 +57,7 @@ export const clusterFile = z.object({
   properties: z.record(z.string().min(1).max(200), z.string().max(10_000)).default({}),
   /** True while a reset removes the brokers' files. A reset that was interrupted is repeated before any broker starts. */
   isResetting: z.boolean().default(false),
-  /** True from the format upgrade until `security.json` exists. If that file is missing at any other time, it was lost. */
+  /** True while the cluster is being secured, until `security.json` exists. Without this flag, a missing file counts as lost. */
   isSecuring: z.literal(true).optional(),
 })
 /** `cluster.json` in the data directory. */
@@ -101,11 +103,12 @@ export function openDataDirectory(
   onProblem: (problem: string) => void,
 ): DataDirectory {
   checkBrokers(requested.brokers)
+  // These three checks must run before locking, because taking the lock already writes to the directory.
   refuseNewerFiles(path)
   refuseForeignFiles(path)
-  const fitsFirstFormat = checkLevels(path)
+  const fitsFirstFormat = checkFeatureLevels(path)
   makeWritable(path)
-  const held = takeLock(path, lock)
+  const directoryLock = takeLock(path, lock)
   try {
     const filePath = join(path, 'cluster.json')
     const newFile: ClusterFile = {
@@ -117,6 +120,7 @@ export function openDataDirectory(
       properties: {},
       isResetting: false,
     }
+    // `readJsonFile` returns its fallback, `newFile`, if the file is missing or damaged.
     let file = readJsonFile(filePath, clusterFile, newFile, onProblem, secondFormat)
     if (file === newFile) file = rebuildOrCreate(path, newFile, onProblem)
     refuseSplitBroker(path, file)
@@ -125,11 +129,11 @@ export function openDataDirectory(
       throw new DataDirectoryError(
         `${path} holds a cluster of ${brokerCount} brokers, so --brokers cannot be ${requested.brokers}: use another --data directory for a smaller cluster`,
       )
-    const found = file
-    // Earlier releases secured a cluster without changing its format.
+    const fileBeforeUpgrade = file
+    // Upgrade to the second format if the cluster is secured (earlier releases did not do that), or if its feature levels require it.
     if (!hasSecuredFormat(file) && isSecured(path)) file = { ...file, ...securedFormat }
     if (!fitsFirstFormat && file.version === firstFormat) file = { ...file, ...formatForNewLevels(file) }
-    if (file !== found || !existsSync(filePath)) writeJsonFile(filePath, file)
+    if (file !== fileBeforeUpgrade || !existsSync(filePath)) writeJsonFile(filePath, file)
     return {
       path,
       get file() {
@@ -142,10 +146,10 @@ export function openDataDirectory(
         file = next
       },
       adopt: next => void (file = next),
-      release: held.release,
+      release: directoryLock.release,
     }
   } catch (error) {
-    held.release()
+    directoryLock.release()
     if (error instanceof DataDirectoryError) throw error
     throw explainFullDisk(error, path) ?? new DataDirectoryError(`${path}: ${(error as Error).message}`)
   }
@@ -157,7 +161,7 @@ export function explainFullDisk(error: unknown, path: string): DataDirectoryErro
   return failure && new DataDirectoryError(`${failure.message}; free some space, or choose another directory with --data`)
 }
 
-/** Must run before locking, because taking the lock already writes to the directory. */
+/** Throws if a newer release of Brokerbench has written the files. */
 function refuseNewerFiles(path: string): void {
   try {
     rejectNewerFile(join(path, 'cluster.json'), secondFormat)
@@ -168,7 +172,7 @@ function refuseNewerFiles(path: string): void {
   }
 }
 
-/** Must also run before locking. Throws DataDirectoryError. */
+/** Throws DataDirectoryError if another program's file has a name that Brokerbench needs. Call it before locking the directory. */
 export function refuseForeignFiles(path: string): void {
   const name = findForeignEntry(path)
   if (name !== undefined)
@@ -177,7 +181,10 @@ export function refuseForeignFiles(path: string): void {
     )
 }
 
-/** Earlier releases split the path of a broker's folder at its commas. Without those files, the broker would never become ready. */
+/**
+ * If a path contained commas, earlier releases took it for a list of log directories: the files for `/a,b/broker-1` went to `/a` and
+ * `b/broker-1`. This throws with instructions for moving them, because the broker would never become ready without them.
+ */
 function refuseSplitBroker(path: string, { clusterId, isFormatted }: ClusterFile): void {
   const folder = brokerDirectory(path, 1)
   if (!isFormatted || existsSync(folder)) return
@@ -191,8 +198,8 @@ function refuseSplitBroker(path: string, { clusterId, isFormatted }: ClusterFile
     )
 }
 
-/** Must also run before locking. Returns whether the feature levels fit the first format. */
-function checkLevels(path: string): boolean {
+/** Returns whether the cluster's feature levels fit the first format. Throws if they are too new for this release. */
+function checkFeatureLevels(path: string): boolean {
   try {
     return brokersFitFirstFormat(path)
   } catch (error) {
@@ -200,7 +207,7 @@ function checkLevels(path: string): boolean {
   }
 }
 
-/** If there are broker folders but no `cluster.json`, the brokers keep their identity. */
+/** Without a valid `cluster.json`, rebuilds its content from the broker folders. Returns `newFile` if there are none. */
 function rebuildOrCreate(path: string, newFile: ClusterFile, onProblem: (problem: string) => void): ClusterFile {
   const rebuilt = rebuildClusterFile(path)
   if (rebuilt === undefined) return newFile
@@ -214,15 +221,15 @@ function checkBrokers(count = defaultBrokers): void {
 }
 
 export function takeLock(path: string, lock: (path: string) => DataDirectoryLock | undefined): DataDirectoryLock {
-  let held: DataDirectoryLock | undefined
+  let directoryLock: DataDirectoryLock | undefined
   try {
-    held = lock(join(path, '.lock'))
+    directoryLock = lock(join(path, '.lock'))
   } catch (error) {
     throw new DataDirectoryError(`${describeWriteError(error, `cannot write to ${path}`)}; --data chooses another directory`)
   }
-  if (held === undefined)
+  if (directoryLock === undefined)
     throw new DataDirectoryError(`${path} is in use by another Brokerbench: stop it, or choose another directory with --data`)
-  return held
+  return directoryLock
 }
 
 function makeWritable(path: string): void {
@@ -255,28 +262,28 @@ interface RebuiltCluster {
  * start. Returns undefined if there are no brokers. Throws an Error with one sentence if the files belong to several clusters.
  */
 function rebuildClusterFile(dataDirectory: string): RebuiltCluster | undefined {
-  const present = brokersIn(dataDirectory)
-  const [first] = present
+  const brokerFolders = listBrokerFolders(dataDirectory)
+  const [first] = brokerFolders
   if (first === undefined) return undefined
-  const foreign = present.find(it => it.clusterId !== first.clusterId)
-  if (foreign !== undefined)
+  const outsider = brokerFolders.find(it => it.clusterId !== first.clusterId)
+  if (outsider !== undefined)
     throw new Error(
-      `cluster.json is damaged, and ${first.folder} and ${foreign.folder} belong to different clusters: move one of them elsewhere`,
+      `cluster.json is damaged, and ${first.folder} and ${outsider.folder} belong to different clusters: move one of them elsewhere`,
     )
-  const voters = latestVoters(present.map(it => join(it.folder, '__cluster_metadata-0')))
+  const voters = findLatestVoters(brokerFolders.map(it => join(it.folder, '__cluster_metadata-0')))
   const isVoter = (brokerId: number) => voters === undefined || voters.has(brokerId)
   return {
     clusterId: first.clusterId,
-    brokers: present.filter(it => isVoter(it.brokerId)).length,
+    brokers: brokerFolders.filter(it => isVoter(it.brokerId)).length,
     voterDirectoryIds: [...(voters?.values() ?? [])].sort((a, b) => a.id - b.id).flatMap(voter => voter.directoryId ?? []),
-    added: present
+    added: brokerFolders
       .filter(it => !isVoter(it.brokerId))
       .map(({ brokerId }) => ({ brokerId, port: Math.min(defaultPort + brokerId - 1, 65_535) })),
   }
 }
 
-/** Sorted by broker id. */
-function brokersIn(dataDirectory: string) {
+/** Lists the `broker-<id>` folders that have a cluster id in their `meta.properties`, sorted by broker id. */
+function listBrokerFolders(dataDirectory: string) {
   return readdirSync(dataDirectory)
     .flatMap(name => {
       const brokerId = Number(/^broker-(\d+)$/.exec(name)?.[1] ?? Number.NaN)
@@ -293,23 +300,23 @@ function brokersIn(dataDirectory: string) {
  * The newest voters record in any copy of the metadata log. Undefined for clusters with static voters, whose list is in the
  * configuration.
  */
-function latestVoters(logFolders: readonly string[]): VoterSet | undefined {
+function findLatestVoters(logFolders: readonly string[]): VoterSet | undefined {
   let latest: { readonly offset: number; readonly voters: VoterSet } | undefined
   for (const folder of logFolders.filter(it => existsSync(it)))
     for (const name of readdirSync(folder)) {
       const snapshot = parseCheckpointFileName(name)
       if (snapshot === undefined && parseSegmentFileName(name)?.kind !== '.log') continue
-      // A snapshot replaces the log up to the offset in its name.
+      // A snapshot replaces the log before the offset in its name, so its voters count as written at the last offset that it covers.
       const snapshotOffset = snapshot && snapshot.endOffset - 1
-      for (const found of votersIn(readFileSync(join(folder, name)))) {
-        const offset = snapshotOffset ?? found.offset
-        if (latest === undefined || offset >= latest.offset) latest = { offset, voters: found.voters }
+      for (const votersRecord of readVotersRecords(readFileSync(join(folder, name)))) {
+        const offset = snapshotOffset ?? votersRecord.offset
+        if (latest === undefined || offset >= latest.offset) latest = { offset, voters: votersRecord.voters }
       }
     }
   return latest?.voters
 }
 
-function* votersIn(bytes: Uint8Array) {
+function* readVotersRecords(bytes: Uint8Array) {
   for (const batch of batchesIn(bytes)) {
     if (!batchIsControl(batch, 0)) continue
     for (const record of recordsOf(batch, nodeCompression)) {

@@ -1,7 +1,8 @@
 // Keeps a timeline of events for each connection in use. The events come from:
 // - a remote cluster: polling (see `startSamplerSources`);
 // - the local cluster: its metadata log and the events that its brokers log (see `startLocalSources`);
-// - an opened log directory: its metadata log alone.
+// - a broker's log directory that the user has opened offline: its metadata log alone.
+// A `Timeline` collects and stores events, and a `TimelineView` serves them to the UI. The sampler polls a cluster while it is in use.
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import { openDayFiles } from './day-files.ts'
 import { EventStore } from './event-store.ts'
@@ -21,8 +22,9 @@ const pollIntervalMs = 1_000
 const storageIsFull = 'Today’s events have reached their size limit, so only warnings and errors are being stored.'
 
 export interface TimelinesOptions {
+  /** The folder in which a connection's events are stored, in one file per day. */
   readonly folderOf: (connection: string) => string
-  /** Undefined for all but the local cluster. */
+  /** The host that runs the local cluster's brokers. Undefined for any other connection. */
   readonly hostOf: (connection: string) => ClusterHost | undefined
   /** The metadata log of an opened directory; undefined for clusters. */
   readonly metadataLogOf: (connection: string) => string | undefined
@@ -99,27 +101,31 @@ function startCollecting(connection: string, cluster: SampledCluster, options: T
   const view: TimelineView = {
     window: request => timeline.window(request),
     follow: (filter, signal) => timeline.follow(filter, signal),
+    // A gap is a sentence that tells the user which events may be missing.
     listGaps: () => [...sources.listGaps(), ...(store.isFull ? [storageIsFull] : [])],
   }
   return { timeline, view }
 }
 
+/** Adds an event for each reset of a group's offsets that the sampler notices. */
 async function followResets(timeline: Timeline, { sampler }: SampledCluster): Promise<void> {
   for await (const reset of sampler.resets.read(sampler.stopped)) timeline.add(fromReset(reset))
 }
 
 /** The timeline of an opened directory: its whole metadata log, read on demand. */
 function createDirectoryTimeline(metadataLog: string, nowMs: () => number): TimelineView {
+  // The tail starts at offset 0, and each `read` reports what has happened since the previous one.
   const tail = tailMetadataLog([metadataLog], 0)
   const events = new Map<number, TimelineEvent>()
   // These events are never written to disk, so no size limit applies.
   const isOverBudget = false
-  let id = 0
-  const combiner = createEventCombiner(event => ({ id: ++id, ...event }))
+  let lastId = 0
+  // The combiner merges bursts of similar events into one. The callback gives each new event its id.
+  const combiner = createEventCombiner(event => ({ id: ++lastId, ...event }))
   return {
     window(request) {
-      // A directory has no live brokers that could end an event, so each event is shown as a single moment.
       const reports = (tail.read()?.reports ?? []).flatMap(it => ('event' in it ? it : []))
+      // An open event is ongoing, such as a broker that is down. Nothing could end it here, so each event is shown as a single moment.
       const instantReports = reports.map(it => ({ ...it, event: { ...it.event, isOpen: false } }))
       for (const event of combiner.take(instantReports, isOverBudget)) events.set(event.id, event)
       const oldestMs = [...events.values()].reduce((oldest, it) => Math.min(oldest, it.atMs), Infinity)

@@ -1,15 +1,17 @@
-// Remembers which records the user has selected, when only a part of the first topic is compared with the second. A link is what
-// identifies a record in both topics, such as its key.
+// A comparison checks whether the records of a first topic have been copied to a second. If the user compares only some records of the
+// first topic, this remembers which. A link is what identifies a record in both topics, such as its key. A position is a single number
+// for a record's partition and offset in the first topic.
 import { refused } from '../../base/failures.ts'
 import { countOffsets } from '../search/record-selection.ts'
 import { LinkHash } from './link-hash.ts'
 import { PositionEncoder } from './position-encoder.ts'
 import type { LinkedTopic, LinkListener, LinkReading } from './linked-topic.ts'
 
+/** Reads a topic's records, and calls `onLink` for each one that has a link. Resolves with a summary of what was read. */
 export type ReadLinks = (topic: LinkedTopic, onLink: LinkListener['onLink']) => Promise<LinkReading>
 
 export interface SelectedRecords extends LinkReading {
-  /** Takes a position from a `PositionEncoder` of the whole first topic. */
+  /** Whether the record at this position is selected. */
   readonly has: (position: number) => boolean
   /** Whether the comparison needs the records with this link. That is true for every link of a selected record, and for some others. */
   readonly isLinkNeeded: (link: LinkHash) => boolean
@@ -25,7 +27,10 @@ const sampledLinkCount = 100_000
 const hashPrefixBits = 27
 const getHashPrefix = (link: LinkHash): number => link.high >>> (32 - hashPrefixBits)
 
-/** Reads the selected records, and remembers their positions and links. `read` updates `currentLink` for each record. */
+/**
+ * Reads the selected records, and remembers their positions and links. The first two arguments are both the first topic: limited to the
+ * selection, and whole. Before each callback, `read` overwrites `currentLink` with the hash of that record's link.
+ */
 export async function readSelectedRecords(
   selected: LinkedTopic,
   { resolved: wholeTopic }: LinkedTopic,
@@ -34,6 +39,7 @@ export async function readSelectedRecords(
 ): Promise<SelectedRecords> {
   const readablePartitions = new Set(wholeTopic.ranges.map(({ partition }) => partition))
   if (selected.resolved.ranges.some(({ partition }) => !readablePartitions.has(partition)))
+    // `unreadable` is a note that names the partitions which cannot be read.
     throw refused(`${selected.selection.topic} ${wholeTopic.unreadable}`)
   const encoder = new PositionEncoder(wholeTopic.ranges)
   const offsetCount = countOffsets(wholeTopic.ranges)

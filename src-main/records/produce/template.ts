@@ -1,3 +1,4 @@
+// Templates for generated records. For example, `order-{{counter}} from {{city}}` may render as `order-1 from Oslo`.
 import { badInput } from '../../base/failures.ts'
 import { pickOne, randomWholeNumber, type NextFraction } from '../../base/random.ts'
 import { placeholderPattern, placeholders } from '../../shared/placeholders.ts'
@@ -15,7 +16,7 @@ export interface TemplateContext {
 export type Template = (context: TemplateContext) => string
 
 /** The longest text that one placeholder may create. */
-const repeatsMax = 100_000
+const placeholderCharsMax = 100_000
 /** The longest text that all placeholders together may create, because a few kilobytes of them can expand to gigabytes. */
 const renderedCharsMax = 67_108_864
 /** The maximum total length of a preview's texts. */
@@ -23,15 +24,15 @@ const previewedCharsMax = 8_388_608
 
 /**
  * Compiles a text with placeholders: `{{name arguments}}`. Double braces without a name stay as they are. Throws BAD_INPUT for an
- * unknown name or invalid arguments.
+ * unknown name or invalid arguments. `fieldName` says in error messages which text this is.
  */
-export function compileTemplate(text: string, where: string, charsMax = renderedCharsMax): Template {
+export function compileTemplate(text: string, fieldName: string, charsMax = renderedCharsMax): Template {
   const parts: (string | Template)[] = []
   let from = 0
   for (const match of text.matchAll(placeholderPattern)) {
-    const [whole, name, argument] = match
-    parts.push(text.slice(from, match.index), placeholder(name as string, (argument ?? '').trim(), where))
-    from = match.index + whole.length
+    const [matchedText, name, argumentText] = match
+    parts.push(text.slice(from, match.index), compilePlaceholder(name as string, (argumentText ?? '').trim(), fieldName))
+    from = match.index + matchedText.length
   }
   parts.push(text.slice(from))
   if (parts.length === 1) return () => text
@@ -40,121 +41,133 @@ export function compileTemplate(text: string, where: string, charsMax = rendered
     const rendered = parts.map(part => {
       const piece = typeof part === 'string' ? part : part(context)
       length += piece.length
-      if (length > charsMax) throw badInput(`${where} is too long: its placeholders expand to more than ${charsMax} characters`)
+      if (length > charsMax)
+        throw badInput(`${fieldName} is too long: its placeholders expand to more than ${charsMax} characters`)
       return piece
     })
     return rendered.join('')
   }
 }
 
-function placeholder(name: string, argument: string, where: string): Template {
-  const make = Object.hasOwn(factories, name) ? factories[name] : undefined
-  const known = placeholders.find(it => it.name === name)
-  if (make === undefined || known === undefined)
-    throw badInput(`${where}: unknown placeholder {{${name}}}`, `Available: ${placeholders.map(it => it.name).join(', ')}.`)
-  const template = make(argument === '' ? [] : argument.split(/\s+/), argument)
-  if (template === undefined) throw badInput(`${where}: {{${name} ${argument}}} is not valid`, `Write it {{${known.usage}}}.`)
+function compilePlaceholder(name: string, argumentText: string, fieldName: string): Template {
+  const factory = Object.hasOwn(factories, name) ? factories[name] : undefined
+  const documentation = placeholders.find(it => it.name === name)
+  if (factory === undefined || documentation === undefined)
+    throw badInput(`${fieldName}: unknown placeholder {{${name}}}`, `Available: ${placeholders.map(it => it.name).join(', ')}.`)
+  const template = factory(argumentText === '' ? [] : argumentText.split(/\s+/), argumentText)
+  if (template === undefined)
+    throw badInput(`${fieldName}: {{${name} ${argumentText}}} is not valid`, `Write it {{${documentation.usage}}}.`)
   return template
 }
 
-/** Undefined if the arguments are invalid. */
-type PlaceholderFactory = (argument: readonly string[], whole: string) => Template | undefined
+/** Compiles one placeholder, given its arguments both split at whitespace and as one text. Returns undefined if they are invalid. */
+type PlaceholderFactory = (args: readonly string[], argumentText: string) => Template | undefined
 
-const numberOf = (text: string | undefined, other: number): number => (text === undefined ? other : Number(text))
+const parseNumberOr = (text: string | undefined, fallback: number): number => (text === undefined ? fallback : Number(text))
 const areIntegers = (...numbers: readonly number[]): boolean => numbers.every(Number.isSafeInteger)
 
-const plain =
+const withoutArguments =
   (render: Template): PlaceholderFactory =>
-  argument =>
-    argument.length === 0 ? render : undefined
+  args =>
+    args.length === 0 ? render : undefined
 
-const listed = (items: readonly string[]): PlaceholderFactory => plain(({ random }) => pickOne(random, items))
+const pickFrom = (items: readonly string[]): PlaceholderFactory => withoutArguments(({ random }) => pickOne(random, items))
 
-const words = (text: string): readonly string[] => text.trim().split(/\s+/)
+const splitWords = (text: string): readonly string[] => text.trim().split(/\s+/)
 
-const firstNames = words(`
+const firstNames = splitWords(`
   Ada Amina Anna Bao Carla Chidi Dmitri Elif Emma Farid Freya Grace Hana Hugo Ines Ivan Jae Jonas José Kofi Lea Liam Lucía Maja Mateo
   Mei Mohammed Nadia Noor Olga Omar Paula Priya Rosa Sami Sofia Søren Tariq Uma Viktor Wei Yara Yusuf Zoë`)
-const lastNames = words(`
+const lastNames = splitWords(`
   Abebe Andersson Bauer Becker Costa Diallo Dubois Eriksen Fischer García Haddad Hansen Ivanova Jansen Kaya Kim Kowalski Lindqvist
   López Mensah Müller Nakamura Nguyen Novák Okafor Olsen Patel Petrov Reyes Rossi Santos Schmidt Silva Singh Suzuki Tanaka Weber Zhang`)
-const cities = words(`
+const cities = splitWords(`
   Accra Amsterdam Athen Bangkok Berlin Bern Bogotá Brno Bruxelles Cairo Chennai Dakar Dublin Gdańsk Hanoi Helsinki Istanbul Jakarta
   København Lagos Leipzig Lima Lisboa London Lyon Malmö Milano Montréal Mumbai Nairobi Oslo Porto Praha Quito Rīga Seoul Sydney Tallinn
   Tokyo Toronto Utrecht Warszawa Wien Zürich`)
-const countries = words(
+const countries = splitWords(
   'AT AU BE BR CA CH CL CN CO CZ DE DK EE EG ES FI FR GB GH GR ID IE IN IT JP KE KR LV MX NG NL NO NZ PE PL PT SE SN TH TR US VN ZA',
 )
-const plainWords = words(`
+const plainWords = splitWords(`
   amber anchor apple arrow autumn basket beacon birch blossom bridge bright candle canvas cedar cloud cobalt copper coral dawn delta
   desert ember falcon feather field forest garden glacier granite harbour harvest hazel hollow island ivory jasper lantern lemon linen
   maple marble meadow mellow mirror morning mountain nectar north ocean olive orchard paper pebble pepper pine planet quartz quiet rain
   river saffron sail silver spring stone summer sunset thunder timber tulip valley velvet violet walnut water willow winter`)
 
 const factories: Readonly<Record<string, PlaceholderFactory>> = {
-  counter(argument) {
-    const first = numberOf(argument[0], 1)
-    const step = numberOf(argument[1], 1)
-    return argument.length <= 2 && areIntegers(first, step) ? ({ index }) => String(first + index * step) : undefined
+  // {{counter [first] [step]}}
+  counter(args) {
+    const first = parseNumberOr(args[0], 1)
+    const step = parseNumberOr(args[1], 1)
+    return args.length <= 2 && areIntegers(first, step) ? ({ index }) => String(first + index * step) : undefined
   },
-  random(argument) {
-    const from = Number(argument[0])
-    const to = Number(argument[1])
-    const isRange = argument.length === 2 && areIntegers(from, to, to - from) && from <= to
+  // {{random from to}}
+  random(args) {
+    const from = Number(args[0])
+    const to = Number(args[1])
+    const isRange = args.length === 2 && areIntegers(from, to, to - from) && from <= to
     return isRange ? ({ random }) => String(randomWholeNumber(random, from, to)) : undefined
   },
-  decimal(argument) {
-    const from = Number(argument[0])
-    const to = Number(argument[1])
-    const digits = numberOf(argument[2], 2)
-    const isRange = [2, 3].includes(argument.length) && Number.isFinite(to - from) && from <= to
+  // {{decimal from to [digits]}}
+  decimal(args) {
+    const from = Number(args[0])
+    const to = Number(args[1])
+    const digits = parseNumberOr(args[2], 2)
+    const isRange = [2, 3].includes(args.length) && Number.isFinite(to - from) && from <= to
     if (!isRange || !areIntegers(digits) || digits < 0 || digits > 15) return undefined
     return ({ random }) => (from + random() * (to - from)).toFixed(digits)
   },
-  pick(_argument, whole) {
-    const choices = whole.split('|').map(choice => choice.trim())
-    return whole === '' ? undefined : ({ random }) => pickOne(random, choices)
+  // {{pick a|b|c}}
+  pick(_args, argumentText) {
+    const choices = argumentText.split('|').map(choice => choice.trim())
+    return argumentText === '' ? undefined : ({ random }) => pickOne(random, choices)
   },
-  uuid: plain(({ random }) => uuidOf(random)),
-  hex: repeated(2, '0123456789abcdef'),
-  letters: repeated(1, 'abcdefghijklmnopqrstuvwxyz0123456789'),
-  boolean: listed(['true', 'false']),
-  now: plain(({ nowMs }) => new Date(nowMs).toISOString()),
-  epoch: plain(({ nowMs }) => String(nowMs)),
-  firstName: listed(firstNames),
-  lastName: listed(lastNames),
-  email: plain(({ random }) => `${ascii(pickOne(random, firstNames))}.${ascii(pickOne(random, lastNames))}@example.org`),
-  city: listed(cities),
-  country: listed(countries),
-  word: listed(plainWords),
-  sentence(argument) {
-    const count = numberOf(argument[0], 8)
-    if (argument.length > 1 || !areIntegers(count) || count < 1 || count > 10_000) return undefined
-    return ({ random }) => sentence(random, count)
+  uuid: withoutArguments(({ random }) => generateUuid(random)),
+  // {{hex bytes}} has two characters per byte, and {{letters count}} has one per letter.
+  hex: generateCharacters(2, '0123456789abcdef'),
+  letters: generateCharacters(1, 'abcdefghijklmnopqrstuvwxyz0123456789'),
+  boolean: pickFrom(['true', 'false']),
+  now: withoutArguments(({ nowMs }) => new Date(nowMs).toISOString()),
+  epoch: withoutArguments(({ nowMs }) => String(nowMs)),
+  firstName: pickFrom(firstNames),
+  lastName: pickFrom(lastNames),
+  email: withoutArguments(
+    ({ random }) => `${toLowerAscii(pickOne(random, firstNames))}.${toLowerAscii(pickOne(random, lastNames))}@example.org`,
+  ),
+  city: pickFrom(cities),
+  country: pickFrom(countries),
+  word: pickFrom(plainWords),
+  // {{sentence [words]}}
+  sentence(args) {
+    const count = parseNumberOr(args[0], 8)
+    if (args.length > 1 || !areIntegers(count) || count < 1 || count > 10_000) return undefined
+    return ({ random }) => generateSentence(random, count)
   },
-  line: plain(({ line }) => line),
+  line: withoutArguments(({ line }) => line),
 }
 
-function repeated(perUnit: number, alphabet: string): PlaceholderFactory {
-  return argument => {
-    const count = Number(argument[0]) * perUnit
-    if (argument.length !== 1 || !areIntegers(count) || count < 1 || count > repeatsMax) return undefined
+function generateCharacters(charsPerUnit: number, alphabet: string): PlaceholderFactory {
+  return args => {
+    const count = Number(args[0]) * charsPerUnit
+    if (args.length !== 1 || !areIntegers(count) || count < 1 || count > placeholderCharsMax) return undefined
     return ({ random }) => Array.from({ length: count }, () => alphabet[Math.floor(random() * alphabet.length)]).join('')
   }
 }
 
 /** Generates a version 4 UUID. */
-function uuidOf(random: NextFraction): string {
+function generateUuid(random: NextFraction): string {
   const digits = Array.from({ length: 32 }, () => randomWholeNumber(random, 0, 15).toString(16))
+  // These two digits hold the version and the variant.
   digits[12] = '4'
   digits[16] = '89ab'[randomWholeNumber(random, 0, 3)] as string
   return digits.join('').replace(/^(.{8})(.{4})(.{4})(.{4})(.{12})$/, '$1-$2-$3-$4-$5')
 }
 
-const ascii = (name: string): string =>
+/** Removes accents: `Søren` becomes `soren`, and `José` becomes `jose`. */
+const toLowerAscii = (name: string): string =>
   name.normalize('NFD').replace(/\p{M}/gu, '').replaceAll('ø', 'o').replaceAll('ł', 'l').toLowerCase()
 
-function sentence(random: NextFraction, count: number): string {
+function generateSentence(random: NextFraction, count: number): string {
   const text = Array.from({ length: count }, () => pickOne(random, plainWords)).join(' ')
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`
 }

@@ -29,6 +29,7 @@ export interface ReaderOptions {
 }
 
 type StartRequest = Omit<StartOffsetsRequest, 'topic' | 'isolation' | 'partitions'> & {
+  /** Null means all partitions. */
   readonly partitions: readonly number[] | null
 }
 
@@ -64,9 +65,9 @@ export class TopicReader implements PartitionSource {
   readonly #source: PartitionSource
   /** The partitions whose start and end offsets could not be listed. A successful fetch does not close these gaps. */
   readonly #failedLookups = new Map<number, Gap>()
-  /** Notes that reading stops before the end of a partition, so that late records of a time range may be missed. */
+  /** The gaps of a time range whose read stops before the log end: records with out-of-order timestamps may follow. */
   readonly #earlyStops: Gap[] = []
-  /** Where each log started when this reader first saw it. Records that were deleted earlier are no gap. */
+  /** Where each log started when this reader first saw it. Records that were deleted earlier don't count as a gap. */
   readonly #logStarts = new Map<number, number>()
 
   constructor(client: KafkaClient, { topic, isolation, topicId }: ReaderOptions) {
@@ -133,7 +134,7 @@ export class TopicReader implements PartitionSource {
       known: this.known,
       onDeleted: (partition, from, to) => this.#gaps.noteDeleted(partition, from, to),
     }
-    // The cache is only used for partitions whose offsets this reader has seen.
+    // Ranges that were read earlier may be cached. The cache is only used for partitions whose offsets this reader has seen.
     const hasKnownOffsets = (partition: number) => this.#logStarts.has(partition)
     const cachedRanges = findCachedRanges(this.#client, this.#topic)
     try {
@@ -141,6 +142,7 @@ export class TopicReader implements PartitionSource {
       else await cachedRanges.read(request, hasKnownOffsets, readRanges)
     } catch (error) {
       if (error instanceof KafkaClientError && !reading.signal.aborted)
+        // The read has advanced `done` in each range to the first offset that it has not processed.
         for (const { partition, done, to } of reading.ranges) if (done < to) this.#gaps.noteFailure(partition, error)
       throw error
     }
@@ -204,6 +206,7 @@ export class TopicReader implements PartitionSource {
         for (const record of records) {
           // Records come in order, so a pending position before this record has none.
           while (isNextBefore(partition, record.offset)) yield [takeNext(), undefined]
+          // Any positions that are still before the next offset are those of this record.
           while (isNextBefore(partition, record.offset + 1)) yield [takeNext(), record]
         }
       }
@@ -219,6 +222,7 @@ export class TopicReader implements PartitionSource {
     this.#gaps.noteResponse(partition, result.endOffset, result.highWatermark ?? result.endOffset)
     const firstLogStart = this.#logStarts.get(partition) ?? result.startOffset
     this.#logStarts.set(partition, firstLogStart)
+    // This range is empty, and therefore ignored, unless records were deleted.
     this.#gaps.noteDeleted(partition, Math.max(offset, firstLogStart), result.startOffset)
   }
 
@@ -239,6 +243,7 @@ export class TopicReader implements PartitionSource {
         onUnreadable: ({ partition }, error) => gaps.noteFailure(partition, error),
       },
       async batches => {
+        // `skippedFrom` is set if records were deleted before they could be fetched.
         const { partition, skippedFrom, fromOffset } = batches
         if (skippedFrom !== undefined) gaps.noteDeleted(partition, skippedFrom, fromOffset)
         await receive(batches)

@@ -1,3 +1,4 @@
+// Selects the newest N records of a topic, by timestamp and across partitions: either among the matches of a search, or among all offsets.
 import type { RangeReading, ReadRange } from '../../../broker-core/client/reading/read-ranges.ts'
 import { badInput } from '../../base/failures.ts'
 import { formatCount } from '../../shared/text/numbers.ts'
@@ -19,9 +20,11 @@ export async function findNewestMatches<Match extends SearchPosition>(
   count: number,
   toMatch: (partition: number, record: LogRecord) => Match | undefined,
 ): Promise<Match[]> {
-  const filled = ranges.filter(it => it.fromOffset < it.toOffset)
-  const rounds = new SearchRounds<Match>({ ranges: filled, direction: 'newest', count, nowMs: () => performance.now() })
-  const settled: (readonly Match[])[] = []
+  const nonEmptyRanges = ranges.filter(it => it.fromOffset < it.toOffset)
+  // The search goes in rounds, each of which reads further back. `rounds` is told about every batch (`passed`) and every match (`found`).
+  // After a round, `settled` returns the matches that are certain, because no unread record can be newer.
+  const rounds = new SearchRounds<Match>({ ranges: nonEmptyRanges, direction: 'newest', count, nowMs: () => performance.now() })
+  const settledMatches: (readonly Match[])[] = []
   for (let round = rounds.next(); round.length > 0; round = rounds.next()) {
     await read(round, chunk =>
       search.read(chunk, {
@@ -32,9 +35,9 @@ export async function findNewestMatches<Match extends SearchPosition>(
         },
       }),
     )
-    settled.push(rounds.settled())
+    settledMatches.push(rounds.settled())
   }
-  return settled.flat()
+  return settledMatches.flat()
 }
 
 /** The position of every match is held in memory. */
@@ -42,7 +45,7 @@ const newestMatchesMax = 1_000_000
 
 /**
  * Narrows ranges to their newest `count` matches. If timestamps are out of order, an older match can lie between two newer ones;
- * the range is then split around it, unless it must stay contiguous.
+ * the range is then split around it, unless `isContiguous` is set. Matches for which `isCounted` is false are ignored.
  */
 export async function newestMatchRanges(
   source: ReadableRanges,
@@ -56,28 +59,36 @@ export async function newestMatchRanges(
       `at most the newest ${formatCount(newestMatchesMax)} records can be selected`,
       'Select by time or offsets instead.',
     )
+  // This collects every match that the search meets, including those that turn out not to be among the newest.
   const matches: SearchPosition[] = []
-  const newest = new Set(
+  const newestMatches = new Set(
     await findNewestMatches(source, search, count, (partition, record) => {
       if (record.damage !== undefined || !isCounted(partition, record)) return undefined
-      matches.push({ partition, offset: record.offset, timestampMs: record.timestampMs })
-      return matches.at(-1)
+      const match = { partition, offset: record.offset, timestampMs: record.timestampMs }
+      matches.push(match)
+      return match
     }),
   )
   const failure = search.failure()
   if (failure !== null) throw badInput(failure)
   const ranges: { partition: number; fromOffset: number; toOffset: number }[] = []
-  let current: (typeof ranges)[number] | undefined
+  let currentRange: (typeof ranges)[number] | undefined
   for (const match of matches.sort((a, b) => a.partition - b.partition || a.offset - b.offset)) {
     const { partition, offset } = match
-    if (!newest.has(match)) current = isContiguous ? current : undefined
-    else if (current?.partition === partition) current.toOffset = offset + 1
-    else ranges.push((current = { partition, fromOffset: offset, toOffset: offset + 1 }))
+    if (!newestMatches.has(match)) {
+      // An older match ends the range, so that the next one starts after it.
+      if (!isContiguous) currentRange = undefined
+    } else if (currentRange?.partition === partition) {
+      currentRange.toOffset = offset + 1
+    } else {
+      currentRange = { partition, fromOffset: offset, toOffset: offset + 1 }
+      ranges.push(currentRange)
+    }
   }
   return ranges
 }
 
-/** In the year 2248. Records with a later timestamp count as equally new. */
+/** The upper end of the bisection, in the year 2248. Records with a later timestamp count as equally new. */
 const timeMaxMs = 2 ** 43
 
 /**
@@ -90,23 +101,27 @@ export async function newestOffsets(
   count: number,
   offsetsAt: (timestampMs: number) => Promise<readonly number[]>,
 ): Promise<OffsetRange[]> {
-  const countFrom = (offsets: readonly number[]) =>
+  const countOffsetsFrom = (offsets: readonly number[]) =>
     ranges.reduce((sum, { toOffset }, index) => sum + toOffset - (offsets[index] ?? toOffset), 0)
+  // The bounds of the bisection, each with a start offset per range. Starting at `enough` gives at least `count` offsets (or all there
+  // are), and starting at `tooFew` gives fewer.
   let enough = { timeMs: 0, offsets: ranges.map(({ fromOffset, toOffset }) => Math.max(fromOffset, toOffset - count)) }
   let tooFew = { timeMs: timeMaxMs, offsets: ranges.map(({ toOffset }) => toOffset) }
-  while (countFrom(enough.offsets) > count && tooFew.timeMs - enough.timeMs > 1) {
+  while (countOffsetsFrom(enough.offsets) > count && tooFew.timeMs - enough.timeMs > 1) {
     const timeMs = Math.floor((enough.timeMs + tooFew.timeMs) / 2)
-    const found = await offsetsAt(timeMs)
+    const offsetsAtTime = await offsetsAt(timeMs)
+    // Clamp each offset between the two bounds.
     const highs = tooFew.offsets
-    const offsets = enough.offsets.map((low, index) => Math.min(Math.max(found[index] ?? low, low), highs[index] ?? low))
-    if (countFrom(offsets) >= count) enough = { timeMs, offsets }
+    const offsets = enough.offsets.map((low, index) => Math.min(Math.max(offsetsAtTime[index] ?? low, low), highs[index] ?? low))
+    if (countOffsetsFrom(offsets) >= count) enough = { timeMs, offsets }
     else tooFew = { timeMs, offsets }
   }
-  let missing = count - countFrom(tooFew.offsets)
+  // Start at `tooFew`, and extend one range after the other back towards `enough`, until there are `count` offsets.
+  let stillNeeded = count - countOffsetsFrom(tooFew.offsets)
   return ranges.map((range, index) => {
     const high = tooFew.offsets[index] ?? range.toOffset
-    const extra = Math.min(missing, high - (enough.offsets[index] ?? high))
-    missing -= extra
-    return { ...range, fromOffset: high - extra }
+    const takenCount = Math.min(stillNeeded, high - (enough.offsets[index] ?? high))
+    stillNeeded -= takenCount
+    return { ...range, fromOffset: high - takenCount }
   })
 }

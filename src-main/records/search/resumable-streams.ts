@@ -3,7 +3,7 @@
 // Example: the first worker reports 600 of 1,000 offsets and dies. The second is given the other 400, and its 100 are reported as 700.
 // A "gap" is a note that something could not be searched, and "coverage" is the list of a result's gaps.
 import type { ParsedOf } from '../../contract/contract.ts'
-import type { RecordRow, Cut } from '../../contract/views/records.ts'
+import type { RecordRow, Cut as PartitionOffsets } from '../../contract/views/records.ts'
 import type { DamageSummary, ScanEnd, ScanItem, ScanProgress, TailItem } from '../../contract/views/search.ts'
 import { createGap, findLastingGaps, fullCoverage, type Gap, isFailedRead, toCoverage } from '../../contract/coverage.ts'
 import { type ExplainedPart, mergeExplanations, noExplanation } from '../../shared/query/explanation.ts'
@@ -58,7 +58,7 @@ export function createResumableScan(request: ParsedScan): ResumableScan {
   let latest: Progress | undefined
   /** Positions of the hits sent so far, limited by `hitsMax` of the request. */
   const sentPositions = new Set<string>()
-  /** Excludes damaged rows, which are sent too but aren't matches. */
+  /** The number of matches sent so far. Rows for damaged batches are sent too, but don't count. */
   let matched = 0
   function takeNewRows(rows: readonly RecordRow[]): RecordRow[] {
     const newRows: RecordRow[] = []
@@ -89,7 +89,10 @@ export function createResumableScan(request: ParsedScan): ResumableScan {
   }
 }
 
-/** A new worker rereads what the previous one read after its last progress report, which must not be counted twice. */
+/**
+ * Adds the current worker's progress to that of the earlier ones. It rereads what its predecessor read after its last progress report,
+ * so `matched` is passed in, already free of duplicates, and `offsetsDone` is derived from what remains.
+ */
 function combineProgress(earlier: Progress, current: Progress, matched: number): Progress {
   const offsetsLeft = current.remaining.reduce((sum, { fromOffset, toOffset }) => sum + toOffset - fromOffset, 0)
   const offsetsDone = earlier.offsetsTotal - offsetsLeft
@@ -122,7 +125,7 @@ function combineDamage(earlier: DamageSummary | undefined, current: DamageSummar
 /** Combines the tails of successive workers, each resuming after a crashed one. */
 interface ResumableTail {
   /** Call it when a worker starts. Returns the offset of each partition at which it starts, or null to start with new records. */
-  from(): Cut | null
+  from(): PartitionOffsets | null
   /** Converts an item from the current worker into an item of the whole tail. Returns undefined for a duplicate. */
   take(item: TailItem): TailItem | undefined
 }
@@ -133,11 +136,11 @@ interface TailTotals {
   readonly seenCount: number
   /** The reasons why some records are not shown. */
   readonly gaps: readonly Gap[]
-  /** The merged explanation of the query. */
+  /** Hints that explain the query's result, such as that no record has a field which it names. */
   readonly hints: ExplainedPart
 }
 
-export function createResumableTail(startOffsets: Cut | null = null): ResumableTail {
+export function createResumableTail(startOffsets: PartitionOffsets | null = null): ResumableTail {
   let resumeOffsets = startOffsets
   let knownPartitionCount = 0
   let allWorkers: TailTotals = { seenCount: 0, gaps: fullCoverage.gaps, hints: { scanned: 0, explanation: noExplanation } }
@@ -180,7 +183,7 @@ function mergeWithEarlier(earlier: TailTotals, item: RowsItem): { readonly item:
   }
 }
 
-/** A new worker finds out by itself which partitions are unreadable or held back now. */
+/** Gaps for failed reads and open transactions are not carried over, because the new worker reports them again if they persist. */
 const outlastsWorker = (gap: Gap): boolean => !isFailedRead(gap) && gap.reason !== 'open-transaction'
 
 /**

@@ -18,16 +18,18 @@ import { formatQuotedList } from '../../shared/text/lists.ts'
 /** How many values are sampled to detect the fields. */
 const sampleMax = 100
 
-/** Opens a file of JSON values: either exported records, or objects each of which becomes the value of a record. */
+/** Opens a JSON file for import. `keep` says whether the records' partitions and timestamps are imported too. */
 export async function openJsonRecords(file: TextFile, options: ImportParseOptions, keep: KeepOptions): Promise<RecordFile> {
   const sample = await sampleFirstValues(file)
   const names = [...new Set(sample.flatMap(it => it.names))]
+  // `fields` names the JSON member for each part of a record. It is null in the options unless the user has chosen them.
   const detected = options.fields === null ? detectFields(sample, names) : { fields: options.fields, ambiguity: null }
   const times: TimesOfFile = { timeZone: options.timeZone ?? 'UTC', dateOrder: options.dateOrder, notes: new Set() }
   // If the sample has led to a confident guess, later lines must not contradict it.
   const rejectsUnknownFields = options.fields === null && detected.ambiguity === null
   const acceptedNames = new Set(names)
   const fields = dropUnusedFields(detected.fields, keep)
+  // This notices if exported records are not in the order of their original offsets, for a warning.
   const offsetOrder = new OffsetOrderCheck()
   const checkOffsetOrder = (members: JsonMembers, line: number) => {
     const partition = readMemberText(members, detected.fields.partition ?? '')
@@ -55,6 +57,7 @@ export async function openJsonRecords(file: TextFile, options: ImportParseOption
       for await (const value of readJsonValues(file)) yield { record: toRecord(value), line: value.number, bytes: value.bytes }
     },
     unclear: () => detected.ambiguity,
+    // Total rows and escaped formulas occur only in CSV files.
     findings: () => ({ warnings: [...times.notes], totalRowLine: null, apostropheLine: null }),
   }
 }
@@ -93,8 +96,9 @@ interface DetectedFields {
 const wholeValue: ImportedFields = { key: null, value: 'whole', headers: null, partition: null, timestamp: null }
 
 function detectFields(sample: readonly SampleValue[], names: readonly string[]): DetectedFields {
+  // `findFields` matches the names against those that known tools use. It returns undefined if none of them names a value.
   const matched = findFields(names)
-  // This may be the export of an empty topic.
+  // A file without values may be the export of an empty topic.
   if (sample.length === 0) return { fields: wholeValue, ambiguity: null }
   const firstLine = sample[0]?.line ?? 1
   // A member with a name such as "message" may just be a field of the value. It only counts as the value if there is a key too.
@@ -112,7 +116,10 @@ function detectFields(sample: readonly SampleValue[], names: readonly string[]):
   return { fields: matched.fields.key === null ? wholeValue : fields, ambiguity }
 }
 
-/** Rejects an unknown field that the sampled lines did not have, because the lines may not be exported records after all. */
+/**
+ * Throws for a name that is neither in the sample nor a known field of a record, because the lines may then not be exported records after
+ * all. Adds known fields to `acceptedNames`, so that they are checked only once.
+ */
 function rejectUnknownFields(names: Iterable<string>, acceptedNames: Set<string>): void {
   for (const name of names) {
     if (acceptedNames.has(name)) continue

@@ -20,7 +20,9 @@ export interface PreviewJob {
   readonly request: ParsedOf<'transfer.preview'>
   readonly path: string
   readonly timeZone: string
+  /** Turns keys, values and headers into text for display. */
   readonly decoding: Decoding
+  /** Checks whether records fit the format that the target topic already uses. */
   readonly check: WriteCheck
   readonly signal: AbortSignal
 }
@@ -43,10 +45,11 @@ export async function previewImport(job: PreviewJob): Promise<ImportPreview> {
   return {
     path,
     sizeBytes: file.file.sizeBytes,
+    // How the file is parsed, its field or column names, and any ambiguity that the user has to resolve before importing.
     reading: file.reading,
     names: file.names,
     unclear: file.unclear(),
-    // An encoding that the format check offers takes precedence.
+    // `encodeAs` lets the user choose to encode the records. If `formatCheck` has an `encodeAs` too, it overwrites this one.
     ...(canRestoreEncoding(request, firstRecords) && { encodeAs: 'in the exported topic' }),
     ...formatCheck,
     warnings: [
@@ -56,6 +59,7 @@ export async function previewImport(job: PreviewJob): Promise<ImportPreview> {
       ...(request.keepTimestamp ? warnOfTimes(shownRecords) : []),
       ...fileWarnings,
     ],
+    // The lines of a spreadsheet's total row, and of the first formula that is escaped with an apostrophe.
     totalRowLine,
     apostropheLine,
     problem: problem === null ? null : describeProblem(problem),
@@ -72,8 +76,8 @@ async function checkFormat(check: WriteCheck, firstRecords: readonly ReadRecord[
 }
 
 /**
- * An export may say how its records were encoded, in their `envelopes`. The user is then offered to encode them in the same way, even if
- * the format check has no warning, as for an empty target topic.
+ * In an exported file, a record's `envelopes` name the schemas with which it was encoded. The user can then have it encoded in the same
+ * way. This is offered even if the format check has no warning, for example because the target topic is empty.
  */
 const canRestoreEncoding = (request: PreviewJob['request'], firstRecords: readonly ReadRecord[]): boolean =>
   request.encode !== true && firstRecords.some(it => it.record.envelopes !== undefined)
@@ -81,6 +85,7 @@ const canRestoreEncoding = (request: PreviewJob['request'], firstRecords: readon
 const describeProblem = ({ message, failure: { hint } }: FailureError): string =>
   hint === undefined ? `${message}.` : `${message}. ${hint}`
 
+/** Warns if the records in the file are not in the order of their original offsets. */
 function warnOfOrder({ offsetOrder }: RecordFile): string[] {
   const warning = offsetOrder?.warning
   return warning === undefined ? [] : [`${warning}. To keep the original order, export as Raw.`]

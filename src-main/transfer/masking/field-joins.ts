@@ -11,6 +11,7 @@ import type { TopicSurvey } from './survey/survey.ts'
 
 export type FieldPair = readonly [FieldNode, FieldNode]
 
+/** Matches paths such as `key`, `key.id` and `key[]`. */
 export const isInKey = ({ path }: FieldNode): boolean => /^key(?:$|[.[])/.test(path)
 
 /** Whether the field is in the record's key, is the key of a map, or has a name such as `customerId`. */
@@ -26,6 +27,7 @@ export const areUsuallyEqual = (left: FieldNode, right: FieldNode, equalRecords:
 
 /** Finds the fields that repeat each other within a record, such as the key and an id. */
 export function findRepeatedFields({ equalCounts }: TopicSurvey): FieldPair[] {
+  // For each pair of fields, `equalCounts` has the number of records in which their values were equal.
   const pairs: FieldPair[] = []
   for (const [node, counts] of equalCounts)
     for (const [other, equalRecords] of counts)
@@ -41,7 +43,10 @@ function mayRepeatByChance(node: FieldNode, other: FieldNode): boolean {
   return hasMostlyLowEntropy(node.stats) && node.stats.distinct.count < variedValuesMin
 }
 
-/** Sets `isMasked` on each field that repeats a masked one, because it would reveal it. If a rule keeps the field, it gets a warning. */
+/**
+ * Sets `isMasked` on each field that repeats a masked one, because it would otherwise reveal that value. If a rule says to leave the field
+ * unmasked, it gets a warning instead.
+ */
 export function maskRepetitions(pairs: readonly FieldPair[]): void {
   // Equal fields are only paired with the first of them: for a, b and c, the pairs are (a, b) and (a, c). If b is masked, it takes
   // one round to mask a, and possibly a second one to mask c.
@@ -67,6 +72,7 @@ interface ComparedField {
 }
 
 function describeField(node: FieldNode): ComparedField {
+  // A step that only names a type, such as MongoDB's `$oid` in `id.$oid`, is not the field's name.
   const lastStep = withoutTypeWrapper(node.path).replace(/^.*\./, '')
   return { node, isId: isIdField(node), isKey: isInKey(node), name: normalizeName(lastStep) }
 }
@@ -146,6 +152,7 @@ interface Overlap {
   readonly share: number
 }
 
+/** `distinct` is a sample of the hashes of a field's distinct values. */
 function measureOverlap(left: SurveyedFieldStats, right: SurveyedFieldStats, comparedCountMax: number): Overlap {
   const smaller = left.distinct.count <= right.distinct.count ? left : right
   const larger = smaller === left ? right : left
@@ -161,7 +168,7 @@ function measureOverlap(left: SurveyedFieldStats, right: SurveyedFieldStats, com
   return { count, share: count / Math.max(1, comparedCount) }
 }
 
-/** The share of the numbers between its lowest and its highest that a field has: 0.1 for 100 numbers between 1 and 1,000. */
+/** How densely a field's numbers fill their range: 0.1 for 100 distinct numbers between 1 and 1,000. */
 const measureDensity = ({ distinct, lowest, highest }: SurveyedFieldStats): number => distinct.count / (highest - lowest + 1)
 
 /** e^14 is about a million to one. */

@@ -7,6 +7,7 @@ import styles from './tree.module.css'
 interface ShortNameProps {
   /** The full name, which screen readers get. */
   readonly label: string
+  /** The same name, split into the parts by which it can be shortened. */
   readonly name: NameParts
 }
 
@@ -29,7 +30,10 @@ export function ShortName({ label, name }: ShortNameProps) {
   )
 }
 
-/** Unlike `useWidth`, forces no layout, so the browser can skip the rows that are out of view. Their width is 0 until they come near. */
+/**
+ * Returns a ref and the width of its element. It never forces a layout, so the browser can skip rows that are out of view. Their width is 0
+ * until they are scrolled near.
+ */
 function useObservedWidth() {
   const [widthPx, setWidthPx] = useState(0)
   const boxRef = useCallback((element: HTMLDivElement) => {
@@ -58,7 +62,7 @@ function measureCharacter(character: string): number {
   const { fontSize, fontFamily } = getComputedStyle(document.body)
   canvasContext.font = `${fontSize} ${fontFamily}`
   const { width } = canvasContext.measureText(character)
-  // Until the font has loaded, the width is that of a fallback font.
+  // The width is cached only once the font has loaded. Until then, it is that of a fallback font.
   if (document.fonts.check(canvasContext.font, character)) characterWidths.set(character, width)
   return width
 }

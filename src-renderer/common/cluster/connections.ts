@@ -8,7 +8,10 @@ interface Connections {
   readonly isKnown: boolean
 }
 
-/** All connections. The shell keeps this up to date. */
+/**
+ * All connections. The app's root component keeps this up to date. A connection's `kind` is `local` (the built-in cluster), `foreign` (an
+ * external cluster), `practice` (the cluster of a lab, which is an interactive lesson) or `directory` (a broker's log directory).
+ */
 export const useConnections = create<Connections>(() => ({ connections: [], isKnown: false }))
 
 export const useConnection = (id: string): ConnectionView | undefined =>
@@ -17,9 +20,14 @@ export const useConnection = (id: string): ConnectionView | undefined =>
 /** Whether lists may be incomplete: an external cluster silently omits resources that the principal may not describe. */
 export const useMayBeLimited = (id: string): boolean => useConnection(id)?.kind === 'foreign'
 
-/** The colour that marks the band and the tabs of a connection, as a CSS token. */
-export const connectionColour = ({ kind, colour, readOnly }: ConnectionView): string =>
-  `var(--${colour ?? (kind === 'local' ? 'accent' : readOnly ? 'info' : 'warn')})`
+/** Returns the CSS colour that marks a connection's banner and tabs: the one that the user chose, or else a default. */
+export const connectionColour = (connection: ConnectionView): string =>
+  `var(--${connection.colour ?? chooseDefaultColour(connection)})`
+
+function chooseDefaultColour({ kind, readOnly }: ConnectionView): string {
+  if (kind === 'local') return 'accent'
+  return readOnly ? 'info' : 'warn'
+}
 
 /** Why a connection is read-only, for tooltips, or undefined if it is not. */
 export function useReadOnlyReason(id: string): string | undefined {

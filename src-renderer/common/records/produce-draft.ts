@@ -1,3 +1,4 @@
+// Lets other pages prefill the Produce page of a topic, for example to edit and resend an existing record.
 import { create } from 'zustand'
 import type { InputOf } from '../../../src-main/contract/contract.ts'
 import type { Envelope, ProtobufMessage } from '../../../src-main/contract/envelope.ts'
@@ -13,53 +14,55 @@ export interface ProduceDraft {
   readonly headers: readonly { readonly name: string; readonly value: DraftText | null }[]
 }
 
+/** A key, a value or a header value. `text` represents its exact bytes in the given encoding. */
 export interface DraftText {
   readonly encoding: 'text' | 'json' | 'hex' | 'base64'
   readonly text: string
-  /** The same content in a form that is easier to edit. Unless the user changes it, `text` is sent. */
+  /** The same content in a form that is easier to edit, such as Avro decoded to JSON. Unless the user changes it, `text` is sent. */
   readonly edited?: EditedText
-  /** Why the decoded text is not offered. It completes "…because". */
+  /** Why the content can only be edited as raw bytes. The UI shows this after the word "because". */
   readonly whyBytes?: string
 }
 
+/** Decoded content, with everything that is needed to encode it again. */
 export interface EditedText {
   readonly encoding: NonNullable<InputOf<'records.produce'>['key']>['encoding']
   readonly text: string
   /** The name of the local schema for the encoding `schema`, or of the custom decoder for `custom`. */
   readonly schema?: string
-  /** For the encoding `registry`. */
+  /** The Schema Registry subject, for the encoding `registry`. */
   readonly subject?: string
-  /** For a subject with a Protobuf schema. */
+  /** The message type, if the subject has a Protobuf schema. */
   readonly message?: ProtobufMessage
-  /** The original's framing and schema. */
+  /** How the original record was serialized: its schema, and its wire format, such as a magic byte and a schema id. */
   readonly envelope?: Envelope
 }
 
-/** Drafts waiting for their Produce page. When there are more, the oldest is dropped. */
+/** The maximum number of drafts that wait for their Produce page. When there are more, the oldest is dropped. */
 const draftsMax = 8
 
 export const useProduceDrafts = create<{ readonly drafts: ReadonlyMap<string, ProduceDraft> }>(() => ({ drafts: new Map() }))
 
-const keyOf = (connection: string, topic: string): string => `${connection} ${topic}`
+const toDraftKey = (connection: string, topic: string): string => `${connection} ${topic}`
 
 /** Hands a draft to the Produce page of the topic. */
 export function setProduceDraft(connection: string, topic: string, draft: ProduceDraft): void {
   useProduceDrafts.setState(({ drafts }) => {
-    const key = keyOf(connection, topic)
-    const others = [...drafts].filter(([known]) => known !== key)
+    const key = toDraftKey(connection, topic)
+    const others = [...drafts].filter(([otherKey]) => otherKey !== key)
     return { drafts: new Map([...others, [key, draft] as const].slice(-draftsMax)) }
   })
 }
 
 /** Returns and removes the topic's pending draft. */
 export function takeProduceDraft(connection: string, topic: string): ProduceDraft | undefined {
-  const key = keyOf(connection, topic)
+  const key = toDraftKey(connection, topic)
   const draft = useProduceDrafts.getState().drafts.get(key)
   if (draft !== undefined)
-    useProduceDrafts.setState(({ drafts }) => ({ drafts: new Map([...drafts].filter(([known]) => known !== key)) }))
+    useProduceDrafts.setState(({ drafts }) => ({ drafts: new Map([...drafts].filter(([otherKey]) => otherKey !== key)) }))
   return draft
 }
 
 /** Re-renders when a draft arrives for the topic. */
 export const useProduceDraft = (connection: string, topic: string): ProduceDraft | undefined =>
-  useProduceDrafts(state => state.drafts.get(keyOf(connection, topic)))
+  useProduceDrafts(state => state.drafts.get(toDraftKey(connection, topic)))

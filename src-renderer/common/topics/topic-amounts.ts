@@ -4,10 +4,13 @@ import { texts } from '../texts.ts'
 
 const words = texts.amounts
 
-/** How many records a topic has, or several topics together. `records` counts offsets, and with gaps there are fewer records. */
+/**
+ * How many records a topic has, or several topics together. `records` is the end offsets minus the start offsets, or null if unknown.
+ * `hasGaps` means that compaction or transactions may have left offsets without a record, so that `records` is only an upper bound.
+ */
 export type RecordCount = Pick<TopicSummary, 'records' | 'hasGaps'>
 
-/** For example `655 records`. With gaps it is `up to 18,255 records`, because compaction may have left only a few of them. */
+/** Formats a count as `655 records`, or as `up to 18,255 records` if there are gaps. An estimate is rounded. */
 export function recordsText({
   records,
   hasGaps,

@@ -32,6 +32,7 @@ export function AccessPage({ connection }: { readonly connection: string }) {
   )
 }
 
+/** `matrix` shows who may do what, `clients` has settings for connecting, and `signIns` lists authentication attempts. */
 type View = 'matrix' | 'users' | 'acls' | 'quotas' | 'tokens' | 'clients' | 'signIns'
 
 /** The tab that handles each command palette action. */
@@ -61,21 +62,25 @@ interface ViewsProps {
 }
 
 function Views({ access, connection, reloadAccess }: ViewsProps) {
+  // `acls` is null if the user may not describe them (hidden), if the cluster lacks that API (unsupported), or if it has no authorizer.
   const { areRulesHidden = false, rules: acls, rulesUnsupported, topics, users } = access
+  const hasNoAuthorizer = acls === null && !areRulesHidden && rulesUnsupported === undefined
   const [view, setView] = useState<View>('matrix')
   const route = { kind: 'access', connection } as const
+  // Without ACLs there is no ACLs tab, so 'add-acl' leads to the matrix, which says why.
   useViewOfAction<View>(route, acls === null ? { ...viewByAction, 'add-acl': 'matrix' } : viewByAction, setView)
   usePageAction(route, 'show-client-settings', () => setView('clients'))
   const connectionInfo = useConnection(connection)
   const isLocal = connectionInfo?.kind === 'local'
   const showsIamNote = connectionInfo?.security?.mechanism === 'AWS_MSK_IAM' && (view === 'matrix' || view === 'acls')
-  const secured = useCall('local.security', isLocal ? {} : null, { refreshMs })
-  const permissions = useCall('local.permissions', isLocal && acls !== null ? {} : null, { refreshMs: activityRefreshMs })
-  const security = secured.data ?? undefined
-  const activity = permissions.data
-  const reload = async () => void (await Promise.all([reloadAccess(), secured.reload(), permissions.reload()]))
+  // Only the local cluster reports its security setup and its activity, such as denied requests. A request of null makes no call.
+  const securityCall = useCall('local.security', isLocal ? {} : null, { refreshMs })
+  const activityCall = useCall('local.permissions', isLocal && acls !== null ? {} : null, { refreshMs: activityRefreshMs })
+  const security = securityCall.data ?? undefined
+  const activity = activityCall.data
+  const reload = async () => void (await Promise.all([reloadAccess(), securityCall.reload(), activityCall.reload()]))
   const cluster = useAccessCluster(connection, security, reload)
-  const names = useMemo(() => users?.map(({ name }) => name) ?? [], [users])
+  const userNames = useMemo(() => users?.map(({ name }) => name) ?? [], [users])
   return (
     <ViewFrame tabs={buildTabs(access, security !== undefined)} view={view} onView={setView}>
       {showsIamNote && <p className={classes(styles.note, 'warn')}>{texts.iam}</p>}
@@ -83,16 +88,17 @@ function Views({ access, connection, reloadAccess }: ViewsProps) {
       {view === 'matrix' && rulesUnsupported !== undefined && (
         <EmptyState title={texts.unsupported}>{rulesUnsupported}</EmptyState>
       )}
-      {view === 'matrix' && acls === null && !areRulesHidden && rulesUnsupported === undefined && (
+      {view === 'matrix' && hasNoAuthorizer && (
         <UnsecuredCluster isLocal={isLocal} onSecured={() => reload().then(() => setView('clients'))} />
       )}
       {view === 'matrix' && acls !== null && (
         <Scroll>
+          {/* In learning mode, a user is temporarily allowed everything, so that the permissions it needs can be recorded. */}
           {activity !== undefined && (
-            <LearningStatus cluster={cluster} acls={acls} permissions={activity} reload={permissions.reload} />
+            <LearningStatus cluster={cluster} acls={acls} permissions={activity} reload={activityCall.reload} />
           )}
           {activity !== undefined && <Denials cluster={cluster} acls={acls} activity={activity} />}
-          <MatrixView acls={acls} activity={activity} topics={topics} users={names} administrator={security?.administrator} />
+          <MatrixView acls={acls} activity={activity} topics={topics} users={userNames} administrator={security?.administrator} />
         </Scroll>
       )}
       {view === 'users' && <UsersView cluster={cluster} users={users} />}
@@ -115,7 +121,7 @@ function Views({ access, connection, reloadAccess }: ViewsProps) {
           connection={connection}
           learning={activity.learning}
           users={users ?? []}
-          onStarted={() => permissions.reload().then(() => setView('matrix'))}
+          onStarted={() => activityCall.reload().then(() => setView('matrix'))}
         />
       )}
     </ViewFrame>

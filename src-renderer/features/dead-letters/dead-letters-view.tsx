@@ -1,5 +1,7 @@
 // The Dead letters view of a topic. The upper table lists causes, which are the exceptions that made records fail. The lower
 // table lists the records of the selected cause, with a panel for the selected record.
+// The records come from a `scan` of the topic, one page at a time. `scan.end` is its summary, and is undefined while the scan is running.
+// To replay a record is to produce it again, so that its consumer gets another try.
 import { useMemo, useState } from 'react'
 import type { DeadLetterRow } from '../../../src-main/contract/views/dead-letters.ts'
 import { useReadOnlyReason } from '../../common/cluster/connections.ts'
@@ -33,6 +35,7 @@ export interface DeadLettersViewProps {
   readonly topic: string
   /** The editor of the Produce page. */
   readonly Editor: Editor
+  /** Whether the record inspector is open. It then follows the selected record. */
   readonly isInspecting: boolean
   readonly onInspect: (letter: DeadLetterRow) => void
 }
@@ -105,6 +108,7 @@ export function DeadLettersView(props: DeadLettersViewProps) {
   )
 }
 
+/** The search box. Typed text (`query.narrowing`) filters the loaded records at once, and Enter scans the topic again with the query. */
 const DeadLettersQuery = ({
   listing: { query, scan, matchingCauses },
   ...source
@@ -132,6 +136,7 @@ function NoDeadLetters({ listing: { query } }: { readonly listing: DeadLetterLis
   return <EmptyState title={texts.noMatch} />
 }
 
+/** The headline, and the buttons for paging. `pageBefore` has the offsets before which this page ends; it is null for the newest page. */
 function DeadLettersHead({ listing: { scan, allCauses, pageBefore, loadPage, query } }: { readonly listing: DeadLetterListing }) {
   const { filter } = query
   const { end, offsetsDone, offsetsTotal } = scan
@@ -191,12 +196,14 @@ function Notices({
 interface CauseProps extends DeadLettersViewProps {
   readonly cause: CauseGroup
   readonly listing: DeadLetterListing
+  /** The rows whose checkboxes are checked. */
   readonly marks: RowMarks
   readonly onReplay: (selection: ReplaySelection) => void
 }
 
 const recordTexts = texts.recordList
 
+/** Returns why no replay can start right now, or undefined if one can. */
 function findBusyReason({ scan, replayRun }: DeadLetterListing): string | undefined {
   if (scan.end === undefined) return texts.waiting
   return replayRun === undefined ? undefined : texts.run.isRunning
@@ -273,13 +280,15 @@ function RecordsOfCause({ connection, topic, cause, listing, marks, isInspecting
   )
 }
 
+const millisecondsPattern = /\.\d{3}$/
+
 const timeColumn = <Row,>(id: string, title: string, timeZone: string, atMs: (row: Row) => number): Column<Row> => ({
   id,
   title,
   widthPx: 164,
   mono: true,
   value: atMs,
-  render: row => recordTime(atMs(row), timeZone).text.replace(/\.\d{3}$/, ''),
+  render: row => recordTime(atMs(row), timeZone).text.replace(millisecondsPattern, ''),
 })
 
 const countColumn = (id: string, title: string, value: (cause: CauseGroup) => number | null): Column<CauseGroup> => ({
@@ -297,6 +306,7 @@ const noTimestamp = -1
 const findFirstFailureMs = ({ records }: CauseGroup): number => records.at(-1)?.atMs ?? noTimestamp
 const findLastFailureMs = ({ records }: CauseGroup): number => records[0]?.atMs ?? noTimestamp
 
+/** A narrow table hides the columns that have `spare`, lowest number first. */
 function causeColumns(timeZone: string, isHistoryKnown: boolean): Column<CauseGroup>[] {
   const causeTexts = texts.causeList
   return [
@@ -316,6 +326,7 @@ function causeColumns(timeZone: string, isHistoryKnown: boolean): Column<CauseGr
 const stateTones = { sent: 'good', perhaps: 'warn', again: 'bad' } as const
 
 function recordColumns(timeZone: string, replaysById: ReplaysById, hasFailedAgain: boolean): Column<DeadLetterRow>[] {
+  // `replayOf` is set on a dead-letter record that is itself the result of a replay.
   const findReplayState = ({ id, replayOf }: DeadLetterRow) => {
     const replay = replaysById.get(id)
     if (replay !== undefined) return replay.state

@@ -34,7 +34,7 @@ const views = connectorViews.map(value => ({ value, label: words.views[value] })
 export function ConnectorPage({ route }: { readonly route: RouteOf<'connector'> }) {
   const { connection, connector, view } = route
   const state = useCall('connect.connector', { connection, connector }, { refreshMs })
-  const kafka = useWorkersKafkaCluster(connection, useCall('connect.list', { connection }).data)
+  const workersCluster = useWorkersKafkaCluster(connection, useCall('connect.list', { connection }).data)
   const actions = useConnectorActions(connection, state.reload)
   usePageAction(route, 'edit-connector', () => actions.openDialog({ kind: 'edit', connector }))
   usePageAction(route, 'stop-connector', () => actions.openDialog({ kind: 'stop', connector }))
@@ -60,10 +60,10 @@ export function ConnectorPage({ route }: { readonly route: RouteOf<'connector'> 
         <Loaded state={state}>
           {detail => (
             <>
-              {view === 'tasks' && <TasksView connection={connection} detail={detail} kafka={kafka} actions={actions} />}
+              {view === 'tasks' && <TasksView connection={connection} detail={detail} kafka={workersCluster} actions={actions} />}
               {view === 'settings' && <SettingsView detail={detail} />}
               {view === 'offsets' && (
-                <ConnectorOffsetsView connection={connection} detail={detail} kafka={kafka} actions={actions} />
+                <ConnectorOffsetsView connection={connection} detail={detail} kafka={workersCluster} actions={actions} />
               )}
             </>
           )}
@@ -75,11 +75,11 @@ export function ConnectorPage({ route }: { readonly route: RouteOf<'connector'> 
 }
 
 function Controls({ detail, actions }: { readonly detail: ConnectorDetail; readonly actions: ConnectorActions }) {
-  const next = detail.state === 'PAUSED' || detail.state === 'STOPPED' ? 'resume' : 'pause'
+  const toggleAction = detail.state === 'PAUSED' || detail.state === 'STOPPED' ? 'resume' : 'pause'
   return (
     <>
-      <Button disabledReason={actions.readOnly} onClick={() => actions.control(detail.name, next)}>
-        {texts.actions[next]}
+      <Button disabledReason={actions.readOnly} onClick={() => actions.control(detail.name, toggleAction)}>
+        {texts.actions[toggleAction]}
       </Button>
       <Button disabledReason={actions.readOnly} onClick={() => actions.openDialog({ kind: 'edit', connector: detail.name })}>
         {texts.actions.edit}
@@ -96,24 +96,27 @@ function Controls({ detail, actions }: { readonly detail: ConnectorDetail; reado
 interface ViewProps {
   readonly connection: string
   readonly detail: ConnectorDetail
+  /** The Kafka cluster that the Connect workers use. */
   readonly kafka: WorkersKafkaCluster
   readonly actions: ConnectorActions
 }
 
-function TasksView({ connection, detail, kafka, actions }: ViewProps) {
-  const [selected, setSelected] = useState<number | null>(null)
-  const trace = detail.traces.find(({ task }) => task === selected) ?? detail.traces[0]
+function TasksView({ connection, detail, kafka: workersCluster, actions }: ViewProps) {
+  const [selectedTask, setSelectedTask] = useState<number | null>(null)
+  // Show the stack trace of the selected task if it has failed, or else the first one.
+  const trace = detail.traces.find(({ task }) => task === selectedTask) ?? detail.traces[0]
   return (
     <div className={styles.body}>
       <ConnectorStatus
         connection={connection}
         detail={detail}
         trace={trace}
-        kafka={kafka}
+        kafka={workersCluster}
         actions={actions}
         sentence={describeConnector(detail, trace?.trace)}
       />
-      {kafka.isSame === true && <Links connection={connection} detail={detail} />}
+      {/* Links only work if the Connect workers use the Kafka cluster of this connection. */}
+      {workersCluster.isSame === true && <Links connection={connection} detail={detail} />}
       <DataTable
         {...words.tasks}
         isFitted
@@ -121,8 +124,8 @@ function TasksView({ connection, detail, kafka, actions }: ViewProps) {
         columns={taskColumns(detail.name, actions)}
         rowKey={({ task }) => String(task)}
         storageKey="connector.tasks"
-        selectedKey={String(selected ?? trace?.task)}
-        onSelect={({ task }) => setSelected(task)}
+        selectedKey={String(selectedTask ?? trace?.task)}
+        onSelect={({ task }) => setSelectedTask(task)}
         rowMenu={({ task }) => [
           {
             label: texts.actions.restartTask(task),

@@ -17,15 +17,16 @@ import { texts } from './texts.ts'
 
 const words = texts.cluster
 const sizeRefreshMs = 10_000
+const localConnection = 'local'
 
 /** The settings rows for the local cluster's brokers, address and data. */
 export function ClusterRows({ local }: { readonly local: LocalClusterView }) {
   const size = useCall('local.dataSize', undefined, { refreshMs: sizeRefreshMs }).data ?? null
-  const running = local.brokers.filter(broker => broker.state === 'running').length
-  const voters = local.brokers.filter(broker => broker.isVoter).map(broker => broker.brokerId)
+  const runningCount = local.brokers.filter(broker => broker.state === 'running').length
+  const voterIds = local.brokers.filter(broker => broker.isVoter).map(broker => broker.brokerId)
   return (
     <>
-      <SettingRow name={words.brokers} note={words.brokersNote(local.state, running, local.brokers.length, voters)}>
+      <SettingRow name={words.brokers} note={words.brokersNote(local.state, runningCount, local.brokers.length, voterIds)}>
         <Button onClick={() => openPage({ kind: 'overview', connection: localConnection })}>{words.manage}</Button>
       </SettingRow>
       <SettingRow name={words.address} note={local.bootstrap.replaceAll(',', ', ')}>
@@ -56,7 +57,7 @@ interface ResetClusterProps {
   readonly size: DataDirectorySize | null
 }
 
-/** Deletes the local cluster's data. Files that don't belong to a broker stay in the directory. */
+/** A button and its dialog, which delete the local cluster's data. Files that don't belong to a broker stay in the directory. */
 function ResetCluster({ local, size }: ResetClusterProps) {
   const [isOpen, setOpen] = useState(false)
   usePageAction({ kind: 'settings' }, 'reset-cluster', () => setOpen(true))
@@ -97,14 +98,13 @@ const folderName = (path: string): string => path.split(/[\\/]/).findLast(part =
 /** Says how much data will be lost. */
 function LostData({ local }: Pick<ResetClusterProps, 'local'>) {
   const topics = useTopicSummaries(localConnection)?.filter(topic => !topic.internal) ?? []
-  const added = local.brokers.filter(broker => !broker.isVoter).map(broker => broker.brokerId)
+  // The original brokers are the voters of the KRaft quorum. Any others were added later, and a reset removes them.
+  const addedBrokerIds = local.brokers.filter(broker => !broker.isVoter).map(broker => broker.brokerId)
   return (
     <p>
       {texts.reset.lost}
       {texts.reset.lostTopics(topics.length, recordsText(sumRecordCounts(topics)))}
-      {added.length === 0 ? '' : texts.reset.lostBrokers(added)}.
+      {addedBrokerIds.length === 0 ? '' : texts.reset.lostBrokers(addedBrokerIds)}.
     </p>
   )
 }
-
-const localConnection = 'local'

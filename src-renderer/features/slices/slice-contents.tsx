@@ -12,6 +12,7 @@ import { texts } from './texts.ts'
 
 const words = texts.contents
 const itemsMax = 50
+const maskedFieldsMax = 1_000
 
 interface ContentsProps {
   readonly summary: SliceSummary
@@ -21,38 +22,45 @@ interface ContentsProps {
   readonly importedInto?: string | undefined
 }
 
-/** Summarizes what a slice contains and what was left out. The texts may come from an untrusted bundle. */
+/**
+ * Summarizes what a slice contains and what was left out. A slice is an extract of a cluster: some records, with their groups and schemas,
+ * in which private fields may be masked. It can be saved as a file, a bundle, so the texts shown here may be untrusted.
+ */
 export function Contents({ summary, file, notes = [], importedInto: connection }: ContentsProps) {
   const zone = useTimeZone()
-  const linked = (name: string, route: (connection: string) => Route) =>
-    connection === undefined ? name : <PageLink route={route(connection)}>{name}</PageLink>
-  // The reports have the same order as the topics, which an import may have renamed.
-  const reports = new Map(summary.topics.map((it, at) => [it.name, summary.masking?.slice(at, at + 1) ?? []]))
-  const topics = list(summary.topics, ({ name: topic, records, partitions }) => (
+  const renderLink = (name: string, createRoute: (connection: string) => Route) =>
+    connection === undefined ? name : <PageLink route={createRoute(connection)}>{name}</PageLink>
+  // `masking` has one report per topic. They are matched by index, because an import may have renamed the topics.
+  const maskReportsByTopic = new Map(summary.topics.map((it, at) => [it.name, summary.masking?.slice(at, at + 1) ?? []]))
+  const topics = renderList(summary.topics, ({ name: topic, records, partitions }) => (
     <>
-      {linked(topic, connection => ({ kind: 'topic', connection, topic, view: 'messages' }))}{' '}
+      {renderLink(topic, connection => ({ kind: 'topic', connection, topic, view: 'messages' }))}{' '}
       <span className="muted">{words.topic(records, partitions)}</span>
-      {reports.get(topic)?.map(report => (
+      {maskReportsByTopic.get(topic)?.map(report => (
         <MaskReportView key={report.topic} report={report} />
       ))}
     </>
   ))
-  const facts: [string, ReactNode][] = [
+  // Without masking reports, only the names of the masked fields are known.
+  const hasMaskReports = summary.masking !== undefined
+  const formatMaskedFields = () => summary.masked.slice(0, maskedFieldsMax).map(shortField).join(', ') || words.nothing
+  // Each row has a label and its content. A row without content is omitted.
+  const rows: [string, ReactNode][] = [
     [words.file, file && `${file.path} (${formatBytes(file.sizeBytes)})`],
-    [words.source, `${summary.source}, ${formatTime(summary.takenAtMs, zone).slice(0, 16)}`],
+    [words.source, `${summary.source}, ${formatTime(summary.takenAtMs, zone).slice(0, 'YYYY-MM-DD hh:mm'.length)}`],
     [words.topics, topics ?? words.none],
     [
       words.groups,
-      list(summary.groups, ({ name: group }) => linked(group, connection => ({ kind: 'group', connection, group }))),
+      renderList(summary.groups, ({ name: group }) => renderLink(group, connection => ({ kind: 'group', connection, group }))),
     ],
     [words.schemas, summary.schemas > 0 && formatCount(summary.schemas)],
-    [words.masked, summary.masking === undefined && (summary.masked.slice(0, 1_000).map(shortField).join(', ') || words.nothing)],
-    [words.leftOut, list(summary.leftOut, it => <span className="warn">{words.because(it.records, it.reason)}</span>)],
-    [words.notes, list(notes, note => note)],
+    [words.masked, !hasMaskReports && formatMaskedFields()],
+    [words.leftOut, renderList(summary.leftOut, it => <span className="warn">{words.because(it.records, it.reason)}</span>)],
+    [words.notes, renderList(notes, note => note)],
   ]
   return (
     <dl className={styles.contents}>
-      {facts.map(
+      {rows.map(
         ([name, value]) =>
           Boolean(value) && (
             <Fragment key={name}>
@@ -65,12 +73,13 @@ export function Contents({ summary, file, notes = [], importedInto: connection }
   )
 }
 
-const list = <T,>(items: readonly T[], show: (item: T) => ReactNode): ReactNode =>
+/** Returns undefined for an empty list. */
+const renderList = <T,>(items: readonly T[], renderItem: (item: T) => ReactNode): ReactNode =>
   items.length === 0 ? undefined : (
     <ul>
       {items.slice(0, itemsMax).map((item, at) => (
         // oxlint-disable-next-line react/no-array-index-key -- the list never changes, and may contain duplicates
-        <li key={at}>{show(item)}</li>
+        <li key={at}>{renderItem(item)}</li>
       ))}
       {items.length > itemsMax && <li className="muted">{words.more(items.length - itemsMax)}</li>}
     </ul>

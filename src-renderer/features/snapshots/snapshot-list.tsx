@@ -13,7 +13,7 @@ import { EmptyState, FailureText, Skeleton, useNow } from '../../widgets/display
 import { CopyableCode } from '../../widgets/display/code-block.tsx'
 import styles from './snapshots.module.css'
 import { RemoveDialog, RenameDialog, RestoreDialog, SaveSnapshotDialog } from './snapshot-dialogs.tsx'
-import { savedText, sinceText } from './snapshot-text.ts'
+import { savedText, sinceText as describeChangesSince } from './snapshot-text.ts'
 import { texts } from './texts.ts'
 
 const words = texts.saved
@@ -26,20 +26,24 @@ interface SnapshotListViewProps {
   readonly onExport: (name: string) => void
 }
 
-/** Lists the local cluster's snapshots, with a button to save one. */
+/** Lists the local cluster's snapshots (saved copies of its data), newest first, with a button to save one. */
 export function SnapshotListView({ local, onExport }: SnapshotListViewProps) {
   const { data: snapshots, failure } = useLatest('snapshots.watch', undefined)
   const [dialog, setDialog] = useState<'save' | { action: SnapshotAction; snapshot: ListedSnapshot } | null>(null)
   const onAction: OnAction = (action, snapshot) =>
     action === 'export' ? onExport(snapshot.name) : setDialog({ action, snapshot })
-  const selected = dialog === 'save' ? null : dialog
+  const actionDialog = dialog === 'save' ? null : dialog
+  const isLoading = snapshots === undefined
   const close = () => setDialog(null)
   const route = { kind: 'snapshots', connection: local.id } as const
+  // These handle actions of the command palette, once the snapshots have loaded.
   usePageAction(route, 'save-state', snapshots && (() => setDialog('save')))
   const restoreByName = (name: string) => {
-    // Without a name, the latest snapshot that the user saved. Each restore adds an automatic one, which would only undo it.
+    // An empty name means the latest snapshot that the user saved. Automatic ones are skipped: each restore saves one beforehand, so
+    // the latest of those would only undo the previous restore.
     const snapshot = snapshots?.find(it => (name === '' ? !it.isAutomatic : it.name === name))
-    if (snapshot?.problem === null) onAction('restore', snapshot)
+    const isRestorable = snapshot?.problem === null
+    if (isRestorable) onAction('restore', snapshot)
   }
   usePageAction(route, 'restore-snapshot', snapshots && restoreByName)
   return (
@@ -51,13 +55,13 @@ export function SnapshotListView({ local, onExport }: SnapshotListViewProps) {
           {words.save}
         </Button>
       </div>
-      {failure === undefined ? snapshots === undefined && <Skeleton lines={3} /> : <FailureText failure={failure} />}
+      {failure === undefined ? isLoading && <Skeleton lines={3} /> : <FailureText failure={failure} />}
       {snapshots !== undefined &&
         (snapshots.length === 0 ? <NoSnapshots /> : <SnapshotTable snapshots={snapshots} onAction={onAction} />)}
       {dialog === 'save' && <SaveSnapshotDialog snapshots={snapshots ?? []} onClose={close} />}
-      {selected?.action === 'restore' && <RestoreDialog snapshot={selected.snapshot} onClose={close} />}
-      {selected?.action === 'rename' && <RenameDialog snapshot={selected.snapshot} onClose={close} />}
-      {selected?.action === 'remove' && <RemoveDialog snapshot={selected.snapshot} onClose={close} />}
+      {actionDialog?.action === 'restore' && <RestoreDialog snapshot={actionDialog.snapshot} onClose={close} />}
+      {actionDialog?.action === 'rename' && <RenameDialog snapshot={actionDialog.snapshot} onClose={close} />}
+      {actionDialog?.action === 'remove' && <RemoveDialog snapshot={actionDialog.snapshot} onClose={close} />}
     </div>
   )
 }
@@ -95,7 +99,9 @@ function SnapshotTable({ snapshots, onAction }: { readonly snapshots: readonly L
             </th>
             <td className="muted">{savedText(snapshot.savedAtMs, nowMs, zone)}</td>
             <td className="mono">{formatBytes(snapshot.bytes)}</td>
-            <td className={snapshot.problem === null ? 'muted' : 'bad'}>{snapshot.problem ?? sinceText(snapshot.since)}</td>
+            <td className={snapshot.problem === null ? 'muted' : 'bad'}>
+              {snapshot.problem ?? describeChangesSince(snapshot.since)}
+            </td>
             <td>
               <SnapshotActions snapshot={snapshot} isNewest={at === 0} onAction={onAction} />
             </td>

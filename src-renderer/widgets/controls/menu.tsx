@@ -27,6 +27,7 @@ export type MenuEntry =
   /** A submenu. */
   | { readonly kind: 'group'; readonly label: string; readonly entries: readonly MenuEntry[] }
 
+/** Radix has the same components (`Item`, `Separator` and so on) for both kinds of menu, so entries are rendered with either set. */
 type Parts = typeof DropdownMenu | typeof RadixContext
 
 /** Opens a menu when the child, a button, is clicked. */
@@ -69,6 +70,7 @@ export function ContextMenu({
   )
 }
 
+/** Calls `entries` only when the menu opens, because Radix does not render the content of a closed menu. */
 const LazyEntries = ({ entries }: { readonly entries: () => readonly MenuEntry[] }) => (
   <Entries parts={RadixContext} entries={entries()} />
 )
@@ -108,7 +110,10 @@ function Entry({ parts, entry }: { readonly parts: Parts; readonly entry: MenuEn
           className={styles.item}
           checked={entry.checked}
           onCheckedChange={entry.run}
-          onSelect={event => entry.closes === true || event.preventDefault()}
+          onSelect={event => {
+            // Preventing the default keeps the menu open.
+            if (entry.closes !== true) event.preventDefault()
+          }}
         >
           <span style={{ width: 12, display: 'inline-flex' }}>
             <parts.ItemIndicator>

@@ -1,7 +1,7 @@
 import { create } from 'zustand'
 import type { Notice } from '../../../src-main/contract/views/app.ts'
 
-/** When there are more, the oldest disappears. */
+/** The maximum number of toasts on the screen. When there are more, the oldest disappears. */
 const toastsMax = 4
 
 export interface Toast {
@@ -11,7 +11,10 @@ export interface Toast {
   readonly detail: string
   /** A button for a likely next step. It also closes the toast. */
   readonly action?: { readonly label: string; readonly run: () => void }
-  /** The toast closes once this cause, reported at `atMs`, is resolved. */
+  /**
+   * Links the toast to a finding (a problem that monitoring has detected) about a client. `atMs` is when the problem was reported. The
+   * toast closes once the finding is resolved.
+   */
   readonly cause?: NonNullable<Notice['cause']> & Pick<Notice, 'atMs'>
 }
 
@@ -19,7 +22,8 @@ export const useToasts = create<{ readonly toasts: readonly Toast[] }>(() => ({ 
 
 let lastId = 0
 
-const keyOf = ({ cause, title, detail }: Omit<Toast, 'id'>): string =>
+/** Toasts with the same key replace each other. */
+const toDuplicateKey = ({ cause, title, detail }: Omit<Toast, 'id'>): string =>
   JSON.stringify(cause === undefined ? { title, detail } : [cause.finding, cause.clientId])
 
 /**
@@ -29,8 +33,8 @@ const keyOf = ({ cause, title, detail }: Omit<Toast, 'id'>): string =>
 export function toast(message: Omit<Toast, 'id'>): void {
   const id = (lastId += 1)
   useToasts.setState(({ toasts }) => ({
-    toasts: [...toasts.filter(one => keyOf(one) !== keyOf(message)), { ...message, id }].slice(-toastsMax),
+    toasts: [...toasts.filter(shown => toDuplicateKey(shown) !== toDuplicateKey(message)), { ...message, id }].slice(-toastsMax),
   }))
 }
 export const closeToast = (id: number): void =>
-  useToasts.setState(({ toasts }) => ({ toasts: toasts.filter(one => one.id !== id) }))
+  useToasts.setState(({ toasts }) => ({ toasts: toasts.filter(shown => shown.id !== id) }))

@@ -1,3 +1,5 @@
+// The ACL checks for the transaction APIs. Each check passes what is allowed to the API's handler, `next`, and responds to the rest itself
+// with an authorization error.
 import { aclOperation, aclResource, clusterName } from '../../../kafka/model/acls.ts'
 import { errorCode } from '../../../kafka/model/kafka-errors.ts'
 import { initProducerId } from '../../../kafka/protocol/messages/22-init-producer-id.ts'
@@ -23,18 +25,23 @@ import {
   transactionalIdAuthorizationFailed,
 } from './permission-check.ts'
 
-const refusedTopic = errorCode(topicAuthorizationFailed)
+const topicDeniedCode = errorCode(topicAuthorizationFailed)
+/** Makes `access.may` not record a denial. It is for checks that only filter a list, or that have an alternative. */
+const quietly = true
 
-const mayWrite = (access: Access, transactionalId: string): boolean =>
+const mayWriteTransactionalId = (access: Access, transactionalId: string): boolean =>
   access.may(aclOperation.write, aclResource.transactionalId, transactionalId)
 
-/** KIP-679: whoever may write to any topic may write without duplicates. */
+/** Without a transactional id, the user needs IdempotentWrite on the cluster, or Write on any topic (KIP-679). */
 const initProducerIdCheck = permissionCheck(initProducerId, ({ access, next, request }) => {
   const { transactionalId } = request
   if (transactionalId !== null)
-    return mayWrite(access, transactionalId) ? next(request) : errorResponse(initProducerId, transactionalIdAuthorizationFailed)
+    return mayWriteTransactionalId(access, transactionalId)
+      ? next(request)
+      : errorResponse(initProducerId, transactionalIdAuthorizationFailed)
+  // The last check repeats the first, so that the denial is recorded once both alternatives have failed.
   const isAllowed =
-    access.may(aclOperation.idempotentWrite, aclResource.cluster, clusterName, true) ||
+    access.may(aclOperation.idempotentWrite, aclResource.cluster, clusterName, quietly) ||
     access.mayWithAny(aclOperation.write, aclResource.topic) ||
     mayOnCluster(access, aclOperation.idempotentWrite)
   return isAllowed ? next(request) : errorResponse(initProducerId, clusterAuthorizationFailed)
@@ -42,45 +49,49 @@ const initProducerIdCheck = permissionCheck(initProducerId, ({ access, next, req
 
 type Topics = readonly { readonly name: string; readonly partitions: readonly number[] }[]
 
-const partitionErrors = (topics: Topics, errorOf: (name: string) => number) =>
+const toPartitionErrors = (topics: Topics, findErrorCode: (name: string) => number) =>
   topics.map(({ name, partitions }) => ({
     name,
-    resultsByPartition: partitions.map(partitionIndex => ({ partitionIndex, partitionErrorCode: errorOf(name) })),
+    resultsByPartition: partitions.map(partitionIndex => ({ partitionIndex, partitionErrorCode: findErrorCode(name) })),
   }))
 
-/** From v4 on only brokers send it, for their clients. In older versions, no partition is added if one topic is refused. */
+/** From v4 on, only brokers send AddPartitionsToTxn, on behalf of clients. In older versions, one denied topic fails the whole request. */
 const addPartitionsCheck = permissionCheck(addPartitionsToTxn, ({ access, context, next, request }) => {
   if (context.apiVersion >= 4)
     return mayOnCluster(access, aclOperation.clusterAction)
       ? next(request)
       : errorResponse(addPartitionsToTxn, clusterAuthorizationFailed)
   const { v3AndBelowTopics: topics, v3AndBelowTransactionalId: transactionalId } = request
-  const answer = (errorOf: (name: string) => number) => ({
+  const respondWithErrors = (findErrorCode: (name: string) => number) => ({
     ...addPartitionsToTxn.response.zero,
-    resultsByTopicV3AndBelow: partitionErrors(topics, errorOf),
+    resultsByTopicV3AndBelow: toPartitionErrors(topics, findErrorCode),
   })
-  if (!mayWrite(access, transactionalId)) return answer(() => errorCode(transactionalIdAuthorizationFailed))
+  if (!mayWriteTransactionalId(access, transactionalId))
+    return respondWithErrors(() => errorCode(transactionalIdAuthorizationFailed))
   const { refused } = splitByPermission(topics, ({ name }) => access.may(aclOperation.write, aclResource.topic, name))
   if (refused.length === 0) return next(request)
-  const names = new Set(refused.map(({ name }) => name))
-  return answer(name => (names.has(name) ? refusedTopic : errorCode('OPERATION_NOT_ATTEMPTED')))
+  const deniedNames = new Set(refused.map(({ name }) => name))
+  return respondWithErrors(name => (deniedNames.has(name) ? topicDeniedCode : errorCode('OPERATION_NOT_ATTEMPTED')))
 })
 
 const addOffsetsCheck = permissionCheck(addOffsetsToTxn, ({ access, next, request }) => {
-  if (!mayWrite(access, request.transactionalId)) return errorResponse(addOffsetsToTxn, transactionalIdAuthorizationFailed)
+  if (!mayWriteTransactionalId(access, request.transactionalId))
+    return errorResponse(addOffsetsToTxn, transactionalIdAuthorizationFailed)
   return access.may(aclOperation.read, aclResource.group, request.groupId)
     ? next(request)
     : errorResponse(addOffsetsToTxn, groupAuthorizationFailed)
 })
 
 const endTxnCheck = permissionCheck(endTxn, ({ access, next, request }) =>
-  mayWrite(access, request.transactionalId) ? next(request) : errorResponse(endTxn, transactionalIdAuthorizationFailed),
+  mayWriteTransactionalId(access, request.transactionalId)
+    ? next(request)
+    : errorResponse(endTxn, transactionalIdAuthorizationFailed),
 )
 
-/** It is sent by brokers, and by administrators who end hanging transactions. */
+/** WriteTxnMarkers is sent by brokers (ClusterAction), and by administrators who abort hanging transactions (Alter). */
 const writeMarkersCheck = permissionCheck(writeTxnMarkers, ({ access, next, request }) => {
   const isAllowed =
-    access.may(aclOperation.alter, aclResource.cluster, clusterName, true) || mayOnCluster(access, aclOperation.clusterAction)
+    access.may(aclOperation.alter, aclResource.cluster, clusterName, quietly) || mayOnCluster(access, aclOperation.clusterAction)
   if (isAllowed) return next(request)
   return {
     markers: request.markers.map(({ producerId, topics }) => ({
@@ -97,25 +108,28 @@ const writeMarkersCheck = permissionCheck(writeTxnMarkers, ({ access, next, requ
 })
 
 const offsetCommitCheck = permissionCheck(txnOffsetCommit, ({ access, image, next, request }) => {
-  const errors = (topics: typeof request.topics, error: number) =>
+  const toTopicErrors = (topics: typeof request.topics, error: number) =>
     topics.map(({ name, partitions, topicId }) => ({
       name,
       topicId,
       partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode: error })),
     }))
-  const all = (error: number) => ({ throttleTimeMs: 0, topics: errors(request.topics, error) })
-  if (!mayWrite(access, request.transactionalId)) return all(errorCode(transactionalIdAuthorizationFailed))
-  if (!access.may(aclOperation.read, aclResource.group, request.groupId)) return all(errorCode(groupAuthorizationFailed))
+  const denyAllTopics = (error: number) => ({ throttleTimeMs: 0, topics: toTopicErrors(request.topics, error) })
+  if (!mayWriteTransactionalId(access, request.transactionalId))
+    return denyAllTopics(errorCode(transactionalIdAuthorizationFailed))
+  if (!access.may(aclOperation.read, aclResource.group, request.groupId))
+    return denyAllTopics(errorCode(groupAuthorizationFailed))
   const { allowed, refused } = splitByPermission(request.topics, topic => {
+    // An unknown topic id has no name. It is passed on, so that the handler reports it.
     const name = topicNameOf(image(), topic)
     return name === undefined || access.may(aclOperation.read, aclResource.topic, name)
   })
   if (refused.length === 0) return next(request)
-  const topics = errors(refused, refusedTopic)
-  if (allowed.length === 0) return { throttleTimeMs: 0, topics }
+  const deniedTopics = toTopicErrors(refused, topicDeniedCode)
+  if (allowed.length === 0) return { throttleTimeMs: 0, topics: deniedTopics }
   return mapResponse(next({ ...request, topics: allowed }), response => ({
     ...response,
-    topics: [...response.topics, ...topics],
+    topics: [...response.topics, ...deniedTopics],
   }))
 })
 
@@ -138,7 +152,7 @@ const describeTransactionsCheck = permissionCheck(describeTransactions, ({ acces
     transactionStates: [
       ...response.transactionStates.map(state => ({
         ...state,
-        topics: state.topics.filter(({ topic }) => access.may(aclOperation.describe, aclResource.topic, topic, true)),
+        topics: state.topics.filter(({ topic }) => access.may(aclOperation.describe, aclResource.topic, topic, quietly)),
       })),
       ...errors,
     ],
@@ -149,7 +163,7 @@ const listTransactionsCheck = permissionCheck(listTransactions, ({ access, next,
   mapResponse(next(request), response => ({
     ...response,
     transactionStates: response.transactionStates.filter(({ transactionalId }) =>
-      access.may(aclOperation.describe, aclResource.transactionalId, transactionalId, true),
+      access.may(aclOperation.describe, aclResource.transactionalId, transactionalId, quietly),
     ),
   })),
 )

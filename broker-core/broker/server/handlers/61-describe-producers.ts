@@ -1,4 +1,4 @@
-import { errorCode, errorMessage } from '../../../kafka/model/kafka-errors.ts'
+import { errorCode, errorMessage, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { ResponseOf } from '../../../kafka/protocol/api.ts'
 import { describeProducers } from '../../../kafka/protocol/messages/61-describe-producers.ts'
 import { handler, type Handler } from '../handler.ts'
@@ -7,26 +7,27 @@ import { findReplica, type PartitionDirectory } from '../partition-access.ts'
 type PartitionResponse = ResponseOf<typeof describeProducers>['topics'][number]['partitions'][number]
 
 /**
- * DescribeProducers v0: IDEM-11. As in Kafka, any replica answers: followers have the same state, and sometimes theirs is of
- * interest.
+ * Handles DescribeProducers v0 (IDEM-11). As in Kafka, followers respond too, so that their producer state can be inspected.
  */
-export function describeProducersHandler(deps: PartitionDirectory): Handler<typeof describeProducers> {
+export function describeProducersHandler(partitionDirectory: PartitionDirectory): Handler<typeof describeProducers> {
   return handler(describeProducers, request => ({
     throttleTimeMs: 0,
     topics: request.topics.map(({ name, partitionIndexes }) => ({
       name,
-      partitions: partitionIndexes.map(partition => producersOf(deps, name, partition)),
+      partitions: partitionIndexes.map(partition => describePartition(partitionDirectory, name, partition)),
     })),
   }))
 }
 
-function producersOf(deps: PartitionDirectory, topic: string, partitionIndex: number): PartitionResponse {
-  const replica = findReplica(deps, { topic, topicId: '', partition: partitionIndex, byId: false })
-  const error = typeof replica === 'string' ? replica : replica.accessRefusal(-1, true)
-  if (typeof replica === 'string' || error !== undefined) {
-    const name = error ?? 'UNKNOWN_SERVER_ERROR'
-    return { partitionIndex, errorCode: errorCode(name), errorMessage: errorMessage(name), activeProducers: [] }
-  }
+const uncheckedLeaderEpoch = -1
+const mayBeFollower = true
+
+function describePartition(partitionDirectory: PartitionDirectory, topic: string, partitionIndex: number): PartitionResponse {
+  // This returns the name of an error if the broker has no replica of the partition.
+  const replica = findReplica(partitionDirectory, { topic, topicId: '', partition: partitionIndex, byId: false })
+  if (typeof replica === 'string') return toErrorResponse(partitionIndex, replica)
+  const error = replica.accessRefusal(uncheckedLeaderEpoch, mayBeFollower)
+  if (error !== undefined) return toErrorResponse(partitionIndex, error)
   const activeProducers = replica.log.producers().map(producer => ({
     producerId: producer.producerId,
     producerEpoch: producer.producerEpoch,
@@ -37,3 +38,10 @@ function producersOf(deps: PartitionDirectory, topic: string, partitionIndex: nu
   }))
   return { partitionIndex, errorCode: 0, errorMessage: null, activeProducers }
 }
+
+const toErrorResponse = (partitionIndex: number, error: KafkaErrorName): PartitionResponse => ({
+  partitionIndex,
+  errorCode: errorCode(error),
+  errorMessage: errorMessage(error),
+  activeProducers: [],
+})

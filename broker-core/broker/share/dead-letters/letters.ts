@@ -1,6 +1,5 @@
 // Builds the dead-letter records for offsets that a share group has given up on, because they were rejected or reached the delivery
 // limit. Each has headers that describe the failure and, if configured, a copy of the original record's key and value.
-// Ids such as SH-07 refer to docs/rules.
 
 import { type Compression, CompressionError } from '../../../kafka/env/codec.ts'
 import { batchHeaderBytes, batchIsControl, batchLastOffset } from '../../../kafka/records/batch-header.ts'
@@ -16,6 +15,7 @@ export interface SourceLog {
   read(fromOffset: number): { readonly chunks: readonly Uint8Array[]; readonly nextOffset: number }
 }
 
+/** Consecutive offsets, from `firstOffset` to `lastOffset`, that were given up after the same number of deliveries. */
 interface PlannedRange extends GivenUp {
   readonly cause: keyof typeof causeTexts
 }
@@ -26,7 +26,7 @@ export interface DeadLetterPlan {
   readonly groupId: string
   readonly partition: number
   readonly source: SourceLog
-  /** errors.deadletterqueue.copy.record.enable */
+  /** Whether to include the original key and value (`errors.deadletterqueue.copy.record.enable`). */
   readonly copiesRecords: boolean
   /** The size limit of a batch with a single dead-letter record. */
   readonly singleRecordBytesMax: number
@@ -39,8 +39,8 @@ export interface DeadLetterPlan {
 const causeTexts = { rejected: 'Offset rejected by client.', 'delivery-limit': 'Offset delivery count exceeded the threshold.' }
 
 /**
- * SH-07: the dead-letter records for the first offsets of the plan, as many as fit in one batch and at least one. Such a record has
- * only its headers if the original is gone, unreadable, or too large for the topic.
+ * SH-07: builds the dead-letter records for the first offsets of the plan, as many as fit in one batch and at least one. `lastOffset` is
+ * the last source offset that they cover. A record has only its headers if the original is gone, unreadable, or too large for the topic.
  */
 export function buildNextBatch(plan: DeadLetterPlan, compression: Compression): { records: RecordToWrite[]; lastOffset: number } {
   const findOriginal = plan.copiesRecords ? createOriginalFinder(plan, compression) : undefined
@@ -112,10 +112,10 @@ function* readOriginals({ ranges, source }: DeadLetterPlan, compression: Compres
     const isAtLogEnd = nextOffset <= fromOffset
     if (isAtLogEnd) return
     for (const batch of chunks.flatMap(chunk => [...batchesIn(chunk)])) {
-      const batchEnd = batchLastOffset(batch, 0)
-      if (range !== undefined && range.firstOffset <= batchEnd) yield* readableRecords(batch, compression)
+      const lastOffsetInBatch = batchLastOffset(batch, 0)
+      if (range !== undefined && range.firstOffset <= lastOffsetInBatch) yield* readableRecords(batch, compression)
       // Move past the ranges that end within this batch.
-      while (range !== undefined && range.lastOffset <= batchEnd) range = unreadRanges.next().value
+      while (range !== undefined && range.lastOffset <= lastOffsetInBatch) range = unreadRanges.next().value
     }
     readUpTo = nextOffset
   }

@@ -1,7 +1,7 @@
 // The steps of opening one log directory at startup: lock it, check `meta.properties`, consume the clean-shutdown marker, and
 // load its logs. Loading also detects lost partitions. For example, a checkpoint has offset 500 for `orders-0`, but that directory is
 // gone. Offsets 0 to 499 are then recorded as missing, so that the new, empty replica is not mistaken for a complete one.
-// Ids such as DISK-42 refer to docs/rules.
+// Such offsets are known from the checkpoint files and from the journal, a file that gets a line whenever a log starts a new segment.
 
 import { uuidFromRandom, zeroUuid } from '../../../kafka/base/bytes/uuid.ts'
 import { type Disk, DiskError, type DiskLock, type ReadableDisk } from '../../../kafka/env/disk.ts'
@@ -40,6 +40,7 @@ const noDelayMs = 0
  */
 export function claimDirectory(path: string, disk: Disk): void {
   disk.makeDirectory(path, { isPrivate: true })
+  // `readSettled` shows the directory as it will be after the renames and removals that locked files have postponed.
   if (isFormatted(path, readSettled(path, disk))) return
   const reservedEntry = disk.list(path).find(name => isReservedEntry(path, name, disk))
   if (reservedEntry !== undefined)
@@ -132,6 +133,7 @@ export function loadLogs(opening: DirectoryBeingOpened, onLoaded: (log: Log, fou
   const { options, context } = opening
   noteMissingDirectories(opening)
   const partitions = findPartitions(context)
+  // The report tracks the progress of recovery, so it needs to know in advance how many bytes each log has to scan.
   const jobs = partitions.map(foundPartition => ({
     foundPartition,
     toScan: { partition: foundPartition.name, bytes: bytesToRecover(opening, foundPartition) },

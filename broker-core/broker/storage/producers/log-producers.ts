@@ -1,3 +1,5 @@
+// Derives the state of idempotent and transactional producers from the batches in a log. A batch is passed as `bytes` and its start
+// position `at`. Its producer id is negative if the producer is not idempotent.
 import type { Compression } from '../../../kafka/env/codec.ts'
 import {
   batchBaseOffset,
@@ -44,7 +46,7 @@ export function transactionMarkerIn(bytes: Uint8Array, at: number, compression: 
   }
 }
 
-/** Updates the producer state with one stored batch. Returns the aborted transaction that it ends, for the transaction index. */
+/** Updates the producer state with one stored batch. If it aborts a transaction, returns the entry for the transaction index. */
 export function noteProducerOf(
   states: ProducerStates,
   bytes: Uint8Array,
@@ -57,20 +59,21 @@ export function noteProducerOf(
     states.noteBatch(bytes, at)
     return undefined
   }
-  const completed = states.noteMarker(marker)
-  if (completed === undefined) return undefined
-  const lastStableOffset = states.lastStableOffsetAfter(completed)
-  states.completed(completed)
-  if (!completed.isAborted) return undefined
+  // A marker ends the producer's open transaction, if it has one.
+  const transaction = states.noteMarker(marker)
+  if (transaction === undefined) return undefined
+  const lastStableOffset = states.lastStableOffsetAfter(transaction)
+  states.completed(transaction)
+  if (!transaction.isAborted) return undefined
   return {
-    producerId: completed.producerId,
-    firstOffset: completed.firstOffset,
-    lastOffset: completed.lastOffset,
+    producerId: transaction.producerId,
+    firstOffset: transaction.firstOffset,
+    lastOffset: transaction.lastOffset,
     lastStableOffset,
   }
 }
 
-/** DISK-25: replays the batch headers of [from, to). Only control batches are read completely. */
+/** DISK-25: updates `states` from the batch headers in the offsets [from, to). Only control batches are read completely. */
 export function replayProducers(
   states: ProducerStates,
   segments: readonly Segment[],
@@ -78,10 +81,11 @@ export function replayProducers(
   compression: Compression,
 ): void {
   for (const segment of segments) {
-    // During recovery, the indexes of later segments have not been checked yet.
+    // Stop before searching a segment beyond the range: during recovery, its index has not been checked yet.
     if (segment.baseOffset >= range.to) return
     const start = segment.locate(Math.max(range.from, segment.baseOffset))
     if (start === undefined) continue
+    // The scan continues as long as the callback returns true.
     segment.scanHeaders(start.position, (bytes, at, position) => {
       if (batchBaseOffset(bytes, at) >= range.to) return false
       if (batchLastOffset(bytes, at) < range.from || batchProducerId(bytes, at) < 0) return true
@@ -94,8 +98,9 @@ export function replayProducers(
 
 /** Whether [from, to) contains a control batch. Reads only headers, and nothing when the range is empty. */
 export function hasControlBatch(segments: SegmentList, { from, to }: { readonly from: number; readonly to: number }): boolean {
+  if (from >= to) return false
   let isFound = false
-  for (const segment of from < to ? segments.from(from) : []) {
+  for (const segment of segments.from(from)) {
     const start = segment.locate(Math.max(from, segment.baseOffset))
     if (start === undefined) continue
     segment.scanHeaders(start.position, (bytes, at) => {

@@ -3,6 +3,8 @@ import type { DirectoryFiles } from '../directory/directory-files.ts'
 
 const transactionIndexEntryBytes = 34
 const entryVersion = 0
+const noEntries: readonly AbortedTransaction[] = []
+const noBytes: Uint8Array = new Uint8Array(0)
 
 export interface AbortedTransaction {
   readonly producerId: number
@@ -14,12 +16,13 @@ export interface AbortedTransaction {
 }
 
 /**
- * `.txnindex` (docs/rules/files.md) of one segment; created on first use. Aborts are rare, so entries stay in memory and are
- * written one by one.
+ * The `.txnindex` file of one segment, which lists the transactions that were aborted in it. The file is created on the first abort.
+ * Aborts are rare, so entries stay in memory and are written one by one.
  */
 export class TransactionIndex {
   readonly path: string
   readonly #files: DirectoryFiles
+  /** Undefined until the file has been read. */
   #entries: AbortedTransaction[] | undefined
   #sizeBytes: number
 
@@ -34,7 +37,7 @@ export class TransactionIndex {
   }
 
   entries(): readonly AbortedTransaction[] {
-    if (this.#sizeBytes === 0) return none
+    if (this.#sizeBytes === 0) return noEntries
     this.#entries ??= decodeTransactionIndex(this.#files.readAll(this.path) ?? noBytes)
     return this.#entries
   }
@@ -47,7 +50,7 @@ export class TransactionIndex {
     this.#entries = entries
   }
 
-  /** DISK-20. */
+  /** DISK-20: removes the entries whose abort marker is at or after `offset`. */
   truncateTo(offset: number): void {
     if (this.#sizeBytes === 0) return
     const kept = this.entries().filter(entry => entry.lastOffset < offset)
@@ -58,16 +61,17 @@ export class TransactionIndex {
   }
 
   /**
-   * Whole entries of a known version, in marker order (DISK-18), within the segment. Kafka checks less and would accept zeros.
+   * Whether the file consists of whole entries of a known version, whose markers ascend from the segment's base offset on (DISK-18).
+   * This is stricter than Kafka, which would accept a file filled with zeros.
    */
   isSound(baseOffset: number): boolean {
     if (this.#sizeBytes % transactionIndexEntryBytes !== 0) return false
     const bytes = this.#sizeBytes === 0 ? noBytes : (this.#files.readAll(this.path) ?? noBytes)
-    let previous = baseOffset - 1
+    let previousMarkerOffset = baseOffset - 1
     return decodeTransactionIndex(bytes).every(({ firstOffset, lastOffset }, index) => {
-      const follows = lastOffset > previous && firstOffset < lastOffset
-      previous = lastOffset
-      return follows && getInt16(bytes, index * transactionIndexEntryBytes) === entryVersion
+      const isInOrder = lastOffset > previousMarkerOffset && firstOffset < lastOffset
+      previousMarkerOffset = lastOffset
+      return isInOrder && getInt16(bytes, index * transactionIndexEntryBytes) === entryVersion
     })
   }
 
@@ -82,14 +86,11 @@ export class TransactionIndex {
     if (this.#sizeBytes > 0) this.#files.sync(this.path)
   }
 
-  /** Sealed segments keep no entries in memory. */
+  /** Frees the entries in memory, for a segment that is no longer active. They are read from the file again when needed. */
   forget(): void {
     this.#entries = undefined
   }
 }
-
-const none: readonly AbortedTransaction[] = []
-const noBytes: Uint8Array = new Uint8Array(0)
 
 function encodeAbortedTransaction(aborted: AbortedTransaction): Uint8Array {
   const bytes = new Uint8Array(transactionIndexEntryBytes)
@@ -116,8 +117,8 @@ export function decodeTransactionIndex(bytes: Uint8Array): AbortedTransaction[] 
 }
 
 /**
- * DISK-19 over the indexes of successive segments: aborted transactions that overlap `[from, to)`. Stops as soon as an entry
- * proves that no later one can overlap.
+ * DISK-19: returns the aborted transactions that overlap the offsets `[from, to)`, given the indexes of successive segments. Stops at
+ * the first entry whose last stable offset has reached `to`, because all transactions that were aborted later began at or after it.
  */
 export function abortedOverlapping(
   indexes: Iterable<readonly AbortedTransaction[]>,

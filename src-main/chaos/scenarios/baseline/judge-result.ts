@@ -1,6 +1,7 @@
 // Judges a run with faults by how its result differs from the baseline, which is the result of runs without faults. Each output topic, or
 // the output of the user's --result command, is one part of the result, and its records or lines are the entries.
-// Missing entries always fail. Repeated or new ones fail only under exactly-once.
+// Missing entries always fail. Repeated or new ones fail only under exactly-once. A `provisional` verdict may still change, because more
+// records may arrive; its `pendingCount` says how many are awaited.
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import { type ExpectationOf, formatFullList } from '../scenario.ts'
 import {
@@ -32,8 +33,8 @@ interface Comparison {
 }
 
 export function judgeResult(expectation: ExpectationOf<'result'>, evidence: Evidence): ScenarioVerdict {
-  const failure = evidence.result?.failure
-  if (failure !== undefined) return provisional(inconclusive(failure))
+  const readFailure = evidence.result?.failure
+  if (readFailure !== undefined) return provisional(inconclusive(readFailure))
 
   const comparisons = expectation.parts.map(part => compare(part, evidence))
   const worstVerdict = mergeIntoWorst(comparisons.flatMap(it => judgePart(it, expectation, evidence) ?? []))
@@ -60,6 +61,7 @@ const compare = (part: ExpectedPart, { result }: Evidence): Comparison => ({
   difference: comparePart(part, listEntries(result, part.name)),
 })
 
+/** An aggregate is a part in which a later entry replaces the earlier ones of its key, such as a running total. */
 function describePart(part: ExpectedPart): string {
   const lastValues = part.isAggregate ? 'the last values of ' : ''
   const ignored = part.ignoredFields.length === 0 ? '' : ` (without ${formatFullList(part.ignoredFields)})`
@@ -78,6 +80,7 @@ function judgePart(
   evidence: Evidence,
 ): ScenarioVerdict | undefined {
   const { part } = comparison
+  // `entriesIfEvents` is set if the baseline looks like running totals, but might also be separate events.
   if (part.entriesIfEvents === undefined) return judgeDifference(comparison, expectation, evidence)
   const asEvents = compare({ ...part, entries: part.entriesIfEvents, isAggregate: false }, evidence)
   return judgeTotalsOrEvents(comparison, asEvents, expectation, evidence)
@@ -96,6 +99,7 @@ function judgeTotalsOrEvents(
   const { name } = asTotals.part
   const { missing: missingEvents, unexpected: unexpectedEvents } = asEvents.difference
   const hasSameEvents = missingEvents.length === 0 && unexpectedEvents.length === 0
+  // `unclear` lists the entries whose values differ from the baseline for an unknown reason.
   const wrongTotalCount = asTotals.difference.missing.length + asTotals.difference.unclear.length
   if (hasSameEvents && wrongTotalCount > 0)
     return dependsOnInterpretation(
@@ -150,7 +154,7 @@ function judgeUnclear(entries: Entries, part: ExpectedPart, isExactlyOnce: boole
   return provisional(verdict, entries.length)
 }
 
-/** A disruption is either a planned fault or a poison record. */
+/** Each disruption of a run is either a planned fault or a poison record, which is an input that was malformed on purpose. */
 const countPoisonRecords = ({ disruptions }: Evidence): number => disruptions.filter(it => it.planned === undefined).length
 
 /** An entry that was repeated several times counts once. */

@@ -16,13 +16,15 @@ export interface RenamableScenario extends NamedScenario {
 }
 
 interface Options {
-  /** Limits the result to this topic. */
+  /** If set, only this topic counts as the application's result. */
   readonly output: string | undefined
+  /** Whether the user gave --result, a command that prints the application's result. */
   readonly hasResultCommand: boolean
-  /** How many different records there are for all runs together. Undefined if the runs may reuse them. */
+  /** How many different input records (--records) there are for all runs together. Undefined if the runs may reuse them. */
   readonly recordsMax?: number | undefined
   readonly version: string
   readonly signal: AbortSignal
+  /** Runs one scenario once. The attempt has its report, and what was `observed` of the application in a run without faults. */
   readonly run: (namedScenario: NamedScenario) => Promise<Attempt>
   readonly write: (line: string) => void
 }
@@ -36,13 +38,15 @@ export async function runWithBaseline(
   const reportBeforeBaseline = scenarios.length === 1 ? await runFirstIfRecordsAreScarce(firstScenario, options) : undefined
   if (reportBeforeBaseline !== undefined) return await confirmOrRerun(reportBeforeBaseline, firstScenario, scenarios, options)
   const baselineOrReport = await runBaseline(firstScenario, options)
+  // Without a baseline, the suite has only the report that says why. The second argument names the scenarios that did not run.
   if (isReport(baselineOrReport)) return summarizeSuite([baselineOrReport], scenarios.slice(1).map(getScenarioName))
   return await runApplicable(firstScenario, adaptScenarios(scenarios, baselineOrReport), options)
 }
 
 /**
- * An application that remembers its input would skip the records that its baseline has used. If --records has too few for both, the
- * scenario therefore runs first, and expects one output for each input. Returns undefined, without running, if there are enough records.
+ * Runs the scenario before its baseline if --records has too few records for both, because an application that deduplicates would skip
+ * the records that the baseline has used. The scenario then expects one output for each input. Returns undefined, without running it, if
+ * there are enough records.
  */
 async function runFirstIfRecordsAreScarce(namedScenario: NamedScenario, options: Options): Promise<Report | undefined> {
   const recordsNeeded = 2 * inputSize
@@ -66,7 +70,8 @@ async function confirmOrRerun(
   const baselineOrReport = await runBaseline(namedScenario, options)
   if (isReport(baselineOrReport)) {
     if (options.signal.aborted) return summarizeSuite([baselineOrReport], [])
-    const note = `There was no baseline, so every input needed an output. The runs without faults got the same records again. ${baselineOrReport.headline.second}`
+    const { second: reason } = baselineOrReport.headline
+    const note = `There was no baseline, so every input needed an output. The runs without faults got the same records again. ${reason}`
     return summarizeSuite([{ ...report, notes: [...report.notes, note] }], [])
   }
 
@@ -88,17 +93,21 @@ async function runApplicable(
 
 const isReport = (result: ScenarioBaseline | Report): result is Report => 'outcome' in result
 
+/** Adapts each scenario to the output topic that the baseline has found, or lists it as skipped, with the reason. */
 function adaptScenarios(scenarios: readonly RenamableScenario[], baseline: ScenarioBaseline) {
   const applicableScenarios: NamedScenario[] = []
   const skipped: { name: string; reason: string }[] = []
   for (const namedScenario of scenarios) {
     const hasOutput = namedScenario.scenario.topics.some(it => it.name === baseline.output)
-    const scenario = adaptScenario(hasOutput ? namedScenario.scenario : namedScenario.withOutput(baseline.output), baseline)
-    if (typeof scenario === 'string') skipped.push({ name: getScenarioName(namedScenario), reason: scenario })
+    const scenarioOrReason = adaptScenario(
+      hasOutput ? namedScenario.scenario : namedScenario.withOutput(baseline.output),
+      baseline,
+    )
+    if (typeof scenarioOrReason === 'string') skipped.push({ name: getScenarioName(namedScenario), reason: scenarioOrReason })
     else
       applicableScenarios.push({
         name: namedScenario.name,
-        scenario,
+        scenario: scenarioOrReason,
         baseline,
         restartsAfterCrash: namedScenario.scenario.restarts,
       })
@@ -110,14 +119,15 @@ function adaptScenarios(scenarios: readonly RenamableScenario[], baseline: Scena
 async function runBaseline({ name, scenario }: NamedScenario, options: Options): Promise<ScenarioBaseline | Report> {
   const template = createBaselineTemplate(scenario, options.hasResultCommand)
   const topics = options.output === undefined ? undefined : [options.output]
-  // Only built-in scenarios have a name. A user's own file keeps its partition counts.
+  // The runs may use other partition counts only for a built-in scenario, not for a user's own file. Only built-in ones have a name.
   const variesPartitions = name !== null
-  // Each run starts the application with another instance number. An output field that contains it then differs, and is ignored.
+  // The two runs give the application different instance numbers, so that an output field with that number is recognized and ignored.
   const runRound = (round: 1 | 2) =>
     runWithRetry({ name, scenario: planBaseline(template, round, topics, variesPartitions), instance: round }, options)
 
   const first = await runRound(1)
   if (!hasPassed(first)) return first.report
+  // This is undefined if one run is not enough.
   const outcomeOfOneRun = findBaselineInOneRun(template, first.observed)
   if (outcomeOfOneRun !== undefined) return reportIfUnusable(outcomeOfOneRun, first.report)
 
@@ -131,6 +141,7 @@ async function runBaseline({ name, scenario }: NamedScenario, options: Options):
  * of repeated keys, these runs get unique keys, just as when a whole suite shares one baseline.
  */
 function createBaselineTemplate(scenario: Scenario, hasResultCommand: boolean): Scenario {
+  // A feed produces the scenario's input. A steady one does so at a fixed rate.
   const feeds = findSteadyFeeds(scenario)
   if (feeds.length > 1) throw new Error('a scenario with a baseline or --result can have only one feed with a rate')
   const comparesResult = hasResultCommand || scenario.expectations.some(it => it.kind === 'keys')
@@ -145,7 +156,7 @@ const reportIfUnusable = (baselineOrReason: ScenarioBaseline | string, report: R
     ? makeInconclusive(report, 'The application has no usable baseline.', baselineOrReason)
     : baselineOrReason
 
-/** Runs a scenario as a suite of one, so that it gets another cluster if its first one starts badly. Returns the last attempt. */
+/** Runs a scenario through `runSuite`, which retries it on a new cluster if the first one starts badly. Returns the last attempt. */
 async function runWithRetry(plan: NamedScenario, options: Options): Promise<Attempt> {
   let lastAttempt: Attempt | undefined
   const run = async (namedScenario: NamedScenario): Promise<Attempt> => {
@@ -175,6 +186,7 @@ function reportSkipped({ name, scenario }: NamedScenario, reason: string, versio
     notes: [],
     findings: [],
   }
+  // `careful` is the released name of `correct`, the text that says what a correct application does.
   const report = { name, title, about, careful: correct, version, expectations, ...emptyRun }
   return makeInconclusive(report, 'The scenario does not apply to this application.', reason)
 }

@@ -1,6 +1,8 @@
 // Judges the expectations that compare what applications have produced with what the logs contain: no acknowledged record is lost, no
 // record is dropped after an error, and none is written twice. An attempt is one try to produce one record, as the brokers saw it.
 // Attempts and stored records are matched by their content, which means their topic and the checksum of their key and value.
+// Only attempts up to `endMs`, the end of the scenario's timeline, can count as lost or failed. A `provisional` verdict, or any other with
+// a `pendingCount`, may still change because that many records may yet arrive.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { errorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { nameHash, unanswered } from '../../../../broker-core/traffic/journal/journal.ts'
@@ -17,7 +19,7 @@ import {
   hasSucceeded,
 } from './run-evidence.ts'
 import {
-  checkGaps,
+  checkGaps as judgeIfRecordsDeleted,
   describePosition,
   type Evidence,
   failed,
@@ -83,7 +85,8 @@ function listAcknowledgedRecords(attempts: readonly ClientEvent[], { logs, endMs
     .map(attempt => {
       const log = logsByPartition.get(partitionKey(attempt))
       const storedRecord = log && recordsByLog.get(log)?.get(attempt.offset)
-      // An application that repeats its work can put an equal record at the offset of a lost one. Only a retry keeps the timestamp.
+      // An application that repeats its work can put an equal record at the offset of a lost one. The timestamp tells them apart: a
+      // client's retry of the same record keeps it, while a new record has another.
       const isOffsetReused = lastAttemptsByPosition.get(toPosition(attempt))?.timestamp !== attempt.timestamp
       return { attempt, log, storedRecord, isOffsetReused }
     })
@@ -112,11 +115,12 @@ function describeFirstFailure([firstAttempt]: readonly ClientEvent[]): string {
 
 /** Fails if the application has given up on a record that got an error or no response. */
 export function judgeDropped(evidence: Evidence): ScenarioVerdict {
-  const gapVerdict = checkGaps(evidence.logs)
-  if (gapVerdict !== undefined) return gapVerdict
+  const deletionVerdict = judgeIfRecordsDeleted(evidence.logs)
+  if (deletionVerdict !== undefined) return deletionVerdict
   const failedRecords = listFailedRecords(listApplicationAttempts(evidence), evidence)
   const droppedAttempts = listDroppedAttempts(failedRecords)
   if (droppedAttempts.length > 0)
+    // `timedOut` is a failure that may only mean that the run ended too early.
     return {
       ...timedOut(
         `${plural(droppedAttempts.length, 'record')} never got into the log, ${describeFirstFailure(droppedAttempts)}.`,
@@ -155,6 +159,7 @@ function listFailedRecords(attempts: readonly ClientEvent[], evidence: Evidence)
   })
 }
 
+/** `order` numbers the attempts in the order of their arrival, across all brokers. */
 const hasNoLaterSuccess = ({ lastFailure, successes }: FailedRecord): boolean =>
   successes.every(it => it.order < lastFailure.order)
 
@@ -194,7 +199,8 @@ export function judgeDuplicated(evidence: Evidence): ScenarioVerdict {
   }
   if (storedContents.length === 0 && attempts.length > 0)
     return provisional(inconclusive('No record of an application is in the log, or committed.'))
-  const verdict = checkGaps(evidence.logs) ?? passed(`Each of ${plural(storedContents.length, 'record')} is in the log once.`)
+  const verdict =
+    judgeIfRecordsDeleted(evidence.logs) ?? passed(`Each of ${plural(storedContents.length, 'record')} is in the log once.`)
   // A retry that is still to come may write a duplicate. A producer with acks=0 never retries.
   const awaitedRetries = listFailedRecords(attempts, evidence).filter(it => hasNoLaterSuccess(it) && it.lastFailure.acks !== 0)
   return awaitedRetries.length === 0 ? verdict : provisional(verdict, awaitedRetries.length)

@@ -1,3 +1,5 @@
+// Implements --describe and --alter of the `configs` command (like kafka-configs.sh) for topics, brokers, loggers, groups and client
+// metrics. An entity is what --entity-type and --entity-name select. A name of null means --entity-default, and undefined means all.
 import {
   alterConfigs,
   type ConfigResource,
@@ -37,7 +39,7 @@ const sourceNames: Readonly<Record<KafkaConfigSource, string>> = {
 }
 
 /** The config sources that mean "set on this resource itself". */
-const ownSources: Readonly<Record<ResourceType, readonly KafkaConfigSource[]>> = {
+const dynamicSourcesByType: Readonly<Record<ResourceType, readonly KafkaConfigSource[]>> = {
   topic: ['topic'],
   broker: ['broker'],
   brokerLogger: ['brokerLogger'],
@@ -45,71 +47,78 @@ const ownSources: Readonly<Record<ResourceType, readonly KafkaConfigSource[]>> =
   clientMetrics: ['clientMetrics'],
 }
 
-const resourceOf = ({ type, name }: Entity): ConfigResource => {
+const toResource = ({ type, name }: Entity): ConfigResource => {
   const resourceType = resourceTypes[type]
   if (resourceType === undefined) throw new CommandFailure(`${type} have no settings of this kind`)
   return { type: resourceType, name: name ?? '' }
 }
 
-/** ApiVersions does not say which types of resources a broker knows. It answers INVALID_REQUEST for the others. */
-const availability: Readonly<Partial<Record<ResourceType, string>>> = {
+/** ApiVersions does not list the resource types of a broker. An unsupported type gets INVALID_REQUEST, which these notes explain. */
+const availabilityNotes: Readonly<Partial<Record<ResourceType, string>>> = {
   broker: 'Managed services may not offer broker configs.',
   brokerLogger: 'Broker loggers need Kafka 2.4 or later.',
   clientMetrics: 'Client metrics need Kafka 3.7 or later, with KRaft.',
   group: 'Group configs need Kafka 4.0 or later.',
 }
 
-function expectKnownResource({ type }: ConfigResource, outcome: Outcome | undefined): void {
-  const note = availability[type]
-  const isUnexplained = outcome?.message === errorMessage('INVALID_REQUEST') || /resource type/i.test(outcome?.message ?? '')
-  if (outcome?.error === 'INVALID_REQUEST' && isUnexplained && note !== undefined)
+function throwIfUnsupportedType({ type }: ConfigResource, outcome: Outcome | undefined): void {
+  const note = availabilityNotes[type]
+  // INVALID_REQUEST has other causes too, so the message must be either the generic one, or about the resource type.
+  const suggestsUnknownType =
+    outcome?.message === errorMessage('INVALID_REQUEST') || /resource type/i.test(outcome?.message ?? '')
+  if (outcome?.error === 'INVALID_REQUEST' && suggestsUnknownType && note !== undefined)
     throw new CommandFailure(outcome.message, undefined, [note])
 }
 
 export async function describeResources(context: ConfigsContext, entity: Entity): Promise<void> {
-  const { given, io } = context
+  const { given: flags, io } = context
+  // Load the metadata of all topics (null) only if topics are to be described.
   const client = await context.connect({ topics: entity.type === 'topics' ? null : [] })
   if (entity.type === 'topics' && typeof entity.name === 'string' && !client.cluster().topics.has(entity.name))
     return io.write(`The topic '${entity.name}' doesn't exist and doesn't have dynamic config.\n`)
-  const json: unknown[] = []
-  const names = await namesOf(client, entity)
+  const jsonEntries: unknown[] = []
+  const names = await listEntityNames(client, entity)
   const responses = await describeConfigs(
     client,
-    names.map(name => resourceOf({ type: entity.type, name })),
+    names.map(name => toResource({ type: entity.type, name })),
   )
   const byName = new Map(responses.map(it => [it.resource.name, it]))
   for (const name of names) {
-    const resource = resourceOf({ type: entity.type, name })
-    const described = byName.get(resource.name)
-    expectKnownResource(resource, described)
-    expectDone(described, { api: 'DescribeConfigs', topic: resource.name, group: resource.name })
-    const own = name === null ? ['brokersDefault'] : ownSources[resource.type]
+    const resource = toResource({ type: entity.type, name })
+    const response = byName.get(resource.name)
+    throwIfUnsupportedType(resource, response)
+    // Throws if the request has failed. The name is given as both topic and group, and the error message uses whichever applies.
+    expectDone(response, { api: 'DescribeConfigs', topic: resource.name, group: resource.name })
+    const dynamicSources = name === null ? ['brokersDefault'] : dynamicSourcesByType[resource.type]
     const isLogger = resource.type === 'brokerLogger'
-    const configs = (described?.configs ?? []).filter(it => given.all || isLogger || own.includes(it.source))
+    const configs = (response?.configs ?? []).filter(it => flags.all || isLogger || dynamicSources.includes(it.source))
     const sorted = [...configs].sort((a, b) => (a.name < b.name ? -1 : 1))
-    if (given.json) json.push({ type: entity.type, name, configs: Object.fromEntries(sorted.map(it => [it.name, it.value])) })
-    else await io.write(`${headOf(entity.type, name, given.all)}\n${sorted.map(it => `  ${lineOf(it)}\n`).join('')}`)
+    if (flags.json)
+      jsonEntries.push({ type: entity.type, name, configs: Object.fromEntries(sorted.map(it => [it.name, it.value])) })
+    else await io.write(`${formatHeading(entity.type, name, flags.all)}\n${sorted.map(it => `  ${formatConfig(it)}\n`).join('')}`)
   }
-  if (given.json) await io.write(`${JSON.stringify(json, null, 2)}\n`)
+  if (flags.json) await io.write(`${JSON.stringify(jsonEntries, null, 2)}\n`)
 }
 
-function headOf(type: EntityType, name: string | null, isAll: boolean): string {
-  const kind = isAll ? 'All' : name === null ? 'Default' : 'Dynamic'
+function formatHeading(type: EntityType, name: string | null, showsAllConfigs: boolean): string {
+  const dynamicKind = name === null ? 'Default' : 'Dynamic'
+  const kind = showsAllConfigs ? 'All' : dynamicKind
   return name === null
     ? `${kind} configs for ${type} in the cluster are:`
     : `${kind} configs for ${type.replace(/s$/, '')} ${name} are:`
 }
 
-function lineOf({ name, value, isSensitive, synonyms }: ConfigValue): string {
-  const others = synonyms.map(it => `${sourceNames[it.source]}:${it.name}=${it.value}`)
-  return `${name}=${value} sensitive=${isSensitive} synonyms={${others.join(', ')}}`
+function formatConfig({ name, value, isSensitive, synonyms }: ConfigValue): string {
+  const synonymTexts = synonyms.map(it => `${sourceNames[it.source]}:${it.name}=${it.value}`)
+  return `${name}=${value} sensitive=${isSensitive} synonyms={${synonymTexts.join(', ')}}`
 }
 
-const clientMetricsType = 16
-const groupType = 32
+/** The codes of these resource types in the Kafka protocol. */
+const clientMetricsTypeCode = 16
+const groupTypeCode = 32
 
-/** Null stands for the default of all brokers. */
-async function namesOf(client: KafkaClient, { type, name }: Entity): Promise<readonly (string | null)[]> {
+/** Returns the entity's name, or all existing names if it has none. Null stands for the default of all brokers. */
+async function listEntityNames(client: KafkaClient, { type, name }: Entity): Promise<readonly (string | null)[]> {
   if (name !== undefined) return [name]
   switch (type) {
     case 'topics':
@@ -120,19 +129,23 @@ async function namesOf(client: KafkaClient, { type, name }: Entity): Promise<rea
       return [...client.cluster().brokers.keys()].sort((a, b) => a - b).map(String)
     case 'groups': {
       // Settings may exist before their group is created and after it is deleted.
-      const [set, all] = await Promise.all([namesWithConfigs(client, groupType).catch(() => []), listConsumerGroups(client)])
-      return [...new Set([...set, ...all.map(it => it.groupId)])].sort()
+      const [configuredIds, groups] = await Promise.all([
+        listResourceNames(client, groupTypeCode).catch(() => []),
+        listConsumerGroups(client),
+      ])
+      return [...new Set([...configuredIds, ...groups.map(it => it.groupId)])].sort()
     }
     default:
       return clientMetricsNames(client)
   }
 }
 
-export const clientMetricsNames = (client: KafkaClient): Promise<readonly string[]> => namesWithConfigs(client, clientMetricsType)
+export const clientMetricsNames = (client: KafkaClient): Promise<readonly string[]> =>
+  listResourceNames(client, clientMetricsTypeCode)
 
-async function namesWithConfigs(client: KafkaClient, resourceType: number): Promise<readonly string[]> {
-  // Older brokers only list the settings of client metrics.
-  const versionMin = resourceType === clientMetricsType ? 0 : 1
+async function listResourceNames(client: KafkaClient, resourceType: number): Promise<readonly string[]> {
+  // Version 0 of this request cannot name a resource type, and always lists client metrics.
+  const versionMin = resourceType === clientMetricsTypeCode ? 0 : 1
   const body = (version: number) => ({ resourceTypes: version === 0 ? [] : [resourceType] })
   const reply = await client.send(listConfigResources, body, { to: 'any' }, { versionMin })
   throwOnError(reply.errorCode, { api: listConfigResources.name })
@@ -142,7 +155,8 @@ async function namesWithConfigs(client: KafkaClient, resourceType: number): Prom
 export async function alterResource(context: ConfigsContext, entity: Entity, { set, remove }: ConfigAlterations): Promise<void> {
   const isTopic = entity.type === 'topics'
   const client = await context.connect({ topics: isTopic ? [entity.name ?? ''] : [] })
-  const { name } = resourceOf(entity)
+  const { name } = toResource(entity)
+  // `expectVisible` throws if the user is not authorized for the topic.
   if (isTopic) expectVisible(name, client.cluster().topics.get(name))
   if (isTopic && client.cluster().topics.get(entity.name ?? '')?.error !== 'NONE')
     throw new CommandFailure(`The topic '${entity.name}' does not exist.`)
@@ -150,8 +164,8 @@ export async function alterResource(context: ConfigsContext, entity: Entity, { s
     ...set.map(([key, value]) => ({ name: key, operation: 'set' as const, value })),
     ...remove.map(key => ({ name: key, operation: 'remove' as const, value: null })),
   ]
-  const outcome = await alterConfigs(client, resourceOf(entity), changes)
-  expectKnownResource(resourceOf(entity), outcome)
+  const outcome = await alterConfigs(client, toResource(entity), changes)
+  throwIfUnsupportedType(toResource(entity), outcome)
   expectDone(outcome, {
     api: 'IncrementalAlterConfigs',
     topic: name,

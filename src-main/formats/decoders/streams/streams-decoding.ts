@@ -1,5 +1,6 @@
 // Decodes the keys and values of Kafka Streams topics. Streams wraps what the application serialized (the inner key or value) in
-// bytes of its own, and a layout names those bytes. This file unwraps them and passes the inner bytes to the inner decoding.
+// bytes of its own. A layout, such as `windowed` or `outer-join`, says how. This file removes that wrapping, and passes the inner bytes
+// to the inner decoding, which is the set of ordinary decoders (Avro, JSON and so on). A `part` is a key, a value or a header.
 // A decoder choice can name both: `windowed-5m>avro` means a windowed key of 5 minutes around Avro.
 // Example: the key "alice" + an 8-byte time is shown as the text alice together with the start of its window.
 import { parseStreamsChoice, type StreamsChoice, type StreamsLayout } from '../../../contract/decoders.ts'
@@ -23,6 +24,7 @@ export function createStreamsDecoding(choice: DecodingChoice, format: TopicForma
     needsSchemas: inner.needsSchemas,
     guessesKeys: inner.guessesKeys,
     numberSizes: inner.numberSizes,
+    // Shortcuts are fast paths for scans. They expect unwrapped bytes, so they cannot be used for a wrapped part.
     shortcuts: {
       key: unlessWrapped(inner.shortcuts.key, () => wrapping.wrapsKeys),
       value: wrapping.wrapsValues ? noShortcuts : inner.shortcuts.value,
@@ -37,6 +39,7 @@ export function createStreamsDecoding(choice: DecodingChoice, format: TopicForma
       const problems = wrapping.unwrapRecords([record]).map(innerRecord => inner.findSchemaProblem(part, innerRecord))
       return problems.find(problem => problem !== undefined)
     },
+    // `preview`, `whole`, `text` and `compact` render a part in different forms. Each leaves a part that is not wrapped to `inner`.
     preview(part, bytes, context) {
       const unwrapped = wrapping.unwrap(part, bytes)
       const preview =
@@ -58,12 +61,14 @@ export function createStreamsDecoding(choice: DecodingChoice, format: TopicForma
       const unwrapped = wrapping.unwrap(part, bytes)
       return unwrapped === undefined ? inner.compact(part, bytes, context) : formatAsJson(unwrapped, inner, context)
     },
+    // Spans map each field to its byte range. A string instead says why there are none.
     spans: (part, bytes, context) =>
       wrapping.unwrap(part, bytes) === undefined ? inner.spans(part, bytes, context) : 'it is in a format of Kafka Streams',
     isBinary: (part, bytes, context) => wrapping.unwrap(part, bytes) !== undefined || inner.isBinary(part, bytes, context),
     // A wrapped part counts as unreadable, so that exports keep its bytes. An import could not restore them from the JSON.
     isUnreadable: (part, bytes, context) =>
       wrapping.unwrap(part, bytes) !== undefined || inner.isUnreadable(part, bytes, context),
+    // Returns the texts by which a search can match a wrapped key: the inner key alone, and the key as it is shown in a row.
     listKeyForms(bytes, context) {
       const key = wrapping.unwrapKey(bytes)
       if (key === undefined) return undefined
@@ -98,7 +103,8 @@ class Wrapping {
       key: (keyWrapping?.rest ?? choice.key) as ChosenDecoder,
       value: (valueWrapping?.rest ?? choice.value) as ChosenDecoder,
     }
-    // Other views share the topic's sample. A layout that the user chose applies only to this view, so it gets its own sample.
+    // Formats are guessed from a sample of records, which all views of the topic share. A layout that the user chose applies only to
+    // this view, so its inner bytes get their own sample.
     const innerFormat: TopicFormat = {
       ...format,
       key: keyWrapping === undefined ? format.key : new SampledFormat('key'),

@@ -1,3 +1,5 @@
+// An experiment for learners: the user predicts the answer to a question, and then watches it play out on real brokers. `run` reports each
+// step to the `stage`, which shows it, optionally with a picture of the cluster. `conclude` says which choice has come true.
 import { electLeaders } from '../../../../broker-core/client/admin/reassignments.ts'
 import { waitFor } from '../../../base/scheduling/wait-for.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
@@ -9,6 +11,7 @@ const topic = 'orders'
 interface Leaders {
   /** In the order in which the partition lists them. */
   readonly replicas: readonly number[]
+  /** The successive leaders during the run. */
   readonly leaders: readonly number[]
 }
 
@@ -36,6 +39,7 @@ export const leaderOrder = experiment({
     },
   ],
   why: 'The controller goes through the replica list from the start, and takes the first replica that is alive and in sync. The replicas do not take turns. So the order of the list spreads the leaders over the brokers.',
+  // The rules of Kafka's behaviour that this experiment demonstrates.
   basis: ['LEAD-01', 'LEAD-02'],
 
   async run(stage: Stage, { isBalanced }: { readonly isBalanced: boolean }): Promise<Leaders> {
@@ -43,18 +47,21 @@ export const leaderOrder = experiment({
     const { replicas } = await partitionState(stage, topic)
     const [first = 0, second = 0] = replicas
     const leaders: number[] = []
-    const picture = async (): Promise<Picture> => {
+    const drawReplicas = async (): Promise<Picture> => {
       const { leader, isr } = await partitionState(stage, topic)
-      const stateOf = (id: number) => {
+      const describeReplica = (id: number) => {
         if (id === leader) return { tone: 'good', note: 'leader' } as const
         return { note: isr.includes(id) ? 'in sync' : 'dead' }
       }
-      return [{ label: 'Replica list', tiles: replicas.map(id => ({ text: brokerName(id), colour: id, ...stateOf(id) })) }]
+      return [
+        { label: 'Replica list', tiles: replicas.map(id => ({ text: brokerName(id), colour: id, ...describeReplica(id) })) },
+      ]
     }
-    const nextLeader = async (before: number) => {
+    const awaitAndReportNewLeader = async (previousLeader: number) => {
+      // `waitFor` polls until its callback returns something other than undefined.
       const leader = await waitFor(stage, 'a new leader', async () => {
         const state = await partitionState(stage, topic)
-        return state.leader === before || state.leader < 0 ? undefined : state.leader
+        return state.leader === previousLeader || state.leader < 0 ? undefined : state.leader
       })
       leaders.push(leader)
       await stage.report(
@@ -64,24 +71,24 @@ export const leaderOrder = experiment({
           text: `Broker ${leader} is the new leader`,
           tone: 'good',
         },
-        picture,
+        drawReplicas,
       )
     }
     leaders.push(first)
-    await stage.report({ actor: 'Controller', to: brokerName(first), text: `Broker ${first} leads` }, picture)
+    await stage.report({ actor: 'Controller', to: brokerName(first), text: `Broker ${first} leads` }, drawReplicas)
     await killBroker(stage, first, `Broker ${first} dies`)
-    await nextLeader(first)
+    await awaitAndReportNewLeader(first)
     await restartBroker(stage, first, `Broker ${first} comes back`)
     await waitFor(stage, 'all replicas in sync', async () => {
       const { isr } = await partitionState(stage, topic)
       return isr.length === replicas.length ? true : undefined
     })
-    await stage.report({ actor: brokerName(first), text: `Broker ${first} is in sync again` }, picture)
+    await stage.report({ actor: brokerName(first), text: `Broker ${first} is in sync again` }, drawReplicas)
     if (isBalanced) {
       await electLeaders(kafkaClient(stage), [{ topic, partition: 0 }])
       stage.report({ actor: 'Controller', text: 'Preferred leaders are elected' })
     } else await killBroker(stage, second, `Broker ${second} dies`)
-    await nextLeader(second)
+    await awaitAndReportNewLeader(second)
     return { replicas, leaders }
   },
 

@@ -1,7 +1,11 @@
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import type { ClusterMetadata } from '../../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
-import { findHeldPartitions, hasRecordsFrom, type HeldPartitions } from '../../../admin/transactions/open-transactions.ts'
+import {
+  findHeldPartitions,
+  hasRecordsFrom as fetchHasRecords,
+  type HeldPartitions,
+} from '../../../admin/transactions/open-transactions.ts'
 import { mapConcurrently } from '../../../base/scheduling/async.ts'
 import type { HeldPartition } from '../../../contract/views/transactions.ts'
 import type { DenialCache } from '../../../sampling/polling/denial-cache.ts'
@@ -61,7 +65,7 @@ export class GroupObstacles {
     return check?.end === end ? check.hasRecords : undefined
   }
 
-  /** Updates `hasRecordsFrom` for these offsets. */
+  /** Fetches from the committed offsets of stalled groups, and stores the results for `hasRecordsFrom`. */
   async checkRecords(stalled: readonly Offset[], signal: AbortSignal): Promise<void> {
     const { client, denials, fetchesMax } = this.#sources
     const offsets = new Map(stalled.map(it => [toOffsetKey(it), it]))
@@ -69,7 +73,7 @@ export class GroupObstacles {
     const uncheckedOffsets = [...offsets.values()].filter(it => this.#needsFetch(it))
     await mapConcurrently(uncheckedOffsets.slice(0, fetchesMax), fetchConcurrency, async committed => {
       const end = this.#findEnd(committed)
-      const read = () => hasRecordsFrom(client, committed, end, signal)
+      const read = () => fetchHasRecords(client, committed, end, signal)
       const hasRecords = await denials.guard(`Fetch ${committed.topic}`, read).catch(() => undefined)
       if (!signal.aborted) this.#checks.set(toOffsetKey(committed), { end, hasRecords })
     })
@@ -82,7 +86,7 @@ export class GroupObstacles {
     return lastCheck?.end !== this.#findEnd(committed)
   }
 
-  /** Updates `held` for the topics of these offsets. */
+  /** Looks for open transactions in the topics on which groups are stalled, and stores the affected partitions in `held`. */
   async checkTransactions(
     { cluster, groups: allGroups }: { readonly cluster: ClusterMetadata; readonly groups: readonly SampledGroup[] },
     stalled: readonly Offset[],
@@ -98,6 +102,7 @@ export class GroupObstacles {
     const topicNames = new Set(stalled.map(it => it.topic))
     const topics = new Map([...cluster.topics].filter(([name]) => topicNames.has(name)))
     const groups = allGroups.filter(group => group.topics.some(topic => topicNames.has(topic)))
+    // No transactions are known in advance, so `findHeldPartitions` fetches those that it needs.
     const sources = { transactions: [], groups, cluster: { ...cluster, topics }, nowMs, signal }
     const result = await findHeldPartitions(client, sources).catch(() => undefined)
     // Keep the previous result after a timeout: a slow cluster has not ended its transactions.
@@ -128,6 +133,6 @@ function toHeldByUnknownProducer(
   const hasReachedTransaction = ({ topic, partition, offset }: Offset) =>
     topic === partitionEnds.topic && partition === partitionEnds.partition && offset >= partitionEnds.lastStableOffset - 1
   const waitingGroups = groups.filter(it => it.committed.some(hasReachedTransaction)).map(it => it.group)
-  const producer = { producerId: -1, producerEpoch: -1, transactionalId: null, isHanging: false }
-  return { ...partitionEnds, ...producer, lastWrittenAtMs: nowMs, lastActiveAtMs: nowMs, isBlocking: false, waitingGroups }
+  const unknownProducer = { producerId: -1, producerEpoch: -1, transactionalId: null, isHanging: false }
+  return { ...partitionEnds, ...unknownProducer, lastWrittenAtMs: nowMs, lastActiveAtMs: nowMs, isBlocking: false, waitingGroups }
 }

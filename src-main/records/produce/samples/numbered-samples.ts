@@ -1,10 +1,11 @@
 // Creates the values that a test scenario produces. Each carries its number, so that it can be recognized in the output topic by the
-// "linked" field. Example, for number 7: { "orderId": "order-1", "total": 12.99 } → { "orderId": "order-7", "total": 12.99 }.
+// "linked" field, which the application copies from its input to its output.
+// Example, for number 7: { "orderId": "order-1", "total": 12.99 } → { "orderId": "order-7", "total": 12.99 }.
 import { seededRandom } from '../../../base/random.ts'
 import { SampleValues } from './sample-values.ts'
 import type { SampleGenerator } from './schema-sample.ts'
 
-/** Keeps generated ids apart from those of the numbered examples, and above the usual minimums. */
+/** The ids of generated values start here, so that they differ from those of numbered examples, and exceed a schema's usual `minimum`. */
 const firstGeneratedId = 1_000_000
 const snakeCaseId = /(?:^|_)(?:id|uuid|ID)$/
 const camelCaseId = /[a-z](?:Id|ID|Uuid)$/
@@ -14,7 +15,8 @@ const uuidLastGroupChars = 12
 
 /**
  * Returns the values for a scenario, by their number from 1. Each is the schema's example with its number in the linked field and in
- * every field that is named like an id. If the schema rejects that, as a pattern may, the value is generated with the same fields set.
+ * every field that is named like an id. If the schema rejects that, for example because of a `pattern`, a random value is generated from
+ * the schema instead, with a unique id in the same fields.
  */
 export function createNumberedSamples(
   generator: SampleGenerator,
@@ -22,6 +24,7 @@ export function createNumberedSamples(
   linkedField: unknown,
 ): (recordNumber: number) => string {
   const isIdName = (name: string) => name === linkedField || snakeCaseId.test(name) || camelCaseId.test(name)
+  // Without a source of randomness, the generator returns the schema's fixed example.
   const example: unknown = JSON.parse(generator.normalize(generator.generate(new SampleValues({ nowMs }))))
   const tryNumberedExample = (recordNumber: number): string | undefined => {
     const text = JSON.stringify(withIds(example, recordNumber, isIdName))
@@ -54,5 +57,6 @@ function withIds(value: unknown, recordNumber: number, isIdName: (name: string) 
   if (typeof value !== 'string') return value
   if (uuidPattern.test(value))
     return `${value.slice(0, -uuidLastGroupChars)}${String(recordNumber).padStart(uuidLastGroupChars, '0')}`
+  // The number replaces any trailing digits.
   return `${value.replace(/\d+$/, '')}${recordNumber}`
 }

@@ -2,6 +2,7 @@
 // sample of its records and its subjects in the registry.
 // Example: the sampled values have Confluent's prefix with an Avro schema → new values should have it too.
 // A framing is how a part names its schema, such as by that prefix or a header. An envelope is a framing with the schema that it names.
+// A decoding is the pair of decoders for a topic's keys and values. It also knows their "usual formats": those of most sampled records.
 import { KafkaClientError } from '../../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { once } from '../../../base/once.ts'
@@ -36,7 +37,7 @@ export interface WriteTarget {
   readonly backgroundClient?: KafkaClient
   readonly topic: string
   readonly registry: HttpAddress | null
-  /** Default: only the registry's. */
+  /** Where schemas are looked up. Default: only in the registry. */
   readonly schemas?: SchemaSources
   /** Default: `newDecoding`. */
   readonly createDecoding?: (choice: DecodingChoice) => Decoding
@@ -54,13 +55,13 @@ export interface RecordOrigin {
 export interface PartUsage {
   /** The format that most of the sample has. The record list marks the records that lack it as poison. */
   readonly expected: UsualFormat
-  /** The newest parts of each window. If schema ids are expected, parts without one are left out. */
+  /** The formats of the newest parts in each window of the sample. If schema ids are expected, parts without one are left out. */
   readonly windows: readonly (readonly PartFormat[])[]
-  /** The newest part of the format that is now the most frequent. */
+  /** The most frequent format among the recent records, represented by the newest part that has it. */
   readonly mostFrequent: PartFormat | undefined
   /** The records show the topic's format clearly enough to count for more than its subject in the registry. */
   readonly hasEstablishedFormat: boolean
-  /** Nearly all are JSON or text. */
+  /** Whether nearly all sampled parts are JSON or text. */
   readonly isMostlyText: boolean
 }
 
@@ -75,7 +76,7 @@ export class TopicUsage {
   readonly schemas: SchemaSources
   /** True if the records could not be read, although the topic may have some. */
   hasSamplingFailed = false
-  /** Decodes and judges records that are about to be written. */
+  /** Returns the decoding that checks the records which are about to be written. Its decoders are chosen automatically. */
   readonly openDecoding = once(() => this.#openDecoding({ key: 'auto', value: 'auto' }))
   readonly #readSample = once(() => this.#readWindows())
   /**
@@ -122,7 +123,7 @@ export class TopicUsage {
     return { framings, usesRegistry }
   }
 
-  /** Judges records that still have the schema ids of another topic by the usual formats of this one. */
+  /** Returns a decoding for records copied from another topic. It resolves schema ids at their origin, but expects this topic's formats. */
   async openForeignDecoding(origin: RecordOrigin): Promise<Decoding> {
     await this.openDecoding()
     const decoding = newDecoding({ ...origin, topicFormat: this.schemas.topicFormat, key: 'auto', value: 'auto' })
@@ -130,7 +131,7 @@ export class TopicUsage {
     return decoding
   }
 
-  /** The valid envelopes of up to `perWindow` records from each window: the most frequent framing first, and otherwise newest first. */
+  /** Lists the valid envelopes of up to `perWindow` records per window. The most frequent format comes first, and then the newest. */
   async listEnvelopes(part: Part, decoder: ChosenDecoder, perWindow = describedPerWindow): Promise<readonly Envelope[]> {
     const { isMostlyText, mostFrequent } = await this.describe(part)
     if (decoder === 'auto' && isMostlyText) return []
@@ -149,8 +150,9 @@ export class TopicUsage {
     const decoding = await this.openDecoding()
     const expected = (await decoding.loadUsualFormats())[part]
     const allWindows = await this.#describeWindows(decoding, part, describedPerWindow)
+    const expectsSchemaIds = expected.kind === 'framed'
     const windows = allWindows
-      .map(window => window.filter(it => expected.kind !== 'framed' || it.kind === 'envelope'))
+      .map(window => window.filter(it => !expectsSchemaIds || it.kind === 'envelope'))
       .filter(window => window.length > 0)
     const mostFrequent = findMostFrequent(windows.flat().toReversed().slice(0, recentRecords))
     // A single record with a schema id is enough, even if its schema is unavailable.
@@ -189,7 +191,7 @@ export class TopicUsage {
     return decoding
   }
 
-  /** The newest records in which the part is not null, and at least those of the last window. */
+  /** Returns the newest `recentRecords` records in which the part is not null, or all those of the last window if it has more. */
   async #listRecent(part: Part): Promise<readonly WrittenBytes[]> {
     const windows = (await this.#readSample()).map(window => window.filter(record => record[part] !== null))
     return windows.flat().slice(-Math.max(recentRecords, windows.at(-1)?.length ?? 0))
@@ -206,7 +208,7 @@ export class TopicUsage {
     }
   }
 
-  /** A write to a plain topic does not wait for a registry that is known to be down. */
+  /** Looks up the part's subject. If the registry is known to be down, and the topic's records don't use it, the lookup is not awaited. */
   async #readSubject(part: Part): Promise<SubjectOfPart> {
     const { client, registry, topic } = this.target
     const name = `${topic}-${part}`

@@ -1,8 +1,9 @@
-// The JSON scanner of masking. It validates a document without decoding it, and lists its leaves: the strings, numbers and
-// booleans, each with its byte range and its `node` in the topic's tree of fields. For `{"id":7,"tags":["a"]}`, those are `7`
-// at `value.id` and `"a"` at `value.tags[]`.
+// Scans JSON for masking (replacing private values). It validates a document without decoding it, and lists its leaves: the strings,
+// numbers and booleans, each with its byte range and its `node` in the topic's tree of fields. For `{"id":7,"tags":["a"]}`, those
+// are `7` at `value.id` and `"a"` at `value.tags[]`.
 // A name in an object is either a member, which is a field of its own, or a map key, which is data. A map key is a leaf too,
 // and all values of a map share one node: in `{"visits":{"ada@example.com":3}}`, the `3` is at `value.visits.*`.
+// Scanning also updates the nodes, which collect statistics and the order of their members across all records of the topic.
 import { isUtf8 } from 'node:buffer'
 import {
   afterBlanks,
@@ -61,7 +62,10 @@ export class JsonLeaves {
   /** Whether the string that was read last is ASCII without escapes. */
   #lastStringWasPlain = true
 
-  /** Accepts several objects or arrays in a row, as in JSON Lines. Returns false if the JSON is invalid. Throws Unmaskable. */
+  /**
+   * Fills the arrays. `node` is the field of the whole document, and `type` its type in the schema, if any. Without a schema, several
+   * objects or arrays may follow each other, as in JSON Lines. Returns false if the JSON is invalid. Throws Unmaskable.
+   */
   scan(bytes: Buffer, start: number, node: FieldNode, depth: number, type: JsonType | undefined): boolean {
     this.count = 0
     this.#needsUtf8Check = false
@@ -161,7 +165,7 @@ export class JsonLeaves {
     return bytes[from] === quote ? this.#scanString(bytes, from) : invalidJson
   }
 
-  /** A key that most of these maps have, such as a status code, is not masked, and so is no leaf. */
+  /** Adds a map key as a leaf, unless it stays unmasked because most of these maps have it, as with a status code. */
   #addMapKey(map: FieldNode, name: string, from: number, to: number, isPlain: boolean): void {
     if (!map.keptMapKeys.has(name)) this.#add(map.mapKey(), undefined, from, to, isPlain)
   }
@@ -203,7 +207,10 @@ function countName(object: FieldNode, field: FieldNode, nameCount: number, first
   if (nameCount > object.stats.membersMax) object.stats.membersMax = nameCount
 }
 
-/** A name that no schema, rule or user has confirmed may be data, so it is later compared with the masked values of the record. */
+/**
+ * A name is reviewed once a schema, a masking rule or the user has confirmed it. Any other name may itself be private data, so it is
+ * collected, and later compared with the masked values of the record.
+ */
 function noteUnreviewedName(object: FieldNode, field: FieldNode, name: string): void {
   if (!field.isReviewed) object.tree.unreviewedNamesInRecord?.add(name)
 }

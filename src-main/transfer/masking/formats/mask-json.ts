@@ -1,8 +1,10 @@
-// Masks JSON. It also masks the text and bytes of all other formats, because those may contain JSON.
+// Masks JSON, which means replacing private values with pseudonyms. Text and bytes of other formats are masked here too, because they
+// may contain JSON.
 // A document is first scanned for its leaves (strings, numbers and booleans). Each leaf is then reported to its `node` in the
 // topic's tree of fields: `node.visitValue` returns its pseudonym, or undefined to keep it. Only the bytes of masked leaves are
 // replaced (spliced), so `{"id": 7, "name": "Ada"}` may become `{"id": 7, "name": "Lena"}`. `type` is the value's type in a
 // schema, if there is one.
+// `depth` is the nesting level so far, which is limited.
 // The fast path handles an ASCII value without decoding it, for example by copying a cached pseudonym.
 import { isUtf8 } from 'node:buffer'
 import { encodeDecimal, formatAvroDecimal } from '../../../formats/decoders/avro/avro-decimal.ts'
@@ -26,7 +28,7 @@ const idleLeaves: JsonLeaves[] = []
 /** The arrays of a larger document are not reused, so that their memory is freed. */
 const reusedLeavesMax = 100_000
 
-/** Returns undefined for invalid JSON, and then has not reported any value to the visitor. */
+/** Returns undefined for invalid JSON, in which case no value has been reported to its node. */
 export function tryMaskJson(bytes: Buffer, start: number, node: FieldNode, depth = 0, type?: JsonType): Buffer | undefined {
   const leaves = idleLeaves.pop() ?? new JsonLeaves()
   const masked = leaves.scan(bytes, start, node, depth, type) ? maskLeaves(bytes, leaves, depth) : undefined
@@ -51,7 +53,8 @@ function maskLeafWithoutDecoding(bytes: Buffer, leaves: JsonLeaves, index: numbe
   const to = leaves.ends[index] as number
   const firstByte = bytes[from]
   const isBoolean = firstByte === letterT || firstByte === letterF
-  if (isBoolean || leaves.isPlain[index] !== true) return false
+  const isAsciiWithoutEscapes = leaves.isPlain[index] === true
+  if (isBoolean || !isAsciiWithoutEscapes) return false
   if (type !== undefined && !canIgnoreSchema(type, node)) return false
   if (firstByte === quote) return maskAscii(node, bytes, from + 1, to - 1, 'text', splices)
   return maskAscii(node, bytes, from, to, 'number', splices)
@@ -81,7 +84,10 @@ function decodeLiteral(bytes: Buffer, from: number, to: number): string {
   return bytes.toString('latin1', from, to)
 }
 
-/** Whether a value can be treated as if it had no schema. Units and limits matter only for a masked value. */
+/**
+ * Whether a value can be treated as if it had no schema. That is never so for Base64 bytes or an enum. A time unit, or a constraint that
+ * the pseudonym has to meet, matters only if the field is masked.
+ */
 function canIgnoreSchema({ bytes, symbols, unit, findConstraint }: JsonType, node: FieldNode): boolean {
   if (bytes !== undefined || symbols !== undefined) return false
   return !node.isMasked || (unit === undefined && findConstraint === undefined)
@@ -91,9 +97,11 @@ function canIgnoreSchema({ bytes, symbols, unit, findConstraint }: JsonType, nod
 export function maskAscii(node: FieldNode, bytes: Buffer, from: number, to: number, type: AsciiType, splices: Splices): boolean {
   // An empty value is always kept.
   if (from === to) return true
+  // If a rule masks a field nested inside this one, the value has to be decoded to look for that field.
   if (node.hasMaskRuleInside) return false
   const secondByte = to - from > 1 ? bytes[from + 1] : undefined
   if (type === 'text' && mayHoldJson(bytes[from] as number, secondByte)) return false
+  // The tree's visitor supplies the pseudonyms. If it handles the value, it adds any replacement to `splices` itself.
   return node.tree.visitor.visitAscii?.(node, bytes, from, to, type, splices) === true
 }
 
@@ -114,6 +122,7 @@ export function beginsLikeJson(bytes: Buffer): boolean {
 
 /** Base64 of `{"`, `[{` or `["`. */
 const base64JsonPattern = /^(?:ey[IJ]|W3[st]|Wy[IJ])[A-Za-z\d+/]+={0,2}$/
+const objectOrArrayStart = /^\s*[[{]/
 
 /**
  * Returns the pseudonym of a text, or undefined to keep it. JSON inside of it, also in Base64, is masked field by field. Throws Unmaskable.
@@ -121,7 +130,8 @@ const base64JsonPattern = /^(?:ey[IJ]|W3[st]|Wy[IJ])[A-Za-z\d+/]+={0,2}$/
 export function maskText(text: string, node: FieldNode, depth: number, constraint?: Constraint): string | undefined {
   if (!mayHoldJson(text.charCodeAt(0), text.charCodeAt(1))) return node.visitValue(text, 'text', constraint)
   const isBase64 = base64JsonPattern.test(text)
-  if (!isBase64 && !/^\s*[[{]/.test(text)) return node.visitValue(text, 'text', constraint)
+  const mayBeJson = isBase64 || objectOrArrayStart.test(text)
+  if (!mayBeJson) return node.visitValue(text, 'text', constraint)
   const encoding = isBase64 ? 'base64' : 'utf8'
   const json = Buffer.from(text, encoding)
   const masked = tryMaskJson(json, 0, node, depth + 1)
@@ -171,13 +181,13 @@ function maskConnectBytes(bytes: Buffer, node: FieldNode, depth: number, scale: 
   return masked === undefined ? undefined : encodeDecimal(BigInt(masked.replace('.', '')))
 }
 
-/** Masks a number or a boolean. A masked boolean always becomes `false`. */
+/** Masks a number or a boolean. `visitEnumOrBoolean` returns whether to use the given replacement, which for a boolean is `false`. */
 function maskLiteral(literal: string, node: FieldNode, type: JsonType | undefined): string | undefined {
   if (literal === 'true' || literal === 'false') return node.visitEnumOrBoolean(literal, 'false') ? 'false' : undefined
   return node.visitValue(literal, type?.unit ?? 'number', type?.findConstraint?.(literal, 'number'))
 }
 
-/** A masked enum gets its first symbol. The symbols and the result are JSON. */
+/** A masked enum value is replaced with the enum's first symbol. The symbols and the result are JSON texts, such as `"RED"`. */
 function maskSymbol(text: string, node: FieldNode, symbols: readonly string[]): string | undefined {
   const firstSymbol = symbols[0] as string
   return node.visitEnumOrBoolean(text, String(JSON.parse(firstSymbol))) ? firstSymbol : undefined

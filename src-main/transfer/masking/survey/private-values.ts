@@ -1,4 +1,5 @@
-// Recognizes values that look private, such as email addresses and card numbers.
+// Recognizes values that look private, such as email addresses and card numbers, so that their fields can be masked. The result is a
+// "sign": what the value seems to be (`description`), and which `kind` of pseudonym would replace it.
 import { secretsInside } from '../../../shared/connector-secrets.ts'
 import { atSign, dot, equalsSign, hyphen, isDigitCode, letterE, openParenthesis, percentSign, plusSign, space } from '../ascii.ts'
 import { ipv4Pattern } from '../pseudonyms/create-pseudonym.ts'
@@ -25,34 +26,42 @@ interface ValueRule {
 }
 
 /**
- * The first rule that matches a value gives its sign. Usually, one such value makes its field count as private. Rules that also
- * match by chance have a `matchingShareMin`: a tenth of all numbers have the check digit of a card number, for example.
+ * The first rule that matches a value gives its sign. Usually, one such value makes its field count as private. A rule that also
+ * matches by chance has a `matchingShareMin`, the share of a field's values that must match. For example, a tenth of all numbers have the
+ * check digit of a card number.
  */
 const valueRules: readonly ValueRule[] = [
   {
     sign: { kind: 'text', description: 'passwords' },
+    // `://user:secret@host`, `password=…`, or a PEM private key.
     pattern: /:\/\/[^\s/@:]*:\S+@|(?:passw(?:or)?d|pwd)=|PRIVATE KEY/i,
     confirm: text => secretsInside(text).length > 0,
   },
   { sign: { kind: 'email', description: 'email addresses' }, pattern: /^[^\s@]+@[^\s@]+\.[a-z]{2,}$/i },
   { sign: { kind: 'text', description: 'text with email addresses' }, pattern: /\w(?:@|%40)[\w-]+\.[a-z]{2}/i },
+  // `+49 30 123456` or `(555) 123-4567`.
   { sign: { kind: 'phone', description: 'phone numbers' }, pattern: /^(?:\+\d|\(\d{3}\))[\d ()./-]{7,18}$/ },
   {
     sign: { kind: 'number', description: 'card numbers', matchingShareMin: 0.5 },
+    // 14 to 16 digits, optionally grouped by spaces or hyphens.
     pattern: /^[3-6](?:[ -]?\d){13,15}$/,
     confirm: hasLuhnDigit,
   },
   {
     sign: { kind: 'number', description: 'bank account numbers' },
+    // An IBAN, such as `DE89 3704 0044 0532 0130 00`.
     pattern: /\b[A-Z]{2}\d\d(?: ?[A-Z\d]{4}) ?\d{4}(?: ?[A-Z\d]){3,22}\b/,
   },
   { sign: { kind: 'number', description: 'social security numbers' }, pattern: /^\d{3}-\d\d-\d{4}$/ },
   { sign: { kind: 'id', description: 'IP addresses', matchingShareMin: 0.3 }, pattern: ipv4Pattern },
+  // The value of an Authorization header, or a JWT.
   { sign: { kind: 'id', description: 'tokens' }, pattern: /^(?:Bearer |Basic |eyJ[\w-]+\.)\S{8}/ },
   {
     sign: { kind: 'address', description: 'addresses', matchingShareMin: 0.3 },
+    // `221b Baker Street`.
     pattern: /^\d+\w? .*\b(?:street|st|road|rd|lane|avenue|ave|way|drive)\b/i,
   },
+  // Five words, each followed by a space.
   { sign: freeTextSign, pattern: /^(?:\S+ ){5}/ },
 ]
 

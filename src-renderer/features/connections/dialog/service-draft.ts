@@ -57,18 +57,18 @@ export function buildServiceSettings(service: Service, draft: AllServicesDraft):
   if (urls.length === 0) return null
   const caPem = draft[`${service}CaPem`]
   const certificatePem = draft[`${service}CertificatePem`]
-  const proxy = orNull(draft[`${service}ProxyUrl`])
+  const proxy = trimToNull(draft[`${service}ProxyUrl`])
   const oauth = service === 'registry' ? buildRegistryOauth(draft) : undefined
   return {
     url: urls.join(','),
-    username: orNull(draft[`${service}Username`]),
+    username: trimToNull(draft[`${service}Username`]),
     ...(oauth && { oauth }),
-    ...(orNull(caPem) === null ? {} : { caPem }),
-    ...(orNull(certificatePem) === null ? {} : { certificatePem }),
+    ...(trimToNull(caPem) === null ? {} : { caPem }),
+    ...(trimToNull(certificatePem) === null ? {} : { certificatePem }),
     ...(service === 'registry' && draft.logicalCluster !== '' ? { logicalCluster: draft.logicalCluster } : {}),
     ...(service === 'registry' && draft.identityPool !== '' ? { identityPool: draft.identityPool } : {}),
     ...(draft[`${service}Verify`] ? {} : { verify: false }),
-    ...(proxy === null ? {} : { proxy: { url: proxy, username: orNull(draft[`${service}ProxyUsername`]) } }),
+    ...(proxy === null ? {} : { proxy: { url: proxy, username: trimToNull(draft[`${service}ProxyUsername`]) } }),
   }
 }
 
@@ -127,8 +127,10 @@ export const createRegistryOauthDraft = (oauth: RegistrySettings['oauth']): Regi
 })
 
 function buildRegistryOauth(draft: RegistryOauthDraft): RegistrySettings['oauth'] {
-  const tokenUrl = orNull(draft.registryTokenUrl)
-  return tokenUrl === null ? undefined : { tokenUrl, clientId: draft.registryClientId.trim(), scope: orNull(draft.registryScope) }
+  const tokenUrl = trimToNull(draft.registryTokenUrl)
+  return tokenUrl === null
+    ? undefined
+    : { tokenUrl, clientId: draft.registryClientId.trim(), scope: trimToNull(draft.registryScope) }
 }
 
 function validateRegistryOauth(draft: AllServicesDraft, storedSecrets: StoredSecrets): ServiceProblems {
@@ -181,4 +183,4 @@ function validateGlue(draft: GlueDraft): Partial<Record<keyof GlueDraft, string>
   }
 }
 
-const orNull = (text: string): string | null => (text.trim() === '' ? null : text.trim())
+const trimToNull = (text: string): string | null => (text.trim() === '' ? null : text.trim())

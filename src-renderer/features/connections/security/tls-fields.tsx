@@ -14,11 +14,14 @@ import { SecretField } from '../dialog/secret-field.tsx'
 
 const words = dialogTexts.tls
 
-/** Most clusters need only trusted certificates, if anything. The other fields stay collapsed unless one of them is set. */
+/**
+ * The TLS fields of the connection dialog. `draft` is the dialog's input, and `problems` has the validation error of each field. Most
+ * clusters need only trusted certificates, if anything, so the other fields stay collapsed unless one of them is set.
+ */
 export function TlsFields(props: FieldsProps) {
   const { draft, change, problems, storedSecrets } = props
-  const hasMore = hasAdvancedSettings(draft) || storedSecrets?.key === true || problems.keyPem !== undefined
-  const [isOpen, setOpen] = useState(hasMore)
+  const needsAdvancedFields = hasAdvancedSettings(draft) || storedSecrets?.key === true || problems.keyPem !== undefined
+  const [isOpen, setOpen] = useState(needsAdvancedFields)
   return (
     <>
       <TextArea
@@ -39,7 +42,7 @@ export function TlsFields(props: FieldsProps) {
           {words.unverified}
         </span>
       )}
-      <details className={styles.more} open={isOpen || hasMore} onToggle={event => setOpen(event.currentTarget.open)}>
+      <details className={styles.more} open={isOpen || needsAdvancedFields} onToggle={event => setOpen(event.currentTarget.open)}>
         <summary>{words.more}</summary>
         <ClientCertificate {...props} />
         <ServerName {...props} />
@@ -102,27 +105,33 @@ const ServerName = ({ draft, change }: FieldsProps) => (
 
 const keyStoreExtensions = '.p12,.pfx,.jks,.keystore,.truststore,.pem,.crt,.cer,.cert,.p7b,.key,.der'
 const bytesMax = 2 * 1024 * 1024
+const passwordsTriedMax = 10
 
 interface KeyStoreButtonProps {
   readonly draft: ConnectionDraft
-  /** Key store passwords from pasted settings whose key store files are on another machine. */
+  /** Passwords to try on the chosen file. They come from client settings that the user has pasted. */
   readonly passwords: readonly string[]
   readonly change: (patch: Partial<ConnectionDraft>) => void
 }
 
 /** Loads certificates and keys from a PKCS12, JKS or PEM file into the form, prompting for a password if needed. */
 function KeyStoreButton({ draft, passwords, change }: KeyStoreButtonProps) {
-  const [file, setFile] = useState<File | undefined>()
+  // The chosen file stays here until it has been read, so that the user can retry with a password.
+  const [pendingFile, setPendingFile] = useState<File | undefined>()
   const [password, setPassword] = useState('')
+  // A string is the success message.
   const [outcome, setOutcome] = useState<string | Failure | undefined>()
-  const read = async (chosen: File, typed: string) => {
-    setFile(chosen)
+  const read = async (chosenFile: File, typedPassword = '') => {
+    setPendingFile(chosenFile)
     try {
-      const known = [...(typed === '' ? [] : [typed]), ...passwords].slice(0, 10)
-      const contents = await bridge.call('connections.readKeyStore', { content: await readAsBase64(chosen), passwords: known })
+      const candidates = [...(typedPassword === '' ? [] : [typedPassword]), ...passwords].slice(0, passwordsTriedMax)
+      const contents = await bridge.call('connections.readKeyStore', {
+        content: await readAsBase64(chosenFile),
+        passwords: candidates,
+      })
       change(draftFromKeyStore(contents, draft))
-      setOutcome(words.takenFrom(chosen.name, contents.summary))
-      setFile(undefined)
+      setOutcome(words.takenFrom(chosenFile.name, contents.summary))
+      setPendingFile(undefined)
       setPassword('')
     } catch (error) {
       setOutcome(failureOf(error))
@@ -130,20 +139,20 @@ function KeyStoreButton({ draft, passwords, change }: KeyStoreButtonProps) {
   }
   return (
     <div className={styles.store}>
-      <FileButton label={words.store} accept={keyStoreExtensions} onFile={chosen => void read(chosen, '')}>
+      <FileButton label={words.store} accept={keyStoreExtensions} onFile={chosenFile => void read(chosenFile)}>
         <FileKey aria-hidden />
         {words.readStore}
       </FileButton>
-      {file !== undefined && (
+      {pendingFile !== undefined && (
         <div className={styles.beside}>
           <TextField
-            label={words.passwordOf(file.name)}
+            label={words.passwordOf(pendingFile.name)}
             type="password"
             autoComplete="new-password"
             value={password}
             onChange={setPassword}
           />
-          <Button disabled={password === ''} onClick={() => void read(file, password)}>
+          <Button disabled={password === ''} onClick={() => void read(pendingFile, password)}>
             {words.openStore}
           </Button>
         </div>

@@ -17,7 +17,10 @@ export const texts = {
     next: 'Choose offsets…',
   },
 
-  /** Counts are upper bounds, because transaction markers, aborted records and compacted records also have offsets. */
+  /**
+   * For skipping one record, or replaying from it. Counts are upper bounds, because transaction markers, aborted records and compacted
+   * records also have offsets.
+   */
   record: {
     title: {
       skip: (partition: string, offset: number) => `Skip ${partition} @ ${formatCount(offset)}`,
@@ -44,14 +47,15 @@ export const texts = {
       aborted: 'This record was aborted, so consumers with read_committed never receive it.',
       open: 'This record’s transaction is still open. Consumers with read_committed cannot get past it until it ends, even after a reset.',
     },
-    noCommit: (offset: number, passed: number) =>
-      `The group has no committed offset in this partition, so this cannot be undone. It will start at offset ${formatCount(offset)}${passed === 0 ? '' : `, and skip up to ${plural(passed, 'record')}`}.`,
+    noCommit: (offset: number, skippedCount: number) =>
+      `The group has no committed offset in this partition, so this cannot be undone. It will start at offset ${formatCount(offset)}${skippedCount === 0 ? '' : `, and skip up to ${plural(skippedCount, 'record')}`}.`,
     alreadyPast:
       'Nothing to skip: the group has already committed past this record. If a consumer is still retrying it, restart that consumer.',
     notReached: 'Nothing to replay: the group has not committed past this record yet.',
     gone: 'This record is no longer in the partition.',
   },
 
+  /** For resetting the offsets of a whole group. */
   reset: {
     title: (group: string) => `Reset offsets of ${group}`,
     shareTitle: (group: string) => `Reset the start offsets of ${group}`,
@@ -95,6 +99,7 @@ export const texts = {
     toOffset: 'this offset in every selected partition',
     toShift: (records: number) => `${records < 0 ? 'replay' : 'skip'} ${plural(Math.abs(records), 'record')} per partition`,
     toDuration: (ms: number, time: string) => `${formatDuration(ms)} before now, currently ${time}`,
+    // `totalLine` is the number of the file's line that only sums up the others, if there is one.
     toOffsets: (partitions: number, totalLine: number | null) =>
       `offsets of ${plural(partitions, 'partition')}${totalLine === null ? '' : `; line ${totalLine} is a total and is ignored`}`,
     badOffset: 'Enter an offset: a whole number, 0 or greater.',
@@ -111,7 +116,7 @@ export const texts = {
     repeated: (topic: string, partition: number, line: number) => `${topic}, partition ${partition} is already on line ${line}`,
     tooManyLines: 'The limit is 100,000 lines',
     noLine: 'No line has a topic, a partition and an offset',
-    noLineOfGroup: (group: string, others: string) => `The file has no offsets of ${group}, only of ${others}`,
+    noLineOfGroup: (group: string, otherGroups: string) => `The file has no offsets of ${group}, only of ${otherGroups}`,
 
     blocked: 'The group is active, so its offsets cannot be reset.',
     blockedWhy: 'Its members would overwrite the new offsets with their next commit.',

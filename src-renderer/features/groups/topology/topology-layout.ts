@@ -1,12 +1,20 @@
-// Computes the positions in the drawing of a Streams topology, whose nodes already have their columns.
+// Computes the positions in the drawing of a Kafka Streams topology. Each node (a topic, a subtopology or a state store) is a box, and
+// has already been assigned to a column.
 // A column is a stack of slots. An arrow from a box in column 0 to a box in column 2 has a route of three slots: the two boxes,
 // and a gap in column 1 that keeps other boxes out of its way.
-import { gapPx, meanOf, neededPx, nodeMinPx, stackColumn } from '../../../charts/flow/flow-layout.ts'
+import {
+  gapPx as spacingPx,
+  meanOf as averagePosition,
+  neededPx as measureStackPx,
+  nodeMinPx,
+  stackColumn,
+} from '../../../charts/flow/flow-layout.ts'
 import { groupedBy } from '../../../common/grouped-by.ts'
 import type { Graph, GraphEdge, GraphNode } from './topology-graph.ts'
 
 /** A box, or the gap through which a long arrow crosses a column. */
 export interface Slot {
+  /** Undefined for a gap. */
   readonly node: GraphNode | undefined
   readonly column: number
 }
@@ -20,7 +28,10 @@ export interface TopologyLayout {
   readonly heightPx: number
 }
 
-/** Lays out each connected component of the graph below the previous one. The layout does not depend on rates or lag, so nothing moves when they change. */
+/**
+ * Lays out each connected component of the graph below the previous one. The layout does not depend on rates or lag, so nothing moves when
+ * they change.
+ */
 export function layoutTopology({ columns, edges }: Graph): TopologyLayout {
   const boxes = new Map([...columns].map(([node, column]): [GraphNode, Slot] => [node, { node, column }]))
   const routes = edges.map(edge => ({ edge, slots: listSlots(boxes.get(edge.from) as Slot, boxes.get(edge.to) as Slot) }))
@@ -31,9 +42,9 @@ export function layoutTopology({ columns, edges }: Graph): TopologyLayout {
     if (centers.has(first)) continue
     const { positions, heightPx } = layoutComponent(findConnected(first, neighbors), neighbors)
     for (const [slot, centerPx] of positions) centers.set(slot, topPx + centerPx)
-    topPx += heightPx + gapPx
+    topPx += heightPx + spacingPx
   }
-  return { centers, routes, columnCount: 1 + Math.max(0, ...columns.values()), heightPx: Math.max(0, topPx - gapPx) }
+  return { centers, routes, columnCount: 1 + Math.max(0, ...columns.values()), heightPx: Math.max(0, topPx - spacingPx) }
 }
 
 /** Returns the two boxes of an arrow, with a gap in each column between them. */
@@ -65,7 +76,10 @@ function findConnected(first: Slot, neighbors: Neighbors): Slot[] {
   return [...connected]
 }
 
-/** A drawing that does not fit with the narrowest boxes scrolls sideways. */
+/**
+ * The widths of columns. One that has only subtopologies is narrow and fixed; the others and the arrows between them stretch. If the
+ * minimum widths do not fit, the drawing scrolls sideways.
+ */
 const subtopologyPx = 116
 const boxMinPx = 156
 const boxMaxPx = 220
@@ -78,12 +92,12 @@ export interface ColumnBounds {
 }
 
 /** Spare width goes to the columns of topics and stores first, because their names are long, and then to the arrows. */
-export function sizeColumns({ centers, columnCount }: TopologyLayout, framePx: number): ColumnBounds[] {
+export function sizeColumns({ centers, columnCount }: TopologyLayout, availablePx: number): ColumnBounds[] {
   const wideSlots = [...centers.keys()].filter(({ node }) => node !== undefined && node.kind !== 'subtopology')
   const wideColumns = new Set(wideSlots.map(slot => slot.column))
   const arrowCount = columnCount - 1
   const narrowColumnCount = columnCount - wideColumns.size
-  const freePx = framePx - narrowColumnCount * subtopologyPx
+  const freePx = availablePx - narrowColumnCount * subtopologyPx
   const clamp = (px: number, minPx: number, maxPx: number) => Math.floor(Math.min(maxPx, Math.max(minPx, px)))
   const boxPx = clamp((freePx - arrowCount * arrowMinPx) / Math.max(1, wideColumns.size), boxMinPx, boxMaxPx)
   const arrowPx = clamp((freePx - wideColumns.size * boxPx) / Math.max(1, arrowCount), arrowMinPx, arrowMaxPx)
@@ -107,13 +121,13 @@ const sweeps: readonly Sweep[] = ['rightwards', 'leftwards', 'rightwards']
 function layoutComponent(slots: readonly Slot[], neighbors: Neighbors) {
   const sortedSlots = slots.toSorted((one, other) => one.column - other.column)
   const columns = [...groupedBy(sortedSlots, it => it.column).values()]
-  const heightPx = Math.max(...columns.map(column => neededPx(column.map(getHeightPx))))
+  const heightPx = Math.max(...columns.map(column => measureStackPx(column.map(getHeightPx))))
   const positions = new Map<Slot, number>()
 
   const findIdealCenter = (slot: Slot, sweep: Sweep): number => {
     const previousColumn = sweep === 'rightwards' ? slot.column - 1 : slot.column + 1
     const previousNeighbors = neighbors.get(slot)?.filter(it => it.column === previousColumn) ?? []
-    if (previousNeighbors.length > 0) return meanOf(previousNeighbors, positions)
+    if (previousNeighbors.length > 0) return averagePosition(previousNeighbors, positions)
     return positions.get(slot) ?? heightPx / 2
   }
   const arrangeColumn = (column: Slot[], sweep: Sweep): void => {

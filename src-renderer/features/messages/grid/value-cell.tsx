@@ -10,15 +10,16 @@ const words = texts.grid
 
 export const previewText = (preview: Preview): string => (preview.truncated ? `${preview.text}…` : preview.text)
 
-const transactionText = (transaction: NonNullable<RecordRow['transaction']>): string =>
+const formatTransactionState = (transaction: NonNullable<RecordRow['transaction']>): string =>
   transaction === 'aborted' ? words.aborted : words.openTransaction
 
 interface ValueCellProps {
   readonly row: RecordRow
+  /** Matches the text that the user is searching for. */
   readonly highlight: RegExp | null
-  /** The fields that have columns, and are left out here. */
+  /** The fields of the value that have their own column in the grid. They are left out here. */
   readonly fieldsWithColumns?: readonly string[]
-  /** The fields whose columns are hidden because they add nothing. */
+  /** The fields whose columns are hidden because they add nothing. They are left out too, unless they match the search. */
   readonly redundantFields?: readonly string[]
 }
 
@@ -30,7 +31,7 @@ export function ValueCell(props: ValueCellProps) {
     <>
       {row.transaction !== null && (
         <>
-          <Chip>{transactionText(row.transaction)}</Chip>{' '}
+          <Chip>{formatTransactionState(row.transaction)}</Chip>{' '}
         </>
       )}
       <PoisonMark row={row} part="value" />
@@ -39,7 +40,7 @@ export function ValueCell(props: ValueCellProps) {
   )
 }
 
-/** Marks a key or value that breaks its topic's usual format. */
+/** Marks a poison record: one whose key or value breaks the topic's usual format. */
 export function PoisonMark({ row, part }: { readonly row: RecordRow; readonly part: 'key' | 'value' }) {
   const poison = row[part]?.poison
   if (poison === undefined) return null
@@ -52,6 +53,7 @@ export function PoisonMark({ row, part }: { readonly row: RecordRow; readonly pa
   )
 }
 
+/** Shown for a row that stands for corrupt batches, whose records cannot be read. */
 function DamageCell({ offset, damage }: { readonly offset: number; readonly damage: DamagedRecords }) {
   const text = [`${damagedOffsets(offset, damage)}: ${damage.reason}`, damagedPosition(damage)].filter(Boolean).join(' · ')
   return (
@@ -64,10 +66,13 @@ function DamageCell({ offset, damage }: { readonly offset: number; readonly dama
 /** More fields do not fit on a screen, and each one costs time while scrolling. */
 const fieldsShownMax = 16
 
-/** The first label may start with brackets that close fields which are not shown. */
+/** A label is the text before a field's value. The first one may start with brackets that close fields which are not shown. */
 const trimClosingBrackets = (label: string): string => label.replace(/^[\]} ]+/, '')
 
-/** Shows the fields that have no column of their own, or else the raw text. The data attributes locate a click within that text. */
+/**
+ * Shows the fields that have no column of their own, or else the raw text. `data-text` and `data-at` say where in the raw text a span
+ * starts, so that a click can be traced back to a field.
+ */
 function ValueText({ row, highlight, fieldsWithColumns, redundantFields }: ValueCellProps) {
   if (row.value === null)
     return (
@@ -75,6 +80,7 @@ function ValueText({ row, highlight, fieldsWithColumns, redundantFields }: Value
         {words.tombstone}
       </span>
     )
+  // This is null if the raw text is more useful, for example because no field has a column.
   const remaining = fieldsWithColumns === undefined ? null : remainingFields(row, fieldsWithColumns, highlight, redundantFields)
   if (remaining === null)
     return (

@@ -1,5 +1,6 @@
 // Builds the table that shows what a cleanup would remove from a replica. It has a column for the topic's current settings, and
-// optionally one for what-if settings. The compaction figures need the whole log to be read, so estimates are shown until then.
+// optionally one for "what-if" settings that the user is trying out. Each row is a figure, such as the number of deleted records.
+// The compaction figures need the whole log to be read, so estimates are shown until then.
 import type {
   CompactionEstimate,
   CompactionForecast,
@@ -14,6 +15,7 @@ const words = texts.comparison
 
 /** The forecasts for one set of settings. */
 export interface ComparedForecast {
+  /** What retention would delete. Its `compaction` is null if these settings don't compact the topic. */
   readonly forecast: ReplicaForecast
   /** The forecast of a compaction pass. 'none' if there is nothing to compact, and undefined until the whole log has been read. */
   readonly pass: PassResult
@@ -77,9 +79,11 @@ const compactionFigures: readonly Figure[] = [
     getValue: ({ pass }) => (pass === undefined || pass === 'none' ? undefined : pass.keys.kept),
     getRange: it => it.keptRecords,
   },
+  // The keys that disappear completely, because their tombstones are removed.
   { key: 'gone', getValue: fromCompactionPass(it => it.keys.gone), format: formatCount },
 ]
 
+/** Counts the records that would be deleted before they were consumed, summed over all groups. */
 const countUnread = ({ deletion: { groups } }: ReplicaForecast): number => groups.reduce((sum, it) => sum + it.unreadRecords, 0)
 
 /** Builds the rows of what would be removed under one or two sets of settings, omitting rows that apply to neither. */

@@ -1,9 +1,11 @@
+// Lays out the retention forecast. Each retention setting that is being compared gets a lane: a horizontal bar with a partition's
+// segments, oldest first. A segment ends at the time at which it will be deleted. Positions and widths are in pixels.
 import type { ReplicaForecast } from '../../../../src-main/contract/views/forecast.ts'
 import { forecastDeletionTimes } from './deletion-times.ts'
 
 /**
- * The scale shared by the lanes of all compared settings. Left of `nowX` is what the next check deletes, scaled by size. Right of it is
- * future time.
+ * The scale shared by the lanes of all compared settings. Left of `nowX` are the segments that the next retention check deletes, scaled
+ * by size. Right of it is a time axis from now (`asOfMs`) to the last deletion (`endMs`).
  */
 export interface LaneScale {
   readonly widthPx: number
@@ -13,11 +15,17 @@ export interface LaneScale {
   readonly pxPerDeletedByte: number
 }
 
-/** `kept` means that no deletion time is known. */
+/**
+ * - `deleted`: the next retention check deletes it.
+ * - `later`: it has a deletion time in the future.
+ * - `active`: the same, for the active segment.
+ * - `kept`: no deletion time is known.
+ */
 type PieceKind = 'deleted' | 'later' | 'active' | 'kept'
 
 /** One segment, or several adjacent ones that would be too narrow on their own. */
 export interface LanePiece {
+  /** The indexes of the piece's first and last segment. */
   readonly first: number
   readonly last: number
   readonly x: number
@@ -28,16 +36,17 @@ export interface LanePiece {
 type Forecast = Pick<ReplicaForecast, 'segments' | 'roll' | 'deletion'>
 
 const pieceWidthMin = 4
-const deletedShare = { least: 0.12, most: 0.6 }
-const shortestMs = 60_000
+/** The limits for the fraction of the width that lies left of `nowX`. */
+const deletedWidthShare = { least: 0.12, most: 0.6 }
+const timeSpanMinMs = 60_000
 
 export function computeLaneScale(forecasts: readonly Forecast[], asOfMs: number, widthPx: number): LaneScale {
   const deletedBytes = Math.max(...forecasts.map(({ deletion }) => deletion.bytes))
   const allBytes = Math.max(1, ...forecasts.map(({ segments }) => sumBytes(segments)))
-  const share = Math.min(deletedShare.most, Math.max(deletedShare.least, deletedBytes / allBytes))
+  const share = Math.min(deletedWidthShare.most, Math.max(deletedWidthShare.least, deletedBytes / allBytes))
   const nowX = deletedBytes === 0 ? 0 : Math.round(widthPx * share)
   const times = forecasts.flatMap(forecast => forecastDeletionTimes(forecast, asOfMs).map(({ atMs }) => atMs ?? asOfMs))
-  const endMs = times.reduce((latest, atMs) => Math.max(latest, atMs), asOfMs + shortestMs)
+  const endMs = times.reduce((latest, atMs) => Math.max(latest, atMs), asOfMs + timeSpanMinMs)
   return { widthPx, nowX, asOfMs, endMs, pxPerDeletedByte: nowX / Math.max(1, deletedBytes) }
 }
 
@@ -46,12 +55,13 @@ export const laneX = ({ widthPx, nowX, asOfMs, endMs }: LaneScale, atMs: number)
 
 /** Lays out one lane's segments from left to right. Each ends at its deletion time. */
 export function layoutLanePieces(forecast: Forecast, scale: LaneScale): LanePiece[] {
-  const ends = segmentEnds(forecast, scale)
+  const ends = computeSegmentEnds(forecast, scale)
   const pieces: LanePiece[] = []
   let first = 0
   let x = scale.nowX - forecast.deletion.bytes * scale.pxPerDeletedByte
   for (const [index, { end, kind }] of ends.entries()) {
-    if (end - x < pieceWidthMin && ends[index + 1]?.kind === kind) continue
+    const mergesWithNext = end - x < pieceWidthMin && ends[index + 1]?.kind === kind
+    if (mergesWithNext) continue
     // The last piece of a kind may be narrower than the minimum. It then slightly overlaps the previous piece.
     const width = Math.max(pieceWidthMin, end - x)
     if (end > x) pieces.push({ first, last: index, x: end - width, width, kind })
@@ -61,20 +71,22 @@ export function layoutLanePieces(forecast: Forecast, scale: LaneScale): LanePiec
   return pieces
 }
 
-function segmentEnds(forecast: Forecast, scale: LaneScale): { readonly end: number; readonly kind: PieceKind }[] {
+/** Returns the x position at which each segment ends. */
+function computeSegmentEnds(forecast: Forecast, scale: LaneScale): { readonly end: number; readonly kind: PieceKind }[] {
   const { segments, deletion } = forecast
   const times = forecastDeletionTimes(forecast, scale.asOfMs)
   const keptBytes = Math.max(1, sumBytes(segments.filter((_, index) => times[index]?.atMs === null)))
+  // `end` moves to the right with each segment. It starts at the left edge of the first one.
   let end = scale.nowX - deletion.bytes * scale.pxPerDeletedByte
-  let keptFrom: number | undefined
+  let keptStartX: number | undefined
   return segments.map(({ sizeBytes, isDeleted }, index) => {
     const atMs = times[index]?.atMs ?? null
     if (isDeleted) end += sizeBytes * scale.pxPerDeletedByte
     else if (atMs !== null) end = Math.max(scale.nowX, laneX(scale, atMs))
     else {
       // Segments without a deletion time fill the rest of the lane, so only their order and relative sizes are meaningful.
-      keptFrom ??= Math.max(scale.nowX, end)
-      end = Math.max(end, keptFrom) + (sizeBytes / keptBytes) * (scale.widthPx - keptFrom)
+      keptStartX ??= Math.max(scale.nowX, end)
+      end = Math.max(end, keptStartX) + (sizeBytes / keptBytes) * (scale.widthPx - keptStartX)
     }
     return { end, kind: classifyPiece(isDeleted, atMs, index === segments.length - 1) }
   })

@@ -1,3 +1,6 @@
+// Loads the data for the storage map, a zoomable strip that shows the bytes of one partition from left to right. It has a layer for each
+// level of detail: segments, batches, records and fields. The `view` is the visible byte range, and a `StoragePart` names a partition,
+// segment, batch or record. One batch, and one record or header in it, can be "open", which means that its contents are shown.
 import { useMemo } from 'react'
 import type { PartitionStorage } from '../../../../src-main/contract/views/storage.ts'
 import { useCall } from '../../../bridge/use-call.ts'
@@ -20,7 +23,7 @@ import type { StripItem, StripView } from './strip-layout.ts'
 
 const debounceMs = 90
 /** An item's contents are loaded once it is this wide. The threshold is lower for the selected item. */
-const openedPx = { selected: 60, other: 160 }
+const openWidthMinPx = { selected: 60, other: 160 }
 const recordsPerCall = 200
 
 export interface MapLayers {
@@ -32,26 +35,29 @@ export interface MapLayers {
 export interface MapSubject {
   readonly replica: Replica
   readonly storage: PartitionStorage
+  /** The segments, as laid out on the strip. */
   readonly items: readonly StripItem[]
+  /** What the user has selected. */
   readonly part: StoragePart
 }
 
 /** Loads whatever is large enough to see: batches, then one batch's records, then the bytes of one record or header. */
 export function useMapLayers({ replica, storage, items, part }: MapSubject, view: StripView, widthPx: number): MapLayers {
-  const settled = useLast(useDebounced(view, debounceMs) ?? undefined) ?? view
+  // While the user is zooming or panning, keep the last view that stayed unchanged for a moment, to avoid a load for every frame.
+  const settledView = useLast(useDebounced(view, debounceMs) ?? undefined) ?? view
   const { partition, broker } = part
-  const whole = useMemo(() => toPartitionPart({ partition, broker }), [partition, broker])
-  const batches = useBatches(replica, { segments: storage.segments, items }, settled)
-  const open = useOpenBatch(replica, batches.loaded, part, { view: settled, widthPx })
-  const bytes = useOpenBytes(replica, open, part, { view: settled, widthPx })
+  const wholePartition = useMemo(() => toPartitionPart({ partition, broker }), [partition, broker])
+  const batches = useBatches(replica, { segments: storage.segments, items }, settledView)
+  const openBatch = useOpenBatch(replica, batches.loaded, part, { view: settledView, widthPx })
+  const bytes = useOpenBytes(replica, openBatch, part, { view: settledView, widthPx })
   const layers = useMemo(
     () => [
-      buildSegmentLayer(storage, items, whole),
-      ...batches.loaded.map(loaded => buildBatchLayer(loaded, whole)),
-      ...(open === undefined ? [] : [buildRecordLayer(open, whole)]),
+      buildSegmentLayer(storage, items, wholePartition),
+      ...batches.loaded.map(loaded => buildBatchLayer(loaded, wholePartition)),
+      ...(openBatch === undefined ? [] : [buildRecordLayer(openBatch, wholePartition)]),
       ...(bytes === undefined ? [] : [buildFieldLayer(bytes)]),
     ],
-    [storage, items, whole, batches, open, bytes],
+    [storage, items, wholePartition, batches, openBatch, bytes],
   )
   return { layers, batches, bytes }
 }
@@ -61,6 +67,7 @@ interface Screen {
   readonly widthPx: number
 }
 
+/** A batch or record that could be opened. `start` and `size` are in bytes along the strip. */
 interface Candidate {
   readonly start: number
   readonly size: number
@@ -72,13 +79,14 @@ export function itemToOpen<Item extends Candidate>(items: readonly Item[], { vie
   const measureVisiblePx = ({ start, size }: Item) =>
     ((Math.min(start + size, view.to) - Math.max(start, view.from)) * widthPx) / Math.max(1, view.to - view.from)
   const middle = (view.from + view.to) / 2
-  const chosen = items.find(item => item.isSelected && measureVisiblePx(item) >= openedPx.selected)
+  const selectedItem = items.find(item => item.isSelected && measureVisiblePx(item) >= openWidthMinPx.selected)
   return (
-    chosen ??
-    items.find(item => item.start <= middle && item.start + item.size > middle && measureVisiblePx(item) >= openedPx.other)
+    selectedItem ??
+    items.find(item => item.start <= middle && item.start + item.size > middle && measureVisiblePx(item) >= openWidthMinPx.other)
   )
 }
 
+/** Chooses the batch to open, and loads its records. `useCall` makes no call while its request is null. */
 function useOpenBatch(
   replica: Replica,
   loaded: readonly LoadedBatches[],
@@ -97,59 +105,67 @@ function useOpenBatch(
         isSelected: part.segment === segment && part.batch === position,
       })),
   )
-  const found = itemToOpen(candidates, screen)
-  const fromRecord = found === undefined ? 0 : firstRecordToLoad(found, found.isSelected ? part.record : undefined, screen.view)
+  const target = itemToOpen(candidates, screen)
+  const fromRecord =
+    target === undefined ? 0 : firstRecordToLoad(target, target.isSelected ? part.record : undefined, screen.view)
   const { data } = useCall(
     'storage.batch',
-    found === undefined ? null : { ...replica, segment: found.segment, position: found.position, fromRecord },
+    target === undefined ? null : { ...replica, segment: target.segment, position: target.position, fromRecord },
   )
-  const segment = found?.segment
-  const start = found?.start
-  const ready = useMemo(
+  const segment = target?.segment
+  const start = target?.start
+  const loadedBatch = useMemo(
     () => (data === undefined || segment === undefined || start === undefined ? undefined : { segment, start, detail: data }),
     [data, segment, start],
   )
-  const last = useLast(ready)
-  return last?.start === start ? last : undefined
+  // Keep showing the batch while another page of its records is loading, but never show it in place of another batch.
+  const lastLoadedBatch = useLast(loadedBatch)
+  return lastLoadedBatch?.start === start ? lastLoadedBatch : undefined
 }
 
-/** Large batches are loaded in pages. Records mostly have a similar size, so the position approximates which ones are visible. */
+/**
+ * Large batches are loaded in pages. Returns the first record of the page around the selected record, or else around the center of the
+ * view. The record at the center is estimated, assuming that all records have a similar size.
+ */
 export function firstRecordToLoad(
   { start, size, recordCount }: { readonly start: number; readonly size: number; readonly recordCount: number },
-  selected: number | undefined,
+  selectedRecord: number | undefined,
   view: StripView,
 ): number {
   if (recordCount <= recordsPerCall) return 0
-  const share = ((view.from + view.to) / 2 - start) / Math.max(1, size)
-  const middle = selected ?? Math.round(share * recordCount)
-  const half = recordsPerCall / 2
-  return Math.max(0, Math.min(Math.floor(middle / half) * half - half, recordCount - recordsPerCall))
+  const centerFraction = ((view.from + view.to) / 2 - start) / Math.max(1, size)
+  const centerRecord = selectedRecord ?? Math.round(centerFraction * recordCount)
+  const halfPage = recordsPerCall / 2
+  // Pages start at multiples of half a page, so that a small movement needs no new call.
+  const pageStart = Math.floor(centerRecord / halfPage) * halfPage - halfPage
+  return Math.max(0, Math.min(pageStart, recordCount - recordsPerCall))
 }
 
+/** Returns the bytes of the open item in the open batch. An item without a `record` index is the batch header, which needs no call. */
 function useOpenBytes(replica: Replica, batch: OpenBatch | undefined, part: StoragePart, screen: Screen): OpenBytes | undefined {
   const { partition, broker } = part
-  const whole = useMemo(() => toPartitionPart({ partition, broker }), [partition, broker])
-  const isPart = batch !== undefined && part.segment === batch.segment && part.batch === batch.detail.position
+  const wholePartition = useMemo(() => toPartitionPart({ partition, broker }), [partition, broker])
+  const isBatchSelected = batch !== undefined && part.segment === batch.segment && part.batch === batch.detail.position
   const candidates = useMemo(() => {
     if (batch === undefined) return []
-    const { items, partOf } = buildRecordLayer(batch, whole)
+    const { items, partOf } = buildRecordLayer(batch, wholePartition)
     return items.map(({ start, size }, index) => ({ start, size, record: partOf(index).record }))
-  }, [batch, whole])
-  const found = itemToOpen(
-    candidates.map(it => ({ ...it, isSelected: isPart && it.record === part.record })),
+  }, [batch, wholePartition])
+  const target = itemToOpen(
+    candidates.map(it => ({ ...it, isSelected: isBatchSelected && it.record === part.record })),
     screen,
   )
-  const record = found?.record
+  const record = target?.record
   const { data } = useCall(
     'storage.record',
     batch === undefined || record === undefined
       ? null
       : { ...replica, segment: batch.segment, position: batch.detail.position, record },
   )
-  const isFound = found !== undefined
+  const hasItemToOpen = target !== undefined
   return useMemo(() => {
-    if (batch === undefined || !isFound) return undefined
-    if (record === undefined) return headerBytes(batch, whole)
-    return data === undefined ? undefined : layOutRecordBytes(batch, record, data, whole)
-  }, [batch, isFound, record, data, whole])
+    if (batch === undefined || !hasItemToOpen) return undefined
+    if (record === undefined) return headerBytes(batch, wholePartition)
+    return data === undefined ? undefined : layOutRecordBytes(batch, record, data, wholePartition)
+  }, [batch, hasItemToOpen, record, data, wholePartition])
 }

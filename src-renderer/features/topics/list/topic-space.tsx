@@ -1,4 +1,4 @@
-// The summary above the topic list: a headline about disk usage, and a bar with a section for each of the largest topics.
+// The summary above the topic list: a headline about disk usage, and a bar with one part for each of the largest topics.
 import type { CSSProperties } from 'react'
 import type { TopicSummary } from '../../../../src-main/contract/views/topics.ts'
 import { useIsSampledInTurns } from '../../../common/cluster/cluster-state.ts'
@@ -13,7 +13,7 @@ type SizedTopic = Pick<TopicSummary, 'name' | 'sizeBytes'>
 const partsMax = 8
 const shareMin = 0.01
 /**
- * In a large cluster, sizes are polled a part at a time. The summary waits until this share of them is known, since the largest
+ * In a large cluster, each poll gets the sizes of only some topics. The summary waits until this share is known, since the largest
  * topic may be among the others.
  */
 const knownShareMin = 0.9
@@ -25,7 +25,7 @@ interface SpaceSummary {
   readonly main: string
   /** The text after the headline. */
   readonly rest: string
-  /** The sections of the bar. */
+  /** The parts of the bar, largest first. `share` is the topic's fraction of the total size. */
   readonly parts: readonly (SizedTopic & { readonly share: number })[]
 }
 
@@ -61,7 +61,8 @@ export function summarizeTopicSpace(topics: readonly SizedTopic[], isLargeCluste
  * list has the same sizes and links.
  */
 export function TopicSpace({ connection, topics }: { readonly connection: string; readonly topics: readonly SizedTopic[] }) {
-  const { main, rest, parts } = summarizeTopicSpace(topics, useIsSampledInTurns(connection))
+  const isLargeCluster = useIsSampledInTurns(connection)
+  const { main, rest, parts } = summarizeTopicSpace(topics, isLargeCluster)
   return (
     <div className={styles.space}>
       <Headline main={main} rest={rest} tone="good" isTitle isOneLine isLive={false} />
@@ -74,6 +75,7 @@ export function TopicSpace({ connection, topics }: { readonly connection: string
             title={`${topic}: ${formatBytes(sizeBytes)}`}
             onClick={() => openPage({ kind: 'topic', connection, topic, view: 'messages' })}
           >
+            {/* The style sheet shows these attributes as the label. */}
             <i data-name={topic} data-size={formatBytes(sizeBytes)} />
           </div>
         ))}

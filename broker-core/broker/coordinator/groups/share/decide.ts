@@ -3,9 +3,10 @@
 // 1. `share-plan` lists what has to be initialized or deleted, and records that in `group.ledger` (ShareGroupStatePartitionMetadata).
 // 2. The caller sends the requests to the share coordinators.
 // 3. `share-done` records the outcome. If work remains, the timer command `share-retry` starts again.
-// Changes are collected in a draft, a working copy of the group. Ids such as SH-08 refer to docs/rules.
+// Nothing is changed here. Each command yields a decision: the records to write (facts), the replies and the timers. A draft, which is a
+// working copy of the group, collects them. A command's `ticket` identifies the caller that is waiting for the reply.
 
-import { answer, nothing } from '../../runtime/machine.ts'
+import { answer as replyOnly, nothing as emptyDecision } from '../../runtime/machine.ts'
 import { type GroupContext, shareTimeMs } from '../common/context.ts'
 import type { GroupDecision } from '../common/decision.ts'
 import { refusedHeartbeat } from '../common/heartbeat-reply.ts'
@@ -67,16 +68,17 @@ export const noShareGroup = (state: GroupsState, groupId: string): Required<Shar
   message: state.groups.has(groupId) ? `Group ${groupId} is not a share group.` : `Group ${groupId} not found.`,
 })
 
+/** Replies with the error, in the shape that the command's caller expects. Timer commands have no caller. */
 export function refusedShareCommand(command: ShareCommand, refusal: ShareRefusal): GroupDecision {
   switch (command.kind) {
     case 'share-heartbeat':
-      return answer(command.ticket, refusedHeartbeat(refusal.error, refusal.message))
+      return replyOnly(command.ticket, refusedHeartbeat(refusal.error, refusal.message))
     case 'share-plan':
-      return answer(command.ticket, refusal)
+      return replyOnly(command.ticket, refusal)
     case 'share-done':
-      return answer(command.ticket, refusal.error)
+      return replyOnly(command.ticket, refusal.error)
     default:
-      return nothing
+      return emptyDecision
   }
 }
 

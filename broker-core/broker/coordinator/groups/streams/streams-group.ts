@@ -1,3 +1,5 @@
+// The coordinator's state of a Kafka Streams group (KIP-1071), and how it changes. Each change is a "fact". Most facts correspond to a
+// record in `__consumer_offsets`, so replaying that topic rebuilds the group. "Soft" state is kept only in memory.
 import type { RecordValueOf } from '../../../../kafka/protocol/persisted/coordinator-record.ts'
 import {
   streamsGroupMemberMetadataRecord,
@@ -25,23 +27,23 @@ interface ReportedOffsets {
   readonly taskEndOffsets: TaskOffsets
 }
 
-/** A member's assignment is keyed by `taskKey` instead of by topic id. */
+/** Unlike a consumer's, a member's assignment is not keyed by topic id, but by task role and subtopology, such as `activeTasks:0`. */
 export interface StreamsMember extends StreamsMemberMetadata, MemberProgress, ReportedOffsets {
   readonly memberId: string
 }
 
 /** State that is not stored, and is therefore lost when the coordinator moves. */
 interface SoftState {
-  /** The topology with the partition counts of the metadata version `checkedMetadataVersion`. */
+  /** The topology with the partition counts of its topics, as of version `checkedMetadataVersion` of the cluster metadata. */
   readonly resolved: ResolvedTopology | undefined
   readonly checkedMetadataVersion: number
-  /** STR-06: when a member joined the empty group, until the first assignment. */
+  /** STR-06: when the first member joined the empty group. Set only while the first assignment is being delayed. */
   readonly initialDelaySinceMs: number | undefined
   /** STR-09: the member that requested the shutdown of the application. */
   readonly shutdownMemberId: string | undefined
-  /** STR-08: changes whenever the partitions of an endpoint do. */
+  /** STR-08: increases whenever a member's endpoint (for interactive queries), or the partitions behind it, change. */
   readonly endpointEpoch: number
-  /** STR-11: a description was too large, so only a member that joins is asked for another. */
+  /** STR-11: set if a member's description of the topology was too large. Only joining members are then asked for another one. */
   readonly isDescriptionRejected: boolean
 }
 
@@ -51,6 +53,7 @@ export interface StreamsGroup extends StreamsMetadata, SoftState {
   readonly groupId: string
   /** When the epoch last changed. An empty group has been empty since then (GRP-18). */
   readonly epochSinceMs: number
+  /** The epoch of the target assignment, and when it was computed. */
   readonly targetEpoch: number
   readonly targetSinceMs: number
   readonly topology: Topology | undefined
@@ -58,10 +61,11 @@ export interface StreamsGroup extends StreamsMetadata, SoftState {
   readonly description: Uint8Array | undefined
   /** In order of joining. */
   readonly members: ReadonlyMap<string, StreamsMember>
+  /** The target assignment, by member id. */
   readonly targets: ReadonlyMap<string, TargetAssignment>
 }
 
-/** One fact for each of Kafka's records; undefined stands for the tombstone. */
+/** One kind for each of Kafka's record types, where an undefined value means a tombstone. The last two kinds change soft state. */
 export type StreamsFact = { readonly groupId: string } & (
   | { readonly kind: 'streams-epoch'; readonly metadata: StreamsMetadata | undefined; readonly timestampMs: number }
   | { readonly kind: 'streams-target-epoch'; readonly epoch: number | undefined; readonly timestampMs: number }
@@ -100,26 +104,31 @@ export const emptyStreamsGroup = (groupId: string): StreamsGroup => ({
 export const streamsGroupState = (group: StreamsGroup): AssignmentState | 'NotReady' =>
   group.members.size > 0 && group.validatedTopologyEpoch !== group.topology?.epoch ? 'NotReady' : computeAssignmentState(group)
 
+/** Finds the static member with this `group.instance.id`. */
 export const findInstance = ({ members }: StreamsGroup, instanceId: string | null): StreamsMember | undefined =>
   instanceId === null ? undefined : [...members.values()].find(member => member.instanceId === instanceId)
 
-/** After compaction, any value can be the group's first record. A tombstone never creates the group. */
-export function evolveStreamsGroup(present: StreamsGroup | undefined, fact: StreamsFact): StreamsGroup | undefined {
-  const group = present ?? emptyStreamsGroup(fact.groupId)
+/**
+ * Applies a fact, and returns the new group, or undefined if there is none. Any fact with a value creates a missing group, because
+ * compaction can leave any record as the group's first. A tombstone never creates the group.
+ */
+export function evolveStreamsGroup(existingGroup: StreamsGroup | undefined, fact: StreamsFact): StreamsGroup | undefined {
+  const group = existingGroup ?? emptyStreamsGroup(fact.groupId)
   switch (fact.kind) {
     case 'streams-epoch':
+      // The tombstone of this record deletes the group.
       return fact.metadata && { ...group, ...fact.metadata, epochSinceMs: fact.timestampMs }
     case 'streams-target-epoch':
-      return fact.epoch === undefined ? present : { ...group, targetEpoch: fact.epoch, targetSinceMs: fact.timestampMs }
+      return fact.epoch === undefined ? existingGroup : { ...group, targetEpoch: fact.epoch, targetSinceMs: fact.timestampMs }
     case 'streams-topology':
-      return fact.topology === undefined ? present : { ...group, topology: fact.topology, description: fact.description }
+      return fact.topology === undefined ? existingGroup : { ...group, topology: fact.topology, description: fact.description }
     case 'streams-target':
-      if (fact.target === undefined && present === undefined) return undefined
+      if (fact.target === undefined && existingGroup === undefined) return undefined
       return { ...group, targets: withEntry(group.targets, fact.memberId, fact.target) }
     case 'streams-member':
-      return fact.member === undefined && present === undefined ? undefined : withMember(group, fact.memberId, fact.member)
+      return fact.member === undefined && existingGroup === undefined ? undefined : withMember(group, fact.memberId, fact.member)
     case 'streams-current':
-      if (fact.progress === undefined && !group.members.has(fact.memberId)) return present
+      if (fact.progress === undefined && !group.members.has(fact.memberId)) return existingGroup
       return withMember(group, fact.memberId, fact.progress ?? initialProgress)
     case 'streams-offsets':
       return withMember(group, fact.memberId, fact.offsets)
@@ -128,7 +137,7 @@ export function evolveStreamsGroup(present: StreamsGroup | undefined, fact: Stre
   }
 }
 
-const newMember = (memberId: string): StreamsMember => ({
+const createMember = (memberId: string): StreamsMember => ({
   ...streamsGroupMemberMetadataRecord.valueBody.zero,
   ...initialProgress,
   memberId,
@@ -139,7 +148,7 @@ const newMember = (memberId: string): StreamsMember => ({
 /** Applies `change` to a member, or removes the member if `change` is undefined. */
 function withMember(group: StreamsGroup, memberId: string, change: Partial<StreamsMember> | undefined): StreamsGroup {
   const before = group.members.get(memberId)
-  const after = change && { ...(before ?? newMember(memberId)), ...change }
+  const after = change && { ...(before ?? createMember(memberId)), ...change }
   const members = withEntry(group.members, memberId, after)
   return {
     ...group,
@@ -149,6 +158,7 @@ function withMember(group: StreamsGroup, memberId: string, change: Partial<Strea
   }
 }
 
+/** True if the member has no endpoint before and after, or the same endpoint with the same partitions. */
 function hasSameEndpointPartitions(before: StreamsMember | undefined, after: StreamsMember | undefined): boolean {
   if (!before?.userEndpoint || !after?.userEndpoint) return !before?.userEndpoint && !after?.userEndpoint
   const { host, port } = before.userEndpoint
@@ -157,7 +167,7 @@ function hasSameEndpointPartitions(before: StreamsMember | undefined, after: Str
   )
 }
 
-/** GRP-17: for a group without members, in Kafka's order. */
+/** GRP-17: returns the tombstones that delete a group without members, in the order in which Kafka writes them. */
 export const streamsGroupTombstones = (groupId: string): StreamsFact[] => [
   { kind: 'streams-target-epoch', groupId, epoch: undefined, timestampMs: 0 },
   { kind: 'streams-epoch', groupId, metadata: undefined, timestampMs: 0 },

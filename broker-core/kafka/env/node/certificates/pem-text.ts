@@ -1,6 +1,6 @@
-const block = /-----BEGIN ([A-Z0-9 ]+)-----([\s\S]*?)-----END \1-----/g
+const blockPattern = /-----BEGIN ([A-Z0-9 ]+)-----([\s\S]*?)-----END \1-----/g
 /** Headers of a key in the traditional encrypted format. Their values contain no spaces. */
-const header = /(Proc-Type|DEK-Info):\s*(\S+)\s*/g
+const headerPattern = /(Proc-Type|DEK-Info):\s*(\S+)\s*/g
 
 interface PemBlock {
   /** For example `CERTIFICATE`. */
@@ -13,13 +13,15 @@ interface PemBlock {
  * by spaces or a literal `\n`. Text outside of the blocks is ignored.
  */
 export function pemBlocks(text: string): readonly PemBlock[] {
-  const lines = text.replace(/\\r\\n|\\n/g, '\n').replace(/\\(\r?\n)/g, '$1')
-  return [...lines.matchAll(block)].map(([, label = '', inside = '']) => {
-    const headers = [...inside.matchAll(header)].map(([, name, value]) => `${name}: ${value}\n`)
-    const base64 = inside.replace(header, '').replace(/\s+/g, '')
-    const body = base64.replace(/.{1,64}/g, '$&\n')
-    const head = headers.length === 0 ? '' : `${headers.join('')}\n`
-    return { label, text: `-----BEGIN ${label}-----\n${head}${body}-----END ${label}-----\n` }
+  // Turn a literal `\n` or `\r\n` into a line break, and remove any backslash that continues a line.
+  const unescapedText = text.replace(/\\r\\n|\\n/g, '\n').replace(/\\(\r?\n)/g, '$1')
+  return [...unescapedText.matchAll(blockPattern)].map(([, label = '', content = '']) => {
+    const headers = [...content.matchAll(headerPattern)].map(([, name, value]) => `${name}: ${value}\n`)
+    const base64 = content.replace(headerPattern, '').replace(/\s+/g, '')
+    // OpenSSL expects lines of 64 characters, and a blank line after any headers.
+    const base64Lines = base64.replace(/.{1,64}/g, '$&\n')
+    const headerSection = headers.length === 0 ? '' : `${headers.join('')}\n`
+    return { label, text: `-----BEGIN ${label}-----\n${headerSection}${base64Lines}-----END ${label}-----\n` }
   })
 }
 
