@@ -5,7 +5,7 @@ import { sharedValue } from '../settings/shared-value.ts'
 
 const recentMax = 10
 
-const position = z.object({
+const positionSchema = z.object({
   x: z.number().int(),
   y: z.number().int(),
   width: z.number().int().min(1),
@@ -13,25 +13,27 @@ const position = z.object({
   isMaximized: z.boolean(),
   isFullScreen: z.boolean(),
 })
-export type WindowPosition = z.output<typeof position>
+export type WindowPosition = z.output<typeof positionSchema>
 
-const file = z.object({
+const fileSchema = z.object({
   version: z.literal(1),
-  window: position.nullable(),
+  /** The position of the first window. */
+  window: positionSchema.nullable(),
   /** The positions of all windows except the first. */
-  places: z.record(z.string().max(100), position).default({}),
+  places: z.record(z.string().max(100), positionSchema).default({}),
   /** What happens to a running cluster when the window closes. */
   onClose: z.enum(['ask', 'stop', 'keep']),
   /** Ids of saved connections, the most recent first. */
   recent: z.array(z.string().max(64)).max(recentMax),
+  /** Whether to check for updates automatically, and when that was last done. */
   looksForVersions: z.boolean(),
   lookedForVersionAtMs: z.number(),
 })
 
 /** The state that the desktop app persists in addition to the settings in the data directory. */
-export type DesktopState = Omit<z.output<typeof file>, 'version'>
+export type DesktopState = Omit<z.output<typeof fileSchema>, 'version'>
 
-const initial: z.output<typeof file> = {
+const initialState: z.output<typeof fileSchema> = {
   version: 1,
   window: null,
   places: {},
@@ -51,9 +53,10 @@ export interface DesktopStateStore {
 /** `onProblem` is called once if the file cannot be written. The app then continues without saving. */
 export function openDesktopState(path: string, onProblem: (problem: string) => void): DesktopStateStore {
   let isWritable = true
+  // Several instances of the app may share the file, so it is read again before every write.
   const shared = sharedValue({
     folder: dirname(path),
-    read: () => readJsonFile(path, file, initial, onProblem),
+    read: () => readJsonFile(path, fileSchema, initialState, onProblem),
     write: value => writeJsonFile(path, value),
     onUnsaved(error) {
       if (isWritable) onProblem(`window and recent connections cannot be remembered: ${error.message}`)

@@ -23,11 +23,12 @@ interface TrayActions {
   readonly quit: () => void
 }
 
-const sizePx = 24
+const trayIconSizePx = 24
 
 /** Shows an icon in the notification area while the cluster runs without a window. Returns a function that removes it. */
 function showTray({ icon, address, open, quit }: TrayActions): () => void {
-  const image = icon === undefined ? nativeImage.createEmpty() : nativeImage.createFromPath(icon).resize({ width: sizePx })
+  const image =
+    icon === undefined ? nativeImage.createEmpty() : nativeImage.createFromPath(icon).resize({ width: trayIconSizePx })
   const tray = new Tray(image)
   tray.setToolTip(`Brokerbench: ${address}`)
   tray.setContextMenu(
@@ -45,6 +46,7 @@ function showTray({ icon, address, open, quit }: TrayActions): () => void {
 export interface WindowParts {
   readonly running: RunningApp
   readonly window: MainWindow
+  /** The persisted desktop state, such as the recent connections. */
   readonly memory: DesktopStateStore
   readonly files: WindowAssets
   readonly request: WindowRequest
@@ -52,7 +54,9 @@ export interface WindowParts {
   /** The directory that contains the settings. */
   readonly dataDirectory: string
   readonly log: AppLog
+  /** What to open when the user launches the app again while it is running. */
   readonly secondInstances: SecondInstanceRequests
+  /** Whether the app is already quitting. */
   readonly isEnding: () => boolean
   readonly quit: (lastStep: ExitStep) => void
 }
@@ -62,39 +66,46 @@ export function runWindow(parts: WindowParts): void {
   const { running, window, memory, files, packageInfo, isEnding } = parts
   const releasePage = app.isPackaged ? packageInfo.releasePage : undefined
   let removeTray: (() => void) | undefined
-  const own = {
+  const appInfo = {
     releasePage,
     version: packageInfo.version,
     dataDirectory: parts.dataDirectory,
     logPath: parts.log.path,
     icon: files.icon,
   }
-  const refresh = () => refreshMenus({ ...own, running, window, connections, memory, updates })
-  const updates = releasePage === undefined ? undefined : watchReleases(parts, releasePage, () => refresh())
+  const updateMenus = () => refreshMenus({ ...appInfo, running, window, connections, memory, updates })
+  const updates = releasePage === undefined ? undefined : watchReleases(parts, releasePage, () => updateMenus())
+  // The menu lists the saved connections, which it gets through the same API as the UI, for as long as the app runs.
   const connections = knownConnections(
     bridgeTo(running.api.dispatcher('ui'), 'menu'),
-    () => refresh(),
+    () => updateMenus(),
     new AbortController().signal,
   )
-  const closing = createCloseGuard({ memory, runningAt: () => runningAt(running), isEnding, platform: process.platform })
+  const closeGuard = createCloseGuard({
+    memory,
+    runningAt: () => findClusterAddress(running),
+    isEnding,
+    platform: process.platform,
+  })
   window.onOpened(opened => {
-    closing.guard(opened)
+    closeGuard.guard(opened)
     removeTray?.()
     removeTray = undefined
   })
   window.onConnection(id => {
     if (id === localConnection) return
     memory.change({ recent: withRecentConnection(memory.value.recent, id) })
-    refresh()
+    updateMenus()
   })
-  refresh()
+  updateMenus()
   app.on('activate', () => window.show())
   app.on('window-all-closed', () => {
-    if (!closing.keepsRunning()) return app.quit()
+    if (!closeGuard.keepsRunning()) return app.quit()
+    // On macOS, the Dock icon can reopen the window, so no tray icon is needed.
     if (process.platform === 'darwin') return
     removeTray = showTray({
       icon: files.icon,
-      address: runningAt(running) ?? '',
+      address: findClusterAddress(running) ?? '',
       open: () => window.show(),
       quit: () => app.quit(),
     })
@@ -102,11 +113,11 @@ export function runWindow(parts: WindowParts): void {
   parts.secondInstances.onRequest(
     request => void handleSecondInstance(request, { running, window, connections, args: parts.request.args }),
   )
-  void followCluster(running, refresh)
+  void watchBrokerStates(running, updateMenus)
 }
 
 /** The check repeats, because the app may stay open for weeks, or start without a network. */
-const checkEveryMs = 3_600_000
+const updateCheckIntervalMs = 3_600_000
 
 function watchReleases(parts: WindowParts, releasePage: string, onChange: () => void): Updates {
   const { running, memory, packageInfo, log, quit } = parts
@@ -119,14 +130,15 @@ function watchReleases(parts: WindowParts, releasePage: string, onChange: () => 
     onChange,
     newestVersion: () => newestVersion(releasePage),
     installer: systemInstaller(log.add),
-    wantsRestart: async version => (await dialog.showMessageBox(restartQuestion(version, runningAt(running)))).response === 0,
+    wantsRestart: async version =>
+      (await dialog.showMessageBox(createRestartPrompt(version, findClusterAddress(running)))).response === 0,
   })
   void updates.checkIfDue()
-  setInterval(() => void updates.checkIfDue(), checkEveryMs).unref()
+  setInterval(() => void updates.checkIfDue(), updateCheckIntervalMs).unref()
   return updates
 }
 
-const restartQuestion = (version: string, address: string | undefined) => ({
+const createRestartPrompt = (version: string, address: string | undefined) => ({
   type: 'question' as const,
   title: 'Brokerbench',
   message: `Version ${version} is ready to install`,
@@ -135,19 +147,20 @@ const restartQuestion = (version: string, address: string | undefined) => ({
   cancelId: 1,
 })
 
-function runningAt({ cluster }: RunningApp): string | undefined {
+/** Returns the address of the local cluster, or undefined unless it is running or starting. */
+function findClusterAddress({ cluster }: RunningApp): string | undefined {
   const view = cluster?.host.view.value
   return view !== undefined && ['running', 'starting'].includes(view.state) ? view.bootstrap : undefined
 }
 
 /** Calls `onChange` when a broker starts or stops, to update the menu. */
-async function followCluster({ cluster }: RunningApp, onChange: () => void): Promise<void> {
+async function watchBrokerStates({ cluster }: RunningApp, onChange: () => void): Promise<void> {
   if (cluster === undefined) return
-  let before: string | undefined
+  let previousState: string | undefined
   for await (const { brokers } of cluster.host.view.read(new AbortController().signal)) {
     const state = brokers.map(broker => `${broker.state} ${broker.restart}`).join()
-    if (state !== before) onChange()
-    before = state
+    if (state !== previousState) onChange()
+    previousState = state
   }
 }
 
@@ -170,8 +183,9 @@ interface CloseGuard {
 function createCloseGuard({ memory, runningAt, isEnding, platform }: ClosingOptions): CloseGuard {
   let decision: 'stop' | 'keep' | undefined
   let isPrompting = false
-  const decide = async (window: BrowserWindow, address: string) => {
-    const { response, checkboxChecked } = await dialog.showMessageBox(window, question(address, platform))
+  const promptAndClose = async (window: BrowserWindow, address: string) => {
+    const { response, checkboxChecked } = await dialog.showMessageBox(window, createClosePrompt(address, platform))
+    // `response` is the index of the button. The third one cancels.
     const choice = (['stop', 'keep'] as const)[response]
     if (choice === undefined) return
     if (checkboxChecked) memory.change({ onClose: choice })
@@ -185,18 +199,20 @@ function createCloseGuard({ memory, runningAt, isEnding, platform }: ClosingOpti
         const address = runningAt()
         // Other windows keep the app running.
         if (countAppWindows() > 1) return
-        if (isEnding() || decision !== undefined || address === undefined || memory.value.onClose !== 'ask') return
+        if (isEnding() || address === undefined) return
+        const isDecided = decision !== undefined || memory.value.onClose !== 'ask'
+        if (isDecided) return
         event.preventDefault()
         if (isPrompting) return
         isPrompting = true
-        void decide(window, address).finally(() => (isPrompting = false))
+        void promptAndClose(window, address).finally(() => (isPrompting = false))
       })
     },
     keepsRunning: () => runningAt() !== undefined && (decision ?? memory.value.onClose) === 'keep',
   }
 }
 
-const question = (address: string, platform: string) => ({
+const createClosePrompt = (address: string, platform: string) => ({
   type: 'question' as const,
   message: 'The cluster stops when the window closes',
   detail: `Clients of ${address} will be disconnected. Topics and records are kept for the next start.\n\nThe cluster can also keep running in the background. Use ${platform === 'darwin' ? 'the Dock' : 'the tray icon or the launcher'} to reopen the window.`,

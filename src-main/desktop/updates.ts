@@ -1,25 +1,29 @@
+// Checks for new releases of the desktop app, and downloads and installs them.
 import type { Notices } from '../base/notices.ts'
 import { messageOf } from '../base/process/process-end.ts'
 import type { DesktopStateStore } from './desktop-state.ts'
 
-/** At most one request per day. */
-const everyMs = 24 * 60 * 60 * 1_000
+const checkIntervalMs = 24 * 60 * 60 * 1_000
 
 export const isCheckDue = (checkedAtMs: number, nowMs: number): boolean =>
   // If the clock was set back, check again instead of waiting for years.
-  nowMs - checkedAtMs >= everyMs || checkedAtMs > nowMs
+  nowMs - checkedAtMs >= checkIntervalMs || checkedAtMs > nowMs
 
 /** Reads the version from a release address: `…/releases/latest` redirects to `…/releases/tag/v1.2.3`. */
 export const parseReleaseVersion = (address: string): string | undefined => /\/v?(\d{1,6}\.\d{1,6}\.\d{1,6})$/.exec(address)?.[1]
 
 /** Compares two versions such as `1.2.3`. A pre-release (`1.2.3-beta.1`) is older than its release. */
 export function isNewer(candidate: string, current: string): boolean {
-  const [next, now] = [candidate, current].map(numbersOf) as [number[], number[]]
-  const at = next.findIndex((number, index) => number !== now[index])
-  return at === -1 ? current.includes('-') && !candidate.includes('-') : (next[at] as number) > (now[at] ?? 0)
+  const candidateNumbers = parseVersionNumbers(candidate)
+  const currentNumbers = parseVersionNumbers(current)
+  const firstDifference = candidateNumbers.findIndex((number, index) => number !== currentNumbers[index])
+  if (firstDifference === -1) return isPreRelease(current) && !isPreRelease(candidate)
+  return (candidateNumbers[firstDifference] as number) > (currentNumbers[firstDifference] ?? 0)
 }
 
-const numbersOf = (version: string): number[] => (version.split(/[-+]/)[0] as string).split('.').map(Number)
+const isPreRelease = (version: string): boolean => version.includes('-')
+
+const parseVersionNumbers = (version: string): number[] => (version.split(/[-+]/)[0] as string).split('.').map(Number)
 
 /** A newer version and the state of its installation. `manual` means that the app cannot install it. */
 export interface Update {
@@ -39,11 +43,13 @@ export interface Installer {
 
 export interface UpdateParts {
   readonly version: string
+  /** Persists whether to check for updates, and when that was last done. */
   readonly memory: DesktopStateStore
   readonly notices: Pick<Notices, 'add'>
   readonly nowMs: () => number
   readonly newestVersion: () => Promise<string>
   readonly installer: Installer | undefined
+  /** Asks the user whether to install the downloaded version now. */
   readonly wantsRestart: (version: string) => Promise<boolean>
   readonly quit: (lastStep: ExitStep) => void
   readonly onChange: () => void
@@ -63,7 +69,7 @@ export interface Updates {
 export function newUpdates(parts: UpdateParts): Updates {
   const { memory, notices, nowMs, installer } = parts
   let update: Update | undefined
-  const change = (version: string, step: Update['step']) => {
+  const setUpdate = (version: string, step: Update['step']) => {
     update = { version, step }
     parts.onChange()
   }
@@ -71,16 +77,16 @@ export function newUpdates(parts: UpdateParts): Updates {
     const newest = await parts.newestVersion()
     memory.change({ lookedForVersionAtMs: nowMs() })
     if (update !== undefined || !isNewer(newest, parts.version)) return
-    change(newest, installer === undefined ? 'manual' : 'available')
+    setUpdate(newest, installer === undefined ? 'manual' : 'available')
     notices.add('info', `Brokerbench ${newest} is available`, 'Get it from the Help menu.')
   }
   const install = async () => {
     if (update?.step !== 'downloaded' || installer === undefined) return
     const { version } = update
-    change(version, 'installing')
+    setUpdate(version, 'installing')
     await installer.install(version).then(parts.quit, (error: unknown) => {
-      change(version, 'available')
-      notices.add('error', `Could not install version ${version}`, reasonOf(error))
+      setUpdate(version, 'available')
+      notices.add('error', `Could not install version ${version}`, summarizeError(error))
     })
   }
   return {
@@ -93,18 +99,20 @@ export function newUpdates(parts: UpdateParts): Updates {
     },
     check: () =>
       checkNow().then(
-        () => void (update ?? notices.add('info', 'Brokerbench is up to date', `You have version ${parts.version}.`)),
-        (error: unknown) => notices.add('error', 'Could not check for updates', reasonOf(error)),
+        () => {
+          if (update === undefined) notices.add('info', 'Brokerbench is up to date', `You have version ${parts.version}.`)
+        },
+        (error: unknown) => notices.add('error', 'Could not check for updates', summarizeError(error)),
       ),
     async download() {
       if (update?.step !== 'available' || installer === undefined) return
       const { version } = update
-      change(version, 'downloading')
+      setUpdate(version, 'downloading')
       try {
-        change(await installer.download(), 'downloaded')
+        setUpdate(await installer.download(), 'downloaded')
       } catch (error) {
-        change(version, 'available')
-        return notices.add('error', `Could not download version ${version}`, reasonOf(error))
+        setUpdate(version, 'available')
+        return notices.add('error', `Could not download version ${version}`, summarizeError(error))
       }
       if (await parts.wantsRestart(update.version)) await install()
     },
@@ -112,7 +120,7 @@ export function newUpdates(parts: UpdateParts): Updates {
   }
 }
 
-const reasons: readonly (readonly [RegExp, string])[] = [
+const reasonsByPattern: readonly (readonly [RegExp, string])[] = [
   [/ERR_CERT_DATE_INVALID/, 'The certificate of the release page has expired, or the clock of this computer is wrong'],
   [/ERR_CERT_/, 'This computer does not trust the certificate of the release page'],
   [/net::ERR_/, 'The release page cannot be reached'],
@@ -124,8 +132,8 @@ const reasons: readonly (readonly [RegExp, string])[] = [
 ]
 
 /** Summarizes an error, because the updater's messages contain stack traces and whole responses. The log has the full text. */
-function reasonOf(error: unknown): string {
+function summarizeError(error: unknown): string {
   const message = messageOf(error)
-  const reason = reasons.find(([pattern]) => pattern.test(message))?.[1] ?? message.split('\n')[0]?.slice(0, 200)
+  const reason = reasonsByPattern.find(([pattern]) => pattern.test(message))?.[1] ?? message.split('\n')[0]?.slice(0, 200)
   return `${reason}. Help › Releases has the installers.`
 }

@@ -1,3 +1,5 @@
+// Finds messages in the formats from before Kafka 0.11 (magic 0 and 1) in a segment file. Those formats have no batches, so consecutive
+// messages are combined into a *span*: a range of the file that can be listed like one batch.
 import { readSync } from 'node:fs'
 import type { CompressionName } from '../../broker-core/kafka/env/codec.ts'
 import { getUint32 } from '../../broker-core/kafka/base/bytes/big-endian.ts'
@@ -7,11 +9,11 @@ import { oldMessageHeader } from '../../broker-core/kafka/records/old-messages.t
 /** The size limit of a span, since a segment may have millions of such messages. */
 const spanBytesMax = 262_144
 
-/** Messages in the formats from before Kafka 0.11: either one compressed message, or a run of uncompressed ones. */
+/** The content of a span: either one compressed message, or a run of uncompressed ones. */
 export interface OldMessages {
   readonly magic: 0 | 1
   readonly codec: CompressionName | 'unknown'
-  /** -1 in format 0. */
+  /** The largest timestamp, or -1 for magic 0, which has no timestamps. */
   readonly newestMs: number
 }
 
@@ -23,22 +25,25 @@ export interface OldSpan {
 }
 
 interface MessageBounds {
+  /** The file descriptor. */
   readonly file: number
+  /** The byte position of the first message. */
   readonly position: number
+  /** The size of the file. */
   readonly size: number
   /** The valid offset range, from `next` (inclusive) to `end` (exclusive). */
   readonly next: number
   readonly end: number
 }
 
-/** Combines consecutive messages in old formats. Undefined if there is none. */
-export function oldMessagesAt(headerAt: (position: number) => Uint8Array, bounds: MessageBounds): OldSpan | undefined {
+/** Returns the span that starts at `bounds.position`, or undefined if no valid message in an old format starts there. */
+export function oldMessagesAt(readHeaderAt: (position: number) => Uint8Array, bounds: MessageBounds): OldSpan | undefined {
   const { position } = bounds
-  const first = oldMessageHeader(headerAt(position), 0)
-  if (first === undefined || !isInside(first, bounds, position)) return undefined
+  const first = oldMessageHeader(readHeaderAt(position), 0)
+  if (first === undefined || !isWithinBounds(first, bounds, position)) return undefined
   if (!isValidMessage(bounds.file, position, first.sizeBytes)) return undefined
   const { magic, codec = 'unknown' } = first
-  // A compressed message has the offset of its last inner message.
+  // A compressed message carries only the offset of its last inner message, so it is assumed to start at the first valid offset.
   const firstOffset = codec === 'none' ? first.offset : bounds.next
   let span: OldSpan = {
     sizeBytes: first.sizeBytes,
@@ -49,9 +54,10 @@ export function oldMessagesAt(headerAt: (position: number) => Uint8Array, bounds
   if (codec !== 'none') return span
   while (span.sizeBytes < spanBytesMax) {
     const at = position + span.sizeBytes
-    const message = oldMessageHeader(headerAt(at), 0)
-    const following = { ...bounds, next: span.lastOffset + 1 }
-    if (message === undefined || message.magic !== magic || message.codec !== 'none' || !isInside(message, following, at)) break
+    const message = oldMessageHeader(readHeaderAt(at), 0)
+    const remainingBounds = { ...bounds, next: span.lastOffset + 1 }
+    const hasSameFormat = message !== undefined && message.magic === magic && message.codec === 'none'
+    if (!hasSameFormat || !isWithinBounds(message, remainingBounds, at)) break
     const newestMs = Math.max(span.old.newestMs, message.timestampMs)
     span = {
       ...span,
@@ -63,12 +69,13 @@ export function oldMessagesAt(headerAt: (position: number) => Uint8Array, bounds
   return span
 }
 
-const isInside = (
+const isWithinBounds = (
   message: { readonly offset: number; readonly sizeBytes: number },
   { size, next, end }: MessageBounds,
   at: number,
 ): boolean => at + message.sizeBytes <= size && message.offset >= next && message.offset < end
 
+/** The CRC follows the offset and the size, and covers everything after itself. */
 const crcAt = 12
 /** Larger messages are treated as damaged bytes. */
 const checkedBytesMax = 16_777_216

@@ -37,15 +37,16 @@ export interface RegistryOptions {
   readonly errors?: RegistryErrorTracker
 }
 
+/** A failure that the option `fault` has asked for. */
 class InjectedError extends RegistryError {}
 
 /** Listens on loopback. `port` 0 chooses a free one. Rejects if the port is in use. */
 export async function openSchemaRegistry(port: number, options: RegistryOptions = {}): Promise<SchemaRegistry> {
-  // Handles the requests while a cluster is connected. The connection below sets and clears it.
+  // Handles the requests. It is set by the callback below when a cluster is connected, and cleared again on `disconnect`.
   let currentService: RegistryService | undefined
   const server = await serveRegistry(port, options, () => currentService)
   let loadedConnection: Promise<Pick<SchemaRegistry, 'connect' | 'disconnect' | 'checkpoint'>> | undefined
-  // The code behind the server is imported at the first `connect`, so that it does not slow down the start of the brokers and the UI.
+  // The registry's implementation is imported at the first `connect`, so that it does not slow down the start of the brokers and the UI.
   const loadConnection = () =>
     (loadedConnection ??= import('./registry-connection.ts').then(({ createRegistryConnection }) =>
       createRegistryConnection(options, service => {

@@ -12,7 +12,8 @@ import type { ChangeOutcome } from './voter-change-rules.ts'
 import type { QuorumMembership } from './voter-history.ts'
 
 /**
- * The metadata quorum as other layers use it (KIP-595, 630, 853, 996). Each broker process has one node, a voter or an observer.
+ * A node of the KRaft metadata quorum, as the rest of the broker sees it (KIP-595, 630, 853, 996). Each broker process has one node,
+ * which is either a voter or an observer.
  */
 export interface RaftNode {
   start(): void
@@ -24,20 +25,20 @@ export interface RaftNode {
   leaderAndEpoch(): { readonly leaderId: number | undefined; readonly epoch: number }
   readonly highWatermark: number
   readonly logEndOffset: number
-  /** Possible addresses of the controller listener of a voter or of the leader, best first. */
+  /** Returns the addresses at which the controller listener of a voter or the leader may be reached, best first. */
   endpointsOf(nodeId: number): readonly { readonly host: string; readonly port: number }[]
-  /** kraft.version and voters: the latest in the log, committed or not. */
+  /** Returns the latest kraft.version and voter set in the log, whether or not they are committed. */
   membership(): QuorumMembership
   /**
    * For the leader: appends encoded record values as one atomic batch in `epoch` and returns the last offset. Undefined when it
    * no longer leads that epoch.
    */
   append(values: readonly Uint8Array[], epoch: number): number | undefined
-  /** Resolves with true when `offset` is committed in `epoch`, with false when leadership of that epoch was lost before. */
+  /** Resolves with true when `offset` is committed in `epoch`, or with false if leadership of that epoch is lost first. */
   whenCommitted(offset: number, epoch: number): Promise<boolean>
   /**
-   * Delivers committed records in order. At the beginning, and when this node was too far behind, a snapshot replaces everything.
-   * Call it before start().
+   * Delivers the committed records to the listener, in order. At startup, and when this node has fallen too far behind, the listener gets
+   * a snapshot instead. Call this before `start`.
    */
   subscribe(listener: RaftListener): void
   /**
@@ -65,13 +66,13 @@ export interface RaftNode {
 }
 
 export interface RaftListener {
-  /** Replaces everything known so far. */
+  /** The snapshot's records replace the listener's entire state. */
   loadSnapshot(values: readonly Uint8Array[], endOffset: number, epoch: number): void
   /** One committed batch. Control batches have no values and only advance the offset. */
   commit(batch: RaftBatch): void
   /**
-   * A leader became known, or was lost (undefined). For this node itself it is called only when the first record of its epoch is
-   * committed and everything before it is delivered: from then on it may decide.
+   * Called when a leader becomes known, or with undefined when it is lost. If this node is the new leader, the call waits until the first
+   * record of its epoch is committed and all earlier ones are delivered. Only then is its state complete enough to act as the controller.
    */
   leaderChanged(leaderId: number | undefined, epoch: number): void
 }

@@ -1,3 +1,4 @@
+// Sends, receives and writes the snapshots of the KRaft metadata log (KIP-630). `core` is the state of this Raft node.
 import { assert } from '../../kafka/base/assert.ts'
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
 import type { fetchSnapshot } from '../../kafka/protocol/messages/59-fetch-snapshot.ts'
@@ -6,7 +7,7 @@ import { restartFetchTimeout } from './fetch-timeout.ts'
 import { metadataTopic, type OffsetAndEpoch } from './ports.ts'
 import { clusterMismatch, replicaKeyOf, onlyPartition, snapshotFailure, snapshotRequest, snapshotResponse } from './replies.ts'
 
-/** FetchSnapshot (59, KIP-630): sends a snapshot file piece by piece to a follower whose position is below the log's start. */
+/** Handles FetchSnapshot on the leader: returns one piece of a snapshot file to a follower whose offset is below the log start offset. */
 export function answerFetchSnapshot(core: Core, request: RequestOf<typeof fetchSnapshot>): ResponseOf<typeof fetchSnapshot> {
   if (clusterMismatch(core, request.clusterId)) return snapshotFailure('INCONSISTENT_CLUSTER_ID')
   const requested = onlyPartition(request.topics)
@@ -16,12 +17,12 @@ export function answerFetchSnapshot(core: Core, request: RequestOf<typeof fetchS
     return snapshotResponse(core, 'UNKNOWN_TOPIC_OR_PARTITION', id)
   if (requested.currentLeaderEpoch < core.role.epoch) return snapshotResponse(core, 'FENCED_LEADER_EPOCH', id)
   if (requested.currentLeaderEpoch > core.role.epoch) return snapshotResponse(core, 'UNKNOWN_LEADER_EPOCH', id)
-  const { leading } = core
-  if (leading === undefined) return snapshotResponse(core, 'NOT_LEADER_OR_FOLLOWER', id)
+  const { leading: leaderState } = core
+  if (leaderState === undefined) return snapshotResponse(core, 'NOT_LEADER_OR_FOLLOWER', id)
   const piece = core.options.log.readSnapshotBytes(id, requested.position, Math.max(1, request.maxBytes))
   if (piece === undefined) return snapshotResponse(core, 'SNAPSHOT_NOT_FOUND', id)
   if (requested.position < 0 || requested.position >= piece.sizeBytes) return snapshotResponse(core, 'POSITION_OUT_OF_RANGE', id)
-  leading.progress.recordSnapshotFetch(
+  leaderState.progress.recordSnapshotFetch(
     replicaKeyOf(request.replicaId, requested.replicaDirectoryId),
     core.options.clock.monotonicMs(),
   )
@@ -36,21 +37,18 @@ export async function receiveSnapshot(core: Core, leaderId: number, id: OffsetAn
   const receiver = log.receiveSnapshot(id)
   while (true) {
     const response = await peers.fetchSnapshot(leaderId, snapshotRequest(core, id, receiver.position)).catch(() => undefined)
-    const answer = response === undefined ? undefined : onlyPartition(response.topics)
-    if (
-      core.roleVersion !== roleVersion ||
-      core.stopped ||
-      answer === undefined ||
-      answer.errorCode !== 0 ||
-      answer.position !== receiver.position
-    ) {
+    const partitionResponse = response === undefined ? undefined : onlyPartition(response.topics)
+    const hasRoleChanged = core.roleVersion !== roleVersion
+    const isExpectedPiece =
+      partitionResponse !== undefined && partitionResponse.errorCode === 0 && partitionResponse.position === receiver.position
+    if (hasRoleChanged || core.stopped || !isExpectedPiece) {
       receiver.abort()
       return 'again-later'
     }
     restartFetchTimeout(core)
-    const piece = answer.unalignedRecords
+    const piece = partitionResponse.unalignedRecords
     for (const chunk of piece?.chunks ?? []) receiver.append(chunk)
-    if (receiver.position >= answer.size) break
+    if (receiver.position >= partitionResponse.size) break
     if ((piece?.sizeBytes ?? 0) === 0) {
       receiver.abort()
       return 'again-later'
@@ -70,18 +68,20 @@ export async function receiveSnapshot(core: Core, leaderId: number, id: OffsetAn
   return 'progress'
 }
 
-/** Writes a snapshot of this node's own: everything delivered below `endOffset`. */
+/** Writes a snapshot of this node's state below `endOffset`. `values` are the encoded records that recreate that state. */
 export function writeSnapshot(core: Core, endOffset: number, values: readonly Uint8Array[]): void {
   const { log, clock } = core.options
   assert(endOffset <= core.highWatermark, `raft: snapshot at ${endOffset} beyond the high watermark ${core.highWatermark}`)
   if (endOffset <= (log.latestSnapshot()?.endOffset ?? 0)) return
-  const last = log.readBatches(endOffset - 1, endOffset, 1)[0]
-  assert(last !== undefined, `raft: no batch before the snapshot offset ${endOffset}`)
+  // A read returns at least one batch, even with a limit of 1 byte.
+  const lastBatch = log.readBatches(endOffset - 1, endOffset, 1)[0]
+  assert(lastBatch !== undefined, `raft: no batch before the snapshot offset ${endOffset}`)
   const { kraftVersion, voters } = core.members.below(endOffset)
   log.writeSnapshot(
-    { endOffset, epoch: last.epoch },
+    { endOffset, epoch: lastBatch.epoch },
     {
       values,
+      // With kraft.version 0, the voters come from the static config and are not stored.
       membership:
         kraftVersion === 0
           ? []
@@ -89,7 +89,7 @@ export function writeSnapshot(core: Core, endOffset: number, values: readonly Ui
               { kind: 'kraft-version', level: kraftVersion },
               { kind: 'voters', voters },
             ],
-      lastAppendTimeMs: last.appendTimeMs > 0 ? last.appendTimeMs : clock.nowMs(),
+      lastAppendTimeMs: lastBatch.appendTimeMs > 0 ? lastBatch.appendTimeMs : clock.nowMs(),
     },
   )
   core.members.onLogStartAdvanced()

@@ -1,3 +1,4 @@
+// Routes each request frame to the handler of its API: decodes it, checks its version, calls the handler, and encodes the response.
 import { AssertionError } from '../../kafka/base/assert.ts'
 import { WireFormatError } from '../../kafka/base/bytes/wire-format-error.ts'
 import type { Logger } from '../../kafka/env/logger.ts'
@@ -16,27 +17,28 @@ import { apiKeysOf, type ServedApi } from './handlers/18-api-versions.ts'
 export interface RequestOrigin extends Peer {
   /** Name of the listener that accepted the connection. */
   readonly listener: string
+  /** The host by which this client reaches all brokers, if it is not the advertised one. */
   readonly hostAlias?: string | undefined
   /** Whether the user signed in with a delegation token. */
   readonly isByToken?: boolean
   /** Whether a broker has passed the request on in an Envelope. */
   readonly isForwarded?: boolean
-  /** See `Socket.isInternal`. */
+  /** Whether this is an internal connection, whose client is a super user regardless of its principal. */
   readonly isInternal?: boolean
 }
 
-/** Chunks of a whole frame, or nothing (WIRE-13). */
+/** A response frame in chunks, or undefined for a request that gets no response, such as Produce with acks=0 (WIRE-13). */
 export type Reply = readonly Uint8Array[] | undefined
 
 interface DispatchOptions {
   readonly handlers: readonly Handler[]
   readonly listenerKind: ListenerKind
   readonly logger: Logger
-  /** Is shown every request and its response. */
+  /** Observes every request and its response, to record the clients' activity. */
   readonly traffic?: Pick<Traffic, 'requested' | 'answered'>
-  /** What the caller may do; undefined where everybody may do everything. */
+  /** Returns the caller's permissions, or undefined if everything is allowed. */
   accessOf?(caller: RequestOrigin, clientId: string | null): Access | undefined
-  /** Receives a broken invariant: the broker must stop. The caller's connection is closed too. */
+  /** Called if a handler fails an assertion, after which the broker must stop. The caller's connection is closed too. */
   bug(error: unknown): void
 }
 
@@ -47,29 +49,31 @@ export interface Dispatch {
    * ConnectionMustClose when the client can only be informed by closing its connection.
    */
   handle(frame: Uint8Array, caller: RequestOrigin): Reply | Promise<Reply>
-  /** Whether the next frame of this caller is a token of a sign-in, without a header (SEC-02). */
+  /** Whether the next frame of this caller is a SASL token without a request header (SEC-02). */
   awaitsBareToken?(caller: RequestOrigin): boolean
 }
 
-/** The list of handlers is the list of served APIs (WIRE-12). Any other request closes the connection (WIRE-08). */
+const noReply: Reply = undefined
+const closesConnection = true
+
+/** Serves exactly the APIs that have a handler (WIRE-12). Any other request closes the connection (WIRE-08). */
 export function createDispatch(options: DispatchOptions): Dispatch {
   const handlers = new Map(
-    options.handlers.filter(one => one.api.listeners.includes(options.listenerKind)).map(one => [one.api.key, one]),
+    options.handlers.filter(it => it.api.listeners.includes(options.listenerKind)).map(it => [it.api.key, it]),
   )
-  const served = [...handlers.values()].map(servedBy).sort((one, other) => one.api.key - other.api.key)
+  const served = [...handlers.values()].map(toServedApi).sort((a, b) => a.api.key - b.api.key)
   const apis = new Map(served.map(({ api }) => [api.key, api]))
-  const ranges = new Map(served.map(({ api, versions }) => [api.key, versions]))
+  const versionRanges = new Map(served.map(({ api, versions }) => [api.key, versions]))
 
   const { traffic } = options
 
-  const failed = (error: unknown, api: Api, caller: RequestOrigin, seen: Exchange | undefined): ConnectionMustClose => {
-    if (seen !== undefined)
-      traffic?.answered(seen, error instanceof UnacknowledgedFailure ? error.response : undefined, undefined, true)
-    return closingFor(error, api, caller, options)
+  const recordFailure = (error: unknown, api: Api, caller: RequestOrigin, exchange: Exchange | undefined) => {
+    if (exchange !== undefined) traffic?.answered(exchange, findUnsentResponse(error), noReply, closesConnection)
+    return toCloseError(error, api, caller, options)
   }
-  const encoded = (api: Api, context: RequestContext, response: unknown, seen: Exchange | undefined): Reply => {
+  const encodeAndRecord = (api: Api, context: RequestContext, response: unknown, exchange: Exchange | undefined): Reply => {
     const reply = response === undefined ? undefined : encodeResponse(api, context.apiVersion, context.correlationId, response)
-    if (seen !== undefined) traffic?.answered(seen, response, reply)
+    if (exchange !== undefined) traffic?.answered(exchange, response, reply)
     return reply
   }
 
@@ -77,11 +81,11 @@ export function createDispatch(options: DispatchOptions): Dispatch {
     served,
     handle(frame, caller) {
       const decoded = decode(frame, apis)
-      const seen = traffic?.requested(frame, decoded, caller)
-      const range = decoded.kind === 'request' ? ranges.get(decoded.api.key) : undefined
+      const exchange = traffic?.requested(frame, decoded, caller)
+      const range = decoded.kind === 'request' ? versionRanges.get(decoded.api.key) : undefined
       const { apiVersion, correlationId, clientId } = decoded.header
       const isInRange = range !== undefined && apiVersion >= range[0] && apiVersion <= range[1]
-      if (decoded.kind !== 'request' || !isInRange) return refusedVersion(decoded, served)
+      if (decoded.kind !== 'request' || !isInRange) return rejectUnsupportedVersion(decoded, served)
       const { api, body } = decoded
       const handler = handlers.get(api.key)
       if (handler === undefined) throw new ConnectionMustClose(`${api.name} is not served on this listener`)
@@ -102,26 +106,29 @@ export function createDispatch(options: DispatchOptions): Dispatch {
         access: options.accessOf?.(caller, clientId),
       }
       try {
-        const answer = handler.handle(body, context)
-        if (!(answer instanceof Promise)) return encoded(api, context, answer, seen)
-        return answer.then(
+        const result = handler.handle(body, context)
+        if (!(result instanceof Promise)) return encodeAndRecord(api, context, result, exchange)
+        return result.then(
           response => {
             try {
-              return encoded(api, context, response, seen)
+              return encodeAndRecord(api, context, response, exchange)
             } catch (error) {
-              throw failed(error, api, caller, seen)
+              throw recordFailure(error, api, caller, exchange)
             }
           },
-          (error: unknown) => Promise.reject(failed(error, api, caller, seen)),
+          (error: unknown) => Promise.reject(recordFailure(error, api, caller, exchange)),
         )
       } catch (error) {
-        throw failed(error, api, caller, seen)
+        throw recordFailure(error, api, caller, exchange)
       }
     },
   }
 }
 
-function closingFor(error: unknown, api: Api, caller: RequestOrigin, options: DispatchOptions): ConnectionMustClose {
+/** A failed request with acks=0 gets no response, but the errors in its unsent response are still recorded. */
+const findUnsentResponse = (error: unknown): unknown => (error instanceof UnacknowledgedFailure ? error.response : undefined)
+
+function toCloseError(error: unknown, api: Api, caller: RequestOrigin, options: DispatchOptions): ConnectionMustClose {
   if (error instanceof ConnectionMustClose) return error
   if (error instanceof WireFormatError) return new ConnectionMustClose(`${api.name}: ${error.message}`)
   if (error instanceof AssertionError) options.bug(error)
@@ -130,7 +137,8 @@ function closingFor(error: unknown, api: Api, caller: RequestOrigin, options: Di
   return new ConnectionMustClose(`${api.name} failed`)
 }
 
-function servedBy(handler: Handler): ServedApi {
+/** An API's latest version is not served while it is marked as unstable. */
+function toServedApi(handler: Handler): ServedApi {
   const { api } = handler
   const [min, max] = handler.versions ?? api.versions
   const isUnstable = api.latestVersionUnstable === true && max === api.versions[1]
@@ -146,13 +154,13 @@ function decode(frame: Uint8Array, apis: ReadonlyMap<number, Api>): DecodedReque
   }
 }
 
-/** KIP-511: a client that uses too new a version of ApiVersions gets the list of versions. Other requests cannot be answered. */
-function refusedVersion(decoded: DecodedRequest, served: readonly ServedApi[]): Reply {
+/** KIP-511: if an ApiVersions request is too new, the response lists the supported versions. Other requests close the connection. */
+function rejectUnsupportedVersion(decoded: DecodedRequest, served: readonly ServedApi[]): Reply {
   const { apiKey, apiVersion, correlationId } = decoded.header
   if (apiKey !== apiVersions.key || decoded.kind === 'unknown-api') {
     throw new ConnectionMustClose(`no handler for API ${apiKey} version ${apiVersion}`)
   }
-  const own = served.filter(one => one.api.key === apiVersions.key)
-  const body = { ...apiVersions.response.zero, errorCode: errorCode('UNSUPPORTED_VERSION'), apiKeys: apiKeysOf(own) }
+  const apiVersionsOnly = served.filter(it => it.api.key === apiVersions.key)
+  const body = { ...apiVersions.response.zero, errorCode: errorCode('UNSUPPORTED_VERSION'), apiKeys: apiKeysOf(apiVersionsOnly) }
   return encodeResponse(apiVersions, 0, correlationId, body)
 }

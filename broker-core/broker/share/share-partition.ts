@@ -8,25 +8,32 @@ import { ShareActivityLog } from './activity-log.ts'
 import { Ledger } from './ledger.ts'
 import { ShareLog } from './share-log.ts'
 
-/** Without a session, the history of a partition stays this long for those who want to know why its workers are gone. */
+/** After its last share session has closed, a partition is kept this long, so that the user can still inspect its history. */
 const keptWithoutSessionsMs = 600_000
 
-/** What a fetch is told when the state cannot be read. Other failures pass, and clients do not expect them from a fetch. */
-const fetchErrors: Partial<Record<KafkaErrorName, KafkaErrorName>> = {
+/** Maps an error from reading the share state to the error for ShareFetch. Other errors are transient, and are not passed to clients. */
+const fetchErrorsByStoreError: Partial<Record<KafkaErrorName, KafkaErrorName>> = {
   FENCED_LEADER_EPOCH: 'NOT_LEADER_OR_FOLLOWER',
   UNKNOWN_TOPIC_OR_PARTITION: 'UNKNOWN_TOPIC_OR_PARTITION',
   INVALID_REQUEST: 'UNKNOWN_SERVER_ERROR',
   GROUP_ID_NOT_FOUND: 'UNKNOWN_SERVER_ERROR',
 }
 
-/** One partition of one share group at its leader. It loads the stored state, and loads it anew when that was replaced. */
+/**
+ * One partition of one share group, on the partition's leader. It loads the state that the share coordinator has stored, and creates
+ * `Deliveries` from it, which hand out records to members and track each record's state in a `Ledger`. If the stored state may have been
+ * replaced, the deliveries are ended, and the state is loaded again.
+ */
 export class SharePartition {
   readonly id: SharePartitionId
   readonly replica: Partition
   /** Notified when records may have become available, and when loading ends. */
   readonly changed = new WatchList()
   leaderEpoch: number
-  /** Without a stored start offset. A reset has created the topic anew, and `latest` would miss the first records of the next test. */
+  /**
+   * If true, a group without a stored start offset begins at `earliest`, whatever its config says. It is set after the reset of a test
+   * cluster has recreated the topic, because `latest` would miss the first records of the next test.
+   */
   beginsAtLogStart = false
   readonly #ports: SharePorts
   readonly #log: ShareLog
@@ -35,10 +42,10 @@ export class SharePartition {
   #isLoading = false
   #isClosed = false
   #loadError: KafkaErrorName | undefined
-  #sessions = 0
-  #cancelIdle: CancelTimer | undefined
+  #sessionCount = 0
+  #cancelIdleTimer: CancelTimer | undefined
 
-  /** `onIdle` is called when it is no longer needed. */
+  /** `onIdle` is called when no session is using the partition any more, so that it can be discarded. */
   constructor(groupId: string, replica: Partition, ports: SharePorts, onIdle: () => void) {
     this.id = { groupId, topicId: replica.topicId, partition: replica.partition }
     this.replica = replica
@@ -63,22 +70,23 @@ export class SharePartition {
   }
 
   /**
-   * A session begins to read it. Nobody tells a leader that the offsets of an empty group were altered or deleted (SH-11), so this
-   * is the moment to look.
+   * Adds a share session. A leader is not told when the offsets of an empty group are altered or deleted (SH-11), so it checks now.
+   * Deliveries that are at rest, with nothing in flight or unsaved, are ended so that the state is reloaded. Others are stored instead.
    */
   attach(): void {
-    this.#sessions++
-    this.#cancelIdle?.()
+    this.#sessionCount++
+    this.#cancelIdleTimer?.()
     if (this.deliveries?.isAtRest === false) this.deliveries.store()
     else this.deliveries?.end()
   }
 
   detach(): void {
-    if (--this.#sessions > 0 || this.#isClosed) return
-    this.#cancelIdle = this.#ports.timers.after(this.#deliveries === undefined ? 0 : keptWithoutSessionsMs, this.#onIdle)
+    this.#sessionCount--
+    if (this.#sessionCount > 0 || this.#isClosed) return
+    this.#cancelIdleTimer = this.#ports.timers.after(this.#deliveries === undefined ? 0 : keptWithoutSessionsMs, this.#onIdle)
   }
 
-  /** Begins to load the state, unless it is there. */
+  /** Starts to load the state, unless it is already loaded or loading. */
   load(): void {
     if (this.deliveries !== undefined || this.#isLoading || this.#isClosed) return
     this.#isLoading = true
@@ -86,7 +94,7 @@ export class SharePartition {
     this.#load().catch(this.#ports.bug)
   }
 
-  /** A test cluster is reset: the records before `offset` are done, and their history is forgotten. */
+  /** For the reset of a test cluster: treats the records before `offset` as finished, and clears the history. */
   continueAt(offset: number): void {
     this.deliveries?.ledger.forgetBefore(offset)
     this.deliveries?.history.clear()
@@ -96,7 +104,7 @@ export class SharePartition {
 
   close(): void {
     this.#isClosed = true
-    this.#cancelIdle?.()
+    this.#cancelIdleTimer?.()
     this.#deliveries?.end()
     this.changed.notify()
   }
@@ -112,17 +120,18 @@ export class SharePartition {
       const startOffset = isNew
         ? this.#log.firstOffsetOf({ ...settings, offsetReset }, this.#ports.clock.nowMs())
         : stored.startOffset
-      if (startOffset !== undefined) this.#begin(new Ledger({ ...stored, startOffset }), stored.stateEpoch, isNew)
-    } else this.#loadError = fetchErrors[stored.error]
+      // The offset is undefined if the log cannot tell it yet. The next `load` tries again.
+      if (startOffset !== undefined) this.#startDeliveries(new Ledger({ ...stored, startOffset }), stored.stateEpoch, isNew)
+    } else this.#loadError = fetchErrorsByStoreError[stored.error]
     this.changed.notify()
   }
 
-  #begin(ledger: Ledger, stateEpoch: number, isNew: boolean): void {
-    const before = this.#deliveries
-    const goesOn = before?.stateEpoch === stateEpoch && before.ledger.startOffset === ledger.startOffset
-    const history = goesOn ? before.history : new ShareActivityLog()
+  #startDeliveries(ledger: Ledger, stateEpoch: number, isNew: boolean): void {
+    const previous = this.#deliveries
+    const isSameState = previous?.stateEpoch === stateEpoch && previous.ledger.startOffset === ledger.startOffset
+    const history = isSameState ? previous.history : new ShareActivityLog()
     this.#deliveries = new Deliveries({ partition: this, log: this.#log, ledger, stateEpoch, history }, this.#ports)
-    // Stored at once: a later leader would choose a later `latest`, and the records in between would be lost to the group.
+    // A new start offset is stored at once. Otherwise the next leader would pick a later `latest`, and the group would skip records.
     if (isNew || !this.#deliveries.isAtRest) this.#deliveries.store()
   }
 }

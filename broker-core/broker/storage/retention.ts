@@ -1,4 +1,5 @@
-/** Decides which segments retention may delete (RET-01 to RET-05). */
+// Decides which segments retention may delete, and when (RET-01 to RET-05).
+
 export interface SegmentSummary {
   readonly baseOffset: number
   /** The offset after its last record: the base offset of the next segment, or the log end. */
@@ -10,7 +11,9 @@ export interface SegmentSummary {
 }
 
 export interface RetentionLimits {
+  /** Whether the age and size limits apply, as they do if cleanup.policy includes `delete`. */
   readonly deletesByPolicy: boolean
+  /** Negative for no limit, like `retentionBytes`. */
   readonly retentionMs: number
   readonly retentionBytes: number
   readonly logStartOffset: number
@@ -18,16 +21,20 @@ export interface RetentionLimits {
   readonly nowMs: number
 }
 
-/** Whether a segment may be deleted once all older ones are. The names of the reasons are explained in the window's contract. */
+/** Says when a segment may be deleted, provided that all older ones are. */
 export interface RetentionVerdict {
+  /**
+   * Why it will be deleted: it is below the `log-start` offset, or because of its `age` or the log's `size`. Or why it stays: there is
+   * `no-limit`, the `policy` does not delete, it awaits `replication`, or it is the `empty` active segment.
+   */
   readonly reason: 'log-start' | 'age' | 'size' | 'no-limit' | 'policy' | 'replication' | 'empty'
-  /** It may be deleted at any later time: -Infinity if now, Infinity if time alone is no reason. */
+  /** The time after which it may be deleted: -Infinity if at once, and Infinity if waiting alone will never delete it. */
   readonly afterMs: number
-  /** How much the log has to grow until retention.bytes is a reason: 0 or less if it is one now, Infinity if it never is. */
+  /** How much the log must grow before retention.bytes deletes the segment: 0 or less if it does so now, Infinity if it never will. */
   readonly missingBytes: number
 }
 
-/** The number of oldest segments to delete. This can include the active one when all qualify, unless it is empty. */
+/** Returns how many of the oldest segments to delete. That can be all of them, including the active one unless it is empty. */
 export function countToDelete(segments: readonly SegmentSummary[], limits: RetentionLimits): number {
   let count = 0
   for (const { afterMs } of judgeSegments(segments, limits)) {
@@ -44,21 +51,27 @@ export function* judgeSegments(
 ): Generator<RetentionVerdict, void> {
   let surplusBytes = segments.reduce((sum, segment) => sum + segment.sizeBytes, 0) - limits.retentionBytes
   for (const segment of segments) {
-    yield judge(segment, limits, surplusBytes)
+    yield judgeSegment(segment, limits, surplusBytes)
     surplusBytes -= segment.sizeBytes
   }
 }
 
-function judge(segment: SegmentSummary, limits: Omit<RetentionLimits, 'nowMs'>, surplusBytes: number): RetentionVerdict {
+/** `surplusBytes` is by how much this segment and all newer ones exceed retention.bytes. The whole segment must fit into that surplus. */
+function judgeSegment(segment: SegmentSummary, limits: Omit<RetentionLimits, 'nowMs'>, surplusBytes: number): RetentionVerdict {
   const { retentionMs, retentionBytes } = limits
-  if (segment.isActive && segment.sizeBytes === 0) return stays('empty')
-  if (segment.endOffset > limits.highWatermark) return stays('replication')
-  if (!segment.isActive && segment.endOffset <= limits.logStartOffset) return { ...stays('log-start'), afterMs: -Infinity }
-  if (!limits.deletesByPolicy) return stays('policy')
+  if (segment.isActive && segment.sizeBytes === 0) return keepBecause('empty')
+  if (segment.endOffset > limits.highWatermark) return keepBecause('replication')
+  if (!segment.isActive && segment.endOffset <= limits.logStartOffset)
+    return { reason: 'log-start', afterMs: -Infinity, missingBytes: Infinity }
+  if (!limits.deletesByPolicy) return keepBecause('policy')
   const missingBytes = retentionBytes < 0 ? Infinity : segment.sizeBytes - surplusBytes
   if (missingBytes <= 0) return { reason: 'size', afterMs: -Infinity, missingBytes }
   if (retentionMs >= 0) return { reason: 'age', afterMs: segment.newestMs + retentionMs, missingBytes }
   return { reason: retentionBytes < 0 ? 'no-limit' : 'size', afterMs: Infinity, missingBytes }
 }
 
-const stays = (reason: RetentionVerdict['reason']): RetentionVerdict => ({ reason, afterMs: Infinity, missingBytes: Infinity })
+const keepBecause = (reason: RetentionVerdict['reason']): RetentionVerdict => ({
+  reason,
+  afterMs: Infinity,
+  missingBytes: Infinity,
+})

@@ -10,7 +10,7 @@ import { batchesOf } from '../reading/fetched-batch.ts'
 import { TopicLeaders } from '../topic-leaders.ts'
 import type { ConsumerEvents } from './consumer-events.ts'
 import { PartitionRecords } from './partition-records.ts'
-import type { Positions, Reading } from './positions.ts'
+import type { Positions, Reading as PartitionState } from './positions.ts'
 
 export interface FetcherSettings {
   readonly isolation: IsolationLevel
@@ -19,7 +19,7 @@ export interface FetcherSettings {
   readonly partitionBytesMax: number
   readonly waitMs: number
   readonly connectionName: string
-  /** Leaders then name a replica in this rack, if there is one (KIP-392). */
+  /** The consumer's rack. A leader redirects the consumer to a replica in the same rack, if there is one (KIP-392). */
   readonly rack: string
 }
 
@@ -37,21 +37,24 @@ export interface FetcherCallbacks {
   /** New records have arrived. */
   readonly fetched: () => void
   /** The position is before the start or after the end of the log. */
-  readonly outOfRange: (reading: Reading) => void
+  readonly outOfRange: (state: PartitionState) => void
   /** A permanent error. */
   readonly onError: (error: KafkaClientError) => void
 }
 
-/** How many responses are kept for each partition before `poll` needs them: one is read while the next one arrives. */
-const answersAhead = 2
+/** How many responses are buffered for each partition: `poll` reads one while the next one arrives. */
+const bufferedResponsesMax = 2
 /**
- * The number of parallel requests to a broker. The first one may wait at the broker, while the others fetch partitions that it
- * does not contain.
+ * The number of parallel requests to a broker. While one request is waiting there for records, the others can fetch further partitions.
  */
 const requestsPerBroker = 3
-const retryAfterMs = 100
+const retryBackoffMs = 100
 
-/** Fetches records of each partition before the program asks for them. */
+/**
+ * Prefetches the records of a consumer's partitions into `PartitionState.fetched`, where `poll` takes them from.
+ * Every seek increases a partition's `turn`. A request remembers the turn in which it was sent, so that its response can be ignored after a
+ * seek. `requestedInTurn` is the turn of the partition's request in flight, or -1 if there is none.
+ */
 export class Fetcher {
   readonly #client: KafkaClient
   readonly #settings: FetcherSettings
@@ -60,8 +63,8 @@ export class Fetcher {
   readonly #events: ConsumerEvents
   readonly #leaders: TopicLeaders
   readonly #cancel = new Canceller()
-  /** The running requests of each broker. Each has its own connection. */
-  readonly #running = new Map<number, Set<number>>()
+  /** Each request in flight occupies one of its broker's slots, numbered from 0. Each slot has its own connection. */
+  readonly #busySlotsByBroker = new Map<number, Set<number>>()
   #cancelTimer: CancelTimer | undefined
 
   constructor(
@@ -78,86 +81,87 @@ export class Fetcher {
     this.#events = events
     this.#leaders = new TopicLeaders(client, {
       changed: () => this.fetch(),
-      onError: (_topic, error) => this.#leaderless(error),
+      onError: (_topic, error) => this.#onLeaderError(error),
     })
   }
 
-  #leaderless(error: KafkaClientError): void {
+  #onLeaderError(error: KafkaClientError): void {
     this.#events.trouble(error)
-    // A missing topic is waited for. A missing permission is for the program to know.
+    // The consumer waits for a missing topic to appear, but a permanent error such as a missing permission goes to the application.
     if (!error.retriable) this.#callbacks.onError(error)
   }
 
   stop(): void {
     this.#cancel.abort()
     this.#cancelTimer?.()
-    for (let number = 0; number < requestsPerBroker; number++) this.#client.closeConnections(this.#connection(number))
+    for (let slot = 0; slot < requestsPerBroker; slot++) this.#client.closeConnections(this.#formatConnectionName(slot))
   }
 
-  #connection(number: number): string {
-    return `${this.#settings.connectionName} ${number}`
+  #formatConnectionName(slot: number): string {
+    return `${this.#settings.connectionName} ${slot}`
   }
 
   /** Requests records for all partitions that need some and are not being fetched. */
   fetch(): void {
     if (this.#cancel.signal.aborted) return
     const nowMs = this.#client.env.clock.monotonicMs()
-    const byBroker = new Map<number, Reading[]>()
-    let mustLookAgain = false
-    for (const reading of this.#positions.all()) {
-      if (!needsRecords(reading)) continue
-      const brokerId = reading.notBeforeMs > nowMs ? undefined : this.#brokerFor(reading, nowMs)
-      if (brokerId === undefined) mustLookAgain = true
-      else if ((this.#running.get(brokerId)?.size ?? 0) < requestsPerBroker) {
-        const some = byBroker.get(brokerId)
-        if (some === undefined) byBroker.set(brokerId, [reading])
-        else some.push(reading)
+    const byBroker = new Map<number, PartitionState[]>()
+    let needsRetry = false
+    for (const state of this.#positions.all()) {
+      if (!needsRecords(state)) continue
+      const brokerId = state.notBeforeMs > nowMs ? undefined : this.#chooseBroker(state, nowMs)
+      if (brokerId === undefined) needsRetry = true
+      else if ((this.#busySlotsByBroker.get(brokerId)?.size ?? 0) < requestsPerBroker) {
+        const statesOfBroker = byBroker.get(brokerId)
+        if (statesOfBroker === undefined) byBroker.set(brokerId, [state])
+        else statesOfBroker.push(state)
       }
     }
-    for (const [brokerId, readings] of byBroker) void this.#fetchFrom(brokerId, readings)
-    if (mustLookAgain) this.#retryLater()
+    for (const [brokerId, states] of byBroker) void this.#fetchFrom(brokerId, states)
+    if (needsRetry) this.#retryLater()
   }
 
-  #brokerFor(reading: Reading, nowMs: number): number | undefined {
-    const leaderId = this.#leaders.leaderOf(reading.topic, reading.partition, nowMs)
-    const { preferred } = reading
+  /** Returns the preferred read replica while it is valid, and otherwise the leader. Undefined if the leader is unknown. */
+  #chooseBroker(state: PartitionState, nowMs: number): number | undefined {
+    const leaderId = this.#leaders.leaderOf(state.topic, state.partition, nowMs)
+    const { preferred } = state
     if (leaderId === undefined || preferred === undefined) return leaderId
     const isUsable = preferred.untilMs > nowMs && this.#client.cluster().brokers.has(preferred.brokerId)
-    if (!isUsable) reading.preferred = undefined
+    if (!isUsable) state.preferred = undefined
     return isUsable ? preferred.brokerId : leaderId
   }
 
   #retryLater(): void {
-    this.#cancelTimer ??= this.#client.env.timers.after(retryAfterMs, () => {
+    this.#cancelTimer ??= this.#client.env.timers.after(retryBackoffMs, () => {
       this.#cancelTimer = undefined
       this.fetch()
     })
   }
 
-  async #fetchFrom(brokerId: number, readings: readonly Reading[]): Promise<void> {
-    const underWay = this.#running.get(brokerId) ?? new Set()
-    this.#running.set(brokerId, underWay)
-    const number = [0, 1, 2].find(it => !underWay.has(it)) ?? 0
-    underWay.add(number)
-    const requested = readings.map(reading => ({ reading, turn: reading.turn, offset: reading.fetchFrom }))
-    for (const reading of readings) reading.requestedInTurn = reading.turn
+  async #fetchFrom(brokerId: number, states: readonly PartitionState[]): Promise<void> {
+    const busySlots = this.#busySlotsByBroker.get(brokerId) ?? new Set()
+    this.#busySlotsByBroker.set(brokerId, busySlots)
+    const slot = [0, 1, 2].find(it => !busySlots.has(it)) ?? 0
+    busySlots.add(slot)
+    const requested = states.map(state => ({ state, turn: state.turn, offset: state.fetchFrom }))
+    for (const state of states) state.requestedInTurn = state.turn
     try {
-      const answers = await this.#request(brokerId, readings, number)
-      this.#events.emit?.({ type: 'fetched', brokerId, bytes: answers.reduce((sum, it) => sum + it.records.length, 0) })
-      const found = new Map(answers.map(answer => [`${answer.partition} ${answer.topic}`, answer]))
-      for (const { reading, turn, offset } of requested) {
-        const answer = found.get(`${reading.partition} ${reading.topic}`)
-        // If the turn has changed, the program has moved to another offset in the meantime.
-        if (answer !== undefined && reading.turn === turn) this.#accept(reading, offset, answer)
+      const responses = await this.#request(brokerId, states, slot)
+      this.#events.emit?.({ type: 'fetched', brokerId, bytes: responses.reduce((sum, it) => sum + it.records.length, 0) })
+      const responsesByPartition = new Map(responses.map(response => [`${response.partition} ${response.topic}`, response]))
+      for (const { state, turn, offset } of requested) {
+        const response = responsesByPartition.get(`${state.partition} ${state.topic}`)
+        // If the turn has changed, the application has moved to another offset in the meantime.
+        if (response !== undefined && state.turn === turn) this.#handleResponse(state, offset, response)
       }
     } catch (error) {
       if (!(error instanceof KafkaClientError))
         this.#callbacks.onError(new KafkaClientError('UNKNOWN_SERVER_ERROR', {}, String(error), error))
       else if (error.code === 'CLOSED') this.#onClientClosed(error)
-      else if (error.code !== 'CANCELLED') this.#failed(readings, error)
+      else if (error.code !== 'CANCELLED') this.#onRequestFailed(states, error)
     }
-    for (const { reading, turn } of requested) if (reading.requestedInTurn === turn) reading.requestedInTurn = -1
-    underWay.delete(number)
+    for (const { state, turn } of requested) if (state.requestedInTurn === turn) state.requestedInTurn = -1
+    busySlots.delete(slot)
     this.fetch()
   }
 
@@ -167,10 +171,10 @@ export class Fetcher {
     this.stop()
   }
 
-  #request(brokerId: number, readings: readonly Reading[], number: number): Promise<readonly FetchedPartition[]> {
+  #request(brokerId: number, states: readonly PartitionState[], slot: number): Promise<readonly FetchedPartition[]> {
     const { isolation, bytesMin, bytesMax, partitionBytesMax, waitMs, rack } = this.#settings
     const { topics } = this.#client.cluster()
-    const positions = readings.map(({ topic, partition, fetchFrom }) => ({
+    const positions = states.map(({ topic, partition, fetchFrom }) => ({
       topic,
       partition,
       offset: fetchFrom,
@@ -183,77 +187,77 @@ export class Fetcher {
       bytesMax,
       waitMs,
       rack,
-      connectionName: this.#connection(number),
+      connectionName: this.#formatConnectionName(slot),
       signal: this.#cancel.signal,
     }
     return fetchPartitions(this.#client, brokerId, positions, options)
   }
 
-  #failed(readings: readonly Reading[], error: KafkaClientError): void {
-    if (!error.retriable) return this.#refused(readings, error)
+  #onRequestFailed(states: readonly PartitionState[], error: KafkaClientError): void {
+    if (!error.retriable) return this.#onPermanentError(states, error)
     this.#events.trouble(error)
     this.#client.noteFailure(error)
-    for (const reading of readings) {
-      if (reading.preferred === undefined) this.#postpone(reading)
-      else reading.preferred = undefined
+    for (const state of states) {
+      // If a preferred read replica has failed, the next request goes to the leader at once.
+      if (state.preferred === undefined) this.#refreshLeaderAndBackOff(state)
+      else state.preferred = undefined
     }
   }
 
-  /** Tells the program, and asks again after a pause, because a permission may be given in the meantime. */
-  #refused(readings: readonly Reading[], error: KafkaClientError): void {
-    for (const reading of readings) reading.notBeforeMs = this.#client.env.clock.monotonicMs() + retryAfterMs
+  /** Reports the error to the application, but still retries after a pause, because a missing permission may be granted later. */
+  #onPermanentError(states: readonly PartitionState[], error: KafkaClientError): void {
+    for (const state of states) state.notBeforeMs = this.#client.env.clock.monotonicMs() + retryBackoffMs
     this.#callbacks.onError(error)
   }
 
-  #postpone(reading: Reading): void {
-    this.#client.noteFailure(
-      new KafkaClientError('NOT_LEADER_OR_FOLLOWER', { topic: reading.topic, partition: reading.partition }),
-    )
-    this.#leaders.markStale(reading.topic)
-    reading.notBeforeMs = this.#client.env.clock.monotonicMs() + retryAfterMs
+  #refreshLeaderAndBackOff(state: PartitionState): void {
+    // Reporting this error makes the client refresh its metadata.
+    this.#client.noteFailure(new KafkaClientError('NOT_LEADER_OR_FOLLOWER', { topic: state.topic, partition: state.partition }))
+    this.#leaders.markStale(state.topic)
+    state.notBeforeMs = this.#client.env.clock.monotonicMs() + retryBackoffMs
   }
 
-  #accept(reading: Reading, offset: number, answer: FetchedPartition): void {
-    const { preferredReplica, error } = answer
+  #handleResponse(state: PartitionState, offset: number, response: FetchedPartition): void {
+    const { preferredReplica, error } = response
     if (error === 'NONE' && preferredReplica >= 0) {
       // After that time the leader is asked again, since another replica may be better by then.
       const untilMs = this.#client.env.clock.monotonicMs() + this.#client.settings.metadataMaxAgeMs
-      reading.preferred = { brokerId: preferredReplica, untilMs }
-    } else if (error !== 'NONE' && reading.preferred !== undefined) {
+      state.preferred = { brokerId: preferredReplica, untilMs }
+    } else if (error !== 'NONE' && state.preferred !== undefined) {
       // The follower may be behind, or may have lost its replica, so the next request goes to the leader.
-      reading.preferred = undefined
-    } else this.#addRecords(reading, offset, answer)
+      state.preferred = undefined
+    } else this.#addRecords(state, offset, response)
   }
 
-  #addRecords(reading: Reading, offset: number, answer: FetchedPartition): void {
-    const { topic, partition } = reading
-    if (answer.error === 'OFFSET_OUT_OF_RANGE') {
-      // Records that were fetched earlier are returned first.
-      if (reading.fetched.length === 0) this.#callbacks.outOfRange(reading)
+  #addRecords(state: PartitionState, offset: number, response: FetchedPartition): void {
+    const { topic, partition } = state
+    if (response.error === 'OFFSET_OUT_OF_RANGE') {
+      // The error is only reported once `poll` has returned the records that were fetched earlier.
+      if (state.fetched.length === 0) this.#callbacks.outOfRange(state)
       return
     }
-    if (answer.error !== 'NONE') {
-      const error = new KafkaClientError(answer.error, { topic, partition })
-      if (!error.retriable && answer.error !== 'UNKNOWN_TOPIC_ID') return this.#refused([reading], error)
+    if (response.error !== 'NONE') {
+      const error = new KafkaClientError(response.error, { topic, partition })
+      if (!error.retriable && response.error !== 'UNKNOWN_TOPIC_ID') return this.#onPermanentError([state], error)
       this.#events.trouble(error)
-      return this.#postpone(reading)
+      return this.#refreshLeaderAndBackOff(state)
     }
     try {
-      const batches = batchesOf(answer, offset, this.#client.env)
-      const last = batches.at(-1)
-      if (last === undefined) return
-      reading.fetched.push(new PartitionRecords(reading, batches, offset, this.#client.env))
-      reading.fetchFrom = last.lastOffset + 1
+      const batches = batchesOf(response, offset, this.#client.env)
+      const lastBatch = batches.at(-1)
+      if (lastBatch === undefined) return
+      state.fetched.push(new PartitionRecords(state, batches, offset, this.#client.env))
+      state.fetchFrom = lastBatch.lastOffset + 1
       this.#callbacks.fetched()
     } catch (error) {
       if (!(error instanceof CorruptRecords)) throw error
-      reading.notBeforeMs = this.#client.env.clock.monotonicMs() + retryAfterMs
+      state.notBeforeMs = this.#client.env.clock.monotonicMs() + retryBackoffMs
       const detail = `${error.message}. To go on behind it, seek to a later offset.`
-      if (reading.fetched.length === 0)
+      if (state.fetched.length === 0)
         this.#callbacks.onError(new KafkaClientError('CORRUPT_MESSAGE', { topic, partition }, detail, error))
     }
   }
 }
 
-const needsRecords = ({ position, isPaused, turn, requestedInTurn, fetched }: Reading): boolean =>
-  position !== undefined && !isPaused && turn !== requestedInTurn && fetched.length < answersAhead
+const needsRecords = ({ position, isPaused, turn, requestedInTurn, fetched }: PartitionState): boolean =>
+  position !== undefined && !isPaused && turn !== requestedInTurn && fetched.length < bufferedResponsesMax

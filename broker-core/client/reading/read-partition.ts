@@ -10,7 +10,7 @@ import { type AnswerBatch, readAnswer, isDamaged, type TransactionOutcome } from
 import { batchIsControl, batchProducerId, batchHeaderBytes, batchSizeBytes } from '../../kafka/records/batch-header.ts'
 import type { ClientEnv } from '../client-options.ts'
 import { damagedBatch } from './answer-batches.ts'
-import { claimedLastOffset, magicEnd, problemAt } from './damaged-batch.ts'
+import { claimedLastOffset, magicEnd as headerPrefixBytes, problemAt } from './damaged-batch.ts'
 
 /**
  * Remembers the id of a topic from the first response on, to notice when the topic is recreated. Brokers before Kafka 2.8 do not
@@ -27,7 +27,7 @@ export interface PartitionRequest extends TopicPartition {
   readonly bytesMax: number
   /** Shared by several calls that belong together. Throws INCONSISTENT_TOPIC_ID if the topic was recreated in the meantime. */
   readonly known?: KnownTopic
-  /** Shared by calls that read many partitions of the topic at the same time. */
+  /** Combines the requests of concurrent calls for many partitions into one Fetch. It returns undefined if a call must send its own. */
   readonly together?: FetchTogether
   /** Limit for all attempts together. Default: `apiTimeoutMs`. */
   readonly timeoutMs?: number
@@ -53,17 +53,17 @@ export interface PartitionAnswer {
  * Reads from the leader of a partition and returns immediately, even if there are no new records. If the requested records were
  * deleted in the meantime, it reads from the new start of the log. Follows leader changes and retries retriable errors.
  *
- * Below the last stable offset, uncommitted reading also uses read_committed requests, because only their responses contain the
- * aborted transactions.
+ * Each batch has the `outcome` of its transaction. Only read_committed responses list the aborted transactions, so below the last stable
+ * offset, such requests are used even if the caller wants read_uncommitted.
  */
 export async function readPartition(client: KafkaClient, request: PartitionRequest): Promise<PartitionAnswer> {
-  const answer = await readAt(client, request)
-  if (answer !== undefined) return answer
-  // OFFSET_OUT_OF_RANGE does not contain the valid range.
+  const result = await readAt(client, request)
+  if (result !== undefined) return result
+  // The offset is out of range. That error does not say what the valid range is, so it has to be requested.
   const { topic, partition, isolation, offset } = request
-  const [range] = await offsetRanges(client, [{ topic, partition }], { isolation, ...limitsOf(request) })
+  const [range] = await offsetRanges(client, [{ topic, partition }], { isolation, ...pickRetryOptions(request) })
   const { startOffset = 0, endOffset = 0 } = range ?? {}
-  const empty = {
+  const emptyResult = {
     batches: [],
     fromOffset: offset,
     nextOffset: offset,
@@ -72,27 +72,27 @@ export async function readPartition(client: KafkaClient, request: PartitionReque
     highWatermark: endOffset,
     bytes: 0,
   }
-  if (offset >= startOffset) return empty
-  return (await readAt(client, { ...request, offset: startOffset })) ?? empty
+  if (offset >= startOffset) return emptyResult
+  return (await readAt(client, { ...request, offset: startOffset })) ?? emptyResult
 }
 
 /** Undefined if the offset is out of range. */
 async function readAt(client: KafkaClient, request: PartitionRequest): Promise<PartitionAnswer | undefined> {
   const committed = await fetchOne(client, request, 'read_committed')
-  const isBehindStable = request.offset >= committed.lastStableOffset && request.offset < committed.highWatermark
-  const isUncommitted = request.isolation === 'read_uncommitted' && isBehindStable
-  const fetched = isUncommitted ? await fetchOne(client, request, 'read_uncommitted') : committed
+  const isPastStableOffset = request.offset >= committed.lastStableOffset && request.offset < committed.highWatermark
+  const needsUncommittedFetch = request.isolation === 'read_uncommitted' && isPastStableOffset
+  const fetched = needsUncommittedFetch ? await fetchOne(client, request, 'read_uncommitted') : committed
   if (fetched.error === 'OFFSET_OUT_OF_RANGE') return undefined
-  // After a reset, a test cluster serves earlier offsets from the start of the log, so an empty response is no gap in it.
+  // After a reset, a test cluster accepts offsets below the log start instead of failing. An empty response then does not mean damage.
   if (fetched.records.length === 0 && request.offset < fetched.logStartOffset)
     return await readAt(client, { ...request, offset: fetched.logStartOffset })
   const endOffset = request.isolation === 'read_committed' ? fetched.lastStableOffset : fetched.highWatermark
-  const read = await batchesFrom(client, request, fetched, endOffset)
-  const batches = isUncommitted
-    ? await withLaterMarkers(client, read, fetched.highWatermark, (offset, bytesMax) =>
-        fetchOne(client, { ...request, offset, bytesMax }, 'read_uncommitted'),
-      )
-    : read
+  const fetchedBatches = await extractBatches(client, request, fetched, endOffset)
+  const fetchUncommitted = (offset: number, bytesMax: number) =>
+    fetchOne(client, { ...request, offset, bytesMax }, 'read_uncommitted')
+  const batches = needsUncommittedFetch
+    ? await resolveOpenTransactions(client, fetchedBatches, fetched.highWatermark, fetchUncommitted)
+    : fetchedBatches
   return {
     batches,
     fromOffset: request.offset,
@@ -104,31 +104,35 @@ async function readAt(client: KafkaClient, request: PartitionRequest): Promise<P
   }
 }
 
-async function batchesFrom(
+/** Splits a response into batches. If it has none although records are expected, the damaged part is returned as one batch. */
+async function extractBatches(
   client: KafkaClient,
   request: PartitionRequest,
   fetched: FetchedPartition,
   endOffset: number,
 ): Promise<readonly AnswerBatch[]> {
   const { offset } = request
-  const isEmpty = fetched.records.length === 0 && offset < endOffset
+  const isUnexpectedlyEmpty = fetched.records.length === 0 && offset < endOffset
   // Brokers with tiered storage may need a moment, and return nothing unless the request waits.
   const first =
-    isEmpty && fetched.error === 'NONE' ? await fetchOne(client, request, fetched.isolation, tieredStorageWaitMs) : fetched
-  const { batches, unclear } = readAnswer(first, offset, client.env)
-  if (batches.length > 0 || (unclear === undefined && !isEmpty)) return batches
+    isUnexpectedlyEmpty && fetched.error === 'NONE'
+      ? await fetchOne(client, request, fetched.isolation, tieredStorageWaitMs)
+      : fetched
+  const { batches, unclear: damageOfUnknownLength } = readAnswer(first, offset, client.env)
+  const startsWithDamage = batches.length === 0 && (damageOfUnknownLength !== undefined || isUnexpectedlyEmpty)
+  if (!startsWithDamage) return batches
   const fetch = (at: number, bytesMax: number) => fetchOne(client, { ...request, offset: at, bytesMax }, fetched.isolation)
   return await skipDamage({ offset, endOffset, first, env: client.env, fetch })
 }
 
 const tieredStorageWaitMs = 1_000
 
-const limitsOf = ({ signal, timeoutMs }: PartitionRequest) => ({
+const pickRetryOptions = ({ signal, timeoutMs }: PartitionRequest) => ({
   ...(signal === undefined ? {} : { signal }),
   ...(timeoutMs === undefined ? {} : { timeoutMs }),
 })
 
-/** Errors for an offset outside of the log and for damaged records count as responses here. */
+/** Fetches from the partition's leader, with retries. OFFSET_OUT_OF_RANGE and CORRUPT_MESSAGE are returned instead of thrown. */
 async function fetchOne(
   client: KafkaClient,
   request: PartitionRequest,
@@ -145,35 +149,37 @@ async function fetchOne(
     if (leaderId < 0) throw new KafkaClientError('LEADER_NOT_AVAILABLE', context)
     const { offset, bytesMax } = request
     const position = { topic, partition, offset, bytesMax, ...(leaderEpoch === undefined ? {} : { leaderEpoch }) }
+    // A request that waits would hold up the others on its connection.
     const ownConnection = waitMs === 0 ? {} : { connectionName: 'waiting reads' }
     const options = { isolation, waitMs, bytesMax, ...ownConnection, ...(signal === undefined ? {} : { signal }) }
-    const shared =
-      isolation === 'read_committed' && waitMs === 0 ? await request.together?.(leaderId, position, signal) : undefined
+    const canCombine = isolation === 'read_committed' && waitMs === 0
+    const fromCombinedFetch = canCombine ? await request.together?.(leaderId, position, signal) : undefined
     const [fetched] =
-      shared === undefined
+      fromCombinedFetch === undefined
         ? await fetchPartitions(client, leaderId, [position], options).catch((error: unknown) => {
             throw error instanceof KafkaClientError ? withContext(error, context) : error
           })
-        : [shared]
+        : [fromCombinedFetch]
+    // A throttled client gets an empty response (KIP-219).
     if (fetched === undefined) throw new KafkaClientError('THROTTLING_QUOTA_EXCEEDED', context)
-    if (!answers.has(fetched.error)) throw new KafkaClientError(fetched.error, context)
+    if (!returnedErrors.has(fetched.error)) throw new KafkaClientError(fetched.error, context)
     if (request.known !== undefined && topicId !== zeroUuid) request.known.id ??= topicId
     return fetched
   }
-  const fetched = await client.retry(attempt, limitsOf(request))
+  const fetched = await client.retry(attempt, pickRetryOptions(request))
   if (fetched === 'other topic') throw topicRecreated(topic)
-  return fetched.error === 'CORRUPT_MESSAGE' ? await withRange(client, request, fetched) : fetched
+  return fetched.error === 'CORRUPT_MESSAGE' ? await addLogRange(client, request, fetched) : fetched
 }
 
 /** Adds the range of the log, which brokers leave out of an error response. */
-async function withRange(client: KafkaClient, request: PartitionRequest, fetched: FetchedPartition): Promise<FetchedPartition> {
+async function addLogRange(client: KafkaClient, request: PartitionRequest, fetched: FetchedPartition): Promise<FetchedPartition> {
   const { topic, partition, isolation } = request
-  const [range] = await offsetRanges(client, [{ topic, partition }], { isolation, ...limitsOf(request) })
+  const [range] = await offsetRanges(client, [{ topic, partition }], { isolation, ...pickRetryOptions(request) })
   const { startOffset = 0, endOffset = 0 } = range ?? {}
   return { ...fetched, logStartOffset: startOffset, highWatermark: endOffset, lastStableOffset: endOffset }
 }
 
-const answers: ReadonlySet<string> = new Set(['NONE', 'OFFSET_OUT_OF_RANGE', 'CORRUPT_MESSAGE'])
+const returnedErrors: ReadonlySet<string> = new Set(['NONE', 'OFFSET_OUT_OF_RANGE', 'CORRUPT_MESSAGE'])
 
 /** Whether the topic was deleted and recreated, so that its old offsets are meaningless. */
 export const isOtherTopic = (known: KnownTopic, topicId: string): boolean =>
@@ -186,38 +192,42 @@ export const topicRecreated = (topic: string): KafkaClientError =>
  * How many bytes after a response are searched for the end of its transactions. Transactions whose end is not found count as
  * open.
  */
-const searchBytesMax = 8_388_608
-const requestBytes = 1_048_576
+const markerSearchBytesMax = 8_388_608
+const markerFetchBytes = 1_048_576
 
 /**
- * A transaction after the last stable offset may have ended, because that offset waits for the oldest open transaction. The
- * marker shows it, and may be after the batches of this response.
+ * Corrects the outcome of batches whose transaction seems open, by reading ahead for its commit or abort marker. A transaction past the
+ * last stable offset may well have ended, because that offset only waits for the oldest open one.
  */
-async function withLaterMarkers(
+async function resolveOpenTransactions(
   client: KafkaClient,
   batches: readonly AnswerBatch[],
   highWatermark: number,
   fetch: (offset: number, bytesMax: number) => Promise<FetchedPartition>,
 ): Promise<readonly AnswerBatch[]> {
-  const producerOf = (batch: AnswerBatch) => (isDamaged(batch) || batch.outcome !== 'open' ? -1 : batch.header.producerId)
-  const open = new Set(batches.map(producerOf).filter(id => id >= 0))
-  const endings = new Map<number, TransactionOutcome>()
+  // Returns -1 unless the batch belongs to an open transaction.
+  const findOpenProducerId = (batch: AnswerBatch) => (isDamaged(batch) || batch.outcome !== 'open' ? -1 : batch.header.producerId)
+  const openProducerIds = new Set(batches.map(findOpenProducerId).filter(id => id >= 0))
+  const outcomesByProducerId = new Map<number, TransactionOutcome>()
   let offset = (batches.at(-1)?.lastOffset ?? highWatermark) + 1
-  for (let bytesLeft = searchBytesMax; open.size > 0 && offset < highWatermark && bytesLeft > 0; ) {
-    const fetched = await fetch(offset, requestBytes)
-    const read = readAnswer(fetched, offset, client.env).batches
-    for (const batch of read) {
-      if (isDamaged(batch) || !batchIsControl(batch.bytes, 0) || !open.delete(batchProducerId(batch.bytes, 0))) continue
-      endings.set(batch.header.producerId, batch.outcome)
+  for (let bytesLeft = markerSearchBytesMax; openProducerIds.size > 0 && offset < highWatermark && bytesLeft > 0; ) {
+    const fetched = await fetch(offset, markerFetchBytes)
+    const laterBatches = readAnswer(fetched, offset, client.env).batches
+    for (const batch of laterBatches) {
+      if (isDamaged(batch) || !batchIsControl(batch.bytes, 0)) continue
+      const wasOpen = openProducerIds.delete(batchProducerId(batch.bytes, 0))
+      if (wasOpen) outcomesByProducerId.set(batch.header.producerId, batch.outcome)
     }
-    const last = read.at(-1)
+    const last = laterBatches.at(-1)
     if (last === undefined) break
     offset = last.lastOffset + 1
     bytesLeft -= fetched.records.length
   }
-  return endings.size === 0
+  return outcomesByProducerId.size === 0
     ? batches
-    : batches.map(batch => (isDamaged(batch) ? batch : { ...batch, outcome: endings.get(producerOf(batch)) ?? batch.outcome }))
+    : batches.map(batch =>
+        isDamaged(batch) ? batch : { ...batch, outcome: outcomesByProducerId.get(findOpenProducerId(batch)) ?? batch.outcome },
+      )
 }
 
 interface DamagedPosition {
@@ -232,62 +242,67 @@ interface DamagedPosition {
 
 /** The largest size that is accepted for one batch: 100 times the default of `message.max.bytes`. */
 const oneBatchBytesMax = 104_857_600
-/** Enough bytes to find the next batch. */
+/** This many bytes are requested beyond a damaged batch, to find the next one. */
 const followingBytes = 65_536
 
-/** Finds the end of a damaged part that is longer than the response, by requesting more bytes or later offsets. */
+/**
+ * Finds the end of a damaged part that is longer than the response, by requesting more bytes or later offsets. Returns that part as a
+ * damaged batch, so that the caller can continue after it.
+ */
 async function skipDamage(position: DamagedPosition): Promise<readonly AnswerBatch[]> {
   const { offset, endOffset, env } = position
-  const fetched = await longerAnswer(position)
+  const fetched = await fetchMoreBytes(position)
   const { batches } = readAnswer(fetched, offset, env)
   if (batches.length > 0) return batches
   const bytes = fetched.records
-  const damage = bytes.length === 0 ? missing(fetched) : (problemAt(bytes, 0, env.crc32c) ?? unknownEnd)
-  const lastOffset = await lastDamagedOffset(position, bytes)
-  const size = bytes.length < magicEnd ? bytes.length : batchSizeBytes(bytes, 0)
-  const own = size >= batchHeaderBytes && size < bytes.length ? bytes.subarray(0, size) : bytes
-  return [damagedBatch(own, damage, { from: 0, to: Math.min(lastOffset, endOffset - 1), requested: offset })]
+  const damage = bytes.length === 0 ? describeEmptyResponse(fetched) : (problemAt(bytes, 0, env.crc32c) ?? unknownEndProblem)
+  const lastOffset = await findLastDamagedOffset(position, bytes)
+  // Keep only the bytes of the first batch, if its header has a plausible size.
+  const size = bytes.length < headerPrefixBytes ? bytes.length : batchSizeBytes(bytes, 0)
+  const damagedBytes = size >= batchHeaderBytes && size < bytes.length ? bytes.subarray(0, size) : bytes
+  return [damagedBatch(damagedBytes, damage, { from: 0, to: Math.min(lastOffset, endOffset - 1), requested: offset })]
 }
 
-const missing = ({ error }: FetchedPartition): string =>
+const describeEmptyResponse = ({ error }: FetchedPartition): string =>
   error === 'NONE' ? 'the broker has nothing in this place' : `the broker cannot read it: ${error}`
-const unknownEnd = 'the batches behind it cannot be told apart'
+const unknownEndProblem = 'the batches behind it cannot be told apart'
 
-/** The first batch is returned completely, unless its length is damaged or the broker limits the size. */
-async function longerAnswer({ first, offset, fetch }: DamagedPosition): Promise<FetchedPartition> {
+/** Fetches again, with room for the size that the damaged batch claims to have, and for what follows it. Returns the longer response. */
+async function fetchMoreBytes({ first, offset, fetch }: DamagedPosition): Promise<FetchedPartition> {
   const { records } = first
-  if (records.length < magicEnd) return first
-  const claimed = batchSizeBytes(records, 0)
-  const wanted = Math.max(claimed > oneBatchBytesMax ? 0 : claimed, records.length) + followingBytes
-  const longer = await fetch(offset, wanted)
+  if (records.length < headerPrefixBytes) return first
+  const claimedSize = batchSizeBytes(records, 0)
+  const bytesMax = Math.max(claimedSize > oneBatchBytesMax ? 0 : claimedSize, records.length) + followingBytes
+  const longer = await fetch(offset, bytesMax)
   return longer.records.length > records.length ? longer : first
 }
 
 /**
- * The broker finds batches with its index and their headers. If it returns another batch for a later offset, that offset is after
- * the damage.
+ * Searches for the last offset of the damaged `bytes` by probing later offsets. An offset is past the damage if the broker returns a
+ * different batch for it.
  */
-async function lastDamagedOffset({ offset, endOffset, fetch }: DamagedPosition, bytes: Uint8Array): Promise<number> {
-  const isBehind = async (at: number): Promise<boolean> => {
+async function findLastDamagedOffset({ offset, endOffset, fetch }: DamagedPosition, bytes: Uint8Array): Promise<number> {
+  const isPastDamage = async (at: number): Promise<boolean> => {
     const { error, records } = await fetch(at, 1)
     return error === 'NONE' && records.length > 0 && !hasSameStart(records, bytes)
   }
-  const claimed = claimedLastOffset(bytes, offset, endOffset - 1)
-  let damaged = offset
-  let behind = endOffset
-  for (let at = (claimed ?? offset) + 1, step = 1; at < endOffset; at += step, step *= 2) {
-    if (await isBehind(at)) {
-      behind = at
+  const claimedOffset = claimedLastOffset(bytes, offset, endOffset - 1)
+  let lastDamaged = offset
+  let firstIntact = endOffset
+  // Probe in doubling steps, starting after the last offset that the damaged header claims.
+  for (let at = (claimedOffset ?? offset) + 1, step = 1; at < endOffset; at += step, step *= 2) {
+    if (await isPastDamage(at)) {
+      firstIntact = at
       break
     }
-    damaged = at
+    lastDamaged = at
   }
-  // The batch's own header is usually correct. Then the next request is the last one.
-  for (let at = behind - 1; behind - damaged > 1; at = Math.floor((damaged + behind) / 2)) {
-    if (await isBehind(at)) behind = at
-    else damaged = at
+  // Then bisect. The first probe is just before the intact offset, which ends the search if the header was right, as it usually is.
+  for (let at = firstIntact - 1; firstIntact - lastDamaged > 1; at = Math.floor((lastDamaged + firstIntact) / 2)) {
+    if (await isPastDamage(at)) firstIntact = at
+    else lastDamaged = at
   }
-  return damaged
+  return lastDamaged
 }
 
 function hasSameStart(one: Uint8Array, other: Uint8Array): boolean {

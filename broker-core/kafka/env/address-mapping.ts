@@ -1,12 +1,12 @@
 import { type Endpoint, type Network, NetworkError } from './network.ts'
 
-/** An address of a mapping. Without a port, it stands for every port of the host, and the port stays as it is. */
+/** One side of a mapping. An advertised address without a port matches every port, and a reachable one without a port keeps the port. */
 interface MappedAddress {
   readonly host: string
   readonly port: number | undefined
 }
 
-/** Where this computer reaches a broker that advertises an address of another network. */
+/** Tells where to connect if a broker advertises an address that this computer cannot reach, such as one inside Docker. */
 export interface AddressMapping {
   readonly advertised: MappedAddress
   readonly reachable: MappedAddress
@@ -14,8 +14,8 @@ export interface AddressMapping {
 
 /** Reads `ADVERTISED=REACHABLE`, such as `kafka:9092=localhost:29092` or `kafka=localhost`. Throws TypeError. */
 export function parseAddressMapping(text: string): AddressMapping {
-  const [advertised, reachable, ...more] = text.split('=').map(side => parseSide(side.trim()))
-  if (advertised === undefined || reachable === undefined || more.length > 0)
+  const [advertised, reachable, ...extraSides] = text.split('=').map(side => parseSide(side.trim()))
+  if (advertised === undefined || reachable === undefined || extraSides.length > 0)
     throw new TypeError(
       `${JSON.stringify(text)} is not a mapping: write ADVERTISED=REACHABLE, such as kafka:9092=localhost:29092`,
     )
@@ -23,10 +23,12 @@ export function parseAddressMapping(text: string): AddressMapping {
 }
 
 function parseSide(text: string): MappedAddress | undefined {
-  const [, inBrackets, name, digits] = /^(?:\[([\dA-Fa-f:.]+)\]|([^\s:,/=[\]]+))(?::(\d{1,5}))?$/.exec(text) ?? []
-  const host = inBrackets ?? name
-  const port = digits === undefined ? undefined : Number(digits)
-  return host === undefined || port === 0 || (port ?? 0) > 65_535 ? undefined : { host, port }
+  // Either an IPv6 address in brackets or a host name, and then an optional port.
+  const [, ipv6Address, name, portText] = /^(?:\[([\dA-Fa-f:.]+)\]|([^\s:,/=[\]]+))(?::(\d{1,5}))?$/.exec(text) ?? []
+  const host = ipv6Address ?? name
+  const port = portText === undefined ? undefined : Number(portText)
+  const isPortInvalid = port !== undefined && (port === 0 || port > 65_535)
+  return host === undefined || isPortInvalid ? undefined : { host, port }
 }
 
 /** An address as people write it, with an IPv6 address in brackets. */
@@ -34,16 +36,17 @@ export const endpointText = ({ host, port }: Endpoint): string => `${host.includ
 
 /** A mapping that names the port wins over one for the whole host. The result is not mapped again. */
 export function reachableEndpoint(mappings: readonly AddressMapping[], endpoint: Endpoint): Endpoint {
-  const ofHost = mappings.filter(({ advertised }) => advertised.host.toLowerCase() === endpoint.host.toLowerCase())
-  const found = ofHost.find(it => it.advertised.port === endpoint.port) ?? ofHost.find(it => it.advertised.port === undefined)
-  return found === undefined ? endpoint : { host: found.reachable.host, port: found.reachable.port ?? endpoint.port }
+  const hostMappings = mappings.filter(({ advertised }) => advertised.host.toLowerCase() === endpoint.host.toLowerCase())
+  const mapping =
+    hostMappings.find(it => it.advertised.port === endpoint.port) ?? hostMappings.find(it => it.advertised.port === undefined)
+  return mapping === undefined ? endpoint : { host: mapping.reachable.host, port: mapping.reachable.port ?? endpoint.port }
 }
 
 /** Connects to the reachable address in place of the advertised one. TLS still asks for the advertised name, and checks it. */
 export function mappedNetwork(network: Network, mappings: readonly AddressMapping[]): Network {
   if (mappings.length === 0) return network
   return {
-    listen: (...given) => network.listen(...given),
+    listen: (...args) => network.listen(...args),
     async connect(endpoint, options) {
       const reachable = reachableEndpoint(mappings, endpoint)
       if (reachable === endpoint) return await network.connect(endpoint, options)

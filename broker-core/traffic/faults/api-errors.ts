@@ -1,3 +1,4 @@
+// Lists the errors that a fault can inject into the responses of each API.
 import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 
 type Errors = readonly KafkaErrorName[]
@@ -10,7 +11,7 @@ const groupErrors: Errors = [...coordinatorErrors, 'GROUP_AUTHORIZATION_FAILED',
 const memberErrors: Errors = [...groupErrors, 'UNKNOWN_MEMBER_ID', 'FENCED_INSTANCE_ID']
 const generationErrors: Errors = [...memberErrors, 'ILLEGAL_GENERATION', 'REBALANCE_IN_PROGRESS']
 const commitErrors: Errors = [...generationErrors, ...topicErrors, 'OFFSET_METADATA_TOO_LARGE', 'INVALID_COMMIT_OFFSET_SIZE']
-const committerErrors: Errors = ['REQUEST_TIMED_OUT', 'GROUP_ID_NOT_FOUND', 'STALE_MEMBER_EPOCH', 'UNKNOWN_TOPIC_ID']
+const otherCommitErrors: Errors = ['REQUEST_TIMED_OUT', 'GROUP_ID_NOT_FOUND', 'STALE_MEMBER_EPOCH', 'UNKNOWN_TOPIC_ID']
 const heartbeatErrors: Errors = [
   'FENCED_MEMBER_EPOCH',
   'GROUP_MAX_SIZE_REACHED',
@@ -84,7 +85,7 @@ const errorsByApi = {
     'UNKNOWN_TOPIC_ID',
     'REBOOTSTRAP_REQUIRED',
   ],
-  OffsetCommit: [...commitErrors, ...committerErrors],
+  OffsetCommit: [...commitErrors, ...otherCommitErrors],
   OffsetFetch: [...groupErrors, ...offsetPartitionErrors, 'UNKNOWN_MEMBER_ID', 'STALE_MEMBER_EPOCH'],
   FindCoordinator: ['COORDINATOR_NOT_AVAILABLE', 'GROUP_AUTHORIZATION_FAILED', 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED'],
   JoinGroup: [
@@ -118,7 +119,7 @@ const errorsByApi = {
   AddPartitionsToTxn: [...transactionErrors, ...topicErrors, 'OPERATION_NOT_ATTEMPTED'],
   AddOffsetsToTxn: [...transactionErrors, 'GROUP_AUTHORIZATION_FAILED'],
   EndTxn: transactionErrors,
-  TxnOffsetCommit: [...commitErrors, ...committerErrors, ...producerErrors],
+  TxnOffsetCommit: [...commitErrors, ...otherCommitErrors, ...producerErrors],
   DescribeAcls: aclErrors,
   CreateAcls: aclErrors,
   DeleteAcls: aclErrors,

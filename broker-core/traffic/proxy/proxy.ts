@@ -22,7 +22,7 @@ export interface ProxyOptions extends UpstreamOptions {
   notice(sentence: string): void
   /** Called after new ports were opened, before they are advertised to any client. */
   listening?(addresses: readonly ProxyAddress[]): void
-  /** Returns where the network connects to for this address; undefined through a tunnel. Default: the address itself. */
+  /** Returns the address that is really dialled after address mappings, or undefined if a tunnel is used. Default: the address itself. */
   dialled?(endpoint: Endpoint): Endpoint | undefined
   /** The memory limit for large frames, per direction. */
   readonly budgetBytes?: number
@@ -31,7 +31,7 @@ export interface ProxyOptions extends UpstreamOptions {
 /** The bootstrap port has the node id -1. */
 export type ProxyAddress = Endpoint & { readonly nodeId: number }
 
-/** Further connections are closed immediately. */
+/** Connections beyond this number are closed immediately. */
 const connectionsMax = 10_000
 const noticeEveryMs = 60_000
 const noticesMax = 200
@@ -39,31 +39,34 @@ const noticesMax = 200
 /** Forwards local ports to the brokers of another cluster, and observes the clients that use them. */
 export class KafkaProxy {
   readonly #options: ProxyOptions
+  /** What all sessions share. A session is one client connection, and `upstream` is the cluster that it is forwarded to. */
   readonly #parts: SessionParts
   readonly #sessions = new Set<Session>()
-  /** One for each port, just as each broker of the local cluster has its own. */
+  /** The recorded client activity, by the node id of the port. */
   readonly #traffic = new Map<number, Traffic>()
-  readonly #noticedMs = new Map<string, number>()
+  readonly #lastNoticeMs = new Map<string, number>()
   readonly #startedMs: number
   #lastConnectionId = 0
 
   constructor(options: ProxyOptions, env: ProxyEnv) {
     const { budgetBytes = responseBytesMax, port } = options
+    // Detects addresses that lead back to the proxy itself.
     const ownPorts = new OwnPorts({
       ports: () => this.addresses().map(it => it.port),
       dialled: endpoint => (options.dialled === undefined ? endpoint : options.dialled(endpoint)),
     })
     const upstream = new Upstream(options, new FrameBudget(budgetBytes, env.timers), ownPorts, env)
-    const taken = () => upstream.addresses().map(it => ownPorts.localPortOf(it))
-    const accepted = (socket: Socket, nodeId: number) => this.#accepted(socket, nodeId)
-    const opened = () => options.listening?.(this.addresses())
+    // The proxy must not listen on a local port that belongs to the cluster, even while that broker is down.
+    const listClusterPorts = () => upstream.addresses().map(it => ownPorts.localPortOf(it))
+    const onAccepted = (socket: Socket, nodeId: number) => this.#startSession(socket, nodeId)
+    const onOpened = () => options.listening?.(this.addresses())
     this.#options = options
     this.#startedMs = env.clock.nowMs()
     this.#parts = {
       env,
       upstream,
       ownPorts,
-      ports: new LocalPorts({ network: env.network, port, taken, accepted, opened }),
+      ports: new LocalPorts({ network: env.network, port, taken: listClusterPorts, accepted: onAccepted, opened: onOpened }),
       topics: new KnownTopics(upstream, env.clock),
       faults: new RequestFaults(env),
       requestBudget: new FrameBudget(budgetBytes, env.timers),
@@ -75,20 +78,22 @@ export class KafkaProxy {
   }
 
   /**
-   * Resolves when the ports are open. Rejects if the cluster is unreachable, rejects the credentials or is not the pinned one, or if the
+   * Resolves when the ports are open. Rejects if the cluster is unreachable, rejects the credentials or has an unexpected id, or if the
    * bootstrap port is in use or is one of the cluster's own addresses.
    */
   async start(): Promise<void> {
     const { upstream, ports, ownPorts } = this.#parts
+    // The brokers are undefined if the cluster requires credentials that the proxy does not have.
     const brokers = await upstream.discover().catch((error: unknown) => {
-      const own = this.#options.bootstrap.find(it => ownPorts.localPortOf(it) === this.#options.port)
-      throw own !== undefined && error instanceof NetworkError ? new OwnAddress(own) : error
+      const selfAddress = this.#options.bootstrap.find(it => ownPorts.localPortOf(it) === this.#options.port)
+      throw selfAddress !== undefined && error instanceof NetworkError ? new OwnAddress(selfAddress) : error
     })
     if (brokers === undefined) this.#notice('the cluster asks for a sign-in, so each client must sign in itself')
     upstream.learn(brokers ?? [])
     await ports.open([anyBroker, ...(brokers ?? []).map(it => it.nodeId)])
+    // Throws if one of the cluster's addresses is now a port of the proxy.
     for (const endpoint of upstream.addresses()) ownPorts.refuse(endpoint)
-    for (const broker of brokers ?? []) void this.#warnUnlessReached(broker)
+    for (const broker of brokers ?? []) void this.#warnIfUnreachable(broker)
   }
 
   /** The first address leads to any broker. The list grows as brokers are discovered. */
@@ -98,7 +103,7 @@ export class KafkaProxy {
 
   /** Returns the traffic on the port of this node. */
   traffic(nodeId: number): TrafficQueries {
-    return this.#trafficOf(nodeId)
+    return this.#getOrCreateTraffic(nodeId)
   }
 
   /** Returns the topics that clients have requested metadata for. */
@@ -107,14 +112,14 @@ export class KafkaProxy {
   }
 
   /** Replaces the active faults. */
-  setFaults(all: readonly ActiveFault[]): void {
-    this.#parts.faults.set(all)
+  setFaults(faults: readonly ActiveFault[]): void {
+    this.#parts.faults.set(faults)
   }
 
-  /** Call this when the pin has moved to another cluster. Clients reconnect, so that none is left on the old one. */
+  /** Call this when the user has accepted another cluster id for the connection. Clients reconnect, so that none stays on the old one. */
   pinMoved(): void {
     this.#parts.upstream.forget()
-    this.#noticedMs.clear()
+    this.#lastNoticeMs.clear()
     for (const session of this.#sessions) session.close()
   }
 
@@ -123,18 +128,18 @@ export class KafkaProxy {
     for (const session of this.#sessions) session.close()
   }
 
-  #accepted(socket: Socket, nodeId: number): void {
+  #startSession(socket: Socket, nodeId: number): void {
     if (this.#sessions.size >= connectionsMax) {
       this.#notice(`closed a connection: ${connectionsMax} are open already`)
       return socket.destroy()
     }
-    const arrival = { socket, nodeId, connectionId: ++this.#lastConnectionId, traffic: this.#trafficOf(nodeId) }
-    this.#sessions.add(new Session(arrival, this.#parts))
+    const connection = { socket, nodeId, connectionId: ++this.#lastConnectionId, traffic: this.#getOrCreateTraffic(nodeId) }
+    this.#sessions.add(new Session(connection, this.#parts))
   }
 
-  #trafficOf(nodeId: number): Traffic {
+  #getOrCreateTraffic(nodeId: number): Traffic {
     const { env, topics } = this.#parts
-    // A port that is first used later has missed nothing, so its record is complete since the proxy started.
+    // `sinceMs` says from when the recording is complete. That is the proxy's start even for a port that is first used later.
     const traffic =
       this.#traffic.get(nodeId) ??
       new Traffic({ ...env, sinceMs: this.#startedMs, topicNames: topics.nameOf, isNode: () => false })
@@ -142,7 +147,7 @@ export class KafkaProxy {
     return traffic
   }
 
-  async #warnUnlessReached(broker: BrokerAddress): Promise<void> {
+  async #warnIfUnreachable(broker: BrokerAddress): Promise<void> {
     const advertised = endpointText(broker)
     await this.#parts.upstream.check(broker).catch((error: Error) => {
       if (error.cause instanceof OwnAddress) return this.#notice(`cannot reach broker ${broker.nodeId}: ${error.message}`)
@@ -153,8 +158,8 @@ export class KafkaProxy {
 
   #notice(sentence: string): void {
     const nowMs = this.#parts.env.clock.monotonicMs()
-    if (nowMs - (this.#noticedMs.get(sentence) ?? Number.NEGATIVE_INFINITY) < noticeEveryMs) return
-    setNewest(this.#noticedMs, sentence, nowMs, noticesMax)
+    if (nowMs - (this.#lastNoticeMs.get(sentence) ?? Number.NEGATIVE_INFINITY) < noticeEveryMs) return
+    setNewest(this.#lastNoticeMs, sentence, nowMs, noticesMax)
     this.#options.notice(sentence)
   }
 }

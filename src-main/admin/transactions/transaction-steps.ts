@@ -1,3 +1,5 @@
+// Streams the history of transactions to the UI by tailing the topic `__transaction_state`. Each of its records is one *step*: the new
+// state of a transaction, such as Ongoing or PrepareCommit.
 import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { isDamaged, type AnswerBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
@@ -23,7 +25,7 @@ interface StepBuffer {
   close(): void
 }
 
-/** `sizeMax` limits the number of steps plus their partitions. Each reader may exceed it by one call of `add`. */
+/** `sizeMax` limits the number of steps plus their partitions. `add` never rejects steps, so its last call may exceed the limit. */
 export function createStepBuffer(sizeMax: number): StepBuffer {
   let steps: TransactionStep[] = []
   let size = 0
@@ -32,8 +34,8 @@ export function createStepBuffer(sizeMax: number): StepBuffer {
   let arrived = deferred<void>()
   let taken = deferred<void>()
   return {
-    add(more) {
-      for (const step of more) {
+    add(newSteps) {
+      for (const step of newSteps) {
         steps.push(step)
         size += 1 + step.partitions.length
       }
@@ -47,13 +49,13 @@ export function createStepBuffer(sizeMax: number): StepBuffer {
       if (failure !== undefined) throw failure.error
     },
     take() {
-      const all = steps
+      const takenSteps = steps
       steps = []
       size = 0
       if (!isClosed && failure === undefined) arrived = deferred()
       taken.resolve()
       taken = deferred()
-      return all
+      return takenSteps
     },
     fail(error) {
       failure = { error }
@@ -70,9 +72,11 @@ export function createStepBuffer(sizeMax: number): StepBuffer {
 const topic = '__transaction_state'
 /** The capacity of the buffer for the UI. Each step counts as one, plus one per partition. Reading pauses while the buffer is full. */
 const bufferCapacity = 20_000
+/** Steps that arrive within this time are sent to the UI together. */
 const batchDelayMs = 100
 
-let readers = 0
+/** Gives each watch a connection name of its own. */
+let watchCount = 0
 
 /**
  * Yields the steps that coordinators have logged since `fromMs`, then each new one. The topic is compacted, so only the last step
@@ -82,23 +86,24 @@ export async function* watchTransactionSteps(
   client: KafkaClient,
   { fromMs, signal }: { readonly fromMs: number; readonly signal: AbortSignal },
 ): AsyncGenerator<readonly TransactionStep[], void> {
-  const positions = await startPositions(client, fromMs, signal)
-  readers += 1
+  const positions = await findStartPositions(client, fromMs, signal)
+  watchCount += 1
   const stop = new AbortController()
   const options = {
     positions,
     signal: AbortSignal.any([signal, stop.signal]),
-    connectionName: `transactions-${readers}`,
+    connectionName: `transactions-${watchCount}`,
   }
   const buffer = createStepBuffer(bufferCapacity)
-  const reading = tailPartitions(client, options, async ({ batches, fromOffset }) => {
-    buffer.add(stepsOf(client, batches, fromOffset))
+  const tail = tailPartitions(client, options, async ({ batches, fromOffset }) => {
+    buffer.add(decodeSteps(client, batches, fromOffset))
     await buffer.room()
   })
-  reading.catch((error: unknown) => buffer.fail(error))
-  const wake = () => buffer.close()
-  signal.addEventListener('abort', wake, { once: true })
+  tail.catch((error: unknown) => buffer.fail(error))
+  const closeBuffer = () => buffer.close()
+  signal.addEventListener('abort', closeBuffer, { once: true })
   try {
+    // The empty first item tells the caller that the watch has started.
     yield []
     while (!signal.aborted) {
       await buffer.arrival()
@@ -107,39 +112,40 @@ export async function* watchTransactionSteps(
       if (taken.length > 0) yield taken
     }
   } finally {
-    signal.removeEventListener('abort', wake)
+    signal.removeEventListener('abort', closeBuffer)
     stop.abort()
     buffer.close()
   }
 }
 
-async function startPositions(client: KafkaClient, fromMs: number, signal: AbortSignal) {
+/** Each partition starts at its first record since `fromMs`, or at its end if there is none (offset -1). */
+async function findStartPositions(client: KafkaClient, fromMs: number, signal: AbortSignal) {
   const { partitions } = await client.topic(topic, { signal })
-  const at = (spec: 'latest' | { readonly timestampMs: number }) =>
+  const createRequests = (spec: 'latest' | { readonly timestampMs: number }) =>
     partitions.map(({ partition }) => ({ topic, partition, at: spec }))
-  const [since, ends] = await Promise.all([
-    listOffsets(client, at({ timestampMs: fromMs }), { signal }),
-    listOffsets(client, at('latest'), { signal }),
+  const [offsetsAtTime, endOffsets] = await Promise.all([
+    listOffsets(client, createRequests({ timestampMs: fromMs }), { signal }),
+    listOffsets(client, createRequests('latest'), { signal }),
   ])
-  return since.map(({ partition, offset }, index) => ({
+  return offsetsAtTime.map(({ partition, offset }, index) => ({
     topic,
     partition,
-    offset: offset >= 0 ? offset : Math.max(0, ends[index]?.offset ?? 0),
+    offset: offset >= 0 ? offset : Math.max(0, endOffsets[index]?.offset ?? 0),
   }))
 }
 
-function stepsOf(client: KafkaClient, batches: readonly AnswerBatch[], from: number): TransactionStep[] {
-  const reading = { compression: client.env.compression, from }
+function decodeSteps(client: KafkaClient, batches: readonly AnswerBatch[], from: number): TransactionStep[] {
+  const readOptions = { compression: client.env.compression, from }
   const steps: TransactionStep[] = []
   for (const batch of batches) {
     if (isDamaged(batch)) continue
-    for (const records of recordsOfBatch(batch, reading)) for (const record of records) steps.push(...stepOf(record))
+    for (const records of recordsOfBatch(batch, readOptions)) for (const record of records) steps.push(...decodeStep(record))
   }
   return steps
 }
 
-/** Empty for a removed id, and for records that no known version of Kafka writes. */
-function stepOf({ key, value }: Pick<LogRecord, 'key' | 'value'>): TransactionStep[] {
+/** Returns the record's step as a list of one. The list is empty for a tombstone, and for a record in an unknown format. */
+function decodeStep({ key, value }: Pick<LogRecord, 'key' | 'value'>): TransactionStep[] {
   if (key === null || value === null) return []
   let record: ReturnType<typeof decodeTransactionRecord>
   try {

@@ -44,6 +44,7 @@ export function healthHandlers(sources: HealthSources): Pick<Handlers, 'health.w
       const pollAll = async (emit: (item: HealthItem) => void, stop: AbortSignal) => {
         await Promise.all(connections.map(id => pollHealth(id, sources, health => emit([health]), stop)))
       }
+      // Turns the calls of `emit` into a stream.
       return emitted(signal, pollAll, mergeUnreadItems)
     },
   }
@@ -103,7 +104,7 @@ function computeFigures(
   monitor: ConnectionMonitor | undefined,
 ): Omit<ClusterFigures, 'brief'> {
   const counts = countReplicas(topics)
-  // Only a connection that is being monitored has cached topic configs.
+  // A connection has a monitor while the app is sampling it. Only then are its topic configs cached.
   const topicConfigs = monitor?.topicDetails ?? { config: () => undefined }
   const hasBeenPolled = monitor !== undefined && monitor.sampler.now.value.asOfMs !== 0
   return {

@@ -9,8 +9,8 @@ export class WorkerLost extends Error {
   override readonly name = 'WorkerLost'
   readonly isStuck: boolean
 
-  constructor(why: string, isStuck: boolean) {
-    super(why)
+  constructor(reason: string, isStuck: boolean) {
+    super(reason)
     this.isStuck = isStuck
   }
 }
@@ -28,7 +28,7 @@ export interface WatchLimits {
 const perCoreMax = 5
 
 /** Always 1 on Windows, which reports no load average. */
-const perCore = (): number => Math.min(perCoreMax, Math.max(1, (loadavg()[0] ?? 0) / availableParallelism()))
+const measureLoadPerCore = (): number => Math.min(perCoreMax, Math.max(1, (loadavg()[0] ?? 0) / availableParallelism()))
 
 export const fixedLimits: WatchLimits = { pingEveryMs: 500, stuckAfterMs: 3_000, startWithinMs: 30_000 }
 
@@ -36,7 +36,7 @@ export const fixedLimits: WatchLimits = { pingEveryMs: 500, stuckAfterMs: 3_000,
  * Timeouts that grow with the machine's load, for workers that run only our own code. A user's filter may never return, so it gets the
  * fixed timeouts.
  */
-export const loadScaledLimits: WatchLimits = { ...fixedLimits, perCore }
+export const loadScaledLimits: WatchLimits = { ...fixedLimits, perCore: measureLoadPerCore }
 
 export interface Watching {
   readonly timers: Timers
@@ -46,42 +46,45 @@ export interface Watching {
 }
 
 /**
- * Pings a worker, and calls `lost` when it stops responding or exits. It counts pings instead of measuring time, so that a sleeping or
+ * Pings a worker, and calls `onLost` when it stops responding or exits. It counts pings instead of measuring time, so that a sleeping or
  * busy computer does not make the worker look stuck. Returns a function that stops watching.
  */
 export function watchWorker(
   worker: WorkerProcess,
-  lost: (error: WorkerLost) => void,
+  onLost: (error: WorkerLost) => void,
   { timers, limits = fixedLimits, isBusy = () => true }: Watching,
 ): () => void {
-  const { pingEveryMs, stuckAfterMs, startWithinMs, perCore: share = () => 1 } = limits
-  let unanswered = 0
+  const { pingEveryMs, stuckAfterMs, startWithinMs, perCore: getLoadFactor = () => 1 } = limits
+  let missedPings = 0
+  // The limit for starting applies until the worker's first message.
   let missedPingsMax = Math.ceil(startWithinMs / pingEveryMs)
   const stopPinging = repeatEvery(timers, pingEveryMs, () => {
     if (!isBusy()) {
-      unanswered = 0
+      missedPings = 0
       return
     }
-    unanswered += 1
-    if (unanswered > missedPingsMax * share())
-      end(new WorkerLost(`its process did not respond for ${stuckAfterMs / 1_000} s`, true))
+    missedPings += 1
+    if (missedPings > missedPingsMax * getLoadFactor())
+      reportLost(new WorkerLost(`its process did not respond for ${stuckAfterMs / 1_000} s`, true))
     else worker.post({ kind: 'ping' })
   })
-  const stops = [
+  const unsubscribers = [
     worker.onMessage(raw => {
       const message = raw as FromWorker
-      unanswered = 0
-      missedPingsMax = Math.ceil((stuckAfterMs + (message.kind === 'busy' ? message.forMs : 0)) / pingEveryMs)
+      missedPings = 0
+      // A worker can announce a long step, during which it cannot respond to pings.
+      const announcedMs = message.kind === 'busy' ? message.forMs : 0
+      missedPingsMax = Math.ceil((stuckAfterMs + announcedMs) / pingEveryMs)
     }),
-    worker.onGone(why => end(new WorkerLost(why, false))),
+    worker.onGone(reason => reportLost(new WorkerLost(reason, false))),
   ]
   function stop(): void {
     stopPinging()
-    for (const each of stops) each()
+    for (const unsubscribe of unsubscribers) unsubscribe()
   }
-  function end(error: WorkerLost): void {
+  function reportLost(error: WorkerLost): void {
     stop()
-    lost(error)
+    onLost(error)
   }
   return stop
 }

@@ -3,19 +3,19 @@ import type { FailureError } from '../../contract/failure.ts'
 import { causesOf, refused } from '../failures.ts'
 import { messageOf } from '../process/process-end.ts'
 
-const otherFolder = 'Choose another folder.'
-const descriptions: Readonly<Record<string, readonly [description: string, hint: string]>> = {
-  EACCES: ['permission denied', otherFolder],
-  EPERM: ['permission denied', otherFolder],
+const otherFolderHint = 'Choose another folder.'
+const explanationsByCode: Readonly<Record<string, readonly [description: string, hint: string]>> = {
+  EACCES: ['permission denied', otherFolderHint],
+  EPERM: ['permission denied', otherFolderHint],
   EBUSY: ['another program is using it', 'Close that program, and try again.'],
-  EROFS: ['the file system is read-only', otherFolder],
+  EROFS: ['the file system is read-only', otherFolderHint],
   EISDIR: ['it is a folder', 'Name a file.'],
 }
 
-const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException | undefined)?.code ?? ''
+const getErrorCode = (error: unknown): string => (error as NodeJS.ErrnoException | undefined)?.code ?? ''
 
 export function isOutOfSpace(error: unknown): boolean {
-  return error instanceof DiskError ? error.kind === 'no-space' : ['ENOSPC', 'EDQUOT'].includes(codeOf(error))
+  return error instanceof DiskError ? error.kind === 'no-space' : ['ENOSPC', 'EDQUOT'].includes(getErrorCode(error))
 }
 
 /** Returns a `DISK_FULL` failure if a full disk or an exhausted quota caused the error. `context` starts the message. */
@@ -25,7 +25,7 @@ export function diskFullFailure(error: unknown, context: string, hint = 'Free so
 
 /** Describes why a file or folder could not be written. `context` starts the message, as in "cannot write /tmp/a". */
 export function writeFailure(error: unknown, context: string, diskFullHint?: string): FailureError {
-  const [description, hint] = descriptions[codeOf(error)] ?? [messageOf(error)]
+  const [description, hint] = explanationsByCode[getErrorCode(error)] ?? [messageOf(error)]
   return diskFullFailure(error, context, diskFullHint) ?? refused(`${context}: ${description}`, hint)
 }
 
@@ -37,7 +37,8 @@ export async function writingTo<T>(path: string, write: () => Promise<T>): Promi
   try {
     return await write()
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).syscall === undefined) throw error
+    const isFileSystemError = (error as NodeJS.ErrnoException).syscall !== undefined
+    if (!isFileSystemError) throw error
     throw writeFailure(error, `cannot write ${path}`, 'Free some space, or take fewer records.')
   }
 }

@@ -1,6 +1,6 @@
 // Runs one failure scenario. It creates the topics, and then plays the timeline, which produces the input and injects the faults.
 // Meanwhile, the brokers record the clients' requests in a journal in shared memory. Finally, each expectation is judged by that journal
-// and by the records in the logs.
+// and by the records in the logs, which together are the *evidence*. Its *verdict* is passed, failed, inconclusive or still waiting.
 import { setTimeout as pause } from 'node:timers/promises'
 import { createTopics } from '../../../broker-core/client/admin/topics.ts'
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
@@ -62,7 +62,7 @@ export interface RunOptions {
 }
 
 const judgeEveryMs = 700
-/** Leaves room for fetches and commits beside the records. */
+/** The journal has entries for fetches and commits too, so it needs more than one per record. */
 const journalEntriesMax = 2 * recordsMax
 
 /** One run of a scenario on running brokers. It leaves only its topics and records behind. */
@@ -126,6 +126,7 @@ export class ScenarioRun {
     )
     const expectations = scenario.expectations.map((expectation, index) => {
       const latestVerdict = this.#verdicts?.[index] ?? this.#describeProgress(expectation)
+      // After an overload, `review` turns a failure that may be a timeout into an inconclusive verdict. `pendingCount` is internal.
       const { pendingCount: _, ...verdict } = this.overload.review(latestVerdict)
       return { title: describeExpectation(expectation), ...verdict }
     })
@@ -167,6 +168,7 @@ export class ScenarioRun {
     await brokers.faults.keepJournal(this.#journalMemory)
     await prepared?.(tools, client)
     const source = await loadSource?.()
+    // Lets a fault stop the application at a given request, by making the brokers hold back its writes.
     const requestHold = new RequestHold(this.#journalMemory)
     const journal = this.#journal
     const timeline = new ScenarioTimeline({
@@ -219,7 +221,7 @@ export class ScenarioRun {
     const { scenario, readResult } = this.#options
     const expectation = scenario.expectations.find(it => it.kind === 'baseline' || it.kind === 'result')
     if (expectation === undefined) return undefined
-    // Unless the expectation lists its topics, every topic that is not fed counts as an output.
+    // Unless the expectation lists its topics, the outputs are all topics to which the scenario does not produce input (a *feed*).
     const outputs = logs.filter(
       ({ topic }) => expectation.topics?.includes(topic) ?? !scenario.feeds.some(it => it.topic === topic),
     )
@@ -318,6 +320,7 @@ class ProgressTracker {
 const applyDoubt = (verdict: ScenarioVerdict, doubt: string | undefined): ScenarioVerdict =>
   verdict.state === 'met' && doubt !== undefined ? { ...verdict, ...inconclusive(doubt) } : verdict
 
+/** Whether the verdicts need the decoded fields of this topic's records, to compare content or to pair outputs with inputs. */
 function needsDecoding(topic: string, options: RunOptions): boolean {
   const { inputSize, link, expectations } = options.scenario
   // A run with a fixed input compares the content of all its outputs.

@@ -25,40 +25,48 @@ export interface ConnectionChoice {
   readonly options?: Partial<ClientOptions>
   /** If omitted, the tunnel of a saved connection is opened for this client and stays open until the process exits. */
   readonly tunnels?: CommandTunnels
-  /** The pins of the command's earlier clients, so that all its clients for one address stay on the same cluster. */
+  /**
+   * A pin remembers the id of the cluster first found at an address, and makes clients reject any other cluster there. This map holds the
+   * pins of the command's earlier clients, so that they all stay on the same cluster. `connect` adds to it.
+   */
   readonly pins?: Map<string, ClusterPin>
-  /** For long-running commands: the client follows when a new cluster is accepted for the connection, or the local cluster is reset. */
+  /** For long-running commands: switch clusters when the user accepts a new cluster id for the connection, or resets the local cluster. */
   readonly followsAccepted?: boolean
 }
 
-/** Limit for connecting. Including the start and end of the process, an unreachable address is reported within 10 s. */
+/** Leaves a second for the process to start and exit, so that an unreachable address is reported within 10 s. */
 const connectTimeoutMs = 9_000
 
 /** Connects to the cluster. Rejects with a ConnectFailure that names the address if no broker responds in time. */
 export async function connect(choice: ConnectionChoice, writeGuard: WriteGuard, io: CommandIo): Promise<KafkaClient> {
-  const options = { ...(await clientOptions(choice, io)), ...choice.options }
-  const pin = options.pin ?? (await pinOf(choice, options.bootstrap, io))
-  const client = clientOf({ ...options, pin, writeGuard }, io.clientEnv ?? (await clientEnv(choice, io)))
+  const options = { ...(await resolveClientOptions(choice, io)), ...choice.options }
+  const pin = options.pin ?? (await resolvePin(choice, options.bootstrap, io))
+  const client = createClientOrFail({ ...options, pin, writeGuard }, io.clientEnv ?? (await createClientEnv(choice, io)))
   try {
     await withTimeout(client.refresh(choice.topics, { timeoutMs: connectTimeoutMs }), options.bootstrap)
+    // Fails if a broker advertises a localhost address at which another cluster is listening.
     await checkLocalBrokers(client)
     return client
   } catch (error) {
     await client.close()
-    throw error instanceof KafkaClientError ? new ConnectFailure(`cannot use ${options.bootstrap}: ${reasonOf(error)}`) : error
+    throw error instanceof KafkaClientError
+      ? new ConnectFailure(`cannot use ${options.bootstrap}: ${describeFailure(error)}`)
+      : error
   }
 }
 
-async function pinOf({ saved, pins, followsAccepted = false }: ConnectionChoice, bootstrap: string, io: CommandIo) {
+async function resolvePin({ saved, pins, followsAccepted = false }: ConnectionChoice, bootstrap: string, io: CommandIo) {
   const savedClusterPin = saved === undefined ? undefined : (await import('./client-settings.ts')).savedPin(saved, bootstrap, io)
   const key = JSON.stringify([saved, bootstrap])
   const pin = pins?.get(key) ?? savedClusterPin ?? memoryPin('If this is intended, run the command again.')
   pins?.set(key, pin)
-  return savedClusterPin === undefined ? pin : { ...savedClusterPin, mismatches: pin.mismatches, movesClients: followsAccepted }
+  if (savedClusterPin === undefined) return pin
+  // The saved connection provides the expected id. The addresses known to lead to another cluster are shared with the earlier clients.
+  return { ...savedClusterPin, mismatches: pin.mismatches, movesClients: followsAccepted }
 }
 
 /** Returns an environment whose network uses the saved connection's tunnel. */
-async function clientEnv({ saved, tunnels }: ConnectionChoice, io: CommandIo): Promise<ClientEnv> {
+async function createClientEnv({ saved, tunnels }: ConnectionChoice, io: CommandIo): Promise<ClientEnv> {
   const env = nodeEnv({ logger: { write: () => {} } })
   const tunnel = await (tunnels ?? commandTunnels(io)).of(saved)
   if (tunnel === undefined) return env
@@ -66,7 +74,7 @@ async function clientEnv({ saved, tunnels }: ConnectionChoice, io: CommandIo): P
   return { ...env, network: tunneledNetwork(tunnel) }
 }
 
-function clientOf(options: ClientOptions, env: ClientEnv): KafkaClient {
+function createClientOrFail(options: ClientOptions, env: ClientEnv): KafkaClient {
   try {
     return createClient(options, env)
   } catch (error) {
@@ -74,10 +82,10 @@ function clientOf(options: ClientOptions, env: ClientEnv): KafkaClient {
   }
 }
 
-/** The last error, if there were several attempts. */
-function reasonOf(error: KafkaClientError): string {
-  const last = error.code === 'TIMED_OUT' && error.cause instanceof KafkaClientError ? error.cause : error
-  return last.detail
+/** After a timeout, the error of the last attempt says more than the timeout itself. */
+function describeFailure(error: KafkaClientError): string {
+  const lastError = error.code === 'TIMED_OUT' && error.cause instanceof KafkaClientError ? error.cause : error
+  return lastError.detail
 }
 
 /** Without this limit, a host that drops all packets would block until the system's own timeout. */
@@ -87,6 +95,7 @@ async function withTimeout<T>(response: Promise<T>, bootstrap: string): Promise<
     const failure = new ConnectFailure(`cannot use ${bootstrap}: no answer within ${connectTimeoutMs / 1000} s`)
     timer = setTimeout(() => reject(failure), connectTimeoutMs)
   })
+  // If the timeout wins, a later rejection of the request must not count as unhandled.
   response.catch(() => undefined)
   try {
     return await Promise.race([response, timeout])
@@ -95,7 +104,7 @@ async function withTimeout<T>(response: Promise<T>, bootstrap: string): Promise<
   }
 }
 
-async function clientOptions(choice: ConnectionChoice, io: CommandIo): Promise<ClientOptions> {
+async function resolveClientOptions(choice: ConnectionChoice, io: CommandIo): Promise<ClientOptions> {
   const { clientId, configFile, saved, properties } = choice
   if (configFile === undefined && saved === undefined && Object.keys(properties).length === 0) {
     if (choice.bootstrap === undefined) throw missingAddressError()
@@ -103,9 +112,9 @@ async function clientOptions(choice: ConnectionChoice, io: CommandIo): Promise<C
   }
   // Loaded only here, because reading settings needs more code than most commands.
   const { settingsOf } = await import('./client-settings.ts')
-  const { bootstrap, ...others } = await settingsOf(choice, io)
+  const { bootstrap, ...otherSettings } = await settingsOf(choice, io)
   if (bootstrap === undefined) throw missingAddressError()
-  return { clientId, ...others, bootstrap }
+  return { clientId, ...otherSettings, bootstrap }
 }
 
 const missingAddressError = (): UsageFailure =>

@@ -29,6 +29,7 @@ const ruleList = z
 
 /** The fields of a schema that all endpoints return. */
 export const schemaResponse = z.object({
+  /** A Protobuf schema may arrive as a compiled descriptor in Base64, which is converted to .proto text. */
   schema: z.string().transform(decompileProto),
   schemaType: z.enum(['AVRO', 'PROTOBUF', 'JSON']).nullish(),
   /** Including the context, if there is one. */
@@ -67,7 +68,7 @@ export interface SchemaReader {
   read(path: string): Promise<RegisteredSchema>
   /** Reads a version of a subject that has not been deleted. Throws HttpError. */
   version(subject: string, version: number | 'latest', signal?: AbortSignal): Promise<VersionedSchema>
-  /** Completes a schema that the caller already has by fetching its references. Throws HttpError, or an Error that names a reference. */
+  /** Fetches the references of a schema that the caller already has. Throws HttpError, or an Error that names a reference. */
   built(subjectSchema: SubjectSchema): Promise<RegisteredSchema>
 }
 
@@ -153,15 +154,16 @@ function createReferenceReader(client: RegistryClient): ReadReference {
   }
   return (subject, version, signal) => {
     const path = `/subjects/${encodeURIComponent(subject)}/versions/${version}?deleted=true`
-    const fetching = cache.get(path) ?? request(subject, path, signal)
-    setNewest(cache, path, fetching, cachedVersionsMax)
-    fetching.catch(() => cache.delete(path))
-    return fetching
+    const pendingSchema = cache.get(path) ?? request(subject, path, signal)
+    setNewest(cache, path, pendingSchema, cachedVersionsMax)
+    pendingSchema.catch(() => cache.delete(path))
+    return pendingSchema
   }
 }
 
 /** Translates a key that identifies a schema by its GUID into the schema's numeric id. Throws HttpError. */
 export async function readIdOfGuid(client: Pick<RegistryClient, 'request'>, key: SchemaKey): Promise<number> {
+  // A key is the schema's path in the registry, possibly followed by a #fragment.
   const schemaPath = pathIn(key)
   const [first] = parseResponse(await client.request(`${schemaPath}/ids`), z.array(z.object({ id: schemaId })))
   if (first === undefined) throw new HttpError('missing', 'the registry has no id for it')

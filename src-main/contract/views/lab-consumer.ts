@@ -1,4 +1,7 @@
-/** All times are in milliseconds since the start of the run. */
+/**
+ * One update from the consumer lab, in which the user starts, slows down and kills the members of a group to watch it rebalance.
+ * All times are in milliseconds since the start of the run.
+ */
 export interface ConsumerLabItem {
   readonly atMs: number
   readonly members: readonly LabMemberView[]
@@ -19,6 +22,7 @@ export interface LabMemberView {
   readonly isSlow: boolean
   /** The partitions that the group has assigned to this member. */
   readonly partitions: readonly number[]
+  /** The number of records that it has processed. */
   readonly processed: number
   /** The generation of a classic group, or otherwise the epoch of the member. -1 before it has joined. */
   readonly generation: number
@@ -45,14 +49,16 @@ export interface OwnerChange {
 export type TimedConsumerLabEvent = { readonly atMs: number } & ConsumerLabEvent
 
 export type ConsumerLabEvent =
+  /** `hastened`: a slow member is back at normal speed. `resumed` follows a pause, and `returned` a restart. */
   | { readonly kind: 'joined' | 'left' | 'resumed' | 'slowed' | 'hastened' | 'returned'; readonly member: number }
-  /** The group has not noticed yet. It waits for `limitMs`. */
+  /** The member has stopped consuming without leaving the group, which will only remove it after `limitMs`. */
   | { readonly kind: 'killed' | 'stoppedForNow' | 'paused'; readonly member: number; readonly limitMs: number }
   /** The group has removed a member that was killed or stopped. */
   | { readonly kind: 'noticed'; readonly member: number; readonly afterMs: number }
   /** The member left the group because it had not polled for too long. */
   | { readonly kind: 'absent'; readonly member: number; readonly limitMs: number }
   | { readonly kind: 'commitRefused'; readonly member: number }
+  /** A rebalance has finished. */
   | ({ readonly kind: 'shared' } & RebalanceEffects)
   /** A member resumed at an offset before the one where its predecessor had stopped. */
   | { readonly kind: 'repeated'; readonly records: number }
@@ -69,11 +75,11 @@ export interface RebalanceEffects {
   readonly moved: number
   /** The number of partitions that returned to the same member after being unassigned. */
   readonly interrupted: number
-  /** How many of those were unassigned for long enough to notice. */
+  /** How many of the `interrupted` partitions were unassigned for long enough to notice. */
   readonly unread: number
   /** The longest time that a moved partition was unassigned. */
   readonly gapMs: number
-  /** The longest time that a returned partition was unassigned. */
+  /** The longest time that an `interrupted` partition was unassigned. */
   readonly pauseMs: number
   /** The number of members without partitions. */
   readonly idle: number

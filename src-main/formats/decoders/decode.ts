@@ -51,9 +51,9 @@ const detectionOrder: readonly Decoder[] = decoders.flatMap(({ name }) =>
   name === 'hex' ? [separatedText, hex] : (decodersByName.get(name) ?? []),
 )
 
-/** A row decodes this many bytes: enough to detect the format, and to fill the cell even in hex. */
+/** A preview decodes only this many bytes: enough to detect the format, and to fill the cell even in hex. */
 const previewBytes = 2_048
-/** Binary formats can only be decoded whole, which a row does up to this size. */
+/** Binary formats can only be decoded whole. A preview does that for values up to this size. */
 const wholePreviewBytes = 65_536
 /** The `isWhole` argument for bytes that are the entire value. */
 const wholeValue = true
@@ -120,13 +120,13 @@ function decodeAndValidate(decoder: Decoder, bytes: Uint8Array) {
     // One character more than is shown reveals whether the text is truncated.
     const text = guardDecoder(decoder, () => decoder.decodeStart?.(bytes, detailCharsMax + 1) ?? decoder.decode(bytes))
     const schemaViolation = guardDecoder(decoder, () => decoder.check?.(bytes))
-    const message = guardDecoder(decoder, () => decoder.message?.(bytes))
+    const messageType = guardDecoder(decoder, () => decoder.message?.(bytes))
     return {
       text: truncate(text, detailCharsMax),
       truncated: text.length > detailCharsMax,
       failure: null,
       ...schemaViolation,
-      ...(message === undefined ? {} : { message }),
+      ...(messageType === undefined ? {} : { message: messageType }),
     }
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error
@@ -134,7 +134,10 @@ function decodeAndValidate(decoder: Decoder, bytes: Uint8Array) {
   }
 }
 
-/** Describes how the value names its schema, and any doubt about that schema. Errors are ignored, because decoding reports them. */
+/**
+ * Describes the `envelope`, which is how the value names its schema, such as by an id in its first bytes, and any doubt about that schema.
+ * Errors are ignored, because decoding reports them.
+ */
 function describeSchemaUse(decoder: Decoder, bytes: Uint8Array): Pick<DecodedPart, 'envelope' | 'schemaGuess'> {
   try {
     const envelope = decoder.envelope?.(bytes)
@@ -159,7 +162,10 @@ export function decodeCompact(bytes: Uint8Array, choice: DecoderChoice, topicDec
   return guardDecoder(decoder, () => (decoder.compact ?? decoder.decode)(bytes))
 }
 
-/** Where each field is in the text and in the bytes, or the reason why this is not known. Throws DecodeError. */
+/**
+ * Locates each field, both in the decoded text and in the raw bytes. A *span* is the range that one field occupies there. If the fields
+ * cannot be located, it returns the reason as a string. Throws DecodeError.
+ */
 export function partSpans(bytes: Uint8Array, choice: DecoderChoice, topicDecoders: readonly Decoder[] = []): PartSpans | string {
   if (bytes.length === 0) return 'it is empty'
   if (bytes.length > locatedBytesMax) return `fields are only located in values of up to ${locatedBytesMax / 1_048_576} MiB`

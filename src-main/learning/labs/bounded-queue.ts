@@ -7,23 +7,24 @@ export interface BoundedQueue<Item> {
   read(): AsyncGenerator<Item, void>
 }
 
-export function createBoundedQueue<Item>(max: number): BoundedQueue<Item> {
+export function createBoundedQueue<Item>(capacity: number): BoundedQueue<Item> {
   const items: Item[] = []
-  let end: { readonly error: unknown } | undefined
+  // Set once the queue has ended.
+  let ending: { readonly error: unknown } | undefined
   let wakeReader = (): void => undefined
   let wakeWriter = (): void => undefined
   return {
     async push(item, signal) {
       items.push(item)
       wakeReader()
-      if (items.length < max || signal.aborted) return
+      if (items.length < capacity || signal.aborted) return
       await new Promise<void>(resolve => {
         wakeWriter = resolve
         signal.addEventListener('abort', () => resolve(), { once: true })
       })
     },
     end(error) {
-      end ??= { error }
+      ending ??= { error }
       wakeReader()
     },
     async *read() {
@@ -32,12 +33,12 @@ export function createBoundedQueue<Item>(max: number): BoundedQueue<Item> {
           yield items.shift() as Item
           wakeWriter()
         }
-        if (end !== undefined) break
+        if (ending !== undefined) break
         await new Promise<void>(resolve => {
           wakeReader = resolve
         })
       }
-      if (end.error !== undefined) throw end.error
+      if (ending.error !== undefined) throw ending.error
     },
   }
 }

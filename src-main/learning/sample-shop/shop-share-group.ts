@@ -1,3 +1,5 @@
+// The sample shop is a demo application. This part shows a share group: its members are label printers, which consume shipments. Now and
+// then a printer jams and releases a record, and some records can never be printed, so that the user can watch redeliveries.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describeFeatures } from '../../../broker-core/client/admin/cluster.ts'
 import { alterConfigs, type ConfigChange } from '../../../broker-core/client/admin/configs.ts'
@@ -23,7 +25,7 @@ export async function shareLevel(client: KafkaClient): Promise<number> {
   return apis.some(it => it.key === shareFetch.key) ? (finalized.get('share.version') ?? 0) : 0
 }
 
-const settingsOf = (deadLetterTopic: string | undefined): Record<string, string> => ({
+const buildGroupConfigs = (deadLetterTopic: string | undefined): Record<string, string> => ({
   'share.auto.offset.reset': 'earliest',
   ...(deadLetterTopic === undefined
     ? {}
@@ -36,7 +38,7 @@ export async function configureShareGroup(
   shareGroup: ShopShareGroup,
   operation: 'set' | 'remove',
 ): Promise<boolean> {
-  const changes = Object.entries(settingsOf(shareGroup.deadLetterTopic)).map(
+  const changes = Object.entries(buildGroupConfigs(shareGroup.deadLetterTopic)).map(
     ([name, value]): ConfigChange => ({ name, operation, value: operation === 'set' ? value : null }),
   )
   const outcome = await alterConfigs(client, { type: 'group', name: shareGroup.group }, changes, { timeoutMs }).catch(
@@ -55,38 +57,43 @@ interface PrinterOptions {
 
 /** The printer jams at the first attempt for one in this many labels. */
 const jamEvery = 40
-/** Long enough to watch a record being redelivered. */
-const failingMs = 4_000
+/** An unprintable record is held this long before it is released, so that the user can watch it being redelivered. */
+const unprintableHoldMs = 4_000
+/** The limits for the simulated printing time of one label, and of all labels of one poll. */
 const labelMaxMs = 300
 const pollMaxMs = 2_000
 const rejoinAfterMs = 5_000
-const fetching = { waitMs: 500, bytesMin: 1, bytesMax: 1_048_576, recordsMax: 200, isStrict: false, acknowledged: () => {} }
+const fetchOptions = { waitMs: 500, bytesMin: 1, bytesMax: 1_048_576, recordsMax: 200, isStrict: false, acknowledged: () => {} }
 
 /** One member of the share group, which prints a label for each shipment. */
 export function startLabelPrinter(options: PrinterOptions): { leave(withinMs: number): Promise<void> } {
-  const { client, failed, groupId, topic } = options
+  const { client, failed: onError, groupId, topic } = options
   const leaving = new AbortController()
   const { signal } = leaving
   const pause = (ms: number) => sleep(ms, undefined, { signal }).catch(() => undefined)
 
   async function print(consumer: ShareReader, fetched: readonly SharedRecords[]): Promise<void> {
-    const jobs = fetched.flatMap(some => some.records.map(record => ({ some, record, isFailing: isUnprintable(record.value) })))
+    const jobs = fetched.flatMap(fetchedPartition =>
+      fetchedPartition.records.map(record => ({ fetchedPartition, record, isFailing: isUnprintable(record.value) })),
+    )
     // The busier the shop, the faster its printers, so that they always have work and always keep up.
-    await pause(Math.min(pollMaxMs, jobs.length * Math.min(labelMaxMs, 5_000 / options.ordersPerSecond())))
-    for (const { some, record } of jobs.filter(it => !it.isFailing)) some.acknowledge(record, jams(record) ? 'release' : 'accept')
+    const labelMs = Math.min(labelMaxMs, 5_000 / options.ordersPerSecond())
+    await pause(Math.min(pollMaxMs, jobs.length * labelMs))
+    for (const { fetchedPartition, record } of jobs.filter(it => !it.isFailing))
+      fetchedPartition.acknowledge(record, isJammed(record) ? 'release' : 'accept')
     await consumer.commit()
-    const failing = jobs.filter(it => it.isFailing)
-    if (failing.length > 0) await pause(failingMs)
-    for (const { some, record } of failing) some.acknowledge(record, 'release')
+    const failingJobs = jobs.filter(it => it.isFailing)
+    if (failingJobs.length > 0) await pause(unprintableHoldMs)
+    for (const { fetchedPartition, record } of failingJobs) fetchedPartition.acknowledge(record, 'release')
   }
 
   async function work(): Promise<void> {
     while (!signal.aborted) {
-      const consumer = new ShareReader(client, { groupId, topics: [topic], rackId: null, ...fetching })
+      const consumer = new ShareReader(client, { groupId, topics: [topic], rackId: null, ...fetchOptions })
       try {
         while (!signal.aborted) await print(consumer, await consumer.poll(1_000, signal))
       } catch (error) {
-        if (!signal.aborted) failed(error)
+        if (!signal.aborted) onError(error)
       }
       await consumer.close().catch(() => undefined)
       await pause(rejoinAfterMs)
@@ -103,4 +110,4 @@ export function startLabelPrinter(options: PrinterOptions): { leave(withinMs: nu
   }
 }
 
-const jams = ({ offset, deliveryCount }: ShareRecord): boolean => deliveryCount === 1 && offset % jamEvery === jamEvery - 1
+const isJammed = ({ offset, deliveryCount }: ShareRecord): boolean => deliveryCount === 1 && offset % jamEvery === jamEvery - 1

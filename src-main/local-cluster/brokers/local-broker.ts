@@ -52,11 +52,14 @@ export interface LocalBroker {
    * active controller, is down, or exits during the call.
    */
   settings(replacement?: ClusterSettings): Promise<SettingsResult | undefined>
-  /** Blocks the broker until the latch opens, so that a snapshot can copy its files. Returns the files that a clean shutdown would add. */
+  /**
+   * Blocks the broker until the caller opens the latch, so that its files can be copied for a snapshot. Returns the files that a clean
+   * shutdown would add.
+   */
   hold(latch: Latch): Promise<StopFiles>
   /**
-   * Reports which permissions users have needed. The users in `learning` may do everything from now on. Undefined if the broker
-   * is not running, or has no authorizer.
+   * Reports which permissions users have needed. From now on, the users in `learning` are allowed everything, so that their needs can be
+   * recorded. Undefined if the broker is not running, or has no authorizer.
    */
   permissions(learning?: readonly string[]): Promise<PermissionReport | undefined>
   /** Applies the current security settings without a restart. A stopped broker gets them at its next start. Throws FailureError. */

@@ -1,3 +1,4 @@
+// Tells which client library an application uses, from what the brokers have observed of its requests.
 import type { ObservedMember } from '../../../broker-core/traffic/members.ts'
 import type { ObservedClient } from '../../../broker-core/traffic/clients.ts'
 
@@ -41,7 +42,7 @@ const byClientId: readonly (readonly [RegExp, Library])[] = [
   [/segmentio\/kafka-go/, 'kafka-go'],
 ]
 
-/** The newest API versions that each library supports. No other unnamed library has exactly these. */
+/** The newest API versions that each library supports. Among the libraries that report no name, they serve as a fingerprint. */
 const byVersions: readonly (readonly [Readonly<Record<string, number>>, Library])[] = [
   [{ Metadata: 6, Produce: 7, Fetch: 11, OffsetCommit: 5, JoinGroup: 5 }, 'kafkajs'],
   [{ Metadata: 5, Produce: 7, Fetch: 11, OffsetCommit: 3, JoinGroup: 5 }, 'aiokafka'],
@@ -54,13 +55,16 @@ export function identifyLibrary({
   software,
 }: Pick<ObservedClient, 'apis' | 'clientId' | 'software'>): KnownLibrary | null {
   const find = (table: typeof byName, text: string) => table.find(([pattern]) => pattern.test(text))?.[1]
-  const library = software === null ? (find(byClientId, clientId) ?? guessedFrom(apis)) : find(byName, software.name)
+  const library = software === null ? (find(byClientId, clientId) ?? guessFromApiVersions(apis)) : find(byName, software.name)
   return library === undefined ? null : { library, isGuess: software === null }
 }
 
-function guessedFrom(apis: ObservedClient['apis']): Library | undefined {
+function guessFromApiVersions(apis: ObservedClient['apis']): Library | undefined {
+  // Only the APIs that the client has used are compared. Metadata is required, because it is in every fingerprint.
   if (!apis.some(({ api }) => api === 'Metadata')) return undefined
-  return byVersions.find(([versions]) => apis.every(({ api, version }) => (versions[api] ?? version) === version))?.[1]
+  const matches = (fingerprint: Readonly<Record<string, number>>) =>
+    apis.every(({ api, version }) => fingerprint[api] === undefined || fingerprint[api] === version)
+  return byVersions.find(([fingerprint]) => matches(fingerprint))?.[1]
 }
 
 /** For example `librdkafka 2.3.0`, `probably kafkajs` or `unknown library`. */
@@ -68,6 +72,7 @@ export function libraryText(client: Pick<ObservedClient, 'apis' | 'clientId' | '
   const library = identifyLibrary(client)?.library
   if (client.software === null) return library === undefined ? 'unknown library' : `probably ${library}`
   const { name, version } = client.software
+  // Many clients wrap librdkafka, so their own name says more.
   return `${library === undefined || library === 'librdkafka' ? name : library} ${version}`
 }
 
@@ -75,7 +80,7 @@ export function libraryText(client: Pick<ObservedClient, 'apis' | 'clientId' | '
 export const clientName = ({ clientId, host }: Pick<ObservedClient, 'clientId' | 'host'>): string =>
   clientId === '' ? `a client at ${host}` : clientId
 
-/** Matches the UI, the CLI and the schema registry, but not the sample shop, which plays an application. */
+/** Matches Brokerbench's own UI, CLI and schema registry, but not its sample shop, which poses as a user's application. */
 export const isOurOwn = ({ clientId, software }: Pick<ObservedClient, 'clientId' | 'software'>): boolean =>
   software?.name === 'brokerbench' && /^(brokerbench($|-)|schema-registry$)/.test(clientId)
 

@@ -1,5 +1,6 @@
-// Follows a group's committed offset past the record and back, and tells commits from resets.
-// For a record at offset 7, a commit from 5 to 9 passes the record, and a later one from 9 to 2 rewinds the group.
+// Part of the history of one record: lists when a group's committed offset moved past the record or back, and tells commits from resets.
+// For a record at offset 7, a commit from 5 to 9 *passes* the record, and a later one from 9 to 2 *rewinds* the group.
+// The brokers that observe the commits merge consecutive ones by the same client into a `CommitSeries`.
 import type { Period } from '../../../broker-core/traffic/record-history/offset-runs.ts'
 import type { HistoryEvent } from '../../contract/views/record-history.ts'
 import type { OffsetJump } from '../../sampling/groups/offset-resets.ts'
@@ -14,7 +15,7 @@ import { createEvent, type GroupState } from './record-evidence.ts'
 interface GroupTraffic {
   readonly commitSeries: readonly CommitSeries[]
   readonly passingCommits: readonly PassingCommit[]
-  /** The responses with the record that may have gone to the group. */
+  /** The Fetch responses that contained the record, and may have gone to this group. */
   readonly responses: readonly RecordResponse[]
   /** True if the group is known never to have received the record. */
   readonly isUndelivered: boolean
@@ -41,7 +42,8 @@ export function describeOffsetChanges(record: ObservedRecord, state: GroupState,
   const isReset = (commit: PassingCommit) => isResetByTool(record, commit, responses)
   const provenCommits = passingCommits.filter(it => isProvenToPassRecord(record, it, traffic))
   const rewinds = commitSeries.filter(it => isRewind(it, offset))
-  // The app also polls committed offsets, and notes their jumps. Those only matter if the observed requests show no change.
+  // The app also polls committed offsets, and notes their jumps. Those only matter if the record has not been lost, and the observed
+  // requests show no change.
   const usesSamples = status.outcome !== 'lost' && provenCommits.length === 0 && rewinds.length === 0
   const sampledJumps = usesSamples ? state.jumps.filter(it => isJumpOverRecord(record, it)) : []
   const areAllCommitsProven = provenCommits.length === passingCommits.length
@@ -87,10 +89,10 @@ function isResetByTool(
   if (!status.isFullyObserved) return false
   // A consumer that calls `assign()` also commits without joining. Unlike a tool, it fetches records.
   const hasNeverFetched = !traffic.fetchers.some(it => it.client.clientId === client.clientId)
-  const wasNeverSent = responses.length === 0
+  const wasRecordNeverSent = responses.length === 0
   const hasMembers = traffic.members.some(it => it.groupId === groupId)
-  // Such a consumer is unlikely in a group that has members, so either sign is enough there.
-  return hasMembers ? hasNeverFetched || wasNeverSent : hasNeverFetched && wasNeverSent
+  // In a group that has members, such a consumer is unlikely, so one of the two signs of a tool is enough.
+  return hasMembers ? hasNeverFetched || wasRecordNeverSent : hasNeverFetched && wasRecordNeverSent
 }
 
 /** Whether the series began by moving the offset from past the record to before it. Losing the offset altogether does not count. */
@@ -103,6 +105,7 @@ function isJumpOverRecord({ offset, evidence }: ObservedRecord, jump: OffsetJump
   return jump.cause !== 'deletion' && jump.fromMs >= evidence.createdMs && crossesRecord
 }
 
+/** Returns the earliest time at which a commit may have passed the record, or null if the group may have been past it before. */
 function findFirstPassingMs(passingCommits: readonly PassingCommit[]): number | null {
   if (passingCommits.length === 0 || passingCommits.some(it => it.previousOffset === null)) return null
   return passingCommits.reduce((least, it) => Math.min(least, it.time.fromMs), Infinity)

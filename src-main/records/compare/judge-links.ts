@@ -1,7 +1,8 @@
 // Classifies the records of two compared topics as missing, duplicated, out of order, in flight or unverified.
-// Sources are the records of the first topic, and targets those of the second. They are matched by a link, such as their key.
+// Sources are the records of the first topic, and targets those of the second. They are matched by a *link*: a value, such as the key,
+// that a record and its copy have in common. The user may compare only a range of the sources, which are then the *selected* ones.
 // Example: sources a, b, c, d and targets a, c → b is missing, because the later c has arrived, while d may still be in flight.
-// There are three passes over the table:
+// There are three passes over the table of sources:
 // 1. `markPairs` finds the sources whose target is known.
 // 2. `judgeOrder` checks the order of those, and notes how far each partition has arrived in the second topic.
 // 3. `judgeUnpaired` uses that progress to judge the links with too few or too many targets.
@@ -10,9 +11,9 @@ import { noPosition, type PositionEncoder } from './position-encoder.ts'
 import type { ComparisonTally } from './comparison-tally.ts'
 
 export interface LinkEvidence {
-  /** One entry per source. The entries of a link form a chain, and its nth target is stored in the nth entry. */
+  /** Has one entry per source, numbered from 1. The entries with the same link form a chain, whose nth entry also holds the nth target. */
   readonly table: LinkTable
-  /** The table stores positions: a partition and an offset in one number. These decode them. */
+  /** The table stores a record's partition and offset as one number, its position. These decode the positions of each topic. */
   readonly first: PositionEncoder
   readonly second: PositionEncoder
   /** Whether the counterpart of this record of the first topic may have been deleted, or be unreadable. */
@@ -48,7 +49,10 @@ export function judgeLinks(evidence: LinkEvidence, tally: ComparisonTally): numb
   return pairedCount
 }
 
-/** Flags the entries whose target can be trusted. Returns the number of selected sources whose target is certain. */
+/**
+ * Sets two flags in the table: `provesArrival` on the entries whose target shows how far the copying has got, and `paired` on those whose
+ * target is certainly their own copy. Returns the number of selected sources that are paired.
+ */
 function markPairs(evidence: LinkEvidence): number {
   const { table } = evidence
   let pairedCount = 0
@@ -112,18 +116,18 @@ const isSamePartition = (encoder: PositionEncoder, position: number, otherPositi
 /** How the records of one source partition have arrived in the second topic. It must be given the sources from last to first. */
 class PartitionArrivals {
   /**
-   * The position of the last source that can no longer be in flight. Each target partition receives records in order, so this is the
-   * latest source that has arrived in the slowest target partition.
+   * Sources up to this position can no longer be in flight. Each target partition receives its records in order, so a source is overdue
+   * once a later source has arrived in every target partition.
    */
   overtakenUntil = noPosition
-  readonly #reachedPartitions = new Set<number>()
-  /** By target partition: the earliest target of the later sources. */
+  readonly #seenTargetPartitions = new Set<number>()
+  /** By target partition: the lowest target position among the sources checked so far, which all come after the current one. */
   readonly #earliestTargets = new Map<number, number>()
 
   noteArrival(source: number, targetPartition: number): void {
     // Going backwards, the first source that is seen in a target partition is the latest to have arrived there.
-    if (this.#reachedPartitions.has(targetPartition)) return
-    this.#reachedPartitions.add(targetPartition)
+    if (this.#seenTargetPartitions.has(targetPartition)) return
+    this.#seenTargetPartitions.add(targetPartition)
     this.overtakenUntil = source
   }
 

@@ -25,13 +25,16 @@ export interface ScanStage {
 }
 
 export interface ExplanationSources extends ScanStage {
-  /** `watch.isComplete` is true if the sample consists of all scanned records. */
+  /**
+   * Each sampled record stands for some of the `recordCount` scanned records, and `representedCount` is the sum over the sample.
+   * `isComplete` is true if the sample consists of all scanned records.
+   */
   readonly watch: QueryWatch
   /** Whether the filter is nothing but one query. */
   readonly isOnlyQuery: boolean
   /** Problems with the fields that the filter names, such as a field that no record has. */
   readonly fieldHints: readonly FieldHint[]
-  /** The fields of the first records, each with the JSON of one value. */
+  /** The fields that occur in the first records, by name, each with an example value as JSON. */
   readonly fields: ReadonlyMap<string, string>
 }
 
@@ -71,11 +74,12 @@ function listQueryHints(query: WatchedQuery, terms: readonly DiagnosedTerm[], so
   })
 }
 
-/** The counts of a filter's only term are exact, because no other term keeps records from it. */
+/** If a filter has only one term, the scan applies that term to every record, so its counts are exact. */
 const isOnlyTerm = (query: WatchedQuery, { isOnlyQuery }: ExplanationSources): boolean => isOnlyQuery && query.terms.length === 1
 
 const isSampleEmpty = (watch: QueryWatch): boolean => watch.representedCount === 0
 
+/** Lists a query's terms from left to right, each with its observed counts (`watched`), its wording and its diagnosis. */
 function diagnoseTerms(query: WatchedQuery, sources: ExplanationSources): DiagnosedTerm[] {
   const listedTerms = flattenQuery(query.root)
   return listedTerms.map((listedTerm, index) => {
@@ -91,6 +95,7 @@ interface TermInQuery extends ListedTerm {
   readonly otherTerms: readonly ListedTerm[]
 }
 
+/** Looks for the reason behind a term's result, such as a misspelled value. Returns undefined if there is nothing to say. */
 function diagnoseTerm(
   { term, isNegated, watched, otherTerms }: TermInQuery,
   query: WatchedQuery,
@@ -122,6 +127,7 @@ function testsFieldOrParent({ term }: ListedTerm, fieldName: string): boolean {
   return fieldName === testedName || fieldName.startsWith(`${testedName}.`)
 }
 
+/** `is:poison` matches the records whose key or value does not have the topic's usual format. */
 const formatTerm = (term: Extract<Term, { kind: 'regex' | 'poison' }>): string =>
   term.kind === 'regex' ? `/${term.pattern}/` : 'is:poison'
 

@@ -7,10 +7,11 @@ import { findForeignSyntax } from './foreign-syntax.ts'
 /** Returns the query in our language, or undefined if some of it would still be misread. */
 export function translateQuery(query: string): string | undefined {
   const translated = rewrites.reduce((result, rewrite) => rewrite(result), query)
-  // Any two plain words could be a field and a value without a colon (a `pair`), so that does not count as foreign here.
+  // The translation must parse, and have no syntax of another language left. The kind `pair` is tolerated: it only means two plain words
+  // that could be a field and a value without a colon.
   const isUnderstood = parseQuery(translated).error === null && findForeignSyntax(translated).every(it => it.kind === 'pair')
   if (isUnderstood && translated !== query) return translated
-  // JavaScript that cannot be translated can still be run as it is.
+  // JavaScript that cannot be translated can still be run as it is, with the prefix `js:`.
   const expression = query.replace(/^return\s+/, '').replace(/;$/, '')
   return isJavaScript(expression) ? `js: ${expression}` : undefined
 }
@@ -33,14 +34,14 @@ const rewrites: readonly ((query: string) => string)[] = [
   query => query.replaceAll(/\s*\|\s*test\("(?<pattern>[^"/\\]+)"\)/g, ':/$<pattern>/'),
   // `a =~ /b/` → `a:/b/`
   query => query.replaceAll(/\s*=~\s*(?=\/)/g, ':'),
-  // `a ~ b` → `a:*"b"*`
+  // `a ~ b` → `a:*"b"*`, where b may be in double quotes, in single quotes or bare
   query =>
     query.replaceAll(
       /(?<=\w)\s*~\s*(?:"(?<double>[^"\\]+)"|'(?<single>[^']+)'|(?<bare>\p{L}[\w.@-]*))/gu,
       ':*"$<double>$<single>$<bare>"*',
     ),
   // `a.startsWith("b")` → `a:b*`
-  query => textMethods.reduce((result, pattern) => result.replaceAll(pattern, toWildcardCondition), query),
+  query => textMethodPatterns.reduce((result, pattern) => result.replaceAll(pattern, toWildcardCondition), query),
   // `a and b` → `a AND b`
   query => uppercaseWords(query, /^(?:is|and|or|not)$/),
 ]
@@ -49,12 +50,12 @@ const rewrites: readonly ((query: string) => string)[] = [
 const pathPattern = String.raw`(?<path>[\p{L}\p{N}_.@[\]]+)`
 const quotedTextPattern = String.raw`(?<quote>["'])(?<text>[^"'\\]+)\k<quote>`
 const methodPattern = '(?<method>contains|includes|startswith|endswith)'
-const textMethods = [
+const textMethodPatterns = [
   new RegExp(String.raw`${pathPattern}(?:\.|\s*\|\s*)${methodPattern}\(${quotedTextPattern}\)`, 'giu'),
   new RegExp(String.raw`${pathPattern}\s+${methodPattern}\s+${quotedTextPattern}`, 'giu'),
 ]
 
-/** A replacer for `textMethods`. Its last argument holds the named groups. */
+/** A replacer for `textMethodPatterns`. Its last argument holds the named groups. */
 function toWildcardCondition(...match: unknown[]): string {
   const groups = match.at(-1) as Record<'path' | 'method' | 'text', string>
   const before = /^starts/i.test(groups.method) ? '' : '*'
@@ -74,5 +75,6 @@ const sqlOrJqKeyword = /\b(?:AND|OR|NOT|and|or|not|select|has)\b/
 const singlePipe = /[^|]\|[^|]/
 const singleEquals = /[^=!<>]=[^=>]/
 
+/** JavaScript accesses a part of the record, and has none of the keywords and operators of SQL or jq. */
 const isJavaScript = (query: string): boolean =>
   recordAccess.test(query) && ![sqlOrJqKeyword, singlePipe, singleEquals].some(pattern => pattern.test(query))

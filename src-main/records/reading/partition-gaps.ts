@@ -1,26 +1,28 @@
+// A *gap* tells the user that a result lacks some records of a topic, and why: a partition was unreachable or throttled, records were
+// deleted, or an open transaction withholds them from a read_committed consumer.
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import { reasonOf } from '../../base/failures.ts'
 import { createGap, type Gap } from '../../contract/coverage.ts'
 
 /** A busy transactional producer always has a transaction open. One that ends within this time is not reported. */
 export const shortTransactionMs = 500
-/** A followed partition normally responds twice a second. */
-const silenceMs = 5_000
+/** A partition that is being tailed normally responds twice a second. After this long without a response, it counts as unreachable. */
+const responseTimeoutMs = 5_000
 
-interface Offsets {
+interface OffsetRange {
   readonly from: number
   /** Exclusive. */
   readonly to: number
 }
 
 interface PartitionState {
-  /** The end of the offsets that the result is about. */
+  /** The end of the requested offsets, exclusive. Missing if there is no end. */
   to?: number
-  deleted?: Offsets
-  /** From the last stable offset to the high watermark, and since when the former has not moved. */
-  held?: (Offsets & { readonly sinceMs: number }) | undefined
+  deleted?: OffsetRange
+  /** The offsets that an open transaction withholds: from the last stable offset, unchanged since `sinceMs`, to the high watermark. */
+  held?: (OffsetRange & { readonly sinceMs: number }) | undefined
   failure?: Gap | undefined
-  /** Only for followed partitions. */
+  /** The time of the last response. It is only tracked after `expectResponses`. */
   respondedAtMs?: number
 }
 
@@ -35,28 +37,30 @@ export class PartitionGaps {
 
   /** Records from this offset on are not expected. */
   expectUntil(partition: number, offset: number): void {
-    const state = this.#stateOf(partition)
+    const state = this.#getOrCreateState(partition)
     state.to = Math.min(offset, state.to ?? offset)
   }
 
+  /** Call this for a partition that is being tailed, so that it is reported if it stops responding. */
   expectResponses(partition: number): void {
-    this.#stateOf(partition).respondedAtMs ??= this.#nowMs()
+    this.#getOrCreateState(partition).respondedAtMs ??= this.#nowMs()
   }
 
   noteDeleted(partition: number, from: number, to: number): void {
-    const state = this.#stateOf(partition)
+    const state = this.#getOrCreateState(partition)
     if (from >= to) return
-    // Pages may request the same offsets repeatedly, so the ranges are united instead of added up.
+    // Paging may request the same offsets repeatedly, so the ranges are merged instead of being added up.
     state.deleted = { from: Math.min(from, state.deleted?.from ?? from), to: Math.max(to, state.deleted?.to ?? to) }
   }
 
-  /** For a transaction whose end the caller has already waited for. */
-  noteHeld(partition: number, { from, to }: Offsets): void {
-    this.#stateOf(partition).held = { from, to, sinceMs: Number.NEGATIVE_INFINITY }
+  /** Notes offsets that an open transaction withholds. The caller has already waited for its end, so it is reported without delay. */
+  noteHeld(partition: number, { from, to }: OffsetRange): void {
+    this.#getOrCreateState(partition).held = { from, to, sinceMs: Number.NEGATIVE_INFINITY }
   }
 
+  /** `readableEnd` is the last stable offset with read_committed, and otherwise the high watermark. */
   noteResponse(partition: number, readableEnd: number, highWatermark: number): void {
-    const state = this.#stateOf(partition)
+    const state = this.#getOrCreateState(partition)
     const sinceMs = state.held?.from === readableEnd ? state.held.sinceMs : this.#nowMs()
     state.held = readableEnd < highWatermark ? { from: readableEnd, to: highWatermark, sinceMs } : undefined
     state.failure = undefined
@@ -64,25 +68,27 @@ export class PartitionGaps {
   }
 
   noteFailure(partition: number, error: unknown): void {
-    this.#stateOf(partition).failure = toReadGap(error, [partition])
+    this.#getOrCreateState(partition).failure = toReadGap(error, [partition])
   }
 
   /** Returns one gap for each partition and reason. */
   list(): Gap[] {
     const nowMs = this.#nowMs()
     const gaps: Gap[] = []
-    for (const [partition, { to = Number.POSITIVE_INFINITY, deleted, held, failure, respondedAtMs }] of this.#partitions) {
+    for (const [partition, state] of this.#partitions) {
+      const { to: requestedEnd = Number.POSITIVE_INFINITY, deleted, held, failure, respondedAtMs } = state
+      const isSilent = respondedAtMs !== undefined && nowMs - respondedAtMs > responseTimeoutMs
       const partitions = [partition]
       if (failure !== undefined) gaps.push(failure)
-      else if (nowMs - (respondedAtMs ?? nowMs) > silenceMs) gaps.push(toReadGap(new KafkaClientError('TIMED_OUT'), partitions))
+      else if (isSilent) gaps.push(toReadGap(new KafkaClientError('TIMED_OUT'), partitions))
       if (deleted !== undefined) gaps.push(createGap('deleted', { partitions, records: deleted.to - deleted.from }))
-      if (held !== undefined && held.from < to && nowMs - held.sinceMs > shortTransactionMs)
-        gaps.push(createGap('open-transaction', { partitions, records: Math.min(held.to, to) - held.from }))
+      if (held !== undefined && held.from < requestedEnd && nowMs - held.sinceMs > shortTransactionMs)
+        gaps.push(createGap('open-transaction', { partitions, records: Math.min(held.to, requestedEnd) - held.from }))
     }
     return gaps
   }
 
-  #stateOf(partition: number): PartitionState {
+  #getOrCreateState(partition: number): PartitionState {
     const state = this.#partitions.get(partition) ?? {}
     this.#partitions.set(partition, state)
     return state

@@ -1,8 +1,9 @@
 // Runs a filter over fetched batches. For speed, each record takes the cheapest of three paths:
-// - If every record matches, the listener reads it in place, through the batch's cursor.
-// - It is ruled out by the filter's screen, a quick check of its raw bytes.
-// - It is materialized as a `LogRecord` object, and passed to the real filter. Such records are processed in groups.
-// Some records are materialized although they cannot match, as a sample for the hints about formats, fields and query terms.
+// - If the filter accepts every record, the listener reads it *in place*: straight from the batch's bytes, through a cursor.
+// - It is ruled out by the filter's *screen*, a quick check of its raw bytes.
+// - It is materialized as a `LogRecord` object, and passed to the real filter. Such records are matched later, a group at a time.
+// Some records are materialized although they cannot match, because they serve as samples for hints to the user. The first records show
+// which formats and fields the topic has (`fieldWatch`), and some ruled-out ones show how often each query term matches (`queryWatch`).
 import { isDamaged, type AnswerBatch, type FetchedBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
 import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
 import type { Compression } from '../../../broker-core/kafka/env/codec.ts'
@@ -50,9 +51,9 @@ export interface SearchListener {
   flush?(): Promise<boolean> | boolean
 }
 
-/** The group of records that is being read from a batch. */
+/** State that `read` shares with the selector: the selector sets the flag, and `read` clears it after each group of records. */
 interface RecordGroup {
-  /** Whether it has materialized records that the listener has not received yet. */
+  /** Whether there are materialized records that the listener has not received yet. */
   hasPendingRecords: boolean
 }
 
@@ -99,8 +100,8 @@ export class RecordSearch {
       for (const records of recordsOfBatch(batch, { compression, from: chunk.from, select })) {
         await this.#matchAll(chunk.partition, records, listener)
         group.hasPendingRecords = false
-        const continues = await listener.flush?.()
-        if (continues === false) return false
+        const shouldContinue = await listener.flush?.()
+        if (shouldContinue === false) return false
       }
     }
     return true
@@ -112,13 +113,13 @@ export class RecordSearch {
     return this.scanned > 0 && undecodable === this.scanned ? `the filter failed on every record: ${firstProblem}` : null
   }
 
-  /** `isDone` is false while more records may be searched. */
+  /** Returns the hints about the query for the user. `isDone` is false while more records may be searched. */
   explain(isDone = true): Explained {
     const { start, untilMs } = this.#options.range
     return this.filter.explain({ isDone, hasTimeRange: start.kind === 'time' || untilMs !== null })
   }
 
-  /** Returns the records that were fetched, but could not be searched. */
+  /** Describes the records that were fetched, but could not be searched. */
   gaps(): Gap[] {
     return [...this.filter.gaps(), ...this.damaged.gaps()]
   }
@@ -130,8 +131,8 @@ export class RecordSearch {
   }
 
   /**
-   * Creates the function that chooses one of the three paths for each record. It is called once per batch, and its result once per record.
-   * That returns true if the record must be materialized.
+   * Creates the selector, which chooses one of the three paths for each record. Its outer function is called once per batch. Its inner
+   * function is called once per record, and returns true if the record must be materialized.
    */
   #createSelector(
     { partition, to }: FetchedChunk,
@@ -174,8 +175,9 @@ export class RecordSearch {
 
   /** Returns the screen for the records of one batch, or undefined if none can be ruled out. */
   #prepareScreen(cursor: RecordCursor): ReturnType<ScreenCheck> | undefined {
+    // The field watch is settled once further records cannot change its hints.
     const screenCheck = this.filter.fieldWatch.isSettled ? this.#screenCheck : this.#wideScreenCheck
-    // Each batch starts with an empty cache of its bytes as text.
+    // The second argument is a cache for the batch's bytes as text, which starts out empty.
     return screenCheck?.(cursor, [])
   }
 
@@ -197,6 +199,7 @@ export class RecordSearch {
   #isInFormatSample(cursor: RecordCursor): boolean {
     const { key, value } = this.filter.reader
     if (!this.#isSamplingFormats || cursor.valueLength > sampledBytesMax) return false
+    // The envelope is the part of a key or value that names its schema.
     return (value.findEnvelope(cursor) ?? key.findEnvelope(cursor)) !== undefined
   }
 

@@ -16,7 +16,10 @@ export const formatLegacyName = (day: string): string => `${day}.jsonl`
 /** Returns the day of a file in format 1. */
 export const parseLegacyName = (name: string): string | undefined => /^(?<day>\d{4}-\d\d-\d\d)\.jsonl$/.exec(name)?.groups?.day
 
-/** Converts one day. Its file is left as it is, so that the earlier release can still use it. */
+/**
+ * Converts one day into a segment: the samples of one period in the current format. The file is left as it is, so that the earlier release
+ * can still use it. `pause` lets the event loop run.
+ */
 export async function importLegacyDay(folder: string, day: string, pause: YieldPoint): Promise<MemorySegment> {
   const { endMs } = parsePeriod(day)
   const lines: LegacyLine[] = []
@@ -36,7 +39,10 @@ export async function importLegacyDay(folder: string, day: string, pause: YieldP
   return segment
 }
 
-/** If the app ran past midnight, the first poll of the next day shows which zeros lasted until then. */
+/**
+ * Returns the lines of a day's first poll, which is one round of sampling all groups. If the app ran past midnight, they show which zeros
+ * of the day before lasted until then.
+ */
 async function readFirstPoll(folder: string, day: string, pause: YieldPoint): Promise<LegacyLine[]> {
   const samples: PollLine[] = []
   const bytes = await readFile(join(folder, formatLegacyName(day))).catch(() => Buffer.alloc(0))

@@ -29,11 +29,11 @@ export interface TopicDetails {
   asOfMs(topic: TopicMetadata): number | undefined
   /** Changes whenever a detail of the topic may have changed. */
   revision(topic: TopicMetadata): number
-  /** Describes the requests that have failed. */
+  /** Says which details could not be read and why, for the user. */
   readonly missing: readonly string[]
   /**
    * Requests the values again if they are older than `maxAgeMs`, or if there is a new topic. In a large cluster, that only applies to the
-   * topics on screen, and the others take turns. Waits for the responses for at most `withinMs`.
+   * topics on screen, and the others are refreshed in rotation. Waits for the responses for at most `withinMs`.
    */
   refresh(topics: Topics, maxAgeMs: number, withinMs: number): Promise<void>
   /** Invalidates the values, because the user has changed something and is waiting to see it. */
@@ -56,8 +56,8 @@ export async function fetchConfigs(client: KafkaClient, topics: readonly TopicMe
   const configsByTopic = new Map<string, TopicConfigs>()
   for (let start = 0; start < topics.length; start += topicsPerRequest) {
     const resources = topics.slice(start, start + topicsPerRequest).map(topic => ({ type: 'topic' as const, name: topic.name }))
-    const described = await describeConfigs(client, resources, { names: shownConfigs, synonyms: false, timeoutMs: 5_000 })
-    for (const { resource, configs, error } of described) {
+    const results = await describeConfigs(client, resources, { names: shownConfigs, synonyms: false, timeoutMs: 5_000 })
+    for (const { resource, configs, error } of results) {
       const values = shownConfigs.map(name => configs.find(config => config.name === name)?.value)
       configsByTopic.set(resource.name, { values, isDenied: error === 'TOPIC_AUTHORIZATION_FAILED' })
     }

@@ -1,3 +1,6 @@
+// Predicts what log compaction would remove from a partition. It runs the broker's own cleaner on the segment files, through a read-only
+// disk, and counts the records that would be kept or removed instead of writing them.
+// The long-running functions are generators. Each `yield` ends a *step*, after which `runInTimeSlices` may let the event loop run.
 import { setImmediate } from 'node:timers/promises'
 import { CompressionError } from '../../../broker-core/kafka/env/codec.ts'
 import { CorruptRecords } from '../../../broker-core/kafka/records/record-varint.ts'
@@ -31,47 +34,21 @@ import { replayProducers } from '../../../broker-core/broker/storage/producers/l
 import { ProducerSnapshots } from '../../../broker-core/broker/storage/producers/producer-snapshots.ts'
 import { ProducerStates } from '../../../broker-core/broker/storage/producers/producer-state.ts'
 
-interface StoredLog {
-  readonly directory: string
-  readonly segments: SegmentList
-  readonly logStartOffset: number
-  readonly logEndOffset: number
-  readonly highWatermark: number
-}
-
-/**
- * Loads a log's producers and their open transactions. A copied directory may lack producer snapshots. In that case all batch headers are
- * replayed, one segment per step, or only those of the active segment if an estimate is enough.
- */
-function* loadProducerStates(context: SegmentContext, log: StoredLog, isEstimate: boolean): Generator<undefined, ProducerStates> {
-  const { directory, segments, logStartOffset, logEndOffset, highWatermark } = log
-  const states = new ProducerStates()
-  const snapshots = new ProducerSnapshots(context, directory)
-  if (snapshots.offsets().length > 0) {
-    snapshots.reload(states, segments, { logStartOffset, logEndOffset, highWatermark })
-    return states
-  }
-  for (const segment of isEstimate ? [segments.active] : [...segments.all]) {
-    const range = { from: Math.max(segment.baseOffset, logStartOffset), to: segments.endOf(segment, logEndOffset) }
-    if (range.from < range.to) replayProducers(states, [segment], range, context.env.compression)
-    yield undefined
-  }
-  states.highWatermarkMoved(highWatermark)
-  return states
-}
-
 export interface CompactionRequest {
   readonly directory: string
   /** The settings of the topic, by name. */
   readonly settings: Readonly<Record<string, string>>
   /** The live offsets of the replica, as far as they are known. */
   readonly offsets: Partial<LiveOffsets>
+  /** From the cleaner's checkpoint; null if the log was never compacted. */
   readonly firstDirtyOffset: number | null
+  /** Assumes that the active segment is rolled first, so that its records can be compacted too. */
   readonly rollFirst: boolean
   /** The memory of the cleaner for keys: log.cleaner.dedupe.buffer.size. */
   readonly mapBytesMax: number
+  /** The committed offsets of the consumer groups in this partition. */
   readonly readers: readonly ForecastGroupOffset[]
-  /** Null reads as much as the result needs. */
+  /** The run stops after reading this much, and its last progress report has an estimate. Null for no limit. */
   readonly readBytesMax: number | null
 }
 
@@ -83,7 +60,7 @@ interface ForecastContext {
 
 /** How long the run may keep its thread busy at a time. */
 const timeSliceMs = 50
-/** A broker may compact the same log or delete segments at the same time. */
+/** An attempt can fail because a broker compacts the same log, or deletes its segments, at the same time. */
 const attemptsMax = 3
 
 /**
@@ -105,11 +82,11 @@ export async function forecastCompaction(request: CompactionRequest, context: Fo
 
 async function forecastOnce(request: CompactionRequest, { env, signal, emit }: ForecastContext): Promise<void> {
   let readBytes = 0
-  const disk = readOnlyDisk(env.disk, bytes => (readBytes += bytes))
+  const disk = wrapReadOnlyDisk(env.disk, bytes => (readBytes += bytes))
   const readingEnv = { ...env, disk }
   const config = parseLogConfig(request.settings)
-  const opening = openLogOnDisk(readingEnv, { ...request, config, isEstimate: request.readBytesMax !== null })
-  const opened = await runInTimeSlices(opening, env, () => {
+  const openingSteps = openLogOnDisk(readingEnv, { ...request, config, isEstimate: request.readBytesMax !== null })
+  const opened = await runInTimeSlices(openingSteps, env, () => {
     signal.throwIfAborted()
     return true
   })
@@ -117,6 +94,7 @@ async function forecastOnce(request: CompactionRequest, { env, signal, emit }: F
   const log = opened.value
   try {
     const { result, steps, progress } = startRun(log, request, { env: readingEnv, readBytes: () => readBytes })
+    // The bytes that were read to open the log don't count as progress.
     readBytes = 0
     const startMs = env.clock.monotonicMs()
     const tookMs = () => env.clock.monotonicMs() - startMs
@@ -146,8 +124,11 @@ interface ReadContext {
 
 function startRun(log: LogOnDisk, { mapBytesMax, readers }: CompactionRequest, { env, readBytes }: ReadContext): StartedRun {
   const asOfMs = env.clock.nowMs()
+  // The range that the cleaner would compact, with the sizes of its clean and its dirty part.
   const cleanable = judgeCleanable(cleanableOf(log), asOfMs)
+  // Extrapolates the result from the part that has been read so far.
   const pass = new EstimatedPass(cleanable, readBytes)
+  // Takes the place of the cleaner's output, and only counts the records.
   const count = new CompactionCount({
     readers,
     pass,
@@ -158,7 +139,7 @@ function startRun(log: LogOnDisk, { mapBytesMax, readers }: CompactionRequest, {
   return {
     steps: new CompactionRun(log, env, { cleanable, mapBytesMax }, count).run(),
     progress() {
-      // The dirty part is read twice: first for its keys.
+      // The dirty part is read twice: first to collect its keys, and then to filter it.
       const totalBytes = cleanable.cleanBytes + 2 * cleanable.dirtyBytes
       const estimate = pass.estimate()
       return { readBytes: Math.min(readBytes(), totalBytes), totalBytes, ...(estimate === undefined ? {} : { estimate }) }
@@ -173,14 +154,14 @@ function startRun(log: LogOnDisk, { mapBytesMax, readers }: CompactionRequest, {
   }
 }
 
-type Ended<T> = { readonly isStopped: true } | { readonly isStopped: false; readonly value: T }
+type RunOutcome<T> = { readonly isStopped: true } | { readonly isStopped: false; readonly value: T }
 
 /** Runs all steps in time slices. Calls `shouldContinue` between slices, and stops if it returns false. */
 async function runInTimeSlices<T>(
   steps: Generator<Pause, T>,
   { clock }: StorageEnv,
   shouldContinue: () => boolean,
-): Promise<Ended<T>> {
+): Promise<RunOutcome<T>> {
   for (;;) {
     const untilMs = clock.monotonicMs() + timeSliceMs
     do {
@@ -192,6 +173,7 @@ async function runInTimeSlices<T>(
   }
 }
 
+const ignoreFailure = () => undefined
 const openFilesMax = 64
 const producerIdExpirationMs = 86_400_000
 
@@ -220,7 +202,7 @@ interface LogOnDisk extends CompactedLog {
  * indexes, and the batch headers after the last producer snapshot.
  */
 function* openLogOnDisk(env: StorageEnv, { directory, config, offsets, ...request }: LogToRead): Generator<undefined, LogOnDisk> {
-  const files = new DirectoryFiles(env.disk, directory, () => undefined, openFilesMax)
+  const files = new DirectoryFiles(env.disk, directory, ignoreFailure, openFilesMax)
   const context: SegmentContext = { files, env, producerIdExpirationMs: () => producerIdExpirationMs }
   const segments = new SegmentList()
   const baseOffsets = logFileOffsets(files, directory)
@@ -232,12 +214,12 @@ function* openLogOnDisk(env: StorageEnv, { directory, config, offsets, ...reques
   if (segments.count === 0) throw notFound(`${directory} contains no segment`)
   const logEndOffset = segments.active.nextOffset()
   if (request.rollFirst && segments.active.sizeBytes > 0)
-    segments.add(new Segment(files, { directory, baseOffset: logEndOffset }, noBytes, { nowMs: 0, rollJitterMs: 0 }))
+    segments.add(new Segment(files, { directory, baseOffset: logEndOffset }, emptySegmentSizes, { nowMs: 0, rollJitterMs: 0 }))
   const logStartOffset = Math.max(offsets.logStart ?? 0, segments.first.baseOffset)
   const highWatermark = Math.min(offsets.highWatermark ?? logEndOffset, logEndOffset)
   const log = { directory, segments, logStartOffset, logEndOffset, highWatermark }
   const producerStates = yield* loadProducerStates(context, log, request.isEstimate)
-  const unstable = Math.min(producerStates.firstUnstableOffset() ?? highWatermark, offsets.lastStable ?? highWatermark)
+  const firstUnstableOffset = Math.min(producerStates.firstUnstableOffset() ?? highWatermark, offsets.lastStable ?? highWatermark)
   return {
     segments,
     config,
@@ -246,16 +228,46 @@ function* openLogOnDisk(env: StorageEnv, { directory, config, offsets, ...reques
     highWatermark,
     producerStates,
     firstDirtyOffset: request.firstDirtyOffset ?? undefined,
-    lastStableOffset: Math.max(Math.min(unstable, highWatermark), logStartOffset),
+    lastStableOffset: Math.max(Math.min(firstUnstableOffset, highWatermark), logStartOffset),
     close: () => files.closeAll(),
   }
 }
 
-const noBytes = { logBytes: 0, indexBytes: 0, timeIndexBytes: 0, transactionIndexBytes: 0 }
+interface StoredLog {
+  readonly directory: string
+  readonly segments: SegmentList
+  readonly logStartOffset: number
+  readonly logEndOffset: number
+  readonly highWatermark: number
+}
 
-/** The indexes of the active segment end in zeros, which reserve room for more entries. */
+/**
+ * Loads a log's producers and their open transactions. A copied directory may lack producer snapshots. In that case all batch headers are
+ * replayed, one segment per step, or only those of the active segment if an estimate is enough.
+ */
+function* loadProducerStates(context: SegmentContext, log: StoredLog, isEstimate: boolean): Generator<undefined, ProducerStates> {
+  const { directory, segments, logStartOffset, logEndOffset, highWatermark } = log
+  const states = new ProducerStates()
+  const snapshots = new ProducerSnapshots(context, directory)
+  if (snapshots.offsets().length > 0) {
+    snapshots.reload(states, segments, { logStartOffset, logEndOffset, highWatermark })
+    return states
+  }
+  for (const segment of isEstimate ? [segments.active] : [...segments.all]) {
+    const range = { from: Math.max(segment.baseOffset, logStartOffset), to: segments.endOf(segment, logEndOffset) }
+    if (range.from < range.to) replayProducers(states, [segment], range, context.env.compression)
+    yield undefined
+  }
+  states.highWatermarkMoved(highWatermark)
+  return states
+}
+
+const emptySegmentSizes = { logBytes: 0, indexBytes: 0, timeIndexBytes: 0, transactionIndexBytes: 0 }
+
+/** The index files of the active segment are preallocated with zeros. Returns a segment that ignores those, without changing the files. */
 function trimPreallocatedIndexes(segment: Segment, { files }: SegmentContext, directory: string): Segment {
   const { baseOffset, offsetIndex, timeIndex, transactionIndex, sizeBytes, lastModifiedMs } = segment
+  // An offset index entry has its file position at byte 4. A time index entry has a timestamp, and then an offset at byte 8.
   const offsetEntries = offsetIndex.file.countWhile((bytes, at) => getInt32(bytes, at + 4) > 0)
   const timeEntries = timeIndex.file.countWhile((bytes, at) => getInt64(bytes, at) > 0 || getInt32(bytes, at + 8) > 0)
   const sizes = {
@@ -271,12 +283,12 @@ function trimPreallocatedIndexes(segment: Segment, { files }: SegmentContext, di
  * Wraps a disk so that nothing can change it. Removals are ignored, because opening a log deletes files that it does not need; all other
  * changes throw. `onRead` is called with the number of bytes read.
  */
-function readOnlyDisk(disk: Disk, onRead: (bytes: number) => void): Disk {
+function wrapReadOnlyDisk(disk: Disk, onRead: (bytes: number) => void): Disk {
   const reject = (path: string): never => {
     throw new DiskError('not-permitted', path, 'a forecast does not change files')
   }
   return {
-    open: path => countedFile(disk.open(path, 'read'), onRead),
+    open: path => wrapReadOnlyFile(disk.open(path, 'read'), onRead),
     exists: path => disk.exists(path),
     list: path => disk.list(path),
     isDirectory: path => disk.isDirectory(path),
@@ -294,7 +306,7 @@ function readOnlyDisk(disk: Disk, onRead: (bytes: number) => void): Disk {
   }
 }
 
-function countedFile(file: DiskFile, onRead: (bytes: number) => void): DiskFile {
+function wrapReadOnlyFile(file: DiskFile, onRead: (bytes: number) => void): DiskFile {
   const reject = (): never => {
     throw new DiskError('not-permitted', file.path, 'a forecast does not change files')
   }

@@ -1,10 +1,7 @@
-import { topicConfigs as definitions } from '../../../broker-core/kafka/model/topic-configs.ts'
+import { topicConfigs as topicConfigDefinitions } from '../../../broker-core/kafka/model/topic-configs.ts'
 import { openMetadataHistory } from '../../log-files/metadata/metadata-history.ts'
 
-/**
- * Reads a topic's configs from a metadata log: its overrides, and the cluster's dynamic defaults. The log keys configs by resource:
- * `2:orders` is a topic, and `4:` the default for all brokers.
- */
+/** Reads a topic's configs from the metadata log at this path: the topic's overrides, and the cluster's dynamic defaults. */
 export const storedSettings = (metadataLog: string | undefined, topic: string): Record<string, string> =>
   storedTopicSettings(metadataLog)(topic)
 
@@ -12,11 +9,12 @@ export const storedSettings = (metadataLog: string | undefined, topic: string): 
 export function storedTopicSettings(metadataLog: string | undefined): (topic: string) => Record<string, string> {
   if (metadataLog === undefined) return () => ({})
   const history = openMetadataHistory(metadataLog).read()
+  // Configs are keyed by resource type and name: `2:orders` is a topic, and `4:` holds the defaults for all brokers.
   const { configs } = history.imageBefore(history.endOffset)
-  const ofCluster = configs.get('4:')
-  const inherited = definitions.flatMap(({ name, brokerProperty }) => {
-    const value = brokerProperty === null ? undefined : ofCluster?.get(brokerProperty)
+  const brokerDefaults = configs.get('4:')
+  const inheritedConfigs = topicConfigDefinitions.flatMap(({ name, brokerProperty }) => {
+    const value = brokerProperty === null ? undefined : brokerDefaults?.get(brokerProperty)
     return value === undefined ? [] : [[name, value] as const]
   })
-  return topic => Object.fromEntries([...inherited, ...(configs.get(`2:${topic}`) ?? [])])
+  return topic => Object.fromEntries([...inheritedConfigs, ...(configs.get(`2:${topic}`) ?? [])])
 }

@@ -13,81 +13,88 @@ import { TextField } from '../../widgets/controls/fields.tsx'
 import { EmptyState, FailureText, Loaded } from '../../widgets/display/states.tsx'
 import { SubTabs } from '../../widgets/controls/tabs.tsx'
 import { useAction } from '../../widgets/use-action.ts'
-import shared from './access.module.css'
+import accessStyles from './access.module.css'
 import styles from './client-setup.module.css'
 import { localTexts } from './local-texts.ts'
 import { texts } from './texts.ts'
 import { usePageAction } from '../../navigation/page-actions.ts'
 
-const localAccess = { kind: 'access', connection: 'local' } as const
+const localAccessRoute = { kind: 'access', connection: 'local' } as const
 
 /** Shown for a cluster without an authorizer. For the local cluster, it offers to enable security. */
 export function UnsecuredCluster({ isLocal, onSecured }: { readonly isLocal: boolean; readonly onSecured: () => Promise<void> }) {
-  const words = texts.unsecured
+  const unsecuredTexts = texts.unsecured
   const { failure, isRunning, run } = useAction(async () => {
     await bridge.call('local.secure', {})
     await onSecured()
   })
-  usePageAction(localAccess, 'secure-cluster', isLocal ? () => void run() : undefined)
+  // A page action lets another part of the UI, such as the command palette, trigger this button.
+  usePageAction(localAccessRoute, 'secure-cluster', isLocal ? () => void run() : undefined)
   return (
     <EmptyState
-      title={words.title}
+      title={unsecuredTexts.title}
       actions={
         isLocal && (
           <Button tone="primary" disabled={isRunning} onClick={() => void run()}>
-            {isRunning ? words.securing : words.secure}
+            {isRunning ? unsecuredTexts.securing : unsecuredTexts.secure}
           </Button>
         )
       }
     >
-      {isLocal ? words.local : words.remote}
+      {isLocal ? unsecuredTexts.local : unsecuredTexts.remote}
       {failure !== undefined && <FailureText failure={failure} />}
     </EmptyState>
   )
 }
 
-const words = localTexts.secured
-type Client = keyof typeof words.clients
+const securedTexts = localTexts.secured
+type Client = keyof typeof securedTexts.clients
+
+interface SecuredProps {
+  readonly security: LocalSecurity
+  readonly reload: () => Promise<void>
+}
 
 /** Shows everything a client needs to authenticate with the secured local cluster. */
 export function ClientSetup({ reload, security }: SecuredProps) {
-  const { administrator, application, bootstrap, clientFolder, isPlainClosed, isUnencrypted = false, names } = security
-  const [isNaming, setNaming] = useState(false)
+  const { bootstrap, clientFolder, isPlainClosed, isUnencrypted = false } = security
+  const { administrator: adminUser, application: applicationUser, names: certificateNames } = security
+  const [isNameDialogOpen, setNameDialogOpen] = useState(false)
   return (
-    <section className={styles.secured} aria-label={isUnencrypted ? words.unencryptedTitle : words.title}>
+    <section className={styles.secured} aria-label={isUnencrypted ? securedTexts.unencryptedTitle : securedTexts.title}>
       <header>
         <Lock className="good" aria-hidden />
-        <Headline tone="good" main={words.headline} rest={words.headlineDetail(isPlainClosed, isUnencrypted)} />
+        <Headline tone="good" main={securedTexts.headline} rest={securedTexts.headlineDetail(isPlainClosed, isUnencrypted)} />
       </header>
       <dl>
-        <dt>{words.address}</dt>
-        <Value text={bootstrap} label={words.copyAddress} copied={words.addressCopied} />
-        <dt>{words.users}</dt>
+        <dt>{securedTexts.address}</dt>
+        <CopyableValue text={bootstrap} label={securedTexts.copyAddress} copied={securedTexts.addressCopied} />
+        <dt>{securedTexts.users}</dt>
         <dd className={styles.lines}>
           <p>
-            <code>{application}</code> {words.application}
+            <code>{applicationUser}</code> {securedTexts.application}
           </p>
           <p>
-            <code>{administrator}</code> {words.administrator}
+            <code>{adminUser}</code> {securedTexts.administrator}
           </p>
         </dd>
-        <dt>{words.folder}</dt>
-        <Value text={clientFolder} label={words.copyFolder} copied={words.folderCopied} />
-        <dt>{words.names}</dt>
+        <dt>{securedTexts.folder}</dt>
+        <CopyableValue text={clientFolder} label={securedTexts.copyFolder} copied={securedTexts.folderCopied} />
+        <dt>{securedTexts.names}</dt>
         <dd>
-          <code>{names.join(', ')}</code>
-          <Button onClick={() => setNaming(true)}>{words.addName}</Button>
+          <code>{certificateNames.join(', ')}</code>
+          <Button onClick={() => setNameDialogOpen(true)}>{securedTexts.addName}</Button>
         </dd>
-        <dt>{words.plain}</dt>
-        <PlainListener security={security} reload={reload} />
+        <dt>{securedTexts.plain}</dt>
+        <PlaintextListener security={security} reload={reload} />
       </dl>
       <ClientSettings key={bootstrap} />
-      {isNaming && <NameDialog reload={reload} onClose={() => setNaming(false)} />}
+      {isNameDialogOpen && <CertificateNameDialog reload={reload} onClose={() => setNameDialogOpen(false)} />}
     </section>
   )
 }
 
-const clients = Object.keys(words.clients) as Client[]
+const clients = Object.keys(securedTexts.clients) as Client[]
 const languages: Readonly<Record<Client, string>> = {
   java: 'properties',
   librdkafka: 'properties',
@@ -99,38 +106,41 @@ const languages: Readonly<Record<Client, string>> = {
   dotnet: 'csharp',
 }
 
-/** The password is only ever copied to the clipboard, never displayed. */
+/** Shows the connection settings for the chosen client library. The password is only ever copied to the clipboard, never displayed. */
 function ClientSettings() {
   const [client, setClient] = useState<Client>('java')
-  const shown = useCall('local.clientSettings', { client, hidesPassword: true })
+  const displayedSettings = useCall('local.clientSettings', { client, hidesPassword: true })
   const copy = useAction(async () => {
     const { text } = await bridge.call('local.clientSettings', { client })
-    await copyText(text, words.copied(words.clients[client]))
+    await copyText(text, securedTexts.copied(securedTexts.clients[client]))
   })
   return (
-    <div className={shared.code}>
-      <div className={shared.buttons}>
+    <div className={accessStyles.code}>
+      <div className={accessStyles.buttons}>
         <SubTabs
-          label={words.settings}
-          tabs={clients.map(value => ({ value, label: words.clients[value] }))}
+          label={securedTexts.settings}
+          tabs={clients.map(value => ({ value, label: securedTexts.clients[value] }))}
           value={client}
           onChange={setClient}
         />
         <span className="grow" />
         <Button tone="primary" onClick={() => void copy.run()}>
           <Copy aria-hidden />
-          {words.copySettings}
+          {securedTexts.copySettings}
         </Button>
       </div>
       {copy.failure !== undefined && <FailureText failure={copy.failure} />}
-      <Loaded state={shown}>
-        {({ text }) => <CodeBlock label={words.settingsFor(words.clients[client])} code={text} language={languages[client]} />}
+      <Loaded state={displayedSettings}>
+        {({ text }) => (
+          <CodeBlock label={securedTexts.settingsFor(securedTexts.clients[client])} code={text} language={languages[client]} />
+        )}
       </Loaded>
     </div>
   )
 }
 
-function PlainListener({ reload, security: { isPlainClosed } }: SecuredProps) {
+/** Shows whether the listener without authentication is open, with a button to open or close it. */
+function PlaintextListener({ reload, security: { isPlainClosed } }: SecuredProps) {
   const [isConfirming, setConfirming] = useState(false)
   const setClosed = async (isClosed: boolean) => {
     await bridge.call('local.closePlain', { isClosed })
@@ -138,21 +148,21 @@ function PlainListener({ reload, security: { isPlainClosed } }: SecuredProps) {
   }
   const open = useAction(() => setClosed(false))
   const toggle = () => (isPlainClosed ? void open.run() : setConfirming(true))
-  usePageAction(localAccess, 'toggle-plaintext', toggle)
+  usePageAction(localAccessRoute, 'toggle-plaintext', toggle)
   return (
     <dd>
-      <span role="status">{isPlainClosed ? words.plainClosed : words.plainOpen}</span>
-      <Button onClick={toggle}>{isPlainClosed ? words.openPlain : words.closePlain}</Button>
+      <span role="status">{isPlainClosed ? securedTexts.plainClosed : securedTexts.plainOpen}</span>
+      <Button onClick={toggle}>{isPlainClosed ? securedTexts.openPlain : securedTexts.closePlain}</Button>
       {open.failure !== undefined && <FailureText failure={open.failure} />}
       <ConfirmDialog
-        title={words.closeTitle}
+        title={securedTexts.closeTitle}
         isOpen={isConfirming}
         onClose={() => setConfirming(false)}
-        action={words.closeAction}
+        action={securedTexts.closeAction}
         run={() => setClosed(true)}
       >
-        {isConfirming && <PlainClients />}
-        <p className="muted">{words.closeHint}</p>
+        {isConfirming && <PlaintextClients />}
+        <p className="muted">{securedTexts.closeHint}</p>
       </ConfirmDialog>
     </dd>
   )
@@ -160,32 +170,29 @@ function PlainListener({ reload, security: { isPlainClosed } }: SecuredProps) {
 
 const listedClientsMax = 10
 
-function PlainClients() {
+/** Lists the clients that closing the plaintext listener would disconnect. */
+function PlaintextClients() {
   const state = useCall('local.permissions', {}, { refreshMs: 1_000 })
   return (
     <Loaded state={state} lines={2}>
       {({ plainClients }) => (
         <div className={styles.cutOff}>
-          <b>{words.connected(plainClients.length)}</b>
+          <b>{securedTexts.connected(plainClients.length)}</b>
           {plainClients
             .slice(0, listedClientsMax)
-            .map(words.plainClient)
+            .map(securedTexts.plainClient)
             .map(text => (
               <p key={text}>{text}</p>
             ))}
-          {plainClients.length > listedClientsMax && <p>{words.more(plainClients.length - listedClientsMax)}</p>}
+          {plainClients.length > listedClientsMax && <p>{securedTexts.more(plainClients.length - listedClientsMax)}</p>}
         </div>
       )}
     </Loaded>
   )
 }
 
-interface SecuredProps {
-  readonly security: LocalSecurity
-  readonly reload: () => Promise<void>
-}
-
-function NameDialog({ onClose, reload }: Pick<SecuredProps, 'reload'> & { readonly onClose: () => void }) {
+/** Adds a host name or address to the brokers' certificate. */
+function CertificateNameDialog({ onClose, reload }: Pick<SecuredProps, 'reload'> & { readonly onClose: () => void }) {
   const [name, setName] = useState('')
   const add = useAction(async () => {
     await bridge.call('local.secure', { names: [name.trim()] })
@@ -195,23 +202,23 @@ function NameDialog({ onClose, reload }: Pick<SecuredProps, 'reload'> & { readon
   const isEmpty = name.trim() === ''
   return (
     <Dialog
-      title={words.nameTitle}
+      title={securedTexts.nameTitle}
       isOpen
       onClose={onClose}
       onSubmit={() => !isEmpty && void add.run()}
       note={add.failure !== undefined && <FailureText failure={add.failure} />}
       actions={
         <Button tone="primary" submits disabled={isEmpty || add.isRunning}>
-          {words.nameAction}
+          {securedTexts.nameAction}
         </Button>
       }
     >
-      <TextField label={words.name} hint={words.nameHint} value={name} onChange={setName} mono />
+      <TextField label={securedTexts.name} hint={securedTexts.nameHint} value={name} onChange={setName} mono />
     </Dialog>
   )
 }
 
-const Value = ({ copied, label, text }: { readonly text: string; readonly label: string; readonly copied: string }) => (
+const CopyableValue = ({ copied, label, text }: { readonly text: string; readonly label: string; readonly copied: string }) => (
   <dd className={styles.value}>
     <code className="cut" title={text}>
       {text}

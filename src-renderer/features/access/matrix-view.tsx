@@ -205,6 +205,7 @@ const Grants = ({ cell, topicCount }: { readonly cell: MatrixCell; readonly topi
 const namesInCellMax = 3
 const namesInTooltipMax = 20
 
+/** `usedCount` is how many of the grant's resources the user has accessed, or undefined if the cluster does not report that. */
 function GrantMark({ grant, topicCount }: { readonly grant: Grant; readonly topicCount: number | undefined }) {
   const { isDenied, operation, resources, usedCount } = grant
   const operationLabel = isDenied ? matrixTexts.deny(texts.operation(operation)) : texts.operation(operation)

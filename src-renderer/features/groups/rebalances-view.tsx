@@ -13,28 +13,39 @@ import { formatMovedPartitions, formatMemberNames, formatGroupState } from './la
 import { texts } from './texts.ts'
 import type { TimelineEvent } from '../../../src-main/contract/views/timeline.ts'
 
-/** A group is described slightly later than the timestamp of its sampling round. */
+/** A group is polled slightly later than the timestamp of its sampling round, so a rebalance may end just after that timestamp. */
 const slackMs = 1_000
 
 /**
- * Replaces sampled rebalance durations with the exact ones that local brokers report to the timeline. A row that matches several timeline
- * events, or none, keeps its sampled duration.
+ * Rebalances are detected by polling, so their duration (`unsettledMs`) is only approximate. Local brokers also report exact durations to
+ * the timeline, the app's log of cluster events. A rebalance that matches exactly one timeline event gets that event's duration.
  */
 export const applyMeasuredDurations = (
   rebalances: readonly RebalanceEvent[],
   timeline: readonly TimelineEvent[],
 ): readonly RebalanceEvent[] =>
   rebalances.map(rebalance => {
-    const endOf = ({ atMs, untilMs }: TimelineEvent) => untilMs ?? atMs
-    const within = (toMs: number) =>
-      timeline.filter(it => endOf(it) > (rebalance.sinceMs ?? toMs - 3 * slackMs) && endOf(it) <= toMs)
-    const before = within(rebalance.atMs)
-    const [only, ...others] = before.length > 0 ? before : within(rebalance.atMs + slackMs)
-    const isExact = only !== undefined && others.length === 0 && only.count === 1 && only.untilMs !== null
-    return isExact ? { ...rebalance, unsettledMs: endOf(only) - only.atMs } : rebalance
+    const [event, ...otherEvents] = findTimelineEvents(rebalance, timeline)
+    // A timeline event can stand for several rebalances (`count`), and has no end while it is ongoing.
+    if (event === undefined || otherEvents.length > 0 || event.count !== 1 || event.untilMs === null) return rebalance
+    return { ...rebalance, unsettledMs: event.untilMs - event.atMs }
   })
 
-const words = texts.rebalances
+/** Returns the events that ended between the last poll before the rebalance (`sinceMs`) and the poll that detected it (`atMs`). */
+function findTimelineEvents({ sinceMs, atMs }: RebalanceEvent, timeline: readonly TimelineEvent[]): TimelineEvent[] {
+  const findEndedBy = (toMs: number) => {
+    // A new group has no earlier poll.
+    const fromMs = sinceMs ?? toMs - 3 * slackMs
+    return timeline.filter(event => {
+      const endMs = event.untilMs ?? event.atMs
+      return endMs > fromMs && endMs <= toMs
+    })
+  }
+  const events = findEndedBy(atMs)
+  return events.length > 0 ? events : findEndedBy(atMs + slackMs)
+}
+
+const rebalanceTexts = texts.rebalances
 
 /** Matches the main process's limit for all groups combined. Beyond it, the oldest events are dropped. */
 const eventsMax = 2_000
@@ -42,16 +53,16 @@ const eventsMax = 2_000
 const columns: readonly Column<RebalanceEvent>[] = [
   {
     id: 'time',
-    title: words.time,
+    title: rebalanceTexts.time,
     widthPx: 160,
     mono: true,
     value: ({ atMs }) => atMs,
     render: ({ atMs }) => <Time atMs={atMs} />,
   },
-  { id: 'reason', title: words.reason, widthPx: 250, grows: true, value: ({ reason }) => reason },
+  { id: 'reason', title: rebalanceTexts.reason, widthPx: 250, grows: true, value: ({ reason }) => reason },
   {
     id: 'members',
-    title: words.members,
+    title: rebalanceTexts.members,
     widthPx: 84,
     align: 'end',
     value: ({ membersAfter }) => membersAfter,
@@ -59,43 +70,56 @@ const columns: readonly Column<RebalanceEvent>[] = [
   },
   {
     id: 'moved',
-    title: words.moved,
+    title: rebalanceTexts.moved,
     widthPx: 72,
     align: 'end',
     value: ({ movedTotal }) => movedTotal,
-    hint: words.movedHint,
+    hint: rebalanceTexts.movedHint,
   },
-  { id: 'where', title: words.fromTo, widthPx: 240, mono: true, value: formatMovedPartitions },
+  { id: 'where', title: rebalanceTexts.fromTo, widthPx: 240, mono: true, value: formatMovedPartitions },
   {
     id: 'unsettled',
-    title: words.duration,
+    title: rebalanceTexts.duration,
     widthPx: 90,
     align: 'end',
     value: ({ unsettledMs }) => unsettledMs,
-    render: ({ unsettledMs }) => (unsettledMs === null ? words.unknownDuration : formatDuration(unsettledMs)),
-    hint: words.durationHint,
+    render: ({ unsettledMs }) => (unsettledMs === null ? rebalanceTexts.unknownDuration : formatDuration(unsettledMs)),
+    hint: rebalanceTexts.durationHint,
   },
   {
     id: 'epoch',
-    title: words.epoch,
+    title: rebalanceTexts.epoch,
     hiddenAtFirst: true,
     widthPx: 66,
     align: 'end',
     value: ({ epoch }) => epoch,
     render: ({ epoch }) => formatCount(epoch),
   },
-  { id: 'state', title: words.state, widthPx: 110, value: ({ state }) => (state === null ? null : formatGroupState(state)) },
+  {
+    id: 'state',
+    title: rebalanceTexts.state,
+    widthPx: 110,
+    value: ({ state }) => (state === null ? null : formatGroupState(state)),
+  },
   {
     id: 'joined',
-    title: words.joined,
+    title: rebalanceTexts.joined,
     widthPx: 150,
     mono: true,
     hiddenAtFirst: true,
     value: ({ joined }) => formatMemberNames(joined),
   },
-  { id: 'left', title: words.left, widthPx: 150, mono: true, hiddenAtFirst: true, value: ({ left }) => formatMemberNames(left) },
+  {
+    id: 'left',
+    title: rebalanceTexts.left,
+    widthPx: 150,
+    mono: true,
+    hiddenAtFirst: true,
+    value: ({ left }) => formatMemberNames(left),
+  },
 ]
 
+/** Shows the date and time without milliseconds. */
 function Time({ atMs }: { readonly atMs: number }) {
   return formatTime(atMs, useTimeZone()).slice(0, 19)
 }
@@ -111,7 +135,8 @@ export function useRebalances(connection: string, group: string): Rebalances {
   const { failure } = useStream(
     'groups.rebalances',
     { connection, group },
-    item => setEvents(before => [...before, ...item].slice(-eventsMax)),
+    newEvents => setEvents(earlierEvents => [...earlierEvents, ...newEvents].slice(-eventsMax)),
+    // The stream starts over whenever it is reopened.
     () => setEvents([]),
   )
   return { events, failure }
@@ -120,37 +145,43 @@ export function useRebalances(connection: string, group: string): Rebalances {
 /** Rebalances are detected about a second after they end, or later if there are many groups. */
 const detectionDelayMaxMs = 30_000
 
+/** Returns the row key of the rebalance that is nearest to `atMs`, if any is near enough. */
 function findRebalanceKey(events: readonly RebalanceEvent[], atMs: number | undefined): string | undefined {
   if (atMs === undefined) return undefined
   const distance = (event: RebalanceEvent) => Math.abs(event.atMs - atMs)
-  const near = events.filter(event => distance(event) < detectionDelayMaxMs)
-  return near.length === 0 ? undefined : String(near.reduce((best, one) => (distance(one) < distance(best) ? one : best)).id)
+  const nearEvents = events.filter(event => distance(event) < detectionDelayMaxMs)
+  return nearEvents.length === 0
+    ? undefined
+    : String(nearEvents.reduce((best, event) => (distance(event) < distance(best) ? event : best)).id)
 }
 
 interface RebalancesViewProps extends Rebalances {
   readonly connection: string
   readonly group: string
+  /** The rebalance at this time is highlighted. */
   readonly atMs: number | undefined
 }
 
-const sizes = { max: eventsMax, steps: 1 } as const
+/** Only the timeline's events are needed, so its period is not divided into steps. */
+const timelineSizes = { max: eventsMax, steps: 1 } as const
 
+/** The table of a consumer group's rebalances. */
 export function RebalancesView({ connection, group, events, failure, atMs }: RebalancesViewProps) {
   const [period] = useState(() => ({ fromMs: 0, toMs: Date.now() + dayMs }))
-  const timeline = useTimelineEvents({ connection, group, kinds: ['rebalance'] }, period, sizes).events
+  const timeline = useTimelineEvents({ connection, group, kinds: ['rebalance'] }, period, timelineSizes).events
   const rows = useMemo(() => applyMeasuredDurations(events, timeline), [events, timeline])
   if (failure !== undefined && events.length === 0) return <FailureState failure={failure} />
   return (
     <DataTable
-      name={words.name}
-      rowNoun={words.rowNoun}
+      name={rebalanceTexts.name}
+      rowNoun={rebalanceTexts.rowNoun}
       rows={rows}
       columns={columns}
       rowKey={({ id }) => String(id)}
       storageKey="group-rebalances"
       highlightedKey={findRebalanceKey(events, atMs)}
       initialSorting={{ column: 'time', descending: true }}
-      empty={<EmptyState title={words.none}>{words.noneHint}</EmptyState>}
+      empty={<EmptyState title={rebalanceTexts.none}>{rebalanceTexts.noneHint}</EmptyState>}
     />
   )
 }

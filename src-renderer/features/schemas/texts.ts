@@ -12,7 +12,7 @@ const formatValues = (values: readonly string[], max: number): string =>
 /** Returns the start of a sentence, such as `A, B are`. */
 const formatValuesWithVerb = (values: readonly string[]): string =>
   `${formatValues(values, 3)} ${values.length === 1 ? 'is' : 'are'}`
-const latestRecords = (records: number): string => `the latest ${plural(records, 'record')}`
+const formatLatestRecords = (records: number): string => `the latest ${plural(records, 'record')}`
 
 /** UI text for the schema registry pages. */
 export const texts = {
@@ -73,7 +73,7 @@ export const texts = {
     notThere: 'No schema yet',
     example: 'This is an example. Change it, or paste your own schema.',
     inferred: (values: number, topic: string) =>
-      `This draft was inferred from ${values === 1 ? 'the only record' : latestRecords(values)} of ${topic}.`,
+      `This draft was inferred from ${values === 1 ? 'the only record' : formatLatestRecords(values)} of ${topic}.`,
     type: 'Schema type',
     version: (version: number) => `Version ${version}`,
     versionOf: (subject: string, version: number) => `${subject} v${version}`,
@@ -81,6 +81,7 @@ export const texts = {
     deleted: 'deleted',
     id: (id: number) => `ID ${id}`,
     text: 'Schema',
+    /** Precedes the link to the subject's topic. */
     forTopic: 'for',
     loading: 'Loading the schema…',
     viewsLabel: 'Subject views',
@@ -92,6 +93,7 @@ export const texts = {
     deleteSubject: 'Delete subject…',
   },
 
+  /** The row of a subject's versions. */
   versionStrip: {
     label: 'Versions',
     all: 'All versions',
@@ -115,11 +117,12 @@ export const texts = {
     checkFailed: (version: number) => `Version ${version} could not be checked.`,
     invalid: 'This is not a valid schema.',
     compatible: (version: number) => `Version ${version} can be registered.`,
-    allRead: (checked: number) => `It reads ${checked === 1 ? 'the only record' : latestRecords(checked)}.`,
+    allRead: (checked: number) => `It reads ${checked === 1 ? 'the only record' : formatLatestRecords(checked)}.`,
+    /** Returns the phrase that completes the next "cannot read" texts, such as "3 of the latest 100 records". */
     affectedRecords: (incompatible: number, checked: number) =>
       checked === 1
         ? 'the only record'
-        : `${incompatible === checked ? 'any' : formatCount(incompatible)} of ${latestRecords(checked)}`,
+        : `${incompatible === checked ? 'any' : formatCount(incompatible)} of ${formatLatestRecords(checked)}`,
     butCannotRead: (affectedRecords: string) => `But it cannot read ${affectedRecords}.`,
     refused: (version: number) => `The registry would reject version ${version}.`,
     cannotRead: (version: number, affectedRecords: string) => `Version ${version} cannot read ${affectedRecords}.`,
@@ -155,6 +158,7 @@ export const texts = {
     several: (count: number) => `${plural(count, 'field')} changed`,
   },
 
+  /** The edits that would make a draft compatible. */
   repair: {
     title: 'Suggested fix',
     apply: 'Apply to the draft',
@@ -184,13 +188,16 @@ export const texts = {
     onlyOneDetail: 'There is nothing to compare until another one is registered.',
   },
 
+  /** The selector for the compatibility level. */
   level: {
     ofAll: 'Default compatibility for all subjects',
     ofSubject: 'Compatibility of this subject',
+    /** `level` is the inherited default, or empty if that is unknown. */
     same: (level: string) => (level === '' ? 'Same as all subjects' : `${level} (all subjects)`),
     changed: 'Compatibility changed',
     notChanged: 'Could not change the compatibility',
     allSubjects: 'for all subjects without an override',
+    // The hints are listed in this order, so one that starts with "…" continues the one above it.
     hints: {
       NONE: 'any change',
       BACKWARD: 'new consumers read old records',
@@ -240,12 +247,12 @@ export const texts = {
     noneChosen: 'The topic cannot be derived from the subject name. Choose one.',
     reading: 'Reading records…',
     noRecords: 'The topic has no records',
-    noneOfSubject: (records: number) => `None of ${latestRecords(records)} uses a schema from this subject`,
+    noneOfSubject: (records: number) => `None of ${formatLatestRecords(records)} uses a schema from this subject`,
     result(incompatible: number, checked: number) {
       if (checked === 1) return incompatible === 0 ? 'The only record is compatible' : 'The only record is incompatible'
-      if (incompatible === 0) return `All of ${latestRecords(checked)} are compatible`
-      if (incompatible === checked) return `None of ${latestRecords(checked)} is compatible`
-      return `${formatCount(incompatible)} of ${latestRecords(checked)} ${incompatible === 1 ? 'is' : 'are'} incompatible`
+      if (incompatible === 0) return `All of ${formatLatestRecords(checked)} are compatible`
+      if (incompatible === checked) return `None of ${formatLatestRecords(checked)} is compatible`
+      return `${formatCount(incompatible)} of ${formatLatestRecords(checked)} ${incompatible === 1 ? 'is' : 'are'} incompatible`
     },
     unchecked: (records: number, reason: string) => `${plural(records, 'record')} not checked: ${reason}`,
     record: (partition: Parameters<typeof partitionName>[0], offset: number) =>

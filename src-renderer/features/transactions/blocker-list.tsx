@@ -1,3 +1,5 @@
+// Shows the *blockers*: open transactions that hold back the last stable offset of partitions, so that read_committed consumers wait.
+// `held` lists those partitions, and `row` is what the transaction coordinator knows about the transaction, if anything.
 import { partitionName } from '../../common/topics/partition-name.ts'
 import type { HeldPartition } from '../../../src-main/contract/views/transactions.ts'
 import { useReadOnlyReason } from '../../common/cluster/connections.ts'
@@ -13,26 +15,30 @@ import styles from './held.module.css'
 import type { Sentence } from '../../common/monitoring/sentence.ts'
 import { formatDuration } from '../../../src-main/shared/text/numbers.ts'
 
-const endTexts = texts.blocking.expectedEnd
+const blockingTexts = texts.blocking
+const endTexts = blockingTexts.expectedEnd
 
-/** An unknown transaction counts as hanging after this long without a record. */
+/** A transaction that no coordinator knows is `unclear` at first. After this long without a record, it is `hanging`: it will never end. */
 const hangingAfterMs = 900_000
 
 /** Describes how a transaction will end, and what to know before aborting it. */
 export function describeExpectedEnd(blocker: BlockingTransaction, asOfMs: number): string {
-  const { kind, row, idOfProducer, lastWrittenAtMs } = blocker
+  const { kind, row, idOfProducer: producerTransactionalId, lastWrittenAtMs } = blocker
   if (kind === 'ending') return endTexts.ending
   if (kind === 'hanging')
-    return `${endTexts.hanging} ${idOfProducer === null ? endTexts.unknownProducer : endTexts.knownProducer(idOfProducer)}`
+    return `${endTexts.hanging} ${producerTransactionalId === null ? endTexts.unknownProducer : endTexts.knownProducer(producerTransactionalId)}`
   if (kind === 'unclear') return endTexts.unclear(formatDuration(Math.max(0, lastWrittenAtMs + hangingAfterMs - asOfMs)))
   if (row === undefined || row.startedAtMs === null || row.timeoutMs === null) return endTexts.open
   const leftMs = row.startedAtMs + row.timeoutMs - asOfMs
   return leftMs > 0 ? endTexts.openUntil(formatDuration(leftMs)) : endTexts.overdue
 }
 
-const formatBlockerName = ({ kind, transactionalId, idOfProducer, producerId }: BlockingTransaction): string =>
-  transactionalId ??
-  texts.blocking.withoutId[kind === 'hanging' ? 'hanging' : 'unknown'](idOfProducer ?? texts.blocking.producer(producerId))
+/** A transaction that no coordinator knows has no id. It is named after its producer, by that one's transactional id or producer id. */
+function formatBlockerName({ kind, transactionalId, idOfProducer, producerId }: BlockingTransaction): string {
+  if (transactionalId !== null) return transactionalId
+  const producerName = idOfProducer ?? blockingTexts.producer(producerId)
+  return kind === 'hanging' ? blockingTexts.withoutId.hanging(producerName) : blockingTexts.withoutId.unknown(producerName)
+}
 
 /** Builds the headline, naming the waiting groups or else the blocked partitions. */
 export function describeBlocker(blocker: BlockingTransaction): Sentence {
@@ -40,26 +46,25 @@ export function describeBlocker(blocker: BlockingTransaction): Sentence {
   const names = waitingGroups.length > 0 ? waitingGroups : held.map(partitionName)
   return {
     tone: kind === 'hanging' ? 'bad' : 'warn',
-    main: texts.blocking.headline(
+    main: blockingTexts.headline(
       formatBlockerName(blocker),
-      names.length === 0 ? texts.blocking.groupOffsets : texts.blocking.blockedNames(names),
+      names.length === 0 ? blockingTexts.groupOffsets : blockingTexts.blockedNames(names),
     ),
-    rest: held.length === 0 ? '' : texts.blocking.waitingRecords(waitingRecords),
+    rest: held.length === 0 ? '' : blockingTexts.waitingRecords(waitingRecords),
   }
 }
 
 function describeAge({ row, lastWrittenAtMs }: BlockingTransaction, asOfMs: number): string {
   const sinceMs = row?.startedAtMs ?? null
   return sinceMs === null
-    ? texts.blocking.lastWrote(formatDuration(asOfMs - lastWrittenAtMs))
-    : texts.blocking.isOpenFor(formatDuration(asOfMs - sinceMs))
+    ? blockingTexts.lastWrote(formatDuration(asOfMs - lastWrittenAtMs))
+    : blockingTexts.isOpenFor(formatDuration(asOfMs - sinceMs))
 }
 
-const words = texts.blocking
-const shownMax = 4
+const blockersShownMax = 4
 const partitionsShownMax = 5
 
-interface HeldProps {
+interface BlockerProps {
   readonly connection: string
   readonly blocker: BlockingTransaction
   readonly asOfMs: number
@@ -67,7 +72,7 @@ interface HeldProps {
 }
 
 /** The headline for the most significant blocking transaction: what it blocks, who is waiting, and how it will end. */
-export const BlockerHead = (props: HeldProps) => (
+export const BlockerHead = (props: BlockerProps) => (
   <PageHead
     {...describeBlocker(props.blocker)}
     isTitle
@@ -77,16 +82,20 @@ export const BlockerHead = (props: HeldProps) => (
   </PageHead>
 )
 
-function AbortButton({ connection, blocker, tone, onAbort }: HeldProps & { readonly tone: 'primary' | 'plain' }) {
-  const readOnly = useReadOnlyReason(connection)
+function AbortButton({ connection, blocker, tone, onAbort }: BlockerProps & { readonly tone: 'primary' | 'plain' }) {
+  const readOnlyReason = useReadOnlyReason(connection)
   return (
-    <Button tone={tone} disabledReason={readOnly ?? words.notAbortable[blocker.kind]} onClick={() => onAbort(blocker)}>
-      {words.abort}
+    <Button
+      tone={tone}
+      disabledReason={readOnlyReason ?? blockingTexts.notAbortable[blocker.kind]}
+      onClick={() => onAbort(blocker)}
+    >
+      {blockingTexts.abort}
     </Button>
   )
 }
 
-interface OtherBlockersProps extends Omit<HeldProps, 'blocker'> {
+interface OtherBlockersProps extends Omit<BlockerProps, 'blocker'> {
   readonly blockers: readonly BlockingTransaction[]
   readonly onShow: (blocker: BlockingTransaction) => void
 }
@@ -94,25 +103,27 @@ interface OtherBlockersProps extends Omit<HeldProps, 'blocker'> {
 export function OtherBlockers({ blockers, onShow, ...rest }: OtherBlockersProps) {
   if (blockers.length === 0) return null
   return (
-    <Section title={words.others}>
+    <Section title={blockingTexts.others}>
       <ul className={styles.holders}>
-        {blockers.slice(0, shownMax).map(blocker => (
+        {blockers.slice(0, blockersShownMax).map(blocker => (
           <li key={blocker.key}>
             <Status tone={blocker.kind === 'hanging' ? 'bad' : 'warn'}>
-              <button type="button" className={styles.link} title={words.show} onClick={() => onShow(blocker)}>
+              <button type="button" className={styles.link} title={blockingTexts.show} onClick={() => onShow(blocker)}>
                 <b>{formatBlockerName(blocker)}</b>
               </button>
             </Status>
             <span className="muted cut">
-              {blocker.held.length === 0 ? words.onlyOffsets : words.records(blocker.waitingRecords, blocker.held.length)}
-              {blocker.waitingGroups.length > 0 && ` · ${words.groups(blocker.waitingGroups)}`}
+              {blocker.held.length === 0
+                ? blockingTexts.onlyOffsets
+                : blockingTexts.records(blocker.waitingRecords, blocker.held.length)}
+              {blocker.waitingGroups.length > 0 && ` · ${blockingTexts.groups(blocker.waitingGroups)}`}
             </span>
             <Grow />
             <AbortButton {...rest} blocker={blocker} tone="plain" />
           </li>
         ))}
       </ul>
-      {blockers.length > shownMax && <p className="muted">{words.more(blockers.length - shownMax)}</p>}
+      {blockers.length > blockersShownMax && <p className="muted">{blockingTexts.more(blockers.length - blockersShownMax)}</p>}
     </Section>
   )
 }
@@ -130,17 +141,19 @@ export const firstHeldRecordRoute = (
 })
 
 /** Lists everything that a transaction blocks, and explains why. */
-export const HeldPartitionList = ({ connection, blocker: { held, holdsOffsets } }: Pick<HeldProps, 'connection' | 'blocker'>) => (
+export const HeldPartitionList = ({
+  connection,
+  blocker: { held, holdsOffsets },
+}: Pick<BlockerProps, 'connection' | 'blocker'>) => (
   <p className="muted">
-    {words.explanation}{' '}
-    {held.slice(0, partitionsShownMax).map(one => (
-      <span key={partitionName(one)} className={styles.heldPartition}>
-        <PageLink route={firstHeldRecordRoute(connection, one)}>{partitionName(one)}</PageLink> {words.from(
-          one.lastStableOffset,
-        )}{' '}
+    {blockingTexts.explanation}{' '}
+    {held.slice(0, partitionsShownMax).map(heldPartition => (
+      <span key={partitionName(heldPartition)} className={styles.heldPartition}>
+        <PageLink route={firstHeldRecordRoute(connection, heldPartition)}>{partitionName(heldPartition)}</PageLink>{' '}
+        {blockingTexts.from(heldPartition.lastStableOffset)}{' '}
       </span>
     ))}
-    {held.length > partitionsShownMax && `${words.morePartitions(held.length - partitionsShownMax)} `}
-    {holdsOffsets && held.length > 0 && words.alsoOffsets}
+    {held.length > partitionsShownMax && `${blockingTexts.morePartitions(held.length - partitionsShownMax)} `}
+    {holdsOffsets && held.length > 0 && blockingTexts.alsoOffsets}
   </p>
 )

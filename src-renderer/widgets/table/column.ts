@@ -15,7 +15,7 @@ export interface Column<Row> {
   readonly hiddenAtFirst?: boolean
   /** Marks the column as optional: a narrow table drops such columns, lowest number first, unless the user has enabled them. */
   readonly spare?: number
-  /** The filter ignores it, because its values are known only for rows that have been on screen. */
+  /** The table's filter ignores this column, because its values are known only for rows that have been on screen. */
   readonly isUnfiltered?: boolean
   /** The tooltip of the title. */
   readonly hint?: string
@@ -23,12 +23,13 @@ export interface Column<Row> {
   readonly note?: string
 }
 
+/** The user's changes to a table's columns, which are identified by their ids. */
 export interface ColumnLayout {
   readonly widths: Readonly<Record<string, number>>
   readonly hidden: readonly string[]
   /** Columns that the user switched on. They are never left out for lack of room. */
   readonly chosen?: readonly string[]
-  /** The layout of a saved view, to which the table adds no columns of its own accord. */
+  /** True for the layout of a saved view: the table does not add any columns to it automatically. */
   readonly isComplete?: boolean
 }
 
@@ -47,10 +48,10 @@ export function fittingColumns<Row>(
   widthPx: number,
 ): readonly Column<Row>[] {
   let shown = columns.filter(column => !layout.hidden.includes(column.id))
-  const spare = shown.filter(column => column.spare !== undefined && layout.chosen?.includes(column.id) !== true)
-  for (const next of spare.sort((a, b) => (a.spare ?? 0) - (b.spare ?? 0))) {
+  const droppableColumns = shown.filter(column => column.spare !== undefined && layout.chosen?.includes(column.id) !== true)
+  for (const candidate of droppableColumns.sort((a, b) => (a.spare ?? 0) - (b.spare ?? 0))) {
     const neededPx = shown.reduce((sum, column) => sum + (layout.widths[column.id] ?? column.widthPx), 0)
-    if (widthPx > 0 && neededPx > widthPx) shown = shown.filter(column => column !== next)
+    if (widthPx > 0 && neededPx > widthPx) shown = shown.filter(column => column !== candidate)
   }
   return shown
 }

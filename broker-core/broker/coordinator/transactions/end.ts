@@ -1,6 +1,10 @@
+// Decides how the transaction coordinator ends a transaction. EndTxn moves it to PrepareCommit or PrepareAbort, markers are then sent to
+// its partitions, and it moves on to CompleteCommit or CompleteAbort. The functions change nothing themselves. They return a *decision*:
+// the records to write (`facts`), and the replies to send. A `ticket` identifies the request that a reply belongs to.
+// With transaction version 2 (KIP-890), every EndTxn bumps the epoch. When the epochs run out, the producer *rolls over* to a new id.
 import { unreachable } from '../../../kafka/base/assert.ts'
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
-import { answer, nothing, replyTo } from '../runtime/machine.ts'
+import { answer as replyOnly, nothing as emptyDecision, replyTo } from '../runtime/machine.ts'
 import type { CompleteCommand, EndCommand, EndReply, TransactionDecision } from './commands.ts'
 import {
   epochAfter,
@@ -8,7 +12,7 @@ import {
   isEpochExhausted,
   isEpochSpent,
   isPrepared,
-  next,
+  next as transition,
   noEpoch,
   noPartitions,
   noProducerId,
@@ -17,23 +21,27 @@ import {
 
 export const refusedEnd = (error: KafkaErrorName): EndReply => ({ error, producerId: noProducerId, producerEpoch: noEpoch })
 
-/** The result of an EndTxn: already done, an error, or a step to Prepare. */
+/**
+ * What to do with an EndTxn request: respond with an error, respond with NONE because it is already done, or move to a Prepare state.
+ * 'prepare without partitions' aborts although no transaction is ongoing, which only bumps the epoch.
+ */
 type Verdict = KafkaErrorName | 'prepare' | 'prepare without partitions'
 
-/** EndTxn of both generations: TXN-10, TXN-11, and with an epoch per transaction TXN-23, TXN-24. */
+/** Handles EndTxn, both before transaction version 2 (TXN-10, TXN-11) and with it (TXN-23, TXN-24). */
 export function decideEnd(transaction: Transaction | undefined, command: EndCommand, nowMs: number): TransactionDecision {
-  if (transaction === undefined) return answer(command.ticket, refusedEnd('INVALID_PRODUCER_ID_MAPPING'))
-  const verdict = command.clientVersion >= 2 ? verdictWithEpochs(transaction, command) : verdictOfState(transaction, command)
+  if (transaction === undefined) return replyOnly(command.ticket, refusedEnd('INVALID_PRODUCER_ID_MAPPING'))
+  const verdict = command.clientVersion >= 2 ? judgeWithVersion2(transaction, command) : judgeBeforeVersion2(transaction, command)
   if (verdict === 'prepare' || verdict === 'prepare without partitions') {
-    return prepare(transaction, command, nowMs, verdict === 'prepare')
+    const hasPartitions = verdict === 'prepare'
+    return prepare(transaction, command, nowMs, hasPartitions)
   }
-  if (verdict !== 'NONE') return answer(command.ticket, refusedEnd(verdict))
+  if (verdict !== 'NONE') return replyOnly(command.ticket, refusedEnd(verdict))
   const { producerId, producerEpoch } = transaction
-  return answer(command.ticket, { error: 'NONE', producerId, producerEpoch })
+  return replyOnly(command.ticket, { error: 'NONE', producerId, producerEpoch })
 }
 
-/** TXN-11 */
-function verdictOfState(transaction: Transaction, { producerId, producerEpoch, committed }: EndCommand): Verdict {
+/** TXN-11: before version 2, the request must have the stored producer id and epoch. */
+function judgeBeforeVersion2(transaction: Transaction, { producerId, producerEpoch, committed }: EndCommand): Verdict {
   if (transaction.producerId !== producerId) return 'INVALID_PRODUCER_ID_MAPPING'
   if (transaction.producerEpoch !== producerEpoch) return 'PRODUCER_FENCED'
   switch (transaction.status) {
@@ -56,15 +64,15 @@ function verdictOfState(transaction: Transaction, { producerId, producerEpoch, c
   }
 }
 
-/** TXN-24: the same epoch means the next transaction, the epoch before the stored one means a retry. */
-function verdictWithEpochs(transaction: Transaction, command: EndCommand): Verdict {
+/** TXN-24: with version 2, a request with the stored epoch is new. One with the epoch before that is a retry of the last EndTxn. */
+function judgeWithVersion2(transaction: Transaction, command: EndCommand): Verdict {
   const { producerId, producerEpoch, committed } = command
   const isRolledOver =
     transaction.previousProducerId === producerId && producerEpoch === epochMax && transaction.producerEpoch === 0
   const isRetry = isRolledOver || (transaction.producerId === producerId && transaction.producerEpoch === producerEpoch + 1)
   const isCurrent = transaction.producerEpoch === producerEpoch
-  const isUnknown = transaction.producerId !== producerId && !isRolledOver
-  if (isUnknown && !isPrepared(transaction)) return 'INVALID_PRODUCER_ID_MAPPING'
+  const isUnknownProducer = transaction.producerId !== producerId && !isRolledOver
+  if (isUnknownProducer && !isPrepared(transaction)) return 'INVALID_PRODUCER_ID_MAPPING'
   switch (transaction.status) {
     case 'Ongoing':
       return isCurrent ? 'prepare' : 'PRODUCER_FENCED'
@@ -74,8 +82,7 @@ function verdictWithEpochs(transaction: Transaction, command: EndCommand): Verdi
     case 'PrepareCommit':
     case 'PrepareAbort':
     case 'PrepareEpochFence':
-      // The epoch and producer id are not checked: the request may belong to the next transaction, and use those from the end of this
-      // one.
+      // The epoch and producer id are not checked, because the request may already be for the next transaction, with their new values.
       return 'CONCURRENT_TRANSACTIONS'
     case 'CompleteCommit':
       if (isRetry) return committed ? 'NONE' : 'INVALID_TXN_STATE'
@@ -83,7 +90,7 @@ function verdictWithEpochs(transaction: Transaction, command: EndCommand): Verdi
       return committed ? 'INVALID_TXN_STATE' : 'prepare without partitions'
     case 'CompleteAbort':
       if (isRetry && committed) return 'INVALID_TXN_STATE'
-      // The coordinator aborted with the last possible epoch, so the client continues with a new producer id (TXN-04).
+      // If the coordinator's own abort has used up the last epoch, another abort gives the client a new producer id (TXN-04).
       if (isRetry) return isEpochSpent(transaction) ? 'prepare without partitions' : 'NONE'
       if (!isCurrent) return 'PRODUCER_FENCED'
       return committed ? 'INVALID_TXN_STATE' : 'prepare without partitions'
@@ -95,34 +102,37 @@ function verdictWithEpochs(transaction: Transaction, command: EndCommand): Verdi
 }
 
 function prepare(transaction: Transaction, command: EndCommand, nowMs: number, hasPartitions: boolean): TransactionDecision {
-  const bumps = command.clientVersion >= 2
-  const rollsOver = bumps && isEpochExhausted(transaction)
+  const bumpsEpoch = command.clientVersion >= 2
+  const rollsOver = bumpsEpoch && isEpochExhausted(transaction)
   if (rollsOver && command.freshProducerId === undefined) {
-    return answer(command.ticket, { ...refusedEnd('COORDINATOR_LOAD_IN_PROGRESS'), needsProducerId: true })
+    // The caller allocates a producer id, and repeats the command with it.
+    return replyOnly(command.ticket, { ...refusedEnd('COORDINATOR_LOAD_IN_PROGRESS'), needsProducerId: true })
   }
-  const prepared = next(transaction, {
+  const prepared = transition(transaction, {
     status: command.committed ? 'PrepareCommit' : 'PrepareAbort',
     partitions: hasPartitions ? transaction.partitions : noPartitions,
     startMs: hasPartitions ? transaction.startMs : nowMs,
     lastUpdateMs: nowMs,
     clientVersion: command.clientVersion,
     nextProducerId: rollsOver ? (command.freshProducerId ?? noProducerId) : noProducerId,
-    ...(bumps ? { producerEpoch: epochAfter(transaction), previousEpoch: Math.min(transaction.producerEpoch, epochMax) } : {}),
+    ...(bumpsEpoch
+      ? { producerEpoch: epochAfter(transaction), previousEpoch: Math.min(transaction.producerEpoch, epochMax) }
+      : {}),
   })
   const { producerId, producerEpoch, nextProducerId } = prepared
   const reply: EndReply = rollsOver
     ? { error: 'NONE', producerId: nextProducerId, producerEpoch: 0 }
     : { error: 'NONE', producerId, producerEpoch }
-  return { ...preparing(prepared), replies: [replyTo(command.ticket, reply)] }
+  return { ...storeAndSendMarkers(prepared), replies: [replyTo(command.ticket, reply)] }
 }
 
 /**
- * TXN-02, TXN-13: the coordinator aborts and increases the epoch to fence the producer. With `previousEpoch` a producer may still
- * come back (KIP-588).
+ * TXN-02, TXN-13: the coordinator itself aborts the transaction, and bumps the epoch to fence the producer. A producer that still has
+ * `previousEpoch` is allowed to recover (KIP-588).
  */
 export function prepareFencedAbort(transaction: Transaction, nowMs: number, previousEpoch: number): TransactionDecision {
-  return preparing(
-    next(transaction, {
+  return storeAndSendMarkers(
+    transition(transaction, {
       status: 'PrepareAbort',
       producerEpoch: epochAfter(transaction),
       previousEpoch,
@@ -131,24 +141,24 @@ export function prepareFencedAbort(transaction: Transaction, nowMs: number, prev
   )
 }
 
-const preparing = (transaction: Transaction): TransactionDecision => ({
+const storeAndSendMarkers = (transaction: Transaction): TransactionDecision => ({
   facts: [{ transactionalId: transaction.transactionalId, transaction }],
   replies: [],
   timers: [],
   effects: [{ kind: 'send-markers', transaction }],
 })
 
-/** TXN-10: every partition has its marker. */
+/** TXN-10: completes a prepared transaction once every partition has its marker. */
 export function decideComplete(
   transaction: Transaction | undefined,
   command: CompleteCommand,
   nowMs: number,
 ): TransactionDecision {
-  // This is a repeated command, or one from an earlier leadership.
+  // If the prepared transaction is no longer the current one, the command is a repeat, or stems from an earlier leadership.
   if (transaction === undefined || transaction !== command.prepared)
-    return { ...nothing, replies: [replyTo(command.ticket, 'NONE')] }
+    return { ...emptyDecision, replies: [replyTo(command.ticket, 'NONE')] }
   const rollsOver = transaction.nextProducerId !== noProducerId
-  const completed = next(transaction, {
+  const completed = transition(transaction, {
     status: transaction.status === 'PrepareCommit' ? 'CompleteCommit' : 'CompleteAbort',
     partitions: noPartitions,
     lastUpdateMs: nowMs,
@@ -158,7 +168,7 @@ export function decideComplete(
       : {}),
   })
   return {
-    ...nothing,
+    ...emptyDecision,
     facts: [{ transactionalId: completed.transactionalId, transaction: completed }],
     replies: [replyTo(command.ticket, 'NONE')],
   }

@@ -1,7 +1,8 @@
-// Makes the clients of a SASL listener authenticate before their requests are handled. Ids such as SEC-01 refer to docs/rules.
+// Makes the clients of a SASL listener authenticate before their requests are handled.
 // 1. The client may send one ApiVersions request.
 // 2. It sends SaslHandshake to choose a mechanism.
-// 3. It exchanges that mechanism's tokens with the broker, in SaslAuthenticate requests. After SaslHandshake v0, they have no header.
+// 3. It exchanges that mechanism's tokens with the broker, in SaslAuthenticate requests. After SaslHandshake v0, tokens are sent *bare*,
+//    without a request header.
 // 4. Its requests are handled until the session expires. To re-authenticate, it repeats steps 2 and 3 (KIP-368).
 
 import { getInt16, getInt32, setInt32 } from '../../../kafka/base/bytes/big-endian.ts'
@@ -55,12 +56,14 @@ interface Session {
   expiresAtMs: number
 }
 
-const apis: ReadonlyMap<number, Api> = new Map([saslHandshake, saslAuthenticate].map((api): [number, Api] => [api.key, api]))
+const saslApisByKey: ReadonlyMap<number, Api> = new Map(
+  [saslHandshake, saslAuthenticate].map((api): [number, Api] => [api.key, api]),
+)
 /** The API key, the API version and the correlation id. */
 const fixedHeaderBytes = 8
 const apiKeyAt = 0
 const correlationIdAt = 4
-/** A SaslHandshake that comes sooner after an authentication is treated as an ordinary request, which the dispatcher rejects. */
+/** A SaslHandshake within this time of the last authentication is passed on as an ordinary request, which the dispatcher rejects. */
 const reauthIntervalMsMin = 1_000
 
 /**
@@ -255,7 +258,7 @@ class AuthenticationStep {
 
   #decode<A extends Api>(api: A): { body: RequestOf<A>; correlationId: number; version: number } {
     try {
-      const decoded = decodeRequest(this.frame, apis)
+      const decoded = decodeRequest(this.frame, saslApisByKey)
       if (decoded.kind === 'request')
         return {
           body: decoded.body as RequestOf<A>,
@@ -271,9 +274,9 @@ class AuthenticationStep {
 
 /** WIRE-02: the client id follows key, version and correlation id, in every version. */
 function readClientId(frame: Uint8Array): string {
-  const at = fixedHeaderBytes + Int16Array.BYTES_PER_ELEMENT
-  const length = frame.length < at ? 0 : getInt16(frame, fixedHeaderBytes)
-  return length <= 0 ? '' : new TextDecoder().decode(frame.subarray(at, at + length))
+  const textAt = fixedHeaderBytes + Int16Array.BYTES_PER_ELEMENT
+  const length = frame.length < textAt ? 0 : getInt16(frame, fixedHeaderBytes)
+  return length <= 0 ? '' : new TextDecoder().decode(frame.subarray(textAt, textAt + length))
 }
 
 function prependSize(token: Uint8Array): Reply {

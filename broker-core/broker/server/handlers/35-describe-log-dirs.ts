@@ -4,16 +4,16 @@ import { describeLogDirs } from '../../../kafka/protocol/messages/35-describe-lo
 import { handler, type Handler } from '../handler.ts'
 
 interface DescribeLogDirsDeps {
-  /** Reads the state of each directory. A port, because handlers do not use storage. */
+  /** Reads the state of each directory. It is passed in, because handlers do not depend on the storage layer. */
   directories(): readonly LogDirectoryReport[]
 }
 
 export interface LogDirectoryReport {
   readonly path: string
   readonly isOffline: boolean
-  /** KIP-1066. */
+  /** A cordoned directory gets no new replicas (KIP-1066). */
   readonly isCordoned: boolean
-  /** Of the volume; undefined when it is unknown. */
+  /** The size of the directory's volume; undefined if it is unknown. */
   readonly space: { readonly totalBytes: number; readonly freeBytes: number } | undefined
   readonly replicas: readonly ReplicaSize[]
 }
@@ -22,47 +22,47 @@ export interface ReplicaSize {
   readonly topic: string
   readonly partition: number
   readonly sizeBytes: number
-  /** How many offsets its log end is behind the high watermark, or a copy behind its log. */
+  /** How far its log end offset is behind the high watermark. For a future replica, how far it is behind the current one. */
   readonly offsetLag: number
-  /** REPL-18: it is being moved to this directory. */
+  /** True for the copy of a replica that is being moved to this directory (REPL-18). */
   readonly isFuture: boolean
 }
 
 type Request = RequestOf<typeof describeLogDirs>
 type Result = ResponseOf<typeof describeLogDirs>['results'][number]
 
-/** DescribeLogDirs v1-5: META-10. */
+/** Handles DescribeLogDirs v1-5 (META-10). */
 export function describeLogDirsHandler(deps: DescribeLogDirsDeps): Handler<typeof describeLogDirs> {
   return handler(describeLogDirs, request => {
-    const isWanted = wantedBy(request)
+    const isRequested = createReplicaFilter(request)
     return {
       throttleTimeMs: 0,
       errorCode: 0,
-      results: deps.directories().map(directory => resultOf(directory, isWanted)),
+      results: deps.directories().map(directory => describeDirectory(directory, isRequested)),
     }
   })
 }
 
-/** Null: everything. */
-function wantedBy(request: Request): (replica: ReplicaSize) => boolean {
+/** A request whose `topics` is null asks for all replicas. */
+function createReplicaFilter(request: Request): (replica: ReplicaSize) => boolean {
   if (request.topics === null) return () => true
-  const wanted = new Map(request.topics.map(({ topic, partitions }) => [topic, new Set(partitions)]))
-  return replica => wanted.get(replica.topic)?.has(replica.partition) === true
+  const requestedPartitions = new Map(request.topics.map(({ topic, partitions }) => [topic, new Set(partitions)]))
+  return replica => requestedPartitions.get(replica.topic)?.has(replica.partition) === true
 }
 
-function resultOf(directory: LogDirectoryReport, isWanted: (replica: ReplicaSize) => boolean): Result {
-  const byTopic = new Map<string, Result['topics'][number]['partitions'][number][]>()
+function describeDirectory(directory: LogDirectoryReport, isRequested: (replica: ReplicaSize) => boolean): Result {
+  const partitionsByTopic = new Map<string, Result['topics'][number]['partitions'][number][]>()
   for (const replica of directory.isOffline ? [] : directory.replicas) {
-    if (!isWanted(replica)) continue
-    const partitions = byTopic.get(replica.topic) ?? []
-    byTopic.set(replica.topic, partitions)
+    if (!isRequested(replica)) continue
+    const partitions = partitionsByTopic.get(replica.topic) ?? []
+    partitionsByTopic.set(replica.topic, partitions)
     const { partition, sizeBytes, offsetLag, isFuture } = replica
     partitions.push({ partitionIndex: partition, partitionSize: sizeBytes, offsetLag, isFutureKey: isFuture })
   }
   return {
     errorCode: errorCode(directory.isOffline ? 'KAFKA_STORAGE_ERROR' : 'NONE'),
     logDir: directory.path,
-    topics: [...byTopic].map(([name, partitions]) => ({ name, partitions })),
+    topics: [...partitionsByTopic].map(([name, partitions]) => ({ name, partitions })),
     totalBytes: directory.space?.totalBytes ?? -1,
     usableBytes: directory.space?.freeBytes ?? -1,
     isCordoned: directory.isCordoned,

@@ -3,7 +3,7 @@ import { Rate, defaultWindow, windowMs, type RateWindow } from './rate.ts'
 import { setNewest } from '../../../kafka/base/newest-entries.ts'
 
 type BandwidthQuota = 'producer_byte_rate' | 'consumer_byte_rate'
-/** Quotas of users and clients. Request time is measured in percent of this broker's one thread. */
+/** `request_percentage` is a percentage of the time of this broker's only thread. */
 type ClientQuota = BandwidthQuota | 'request_percentage' | 'controller_mutation_rate'
 
 /** The authenticated user and the client id. */
@@ -12,77 +12,83 @@ export interface QuotaClient {
   readonly clientId: string
 }
 
-/** Rates in memory. Beyond it, the one unused for longest is dropped. */
+/** The most rates that are kept in memory. Beyond this number, the least recently used one is dropped. */
 const ratesMax = 10_000
 
 /**
- * QUO-01 to QUO-03 on this broker (QUO-05): the quota of a client, and how long it must wait after a transfer. Clients under a
- * common quota, such as all clients of one user, share one rate.
+ * Finds a client's quota, measures its usage on this broker, and computes its throttle time (QUO-01 to QUO-03, QUO-05). Usage is measured
+ * as a `Rate` over a sliding window. Clients under a common quota, such as all clients of one user, share one rate.
  */
 export class ClientQuotas {
-  readonly #image: () => MetadataImage
+  readonly #getMetadata: () => MetadataImage
   readonly #window: RateWindow
   readonly #rates = new Map<string, Rate>()
 
   constructor(image: () => MetadataImage, window: RateWindow = defaultWindow) {
-    this.#image = image
+    this.#getMetadata = image
     this.#window = window
   }
 
   /** True when there are no quotas, so that nothing needs to be counted. */
   areNone(): boolean {
-    return this.#image().quotas.size === 0
+    return this.#getMetadata().quotas.size === 0
   }
 
-  /** Bytes that a client may transfer within the window of its rate; Infinity without a quota. */
+  /** Returns how many bytes a client may transfer within one sliding window, or Infinity if it has no quota. */
   windowBytes(quota: BandwidthQuota, client: QuotaClient): number {
-    const found = this.limitOf(quota, client)
-    return found === undefined ? Number.POSITIVE_INFINITY : found.perSecond * (windowMs(this.#window) / 1000)
+    const limit = this.limitOf(quota, client)
+    return limit === undefined ? Number.POSITIVE_INFINITY : limit.perSecond * (windowMs(this.#window) / 1000)
   }
 
   /** Counts the usage and returns the time to wait; 0 while the client is within its quota. */
-  record(quota: ClientQuota, client: QuotaClient, used: number, nowMs: number): number {
-    const found = this.limitOf(quota, client)
-    if (found === undefined) return 0
-    const rate = this.#rate(`${quota}\u0000${found.share}`)
-    rate.record(used, nowMs)
-    return rate.throttleMs(found.perSecond, nowMs)
+  record(quota: ClientQuota, client: QuotaClient, usage: number, nowMs: number): number {
+    const limit = this.limitOf(quota, client)
+    if (limit === undefined) return 0
+    const rate = this.#getOrCreateRate(`${quota}\u0000${limit.share}`)
+    rate.record(usage, nowMs)
+    return rate.throttleMs(limit.perSecond, nowMs)
   }
 
   /** Subtracts bytes that were counted but not sent. */
   unrecord(quota: BandwidthQuota, client: QuotaClient, bytes: number, nowMs: number): void {
-    const found = this.limitOf(quota, client)
-    if (found !== undefined) this.#rate(`${quota}\u0000${found.share}`).record(-bytes, nowMs)
+    const limit = this.limitOf(quota, client)
+    if (limit !== undefined) this.#getOrCreateRate(`${quota}\u0000${limit.share}`).record(-bytes, nowMs)
   }
 
-  /** The effective quota, and the name of the rate that counts for it. */
+  /** Returns the quota that applies to a client, if any. `share` identifies the clients whose usage is added up for that quota. */
   limitOf(quota: ClientQuota, client: QuotaClient): { readonly perSecond: number; readonly share: string } | undefined {
-    const { quotas } = this.#image()
+    const { quotas } = this.#getMetadata()
     if (quotas.size === 0) return undefined
-    for (const { key, share } of levels(client)) {
+    for (const { key, share } of listQuotaEntities(client)) {
       const perSecond = quotas.get(key)?.values.get(quota)
       if (perSecond !== undefined) return { perSecond, share }
     }
     return undefined
   }
 
-  #rate(share: string): Rate {
-    const rate = this.#rates.get(share) ?? new Rate('whole-window', this.#window)
-    setNewest(this.#rates, share, rate, ratesMax)
+  #getOrCreateRate(rateKey: string): Rate {
+    const rate = this.#rates.get(rateKey) ?? new Rate('whole-window', this.#window)
+    setNewest(this.#rates, rateKey, rate, ratesMax)
     return rate
   }
 }
 
-/** QUO-02, the most specific level first. `share` names the clients that share a rate at this level. */
-function* levels({ user, clientId }: QuotaClient): Generator<{ readonly key: string; readonly share: string }> {
+/**
+ * QUO-02: yields the entities whose quota could apply to a client, in order of precedence: user and client id, then user, then client id.
+ * A null name stands for the default entity. `key` finds the quota in the metadata, and `share` is as in `limitOf`.
+ */
+function* listQuotaEntities({ user, clientId }: QuotaClient): Generator<{ readonly key: string; readonly share: string }> {
   for (const userName of [user, null]) {
     for (const clientName of [clientId, null]) {
-      yield { key: quotaEntityKey([part('user', userName), part('client-id', clientName)]), share: `${user}\u0000${clientId}` }
+      yield {
+        key: quotaEntityKey([toEntityPart('user', userName), toEntityPart('client-id', clientName)]),
+        share: `${user}\u0000${clientId}`,
+      }
     }
-    yield { key: quotaEntityKey([part('user', userName)]), share: `user\u0000${user}` }
+    yield { key: quotaEntityKey([toEntityPart('user', userName)]), share: `user\u0000${user}` }
   }
   for (const clientName of [clientId, null])
-    yield { key: quotaEntityKey([part('client-id', clientName)]), share: `client\u0000${clientId}` }
+    yield { key: quotaEntityKey([toEntityPart('client-id', clientName)]), share: `client\u0000${clientId}` }
 }
 
-const part = (entityType: string, entityName: string | null): QuotaEntityPart => ({ entityType, entityName })
+const toEntityPart = (entityType: string, entityName: string | null): QuotaEntityPart => ({ entityType, entityName })

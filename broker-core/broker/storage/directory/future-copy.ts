@@ -1,22 +1,26 @@
+// A replica moves to another log directory of its broker by being copied: the *future* log in the new directory follows the *current*
+// log, and replaces it once it has caught up (REPL-18).
 import type { Log } from '../log.ts'
 
-/** No epoch is refused here, because the current log has already checked the records. */
+/** Batches of any leader epoch are accepted, because the current log has already checked them. */
 const anyEpoch = Number.MAX_SAFE_INTEGER
 
 /**
- * REPL-18: one step towards making `future` equal to `current`: truncations, log start, records, high watermark. Returns the
- * bytes copied; 0 only when both have the same end. Throws DiskError `busy` if a file is locked; the next step continues then.
+ * Brings `future` one step closer to `current`. Returns the number of bytes copied, which is 0 only when both logs have the same end.
+ * Throws DiskError `busy` if a file is locked, in which case the next step continues the work.
  */
 export function copyStep(current: Log, future: Log, maxBytes: number): number {
+  // If the current log has been truncated since the last step, repeat that truncation.
   current.copying.followTruncation(offset => {
     if (offset < future.logEndOffset) future.truncateTo(offset)
   })
-  if (future.logEndOffset < current.logStartOffset) future.truncateFullyAndStartAt(firstOffsetOf(current))
-  const copied = copyRecords(current, future, maxBytes)
+  if (future.logEndOffset < current.logStartOffset) future.truncateFullyAndStartAt(findCopyStartOffset(current))
+  const copiedBytes = copyRecords(current, future, maxBytes)
   future.advanceLogStartOffset(Math.min(current.logStartOffset, future.logEndOffset))
   future.advanceHighWatermark(current.highWatermark)
+  // Deletes only the segments below the log start offset.
   future.applyRetention('below-start')
-  return copied
+  return copiedBytes
 }
 
 function copyRecords(current: Log, future: Log, maxBytes: number): number {
@@ -28,30 +32,33 @@ function copyRecords(current: Log, future: Log, maxBytes: number): number {
   return read.sizeBytes
 }
 
-/** The log may start within a batch (DeleteRecords), but batches are copied whole. */
-function firstOffsetOf(log: Log): number {
+/** Batches are copied whole, so the copy starts before the log start offset if DeleteRecords has moved that offset into a batch. */
+function findCopyStartOffset(log: Log): number {
   const { logStartOffset, logEndOffset } = log
-  const first = log.read({ fromOffset: logStartOffset, maxBytes: 1, belowOffset: logEndOffset, atLeastOneBatch: true })
-  return first.firstBatchBaseOffset < 0 ? logStartOffset : Math.min(first.firstBatchBaseOffset, logStartOffset)
+  const firstRead = log.read({ fromOffset: logStartOffset, maxBytes: 1, belowOffset: logEndOffset, atLeastOneBatch: true })
+  const isLogEmpty = firstRead.firstBatchBaseOffset < 0
+  return isLogEmpty ? logStartOffset : Math.min(firstRead.firstBatchBaseOffset, logStartOffset)
 }
 
-/** The part of a log that the comparison needs. */
+/** The part of a log that `agreedEnd` needs. */
 export interface EpochHistory {
   readonly latestEpoch: number | undefined
   readonly logEndOffset: number
+  /** As in OffsetForLeaderEpoch: returns the log's largest epoch that is not above the given one, and where that epoch ends. */
   endOffsetOfEpoch(epoch: number): { epoch: number; endOffset: number }
 }
 
 /**
- * The offset up to which `future`, found on disk, can still be a copy of `current`. They may differ after a crash, or when the
- * current log was truncated and continued since. After truncating `future`, call it again until it returns the end of `future`
- * (as in REPL-13).
+ * Returns the offset up to which a future log that was found on disk can still be a copy of `current`. The two may diverge after a crash,
+ * or if the current log has been truncated and appended to since. Like a follower (REPL-13), the caller truncates `future` to the result
+ * and calls again, until the result is the end of `future`.
  */
 export function agreedEnd(current: EpochHistory, future: EpochHistory): number {
-  const shorter = Math.min(current.logEndOffset, future.logEndOffset)
-  if (future.latestEpoch === undefined) return shorter
+  const lowerEndOffset = Math.min(current.logEndOffset, future.logEndOffset)
+  if (future.latestEpoch === undefined) return lowerEndOffset
   if (current.latestEpoch === undefined) return 0
-  const theirs = current.endOffsetOfEpoch(Math.min(future.latestEpoch, current.latestEpoch))
-  const own = future.endOffsetOfEpoch(theirs.epoch)
-  return own.epoch < 0 ? 0 : Math.min(theirs.endOffset, own.endOffset, shorter)
+  const currentEpochEnd = current.endOffsetOfEpoch(Math.min(future.latestEpoch, current.latestEpoch))
+  const futureEpochEnd = future.endOffsetOfEpoch(currentEpochEnd.epoch)
+  const hasNoCommonEpoch = futureEpochEnd.epoch < 0
+  return hasNoCommonEpoch ? 0 : Math.min(currentEpochEnd.endOffset, futureEpochEnd.endOffset, lowerEndOffset)
 }

@@ -2,12 +2,15 @@ import { getInt32, getInt64, setInt32, setInt64 } from '../../../kafka/base/byte
 import type { DirectoryFiles } from '../directory/directory-files.ts'
 import { IndexFile } from './index-file.ts'
 
+/** An entry is a timestamp (int64), followed by an offset relative to the segment's base offset (int32). */
 export const timeIndexEntryBytes = 12
+const relativeOffsetAt = 8
 
-/** `.timeindex` (docs/rules/files.md): the largest timestamp so far, and the last offset of its batch. */
+/** A segment's `.timeindex` file. Each entry holds the largest timestamp up to that point, and the last offset of the batch that has it. */
 export class TimeIndex {
   readonly file: IndexFile
   readonly #baseOffset: number
+  /** -1 while the index is empty. */
   #lastTimestampMs: number
 
   constructor(files: DirectoryFiles, path: string, baseOffset: number, count: number) {
@@ -21,10 +24,12 @@ export class TimeIndex {
   }
 
   lastOffset(): number {
-    return this.file.count === 0 ? this.#baseOffset : this.#baseOffset + getInt32(this.file.entry(this.file.count - 1), 8)
+    return this.file.count === 0
+      ? this.#baseOffset
+      : this.#baseOffset + getInt32(this.file.entry(this.file.count - 1), relativeOffsetAt)
   }
 
-  /** False when zeros at the end were not cut off, after a loss of power. */
+  /** Compares only the first and the last entry. That detects a file that still ends in preallocated zeros after a power failure. */
   isAscending(): boolean {
     return this.file.count < 2 || getInt64(this.file.entry(0), 0) < this.#lastTimestampMs
   }
@@ -34,28 +39,28 @@ export class TimeIndex {
     if (timestampMs <= this.#lastTimestampMs) return
     const { bytes, at } = this.file.add()
     setInt64(bytes, at, timestampMs)
-    setInt32(bytes, at + 8, offset - this.#baseOffset)
+    setInt32(bytes, at + relativeOffsetAt, offset - this.#baseOffset)
     this.#lastTimestampMs = timestampMs
   }
 
-  /** One entry stays free for the final maximum (DISK-15). */
+  /** One entry stays free for the segment's largest timestamp, which is added when the segment is rolled (DISK-15). */
   isFull(indexBytesMax: number): boolean {
     return this.file.count >= Math.floor(indexBytesMax / timeIndexEntryBytes) - 1
   }
 
   /**
-   * The offset of the greatest entry with a timestamp below `timestampMs`: the searched record comes after it. The base offset
-   * when there is no such entry.
+   * Returns where a search for `timestampMs` can start: the offset of the last entry with a lower timestamp, or the base offset if there
+   * is no such entry.
    */
   offsetBefore(timestampMs: number): number {
     const count = this.file.countWhile((bytes, at) => getInt64(bytes, at) < timestampMs)
-    return count === 0 ? this.#baseOffset : this.#baseOffset + getInt32(this.file.entry(count - 1), 8)
+    return count === 0 ? this.#baseOffset : this.#baseOffset + getInt32(this.file.entry(count - 1), relativeOffsetAt)
   }
 
   /** Keeps the entries below `offset`. */
   truncateTo(offset: number): void {
-    const relative = offset - this.#baseOffset
-    const count = this.file.countWhile((bytes, at) => getInt32(bytes, at + 8) < relative)
+    const relativeOffset = offset - this.#baseOffset
+    const count = this.file.countWhile((bytes, at) => getInt32(bytes, at + relativeOffsetAt) < relativeOffset)
     this.file.truncate(count)
     this.#lastTimestampMs = count === 0 ? -1 : getInt64(this.file.entry(count - 1), 0)
   }

@@ -38,6 +38,7 @@ interface Sources {
   /** Read after `outputLogs`, so that they contain the input of every output. */
   readonly inputLogs: readonly TopicLog[]
   readonly outputLogs: readonly TopicLog[]
+  /** The requests that the brokers have observed during the run. */
   readonly history: RequestHistory
   /** Whether a record is a poison record, which needs no output. */
   readonly isPoison: (located: LocatedRecord) => boolean
@@ -62,8 +63,8 @@ export function linkRecords({ from, to, link, inputLogs, outputLogs, history, is
 }
 
 /**
- * Removes the copies that a `duplicate` fault or a lost response left in the log, which are not new inputs. Of several records with the
- * same content, as many are originals as the producer saw succeed, and at least one.
+ * Removes the copies that a `duplicate` fault or a lost response left in the log, which are not new inputs. If the producer saw n attempts
+ * with the same content succeed, the first n records with that content are originals. The first one always is.
  */
 function withoutCopies(records: readonly LocatedRecord[], { produced }: RequestHistory): LocatedRecord[] {
   const attemptsByContent = groupedBy(produced, it => `${partitionKey(it)} ${it.checksum}`)
@@ -110,7 +111,7 @@ function chooseIdReaders(
 function createIdReaders({ input, output }: ScenarioLink): IdReaders {
   const createReader = (path: readonly PathStep[]): ReadId => {
     const field = formatPath(path)
-    // Without decoded fields, keys are compared by their checksum.
+    // Fields are not decoded if the key is the link. `record.key` is a checksum of the key.
     return ({ record }) => (record.fields === undefined ? (record.key ?? undefined) : record.fields.get(field))
   }
   return { inputField: formatPath(input), readInputId: createReader(input), readOutputId: createReader(output) }

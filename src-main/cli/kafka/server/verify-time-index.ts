@@ -1,6 +1,6 @@
 // Compares a time index with its segment for `dump-log`. Each entry must name the last offset of a batch and that batch's largest
 // timestamp, and the timestamps must ascend. The reports have the wording of Kafka's tool.
-import { batchSpans, newestMsOf, type SegmentFile } from '../../../log-files/batch-spans.ts'
+import { batchSpans as readBatchHeaders, newestMsOf, type SegmentFile } from '../../../log-files/batch-spans.ts'
 
 export interface TimeIndexEntry {
   readonly timestampMs: number
@@ -57,7 +57,7 @@ function findBatches(segment: SegmentFile, offsets: readonly number[]): Readonly
   const batchesByOffset = new Map<number, IndexedBatch>()
   const ascendingOffsets = offsets.toSorted((one, other) => one - other).values()
   let nextOffset = ascendingOffsets.next().value
-  for (const batch of batchSpans(segment, 0)) {
+  for (const batch of readBatchHeaders(segment, 0)) {
     while (nextOffset !== undefined && nextOffset <= batch.lastOffset) {
       const isLegacyFormat = batch.old !== undefined
       const maxTimestampMs = isLegacyFormat ? undefined : newestMsOf(batch)

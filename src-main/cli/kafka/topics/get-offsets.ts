@@ -10,12 +10,14 @@ import { topicMatcher, wholeMatch } from '../../shell/topic-pattern.ts'
 
 /** Parses `orders`, `orders:1`, `orders:0-3` (3 is excluded), `orders:5-` and `:-2`. The name is an optional regular expression. */
 export function partitionPattern(input: string): (topicPartition: TopicPartition) => boolean {
-  const [match, topic, one, from, to] = /^([^:,]*)(?::(?:(\d+)|(\d*)-(\d*))?)?$/.exec(input) ?? []
+  // The topic, then optionally a colon with either a single partition or a range, of which each end may be omitted.
+  const [match, topic, single, from, to] = /^([^:,]*)(?::(?:(\d+)|(\d*)-(\d*))?)?$/.exec(input) ?? []
   if (match === undefined) throw new UsageFailure(`Invalid topic-partition pattern ${input}: expected a value like orders:0-3`)
-  const isTopic = topic === undefined || topic === '' ? () => true : wholeMatch(topic)
-  const [first, last] =
-    one === undefined ? [from ? Number(from) : 0, to ? Number(to) : Number.POSITIVE_INFINITY] : [Number(one), Number(one) + 1]
-  return ({ topic: name, partition }) => isTopic(name) && partition >= first && partition < last
+  const matchesTopic = topic === undefined || topic === '' ? () => true : wholeMatch(topic)
+  if (single !== undefined) return ({ topic: name, partition }) => matchesTopic(name) && partition === Number(single)
+  const start = from ? Number(from) : 0
+  const end = to ? Number(to) : Number.POSITIVE_INFINITY
+  return ({ topic: name, partition }) => matchesTopic(name) && partition >= start && partition < end
 }
 
 const options = {
@@ -40,23 +42,25 @@ export const getOffsets = command({
   examples: ['--topic orders --time earliest'],
   errorPrefix: 'Error occurred: ',
   async run(context) {
-    const { given, io } = context
-    const at = specOf(given.time ?? 'latest')
-    const isSelected = partitionFilter(given)
+    const { given: args, io } = context
+    const offsetSpec = parseOffsetSpec(args.time ?? 'latest')
+    const isSelected = createPartitionFilter(args)
     const client = await context.connect({ topics: null })
     const partitions = listClusterPartitions(client).filter(
-      it => isSelected(it) && !(given['exclude-internal-topics'] && isInternalTopic(it.topic)),
+      it => isSelected(it) && !(args['exclude-internal-topics'] && isInternalTopic(it.topic)),
     )
     if (partitions.length === 0) throw new CommandFailure('Could not match any topic-partitions with the specified filters')
     const responses = await listOffsets(
       client,
-      partitions.map(it => ({ ...it, at })),
+      partitions.map(it => ({ ...it, at: offsetSpec })),
     )
-    if (responses.every(it => it.error === 'UNSUPPORTED_VERSION')) throw unsupportedApi('ListOffsets', versionForOffsetSpec(at))
+    if (responses.every(it => it.error === 'UNSUPPORTED_VERSION'))
+      throw unsupportedApi('ListOffsets', versionForOffsetSpec(offsetSpec))
     for (const it of responses)
       if (it.error !== 'NONE') io.printError(`Skip getting offsets for topic-partition ${it.topic}-${it.partition}: ${it.error}`)
+    // The offset is -1 if the partition has none for this time.
     const found = responses.filter(it => it.error === 'NONE' && it.offset >= 0)
-    if (given.json) {
+    if (args.json) {
       const rows = found.map(({ topic, partition, offset, timestampMs }) => ({ topic, partition, offset, timestampMs }))
       return io.write(`${JSON.stringify(rows, null, 2)}\n`)
     }
@@ -64,7 +68,7 @@ export const getOffsets = command({
   },
 })
 
-const specs: Readonly<Record<string, OffsetSpec>> = {
+const offsetSpecsByName: Readonly<Record<string, OffsetSpec>> = {
   latest: 'latest',
   '-1': 'latest',
   earliest: 'earliest',
@@ -75,12 +79,12 @@ const specs: Readonly<Record<string, OffsetSpec>> = {
   '-4': 'earliestLocal',
 }
 
-function specOf(time: string): OffsetSpec {
-  const spec = Object.hasOwn(specs, time) ? specs[time] : undefined
+function parseOffsetSpec(time: string): OffsetSpec {
+  const spec = Object.hasOwn(offsetSpecsByName, time) ? offsetSpecsByName[time] : undefined
   if (spec !== undefined) return spec
-  // Offsets of tiered storage, which does not exist here. Kafka prints nothing for them.
-  if (/^(latest-tiered|earliest-pending-upload|-[56])$/.test(time))
-    return { timestampMs: time === 'latest-tiered' || time === '-5' ? -5 : -6 }
+  // These two ask for offsets in tiered storage, and are sent as Kafka's special timestamps. Without tiered storage, nothing is printed.
+  if (time === 'latest-tiered' || time === '-5') return { timestampMs: -5 }
+  if (time === 'earliest-pending-upload' || time === '-6') return { timestampMs: -6 }
   if (!/^\d{1,16}$/.test(time))
     throw new CommandFailure(
       `Malformed time argument ${time}. Please use latest, earliest, max-timestamp, earliest-local, or milliseconds since 1970`,
@@ -88,19 +92,20 @@ function specOf(time: string): OffsetSpec {
   return { timestampMs: Number(time) }
 }
 
-function partitionFilter(given: Context['given']): (topicPartition: TopicPartition) => boolean {
-  const { topic, partitions, 'topic-partitions': patterns } = given
+function createPartitionFilter(args: Context['given']): (topicPartition: TopicPartition) => boolean {
+  const { topic, partitions, 'topic-partitions': patterns } = args
   if (patterns !== undefined) {
     if ((topic ?? partitions) !== undefined)
       throw new UsageFailure('--topic-partitions cannot be used with --topic or --partitions')
-    const tests = patterns.split(',').map(partitionPattern)
-    return topicPartition => tests.some(isSelected => isSelected(topicPartition))
+    const matchers = patterns.split(',').map(partitionPattern)
+    return topicPartition => matchers.some(isSelected => isSelected(topicPartition))
   }
-  const isTopic = topic === undefined ? () => true : topicMatcher(topic)
-  const numbers = partitions?.split(',').map(it => it.trim())
-  if (numbers?.some(it => !/^\d+$/.test(it)))
+  const matchesTopic = topic === undefined ? () => true : topicMatcher(topic)
+  const partitionIds = partitions?.split(',').map(it => it.trim())
+  if (partitionIds?.some(it => !/^\d+$/.test(it)))
     throw new UsageFailure(`--partitions expects a comma separated list of numeric partition ids, but received: ${partitions}`)
-  return topicPartition => isTopic(topicPartition.topic) && (numbers?.includes(String(topicPartition.partition)) ?? true)
+  return topicPartition =>
+    matchesTopic(topicPartition.topic) && (partitionIds?.includes(String(topicPartition.partition)) ?? true)
 }
 
 /** All partitions of the cluster, in order. */

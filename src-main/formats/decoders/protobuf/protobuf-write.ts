@@ -2,6 +2,7 @@
 // - A field that the schema lacks is named by its number and has a "raw" value, whose form tells the wire type: `"7": 150` (varint),
 //   `"7": "0x0102"` (length-delimited), `"7": {"$fixed32": 5}`, `"7": {"$fixed64": 5}` or `"7": {"$group": "0x0801"}`.
 // - A field whose type no file defines is `{"$missing": "shop.Address", "value": <raw value>}`.
+// The functions append to `out`. Its `sized` writes bytes with a length prefix, `raw` writes them without, and `written` returns them all.
 import { parseExactJson, abbreviateJson, type ExactJson, LongNumber } from '../../json/exact-json.ts'
 import { DecodeError, SchemaMismatch } from '../decoder.ts'
 import { expandWellKnown } from './well-known-write.ts'
@@ -48,7 +49,7 @@ function fail(path: string, problem: string): never {
 
 function writeMessage(out: ProtobufOutput, type: MessageType, json: ExactJson, { path, depth }: FieldContext): void {
   if (depth > depthMax) fail(path, 'nested too deeply')
-  const encodeNested = (nestedType: MessageType, value: ExactJson) => messageBytes(nestedType, value, { path, depth: depth + 1 })
+  const encodeNested = (nestedType: MessageType, value: ExactJson) => encodeMessage(nestedType, value, { path, depth: depth + 1 })
   // Well-known types have JSON forms of their own. For example, a Timestamp is a string, which expands to `seconds` and `nanos`.
   const fields = withFieldPath(path, () => expandWellKnown(type, json, encodeNested))
   if (!(fields instanceof Map)) return fail(path, `${abbreviateJson(json)} is not an object`)
@@ -78,7 +79,7 @@ function sortByFieldNumber(type: MessageType, fields: ReadonlyMap<string, ExactJ
 /** Equal numbers are tested first, because the difference of two infinities is NaN. */
 const compareNumbers = (left: number, right: number): number => (left === right ? 0 : left - right)
 
-function messageBytes(type: MessageType, json: ExactJson, context: FieldContext): Uint8Array {
+function encodeMessage(type: MessageType, json: ExactJson, context: FieldContext): Uint8Array {
   const out = new ProtobufOutput()
   writeMessage(out, type, json, context)
   return out.written()
@@ -179,9 +180,9 @@ function writeValue(out: ProtobufOutput, field: FieldType, json: ExactJson, cont
 
 function writeUntagged(out: ProtobufOutput, { type, wireType }: FieldType, json: ExactJson, { path, depth }: FieldContext): void {
   if (typeof type === 'string') return withFieldPath(path, () => writeScalar(out, type, json))
-  if (type.kind === 'enum') return withFieldPath(path, () => out.varint(BigInt.asUintN(64, BigInt(enumNumber(type, json)))))
+  if (type.kind === 'enum') return withFieldPath(path, () => out.varint(BigInt.asUintN(64, BigInt(parseEnumNumber(type, json)))))
   if (type.kind === 'missing') return fail(path, `no file defines its type ${type.name}`)
-  const bytes = messageBytes(type, json, { path, depth: depth + 1 })
+  const bytes = encodeMessage(type, json, { path, depth: depth + 1 })
   // A group is delimited by its tags, whereas any other message gets a length prefix.
   return wireType === wireTypes.startGroup ? out.raw(bytes) : out.sized(bytes)
 }
@@ -263,7 +264,7 @@ function parseBytes(json: ExactJson): Buffer {
 }
 
 /** Reads an enum value by name, or by a 32-bit number. */
-function enumNumber({ numbers, fullName }: EnumType, json: ExactJson): number {
+function parseEnumNumber({ numbers, fullName }: EnumType, json: ExactJson): number {
   if (json === null && fullName === nullValueName) return 0
   const number = typeof json === 'string' ? numbers.get(json) : json
   if (typeof number === 'number' && Number.isInteger(number) && number >= -(2 ** 31) && number < 2 ** 31) return number

@@ -14,7 +14,7 @@ export type UsualFormat =
 
 type SchemaType = 'AVRO' | 'PROTOBUF' | 'JSON'
 
-/** What one key or value is, judged on its own. */
+/** What one *part*, a key or a value, is on its own. A `broken` part looks like JSON or has a schema id, but cannot be decoded. */
 export type PartClass =
   | { readonly kind: 'json' | 'broken-json' | 'broken-framed' | 'other' }
   | { readonly kind: 'framed'; readonly type: SchemaType; readonly subject: string | undefined }

@@ -7,7 +7,10 @@ import type { LocalState } from './cluster-state.ts'
 
 const listedLossesMax = 10
 
-/** Reports what the local brokers found missing at their start, and the committed records that they had to truncate. */
+/**
+ * Returns findings (`Draft`) about the records that the local brokers found missing at their start, and about the committed records that
+ * they had to truncate.
+ */
 export function findLostRecords({ brokers }: Pick<LocalState, 'brokers'>): Draft[] {
   const losses = brokers.flatMap(broker => broker.lostRecords ?? [])
   // Truncated records were saved in the directory `keptIn`. Missing records are gone.

@@ -1,3 +1,5 @@
+// Finds and describes the members that still belong to a group, but have stopped sending heartbeats. It relies on `clientActivity`: the
+// requests and connections that the brokers have observed. A `Draft` is a finding for the user, before its final formatting.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import type { MemberContext, GroupContext, MemberActivity } from './group-context.ts'
@@ -12,6 +14,7 @@ import { formatList } from '../../../shared/text/lists.ts'
 export interface Absence {
   readonly consumer: MemberContext
   readonly activity: MemberActivity
+  /** `gone`: it has disconnected. `silent`: its connection is still open. */
   readonly how: 'gone' | 'silent'
   readonly sinceMs: number
 }
@@ -19,55 +22,59 @@ export interface Absence {
 /** Client libraries reconnect within a second. */
 const reconnectedWithinMs = 2_500
 const silentMinMs = 10_000
-/** The session timeout to assume until two heartbeats have been seen. Kafka advises a heartbeat interval of at most a third of it. */
+/** The session timeout to assume if the member's own is unknown. */
 const usualSessionMs = 45_000
 
 export const findSessionEndMs = ({ member }: MemberActivity): number | null =>
   member.sessionTimeoutMs === null ? null : member.lastMs + member.sessionTimeoutMs
 
 export function findAbsentMembers({ members, clientActivity, progress, nowMs }: GroupContext): Absence[] {
-  // If the offsets are much older than the client activity, the computer was asleep and the members could not send anything.
+  // `nowMs` is when the group's offsets were sampled. If the client activity is much newer, the computer has been asleep in between, and
+  // the members could not send anything.
   if (clientActivity === undefined || clientActivity.asOfMs - nowMs > silentMinMs) return []
   return members.flatMap((consumer): Absence[] => {
     const { activity } = consumer
+    // `end` is set if the member has left the group or was expelled.
     if (activity === undefined || activity.member.end !== null) return []
-    const { disconnectedMs, heartbeatIntervalMs, joiningSinceMs, lastMs, sessionTimeoutMs } = activity.member
-    const limitMs = Math.max(
-      silentMinMs,
-      heartbeatIntervalMs === null ? (sessionTimeoutMs ?? usualSessionMs) / 2 : 2.5 * heartbeatIntervalMs,
-    )
-    // A member whose coordinator has changed or restarted needs time to find it again.
-    const watchedMs =
-      clientActivity.asOfMs -
-      Math.max(
-        clientActivity.sinceMs,
-        clientActivity.resumedMs,
-        progress.watchedSinceMs === progress.startedMs ? 0 : progress.watchedSinceMs,
-      )
-    const isSilent = Math.min(clientActivity.asOfMs - lastMs, watchedMs) >= limitMs
-    if (disconnectedMs === null)
-      return isSilent && joiningSinceMs === null ? [{ consumer, activity, how: 'silent', sinceMs: lastMs }] : []
-    const isGone = clientActivity.asOfMs - disconnectedMs >= reconnectedWithinMs && (isSilent || hasClosedAll(activity))
+    const { disconnectedMs, joiningSinceMs, lastMs } = activity.member
+    // Silence only counts since the observation began, the computer woke up, or the sampling was last interrupted. A change of the
+    // coordinator is such an interruption, because a member needs time to find the new one.
+    const lastInterruptionMs = progress.watchedSinceMs === progress.startedMs ? 0 : progress.watchedSinceMs
+    const silentSinceMs = Math.max(lastMs, clientActivity.sinceMs, clientActivity.resumedMs, lastInterruptionMs)
+    const isSilent = clientActivity.asOfMs - silentSinceMs >= computeSilenceLimitMs(activity.member)
+    // A member that is waiting for the others in a rebalance is expected to be silent.
+    const isJoining = joiningSinceMs !== null
+    if (disconnectedMs === null) return isSilent && !isJoining ? [{ consumer, activity, how: 'silent', sinceMs: lastMs }] : []
+    const isGone = clientActivity.asOfMs - disconnectedMs >= reconnectedWithinMs && (isSilent || hasClosedConnections(activity))
     return isGone ? [{ consumer, activity, how: 'gone', sinceMs: disconnectedMs }] : []
   })
 }
 
-/** Several applications may share a client id. In that case, check the connections that fetched the member's partitions. */
-function hasClosedAll({ client, member, position }: MemberActivity): boolean {
-  const positions = (member.assigned ?? []).flatMap(it => position(it) ?? [])
+/** A member is silent after 2.5 heartbeat intervals. Until that interval has been measured, half of the session timeout is used. */
+function computeSilenceLimitMs({ heartbeatIntervalMs, sessionTimeoutMs }: MemberActivity['member']): number {
+  const limitMs = heartbeatIntervalMs === null ? (sessionTimeoutMs ?? usualSessionMs) / 2 : 2.5 * heartbeatIntervalMs
+  return Math.max(silentMinMs, limitMs)
+}
+
+/**
+ * Whether the member's application has closed its connections. Several applications may share a client id, so it is enough if the
+ * connections that fetched the member's partitions are closed.
+ */
+function hasClosedConnections({ client, member, position: findFetchPosition }: MemberActivity): boolean {
+  const positions = (member.assigned ?? []).flatMap(it => findFetchPosition(it) ?? [])
   return (client?.connections ?? 0) === 0 || (positions.length > 0 && positions.every(it => !it.isConnected))
 }
 
 /** Returns one draft for the members that are gone, and one for those that are silent. */
 export const describeAbsences = (context: GroupContext, absences: readonly Absence[]): Draft[] =>
-  [...groupedBy(absences, it => it.how).values()].map(same =>
-    describeAbsence(context, same, absences.length < context.members.length),
+  [...groupedBy(absences, it => it.how).values()].map(absencesOfKind =>
+    describeAbsence(context, absencesOfKind, absences.length < context.members.length),
   )
 
 function describeAbsence(context: GroupContext, absences: readonly Absence[], hasOtherMembers: boolean): Draft {
   const { activity, how, sinceMs } = absences[0] as Absence
   const members = absences.map(it => it.consumer)
-  const who = nameOrCount(
+  const subject = nameOrCount(
     members.map(it => it.name),
     'member',
   )
@@ -81,7 +88,7 @@ function describeAbsence(context: GroupContext, absences: readonly Absence[], ha
       id: 'member-silent',
       level: 'risk',
       harmless: 'This is harmless if the process is paused in a debugger.',
-      sentence: `${who} of ${context.name} stopped sending heartbeats.`,
+      sentence: `${subject} of ${context.name} stopped sending heartbeats.`,
       evidence: `The last one came ${silence} ago, and the connection is still open. ${handover}`,
       cure: 'Check whether the process is blocked or has lost its network.',
     })
@@ -94,7 +101,7 @@ function describeAbsence(context: GroupContext, absences: readonly Absence[], ha
     harmless: isStreams
       ? 'Kafka Streams does this on purpose when it is closed.'
       : 'This is harmless if it was stopped on purpose.',
-    sentence: `${who} disconnected without leaving ${context.name}.`,
+    sentence: `${subject} disconnected without leaving ${context.name}.`,
     evidence: `The last heartbeat came ${silence} ago. ${handover}`,
     cure: isStreams
       ? 'To hand over its partitions at once, close it with CloseOptions that leave the group.'
@@ -104,17 +111,18 @@ function describeAbsence(context: GroupContext, absences: readonly Absence[], ha
   })
 }
 
-/** During a rebalance, the coordinator names no owners. */
-const namesOwnedBy = ({ consumer, activity }: Absence): string[] =>
+/** Prefers the assignment that was observed in the member's requests, because the coordinator reports none during a rebalance. */
+const listPartitionNames = ({ consumer, activity }: Absence): string[] =>
   activity.member.assigned?.map(it => partitionName(it.topic, it.partition)) ?? consumer.partitions.map(it => it.name)
 
+/** Says when the session will expire, and which partitions another member can then take over. */
 function describeHandover(
   { partitions }: GroupContext,
   absences: readonly Absence[],
   hasOtherMembers: boolean,
   nowMs: number,
 ): string {
-  const names = new Set(absences.flatMap(namesOwnedBy))
+  const names = new Set(absences.flatMap(listPartitionNames))
   const endMs = findSessionEndMs((absences[0] as Absence).activity)
   const when = endMs === null ? 'When the session expires,' : `In ${formatSeconds(endMs - nowMs)},`
   if (names.size === 0) return `${when} the coordinator will update the group.`

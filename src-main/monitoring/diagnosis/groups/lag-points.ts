@@ -19,7 +19,7 @@ export interface LagPoint {
   readonly total: LagTotal
 }
 
-/** Few applications commit less often than every five minutes. */
+/** Few applications commit less often than every five minutes. This adds a margin to that. */
 export const commitIntervalMaxMs = 330_000
 /** Kafka Connect commits every minute. Assumed until the samples show a whole commit interval. */
 export const assumedCommitIntervalMs = 65_000
@@ -59,10 +59,11 @@ function isGapAfter(point: LagPoint, nextAtMs: number): boolean {
 
 export const computeSpanMs = (points: readonly LagPoint[]): number => (points.at(-1)?.atMs ?? 0) - (points[0]?.atMs ?? 0)
 
+/** Returns the change of the lag in records per second. */
 export const computeSlope = (from: LagPoint, to: LagPoint): number =>
   ((to.records - from.records) * 1_000) / (to.atMs - from.atMs)
 
-/** Returns the longest time for which the group had a lag before it fell. With periodic commits, that is their interval. */
+/** Returns the longest time that the lag has risen before it fell. With periodic commits, that is their interval. */
 export function estimateCommitIntervalMs(points: readonly LagPoint[]): number {
   const fallCount = points.filter(it => it.lagDelta < 0).length
   let longestRiseMs = 0
@@ -77,7 +78,7 @@ export function estimateCommitIntervalMs(points: readonly LagPoint[]): number {
   return Math.min(estimateMs, commitIntervalMaxMs)
 }
 
-/** In records per second. Infinity if it is unknown, so that nothing is ruled out. */
+/** Returns the time-weighted average in records per second, or Infinity if it is unknown, so that callers assume the worst. */
 export function averageCommitRate(points: readonly LagPoint[]): number {
   let sum = 0
   let knownMs = 0
@@ -90,8 +91,8 @@ export function averageCommitRate(points: readonly LagPoint[]): number {
 }
 
 /**
- * The height of the largest sawtooth that fits between two samples. If the commit interval nearly divides the sampling interval, each
- * sample lands a little later after a commit than the previous one, and the samples form a straight line (aliasing).
+ * Returns by how many records the lag can rise and fall unseen between two samples. A trend within that range may be an illusion: if each
+ * sample happens to come a little later after a commit than the previous one, a steady sawtooth looks like a rising line (aliasing).
  */
 export const estimateHiddenAmplitude = (commitRate: number, samplingIntervalMs: number): number =>
   samplingIntervalMs < denseStepMaxMs ? 0 : (commitRate * Math.min(samplingIntervalMs, commitIntervalMaxMs)) / 1_000

@@ -2,10 +2,10 @@
 // so deeply nested that a value with all of its optional fields would be huge.
 import type { SampleValues } from './sample-values.ts'
 
-/** After this many records, messages or objects, a sample gets only those that its schema requires. */
-const optionalMax = 500
-/** A schema can require exponentially many values. */
-const requiredMax = 20_000
+/** Once a sample has this many containers (records, messages, objects or arrays), it gets only those that its schema requires. */
+const optionalContainersMax = 500
+/** Generation fails beyond this many containers, because a schema can require exponentially many. */
+const containersMax = 20_000
 
 export const infiniteRecursionReason = 'the schema has no finite value: it always contains itself'
 
@@ -15,7 +15,7 @@ export class Nesting {
   readonly #enclosingTypes: unknown[] = []
   /** How often a type may occur on that path. */
   readonly #repeatsMax: number
-  #count = 0
+  #containerCount = 0
 
   constructor(values: SampleValues) {
     // A sample with a fixed shape, such as an example, never nests a type in itself. One with a random shape may do so once.
@@ -25,13 +25,16 @@ export class Nesting {
 
   /** Counts a container, such as a record or an array. Returns false if it should be left out because the sample is large enough. */
   tryAddContainer(isOptional: boolean): boolean {
-    if (isOptional && this.#count >= optionalMax) return false
-    this.#count += 1
-    if (this.#count > requiredMax) throw new Error(`a value would have more than ${requiredMax} nested parts`)
+    if (isOptional && this.#containerCount >= optionalContainersMax) return false
+    this.#containerCount += 1
+    if (this.#containerCount > containersMax) throw new Error(`a value would have more than ${containersMax} nested parts`)
     return true
   }
 
-  /** Returns false if one of the types has already recurred too often. Otherwise `leave` must follow. */
+  /**
+   * Call this before generating a value, with the schema types that it is an instance of. Returns false if one of them already encloses
+   * the value too often. After true, the caller must call `leave` with the same types.
+   */
   tryEnter(types: readonly unknown[]): boolean {
     if (types.some(type => this.#enclosingTypes.filter(enclosing => enclosing === type).length >= this.#repeatsMax)) return false
     this.#enclosingTypes.push(...types)

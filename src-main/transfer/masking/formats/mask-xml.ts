@@ -28,7 +28,7 @@ const attributePattern = new RegExp(
 const declarationPattern =
   /^\uFEFF?(?:<\?xml(?:\s+(?:version|encoding|standalone)=["'](?:1\.\d|(?:utf|iso|windows)-[\d-]{1,7}|us-ascii|yes|no)["'])+\s*\?>)?/i
 
-/** The `depth` that is passed on for JSON inside of a text. */
+/** `maskText` also masks JSON within a text, and limits its nesting. This is the depth at which such JSON starts. */
 const fieldDepth = 1
 
 const entities: Readonly<Record<string, string>> = { lt: '<', gt: '>', amp: '&', quot: '"', apos: "'" }
@@ -85,7 +85,7 @@ interface XmlField {
   childCount: number
 }
 
-/** The root element is `node` itself, and its elements and attributes are fields. Returns undefined for XML that it cannot read. */
+/** Returns the masked XML, or undefined if it cannot be parsed. `node` is the field that the root element stands for. */
 export function maskXml(xml: string, node: FieldNode): string | undefined {
   const declaration = declarationPattern.exec(xml)?.[0] ?? ''
   const tokens = readTokens(xml.slice(declaration.length))
@@ -109,6 +109,7 @@ export function maskXml(xml: string, node: FieldNode): string | undefined {
   return result
 }
 
+/** Masks a text, a CDATA section or a comment. `maskText` returns undefined for text that is to stay. */
 function maskContent({ text, cdata, comment }: Token, node: FieldNode, depth: number): string {
   if (cdata !== undefined) return `<![CDATA[${maskText(cdata, node, depth) ?? cdata}]]>`
   if (comment !== undefined) return `<!--${maskEscapedText(comment, node.member('#comment'))}-->`
@@ -141,7 +142,7 @@ function enterField(parent: XmlField, writtenName: string, kind: FieldKind): Xml
   const localName = writtenName.slice(colonAt + 1)
   const { node, isNameData } = findChildNode(parent.node, localName)
   countField(parent, node, kind)
-  // A name that no rule or user has confirmed is later compared with the masked values of the record.
+  // Collect the names that no rule or user has confirmed as field names. One that equals a masked value of the record would reveal it.
   if (!node.isReviewed) node.tree.unreviewedNamesInRecord?.add(localName)
 
   const outputName = isNameData ? maskName(localName, parent.node) : localName
@@ -170,6 +171,7 @@ function countField(parent: XmlField, child: FieldNode, kind: FieldKind): void {
 
 /** Masks a name like the key of a map. A pseudonym that starts with a digit gets an underscore, because an XML name must not. */
 function maskName(localName: string, parent: FieldNode): string {
+  // `visitValue` returns the pseudonym, or undefined if the text is to stay.
   const pseudonym = parent.mapKey().visitValue(localName, 'text')
   return pseudonym === undefined ? localName : pseudonym.replace(/^\d/, '_$&')
 }

@@ -4,18 +4,18 @@ import { dashedUuidPattern } from './same-shape.ts'
 
 /** A hash or an ObjectId, with at least one letter. */
 const hashPattern = /^(?=.*[a-fA-F])[\da-fA-F]{24,128}$/
-/** At least as long as a span id, with at least one letter. */
+/** At least 16 digits, like a span id in tracing, with at least one letter. */
 const lowercaseIdPattern = /^(?=.*[a-f])[\da-f]{16,}$/
 /** In upper case, a letter must follow a digit, because an IBAN can consist of hexadecimal digits too. */
 const uppercaseIdPattern = /^(?=.*\d[A-F])[\dA-F]{16,}$/
 const hexIdPattern = new RegExp([hashPattern, lowercaseIdPattern, uppercaseIdPattern].map(pattern => pattern.source).join('|'))
 const hexIdCharsMin = 16
 
-/** UUIDs and long hexadecimal ids are never equal by chance, whatever their field is. */
+/** Whether the text is a UUID or a long hexadecimal id. Two such values are never equal by chance, even in different fields. */
 export const isHexId = (text: string): boolean =>
   text.length >= hexIdCharsMin && (dashedUuidPattern.test(text) || hexIdPattern.test(text))
 
-/** A UUID is recognized anywhere, and other ids between word boundaries or after `0x`. */
+/** Matches a UUID anywhere, or at least 16 hexadecimal digits that form a word of their own or follow `0x`. */
 const embeddedIdPattern = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|(?<=^|[^\da-z]|\b0x)[\da-f]{16,}(?![\da-z])/gi
 
 interface TextPiece {
@@ -47,6 +47,6 @@ export function suggestsHex(text: string): boolean {
 }
 
 const seatPattern = /^\d{1,2}[a-f]$/i
-/** `#1041` is more likely an order number, so a colour needs a letter. */
+/** `0x…`, or a colour such as `#ff8800`. The colour needs a letter, because `#1041` is more likely an order number. */
 const hexPrefixPattern = /^0x|^#.*[a-f]/i
 const letterAfterDigitPattern = /\d[a-f]/i

@@ -6,7 +6,10 @@ import styles from './picture.module.css'
 import { RecordTile } from './record-tile.tsx'
 import { texts } from './texts.ts'
 
-/** Renders rows of tiles. New tiles fade in, and existing ones slide to their new position. */
+/**
+ * Draws the state of a lab experiment as rows of tiles, such as partitions with their records, or members with their partitions.
+ * New tiles fade in, and existing ones slide to their new position.
+ */
 export function PictureView({ picture, connection }: { readonly picture: Picture; readonly connection: string | undefined }) {
   const element = useRef<HTMLDListElement>(null)
   useTileAnimation(element, picture)
@@ -31,9 +34,10 @@ export function PictureView({ picture, connection }: { readonly picture: Picture
   )
 }
 
+/** `name` identifies the tile across renders, for the animation. A tile that stands for a record is rendered as a `RecordTile`. */
 function Tile(props: { readonly name: string; readonly tile: PictureTile; readonly connection: string | undefined }) {
   const { name, tile, connection } = props
-  const attributes = { 'data-tile': name, 'data-tone': tile.tone, className: styles.tile, style: colourOf(tile) }
+  const attributes = { 'data-tile': name, 'data-tone': tile.tone, className: styles.tile, style: toColourVariables(tile) }
   const content = (
     <>
       {tile.text}
@@ -51,41 +55,42 @@ function Tile(props: { readonly name: string; readonly tile: PictureTile; readon
 
 /** Several tiles can have the same text, so duplicate keys are numbered. */
 function withKeys(tiles: readonly PictureTile[]) {
-  const seen = new Map<string, number>()
+  const countsByText = new Map<string, number>()
   return tiles.map(tile => {
-    const count = seen.get(tile.text) ?? 0
-    seen.set(tile.text, count + 1)
+    const count = countsByText.get(tile.text) ?? 0
+    countsByText.set(tile.text, count + 1)
     return { key: count === 0 ? tile.text : `${tile.text} (${count + 1})`, tile }
   })
 }
 
-const colourOf = ({ colour, tone }: PictureTile): CSSProperties =>
+const toColourVariables = ({ colour, tone }: PictureTile): CSSProperties =>
   ({
     ...(colour === undefined ? {} : { '--tile': partitionColour(colour) }),
     ...(tone === undefined ? {} : { '--edge': `var(--${tone})` }),
   }) as CSSProperties
 
-const moveMs = 450
+const animationMs = 450
 
 /** Whenever `dependency` changes, slides existing tiles to their new position and fades in new ones. */
 function useTileAnimation(element: RefObject<HTMLElement | null>, dependency: unknown): void {
-  const before = useRef<ReadonlyMap<string, DOMRect> | undefined>(undefined)
+  const previousRects = useRef<ReadonlyMap<string, DOMRect> | undefined>(undefined)
   useLayoutEffect(() => {
     const tiles = [...(element.current?.querySelectorAll<HTMLElement>('[data-tile]') ?? [])]
-    const now = new Map<string, DOMRect>()
+    const currentRects = new Map<string, DOMRect>()
     const isMotionReduced = prefersReducedMotion()
     for (const tile of tiles) {
       const name = tile.dataset['tile'] ?? ''
       const rect = tile.getBoundingClientRect()
-      now.set(name, rect)
-      if (!isMotionReduced) move(tile, before.current?.get(name), rect)
+      currentRects.set(name, rect)
+      if (!isMotionReduced) animateTile(tile, previousRects.current?.get(name), rect)
     }
-    before.current = now
+    previousRects.current = currentRects
   }, [element, dependency])
 }
 
-function move(tile: HTMLElement, from: DOMRect | undefined, to: DOMRect): void {
-  const timing = { duration: moveMs, easing: 'ease-out' }
+/** Fades in a tile that has no previous position, and slides one that has moved. */
+function animateTile(tile: HTMLElement, from: DOMRect | undefined, to: DOMRect): void {
+  const timing = { duration: animationMs, easing: 'ease-out' }
   if (from === undefined)
     tile.animate(
       [

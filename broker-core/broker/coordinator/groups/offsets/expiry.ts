@@ -1,5 +1,5 @@
 // Removes committed offsets that have expired or whose topic was deleted, and then the groups that are empty and have no offsets left.
-// The functions return *facts*, which are the records to write: here, tombstones. Ids such as OFF-05 refer to docs/rules.
+// The functions return *facts*, which are the records to write: here, tombstones.
 
 import { zeroUuid } from '../../../../kafka/base/bytes/uuid.ts'
 import type { ClassicGroup } from '../classic/classic-group.ts'
@@ -17,8 +17,8 @@ import type { StoredOffset } from './offset-store.ts'
 const expiredPerRunMax = 10_000
 
 /**
- * OFF-05: tombstones for expired offsets, and for groups that have nothing left. OFF-06: also for offsets of topics that were
- * deleted while no coordinator could record it.
+ * Writes tombstones for expired offsets and for groups that have nothing left (OFF-05). It also removes the offsets of topics that were
+ * deleted while no coordinator was running (OFF-06).
  */
 export function decideExpireOffsets(
   state: GroupsState,
@@ -32,21 +32,21 @@ export function decideExpireOffsets(
   }
   for (const group of state.groups.values()) {
     if (facts.length >= expiredPerRunMax) break
-    // SH-09: a share group does not expire. Its ledger, the list of partitions that have share state, only loses deleted topics.
+    // SH-09: a share group does not expire. Only deleted topics are removed from its ledger, the list of partitions with share state.
     if (group.type === 'share')
       facts.push(...removeDeletedTopicsFromLedger(group, topicId => metadata.topicById(topicId) === undefined))
-    else expireGroup(state, group, shouldRemove, facts)
+    else appendTombstones(facts, state, group, shouldRemove)
   }
   const timers = [expiryTimer(settings)]
   return { facts, replies: [], timers, effects: [] }
 }
 
 /** Adds to `facts` the tombstones for a group's offsets, and for the group itself if nothing is left of it. */
-function expireGroup(
+function appendTombstones(
+  facts: GroupFact[],
   state: GroupsState,
   group: Group,
   shouldRemove: (group: Group, topic: string, stored: StoredOffset) => boolean,
-  facts: GroupFact[],
 ): void {
   const { groupId } = group
   let keptOffsetCount = 0
@@ -76,7 +76,7 @@ function isExpired(group: Group, topic: string, stored: StoredOffset, nowMs: num
 function findRetentionStartMs(group: Group, topic: string, { commitTimestampMs }: StoredOffset): number | undefined {
   if (group.type === 'classic') return findClassicRetentionStartMs(group, topic, commitTimestampMs)
   if (group.members.size > 0) return maySubscribeTo(group, topic) ? undefined : commitTimestampMs
-  // When the last member leaves, that is the last change of the group's epoch and of its target assignment.
+  // The group's epoch and target assignment last changed when its last member left, so their time is when the group became empty.
   const emptySinceMs = group.type === 'streams' ? group.epochSinceMs : group.targetSinceMs
   return Math.max(emptySinceMs, commitTimestampMs)
 }

@@ -1,4 +1,4 @@
-// The assignor for share groups (SH-01 in docs/rules). Unlike in a consumer group, several members can have the same partition.
+// The assignor for share groups (SH-01). Unlike in a consumer group, several members can have the same partition.
 // Topics with the same subscribers form a *pool*, and each pool is balanced on its own.
 // Example: 5 members and 2 partitions. Each partition gets ceil(5 / 2) = 3 members, so that no member is idle. That makes 6
 // assignments: one member gets both partitions, and the other four get one each.

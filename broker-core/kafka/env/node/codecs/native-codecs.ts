@@ -12,9 +12,9 @@ import { compressLz4, decompressLz4 } from '../../lz4-frames.ts'
 import { warnOfFallback } from './fallback-warning.ts'
 import { loadWasmZstd } from './wasm-zstd.ts'
 
-const load = createRequire(import.meta.url)
+const requireModule = createRequire(import.meta.url)
 
-/** Its caller enforces the size limit. */
+/** A codec does not limit the size of what it decompresses. Its caller has to. */
 interface Codec {
   compress(bytes: Uint8Array): Uint8Array
   decompress(bytes: Uint8Array): Uint8Array
@@ -31,16 +31,17 @@ export interface ZstdCodec {
 /** Each function loads its module on first use. That costs a thread about 20 ms of CPU time, and most brokers need only one codec. */
 export interface Codecs {
   readonly crc32c: () => Crc32c
-  /** Raw blocks. */
+  /** Works on raw Snappy blocks, without framing. */
   readonly snappy: () => Codec
-  /** Frames. */
+  /** Works on the LZ4 frame format. */
   readonly lz4: () => Codec
   readonly zstd: () => ZstdCodec
 }
 
 export const fallbackCodecs: Codecs = {
   crc32c: once(() => {
-    const { buf } = load('crc-32/crc32c') as { buf: Crc32c }
+    const { buf } = requireModule('crc-32/crc32c') as { buf: Crc32c }
+    // The package returns a signed integer.
     return (bytes, seed) => buf(bytes, seed) >>> 0
   }),
   snappy: once(() => {
@@ -48,7 +49,7 @@ export const fallbackCodecs: Codecs = {
     return { compress: snappyCompressor(), decompress: bytes => uncompress(bytes, snappyBlockBytes(bytes)) }
   }),
   lz4: () => ({ compress: compressLz4, decompress: decompressLz4 }),
-  zstd: once(() => loadWasmZstd(load)),
+  zstd: once(() => loadWasmZstd(requireModule)),
 }
 
 export const fastestCodecs: Codecs = {
@@ -79,12 +80,13 @@ function adaptNativeZstd({ Decoder, Encoder }: typeof NodeZstd): ZstdCodec {
   }
 }
 
+/** Returns a function that loads the package `name` once and passes it to `adapt`, or uses the fallback if that fails. */
 function preferNative<T>(name: string, fallback: () => T, adapt: (module: never) => NoInfer<T>): () => T {
   return once(() => {
     try {
-      return adapt(load(name) as never)
+      return adapt(requireModule(name) as never)
     } catch {
-      // The loaders blame every failure on a bug in npm, so their message would mislead.
+      // The error is not shown, because these packages blame every failure to load on a bug in npm, which would mislead.
       warnOfFallback(name)
       return fallback()
     }

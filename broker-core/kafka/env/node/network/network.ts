@@ -1,3 +1,6 @@
+// Implements `Network` with Node's TCP and TLS sockets.
+// Node normally allocates a buffer for every read. To avoid that, a socket can *lend* its bytes: it reads into a reused buffer, so the
+// bytes are valid only until the data handler returns (`until-returned`), or until the connection's next read (`until-next`).
 import * as net from 'node:net'
 import {
   ipOf,
@@ -9,7 +12,7 @@ import {
   type SocketHandlers,
   type TlsOptions,
 } from '../../network.ts'
-import { addressTrials, noteAnswer } from './host-addresses.ts'
+import { addressTrials as addressFallbackOptions, noteAnswer as rememberWorkingAddress } from './host-addresses.ts'
 import { ipv6Loopback, listen, loopback } from './listen.ts'
 import { networkError } from './network-error.ts'
 import { reset, writeDirectly, writeToStream } from './socket-writes.ts'
@@ -17,34 +20,34 @@ import { namesToAskFor, startTls, type TlsAttempt } from '../security/tls-connec
 import { subjectText } from '../certificates/subject.ts'
 import { tlsServer } from '../security/tls-listen.ts'
 
-/** TCP and TLS of this machine. */
 export const nodeNetwork: Network = {
   async listen({ host, port }, onSocket, tls) {
     const accept = host === loopback ? (socket: Socket) => onSocket(asIpv4Client(socket)) : onSocket
-    const secured =
+    const secureServer =
       tls === undefined
         ? undefined
         : tlsServer(tls, socketOptions, socket => {
             const certificate = socket.getPeerX509Certificate()
+            // The server name (SNI) and the address that the client has connected to.
             const dialled = { serverName: socket.servername || undefined, localAddress: socket.localAddress ?? '' }
-            accept({ ...acceptedTlsSocket(socket), dialled, peerSubject: certificate && subjectText(certificate) })
+            accept({ ...wrapAcceptedTlsSocket(socket), dialled, peerSubject: certificate && subjectText(certificate) })
           })
-    const options = { ...socketOptions, pauseOnConnect: secured === undefined }
-    const server = secured?.server ?? net.createServer(options, socket => accept(acceptedSocket(socket)))
+    const options = { ...socketOptions, pauseOnConnect: secureServer === undefined }
+    const server = secureServer?.server ?? net.createServer(options, socket => accept(wrapAcceptedSocket(socket)))
     const listener = await listen(server, host, port, options).catch((error: unknown) => {
       throw networkError(error)
     })
-    return secured === undefined ? listener : { ...listener, renew: secured.renew }
+    return secureServer === undefined ? listener : { ...listener, renew: secureServer.renew }
   },
   async connect(endpoint, { timeoutMs, tls, lendsBytes, advertised = endpoint }) {
     if (tls !== undefined)
-      return await securedByAnyName(advertised, tls, timeoutMs, () =>
-        Promise.resolve({ host: endpoint.host, port: endpoint.port, ...socketOptions, ...addressTrials(timeoutMs) }),
+      return await connectTls(advertised, tls, timeoutMs, () =>
+        Promise.resolve({ host: endpoint.host, port: endpoint.port, ...socketOptions, ...addressFallbackOptions(timeoutMs) }),
       )
-    const lending = lendsBytes === undefined ? undefined : lentReads(lendsBytes)
-    const socket = plainSocket(endpoint, timeoutMs, lending)
-    await connected(socket, 'connect', endpoint, timeoutMs)
-    return nodeSocket(socket, lending)
+    const lending = lendsBytes === undefined ? undefined : createLentReads(lendsBytes)
+    const socket = openPlainSocket(endpoint, timeoutMs, lending)
+    await waitUntilConnected(socket, 'connect', endpoint, timeoutMs)
+    return wrapSocket(socket, lending)
   },
 }
 
@@ -53,65 +56,76 @@ export type Dial = (endpoint: Endpoint, timeoutMs: number) => Promise<net.Socket
 
 /** Connects with `dial`, and speaks TLS over its streams. */
 export const dialledNetwork = (dial: Dial): Network => ({
-  listen: (...given) => nodeNetwork.listen(...given),
+  listen: (...args) => nodeNetwork.listen(...args),
   async connect(endpoint, { timeoutMs, tls, advertised = endpoint }) {
-    if (tls === undefined) return nodeSocket(await dial(endpoint, timeoutMs))
-    return await securedByAnyName(advertised, tls, timeoutMs, async () => ({ socket: await dial(endpoint, timeoutMs) }))
+    if (tls === undefined) return wrapSocket(await dial(endpoint, timeoutMs))
+    return await connectTls(advertised, tls, timeoutMs, async () => ({ socket: await dial(endpoint, timeoutMs) }))
   },
 })
 
-/** What a TLS connection runs on, as options of `tls.connect`: an address, or an open socket. Called for each attempt. */
-type Carrier = () => Promise<object>
+/** Returns the options of `tls.connect` that choose the transport: an address, or an open socket. It is called for each attempt. */
+type OpenTransport = () => Promise<object>
 
-async function securedByAnyName(peer: Endpoint, options: TlsOptions, timeoutMs: number, carrier: Carrier): Promise<Socket> {
+/** Connects with TLS, trying each possible server name (SNI) in turn. If none works, it throws the first error. */
+async function connectTls(peer: Endpoint, options: TlsOptions, timeoutMs: number, openTransport: OpenTransport): Promise<Socket> {
   let failure: unknown
   for (const name of namesToAskFor(peer.host, options.serverName)) {
     try {
-      return await secured(await startTls(peer, options, name, carrier), peer, timeoutMs)
+      return await completeHandshake(await startTls(peer, options, name, openTransport), peer, timeoutMs)
     } catch (error) {
-      if (!isAboutName(error)) throw error
+      if (!mayBeWrongServerName(error)) throw error
       failure ??= error
     }
   }
   throw failure
 }
 
-/** With other certificates, or none, the peer may also be expected under another name. */
-const isAboutName = (error: unknown): boolean => error instanceof NetworkError && (error.kind === 'tls' || error.kind === 'reset')
+/** A peer that does not know the server name may present the wrong certificate or reset the connection, so another name may work. */
+const mayBeWrongServerName = (error: unknown): boolean =>
+  error instanceof NetworkError && (error.kind === 'tls' || error.kind === 'reset')
 
-async function secured(attempt: TlsAttempt, endpoint: Endpoint, timeoutMs: number): Promise<Socket> {
-  await connected(attempt.socket, 'secureConnect', endpoint, timeoutMs).catch(error => {
-    throw duringHandshake(error, endpoint)
+async function completeHandshake(attempt: TlsAttempt, endpoint: Endpoint, timeoutMs: number): Promise<Socket> {
+  await waitUntilConnected(attempt.socket, 'secureConnect', endpoint, timeoutMs).catch(error => {
+    throw explainHandshakeError(error, endpoint)
   })
+  // The handshake also completes if the peer's certificate cannot be trusted.
   const failure = attempt.failureOf()
-  if (failure === undefined) return nodeSocket(attempt.socket)
+  if (failure === undefined) return wrapSocket(attempt.socket)
   attempt.socket.destroy()
   throw failure
 }
 
-/** A server that receives TLS and expects something else often just closes the connection. */
-function duringHandshake(error: NetworkError, { host, port }: Endpoint): NetworkError {
-  if (error.kind !== 'reset')
-    return error.kind === 'tls' ? new NetworkError('tls', `${host}:${port}: ${error.detail}`, error) : error
+/** Adds the address to a handshake error. A reset gets a hint, because a plaintext port often just closes a TLS connection. */
+function explainHandshakeError(error: NetworkError, { host, port }: Endpoint): NetworkError {
+  if (error.kind === 'tls') return new NetworkError('tls', `${host}:${port}: ${error.detail}`, error)
+  if (error.kind !== 'reset') return error
   return new NetworkError(
     'reset',
     `${host}:${port} ended the connection during the TLS handshake; a port that speaks plain text does that`,
   )
 }
 
-/** Resolves with the event. Rejects with NetworkError and destroys the socket. */
-function connected(socket: net.Socket, event: 'connect' | 'secureConnect', endpoint: Endpoint, timeoutMs: number): Promise<void> {
+/** Resolves when the socket emits `event`. On failure, it destroys the socket and rejects with NetworkError. */
+function waitUntilConnected(
+  socket: net.Socket,
+  event: 'connect' | 'secureConnect',
+  endpoint: Endpoint,
+  timeoutMs: number,
+): Promise<void> {
   return new Promise((resolve, reject) => {
-    const where = `${endpoint.host}:${endpoint.port}`
-    const timer = setTimeout(() => fail(new NetworkError('timeout', `${where}: no connection within ${timeoutMs} ms`)), timeoutMs)
+    const address = `${endpoint.host}:${endpoint.port}`
+    const timer = setTimeout(
+      () => fail(new NetworkError('timeout', `${address}: no connection within ${timeoutMs} ms`)),
+      timeoutMs,
+    )
     const onError = (error: Error): void => fail(networkError(error))
-    const onClose = (): void => fail(new NetworkError('reset', `${where}: closed while connecting`))
+    const onClose = (): void => fail(new NetworkError('reset', `${address}: closed while connecting`))
     function fail(error: NetworkError): void {
-      settle()
+      stopWaiting()
       socket.destroy()
       reject(error)
     }
-    function settle(): void {
+    function stopWaiting(): void {
       clearTimeout(timer)
       socket.off('error', onError).off('close', onClose)
     }
@@ -119,16 +133,16 @@ function connected(socket: net.Socket, event: 'connect' | 'secureConnect', endpo
     socket.on('error', () => {})
     socket.on('error', onError).on('close', onClose)
     socket.once(event, () => {
-      settle()
-      noteAnswer(endpoint.host, socket.remoteAddress)
+      stopWaiting()
+      rememberWorkingAddress(endpoint.host, socket.remoteAddress)
       resolve()
     })
   })
 }
 
-function plainSocket({ host, port }: Endpoint, timeoutMs: number, lending: LentReads | undefined): net.Socket {
+function openPlainSocket({ host, port }: Endpoint, timeoutMs: number, lending: LentReads | undefined): net.Socket {
   const reads = lending === undefined ? {} : { onread: lending.onread }
-  return net.connect({ host, port, ...socketOptions, ...addressTrials(timeoutMs), ...reads })
+  return net.connect({ host, port, ...socketOptions, ...addressFallbackOptions(timeoutMs), ...reads })
 }
 
 /**
@@ -158,17 +172,19 @@ interface WithHandle {
   _handle?: { readonly fd?: number; useUserBuffer?(buffer: Uint8Array): void } | null
 }
 
-/** All reads go into one buffer, which is passed to `take`. */
+/** Makes a socket lend its bytes. `onread` is Node's option for reading into one buffer, and it passes each read to `take`. */
 interface LentReads {
   readonly onread: net.OnReadOpts
+  /** Does nothing until `wrapSocket` replaces it with the data handler. */
   take(bytes: Uint8Array): void
 }
 
-/** Each read is handled before the next one begins, on whatever connection. */
+/** All `until-returned` connections can share one buffer, because each read is handled before the next one begins. */
 let sharedReadBuffer: ArrayBuffer | undefined
 
-function lentReads(until: LendsBytes): LentReads {
-  const buffer = until === 'until-next' ? new ArrayBuffer(highWaterBytes) : (sharedReadBuffer ??= new ArrayBuffer(highWaterBytes))
+function createLentReads(lendingPeriod: LendsBytes): LentReads {
+  const buffer =
+    lendingPeriod === 'until-next' ? new ArrayBuffer(highWaterBytes) : (sharedReadBuffer ??= new ArrayBuffer(highWaterBytes))
   const lent: LentReads = {
     onread: {
       buffer: new Uint8Array(buffer),
@@ -183,39 +199,39 @@ function lentReads(until: LendsBytes): LentReads {
 }
 
 /**
- * Wraps a plain connection that a server accepted with `pauseOnConnect`. Node takes a buffer for reads only when a socket is made, so the
- * handle moves to a new one.
+ * Wraps a plain connection that a server accepted with `pauseOnConnect`. Node accepts `onread` only when a socket is created, so the
+ * handle is moved to a new socket.
  */
-function acceptedSocket(accepted: net.Socket): Socket {
+function wrapAcceptedSocket(accepted: net.Socket): Socket {
   const handle = (accepted as WithHandle)._handle
-  if (typeof handle?.fd !== 'number' || 'bun' in process.versions || 'deno' in process.versions)
-    return nodeSocket(accepted.resume())
+  const canMoveHandle = typeof handle?.fd === 'number' && !('bun' in process.versions || 'deno' in process.versions)
+  if (!canMoveHandle) return wrapSocket(accepted.resume())
   ;(accepted as WithHandle)._handle = null
   accepted.destroy()
-  const lending = lentReads('until-returned')
+  const lending = createLentReads('until-returned')
   const options = { handle, onread: lending.onread, highWaterMark: highWaterBytes, readable: true, writable: true }
-  return borrowing(nodeSocket(new net.Socket(options), lending))
+  return copyUnlessBorrowed(wrapSocket(new net.Socket(options), lending))
 }
 
 /**
  * Wraps a TLS connection when its handshake ends. librdkafka sends about one TLS record for each message, and Node's stream would allocate
- * memory for each. Node has `onread` for TLS clients only, so this sets what that option sets.
+ * memory for each. Node supports `onread` only for TLS clients, so this sets the socket's private symbols as that option would.
  */
-function acceptedTlsSocket(accepted: net.Socket): Socket {
+function wrapAcceptedTlsSocket(accepted: net.Socket): Socket {
   const handle = (accepted as WithHandle)._handle
-  const [buffer, callback] = ['kBuffer', 'kBufferCb'].map(name =>
+  const [bufferKey, callbackKey] = ['kBuffer', 'kBufferCb'].map(name =>
     Object.getOwnPropertySymbols(accepted).find(({ description }) => description === name),
   )
-  if (handle?.useUserBuffer === undefined || buffer === undefined || callback === undefined || accepted.readableLength > 0)
-    return nodeSocket(accepted)
-  const lending = lentReads('until-returned')
-  Object.assign(accepted, { [buffer]: lending.onread.buffer, [callback]: lending.onread.callback })
+  if (handle?.useUserBuffer === undefined || bufferKey === undefined || callbackKey === undefined || accepted.readableLength > 0)
+    return wrapSocket(accepted)
+  const lending = createLentReads('until-returned')
+  Object.assign(accepted, { [bufferKey]: lending.onread.buffer, [callbackKey]: lending.onread.callback })
   handle.useUserBuffer(lending.onread.buffer as Uint8Array)
-  return borrowing(nodeSocket(accepted, lending))
+  return copyUnlessBorrowed(wrapSocket(accepted, lending))
 }
 
-/** Copies the bytes for handlers that do not borrow them. */
-function borrowing(socket: Socket): Socket {
+/** Gives handlers a copy of the lent bytes, unless they declare with `borrowsBytes` that they don't keep them. */
+function copyUnlessBorrowed(socket: Socket): Socket {
   return {
     ...socket,
     setHandlers: handlers =>
@@ -229,10 +245,10 @@ function borrowing(socket: Socket): Socket {
  * Wraps a connected socket. Handlers must be set in the same turn of the event loop, since bytes may arrive afterwards. After the
  * socket is closed, `write` ignores its bytes.
  */
-function nodeSocket(socket: net.Socket, lending?: LentReads): Socket {
+function wrapSocket(socket: net.Socket, lending?: LentReads): Socket {
   let failure = socket.errored ? networkError(socket.errored) : undefined
   socket.on('error', error => (failure ??= networkError(error)))
-  // Windows has no descriptors for sockets, and TLS must see the bytes first.
+  // Writing directly to the file descriptor is faster than Node's stream. It is -1 where that is impossible: with TLS, and on Windows.
   const descriptor = 'encrypted' in socket ? -1 : ((socket as WithHandle)._handle?.fd ?? -1)
   return {
     remoteAddress: `${socket.remoteAddress ?? ''}:${socket.remotePort ?? ''}`,
@@ -240,13 +256,13 @@ function nodeSocket(socket: net.Socket, lending?: LentReads): Socket {
     setHandlers(handlers) {
       if (lending === undefined) socket.on('data', bytes => handlers.data(bytes))
       else lending.take = bytes => handlers.data(bytes)
-      attach(socket, handlers, () => failure)
+      attachDrainAndClose(socket, handlers, () => failure)
     },
-    write(chunks, sent) {
+    write(chunks, onSent) {
       if (!socket.writable) return false
-      const rest = descriptor >= 0 && socket.writableLength === 0 ? writeDirectly(descriptor, chunks) : chunks
-      if (rest.length > 0) writeToStream(socket, rest, sent && (() => sent(chunks)))
-      else sent?.(chunks)
+      const unwrittenChunks = descriptor >= 0 && socket.writableLength === 0 ? writeDirectly(descriptor, chunks) : chunks
+      if (unwrittenChunks.length > 0) writeToStream(socket, unwrittenChunks, onSent && (() => onSent(chunks)))
+      else onSent?.(chunks)
       return socket.writableLength <= highWaterBytes
     },
     bufferedBytes: () => socket.writableLength,
@@ -266,8 +282,8 @@ function nodeSocket(socket: net.Socket, lending?: LentReads): Socket {
   }
 }
 
-function attach(socket: net.Socket, handlers: SocketHandlers, failure: () => NetworkError | undefined): void {
+function attachDrainAndClose(socket: net.Socket, handlers: SocketHandlers, getFailure: () => NetworkError | undefined): void {
   socket.on('drain', () => handlers.drained())
-  if (socket.closed) handlers.closed(failure())
-  else socket.on('close', () => handlers.closed(failure()))
+  if (socket.closed) handlers.closed(getFailure())
+  else socket.on('close', () => handlers.closed(getFailure()))
 }
