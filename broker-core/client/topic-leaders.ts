@@ -1,8 +1,9 @@
 import { KafkaClientError } from './client-error.ts'
 import type { KafkaClient } from './kafka-client.ts'
 
+/** The latest lookup of a topic's metadata. */
 interface Lookup {
-  /** Infinity while the request is running. */
+  /** When the next lookup is due. Infinity while this one is still running. */
   untilMs: number
 }
 
@@ -15,12 +16,12 @@ export interface LeaderCallbacks {
   readonly onError: (topic: string, error: KafkaClientError) => void
 }
 
-/** Knows the leaders of partitions. Looks up a topic again when its metadata is old or a broker has refused a request. */
+/** Finds the leaders of partitions without waiting. A topic is looked up in the background when its metadata is old or stale. */
 export class TopicLeaders {
   readonly #client: KafkaClient
   readonly #callbacks: LeaderCallbacks
-  readonly #topics = new Map<string, Lookup>()
-  readonly #stale = new Set<string>()
+  readonly #lookups = new Map<string, Lookup>()
+  readonly #staleTopics = new Set<string>()
 
   constructor(client: KafkaClient, callbacks: LeaderCallbacks) {
     this.#client = client
@@ -28,41 +29,44 @@ export class TopicLeaders {
   }
 
   /**
-   * Called when a broker has refused a request or cannot be reached. The topic is looked up before anything else is sent to its
+   * Called when a broker has rejected a request or cannot be reached. The topic is looked up before anything else is sent to its
    * partitions.
    */
   markStale(topic: string): void {
-    this.#stale.add(topic)
-    const known = this.#topics.get(topic)
-    if (known !== undefined && known.untilMs !== Number.POSITIVE_INFINITY) known.untilMs = 0
+    this.#staleTopics.add(topic)
+    const lookup = this.#lookups.get(topic)
+    const hasFinished = lookup !== undefined && lookup.untilMs !== Number.POSITIVE_INFINITY
+    // This makes the next lookup due at once.
+    if (hasFinished) lookup.untilMs = 0
   }
 
-  /** Undefined while the leader is being looked up. */
+  /** Returns the cached leader, or undefined if there is none or the topic is stale. Starts a lookup if one is due. */
   leaderOf(topic: string, partition: number, nowMs: number): number | undefined {
-    const known = this.#topics.get(topic)
-    if (known === undefined || known.untilMs <= nowMs) void this.#lookUp(topic)
-    if (this.#stale.has(topic)) return undefined
+    const lookup = this.#lookups.get(topic)
+    if (lookup === undefined || lookup.untilMs <= nowMs) void this.#lookUp(topic)
+    if (this.#staleTopics.has(topic)) return undefined
     const leaderId = this.#client.cluster().topics.get(topic)?.partitions[partition]?.leaderId ?? -1
     return leaderId < 0 ? undefined : leaderId
   }
 
   async #lookUp(topic: string): Promise<void> {
-    const lookUp: Lookup = { untilMs: Number.POSITIVE_INFINITY }
-    this.#topics.set(topic, lookUp)
-    let ageMs = this.#client.settings.metadataMaxAgeMs
+    const lookup: Lookup = { untilMs: Number.POSITIVE_INFINITY }
+    this.#lookups.set(topic, lookup)
+    let validForMs = this.#client.settings.metadataMaxAgeMs
     try {
       const { partitions } = await this.#client.topic(topic)
-      this.#stale.delete(topic)
+      this.#staleTopics.delete(topic)
       if (partitions.some(it => it.leaderId < 0)) {
+        // This marks the client's metadata as stale, so that the next lookup requests it again.
         this.#client.noteFailure(new KafkaClientError('LEADER_NOT_AVAILABLE', { topic }))
-        ageMs = retryAfterMs
+        validForMs = retryAfterMs
       }
     } catch (error) {
-      ageMs = retryAfterMs
+      validForMs = retryAfterMs
       if (error instanceof KafkaClientError && !['CLOSED', 'CANCELLED'].includes(error.code))
         this.#callbacks.onError(topic, error)
     }
-    lookUp.untilMs = this.#client.env.clock.monotonicMs() + ageMs
+    lookup.untilMs = this.#client.env.clock.monotonicMs() + validForMs
     this.#callbacks.changed()
   }
 }

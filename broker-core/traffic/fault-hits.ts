@@ -21,21 +21,24 @@ const rowsMax = 2_000
 
 export const replacesResponse = (fault: Fault): boolean => ['error', 'lose', 'silent'].includes(kindOf(fault))
 
+/** Counts the requests that injected faults have hit, in one table row per client, API and fault. */
 export class FaultHitTracker {
   readonly table = new ActivityTable<Omit<FaultHits, 'count'> & { readonly tally: Tally; lastMs: number }>(rowsMax)
 
+  /** Lists the rows with their counts. `scope` selects the recent hits or all of them. */
   activity(scope: Scope, nowMs: number): FaultHits[] {
     return this.table.rows(scope, nowMs).map(({ tally, ...row }) => ({ ...row, count: tally.count(scope, nowMs) }))
   }
 
-  hit(client: Client, api: string, fault: Fault, lastMs: number): void {
+  /** Counts one request that the fault has hit. */
+  hit(client: Client, api: string, fault: Fault, nowMs: number): void {
     const description = truncateText(describeFault(fault))
     const key = `${client.id} ${api} ${description}`
     const effect = { error: fault.error ?? null, topic: fault.topic ?? null, replacesResponse: replacesResponse(fault) }
     const row =
       this.table.get(key) ??
-      this.table.add(key, { client: client.identity.key, api, description, ...effect, tally: new Tally(), lastMs })
-    row.lastMs = lastMs
-    row.tally.add(lastMs)
+      this.table.add(key, { client: client.identity.key, api, description, ...effect, tally: new Tally(), lastMs: nowMs })
+    row.lastMs = nowMs
+    row.tally.add(nowMs)
   }
 }

@@ -1,6 +1,7 @@
+// Serves the desktop app's UI to its Electron windows, and connects each window's page to the main process through a message port.
 import { protocol, MessageChannelMain, ipcMain, type MessagePortMain, type WebFrameMain } from 'electron'
 import { pageHeaders, readStaticFile } from '../api/web/static-files.ts'
-import { valueOf } from '../contract/encoded-json.ts'
+import { valueOf as decodeIfEncoded } from '../contract/encoded-json.ts'
 import { portGreeting, type Port, type ToWindow } from '../contract/messages.ts'
 import { manualFolder, manualIndex } from '../shared/wording/manual-links.ts'
 
@@ -10,7 +11,7 @@ export function providePorts(onPort: (port: Port<unknown, ToWindow>) => void): v
     const frame = event.senderFrame
     if (frame === null || !isTrusted(frame)) return
     const { port1, port2 } = new MessageChannelMain()
-    onPort(messagePort(port1))
+    onPort(wrapPort(port1))
     frame.postMessage(portGreeting, null, [port2])
   })
 }
@@ -21,18 +22,19 @@ const isTrusted = (frame: WebFrameMain): boolean => frame.parent === null && isO
  * Wraps an Electron port. `onClose` is called whichever side closes it. The port is started after its listener is set, so that no
  * message is lost.
  */
-function messagePort(port: MessagePortMain): Port<unknown, ToWindow> {
-  const onClosed = new Set<() => void>()
+function wrapPort(port: MessagePortMain): Port<unknown, ToWindow> {
+  const closeListeners = new Set<() => void>()
   let isClosed = false
   const notifyClosed = () => {
     if (isClosed) return
     isClosed = true
-    for (const listener of onClosed) listener()
+    for (const listener of closeListeners) listener()
   }
   port.once('close', notifyClosed)
   return {
     send(message) {
-      if (!isClosed) port.postMessage('value' in message ? { ...message, value: valueOf(message.value) } : message)
+      // A worker may have encoded a response's value as JSON text already, but the window expects objects.
+      if (!isClosed) port.postMessage('value' in message ? { ...message, value: decodeIfEncoded(message.value) } : message)
     },
     onMessage(listener) {
       port.on('message', event => {
@@ -40,11 +42,12 @@ function messagePort(port: MessagePortMain): Port<unknown, ToWindow> {
       })
       port.start()
     },
-    onClose: listener => void onClosed.add(listener),
+    onClose: listener => void closeListeners.add(listener),
     close() {
       port.close()
       notifyClosed()
     },
+    // Electron does not report how much is buffered.
     bufferedBytes: () => 0,
   }
 }
@@ -61,14 +64,19 @@ export function servePage(root: string): void {
   protocol.handle('https', async request => {
     const url = new URL(request.url)
     const file = url.host === host && request.method === 'GET' ? await readStaticFile(root, url.pathname) : undefined
-    if (file === undefined) return new Response('There is no such file.', { status: 404, headers: pageHeaders(undefined) })
-    return new Response(file.bytes, { headers: { 'Content-Type': file.contentType, ...pageHeaders(undefined) } })
+    // Unlike the UI in a browser, this page needs no WebSocket in its content security policy.
+    const webSocketAddress = undefined
+    const headers = pageHeaders(webSocketAddress)
+    if (file === undefined) return new Response('There is no such file.', { status: 404, headers })
+    return new Response(file.bytes, { headers: { 'Content-Type': file.contentType, ...headers } })
   })
 }
 
+/** Only a window number and a hash may follow the page's address, as in `?window=2#/local/topic/orders`. */
+const pageSuffix = /^(\?window=\d{1,3})?(#|$)/
+
 /** True for our own page, the only one that may talk to the main process. */
-export const isOwnPage = (url: string): boolean =>
-  url.startsWith(pageAddress) && /^(\?window=\d{1,3})?(#|$)/.test(url.slice(pageAddress.length))
+export const isOwnPage = (url: string): boolean => url.startsWith(pageAddress) && pageSuffix.test(url.slice(pageAddress.length))
 
 export const manualAddress = `${pageAddress}${manualFolder}/${manualIndex}`
 

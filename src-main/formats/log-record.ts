@@ -6,7 +6,9 @@ export interface LogRecord {
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null
   readonly headers: readonly LogHeader[]
+  /** Null if the record is committed, or belongs to no transaction. */
   readonly transaction: 'aborted' | 'open' | null
+  /** The type of a control record, such as a transaction marker. Null for a data record. */
   readonly control: 'commit' | 'abort' | 'other' | null
   /** The header fields of the record's batch. */
   readonly batch?: BatchOrigin

@@ -5,10 +5,10 @@ import type { BytesChunk } from '../contract/views/records.ts'
 import { badInput, refused } from '../base/failures.ts'
 import { discardPath, retryWhileLocked } from '../base/files/file-operations.ts'
 
-const bytesMax = 1_073_741_824
+const uploadBytesMax = 1_073_741_824
 
 export interface UiFiles {
-  /** Writes a chunk of a file that was chosen in the UI, and returns the file's path. */
+  /** Writes a chunk of a file that was chosen in the UI, and returns the file's path. `from` is the chunk's position in the file. */
   upload(piece: ParsedOf<'transfer.upload'>): Promise<string>
   download(piece: ParsedOf<'transfer.download'>): Promise<BytesChunk>
 }
@@ -19,21 +19,24 @@ export interface UiFiles {
  */
 export function openUiFiles(dataDirectory: string): UiFiles {
   // The folder is deleted with all its content, so it needs a name that none of the user's folders has.
-  const uploads = join(dataDirectory, 'brokerbench-uploads')
-  const exports = join(dataDirectory, 'exports')
-  let isReady: Promise<unknown> | undefined
-  const prepare = async () => {
-    await discardPath(uploads, { recursive: true })
-    await mkdir(uploads, { recursive: true })
+  const uploadsFolder = join(dataDirectory, 'brokerbench-uploads')
+  const exportsFolder = join(dataDirectory, 'exports')
+  let preparation: Promise<unknown> | undefined
+  const clearUploads = async () => {
+    await discardPath(uploadsFolder, { recursive: true })
+    await mkdir(uploadsFolder, { recursive: true })
   }
   return {
     async upload({ name, from, content }) {
-      if (/[\\/\0]/.test(name) || /^\.\.?$/.test(name)) throw badInput('name must be a plain file name')
+      const isPlainName = !/[\\/\0]/.test(name) && name !== '.' && name !== '..'
+      if (!isPlainName) throw badInput('name must be a plain file name')
       const bytes = Buffer.from(content, 'base64')
-      if (from + bytes.length > bytesMax)
+      if (from + bytes.length > uploadBytesMax)
         throw refused('the file is larger than 1 GiB', 'Enter its path instead: files on this computer have no limit.')
-      await (isReady ??= prepare())
-      const path = join(uploads, name)
+      // The first upload clears the files of the previous run.
+      preparation ??= clearUploads()
+      await preparation
+      const path = join(uploadsFolder, name)
       const file = await retryWhileLocked(() => open(path, from === 0 ? 'w' : 'r+'))
       try {
         if ((await file.stat()).size !== from) throw badInput('the pieces of a file must follow each other')
@@ -44,11 +47,11 @@ export function openUiFiles(dataDirectory: string): UiFiles {
       return path
     },
     async download({ path, from, length }) {
-      const real = await realpath(path)
-      if (!real.startsWith(join(await realpath(exports), sep)))
+      const realPath = await realpath(path)
+      if (!realPath.startsWith(join(await realpath(exportsFolder), sep)))
         throw refused('only files in the exports folder can be downloaded')
-      const { size } = await stat(real)
-      const file = await open(real)
+      const { size } = await stat(realPath)
+      const file = await open(realPath)
       try {
         const bytes = new Uint8Array(Math.max(0, Math.min(length, size - from)))
         const { bytesRead } = await file.read(bytes, 0, bytes.length, from)

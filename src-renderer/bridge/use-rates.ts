@@ -9,12 +9,10 @@ const samplesMax = liveHistoryMs / 1_000
 /** The throughput of all brokers, starting with the history that the main process has recorded. */
 export function useRates(connection: string): readonly RateSample[] {
   const [samples, setSamples] = useState<readonly RateSample[]>([])
-  useStream(
-    'cluster.rates',
-    { connection },
-    more => setSamples(before => [...before, ...more].slice(-samplesMax)),
-    () => setSamples([]),
-  )
+  const append = (newSamples: readonly RateSample[]) => setSamples(before => [...before, ...newSamples].slice(-samplesMax))
+  // The stream sends the whole history again each time it is opened.
+  const clearOnOpen = () => setSamples([])
+  useStream('cluster.rates', { connection }, append, clearOnOpen)
   return samples
 }
 

@@ -4,12 +4,13 @@ import type { Partition } from '../replication/partition.ts'
 import type { Replicas } from '../replication/replicas.ts'
 import type { RequestContext } from './handler.ts'
 
+/** Where request handlers look up a partition: this broker's replicas, and its current image of the cluster metadata. */
 export interface PartitionDirectory {
   readonly replicas: Replicas
   image(): MetadataImage
 }
 
-/** How a request names a partition: by topic id since Fetch v13 and Produce v13 (KIP-516), before by name. */
+/** How a request names a partition: by topic id since Fetch v13 and Produce v13 (KIP-516), and by topic name in older versions. */
 export interface PartitionAddress {
   readonly topic: string
   readonly topicId: string
@@ -17,7 +18,7 @@ export interface PartitionAddress {
   readonly byId: boolean
 }
 
-/** The local replica, or the error when there is none (PROD-10, FETCH-08, DISK-38). */
+/** Returns this broker's replica of the partition, or the error to respond with if it has none (PROD-10, FETCH-08, DISK-38). */
 export function findReplica(directory: PartitionDirectory, address: PartitionAddress): Partition | KafkaErrorName {
   const { replicas } = directory
   const replica = address.byId
@@ -26,14 +27,15 @@ export function findReplica(directory: PartitionDirectory, address: PartitionAdd
   if (replica !== undefined) return replica
   const image = directory.image()
   const topic = address.byId ? image.topicsById.get(address.topicId) : image.topicsByName.get(address.topic)
+  // The replica belongs on this broker, but its log could not be opened.
   if (topic !== undefined && replicas.isUnopenable(topic.topicId, address.partition)) return 'KAFKA_STORAGE_ERROR'
   if (topic === undefined) return address.byId ? 'UNKNOWN_TOPIC_ID' : 'UNKNOWN_TOPIC_OR_PARTITION'
-  return partitionImage(image, topic.topicId, address.partition) === undefined
+  return findPartitionImage(image, topic.topicId, address.partition) === undefined
     ? 'UNKNOWN_TOPIC_OR_PARTITION'
     : 'NOT_LEADER_OR_FOLLOWER'
 }
 
-function partitionImage(image: MetadataImage, topicId: string, partition: number): PartitionImage | undefined {
+function findPartitionImage(image: MetadataImage, topicId: string, partition: number): PartitionImage | undefined {
   return image.topicsById.get(topicId)?.partitions[partition]
 }
 
@@ -44,7 +46,7 @@ interface LeaderHint {
 
 export const noLeaderHint: LeaderHint = { leaderId: -1, leaderEpoch: -1 }
 
-/** KIP-951: the present leader, for clients that asked the wrong broker. */
+/** Returns the current leader, for a client that sent its request to the wrong broker (KIP-951). */
 export function leaderHint(directory: PartitionDirectory, address: PartitionAddress): LeaderHint {
   const image = directory.image()
   const topic = address.byId ? image.topicsById.get(address.topicId) : image.topicsByName.get(address.topic)
@@ -59,7 +61,10 @@ interface NodeEndpoint {
   readonly rack: string | null
 }
 
-/** The endpoints of `nodeIds` on the listener of the request (META-03). Nodes without one are left out. */
+/**
+ * Returns the endpoints of `nodeIds` on the listener of the request (META-03). Nodes without one are left out. `hostAlias` is set if
+ * this client reaches all brokers by another host than the advertised one.
+ */
 export function nodeEndpoints(
   image: MetadataImage,
   nodeIds: Iterable<number>,

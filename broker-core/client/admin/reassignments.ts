@@ -21,7 +21,10 @@ export async function listReassignments(
   const topics =
     options.partitions === undefined
       ? null
-      : groupByTopic(options.partitions).map(([name, some]) => ({ name, partitionIndexes: some.map(it => it.partition) }))
+      : groupByTopic(options.partitions).map(([name, partitionsOfTopic]) => ({
+          name,
+          partitionIndexes: partitionsOfTopic.map(it => it.partition),
+        }))
   const body = { timeoutMs: controllerTimeoutMs, topics }
   const reply = await controllerCall(client, listPartitionReassignments, body, it => [it.errorCode], options)
   throwOnError(reply.errorCode, { api: listPartitionReassignments.name }, reply.errorMessage)
@@ -41,10 +44,11 @@ export async function alterReassignments(
   changes: readonly ReassignmentToMake[],
   options: RetryOptions = {},
 ): Promise<readonly (TopicPartition & Outcome)[]> {
-  const topics = groupByTopic(changes).map(([name, some]) => ({
+  const topics = groupByTopic(changes).map(([name, partitionsOfTopic]) => ({
     name,
-    partitions: some.map(({ partition, replicas }) => ({ partitionIndex: partition, replicas })),
+    partitions: partitionsOfTopic.map(({ partition, replicas }) => ({ partitionIndex: partition, replicas })),
   }))
+  // `zero` has the default values of the request's other fields.
   const body = { ...alterPartitionReassignments.request.zero, timeoutMs: controllerTimeoutMs, topics }
   const reply = await controllerCall(client, alterPartitionReassignments, body, it => [it.errorCode], options)
   throwOnError(reply.errorCode, { api: alterPartitionReassignments.name }, reply.errorMessage)
@@ -53,9 +57,12 @@ export async function alterReassignments(
   )
 }
 
+const preferredElection = 0
+const uncleanElection = 1
+
 /**
  * Elects the preferred leader or, in an unclean election, any replica, which may lose data. `partitions: null` means all.
- * Partitions that needed no election return ELECTION_NOT_NEEDED, but are left out for `null`.
+ * A partition that needs no election returns ELECTION_NOT_NEEDED if it was named, and is otherwise left out of the result.
  */
 export async function electLeaders(
   client: KafkaClient,
@@ -65,14 +72,21 @@ export async function electLeaders(
   const topicPartitions =
     partitions === null
       ? null
-      : groupByTopic(partitions).map(([topic, some]) => ({ topic, partitions: some.map(it => it.partition) }))
-  const body = { electionType: options.unclean === true ? 1 : 0, topicPartitions, timeoutMs: controllerTimeoutMs }
+      : groupByTopic(partitions).map(([topic, partitionsOfTopic]) => ({
+          topic,
+          partitions: partitionsOfTopic.map(it => it.partition),
+        }))
+  const body = {
+    electionType: options.unclean === true ? uncleanElection : preferredElection,
+    topicPartitions,
+    timeoutMs: controllerTimeoutMs,
+  }
   const reply = await controllerCall(client, electLeadersApi, body, it => [it.errorCode], options)
   throwOnError(reply.errorCode, { api: electLeadersApi.name })
   const outcomes = reply.replicaElectionResults.flatMap(({ topic, partitionResult }) =>
     partitionResult.map(it => ({ topic, partition: it.partitionId, ...outcomeOf(it.errorCode, it.errorMessage) })),
   )
-  const done = outcomes.filter(it => it.error === 'NONE')
-  if (done.length > 0) await client.refresh([...new Set(done.map(it => it.topic))], options)
+  const elected = outcomes.filter(it => it.error === 'NONE')
+  if (elected.length > 0) await client.refresh([...new Set(elected.map(it => it.topic))], options)
   return outcomes
 }

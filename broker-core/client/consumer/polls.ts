@@ -9,9 +9,9 @@ import { WakeablePause } from './wakeable-pause.ts'
 
 type PolledGroup = Pick<GroupReading<unknown, unknown>, 'pollBegins' | 'advance' | 'pollEnds'>
 
-/** The polls of one consumer, one at a time: each waits until there are records, a failure, or a reason to end early. */
+/** Runs the `poll` calls of one consumer, one at a time. Each waits for records, an error, its timeout or the consumer's `wakeup`. */
 export class Polls {
-  /** Not shared between consumers, because a signal keeps everything alive that waits for it. */
+  /** `sleep` requires a signal. Each consumer has its own, because a shared one would keep all its listeners from being collected. */
   readonly #neverAborted = new Canceller().signal
   readonly #clock: Clock
   readonly #fetcher: Fetcher
@@ -20,7 +20,7 @@ export class Polls {
   readonly #nextEvent: WakeablePause
   #failure: KafkaClientError | undefined
   #isPolling = false
-  #isWokenUp = false
+  #shouldEndEarly = false
   #isClosed = false
 
   constructor(env: ClientEnv, fetcher: Fetcher, group: PolledGroup | undefined, events: ConsumerEvents) {
@@ -35,6 +35,7 @@ export class Polls {
     return this.#isClosed
   }
 
+  /** `take` removes the buffered records. It returns the poll's result as `given`, and the number of records in it as `records`. */
   async run<T>(timeoutMs: number, take: () => { readonly given: T; readonly records: number }): Promise<T> {
     if (this.#isPolling) throw new KafkaClientError('INVALID_REQUEST', {}, 'A poll is under way: await it before the next one.')
     this.#isPolling = true
@@ -43,37 +44,38 @@ export class Polls {
     try {
       for (;;) {
         if (this.#isClosed) throw new KafkaClientError('CLOSED', {}, 'The consumer is closed.')
+        // Joins the group if necessary, and runs the steps that a rebalance is waiting for.
         await this.#group?.advance()
         this.#throwFailure()
-        const { given, records } = take()
+        const { given: result, records: recordCount } = take()
         this.#fetcher.fetch()
         const leftMs = untilMs - this.#clock.monotonicMs()
-        if (records > 0 || leftMs <= 0 || this.#isWokenUp) {
-          this.#events.emit?.({ type: 'polled', records })
-          return given
+        if (recordCount > 0 || leftMs <= 0 || this.#shouldEndEarly) {
+          this.#events.emit?.({ type: 'polled', records: recordCount })
+          return result
         }
         await this.#nextEvent.sleep(leftMs, this.#neverAborted)
       }
     } finally {
       this.#isPolling = false
-      this.#isWokenUp = false
+      this.#shouldEndEarly = false
       if (!this.#isClosed) this.#group?.pollEnds()
     }
   }
 
-  /** Throws an error only once, because the program may have fixed the cause with `seek`. */
+  /** Throws an error only once, because the application may have fixed the cause with `seek`. */
   #throwFailure(): void {
     const failure = this.#failure
     this.#failure = undefined
     if (failure !== undefined) throw failure
   }
 
-  /** Lets the poll look again whether there are records. */
+  /** Makes a waiting poll check for records again. */
   wake(): void {
     this.#nextEvent.wake()
   }
 
-  /** The current poll, or the next one, throws the first such error. */
+  /** Makes the current or the next poll throw this error, unless an earlier error is still pending. */
   fail(error: KafkaClientError): void {
     this.#failure ??= error
     this.wake()
@@ -83,8 +85,9 @@ export class Polls {
     this.#failure = undefined
   }
 
+  /** Makes the current or the next poll return without waiting. */
   endEarly(): void {
-    this.#isWokenUp = true
+    this.#shouldEndEarly = true
     this.wake()
   }
 

@@ -1,7 +1,7 @@
 import { errorName } from '../../kafka/model/kafka-errors.ts'
 import { type CancelSignal, pause } from '../cancel.ts'
 import { Canceller } from '../canceller.ts'
-import { KafkaClientError, ofLeader } from '../client-error.ts'
+import { KafkaClientError, ofLeader as toLeaderError } from '../client-error.ts'
 import { WakeablePause } from '../consumer/wakeable-pause.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 import { retryAfterMs, TopicLeaders } from '../topic-leaders.ts'
@@ -11,32 +11,35 @@ import { type FetchedShare, type SessionSettings, ShareSession } from './share-s
 
 export type ShareSettings = ShareSubscription & Omit<SessionSettings, 'memberId'>
 
-const lookAgainMs = 1_000
+const missingTopicRetryMs = 1_000
 
-/** Records of one partition, with the way to acknowledge them. */
+/** Records of one partition, and the function that acknowledges them. */
 export interface SharedRecords {
   readonly records: readonly ShareRecord[]
-  /** Takes effect with the next `poll`, `commit` or `close`. Only `renew` may be followed by another one. */
+  /** Takes effect with the next `poll`, `commit` or `close`. A record is acknowledged once, except after `renew`. */
   acknowledge(record: ShareRecord, type: Exclude<AcknowledgementType, 'gap'>): void
 }
 
 /**
- * Reads topics as a member of a share group (KIP-932): members share single records, not partitions. Records are fetched only
- * during `poll`, because their locks run from then on, so at most one response of each broker waits here.
- * `KafkaShareConsumer` adds Kafka's properties, deserializers and ways to acknowledge.
+ * Consumes topics as a member of a share group (KIP-932), whose members are assigned individual records instead of whole partitions.
+ * A record's acquisition lock starts to expire when it is fetched. So fetches only start during `poll`, and at most one response per
+ * broker is buffered. `KafkaShareConsumer` adds Kafka's properties, deserializers and acknowledgement modes.
  */
 export class ShareReader {
   readonly #client: KafkaClient
   readonly #settings: SessionSettings
   readonly #membership: ShareMembership
   readonly #leaders: TopicLeaders
-  readonly #pause: WakeablePause
+  /** `poll` sleeps on this, and is woken when there are new records, partitions, leaders or errors. */
+  readonly #pollWait: WakeablePause
   readonly #closing = new Canceller()
+  /** The share session with each broker, by broker id. A session collects acknowledgements and sends them with its next request. */
   readonly #sessions = new Map<number, ShareSession>()
-  /** The brokers with a request under way. */
-  readonly #fetching = new Set<number>()
-  #assigned: readonly SharePartition[] = []
-  readonly #fetched: SharedRecords[] = []
+  /** The brokers with a fetch in flight. */
+  readonly #fetchingBrokers = new Set<number>()
+  #assignment: readonly SharePartition[] = []
+  readonly #buffered: SharedRecords[] = []
+  /** The error that `poll` throws next. */
   #failure: unknown
   #isMember = false
   #lockMs: number | undefined
@@ -46,42 +49,45 @@ export class ShareReader {
     this.#client = client
     this.#membership = new ShareMembership(client, settings)
     this.#settings = { ...settings, memberId: this.#membership.memberId }
-    this.#pause = new WakeablePause(client.env.timers)
+    this.#pollWait = new WakeablePause(client.env.timers)
     this.#leaders = new TopicLeaders(client, {
-      changed: () => this.#pause.wake(),
-      onError: (_, error) => this.#troubled(error),
+      changed: () => this.#pollWait.wake(),
+      onError: (_, error) => this.#handleError(error),
     })
     this.#join()
   }
 
-  /** How long records are locked, as the last response said. */
+  /** The duration of acquisition locks, according to the last response. */
   get lockMs(): number | undefined {
     return this.#lockMs
   }
 
   #join(): void {
     this.#isMember = true
-    const assigned = (partitions: readonly SharePartition[]): void => {
-      this.#assigned = partitions
-      this.#pause.wake()
+    const onAssigned = (partitions: readonly SharePartition[]): void => {
+      this.#assignment = partitions
+      this.#pollWait.wake()
     }
-    this.#membership.run(this.#closing.signal, assigned).catch((error: unknown) => {
+    this.#membership.run(this.#closing.signal, onAssigned).catch((error: unknown) => {
       this.#isMember = false
       this.#fail(error)
     })
   }
 
-  /** Asks for the topics until they exist, so that the client creates them or warns of them. The group itself waits silently. */
+  /**
+   * Requests the topics' metadata until they exist, which auto-creates them or logs a warning. The group itself would wait for a missing
+   * topic without any error.
+   */
   async lookForTopics(names: readonly string[]): Promise<void> {
     const { signal } = this.#closing
     try {
-      for (let missing = names; missing.length > 0; await pause(this.#client.env.timers, lookAgainMs, signal)) {
+      for (let missing = names; missing.length > 0; await pause(this.#client.env.timers, missingTopicRetryMs, signal)) {
         const { topics } = await this.#client.refresh(missing, { timeoutMs: Number.POSITIVE_INFINITY, signal })
-        const codeOf = (topic: string) => topics.get(topic)?.error ?? 'UNKNOWN_TOPIC_OR_PARTITION'
+        const findErrorCode = (topic: string) => topics.get(topic)?.error ?? 'UNKNOWN_TOPIC_OR_PARTITION'
         const errors = missing.flatMap(topic =>
-          codeOf(topic) === 'NONE' ? [] : [new KafkaClientError(codeOf(topic), { topic })],
+          findErrorCode(topic) === 'NONE' ? [] : [new KafkaClientError(findErrorCode(topic), { topic })],
         )
-        for (const error of errors) this.#troubled(error)
+        for (const error of errors) this.#handleError(error)
         missing = missing.filter(topic => errors.some(it => it.context.topic === topic && it.retriable))
       }
     } catch (error) {
@@ -89,24 +95,24 @@ export class ShareReader {
     }
   }
 
-  /** Waits for records. Empty after `timeoutMs` or when the signal aborts. Throws a permanent error once, and then tries again. */
+  /** Waits for records. Returns none after `timeoutMs` or if the signal aborts. Throws a fatal error once; the next poll tries again. */
   async poll(timeoutMs: number, signal: CancelSignal): Promise<readonly SharedRecords[]> {
     const { clock } = this.#client.env
     const endMs = clock.monotonicMs() + timeoutMs
-    // No fetch will carry the acknowledgements.
-    if (this.#fetched.length > 0) void this.commit()
-    while (this.#fetched.length === 0 && !signal.aborted) {
+    // Acknowledgements usually go with the next fetch. If records are already buffered, this poll does not fetch, so they are sent now.
+    if (this.#buffered.length > 0) void this.commit()
+    while (this.#buffered.length === 0 && !signal.aborted) {
       this.#throwFailure()
       if (!this.#isMember) this.#join()
-      this.#fetch()
+      this.#startFetches()
       const leftMs = endMs - clock.monotonicMs()
       if (leftMs <= 0) break
-      await this.#pause.sleep(Math.min(leftMs, 1_000), signal).catch(() => undefined)
+      await this.#pollWait.sleep(Math.min(leftMs, 1_000), signal).catch(() => undefined)
     }
-    return signal.aborted ? [] : this.#fetched.splice(0)
+    return signal.aborted ? [] : this.#buffered.splice(0)
   }
 
-  /** Sends the acknowledgements that wait, and resolves when `acknowledged` has been told of all of them. */
+  /** Sends the pending acknowledgements but keeps the sessions open. Resolves when the `acknowledged` callback has all results. */
   async commit(): Promise<void> {
     await Promise.all([...this.#sessions.values()].map(session => session.acknowledge('keep')))
   }
@@ -131,70 +137,74 @@ export class ShareReader {
     if (failure !== undefined) throw failure
   }
 
-  #fetch(): void {
+  #startFetches(): void {
     const nowMs = this.#client.env.clock.monotonicMs()
-    const led = new Map<number, SharePartition[]>()
-    for (const it of this.#assigned) {
+    const partitionsByLeader = new Map<number, SharePartition[]>()
+    for (const it of this.#assignment) {
       const leaderId = this.#leaders.leaderOf(it.topic, it.partition, nowMs)
-      if (leaderId !== undefined) led.set(leaderId, [...(led.get(leaderId) ?? []), it])
+      if (leaderId !== undefined) partitionsByLeader.set(leaderId, [...(partitionsByLeader.get(leaderId) ?? []), it])
     }
-    for (const [brokerId, session] of this.#sessions) if (!led.has(brokerId)) void session.acknowledge('keep')
-    for (const [brokerId, partitions] of led) if (!this.#fetching.has(brokerId)) void this.#fetchFrom(brokerId, partitions)
+    // A broker that no longer leads an assigned partition gets no fetch, so its acknowledgements are sent on their own.
+    for (const [brokerId, session] of this.#sessions) if (!partitionsByLeader.has(brokerId)) void session.acknowledge('keep')
+    for (const [brokerId, partitions] of partitionsByLeader)
+      if (!this.#fetchingBrokers.has(brokerId)) void this.#fetchFrom(brokerId, partitions)
   }
 
   async #fetchFrom(brokerId: number, partitions: readonly SharePartition[]): Promise<void> {
     const session = this.#sessions.get(brokerId) ?? new ShareSession(this.#client, brokerId, this.#settings)
     this.#sessions.set(brokerId, session)
-    this.#fetching.add(brokerId)
+    this.#fetchingBrokers.add(brokerId)
     try {
-      const answers = await session.fetch(partitions)
+      const responses = await session.fetch(partitions)
       this.#lockMs = session.lockMs
-      for (const answer of answers) {
+      for (const response of responses) {
         try {
-          this.#take(session, answer)
+          this.#bufferRecords(session, response)
         } catch (error) {
-          // The records of the other partitions are locked too, and must not wait for that to end.
+          // Go on with the other partitions. Their records are already acquired, and would otherwise be stuck until their locks expire.
           this.#fail(error)
         }
       }
-      const refused = answers.find(it => it.errorCode !== 0)
-      if (refused !== undefined) {
-        const { errorCode, errorMessage, topic, partition } = refused
+      const failedResponse = responses.find(it => it.errorCode !== 0)
+      if (failedResponse !== undefined) {
+        const { errorCode, errorMessage, topic, partition } = failedResponse
         throw new KafkaClientError(errorName(errorCode), { topic, partition }, errorMessage)
       }
     } catch (error) {
-      this.#troubled(error instanceof KafkaClientError ? ofLeader(error) : error)
+      this.#handleError(error instanceof KafkaClientError ? toLeaderError(error) : error)
       for (const { topic } of partitions) {
-        // The error of a broker that is gone names no topic, so the client would go on taking it for the leader.
+        // A connection error names no topic, so it would not invalidate the cached leader. Reporting this error does.
         this.#client.noteFailure(new KafkaClientError('NOT_LEADER_OR_FOLLOWER', { topic }))
         this.#leaders.markStale(topic)
       }
       await pause(this.#client.env.timers, retryAfterMs)
     }
-    this.#fetching.delete(brokerId)
-    this.#pause.wake()
+    this.#fetchingBrokers.delete(brokerId)
+    this.#pollWait.wake()
   }
 
-  #take(session: ShareSession, answer: FetchedShare): void {
-    const bytes = answer.records?.chunks[0] ?? new Uint8Array(0)
-    if (answer.acquiredRecords.length === 0) return
-    const { records, gaps } = acquiredRecords(answer, bytes, answer.acquiredRecords, this.#client.env)
-    for (const gap of gaps) session.add(answer, { ...gap, type: 'gap' })
+  #bufferRecords(session: ShareSession, response: FetchedShare): void {
+    const bytes = response.records?.chunks[0] ?? new Uint8Array(0)
+    if (response.acquiredRecords.length === 0) return
+    const { records, gaps } = acquiredRecords(response, bytes, response.acquiredRecords, this.#client.env)
+    // A gap is an acquired offset without a record, such as a transaction marker. It is acknowledged automatically.
+    for (const gap of gaps) session.add(response, { ...gap, type: 'gap' })
     if (records.length === 0) return
-    this.#fetched.push({
+    this.#buffered.push({
       records,
-      acknowledge: ({ offset }, type) => session.add(answer, { firstOffset: offset, lastOffset: offset, type }),
+      acknowledge: ({ offset }, type) => session.add(response, { firstOffset: offset, lastOffset: offset, type }),
     })
   }
 
-  #troubled(error: unknown): void {
-    // A damaged batch stays damaged, although Kafka counts its error among those that may go away.
+  /** A retriable error only marks the client's metadata as stale. Any other error is thrown by `poll`. */
+  #handleError(error: unknown): void {
+    // Kafka classifies CORRUPT_MESSAGE as retriable, but a damaged batch stays damaged.
     if (error instanceof KafkaClientError && error.retriable && error.code !== 'CORRUPT_MESSAGE') this.#client.noteFailure(error)
     else this.#fail(error)
   }
 
   #fail(error: unknown): void {
     this.#failure ??= error
-    this.#pause.wake()
+    this.#pollWait.wake()
   }
 }

@@ -2,16 +2,16 @@ import type { TopicPartition } from '../../kafka/model/ids.ts'
 import { KafkaClientError } from '../client-error.ts'
 import type { ConsumerRecord } from '../consumer/consumer-types.ts'
 
-/** A record that is locked for this consumer until it is acknowledged, or its lock runs out. */
+/** A record that is locked for this consumer until it is acknowledged, or its lock expires. */
 export interface ShareConsumerRecord<K = Uint8Array, V = Uint8Array> extends ConsumerRecord<K, V> {
   /** 1 for the first delivery. */
   readonly deliveryCount: number
 }
 
-/** `accept`: it is done. `release`: deliver it again. `reject`: give it up. `renew`: start its lock anew. */
+/** `accept`: the record was processed. `release`: deliver it again. `reject`: never deliver it again. `renew`: extend its lock. */
 export type AcknowledgeType = 'accept' | 'release' | 'reject' | 'renew'
 
-/** What became of some acknowledgements in one partition. After an error, their records may be delivered again. */
+/** The result of committing acknowledgements in one partition. After an error, their records may be delivered again. */
 export interface CommittedAcknowledgements extends TopicPartition {
   readonly offsets: readonly number[]
   readonly error: KafkaClientError | undefined
@@ -19,7 +19,7 @@ export interface CommittedAcknowledgements extends TopicPartition {
 
 export type AcknowledgementCommitCallback = (result: CommittedAcknowledgements) => void
 
-/** A deserializer has thrown for `record`, which has the bytes. It is released, unless the program acknowledges it otherwise. */
+/** A deserializer has thrown. `record` has the raw bytes. The record is released, unless the application acknowledges it otherwise. */
 export class RecordDeserializationError extends KafkaClientError {
   readonly record: ShareConsumerRecord
 

@@ -1,3 +1,5 @@
+// Validates a fault that the user wants to inject, such as `{ "api": "Produce", "delay": "200ms", "for": "5s" }`. One field says what
+// happens and is the fault's kind, here `delay`. The others select what is affected, or limit how long the fault lasts.
 import { closest, closestName } from '../../kafka/base/closest-name.ts'
 import { operationNames, resourceNames } from '../../kafka/model/acls.ts'
 import { allApis } from '../../kafka/protocol/registry.ts'
@@ -13,10 +15,11 @@ import {
   kindOf,
   touchesOnlyClients,
 } from './fault.ts'
-import { topicLists } from './topic-parts.ts'
+import { topicLists as topicFieldsByApi } from './topic-parts.ts'
 import type { ProxyAddress } from '../proxy/proxy.ts'
 
-type Name = keyof Fault
+type FieldName = keyof Fault
+/** `expected` describes the valid values for the error message. */
 type Rule = readonly [expected: string, accepts: (value: unknown) => boolean]
 
 const isInteger = (value: unknown, min: number, max = 2 ** 31 - 1) =>
@@ -33,12 +36,12 @@ const time: Rule = [
   it => typeof it === 'string' && parseFaultTimeMs(it) >= 1 && parseFaultTimeMs(it) <= faultMaxMs,
 ]
 
-// The first two entries of both tables are valid only in ACL filters.
+// Both lists start with UNKNOWN and ANY, which no stored ACL can have.
 const operations = operationNames.slice(2)
 const resourceTypes = resourceNames.slice(2)
 const resourceForm = new RegExp(`^(${resourceTypes.join('|')}):.{1,10000}$`, 's')
 
-const rules: Readonly<Record<Name, Rule>> = {
+const rules: Readonly<Record<FieldName, Rule>> = {
   client: text,
   group: text,
   topic: text,
@@ -73,10 +76,12 @@ const rules: Readonly<Record<Name, Rule>> = {
   count: ['a whole number from 1', it => isInteger(it, 1)],
 }
 
-const requestSelectors: readonly Name[] = ['client', 'group', 'topic', 'api', 'broker', 'count']
+const requestSelectors: readonly FieldName[] = ['client', 'group', 'topic', 'api', 'broker', 'count']
 
 /** The required and optional fields of each kind. Every kind also accepts `for`, and the value "slow" requires `delay`. */
-const fieldsByKind: Readonly<Record<FaultKind, { readonly needs?: readonly Name[]; readonly takes?: readonly Name[] }>> = {
+const fieldsByKind: Readonly<
+  Record<FaultKind, { readonly needs?: readonly FieldName[]; readonly takes?: readonly FieldName[] }>
+> = {
   delay: { takes: requestSelectors },
   error: { needs: ['api'], takes: [...requestSelectors, 'applied'] },
   lose: { takes: requestSelectors },
@@ -105,7 +110,9 @@ export function validateFault(given: unknown): NormalizedFault {
   checkKind(fault)
   if (fault.api !== undefined) checkApi(fault.api, fault)
   if (fault.error !== undefined) checkError(fault.api ?? '', fault.error)
-  if (fault.cut !== 'all' && fault.cut?.includes(fault.broker ?? -1)) refuse(`broker ${fault.broker} cannot be cut from itself`)
+  // `cut` lists the brokers that a network partition separates from `broker`.
+  const cutsOffItself = fault.cut !== 'all' && fault.cut?.includes(fault.broker ?? -1)
+  if (cutsOffItself) refuse(`broker ${fault.broker} cannot be cut from itself`)
   return normalizeFault(fault)
 }
 
@@ -113,7 +120,7 @@ function refuse(message: string, field?: string): never {
   throw new FaultRefused(message, { field })
 }
 
-const didYouMean = (meant: string | undefined): string => (meant === undefined ? '' : ` Did you mean "${meant}"?`)
+const didYouMean = (suggestion: string | undefined): string => (suggestion === undefined ? '' : ` Did you mean "${suggestion}"?`)
 const quote = (value: unknown): string => (typeof value === 'string' ? `"${value.slice(0, 60)}"` : String(value).slice(0, 60))
 
 function checkValue(name: string, value: unknown): void {
@@ -123,7 +130,7 @@ function checkValue(name: string, value: unknown): void {
       `a fault has no ${quote(name)}.${didYouMean(closest(name.slice(0, 60), names))} Its names are ${names.join(', ')}.`,
       name,
     )
-  const [expected, accepts] = rules[name as Name]
+  const [expected, accepts] = rules[name as FieldName]
   if (!accepts(value)) refuse(`"${name}" must be ${expected}, not ${quote(value)}`, name)
 }
 
@@ -131,7 +138,9 @@ function checkKind(fault: Fault): void {
   const kind = kindOf(fault)
   if (fault[kind] === undefined) refuse(`a fault must say what happens, with one of ${faultKinds.join(', ')}`)
   const { needs = [], takes = [] } = fieldsByKind[kind]
-  const needed: Name[] = [...needs, ...(kind !== 'coordinator' && fault[kind] === 'slow' ? ['delay' as const] : [])]
+  // The value of `coordinator` is a group id, and a group may happen to be named "slow".
+  const needsDelay = kind !== 'coordinator' && fault[kind] === 'slow'
+  const needed: readonly FieldName[] = needsDelay ? [...needs, 'delay'] : needs
   const missing = needed.find(name => fault[name] === undefined)
   if (missing !== undefined) refuse(`"${kind}" also needs "${missing}"`, kind)
   const allowed = [...new Set<string>([...needed, ...takes, 'for'])]
@@ -149,8 +158,8 @@ function checkApi(api: string, fault: Fault): void {
   if (api.startsWith('Sasl')) refuse(`faults apply after authentication, so they cannot hit ${api}`)
   if (fault.duplicate === true && api !== 'Produce')
     refuse(`"duplicate" writes records twice, so its API is Produce, not ${api}`, 'duplicate')
-  if (fault.topic !== undefined && topicLists[api] === undefined)
-    refuse(`a topic cannot be chosen in ${api}, only in ${Object.keys(topicLists).join(', ')}`)
+  if (fault.topic !== undefined && topicFieldsByApi[api] === undefined)
+    refuse(`a topic cannot be chosen in ${api}, only in ${Object.keys(topicFieldsByApi).join(', ')}`)
 }
 
 function checkError(api: string, error: string): void {
@@ -165,9 +174,11 @@ function checkError(api: string, error: string): void {
 
 /** Throws FaultRefused unless a proxy with these addresses supports the fault. */
 export function validateProxyFault(fault: Fault, addresses: readonly ProxyAddress[]): void {
-  const taken = 'it takes delay, error, lose and silent'
+  const supportedKindsHint = 'it takes delay, error, lose and silent'
   if (!touchesOnlyClients(fault))
-    throw new FaultRefused(`"${kindOf(fault)}" would reach the cluster, and a proxy touches only its own clients: ${taken}`)
+    throw new FaultRefused(
+      `"${kindOf(fault)}" would reach the cluster, and a proxy touches only its own clients: ${supportedKindsHint}`,
+    )
   if (fault.broker !== undefined && !addresses.some(it => it.nodeId === fault.broker))
     throw new FaultRefused(`the proxy knows no broker ${fault.broker}`)
 }

@@ -12,18 +12,21 @@ import {
 } from '../../kafka/records/batch-header.ts'
 import { isCompleteBatch } from '../delivered-batches.ts'
 
-/** Consecutive batches of one response that have the same leader epoch. */
+/** The offsets of consecutive batches in one Fetch response that have the same leader epoch. */
 export interface SentRange {
   firstOffset: number
+  /** Exclusive. */
   endOffset: number
-  /** The same without trailing transaction markers, or -1 if there are only markers. */
+  /** Like `endOffset`, but without trailing transaction markers, or -1 if there are only markers. */
   recordsEndOffset: number
   leaderEpoch: number
+  /** True if every offset has a record. Compaction can leave gaps between batches and inside them. */
   isDense: boolean
+  /** True if any of the batches is transactional. */
   isTransactional: boolean
 }
 
-/** Reused, so that a batch allocates nothing. */
+/** The range that is being collected. This one object is reused, so that nothing is allocated per batch. */
 const range: SentRange = {
   firstOffset: -1,
   endOffset: -1,
@@ -34,8 +37,8 @@ const range: SentRange = {
 }
 
 /**
- * Decides which offsets a Fetch response delivers, for a record's history and for scenarios. Clients skip the records before their fetch
- * offset (-1 if it is unknown), and a last batch that is cut off. `visit` must not keep its argument.
+ * Calls `visit` for each range of offsets that a Fetch response delivers to a consumer. Like clients, it skips the records before
+ * `fetchOffset` (-1 if unknown), and a truncated last batch. `visit` must not keep its argument, because that object is reused.
  */
 export function visitSentRanges({ chunks }: Records, fetchOffset: number, visit: (range: SentRange) => void): void {
   range.firstOffset = range.endOffset = -1
@@ -43,8 +46,10 @@ export function visitSentRanges({ chunks }: Records, fetchOffset: number, visit:
     for (let at = 0; isCompleteBatch(chunk, at) && batchMagic(chunk, at) === currentMagic; at += batchSizeBytes(chunk, at)) {
       const baseOffset = batchBaseOffset(chunk, at)
       const leaderEpoch = batchLeaderEpoch(chunk, at)
-      const offsets = batchLastOffsetDelta(chunk, at) + 1
-      if (range.firstOffset < 0 || leaderEpoch !== range.leaderEpoch) {
+      const offsetCount = batchLastOffsetDelta(chunk, at) + 1
+      const isFirstBatch = range.firstOffset < 0
+      if (isFirstBatch || leaderEpoch !== range.leaderEpoch) {
+        // Report the previous range unless it is empty, and start a new one.
         if (range.endOffset > range.firstOffset) visit(range)
         range.firstOffset = Math.max(baseOffset, fetchOffset)
         range.recordsEndOffset = -1
@@ -52,9 +57,9 @@ export function visitSentRanges({ chunks }: Records, fetchOffset: number, visit:
         range.isDense = true
         range.isTransactional = false
       } else if (baseOffset !== range.endOffset) range.isDense = false
-      if (batchRecordCount(chunk, at) !== offsets) range.isDense = false
+      if (batchRecordCount(chunk, at) !== offsetCount) range.isDense = false
       if (batchIsTransactional(chunk, at)) range.isTransactional = true
-      range.endOffset = baseOffset + offsets
+      range.endOffset = baseOffset + offsetCount
       if (!batchIsControl(chunk, at)) range.recordsEndOffset = range.endOffset
     }
   if (range.endOffset > range.firstOffset) visit(range)

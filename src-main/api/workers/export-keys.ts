@@ -3,28 +3,30 @@ import { type NewestOfKeyRequest, createNewestOfKeyFilter } from '../../records/
 import { exportRecords, assertCanOverwrite, type ExportContext } from '../../transfer/export/export.ts'
 
 /** Exports the newest record of each key. The topic is read twice, and the progress covers both passes. */
-export async function exportKeys(exporting: ExportContext, keys: NewestOfKeyRequest['keys'], seed: number): Promise<void> {
-  const { client, request, path, decoding, signal, emit } = exporting
+export async function exportKeys(context: ExportContext, keySelection: NewestOfKeyRequest['keys'], seed: number): Promise<void> {
+  const { client, request, path, decoding, signal, emit } = context
   const { topic, partitions, isolation } = request
-  assertCanOverwrite(exporting)
+  assertCanOverwrite(context)
   const startMs = performance.now()
-  let read = 0
+  let firstPassRecords = 0
+  // The first pass finds the newest offset of each key. `seed` is for hashing the keys.
   const isWanted = await createNewestOfKeyFilter({
     client,
     topic,
     partitions,
     isolation,
-    keys,
+    keys: keySelection,
     decoding,
     signal,
     seed,
     onProgress({ counts, keyRanges, coverage }) {
-      read = counts.records
+      firstPassRecords = counts.records
+      // Each offset is read once in each pass.
       const recordsTotal = keyRanges.offsetsTotal * 2
       emit({
         path,
         records: 0,
-        scanned: read,
+        scanned: firstPassRecords,
         bytes: 0,
         recordsTotal,
         tookMs: performance.now() - startMs,
@@ -34,15 +36,16 @@ export async function exportKeys(exporting: ExportContext, keys: NewestOfKeyRequ
       })
     },
   })
+  // The second pass writes the records at those offsets.
   await exportRecords({
-    ...exporting,
+    ...context,
     request: { ...request, start: { kind: 'oldest' }, untilMs: null },
     isWanted,
     emit: progress =>
       emit({
         ...progress,
-        scanned: progress.scanned + read,
-        recordsTotal: progress.recordsTotal === null ? null : progress.recordsTotal + read,
+        scanned: progress.scanned + firstPassRecords,
+        recordsTotal: progress.recordsTotal === null ? null : progress.recordsTotal + firstPassRecords,
         tookMs: performance.now() - startMs,
       }),
   })

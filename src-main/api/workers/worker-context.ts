@@ -43,7 +43,7 @@ export function createRequestDecoding(context: WorkerContext, request: DecoderSe
   return announceLargeValues(guardedDecoding(choice, context.guard()), context)
 }
 
-/** Wraps a decoding so that it warns the main process before it spends a long time on large values. */
+/** Wraps the methods that decode a key or value, so that they warn the main process before they spend a long time on a large one. */
 function announceLargeValues(decoding: Decoding, { announceSlowStep }: WorkerContext): Decoding {
   const announceIfLarge = (byteCount: number) => {
     if (byteCount >= mebibyte) announceSlowStep(Math.ceil((byteCount / mebibyte) * msPerMebibyte))
@@ -71,7 +71,8 @@ function announceLargeValues(decoding: Decoding, { announceSlowStep }: WorkerCon
 
 export const autoDecoders = (topic: string): DecoderSelection => ({ topic, keyDecoder: 'auto', valueDecoder: 'auto' })
 
-const backgroundClientOf = oncePer((client: KafkaClient) => createBackgroundClients(client)('worker'))
+/** Returns the download-limited version of a client. It is created once per client. */
+const getBackgroundClient = oncePer((client: KafkaClient) => createBackgroundClients(client)('worker'))
 
 export interface SourceRequest {
   readonly connection: string
@@ -89,7 +90,7 @@ export async function openSource(sources: Sources, { connection, inBackground }:
 export function chooseBackgroundClient(sources: Sources, connection: string, client: KafkaClient): KafkaClient {
   const { localData, directory } = sources.get(connection)
   const isRemote = localData === null && directory === null
-  return isRemote ? backgroundClientOf(client) : client
+  return isRemote ? getBackgroundClient(client) : client
 }
 
 /** The client id for long jobs. */

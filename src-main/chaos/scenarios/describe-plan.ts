@@ -1,4 +1,5 @@
 // Tells the user, before a scenario runs on the local cluster, what it will do there and why its faults may have too little effect.
+// A scenario is a test that injects faults while the user's application is running. Its `feeds` produce the input records.
 import { normalizeValue } from '../../../broker-core/kafka/model/config-value.ts'
 import { topicConfig } from '../../../broker-core/kafka/model/topic-configs.ts'
 import { durationText } from '../../shared/text/amounts.ts'
@@ -52,6 +53,10 @@ function normalizeConfigValue(name: string, value: string): string {
   return definition === undefined || definition.isHidden === true ? value : normalizeValue(definition, value)
 }
 
+/**
+ * For a scenario with `hasBaseline`, the CLI first runs the application without faults, to learn what it outputs. On the local cluster
+ * there is no such run, so the user is told what is assumed instead.
+ */
 const noBaselineNote =
   'Here every input record needs an output with the same key. To test a filter, an aggregator or a database sink, run "brokerbench scenario" in a terminal.'
 

@@ -10,7 +10,7 @@ import { isHostName } from '../../local-cluster/security/host-name.ts'
 import { parseListenerOptions } from '../../local-cluster/security/listener-options.ts'
 import { ownCommands, type OwnCommand } from '../../setup/flags.mjs'
 import { UsageFailure } from '../shell/failure.ts'
-import { withAlias, flag, parseArguments, texts } from '../shell/options.ts'
+import { withAlias, flag, parseArguments, texts as repeatableOption } from '../shell/options.ts'
 import { parseWholeNumber } from '../../shared/text/typed-number.ts'
 
 const portMax = 65_535
@@ -183,6 +183,7 @@ function parseApplicationOptions({ lastValue }: ParsedFlags) {
   const guarantee = guarantees.find(it => it === guaranteeText)
   if (guarantee === undefined && guaranteeText !== undefined)
     throw invalidValue('guarantee', `be ${guarantees.join(' or ')}`, guaranteeText)
+  // `--link` names the field by which an output record is matched with its input record, such as `value.id=value.orderId`.
   const linkText = lastValue('link')
   const link = linkText === undefined ? undefined : parseLink(linkText)
   if (link === undefined && linkText !== undefined) throw invalidValue('link', `be ${linkSyntax}`, linkText)
@@ -205,7 +206,7 @@ function parseApplicationOptions({ lastValue }: ParsedFlags) {
 function parseFlags(args: readonly string[], command: OwnCommand, { positionalsMax = 0 } = {}): ParsedFlags {
   // `unused` has flags that are accepted but usually have no effect. A flag without a `value` placeholder is a switch.
   const options = Object.entries({ ...command.unused, ...command.flags }).map(([name, { value, help, letter }]) => {
-    const option = value === undefined ? flag(help) : texts(value, help)
+    const option = value === undefined ? flag(help) : repeatableOption(value, help)
     return [name, letter === undefined ? option : withAlias<unknown>(letter, option)] as const
   })
   const { given, rest: positionals } = parseArguments(args, Object.fromEntries(options))

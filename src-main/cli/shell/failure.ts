@@ -10,13 +10,14 @@ export function permissionNotes(code: ClientErrorCode, request: ErrorContext): r
 /** Throws the cluster's error for an operation, if there is one. With `request`, an authorization error names the missing permission. */
 export function expectDone(outcome: Outcome | undefined, request: ErrorContext = {}): void {
   if (outcome === undefined) throw new CommandFailure('the cluster did not respond')
-  if (outcome.error !== 'NONE') throw new CommandFailure(outcome.message, undefined, permissionNotes(outcome.error, request))
+  const defaultStatus = undefined
+  if (outcome.error !== 'NONE') throw new CommandFailure(outcome.message, defaultStatus, permissionNotes(outcome.error, request))
 }
 
-/** Throws if the cluster refuses to say whether a topic exists, so that it is not reported as missing. */
-export function expectVisible(topic: string, known: Pick<Outcome, 'error'> | undefined): void {
-  if (known?.error === 'TOPIC_AUTHORIZATION_FAILED')
-    expectDone({ error: known.error, message: 'Topic authorization failed.' }, { api: 'Metadata', topic })
+/** Throws if the user may not describe the topic, which would otherwise be reported as missing. */
+export function expectVisible(topic: string, topicMetadata: Pick<Outcome, 'error'> | undefined): void {
+  if (topicMetadata?.error === 'TOPIC_AUTHORIZATION_FAILED')
+    expectDone({ error: topicMetadata.error, message: 'Topic authorization failed.' }, { api: 'Metadata', topic })
 }
 
 /** Ends a command with a one-line error. */

@@ -1,3 +1,4 @@
+// What the UI and the CLI get to see of a Kafka Connect cluster.
 export interface ConnectCluster {
   readonly url: string
   /** The version of the worker that responded. */

@@ -1,3 +1,4 @@
+// The results of the calls with which an application's tests inspect their test cluster.
 import type { PublicFinding } from './findings.ts'
 
 /** Keys and values are strings in the encoding of the request. */
@@ -36,6 +37,7 @@ export interface FindingsReport {
   readonly text: string
 }
 
+/** A bundle is a file with the cluster's records. It is saved after a failed test, so that it can be opened in the app. */
 export interface SavedBundle {
   /** Null if there is no topic, or if the bundle could not be written. */
   readonly path: string | null

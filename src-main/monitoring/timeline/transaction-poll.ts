@@ -30,8 +30,8 @@ const bytesPerSecond = 1_200
 /** Estimates for an entry of ListTransactions and of DescribeTransactions, without their names. */
 const entryBytes = { listed: 25, described: 45, partition: 10 }
 
-/** The name by which an ongoing event is found again when it ends. */
-const toSpanName = (transactionalId: string): string => `transaction ${transactionalId}`
+/** The name that links an ongoing event (its `span`) to the report of its end (its `endedSpan`). */
+const toEventName = (transactionalId: string): string => `transaction ${transactionalId}`
 
 interface OpenTransactionChanges {
   /** Open in both of the last two polls, and not reported yet. Only a description has their start time. */
@@ -131,8 +131,9 @@ export class TransactionPoll {
   }
 
   #reportIfLong(listed: ListedTransaction, description: TransactionDescription | undefined, atMs: number): ReportedEvent[] {
-    if (description === undefined || description.startTimestampMs < 0 || atMs - description.startTimestampMs < longTransactionMs)
-      return []
+    if (description === undefined) return []
+    const hasStartTime = description.startTimestampMs >= 0
+    if (!hasStartTime || atMs - description.startTimestampMs < longTransactionMs) return []
     this.#reportedAsLong.set(listed.transactionalId, listed)
     return [reportLongTransaction(description)]
   }
@@ -153,7 +154,7 @@ function reportEnd(transactionalId: string, description: TransactionDescription 
   // The ending continues the event's sentence: "Transaction of app-1 open for more than 30 s, then committed".
   const ending = endings[description?.state ?? ''] ?? ''
   return {
-    endedSpan: toSpanName(transactionalId),
+    endedSpan: toEventName(transactionalId),
     atMs,
     ending,
     level: description?.state === 'CompleteAbort' ? 'warning' : 'info',
@@ -173,5 +174,6 @@ function reportLongTransaction({ transactionalId, startTimestampMs, partitions }
       topics: topics.length > 1 ? topics : [],
     },
   )
-  return { event, similar: neverCombined, span: toSpanName(transactionalId) }
+  // The timeline combines similar events into one entry, but each long transaction keeps its own.
+  return { event, similar: neverCombined, span: toEventName(transactionalId) }
 }

@@ -1,3 +1,4 @@
+// Finds where a record is stored on disk: its log directory, segment file and byte position in each replica.
 import { basename, dirname, join } from 'node:path'
 import { describeLogDirectories } from '../../../broker-core/client/admin/log-directories.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -22,67 +23,75 @@ export interface LocationSources {
 /** Locates a record in each replica. For a remote cluster, only the log directories that its brokers report are known. */
 export async function locateRecord(
   client: KafkaClient,
-  position: RecordAddress,
+  address: RecordAddress,
   sources: LocationSources,
 ): Promise<RecordLocation> {
   const { files, signal } = sources
-  const topic = await client.topic(position.topic, { signal })
-  const found = topic.partitions.find(it => it.partition === position.partition)
-  if (found === undefined) throw notFound(`${position.topic} has no partition ${position.partition}`)
-  const reported = files === undefined ? await reportedDirectories(client, position, signal) : noDirectories
-  const copies = inOrder(found).map((brokerId): RecordCopy => {
-    const isLeader = brokerId === found.leaderId
-    const own = files?.(brokerId, position.topic, position.partition)
+  const topic = await client.topic(address.topic, { signal })
+  const partitionMetadata = topic.partitions.find(it => it.partition === address.partition)
+  if (partitionMetadata === undefined) throw notFound(`${address.topic} has no partition ${address.partition}`)
+  const reported = files === undefined ? await fetchReportedDirectories(client, address, signal) : noDirectories
+  const copies = listReplicasLeaderFirst(partitionMetadata).map((brokerId): RecordCopy => {
+    const isLeader = brokerId === partitionMetadata.leaderId
     if (files === undefined)
       return { brokerId, isLeader, directory: reported.byBroker.get(brokerId) ?? null, file: null, missing: null }
-    return { brokerId, isLeader, ...localCopy(own, position.offset) }
+    const replicaFiles = files(brokerId, address.topic, address.partition)
+    return { brokerId, isLeader, ...locateInLocalFiles(replicaFiles, address.offset) }
   })
-  return { partition: position.partition, offset: position.offset, copies, reason: files === undefined ? reported.reason : null }
+  return { partition: address.partition, offset: address.offset, copies, reason: files === undefined ? reported.reason : null }
 }
 
-const inOrder = ({ leaderId, replicas }: PartitionMetadata): number[] => [
+const listReplicasLeaderFirst = ({ leaderId, replicas }: PartitionMetadata): number[] => [
   ...replicas.filter(id => id === leaderId),
   ...replicas.filter(id => id !== leaderId),
 ]
 
-interface Directories {
+interface ReportedDirectories {
   readonly byBroker: ReadonlyMap<number, string>
+  /** Tells the user why no file is shown. */
   readonly reason: string
 }
 
-const elsewhere = 'the log files are on the brokers’ machines, where Brokerbench cannot read them'
-const noDirectories: Directories = { byBroker: new Map(), reason: elsewhere }
+const remoteFilesReason = 'the log files are on the brokers’ machines, where Brokerbench cannot read them'
+const noDirectories: ReportedDirectories = { byBroker: new Map(), reason: remoteFilesReason }
 
-async function reportedDirectories(
+async function fetchReportedDirectories(
   client: KafkaClient,
   { topic, partition }: RecordAddress,
   signal: AbortSignal,
-): Promise<Directories> {
+): Promise<ReportedDirectories> {
   try {
-    const all = await describeLogDirectories(client, { topics: [topic], signal, timeoutMs: responseTimeoutMs })
-    const holding = all.filter(({ replicas }) =>
+    const logDirectories = await describeLogDirectories(client, { topics: [topic], signal, timeoutMs: responseTimeoutMs })
+    const directoriesWithReplica = logDirectories.filter(({ replicas }) =>
       replicas.some(it => it.topic === topic && it.partition === partition && !it.isFuture),
     )
-    return { byBroker: new Map(holding.map(({ brokerId, path }) => [brokerId, path])), reason: elsewhere }
+    return { byBroker: new Map(directoriesWithReplica.map(({ brokerId, path }) => [brokerId, path])), reason: remoteFilesReason }
   } catch (error) {
-    return { byBroker: new Map(), reason: `${elsewhere}; the brokers did not report their directories: ${reasonOf(error)}` }
+    return {
+      byBroker: new Map(),
+      reason: `${remoteFilesReason}; the brokers did not report their directories: ${reasonOf(error)}`,
+    }
   }
 }
 
-function localCopy(files: PartitionFiles | undefined, offset: number): Pick<RecordCopy, 'directory' | 'file' | 'missing'> {
+/** If the record is not found, `missing` tells the user why. */
+function locateInLocalFiles(
+  files: PartitionFiles | undefined,
+  offset: number,
+): Pick<RecordCopy, 'directory' | 'file' | 'missing'> {
   if (files === undefined) return { directory: null, file: null, missing: 'the files of this replica are not on this computer' }
   const directory = dirname(files.directory)
   try {
-    const found = files.locate(offset)
+    const batchPosition = files.locate(offset)
     const missing =
-      found === undefined ? 'this replica does not have the record: it was deleted, or has not been replicated yet' : null
-    return { directory, file: found === undefined ? null : filePosition(found), missing }
+      batchPosition === undefined ? 'this replica does not have the record: it was deleted, or has not been replicated yet' : null
+    return { directory, file: batchPosition === undefined ? null : toFilePosition(batchPosition), missing }
   } catch (error) {
     return { directory, file: null, missing: (error as Error).message }
   }
 }
 
-function filePosition({ segmentPath, isLastSegment, ...rest }: BatchPosition): FilePosition {
+function toFilePosition({ segmentPath, isLastSegment, ...rest }: BatchPosition): FilePosition {
   const segment = join(basename(dirname(segmentPath)), basename(segmentPath))
   return { ...rest, segment, isActive: isLastSegment }
 }
@@ -91,16 +100,16 @@ function filePosition({ segmentPath, isLastSegment, ...rest }: BatchPosition): F
 type DamagedFileLocator = (partition: number, offset: number) => DamagedRecords['file']
 
 /** The number of damaged records per page that are looked up on disk. */
-const lookedUpMax = 20
+const diskLookupsMax = 20
 
 /** Looks in the leader's files, because that is where the records were fetched from. */
 export function damagedFileLocator(client: KafkaClient, topic: string, files: ReplicaFiles | undefined): DamagedFileLocator {
   return (partition, offset) => {
     const leaderId = client.cluster().topics.get(topic)?.partitions[partition]?.leaderId ?? -1
     try {
-      const found = files?.(leaderId, topic, partition)?.locate(offset)
-      if (found === undefined) return null
-      const { segmentPath, position } = found
+      const batchPosition = files?.(leaderId, topic, partition)?.locate(offset)
+      if (batchPosition === undefined) return null
+      const { segmentPath, position } = batchPosition
       return { segment: join(basename(dirname(segmentPath)), basename(segmentPath)), position }
     } catch {
       // The file was deleted in the meantime. The row still describes the damage.
@@ -115,13 +124,13 @@ interface MaybeDamaged {
   readonly damage?: DamagedRecords
 }
 
-/** Adds the file and position to damaged rows or details. */
-export function withDamagedFiles<T extends MaybeDamaged>(items: readonly T[], fileOf: DamagedFileLocator): readonly T[] {
+/** Adds the segment file and byte position to the damaged records among `items`, which are table rows or record details. */
+export function withDamagedFiles<T extends MaybeDamaged>(items: readonly T[], locateDamage: DamagedFileLocator): readonly T[] {
   if (items.every(({ damage }) => damage === undefined)) return items
-  let left = lookedUpMax
-  return items.map(item =>
-    item.damage === undefined || left-- <= 0
-      ? item
-      : { ...item, damage: { ...item.damage, file: fileOf(item.partition, item.offset) } },
-  )
+  let lookupsLeft = diskLookupsMax
+  return items.map(item => {
+    if (item.damage === undefined || lookupsLeft === 0) return item
+    lookupsLeft -= 1
+    return { ...item, damage: { ...item.damage, file: locateDamage(item.partition, item.offset) } }
+  })
 }

@@ -1,5 +1,5 @@
 // A "run" produces many records from a template, from the lines of a file, or generated from a schema, and streams its progress.
-// A transactional run with the outcome `ask` keeps its transaction open after the last record, until the user commits or aborts it with `end`.
+// A transactional run with the outcome `ask` keeps its transaction open after the last record, until `end` commits or aborts it.
 import { randomBytes, randomInt } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -17,6 +17,7 @@ const progressEveryMs = 250
 
 export interface ProduceRunsOptions {
   readonly nowMs: () => number
+  /** Converts the `file` of a request to the path that is opened. */
   readonly pathOf: (path: string) => string
 }
 
@@ -101,6 +102,7 @@ interface ProduceRun {
 
 interface RunOptions {
   readonly runId: string
+  /** The file whose lines fill the template, if any. */
   readonly path: string | null
   readonly nowMs: () => number
   readonly signal: AbortSignal
@@ -114,11 +116,12 @@ async function prepareRun(client: KafkaClient, request: ProduceManyRequest, opti
   const encoders = await check.loadEncoders(request)
   const createRecord = createRecordFactory(request, encoders)
   const random = seededRandom(request.seed ?? randomInt(2 ** 32))
-  const line = path === null ? '' : await readFirstLine(path)
-  const isEmptyFile = path !== null && line === ''
-  // The trial record has a factory of its own, so that it does not use up the run's first generated values.
+  const firstLine = path === null ? '' : await readFirstLine(path)
+  const isEmptyFile = path !== null && firstLine === ''
+  // One trial record is built up front, only to check it for warnings.
+  // It has a factory of its own, so that it does not use up the run's first generated values.
   const createTrialRecord = () =>
-    createRecordFactory(request, encoders)({ index: 0, line, nowMs: nowMs(), random: seededRandom(0) })
+    createRecordFactory(request, encoders)({ index: 0, line: firstLine, nowMs: nowMs(), random: seededRandom(0) })
   const warnings = (await check.findWarnings(isEmptyFile ? [] : [createTrialRecord()])).map(it => it.text)
   const { partitions } = await client.topic(request.topic, { signal })
   if (request.partition !== null && request.partition >= partitions.length)

@@ -1,7 +1,7 @@
 // Compares two consecutive samples of a group's committed offsets, to find the changes that were not consumption.
 // A jump is such a change in one partition. A reset sums up the jumps of one sample, except those caused by deletion.
 // Example: orders-0 goes from 900 to 100, and orders-1 from 500 to 520. That is one jump with the cause 'rewind', and a reset
-// with `back: 800`. The move to 520 is consumption, unless the app announced that offset with `expect`.
+// with `back: 800`. The move to 520 is consumption, unless Brokerbench ("the app") announced with `expect` that it would set that offset.
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { toPartitionKey, type Committed } from '../polling/probe.ts'
 

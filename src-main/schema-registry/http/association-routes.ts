@@ -1,9 +1,10 @@
+// The schema registry's REST API for associations. An association tells serializers which subject has the schemas for the keys or the
+// values of a resource, which is always a topic. For example, it links the values of the topic `orders` to the subject `shop.Order`.
 import { randomUUID } from 'node:crypto'
 import { checkNotGlobal, queryFlag, paginate, schemaOf, resolveSubject, subjectOf } from './request-params.ts'
 import { associate, dissociate, type Associated, type AssociationSpec } from '../associations/associate.ts'
 import {
   invalidAssociation,
-  invalidAssociation as invalid,
   filterAssociations,
   type AssociationFilter,
   type AssociatedResource,
@@ -19,27 +20,33 @@ import { inContext } from '../subject-name.ts'
 import { contextName, MultiStatus, type RegistryRequest, type Routes } from './router.ts'
 import { versionView } from './views.ts'
 
-interface Parts {
+type JsonObject = Readonly<Record<string, unknown>>
+
+interface Registry {
   readonly state: RegistryView
   readonly writer: Pick<SchemaWriter, 'write'>
+  /** A cache of parsed schemas. */
   readonly parsed: ParsedVersions
 }
 
-const nothing: Associated = { associations: [], versions: new Map() }
+const noAssociations: Associated = { associations: [], versions: new Map() }
 
 /** Routes that associate topics with subjects. */
-export function associationRoutes(parts: Parts): Routes {
+export function associationRoutes(registry: Registry): Routes {
   const list = (request: RegistryRequest, filter: AssociationFilter) =>
-    paginate(filterAssociations(parts.state.associations(), { ...filterOf(request), ...filter }), request)
-  const put = async (request: RegistryRequest, body: Members, isCreation: boolean) => {
-    const resource = resourceOf(body, queryFlag(request, 'dryRun'))
-    return resourceView(resource, await writeAssociations(parts, request, resource, itemsOf(body, 'associations'), isCreation))
+    paginate(filterAssociations(registry.state.associations(), { ...readQueryFilter(request), ...filter }), request)
+  const createOrUpdate = async (request: RegistryRequest, body: JsonObject, { isCreation }: { readonly isCreation: boolean }) => {
+    const resource = readResource(body, queryFlag(request, 'dryRun'))
+    return toResourceResponse(
+      resource,
+      await writeAssociations(registry, request, resource, readObjectList(body, 'associations'), isCreation),
+    )
   }
   return {
     'GET /associations/subjects/{subject}': request => list(request, { subject: subjectOf(request) }),
     'GET /associations/resources/{resourceNamespace}/{resourceName}': request => list(request, request.path),
     'GET /associations/resources/{resourceId}': request => list(request, request.path),
-    'POST /associations': request => put(request, request.body, true),
+    'POST /associations': request => createOrUpdate(request, request.body, { isCreation: true }),
     'PUT /associations/resources/{resourceId}': request => {
       const { resourceId } = request.path
       if ((request.body['resourceId'] ?? resourceId) !== resourceId)
@@ -47,46 +54,51 @@ export function associationRoutes(parts: Parts): Routes {
           'resourceId',
           'Resource ID in the path parameter does not match the resource ID in the request body',
         )
-      return put(request, { ...request.body, resourceId }, false)
+      return createOrUpdate(request, { ...request.body, resourceId }, { isCreation: false })
     },
     'DELETE /associations/resources/{resourceId}': request =>
-      runDecision(parts, request, now => {
-        const found = filterAssociations(now.associations(), { ...filterOf(request), ...request.path, lifecycles: [] })
-        if (found.length > 0) return dissociate(now, found, queryFlag(request, 'cascadeLifecycle'))
+      runDecision(registry, request, currentState => {
+        // The empty list overrides the query's `lifecycle`, so that associations of every lifecycle are deleted.
+        const found = filterAssociations(currentState.associations(), {
+          ...readQueryFilter(request),
+          ...request.path,
+          lifecycles: [],
+        })
+        if (found.length > 0) return dissociate(currentState, found, queryFlag(request, 'cascadeLifecycle'))
         throw new RegistryError(registryCodes.associationNotFound, `Association for '${request.path['resourceId']}' not found.`)
       }),
-    'POST /associations:batchGet': request => runBatch(request, members => describeResource(parts.state, request, members)),
-    'POST /associations:batchMutate': request => runBatch(request, members => mutateResource(parts, request, members)),
+    'POST /associations:batchGet': request => runBatch(request, fields => describeResource(registry.state, request, fields)),
+    'POST /associations:batchMutate': request => runBatch(request, fields => mutateResource(registry, request, fields)),
   }
 }
 
-/** A dry run returns the same result, but writes nothing. */
+/** `decide` computes changes and a result from the registry's current state. The changes are written, unless the request is a dry run. */
 const runDecision = async <T>(
-  { state, writer }: Parts,
+  { state, writer }: Registry,
   request: RegistryRequest,
-  decide: (now: RegistryView) => RegistryDecision<T>,
+  decide: (currentState: RegistryView) => RegistryDecision<T>,
 ): Promise<T> => (queryFlag(request, 'dryRun') ? decide(state).result : await writer.write(decide))
 
 async function writeAssociations(
-  parts: Parts,
+  registry: Registry,
   request: RegistryRequest,
   resource: AssociatedResource,
-  all: readonly Members[],
+  items: readonly JsonObject[],
   isCreation: boolean,
 ) {
-  const given = { resource, isCreation, nowMs: Date.now(), newGuid: randomUUID }
-  const result = await runDecision(parts, request, now =>
-    associate(now, parts.parsed, { ...given, specs: parseSpecs(now, request, all) }),
+  const writeOptions = { resource, isCreation, nowMs: Date.now(), newGuid: randomUUID }
+  const result = await runDecision(registry, request, currentState =>
+    associate(currentState, registry.parsed, { ...writeOptions, specs: parseSpecs(currentState, request, items) }),
   )
-  return queryFlag(request, 'dryRun') ? nothing : result
+  return queryFlag(request, 'dryRun') ? noAssociations : result
 }
 
 /** Each request in a batch succeeds or fails independently. */
-async function runBatch(request: RegistryRequest, run: (members: Members) => object | Promise<object>): Promise<MultiStatus> {
+async function runBatch(request: RegistryRequest, run: (fields: JsonObject) => object | Promise<object>): Promise<MultiStatus> {
   const results: object[] = []
-  for (const members of itemsOf(request.body, 'requests')) {
+  for (const fields of readObjectList(request.body, 'requests')) {
     try {
-      results.push({ result: await run(members) })
+      results.push({ result: await run(fields) })
     } catch (error) {
       if (!(error instanceof RegistryError)) throw error
       results.push({ error: { error_code: error.code, message: error.message } })
@@ -95,42 +107,43 @@ async function runBatch(request: RegistryRequest, run: (members: Members) => obj
   return new MultiStatus(results)
 }
 
-function describeResource(state: RegistryView, request: RegistryRequest, members: Members): object {
-  const filter = parseQuery(members)
+function describeResource(state: RegistryView, request: RegistryRequest, fields: JsonObject): object {
+  const filter = parseBatchQuery(fields)
   const associations = filterAssociations(state.associations(), filter)
-  const latest = associations.flatMap(({ associationType, subject }) => {
+  const latestVersions = associations.flatMap(({ associationType, subject }) => {
     const version = queryFlag(request, 'includeSchemas') ? findLatestVersion(state, subject) : undefined
     return version === undefined ? [] : [[associationType, version] as const]
   })
-  return resourceView(associations[0] ?? filter, { associations, versions: new Map(latest) })
+  return toResourceResponse(associations[0] ?? filter, { associations, versions: new Map(latestVersions) })
 }
 
-async function mutateResource(parts: Parts, request: RegistryRequest, members: Members): Promise<object> {
-  const resource = resourceOf(members, queryFlag(request, 'dryRun'))
+/** Applies the operations of one batch entry in order, and returns all associations that its resource has afterwards. */
+async function mutateResource(registry: Registry, request: RegistryRequest, fields: JsonObject): Promise<object> {
+  const resource = readResource(fields, queryFlag(request, 'dryRun'))
   const { resourceId } = resource
   const versions = new Map<string, StoredVersion>()
-  for (const operation of itemsOf(members, 'associations')) {
+  for (const operation of readObjectList(fields, 'associations')) {
     const { opType, cascadeLifecycle } = operation
-    if (opType === 'CREATE' || opType === 'UPSERT')
-      for (const entry of (await writeAssociations(parts, request, resource, [operation], opType === 'CREATE')).versions)
-        versions.set(...entry)
-    else if (opType === 'DELETE') {
-      const filter = { resourceId, types: [associationTypeOf(operation)] }
-      await runDecision(parts, request, now =>
-        dissociate(now, filterAssociations(now.associations(), filter), cascadeLifecycle === true),
+    if (opType === 'CREATE' || opType === 'UPSERT') {
+      const written = await writeAssociations(registry, request, resource, [operation], opType === 'CREATE')
+      for (const [associationType, version] of written.versions) versions.set(associationType, version)
+    } else if (opType === 'DELETE') {
+      const filter = { resourceId, types: [readAssociationType(operation)] }
+      await runDecision(registry, request, currentState =>
+        dissociate(currentState, filterAssociations(currentState.associations(), filter), cascadeLifecycle === true),
       )
     } else throw invalidAssociation('opType', "must be 'CREATE', 'UPSERT' or 'DELETE'")
   }
-  if (queryFlag(request, 'dryRun')) return resourceView(resource, nothing)
-  // Read through the writer, whose state includes the changes even if they have only just created the topic.
-  const associations = await parts.writer.write(now => ({
+  if (queryFlag(request, 'dryRun')) return toResourceResponse(resource, noAssociations)
+  // A write without changes reads the writer's state. `registry.state` may lack the changes if they have only just created `_schemas`.
+  const associations = await registry.writer.write(currentState => ({
     changes: [],
-    result: filterAssociations(now.associations(), { resourceId }),
+    result: filterAssociations(currentState.associations(), { resourceId }),
   }))
-  return resourceView(resource, { associations, versions })
+  return toResourceResponse(resource, { associations, versions })
 }
 
-function resourceView(
+function toResourceResponse(
   { resourceName, resourceNamespace, resourceId, resourceType }: AssociationFilter,
   found: Associated,
 ): object {
@@ -142,74 +155,75 @@ function resourceView(
   return associations.length === 0 ? resource : { ...resource, associations }
 }
 
-type Members = Readonly<Record<string, unknown>>
-
 const nameCharactersMax = 256
 const itemsMax = 1_000
 
-const textOf = (given: unknown): string | undefined => (typeof given === 'string' && given !== '' ? given : undefined)
+const asNonEmptyString = (given: unknown): string | undefined => (typeof given === 'string' && given !== '' ? given : undefined)
 
 /** Reads a list of objects from a request. Rejects an empty list. */
-function itemsOf(members: Members, name: string): readonly Members[] {
-  const given = members[name]
-  if (!Array.isArray(given) || given.length === 0) throw invalid(name, 'cannot be null or empty')
-  if (given.length > itemsMax) throw invalid(name, `cannot have more than ${itemsMax} entries`)
-  if (given.some(it => typeof it !== 'object' || it === null)) throw invalid(name, 'must be a list of objects')
-  return given as Members[]
+function readObjectList(fields: JsonObject, name: string): readonly JsonObject[] {
+  const given = fields[name]
+  if (!Array.isArray(given) || given.length === 0) throw invalidAssociation(name, 'cannot be null or empty')
+  if (given.length > itemsMax) throw invalidAssociation(name, `cannot have more than ${itemsMax} entries`)
+  if (given.some(it => typeof it !== 'object' || it === null)) throw invalidAssociation(name, 'must be a list of objects')
+  return given as JsonObject[]
 }
 
-function nameOf(members: Members, property: string): string {
-  const name = textOf(members[property])
-  if (name === undefined) throw invalid(property, 'cannot be null or empty')
-  if (name.length > nameCharactersMax) throw invalid(property, `exceeds max length of ${nameCharactersMax}`)
+function readName(fields: JsonObject, property: string): string {
+  const name = asNonEmptyString(fields[property])
+  if (name === undefined) throw invalidAssociation(property, 'cannot be null or empty')
+  if (name.length > nameCharactersMax) throw invalidAssociation(property, `exceeds max length of ${nameCharactersMax}`)
   const [illegal] = /[^\p{L}\p{Nd}_-]/u.exec(name) ?? []
-  if (illegal !== undefined) throw invalid(property, `illegal character '${illegal}'`)
+  if (illegal !== undefined) throw invalidAssociation(property, `illegal character '${illegal}'`)
   return name
 }
 
-function resourceOf(members: Members, isDryRun: boolean): AssociatedResource {
-  const resourceName = nameOf(members, 'resourceName')
-  const resourceNamespace = nameOf(members, 'resourceNamespace')
-  const resourceId = textOf(members['resourceId']) ?? ''
-  if (resourceId === '' && !isDryRun) throw invalid('resourceId', 'cannot be null or empty')
-  if (resourceId.length > nameCharactersMax) throw invalid('resourceId', `exceeds max length of ${nameCharactersMax}`)
-  if ((textOf(members['resourceType']) ?? 'topic') !== 'topic') throw invalid('resourceType', "must be 'topic'")
+function readResource(fields: JsonObject, isDryRun: boolean): AssociatedResource {
+  const resourceName = readName(fields, 'resourceName')
+  const resourceNamespace = readName(fields, 'resourceNamespace')
+  const resourceId = asNonEmptyString(fields['resourceId']) ?? ''
+  if (resourceId === '' && !isDryRun) throw invalidAssociation('resourceId', 'cannot be null or empty')
+  if (resourceId.length > nameCharactersMax) throw invalidAssociation('resourceId', `exceeds max length of ${nameCharactersMax}`)
+  if ((asNonEmptyString(fields['resourceType']) ?? 'topic') !== 'topic')
+    throw invalidAssociation('resourceType', "must be 'topic'")
   return { resourceName, resourceNamespace, resourceId, resourceType: 'topic' }
 }
 
-function associationTypeOf(members: Members): string {
-  const type = textOf(members['associationType']) ?? 'value'
-  if (type !== 'key' && type !== 'value') throw invalid('associationType', "must be either 'key' or 'value'")
+function readAssociationType(fields: JsonObject): string {
+  const type = asNonEmptyString(fields['associationType']) ?? 'value'
+  if (type !== 'key' && type !== 'value') throw invalidAssociation('associationType', "must be either 'key' or 'value'")
   return type
 }
 
-function parseSpecs(state: RegistryView, request: RegistryRequest, all: readonly Members[]): readonly AssociationSpec[] {
-  const specs = all.map(members => parseSpec(state, request, members))
-  const twice = specs.find((spec, index) => specs.findIndex(it => it.associationType === spec.associationType) < index)
-  if (twice !== undefined) throw invalid('associationType', `Duplicate association type: ${twice.associationType}`)
+function parseSpecs(state: RegistryView, request: RegistryRequest, items: readonly JsonObject[]): readonly AssociationSpec[] {
+  const specs = items.map(fields => parseSpec(state, request, fields))
+  const duplicate = specs.find((spec, index) => specs.findIndex(it => it.associationType === spec.associationType) < index)
+  if (duplicate !== undefined)
+    throw invalidAssociation('associationType', `Duplicate association type: ${duplicate.associationType}`)
   return specs
 }
 
-function parseSpec(state: RegistryView, request: RegistryRequest, members: Members): AssociationSpec {
-  const { lifecycle = null, frozen, schema: given } = members
+function parseSpec(state: RegistryView, request: RegistryRequest, fields: JsonObject): AssociationSpec {
+  const { lifecycle = null, frozen, schema: given } = fields
   if (lifecycle !== null && lifecycle !== 'STRONG' && lifecycle !== 'WEAK')
-    throw invalid('lifecycle', "must be 'STRONG' or 'WEAK'")
-  const schema = typeof given === 'object' && given !== null ? schemaOf({ ...request, body: given as Members }) : undefined
+    throw invalidAssociation('lifecycle', "must be 'STRONG' or 'WEAK'")
+  const schema = typeof given === 'object' && given !== null ? schemaOf({ ...request, body: given as JsonObject }) : undefined
   checkRules(schema?.ruleSet)
   return {
-    associationType: associationTypeOf(members),
-    subject: subjectIn(state, request, members['subject']),
+    associationType: readAssociationType(fields),
+    subject: readSubject(state, request, fields['subject']),
     schema,
     lifecycle: lifecycle ?? undefined,
     frozen: typeof frozen === 'boolean' ? frozen : undefined,
-    isNormalized: members['normalize'] === true,
+    isNormalized: fields['normalize'] === true,
   }
 }
 
-function subjectIn(state: RegistryView, request: RegistryRequest, given: unknown): string | undefined {
+/** Returns the full name of the subject, in the schema context that the query names. */
+function readSubject(state: RegistryView, request: RegistryRequest, given: unknown): string | undefined {
   if (given === undefined || given === null) return undefined
-  const name = textOf(given)
-  if (name === undefined || /\p{Cc}/u.test(name)) throw invalid('subject', 'must not be empty')
+  const name = asNonEmptyString(given)
+  if (name === undefined || /\p{Cc}/u.test(name)) throw invalidAssociation('subject', 'must not be empty')
   const context = request.query.get('context')
   const subject = resolveSubject(state, {
     ...request,
@@ -219,25 +233,25 @@ function subjectIn(state: RegistryView, request: RegistryRequest, given: unknown
   return subject
 }
 
-const filterOf = ({ query }: RegistryRequest): AssociationFilter => ({
+const readQueryFilter = ({ query }: RegistryRequest): AssociationFilter => ({
   resourceType: query.get('resourceType') || 'topic',
   types: query.getAll('associationType'),
   lifecycles: query.getAll('lifecycle'),
 })
 
 /** Parses one query of a batch, which identifies a resource by id or by name. */
-function parseQuery(members: Members): AssociationFilter {
+function parseBatchQuery(fields: JsonObject): AssociationFilter {
   const [resourceId, resourceName, resourceNamespace] = ['resourceId', 'resourceName', 'resourceNamespace'].map(it =>
-    textOf(members[it]),
+    asNonEmptyString(fields[it]),
   )
   if (resourceId === undefined && resourceName === undefined)
-    throw invalid('resourceId', 'either resourceId or resourceName must be specified')
+    throw invalidAssociation('resourceId', 'either resourceId or resourceName must be specified')
   if (resourceName !== undefined && resourceNamespace === undefined)
-    throw invalid('resourceNamespace', 'resourceNamespace is required when resourceName is specified')
-  const { associationTypes: types, lifecycle } = members
+    throw invalidAssociation('resourceNamespace', 'resourceNamespace is required when resourceName is specified')
+  const { associationTypes: types, lifecycle } = fields
   return {
     ...(resourceId === undefined ? { resourceName, resourceNamespace } : { resourceId }),
-    resourceType: textOf(members['resourceType']) ?? 'topic',
+    resourceType: asNonEmptyString(fields['resourceType']) ?? 'topic',
     types: Array.isArray(types) ? types : [],
     lifecycles: typeof lifecycle === 'string' ? [lifecycle] : [],
   }

@@ -28,38 +28,38 @@ export interface DecodedText {
  * it is not text or its encoding is ambiguous. `chosen` is the encoding that the user selected.
  */
 export function decodeText(bytes: Uint8Array, chosen?: TextEncoding): DecodedText {
-  const evidence = new EncodingDetector()
-  evidence.take(bytes)
-  const encoding = evidence.encodingAs(chosen)
+  const detector = new EncodingDetector()
+  detector.take(bytes)
+  const encoding = detector.encodingAs(chosen)
   const decoder = new ChunkDecoder(encoding)
-  return { text: unixLines(decoder.take(bytes) + decoder.end()), encoding }
+  return { text: normalizeLineEndings(decoder.take(bytes) + decoder.end()), encoding }
 }
 
-const unixLines = (text: string): string => (text.includes('\r') ? text.replaceAll(/\r\n?/g, '\n') : text)
+const normalizeLineEndings = (text: string): string => (text.includes('\r') ? text.replaceAll(/\r\n?/g, '\n') : text)
 
 /** Decodes bytes that arrive in chunks. */
 export class ChunkDecoder {
   readonly #decoder: InstanceType<typeof TextDecoder>
-  readonly #isWestern: boolean
+  readonly #isWindows1252: boolean
 
   constructor(encoding: TextEncoding) {
     this.#decoder = new TextDecoder(encoding)
-    this.#isWestern = encoding === 'windows-1252'
+    this.#isWindows1252 = encoding === 'windows-1252'
   }
 
   take(bytes: Uint8Array): string {
-    return this.#checked(this.#decoder.decode(bytes, { stream: true }))
+    return this.#repairWindows1252(this.#decoder.decode(bytes, { stream: true }))
   }
 
   end(): string {
-    return this.#checked(this.#decoder.decode())
+    return this.#repairWindows1252(this.#decoder.decode())
   }
 
   /**
    * Some versions of Node decode Windows-1252 as Latin-1, which turns quotation marks and the euro sign into control characters.
    */
-  #checked(text: string): string {
-    return this.#isWestern
+  #repairWindows1252(text: string): string {
+    return this.#isWindows1252
       ? text.replaceAll(/[\x80-\x9f]/g, control => windows1252[control.charCodeAt(0) - 0x80] ?? control)
       : text
   }

@@ -23,6 +23,7 @@ interface SegmentExpiry {
 export function forecastSegmentDeletions(log: ReplicaLog, config: LogConfig, nowMs: number): SegmentForecast[] {
   const limits = toRetentionLimits(log, config, nowMs)
   const deletedCount = countToDelete(log.segments, limits)
+  // A verdict says why and when a segment expires, regardless of the older segments.
   const verdicts = [...judgeSegments(log.segments, limits)]
   /** Of the segments so far, the one that expires last. No later segment can be deleted before it. */
   let lastToExpire: SegmentExpiry | undefined

@@ -20,7 +20,7 @@ function areMostlyIntegers(keys: readonly Buffer[], size: 4 | 8, hasNoSchema: (k
   if (candidates.length <= keys.length / 2) return false
   const binaryKeys = candidates.filter(key => decodeReadableText(key) === undefined)
   if (binaryKeys.length > keys.length / 2) return true
-  // Many keys can be read as text, which integers sometimes can too.
+  // Many of the keys are readable as text. The bytes of an integer can be too, so a guess from all of them decides.
   return guessFormat(size, candidates, 'key')?.name.startsWith('int') === true
 }
 
@@ -39,12 +39,12 @@ export function detectShortsOrFloats(allValues: readonly Buffer[]): Decoder | un
 function guessFormat(size: 2 | 4 | 8, payloads: readonly Buffer[], part: 'key' | 'value'): Decoder | undefined {
   const payloadsOfSize = payloads.filter(bytes => bytes.length === size).slice(0, guessedFromMax)
   const distinctPayloads = new Map(payloadsOfSize.map(bytes => [bytes.toString('hex'), bytes]))
-  // `guessFixedSize` takes distinct values, and as context the values of other sizes, of which none are given here.
   const sample = Array.from(distinctPayloads.values(), bytes => ({
     bytes,
     format: detectDecoder(bytes),
     isEncodedText: false,
     count: 1,
   }))
-  return guessFixedSize(size, sample, [], part).decoder
+  const valuesOfOtherSizes: typeof sample = []
+  return guessFixedSize(size, sample, valuesOfOtherSizes, part).decoder
 }

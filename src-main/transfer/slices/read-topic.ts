@@ -1,5 +1,12 @@
+// Reads the records of one topic for a slice, which is a copy of a range of each partition that keeps the original offsets and batches.
+// A range may end in the middle of a transaction. If the source committed that transaction later, a commit marker is appended to the
+// slice, because its records would otherwise count as aborted.
 import { setImmediate } from 'node:timers/promises'
-import { type AnswerBatch, isDamaged, type FetchedBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
+import {
+  type AnswerBatch as BatchOrDamage,
+  isDamaged,
+  type FetchedBatch,
+} from '../../../broker-core/client/reading/fetched-batch.ts'
 import { isOtherTopic, topicRecreated } from '../../../broker-core/client/reading/read-partition.ts'
 import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
 import {
@@ -41,7 +48,7 @@ export interface TakenBatches {
   readonly readBytes: number
 }
 
-interface ReadTopic extends Pick<SlicedTopic, 'partitions'> {
+interface TopicReadResult extends Pick<SlicedTopic, 'partitions'> {
   /** The number of offsets in damaged batches. */
   readonly damaged: number
 }
@@ -51,11 +58,12 @@ interface PartitionState {
   readonly slice: PartitionSlice
   /** The first offset that hasn't been read yet. */
   next: number
+  /** The number of records written so far. */
   records: number
 }
 
 /** Reads one topic of a slice. Rejects if records are deleted before they are read. Never settles while `keep` is running. */
-export async function readTopic(context: SliceContext, topic: PlannedTopic, options: TopicReadOptions): Promise<ReadTopic> {
+export async function readTopic(context: SliceContext, topic: PlannedTopic, options: TopicReadOptions): Promise<TopicReadResult> {
   const { client, signal } = context
   const states = topic.ranges.map(range => {
     return { range, slice: new PartitionSlice(range, client.env), next: range.from, records: 0 }
@@ -70,12 +78,15 @@ export async function readTopic(context: SliceContext, topic: PlannedTopic, opti
   await client.refresh([topic.name], { signal })
   if (isOtherTopic({ id: topic.topicId }, (await client.topic(topic.name, { signal })).topicId)) throw topicRecreated(topic.name)
   for (const state of states) if (state.next < state.range.to) await assertNotDeleted(context, topic.name, state)
-  const partitions: ReadTopic['partitions'] = []
+  const partitions: TopicReadResult['partitions'] = []
   for (const state of states) partitions.push(await finishPartition(context, topic, state, options))
   return { partitions, damaged: states.reduce((sum, { slice }) => sum + slice.damaged, 0) }
 }
 
-/** Delivers one chunk at a time, although several leaders respond concurrently. */
+/**
+ * Passes on the chunks of the topic's ranges one at a time, although several leaders respond concurrently. A chunk has the batches of one
+ * partition from one fetch response. Reading stops when `onChunk` returns false.
+ */
 export async function readChunks(
   { client, signal }: SliceContext,
   topic: PlannedTopic,
@@ -83,7 +94,7 @@ export async function readChunks(
   onChunk: (chunk: FetchedChunk) => Promise<boolean>,
 ): Promise<void> {
   const finished = new AbortController()
-  let last = Promise.resolve(true)
+  let lastDelivery = Promise.resolve(true)
   async function deliver(chunk: FetchedChunk): Promise<boolean> {
     // Masking all chunks of a response in one go can take so long that the worker counts as stuck.
     await setImmediate()
@@ -94,42 +105,56 @@ export async function readChunks(
       ranges: topic.ranges.map(range => ({ ...range, next: range.from, done: range.from })),
       signal: AbortSignal.any([signal, finished.signal]),
       idleTimeoutMs: timeoutMs,
-      onChunk: chunk => (last = last.then(shouldContinue => shouldContinue && deliver(chunk))),
+      onChunk: chunk => {
+        lastDelivery = lastDelivery.then(shouldContinue => shouldContinue && deliver(chunk))
+        return lastDelivery
+      },
     })
   } finally {
     finished.abort()
-    await last.catch(() => undefined)
+    await lastDelivery.catch(() => undefined)
   }
 }
 
+/** Returns the parts of a chunk that belong to the slice, and advances `state.next` past the chunk. */
 async function selectBatches(chunk: FetchedChunk, topic: string, state: PartitionState, search: RecordSearch | undefined) {
   const { partition, batches, bytes, to } = chunk
-  const matches = new Map<AnswerBatch, Set<number>>()
-  let current = new Set<number>()
-  let currentEnd = -1
+  const matches = new Map<BatchOrDamage, Set<number>>()
+  let batchMatches = new Set<number>()
+  let batchLastOffset = -1
+  // The search calls `passed` at the start of each batch, and then `found` for each of its records that matches the filter.
   await search?.read(chunk, {
     passed(batch) {
-      current = new Set()
-      currentEnd = batch.lastOffset
-      matches.set(batch, current)
+      batchMatches = new Set()
+      batchLastOffset = batch.lastOffset
+      matches.set(batch, batchMatches)
     },
-    // A batch that can't be decompressed is reported as a record too, so that `take` opens it and counts it as damaged.
-    found: ({ offset }) => offset <= currentEnd && current.add(offset),
+    // `found` is also called for a batch that can't be decompressed. It counts as a match, so that `take` opens it and sees the damage.
+    found({ offset }) {
+      if (offset <= batchLastOffset) batchMatches.add(offset)
+    },
   })
   const next = Math.min(to, (batches.at(-1)?.lastOffset ?? to) + 1)
   const readOffsets = next - state.next
   state.next = next
-  const selected = batches.flatMap(batch => state.slice.take(batch, search && (matches.get(batch) ?? new Set())) ?? [])
+  const selected = batches.flatMap(batch => {
+    const matchingOffsets = search === undefined ? undefined : (matches.get(batch) ?? new Set<number>())
+    return state.slice.take(batch, matchingOffsets) ?? []
+  })
   return { topic, partition, batches: selected, readOffsets, readBytes: bytes }
 }
 
-const lookUpEdge = async (context: SliceContext, topic: string, partition: number, at: 'earliest' | 'latest'): Promise<number> =>
-  (await lookUpTopicOffsets(context, { topic, isolation: 'read-committed' }, [partition], at))[0] ?? 0
+const lookUpLogOffset = async (
+  context: SliceContext,
+  topic: string,
+  partition: number,
+  at: 'earliest' | 'latest',
+): Promise<number> => (await lookUpTopicOffsets(context, { topic, isolation: 'read-committed' }, [partition], at))[0] ?? 0
 
 /** Called when a fetch skipped offsets, which is harmless only if compaction removed them. */
 async function assertNotDeleted(context: SliceContext, topic: string, { range, next }: PartitionState): Promise<void> {
-  const start = await lookUpEdge(context, topic, range.partition, 'earliest')
-  const end = await lookUpEdge(context, topic, range.partition, 'latest')
+  const start = await lookUpLogOffset(context, topic, range.partition, 'earliest')
+  const end = await lookUpLogOffset(context, topic, range.partition, 'latest')
   const name = `${topic}-${range.partition}`
   if (start > next)
     throw refused(
@@ -143,11 +168,14 @@ async function assertNotDeleted(context: SliceContext, topic: string, { range, n
 /** Appends commit markers for transactions that the source committed after the end of the range. */
 async function finishPartition(context: SliceContext, topic: PlannedTopic, state: PartitionState, options: TopicReadOptions) {
   const { range, slice, records } = state
-  const unended = slice.unendedProducers()
-  const isKnown = context.directory === null || unended.length === 0
-  const committed = isKnown ? unended : await findLaterCommits(context, topic, range, unended, options.timeoutMs)
-  if (committed.length < unended.length) {
-    const open = plural(unended.length - committed.length, 'transaction')
+  const producersWithoutMarker = slice.unendedProducers()
+  // A cluster is read with read_committed, so these transactions are known to be committed. For a log directory, that must be checked.
+  const mustLookAhead = context.directory !== null && producersWithoutMarker.length > 0
+  const committed = mustLookAhead
+    ? await findLaterCommits(context, topic, range, producersWithoutMarker, options.timeoutMs)
+    : producersWithoutMarker
+  if (committed.length < producersWithoutMarker.length) {
+    const open = plural(producersWithoutMarker.length - committed.length, 'transaction')
     context.note(`${topic.name}-${range.partition} has ${open} without an end, whose records count as aborted.`)
   }
   const batches = slice.commitMarkers(committed)
@@ -164,13 +192,14 @@ async function findLaterCommits(
   producers: readonly number[],
   timeoutMs: number,
 ): Promise<number[]> {
-  const to = await lookUpEdge(context, topic.name, partition, 'latest')
+  const to = await lookUpLogOffset(context, topic.name, partition, 'latest')
   const open = new Set(producers)
   const committed: number[] = []
   await readChunks(context, { ...topic, ranges: [{ partition, from, to }] }, timeoutMs, async chunk => {
     for (const batch of chunk.batches) {
-      if (isDamaged(batch) || !batchIsControl(batch.bytes, 0) || !open.delete(batch.header.producerId)) continue
-      if (batch.outcome === 'committed') committed.push(batch.header.producerId)
+      if (isDamaged(batch) || !batchIsControl(batch.bytes, 0)) continue
+      const endsOpenTransaction = open.delete(batch.header.producerId)
+      if (endsOpenTransaction && batch.outcome === 'committed') committed.push(batch.header.producerId)
     }
     return await Promise.resolve(open.size > 0)
   })
@@ -194,18 +223,18 @@ class PartitionSlice {
   }
 
   /** Returns the part of a batch that belongs to the slice, if any. With a filter, `matches` has the offsets that passed it. */
-  take(batch: AnswerBatch, matches: ReadonlySet<number> | undefined): Uint8Array | undefined {
+  take(batch: BatchOrDamage, matches: ReadonlySet<number> | undefined): Uint8Array | undefined {
     const { from, to } = this.#range
-    const first = isDamaged(batch) ? batch.firstOffset : batch.header.baseOffset
-    const offsets = Math.min(batch.lastOffset + 1, to) - Math.max(first, from)
-    if (offsets <= 0) return undefined
+    const firstOffset = isDamaged(batch) ? batch.firstOffset : batch.header.baseOffset
+    const offsetsInRange = Math.min(batch.lastOffset + 1, to) - Math.max(firstOffset, from)
+    if (offsetsInRange <= 0) return undefined
     try {
       if (!isDamaged(batch))
-        return batchIsControl(batch.bytes, 0) ? this.#marker(batch, matches !== undefined) : this.#records(batch, matches)
+        return batchIsControl(batch.bytes, 0) ? this.#takeMarker(batch, matches !== undefined) : this.#takeRecords(batch, matches)
     } catch (error) {
       if (!isUnreadable(error)) throw error
     }
-    this.damaged += offsets
+    this.damaged += offsetsInRange
     return undefined
   }
 
@@ -217,15 +246,16 @@ class PartitionSlice {
   /** Creates commit markers at the offsets after the range. A transaction without a marker counts as aborted. */
   commitMarkers(producers: readonly number[]): Uint8Array[] {
     const headers = producers.flatMap(producerId => this.#unended.get(producerId)?.header ?? [])
-    return headers.map((header, index) => commitMarker(header, this.#range.to + index, this.#codecs))
+    return headers.map((header, index) => encodeCommitMarker(header, this.#range.to + index, this.#codecs))
   }
 
-  #marker({ header, bytes }: FetchedBatch, isFiltered: boolean): Uint8Array | undefined {
-    const endsTaken = this.#unended.delete(header.producerId)
-    return endsTaken || !isFiltered ? bytes : undefined
+  /** A filtered slice only keeps the markers of transactions from which it has records. */
+  #takeMarker({ header, bytes }: FetchedBatch, isFiltered: boolean): Uint8Array | undefined {
+    const endsIncludedTransaction = this.#unended.delete(header.producerId)
+    return endsIncludedTransaction || !isFiltered ? bytes : undefined
   }
 
-  #records({ header, bytes, outcome }: FetchedBatch, matches: ReadonlySet<number> | undefined): Uint8Array | undefined {
+  #takeRecords({ header, bytes, outcome }: FetchedBatch, matches: ReadonlySet<number> | undefined): Uint8Array | undefined {
     if (matches?.size === 0) return undefined
     const inRange = cutBatch(bytes, this.#range, this.#codecs)
     const taken =
@@ -235,7 +265,7 @@ class PartitionSlice {
   }
 }
 
-function commitMarker(
+function encodeCommitMarker(
   { producerId, producerEpoch, maxTimestampMs, leaderEpoch }: BatchHeader,
   offset: number,
   codecs: BatchCodecs,

@@ -1,4 +1,5 @@
 // Reads the topic configs that a slice includes, from a cluster or from the metadata log of a log directory.
+// A slice is a selection of a cluster's records, which is saved together with the configs of their topics.
 import { describeConfigs, type ConfigValue } from '../../../broker-core/client/admin/configs.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import { plainReason, reasonOf } from '../../base/failures.ts'

@@ -10,16 +10,20 @@ import { texts } from '../../features/snapshots/texts.ts'
 /** The snapshots of the local cluster, and the progress of exporting one. */
 export function SnapshotsPage({ connection }: { readonly connection: string }) {
   const local = useConnection(connection)
+  // A snapshot is exported to a bundle file by the same job that saves slices of a cluster. `SliceHead` shows that job's progress.
   const run = useSliceRun(state => state.run)
-  const [exported, setExported] = useState<string | null>(null)
+  const [snapshotToExport, setSnapshotToExport] = useState<string | null>(null)
   if (local?.kind !== 'local') return null
+  const isSnapshotExport = run !== null && routeOfRun(run).kind === 'snapshots'
   return (
     <Page label={texts.title}>
       <Stack>
-        {run !== null && routeOfRun(run).kind === 'snapshots' && <SliceHead run={run} />}
-        <SnapshotListView local={local} onExport={setExported} />
+        {isSnapshotExport && <SliceHead run={run} />}
+        <SnapshotListView local={local} onExport={setSnapshotToExport} />
       </Stack>
-      {exported !== null && <SaveBundleDialog connection={connection} name={exported} onClose={() => setExported(null)} />}
+      {snapshotToExport !== null && (
+        <SaveBundleDialog connection={connection} name={snapshotToExport} onClose={() => setSnapshotToExport(null)} />
+      )}
     </Page>
   )
 }

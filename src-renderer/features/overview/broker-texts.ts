@@ -7,7 +7,7 @@ export const texts = {
     title: 'Brokers',
     name: (brokerId: number) => `Broker ${brokerId}`,
     controller: 'Controller',
-    perSecond: (shown: string) => `${nounAfter(shown, 'record')}/s`,
+    perSecond: (formattedRate: string) => `${nounAfter(formattedRate, 'record')}/s`,
     leads: 'Leader of',
     stores: 'Disk',
     delay: 'Event-loop delay',
@@ -63,13 +63,14 @@ export const texts = {
     keepsData: 'Its data is kept, and it will catch up when it restarts.',
     crash: 'It stops immediately without handing over leadership, just like a crash.',
     lastOne: 'No other broker is running, so the cluster will be unreachable.',
-    noMajority: (left: number, voters: number) =>
-      `With ${left} of ${plural(voters, 'voter')} there will be no controller: leaders cannot change, and topics cannot be created or altered.`,
+    noMajority: (votersLeft: number, voters: number) =>
+      `With ${votersLeft} of ${plural(voters, 'voter')} there will be no controller: leaders cannot change, and topics cannot be created or altered.`,
     leadsAlone: (partitions: number, alone: number) =>
       `It leads ${plural(partitions, 'partition')}. ${formatCount(alone)} of them ${alone === 1 ? 'has' : 'have'} no other in-sync replica and will be offline until it returns.`,
     nobodyTakesOver: (partitions: number) => `It leads ${plural(partitions, 'partition')}, which no other broker can take over.`,
   },
 
+  /** Adding a broker, wiping its disk (the `empty…` texts), and retiring it, which moves its replicas away and then removes it. */
   members: {
     addFault: 'Add a fault…',
     addFaultHint: 'pause it, isolate it, fill its disk',
@@ -97,8 +98,8 @@ export const texts = {
     emptyAction: (brokerId: number) => `Wipe the disk of broker ${brokerId}`,
     itsReplicas: 'all its replicas',
     replicasOf: (count: number, bytes: number | null) => `${plural(count, 'replica')} (${formatBytes(bytes)})`,
-    emptyWhat: (brokerId: number, held: string) =>
-      `Broker ${brokerId} is stopped, ${held} are deleted from its disk, and it is restarted. It then replicates everything from the other brokers, as after a disk replacement. This is not possible if it holds the only copy of a partition.`,
+    emptyWhat: (brokerId: number, replicasText: string) =>
+      `Broker ${brokerId} is stopped, ${replicasText} are deleted from its disk, and it is restarted. It then replicates everything from the other brokers, as after a disk replacement. This is not possible if it holds the only copy of a partition.`,
     emptied: (brokerId: number) => `Wiped the disk of broker ${brokerId}`,
     emptiedDetail: 'It is replicating everything from the other brokers.',
   },

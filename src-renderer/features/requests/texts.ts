@@ -2,9 +2,11 @@ import type { FindingLevel } from '../../../src-main/contract/views/findings.ts'
 import type { RecordedMessageView, RecordedRequestView } from '../../../src-main/contract/views/requests.ts'
 import { formatCount, plural } from '../../../src-main/shared/text/numbers.ts'
 
+/** UI text for the Requests page, which lists the requests of clients, and for the doctor, which reports problems that it finds in them. */
 export const texts = {
   title: 'Requests',
   findingsPage: 'Client findings',
+  /** Shown instead of the page if the connection is a log directory. */
   elsewhere: {
     directory: 'A log directory has no clients',
     directoryWhy: 'Log files contain records, not requests. Point your application at the local cluster to see its requests.',
@@ -21,6 +23,7 @@ export const texts = {
     own: 'Brokerbench’s own clients',
     gone: 'not connected',
   },
+  /** `who` is the selected client, or undefined if all are shown. `what` sums up the findings. */
   doctor: {
     label: 'Findings',
     nobody: 'No application has connected yet.',
@@ -37,6 +40,7 @@ export const texts = {
     },
     levels: { problem: 'Problem', risk: 'Risk', hint: 'Hint' } satisfies Record<FindingLevel, string>,
     earlier: (count: number) => plural(count, 'earlier finding'),
+    /** The labels of two bars, which compare a current figure with its value after the suggested fix. */
     now: 'now',
     cured: 'with the fix',
     copy: (library: string) => `Copy the setting for ${library}`,
@@ -56,6 +60,7 @@ export const texts = {
     noMatch: (text: string) => `No request matches “${text}”.`,
     paused: 'Recording is paused.',
     newer: (count: number) => `Show ${formatCount(count)} newer`,
+    /** Routine requests are hidden until the user asks for them. */
     routineNouns: {
       heartbeat: 'heartbeat',
       'empty-fetch': 'empty fetch',
@@ -80,6 +85,7 @@ export const texts = {
     noResponse: 'No response was sent.',
     closed: (reason: string) => `The broker closed the connection: ${reason}`,
     gone: 'This request’s bytes were discarded to make room for newer ones. Pause recording to keep them.',
+    /** Why a decoded request or response is incomplete. */
     ends: {
       cut: 'Only the first 4 kB were kept.',
       malformed: 'The remaining bytes do not match this API and version.',

@@ -89,6 +89,7 @@ function Subjects({ connection, list, reload, withDeleted, onWithDeleted }: Subj
         </span>
         <span className="grow" />
         <span className="muted">{words.columns.level}</span>
+        {/* Without a subject, this sets the registry's global compatibility level. */}
         <LevelSelect connection={connection} subject={null} level={list.level} inherited={null} onChanged={reload} />
         <IconButton label={words.refresh} onClick={refresh}>
           <RefreshCw aria-hidden />

@@ -1,3 +1,5 @@
+// The rows of the transaction timeline. A lane is the row of one transactional id, and a span is one transaction from its start to its end.
+// Each span is drawn as a bar, but spans that are too close together are merged into one bar.
 import type { KeyboardEvent, ReactNode } from 'react'
 import type { TimeRange } from '../../charts/series.ts'
 import { useWidth } from '../../widgets/layout/use-width.ts'
@@ -9,7 +11,7 @@ import styles from './transactions.module.css'
 
 const words = texts.timeline
 /** Narrower bars show no details. */
-const partsMinPx = 30
+const detailsMinPx = 30
 const labelMinPx = 84
 
 interface LaneRowProps {
@@ -41,22 +43,24 @@ interface TransactionLaneProps {
 }
 
 /** A transaction that is open for longer than this shows when it will time out. */
-const longMs = 5_000
+const longTransactionMs = 5_000
 
 /** Draws one transactional id's transactions as bars. Tab focuses one bar, and the arrow keys move between them. */
 export function TransactionLane({ lane, range, selectedKey, onSelect }: TransactionLaneProps) {
-  const [box, widthPx] = useWidth()
+  const [barsRef, widthPx] = useWidth()
   const bars = widthPx === 0 ? [] : layoutLaneBars(lane.spans, range, widthPx)
   const selected = bars.find(bar => bar.spans.some(span => span.key === selectedKey))
   const { endedAtMs, decidedAtMs, startedAtMs, timeoutMs } = lane.spans.at(-1) as TransactionSpan
-  const leftMs = startedAtMs + timeoutMs - range.toMs
-  const isLong = endedAtMs === null && decidedAtMs === null && range.toMs - startedAtMs > longMs && leftMs > 0
+  const untilTimeoutMs = startedAtMs + timeoutMs - range.toMs
+  // A transaction cannot time out once the coordinator has decided to commit or abort it.
+  const isUndecided = endedAtMs === null && decidedAtMs === null
+  const showsTimeout = isUndecided && range.toMs - startedAtMs > longTransactionMs && untilTimeoutMs > 0
   return (
     <LaneRow
       name={lane.id}
-      end={isLong && <span className={styles.future}>{texts.blocking.abortedIn(formatDuration(leftMs))}</span>}
+      end={showsTimeout && <span className={styles.future}>{texts.blocking.abortedIn(formatDuration(untilTimeoutMs))}</span>}
     >
-      <div ref={box} className={styles.bars}>
+      <div ref={barsRef} className={styles.bars}>
         {bars.map(bar => (
           <Bar
             key={bar.spans[0]?.key}
@@ -75,7 +79,8 @@ export function TransactionLane({ lane, range, selectedKey, onSelect }: Transact
 
 function focusAdjacentBar(event: KeyboardEvent<HTMLElement>): void {
   const { previousElementSibling, nextElementSibling } = event.currentTarget
-  const next = event.key === 'ArrowLeft' ? previousElementSibling : event.key === 'ArrowRight' ? nextElementSibling : null
+  if (event.key !== 'ArrowLeft' && event.key !== 'ArrowRight') return
+  const next = event.key === 'ArrowLeft' ? previousElementSibling : nextElementSibling
   if (!(next instanceof HTMLElement)) return
   next.focus()
   next.click()
@@ -96,12 +101,14 @@ function Bar(props: {
     bar.spans.length > 1
       ? words.severalTransactions(id, bar.spans.length)
       : words.oneTransaction(id, words.outcomes[last.outcome], lastedMs)
-  const isWide = bar.spans.length === 1 && bar.widthPx >= partsMinPx
+  // A merged bar is drawn as committed if any of its transactions is. The others are marked on top of it.
+  const outcome = bar.spans.some(span => span.outcome === 'committed') ? 'committed' : bar.outcome
+  const isWide = bar.spans.length === 1 && bar.widthPx >= detailsMinPx
   return (
     <button
       type="button"
       className={styles.bar}
-      data-outcome={bar.spans.some(span => span.outcome === 'committed') ? 'committed' : bar.outcome}
+      data-outcome={outcome}
       data-selected={props.isSelected}
       data-wide={isWide}
       style={{ left: bar.leftPx, width: bar.widthPx }}
@@ -112,7 +119,7 @@ function Bar(props: {
       onKeyDown={focusAdjacentBar}
     >
       {bar.spans.length > 1 && <UncommittedMarks bar={bar} toMs={toMs} />}
-      {isWide && <Parts span={last} toMs={toMs} />}
+      {isWide && <BarDetails span={last} toMs={toMs} />}
       {isWide && bar.widthPx >= labelMinPx && words.outcomes[last.outcome]}
     </button>
   )
@@ -122,9 +129,12 @@ function Bar(props: {
 function UncommittedMarks({ bar: { spans, widthPx }, toMs }: { readonly bar: LaneBar; readonly toMs: number }) {
   const fromMs = spans[0]?.startedAtMs ?? 0
   const pxPerMs = widthPx / Math.max(1, Math.min(toMs, spans.at(-1)?.endedAtMs ?? toMs) - fromMs)
-  const others = spans.filter(({ outcome }) => outcome !== 'committed')
-  const byPixel = new Map(others.map(span => [Math.min(widthPx - 2, Math.round((span.startedAtMs - fromMs) * pxPerMs)), span]))
-  return [...byPixel].map(([left, { outcome, startedAtMs, endedAtMs }]) => (
+  const uncommittedSpans = spans.filter(({ outcome }) => outcome !== 'committed')
+  // Spans that start at the same pixel share one mark.
+  const spansByLeftPx = new Map(
+    uncommittedSpans.map(span => [Math.min(widthPx - 2, Math.round((span.startedAtMs - fromMs) * pxPerMs)), span]),
+  )
+  return [...spansByLeftPx].map(([left, { outcome, startedAtMs, endedAtMs }]) => (
     <span
       key={left}
       className={styles.sample}
@@ -135,15 +145,15 @@ function UncommittedMarks({ bar: { spans, widthPx }, toMs }: { readonly bar: Lan
 }
 
 /** Draws the details of a wide bar: a line wherever partitions were added, and the period in which markers were written. */
-function Parts({ span, toMs }: { readonly span: TransactionSpan; readonly toMs: number }) {
+function BarDetails({ span, toMs }: { readonly span: TransactionSpan; readonly toMs: number }) {
   const { startedAtMs, decidedAtMs, endedAtMs, steps } = span
   const lengthMs = Math.max(1, (endedAtMs ?? toMs) - startedAtMs)
-  const share = (atMs: number) => `${Math.min(100, Math.max(0, ((atMs - startedAtMs) / lengthMs) * 100))}%`
-  const added = new Set(steps.filter(it => it.added.length > 0).map(it => share(it.atMs)))
+  const toPercent = (atMs: number) => `${Math.min(100, Math.max(0, ((atMs - startedAtMs) / lengthMs) * 100))}%`
+  const additionPositions = new Set(steps.filter(it => it.added.length > 0).map(it => toPercent(it.atMs)))
   return (
     <>
-      {decidedAtMs !== null && <span className={styles.ending} style={{ left: share(decidedAtMs) }} />}
-      {[...added].map(left => (
+      {decidedAtMs !== null && <span className={styles.ending} style={{ left: toPercent(decidedAtMs) }} />}
+      {[...additionPositions].map(left => (
         <span key={left} className={styles.added} style={{ left }} />
       ))}
     </>

@@ -1,3 +1,5 @@
+// The side panel for the selected transaction. A span is one transaction from its start to its end, as the coordinator has logged it.
+// The panel has one `line` for each of its events: a state change at the coordinator, or a batch that was written to a partition.
 import { X } from 'lucide-react'
 import { useMemo, type ReactNode } from 'react'
 import { useCall } from '../../bridge/use-call.ts'
@@ -17,9 +19,9 @@ import type { TransactionSpan } from './transaction-spans.ts'
 import styles from './transactions.module.css'
 
 const words = texts.detail
-const partitionsMax = 100
-/** Record timestamps can be this much older than their transaction. */
-const earlierMs = 60_000
+const queriedPartitionsMax = 100
+/** Batches are searched from this long before the transaction's start, because record timestamps can be older than their transaction. */
+const lookBackMs = 60_000
 const refreshOpenMs = 4_000
 /** A transaction can have hundreds of partitions, each with a marker. */
 const linesMax = 200
@@ -33,22 +35,21 @@ interface SpanProps {
   readonly onClose: () => void
 }
 
-/** Shows a single transaction step by step. */
 export function SpanPanel({ connection, span, blocker, nowMs, onClose }: SpanProps) {
   const { partitions, producerId, startedAtMs, endedAtMs } = span
-  // Offsets committed in a transaction are also batches with its producer id, written by the group coordinator.
+  // Batches are found by producer id. That includes the transaction's offset commits, which the group coordinator writes under that id.
   const input = {
     connection,
     producerId,
-    partitions: partitions.slice(0, partitionsMax),
-    fromMs: Math.max(0, startedAtMs - earlierMs),
+    partitions: partitions.slice(0, queriedPartitionsMax),
+    fromMs: Math.max(0, startedAtMs - lookBackMs),
   }
-  const state = useCall(
+  const batchesCall = useCall(
     'transactions.batches',
     partitions.length === 0 ? null : input,
     endedAtMs === null ? { refreshMs: refreshOpenMs } : {},
   )
-  const batches = state.data?.batches
+  const batches = batchesCall.data?.batches
   const lines = useMemo(() => listSpanEvents(span, batches ?? []), [span, batches])
   return (
     <section className={styles.panel} aria-label={words.title(span.transactionalId)}>
@@ -60,8 +61,8 @@ export function SpanPanel({ connection, span, blocker, nowMs, onClose }: SpanPro
       </div>
       <SpanEventList lines={lines} startedAtMs={startedAtMs} />
       {span.steps.length === 0 && <p className="muted">{words.noHistory}</p>}
-      {state.failure !== undefined && <FailureText failure={state.failure} />}
-      {state.data?.isCut === true && <p className="muted">{words.writesOmitted}</p>}
+      {batchesCall.failure !== undefined && <FailureText failure={batchesCall.failure} />}
+      {batchesCall.data?.isCut === true && <p className="muted">{words.writesOmitted}</p>}
       <SpanChart span={span} lines={lines} nowMs={nowMs} />
       <SpanDetails span={span} nowMs={nowMs} />
       {blocker?.kind === 'open' && <IfAborted connection={connection} blocker={blocker} />}
@@ -85,13 +86,16 @@ function SpanDetails({ span, nowMs }: Pick<SpanProps, 'span' | 'nowMs'>) {
   )
 }
 
+/** Explains what an abort would do, and links to the first record that the transaction is holding back. */
 function IfAborted({ connection, blocker }: { readonly connection: string; readonly blocker: BlockingTransaction }) {
-  const [held] = blocker.held
+  const [blockedPartition] = blocker.held
   return (
     <div className={styles.ifAborted}>
       <h3>{words.ifAborted}</h3>
       <p className="muted">{texts.abort.summary}</p>
-      {held !== undefined && <Button onClick={() => openPage(firstHeldRecordRoute(connection, held))}>{words.openFirst}</Button>}
+      {blockedPartition !== undefined && (
+        <Button onClick={() => openPage(firstHeldRecordRoute(connection, blockedPartition))}>{words.openFirst}</Button>
+      )}
     </div>
   )
 }
@@ -121,18 +125,19 @@ function SpanChart(props: { readonly span: TransactionSpan; readonly lines: read
   const { partitions, startedAtMs, endedAtMs, outcome } = span
   const lastMs = Math.max(endedAtMs ?? nowMs, ...lines.map(it => it.atMs))
   const lengthMs = Math.max(1, lastMs - startedAtMs)
-  const marksOf = (partition: string | null) =>
+  // The coordinator's events have the partition null.
+  const renderMarks = (partition: string | null) =>
     lines
       .filter(it => it.partition === partition)
       .map(line => <Mark key={line.key} line={line} afterMs={line.atMs - startedAtMs} lengthMs={lengthMs} />)
   return (
     <div className={styles.chart} data-outcome={outcome} role="img" aria-label={words.chart}>
       <span className="muted">{words.coordinator}</span>
-      <div className={styles.track}>{marksOf(null)}</div>
+      <div className={styles.track}>{renderMarks(null)}</div>
       {partitions.slice(0, partitionsShownMax).map(it => (
-        <Row key={partitionName(it)} name={it.topic === offsetsTopic ? words.offsets : partitionName(it)}>
-          {marksOf(partitionName(it))}
-        </Row>
+        <PartitionRow key={partitionName(it)} name={it.topic === offsetsTopic ? words.offsets : partitionName(it)}>
+          {renderMarks(partitionName(it))}
+        </PartitionRow>
       ))}
       <span className="muted">
         {partitions.length > partitionsShownMax && words.morePartitions(partitions.length - partitionsShownMax)}
@@ -146,7 +151,7 @@ function SpanChart(props: { readonly span: TransactionSpan; readonly lines: read
   )
 }
 
-const Row = ({ name, children }: { readonly name: string; readonly children: ReactNode }) => (
+const PartitionRow = ({ name, children }: { readonly name: string; readonly children: ReactNode }) => (
   <>
     <span className="mono cut" title={name}>
       {name}
@@ -156,12 +161,12 @@ const Row = ({ name, children }: { readonly name: string; readonly children: Rea
 )
 
 function Mark({ line, afterMs, lengthMs }: { readonly line: SpanEvent; readonly afterMs: number; readonly lengthMs: number }) {
-  const share = Math.min(1, Math.max(0, afterMs / lengthMs))
+  const fraction = Math.min(1, Math.max(0, afterMs / lengthMs))
   return (
     <span
       className={styles.mark}
       data-kind={line.kind}
-      style={{ left: `${share * 100}%` }}
+      style={{ left: `${fraction * 100}%` }}
       title={`${words.after(afterMs)} ${line.text}`}
     />
   )

@@ -1,6 +1,5 @@
 // The second phase of ending a transaction. After the coordinator has logged PrepareCommit or PrepareAbort, a marker is sent to every
 // partition of the transaction with WriteTxnMarkers, and retried until it is written. Then the coordinator completes the transaction.
-// Ids such as TXN-10 refer to docs/rules.
 
 import type { Timers } from '../../../kafka/env/clock.ts'
 import type { Logger } from '../../../kafka/env/logger.ts'
@@ -71,6 +70,7 @@ export class MarkerDelivery {
     return this.#deliveries.size
   }
 
+  /** Starts writing the markers, and calls `complete` when all are written. This replaces an earlier delivery of the same id. */
   send(transaction: Transaction, coordinatorEpoch: number, complete: () => Promise<boolean>): void {
     const earlier = this.#deliveries.get(transaction.transactionalId)
     if (earlier !== undefined) this.#finish(earlier)
@@ -116,6 +116,7 @@ export class MarkerDelivery {
     this.#queues.clear()
   }
 
+  /** Queues each marker for the leader of its partition, and sends the queues. */
   #dispatch(markers: readonly PartitionMarker[]): void {
     const toRetry: PartitionMarker[] = []
     const nodes = new Set<number>()
@@ -168,6 +169,7 @@ export class MarkerDelivery {
     }
   }
 
+  /** Adds the marker to `toRetry`, gives up a fenced transaction, or completes the transaction after its last marker. */
   #handleResult(
     { delivery, topic, partition, lookupFailures }: PartitionMarker,
     result: WriteResult,

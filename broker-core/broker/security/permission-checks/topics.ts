@@ -1,5 +1,5 @@
 // Checks the ACLs for requests about topics. Each check passes the allowed topics to `next`, the API's handler, and adds authorization
-// errors for the others to the handler's response. Ids such as SEC-14 refer to docs/rules.
+// errors for the others to the handler's response.
 
 import { aclOperation, aclResource, clusterName } from '../../../kafka/model/acls.ts'
 import { zeroUuid } from '../../../kafka/base/bytes/uuid.ts'
@@ -88,7 +88,7 @@ function mayRequestMetadata(
   )
 }
 
-/** As in Kafka, only a user who may describe the cluster learns what it may do there. */
+/** As in Kafka, only a user who may describe the cluster learns their authorized operations on it. Others get 0, an empty bit set. */
 export function withClusterOperations<R extends { readonly clusterAuthorizedOperations: number }>(
   access: Access,
   response: R,

@@ -1,3 +1,5 @@
+// Handles the five APIs with which brokers read and write the state of share partitions at a share coordinator (keys 83 to 87, SH-05).
+// All requests list partitions by topic, and all responses have one result for each of them.
 import type { SharePartitionId, ShareStateStore, StoreAnswer, StoredShareState } from '../../coordinator/share-state/store.ts'
 import { errorCode, errorMessage } from '../../../kafka/model/kafka-errors.ts'
 import { initializeShareGroupState } from '../../../kafka/protocol/messages/83-initialize-share-group-state.ts'
@@ -7,16 +9,21 @@ import { deleteShareGroupState } from '../../../kafka/protocol/messages/86-delet
 import { readShareGroupStateSummary } from '../../../kafka/protocol/messages/87-read-share-group-state-summary.ts'
 import { handler, type Handler } from '../handler.ts'
 
-const noState: StoredShareState = { stateEpoch: 0, startOffset: 0, stateBatches: [] }
-const noSummary = { stateEpoch: 0, leaderEpoch: 0, startOffset: 0, deliveryCompleteCount: -1 }
+// The placeholder values in the result of a partition that has an error. Three of the APIs return nothing but the error.
+const noFields = {}
+const stateOnError: StoredShareState = { stateEpoch: 0, startOffset: 0, stateBatches: [] }
+const summaryOnError = { stateEpoch: 0, leaderEpoch: 0, startOffset: 0, deliveryCompleteCount: -1 }
 
-/** The five APIs by which brokers reach a share coordinator, 83 to 87: SH-05. */
 export const shareGroupStateHandlers = (coordinator: ShareStateStore): Handler[] => [
-  handler(initializeShareGroupState, request => results(request, {}, (id, start) => coordinator.initialize(id, start))),
-  handler(readShareGroupState, request => results(request, noState, (id, { leaderEpoch }) => coordinator.read(id, leaderEpoch))),
-  handler(writeShareGroupState, request => results(request, {}, (id, change) => coordinator.write(id, change))),
-  handler(deleteShareGroupState, request => results(request, {}, id => coordinator.delete(id))),
-  handler(readShareGroupStateSummary, request => results(request, noSummary, id => coordinator.summary(id))),
+  handler(initializeShareGroupState, request =>
+    handleEachPartition(request, noFields, (id, start) => coordinator.initialize(id, start)),
+  ),
+  handler(readShareGroupState, request =>
+    handleEachPartition(request, stateOnError, (id, { leaderEpoch }) => coordinator.read(id, leaderEpoch)),
+  ),
+  handler(writeShareGroupState, request => handleEachPartition(request, noFields, (id, change) => coordinator.write(id, change))),
+  handler(deleteShareGroupState, request => handleEachPartition(request, noFields, id => coordinator.delete(id))),
+  handler(readShareGroupStateSummary, request => handleEachPartition(request, summaryOnError, id => coordinator.summary(id))),
 ]
 
 interface StateRequest {
@@ -24,7 +31,7 @@ interface StateRequest {
   readonly topics: readonly { readonly topicId: string; readonly partitions: readonly { readonly partition: number }[] }[]
 }
 
-/** Looked up instead of inferred, because the compiler can give up on inference at this depth. */
+/** A partition's entry in a request. The type is spelled out, because the compiler can give up on inference at this depth. */
 type PartitionOf<Request extends StateRequest> = Request['topics'][number]['partitions'][number]
 
 interface StateResponse<Value> {
@@ -37,23 +44,23 @@ interface Outcome {
   readonly errorMessage: string | null
 }
 
-async function results<Request extends StateRequest, Value extends object>(
+async function handleEachPartition<Request extends StateRequest, Value extends object>(
   { groupId, topics }: Request,
-  whenRefused: Value,
-  run: (id: SharePartitionId, asked: PartitionOf<Request>) => Promise<StoreAnswer<NoInfer<Value>>>,
+  fieldsOnError: Value,
+  handlePartition: (id: SharePartitionId, partitionRequest: PartitionOf<Request>) => Promise<StoreAnswer<NoInfer<Value>>>,
 ): Promise<NoInfer<StateResponse<Value>>> {
-  // As in Kafka, a request that leaves something out has no results at all.
+  // As in Kafka, a request without a group id, or with a topic without partitions, gets no results at all.
   if (groupId === '' || topics.some(({ partitions }) => partitions.length === 0)) return { results: [] }
-  async function resultOf(topicId: string, asked: PartitionOf<Request>) {
-    const { partition } = asked
-    const answer = await run({ groupId, topicId, partition }, asked)
-    if (answer.error === 'NONE') return { ...(answer as Value), partition, errorCode: 0, errorMessage: null }
-    const { error, message } = answer as StoreAnswer<never>
-    return { ...whenRefused, partition, errorCode: errorCode(error), errorMessage: message ?? errorMessage(error) }
+  async function buildPartitionResult(topicId: string, partitionRequest: PartitionOf<Request>) {
+    const { partition } = partitionRequest
+    const result = await handlePartition({ groupId, topicId, partition }, partitionRequest)
+    if (result.error === 'NONE') return { ...(result as Value), partition, errorCode: 0, errorMessage: null }
+    const { error, message } = result as StoreAnswer<never>
+    return { ...fieldsOnError, partition, errorCode: errorCode(error), errorMessage: message ?? errorMessage(error) }
   }
-  const ofTopics = topics.map(async ({ partitions, topicId }) => ({
+  const topicResults = topics.map(async ({ partitions, topicId }) => ({
     topicId,
-    partitions: await Promise.all(partitions.map(asked => resultOf(topicId, asked))),
+    partitions: await Promise.all(partitions.map(partitionRequest => buildPartitionResult(topicId, partitionRequest))),
   }))
-  return { results: await Promise.all(ofTopics) }
+  return { results: await Promise.all(topicResults) }
 }

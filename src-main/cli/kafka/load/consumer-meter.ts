@@ -26,18 +26,19 @@ export interface MeterReading {
   readonly bytes: number
 }
 
-interface Measured {
+interface MeasuredRecord {
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null
 }
 
 /** Counts the records of one or more consumers until they reach the requested total. */
 export class ConsumerMeter {
+  /** Formats a time with `--date-format`. */
   readonly date: (timeMs: number) => string
   readonly #context: Pick<CommandContext<typeof meterOptions>, 'given' | 'io'>
-  readonly #requested: number
-  readonly #idleMs: number
-  #count = 0
+  readonly #requestedCount: number
+  readonly #idleTimeoutMs: number
+  #countOfAllConsumers = 0
 
   constructor(context: Pick<CommandContext<typeof meterOptions>, 'given' | 'io'>) {
     const { given } = context
@@ -47,35 +48,40 @@ export class ConsumerMeter {
     if ((given['reporting-interval'] ?? 1) <= 0) throw new UsageFailure('Reporting interval must be greater than 0.')
     this.date = javaDate(given['date-format'] ?? 'yyyy-MM-dd HH:mm:ss:SSS')
     this.#context = context
-    this.#requested = requested
-    this.#idleMs = given.timeout ?? 10_000
+    this.#requestedCount = requested
+    this.#idleTimeoutMs = given.timeout ?? 10_000
   }
 
-  /** Polls until the total is reached or the idle timeout expires. Counts whole polls, as Kafka's tools do. */
+  /**
+   * Polls one consumer until the total is reached or the idle timeout expires, and returns what this consumer has read. As in Kafka's
+   * tools, the last poll counts in full, even if it exceeds the total.
+   */
   async read(
-    poll: () => Promise<readonly Measured[]>,
-    progress: (before: MeterReading, now: MeterReading) => string,
+    poll: () => Promise<readonly MeasuredRecord[]>,
+    formatProgress: (before: MeterReading, latest: MeterReading) => string,
   ): Promise<MeterReading> {
     const { given, io } = this.#context
-    let now: MeterReading = { atMs: Date.now(), count: 0, bytes: 0 }
-    let reported = now
-    while (this.#count < this.#requested && !io.signal.aborted && Date.now() - now.atMs <= this.#idleMs) {
+    let latest: MeterReading = { atMs: Date.now(), count: 0, bytes: 0 }
+    let lastReported = latest
+    const isIdle = () => Date.now() - latest.atMs > this.#idleTimeoutMs
+    while (this.#countOfAllConsumers < this.#requestedCount && !io.signal.aborted && !isIdle()) {
       const records = await poll()
       if (records.length === 0) continue
-      this.#count += records.length
-      const bytes = records.reduce((sum, { key, value }) => sum + (key?.length ?? 0) + (value?.length ?? 0), now.bytes)
-      now = { atMs: Date.now(), count: now.count + records.length, bytes }
-      if (!given['show-detailed-stats'] || now.atMs - reported.atMs < (given['reporting-interval'] ?? 5_000)) continue
-      await io.write(`${progress(reported, now)}\n`)
-      reported = now
+      this.#countOfAllConsumers += records.length
+      const bytes = records.reduce((sum, { key, value }) => sum + (key?.length ?? 0) + (value?.length ?? 0), latest.bytes)
+      latest = { atMs: Date.now(), count: latest.count + records.length, bytes }
+      const isReportDue = latest.atMs - lastReported.atMs >= (given['reporting-interval'] ?? 5_000)
+      if (!given['show-detailed-stats'] || !isReportDue) continue
+      await io.write(`${formatProgress(lastReported, latest)}\n`)
+      lastReported = latest
     }
-    return { ...now, atMs: Date.now() }
+    return { ...latest, atMs: Date.now() }
   }
 
   warnIfShort(): void {
-    if (this.#count < this.#requested)
+    if (this.#countOfAllConsumers < this.#requestedCount)
       this.#context.io.printError(
-        `WARNING: Exiting before consuming the expected number of records: timeout (${this.#idleMs} ms) exceeded. You can use the --timeout option to increase the timeout.`,
+        `WARNING: Exiting before consuming the expected number of records: timeout (${this.#idleTimeoutMs} ms) exceeded. You can use the --timeout option to increase the timeout.`,
       )
   }
 }

@@ -1,3 +1,6 @@
+// The equivalent of Kafka's `kafka-console-producer.sh`. Each line is a value, optionally preceded by headers and a key.
+// Lines are Latin-1 strings with one character per input byte, so that bytes that are not UTF-8 are produced unchanged. `lineOfText`
+// converts ordinary text to that form, `textOfLine` converts it back, and `bytesOfLine` returns the original bytes.
 import { replacementOf } from '../../../../broker-core/client/connections/cluster-guard.ts'
 import { KafkaProducer } from '../../../../broker-core/client/producer/producer.ts'
 import { producerProperties } from '../../connection/client-properties.ts'
@@ -30,22 +33,22 @@ interface LineFormat {
  * LineMessageReader.
  */
 export function lineRecords(properties: ReadonlyMap<string, string>): (line: string, lineNumber: number) => LineRecord {
-  const format = formatOf(properties)
-  return (line, lineNumber) => recordOf(line, lineNumber, format)
+  const format = readLineFormat(properties)
+  return (line, lineNumber) => parseLine(line, lineNumber, format)
 }
 
-function formatOf(properties: ReadonlyMap<string, string>): LineFormat {
+function readLineFormat(properties: ReadonlyMap<string, string>): LineFormat {
   const isTrue = (name: string) => properties.get(name)?.trim().toLowerCase() === 'true'
-  const separator = (name: string, fallback: string) => lineOfText(properties.get(name) ?? fallback)
+  const readText = (name: string, fallback: string) => lineOfText(properties.get(name) ?? fallback)
   const format = {
     hasKey: isTrue('parse.key'),
     hasHeaders: isTrue('parse.headers'),
     ignoresErrors: isTrue('ignore.error'),
-    keySeparator: separator('key.separator', '\t'),
-    headersDelimiter: separator('headers.delimiter', '\t'),
-    headersSeparator: separator('headers.separator', ','),
-    headerKeySeparator: separator('headers.key.separator', ':'),
-    nullMarker: properties.has('null.marker') ? separator('null.marker', '') : undefined,
+    keySeparator: readText('key.separator', '\t'),
+    headersDelimiter: readText('headers.delimiter', '\t'),
+    headersSeparator: readText('headers.separator', ','),
+    headerKeySeparator: readText('headers.key.separator', ':'),
+    nullMarker: properties.has('null.marker') ? readText('null.marker', '') : undefined,
   }
   if (format.headersDelimiter === format.headersSeparator)
     throw new CommandFailure('headers.delimiter and headers.separator may not be equal')
@@ -54,27 +57,28 @@ function formatOf(properties: ReadonlyMap<string, string>): LineFormat {
   return format
 }
 
-function recordOf(line: string, lineNumber: number, format: LineFormat): LineRecord {
+function parseLine(line: string, lineNumber: number, format: LineFormat): LineRecord {
   const { hasKey, hasHeaders, headersDelimiter, keySeparator, nullMarker } = format
-  const take = (requested: boolean, from: number, separator: string, name: string): string | undefined => {
-    if (!requested) return undefined
+  // Returns the text up to the separator. Returns undefined if the part is not enabled, or if it is missing and errors are ignored.
+  const readPart = (isEnabled: boolean, from: number, separator: string, name: string): string | undefined => {
+    if (!isEnabled) return undefined
     const end = line.indexOf(separator, from)
     if (end >= 0) return line.slice(from, end)
     if (format.ignoresErrors) return undefined
     throw new CommandFailure(`No ${name} found on line number ${lineNumber}: '${textOfLine(line)}'`)
   }
-  const headers = take(hasHeaders, 0, headersDelimiter, 'headers delimiter')
-  const keyAt = headers === undefined ? 0 : headers.length + headersDelimiter.length
-  const key = take(hasKey, keyAt, keySeparator, 'key separator')
-  const value = line.slice(key === undefined ? keyAt : keyAt + key.length + keySeparator.length)
+  const headers = readPart(hasHeaders, 0, headersDelimiter, 'headers delimiter')
+  const keyStart = headers === undefined ? 0 : headers.length + headersDelimiter.length
+  const key = readPart(hasKey, keyStart, keySeparator, 'key separator')
+  const value = line.slice(key === undefined ? keyStart : keyStart + key.length + keySeparator.length)
   return {
     key: key === undefined || key === nullMarker ? null : bytesOfLine(key),
     value: value === nullMarker ? null : bytesOfLine(value),
-    headers: headers === undefined || headers === nullMarker ? [] : headersOf(headers, lineNumber, format),
+    headers: headers === undefined || headers === nullMarker ? [] : parseHeaders(headers, lineNumber, format),
   }
 }
 
-function headersOf(text: string, lineNumber: number, format: LineFormat): LineRecord['headers'] {
+function parseHeaders(text: string, lineNumber: number, format: LineFormat): LineRecord['headers'] {
   const { headersSeparator, headerKeySeparator, nullMarker, ignoresErrors } = format
   // As with Java's `split`, trailing empty strings are dropped.
   const pairs = text.split(headersSeparator)
@@ -94,7 +98,7 @@ function headersOf(text: string, lineNumber: number, format: LineFormat): LineRe
 }
 
 const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd']
-const lineReader = /(^|\.)LineMessageReader$/
+const lineReaderClass = /(^|\.)LineMessageReader$/
 
 const options = {
   topic: text('TOPIC', 'the topic to produce to'),
@@ -136,45 +140,46 @@ async function run(context: Context): Promise<void> {
   const { given, io } = context
   const { topic } = given
   if (topic === undefined) throw new UsageFailure('Missing required argument "[topic]"')
-  if (given['line-reader'] !== undefined && !lineReader.test(given['line-reader']))
+  if (given['line-reader'] !== undefined && !lineReaderClass.test(given['line-reader']))
     throw new UsageFailure(`--line-reader ${given['line-reader']} is a Java class: only LineMessageReader is supported`)
-  const givenProperties = propertiesOf(context)
-  const { properties, options: connecting } = producerProperties(givenProperties, io)
-  const recordOf = lineRecords(commandProperties(io, given['reader-config'], [...given.property, ...given['reader-property']]))
+  const givenProperties = collectProducerProperties(context)
+  const { properties, options: connectOptions } = producerProperties(givenProperties, io)
+  const toRecord = lineRecords(commandProperties(io, given['reader-config'], [...given.property, ...given['reader-property']]))
   const client = await context.connect({
     topics: [topic],
     properties: connectionProperties(givenProperties),
-    options: connecting,
+    options: connectOptions,
   })
   await ensureTopic(client, topic)
-  const failures = new Map<string, number>()
+  const failureCountByMessage = new Map<string, number>()
   const producer = new KafkaProducer(properties, client)
   const send = boundedSend(producer)
-  const replaced = new AbortController()
-  const settled = (error: Error | undefined): void => {
-    if (error !== undefined) failures.set(error.message, (failures.get(error.message) ?? 0) + 1)
-    // Failures are reported at the end of the input, which may never come.
-    if (replacementOf(error) !== undefined) replaced.abort()
+  const clusterReplaced = new AbortController()
+  const onDelivery = (error: Error | undefined): void => {
+    if (error !== undefined) failureCountByMessage.set(error.message, (failureCountByMessage.get(error.message) ?? 0) + 1)
+    // Failures are reported at the end of the input, which may never come. So stop reading if the address now leads to another cluster.
+    if (replacementOf(error) !== undefined) clusterReplaced.abort()
   }
   let lineNumber = 0
   const prompt = async () => (io.isInteractive ? io.write('>') : undefined)
   try {
     await prompt()
-    for await (const line of inputLines(io.input, AbortSignal.any([io.signal, replaced.signal]))) {
-      await send({ topic, ...recordOf(line, ++lineNumber) }, settled)
+    for await (const line of inputLines(io.input, AbortSignal.any([io.signal, clusterReplaced.signal]))) {
+      await send({ topic, ...toRecord(line, ++lineNumber) }, onDelivery)
       if (given.sync) await producer.flush()
       await prompt()
     }
   } finally {
     await producer.close()
   }
-  const [first] = failures
-  const count = [...failures.values()].reduce((sum, one) => sum + one, 0)
-  if (first !== undefined) throw new CommandFailure(`${count} of ${lineNumber} records were not acknowledged: ${first[0]}`)
+  const [firstFailure] = failureCountByMessage
+  const failedCount = [...failureCountByMessage.values()].reduce((sum, failureCount) => sum + failureCount, 0)
+  if (firstFailure !== undefined)
+    throw new CommandFailure(`${failedCount} of ${lineNumber} records were not acknowledged: ${firstFailure[0]}`)
 }
 
-/** Options with their own names take precedence over properties. */
-function propertiesOf({ given, io }: Context): ReadonlyMap<string, string> {
+/** A dedicated option, such as `--batch-size`, takes precedence over the same setting given as a property. */
+function collectProducerProperties({ given, io }: Context): ReadonlyMap<string, string> {
   const file = given['command-config'] ?? given['producer.config']
   const properties = new Map(commandProperties(io, file, [...given['producer-property'], ...given['command-property']]))
   const codec = given['compression-codec'] === '' ? 'gzip' : given['compression-codec']

@@ -1,3 +1,4 @@
+// The equivalent of Kafka's `kafka-dump-log.sh`. `given` holds the values of the options.
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { basename } from 'node:path'
 import { crc32c } from '../../../../broker-core/kafka/env/node/codecs/checksum.ts'
@@ -26,7 +27,7 @@ import {
   batchSizeBytes,
   readBatchHeader,
 } from '../../../../broker-core/kafka/records/batch-header.ts'
-import { controlTypeOf, coordinatorEpochOf } from '../../../../broker-core/kafka/records/control-records.ts'
+import { controlTypeOf, controlTypes, coordinatorEpochOf } from '../../../../broker-core/kafka/records/control-records.ts'
 import { recordsOf } from '../../../../broker-core/kafka/records/record-reader.ts'
 import { command, type CommandContext } from '../../shell/command.ts'
 import { dumpIndex, isIndex } from './dump-indexes.ts'
@@ -83,50 +84,54 @@ export const dumpLog = command({
 /** Prints a `.log` file batch by batch, so that its size does not matter. */
 async function dumpSegment(path: string, context: DumpContext, output: OutputBuffer): Promise<void> {
   const { given, io } = context
-  const decode = decoderFor(given)
-  const isDeep = given['print-data-log'] || given['deep-iteration'] || decode !== undefined
-  const printRecords = recordPrinter(context, decode)
+  const decode = chooseDecoder(given)
+  const showsEachRecord = given['print-data-log'] || given['deep-iteration'] || decode !== undefined
+  const printRecords = createRecordPrinter(context, decode)
   const bytesMax = given['max-bytes'] ?? Number.POSITIVE_INFINITY
   output.addText(`Log starting offset: ${Number(/^\d+/.exec(basename(path))?.[0] ?? 0)}\n`)
   let position = 0
-  for (const batch of batchesIn(path, bytesMax)) {
+  for (const batch of readBatches(path, bytesMax)) {
     if (typeof batch === 'number') {
-      if (batch > 0) io.printError(`Found ${batch} invalid bytes at the end of ${basename(path)}`)
+      const invalidBytes = batch
+      if (invalidBytes > 0) io.printError(`Found ${invalidBytes} invalid bytes at the end of ${basename(path)}`)
       break
     }
-    output.addText(batchLine(batch, position))
+    output.addText(formatBatchLine(batch, position))
     position += batch.length
-    if (isDeep) printRecords(batch, output)
+    if (showsEachRecord) printRecords(batch, output)
     if (output.isFull) await output.flush()
   }
 }
 
-const readBytes = 8 * 1024 * 1024
+const chunkBytes = 8 * 1024 * 1024
+/** A batch starts with its base offset and its length, which are enough to know its size. */
 const prefixBytes = 12
 
-/** Yields complete batches in order, and finally the number of bytes after them. */
-function* batchesIn(path: string, bytesMax: number): Generator<Uint8Array | number> {
+/** Yields the complete batches in order. The last item is a number: the count of invalid bytes after them. */
+function* readBatches(path: string, bytesMax: number): Generator<Uint8Array | number> {
   const file = openFile(path)
   try {
     const end = Math.min(fstatSync(file).size, bytesMax)
     let chunk = Buffer.alloc(0)
-    let chunkAt = 0
+    let chunkPosition = 0
+    // Returns bytes from the current chunk, after reading a new chunk if they are not all in it.
     const readRange = (from: number, length: number): Uint8Array => {
-      if (from < chunkAt || from + length > chunkAt + chunk.length) {
-        chunk = Buffer.allocUnsafe(Math.min(Math.max(length, readBytes), end - from))
-        chunkAt = from
+      if (from < chunkPosition || from + length > chunkPosition + chunk.length) {
+        chunk = Buffer.allocUnsafe(Math.min(Math.max(length, chunkBytes), end - from))
+        chunkPosition = from
         chunk = chunk.subarray(0, readSync(file, chunk, 0, chunk.length, from))
       }
-      return chunk.subarray(from - chunkAt, from - chunkAt + length)
+      return chunk.subarray(from - chunkPosition, from - chunkPosition + length)
     }
-    let at = 0
-    while (at + batchHeaderBytes <= end) {
-      const size = batchSizeBytes(readRange(at, prefixBytes), 0)
-      if (size < batchHeaderBytes || at + size > end) break
-      yield readRange(at, size)
-      at += size
+    let position = 0
+    while (position + batchHeaderBytes <= end) {
+      const size = batchSizeBytes(readRange(position, prefixBytes), 0)
+      if (size < batchHeaderBytes || position + size > end) break
+      yield readRange(position, size)
+      position += size
     }
-    yield bytesMax === Number.POSITIVE_INFINITY ? end - at : 0
+    // `--max-bytes` may end in the middle of a valid batch, so the remainder does not count as invalid then.
+    yield bytesMax === Number.POSITIVE_INFINITY ? end - position : 0
   } finally {
     closeSync(file)
   }
@@ -141,9 +146,10 @@ function openFile(path: string): number {
   }
 }
 
-function batchLine(batch: Uint8Array, position: number): string {
+/** The functions that read a header field take the position of the batch in its buffer, which is always 0 in this file. */
+function formatBatchLine(batch: Uint8Array, position: number): string {
   const header = readBatchHeader(batch)
-  const horizon = batchHasDeleteHorizon(batch, 0) ? `OptionalLong[${header.baseTimestampMs}]` : 'OptionalLong.empty'
+  const deleteHorizon = batchHasDeleteHorizon(batch, 0) ? `OptionalLong[${header.baseTimestampMs}]` : 'OptionalLong.empty'
   const values: (readonly [string, string | number | boolean])[] = [
     ['baseOffset', header.baseOffset],
     ['lastOffset', batchLastOffset(batch, 0)],
@@ -155,9 +161,9 @@ function batchLine(batch: Uint8Array, position: number): string {
     ['partitionLeaderEpoch', header.leaderEpoch],
     ['isTransactional', batchIsTransactional(batch, 0)],
     ['isControl', batchIsControl(batch, 0)],
-    ['deleteHorizonMs', horizon],
+    ['deleteHorizonMs', deleteHorizon],
     ['position', position],
-    [timeName(batch), header.maxTimestampMs],
+    [nameTimestampType(batch), header.maxTimestampMs],
     ['size', batch.length],
     ['magic', header.magic],
     ['compresscodec', batchCompression(batch, 0) ?? 'unknown'],
@@ -167,26 +173,28 @@ function batchLine(batch: Uint8Array, position: number): string {
   return `${values.map(([name, value]) => `${name}: ${value}`).join(' ')}\n`
 }
 
-const timeName = (batch: Uint8Array): string => (batchIsLogAppendTime(batch, 0) ? 'LogAppendTime' : 'CreateTime')
+const nameTimestampType = (batch: Uint8Array): string => (batchIsLogAppendTime(batch, 0) ? 'LogAppendTime' : 'CreateTime')
 
-const textOf = (bytes: Uint8Array): string => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('utf8')
+const decodeUtf8 = (bytes: Uint8Array): string => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('utf8')
 
-function recordPrinter({ given, io }: DumpContext, decode: ReturnType<typeof decoderFor>) {
+function createRecordPrinter({ given, io }: DumpContext, decode: ReturnType<typeof chooseDecoder>) {
   const hidesMetadata = given['skip-record-metadata']
   const printsData = given['print-data-log'] || decode !== undefined
   return (batch: Uint8Array, output: OutputBuffer): void => {
     const isControl = batchIsControl(batch, 0)
     if (isControl && hidesMetadata) return
-    const time = timeName(batch)
+    const timestampType = nameTimestampType(batch)
     for (const record of recordsOf(batch, nodeCompression)) {
       const { key, value, offset, timestampMs, sequence, headers } = record
       const sizes = `keySize: ${key?.length ?? -1} valueSize: ${value?.length ?? -1} sequence: ${sequence}`
-      const names = headers.map(it => it.key).join(',')
-      const parts = hidesMetadata ? ['|'] : [`| offset: ${offset} ${time}: ${timestampMs} ${sizes} headerKeys: [${names}]`]
-      if (isControl) parts.push(controlText(key, value))
+      const headerKeys = headers.map(it => it.key).join(',')
+      const parts = hidesMetadata
+        ? ['|']
+        : [`| offset: ${offset} ${timestampType}: ${timestampMs} ${sizes} headerKeys: [${headerKeys}]`]
+      if (isControl) parts.push(formatControlRecord(key, value))
       else if (printsData) {
         const decoded =
-          decode === undefined ? { key: key && textOf(key), value: value && textOf(value) } : decode(key, value, offset)
+          decode === undefined ? { key: key && decodeUtf8(key), value: value && decodeUtf8(value) } : decode(key, value, offset)
         if (decoded === undefined) io.printError(`the record at offset ${offset} is of a type that is not supported`)
         if (typeof decoded?.key === 'string') parts.push(`key: ${decoded.key}`)
         if (typeof decoded?.value === 'string') parts.push(`payload: ${decoded.value}`)
@@ -205,17 +213,17 @@ type DecodeRecord = (key: Uint8Array | null, value: Uint8Array | null, offset: n
 
 type ReadRecord = (key: Uint8Array, value: Uint8Array | null) => { readonly key: unknown; readonly value: unknown } | undefined
 
-const firstNumber = (bytes: Uint8Array): number => Buffer.from(bytes).readInt16BE(0)
+const readLeadingInt16 = (bytes: Uint8Array): number => Buffer.from(bytes).readInt16BE(0)
 
-/** Keys of coordinator records start with their type, and values with a version. */
-const coordinatorDecoder =
+/** In the records of coordinators, a key starts with its type, and a value with its version. */
+const createCoordinatorDecoder =
   (read: ReadRecord): DecodeRecord =>
   (key, value) => {
     const record = key === null || key.length < 2 ? undefined : read(key, value)
     if (record === undefined || key === null) return undefined
     return {
-      key: `{"type":"${firstNumber(key)}","data":${recordJson(record.key)}}`,
-      value: value === null ? '<DELETE>' : `{"version":"${firstNumber(value)}","data":${recordJson(record.value)}}`,
+      key: `{"type":"${readLeadingInt16(key)}","data":${recordJson(record.key)}}`,
+      value: value === null ? '<DELETE>' : `{"version":"${readLeadingInt16(value)}","data":${recordJson(record.value)}}`,
     }
   }
 
@@ -237,20 +245,20 @@ const remoteLogDecoder: DecodeRecord = (_, value, offset) => {
 
 const decoders = {
   'remote-log-metadata-decoder': remoteLogDecoder,
-  'offsets-decoder': coordinatorDecoder(decodeGroupRecord),
-  'transaction-log-decoder': coordinatorDecoder(decodeTransactionRecord),
-  'share-group-state-decoder': coordinatorDecoder(decodeShareRecord),
+  'offsets-decoder': createCoordinatorDecoder(decodeGroupRecord),
+  'transaction-log-decoder': createCoordinatorDecoder(decodeTransactionRecord),
+  'share-group-state-decoder': createCoordinatorDecoder(decodeShareRecord),
   'cluster-metadata-decoder': metadataDecoder,
 }
 
-function decoderFor(given: Readonly<Record<keyof typeof decoders, boolean>>): DecodeRecord | undefined {
+function chooseDecoder(given: Readonly<Record<keyof typeof decoders, boolean>>): DecodeRecord | undefined {
   const names = (Object.keys(decoders) as (keyof typeof decoders)[]).filter(name => given[name])
   if (names.length > 1) throw new UsageFailure(`Only one of these may be used: ${names.map(name => `--${name}`).join(', ')}`)
   return names[0] === undefined ? undefined : decoders[names[0]]
 }
 
 /** Control records of the metadata quorum, by type. */
-const quorumRecords = {
+const quorumRecordFormatters = {
   2: (value: Uint8Array) => `LeaderChange: ${recordJson(decodeControlValue(leaderChange, value))}`,
   3: (value: Uint8Array) => `SnapshotHeader ${recordJson(decodeControlValue(snapshotHeaderRecord, value))}`,
   4: (value: Uint8Array) => `SnapshotFooter ${recordJson(decodeControlValue(snapshotFooterRecord, value))}`,
@@ -258,11 +266,14 @@ const quorumRecords = {
   6: (value: Uint8Array) => `KRaftVoters ${recordJson(decodeControlValue(votersRecord, value))}`,
 } as const
 
-/** The content of a control record as text. */
-function controlText(key: Uint8Array | null, value: Uint8Array | null): string {
+/** Formats a transaction marker, or a control record of the metadata quorum. */
+function formatControlRecord(key: Uint8Array | null, value: Uint8Array | null): string {
   const type = controlTypeOf(key)
-  if (type === 0 || type === 1)
-    return `endTxnMarker: ${type === 1 ? 'COMMIT' : 'ABORT'} coordinatorEpoch: ${coordinatorEpochOf(value)}`
-  const read = type !== undefined && type in quorumRecords ? quorumRecords[type as keyof typeof quorumRecords] : undefined
-  return read === undefined || value === null ? `controlType: UNKNOWN(${type})` : read(value)
+  if (type === controlTypes.abort || type === controlTypes.commit)
+    return `endTxnMarker: ${type === controlTypes.commit ? 'COMMIT' : 'ABORT'} coordinatorEpoch: ${coordinatorEpochOf(value)}`
+  const format =
+    type !== undefined && type in quorumRecordFormatters
+      ? quorumRecordFormatters[type as keyof typeof quorumRecordFormatters]
+      : undefined
+  return format === undefined || value === null ? `controlType: UNKNOWN(${type})` : format(value)
 }

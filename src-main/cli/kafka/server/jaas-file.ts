@@ -26,18 +26,23 @@ const moduleClasses: Readonly<Record<string, string>> = {
 }
 
 /**
- * Converts the JAAS file in `KAFKA_OPTS` to `listener.name.<listener>.<mechanism>.sasl.jaas.config` properties. As in Kafka, an explicit
- * property takes precedence, and the file is read only if one is missing. Throws ConfigError if it cannot be read.
+ * Converts the JAAS file that `KAFKA_OPTS` names to `listener.name.<listener>.<mechanism>.sasl.jaas.config` properties. As in Kafka, an
+ * explicit property takes precedence, and the file is read only if one is missing. Throws ConfigError if the file cannot be read.
  */
-export function loginsOfJaasFile(given: Properties, files: Files, warn: (message: string) => void): Map<string, string> {
+export function loginsOfJaasFile(
+  serverProperties: Properties,
+  files: Files,
+  warn: (message: string) => void,
+): Map<string, string> {
   const logins = new Map<string, string>()
-  const java = systemProperties(files.environment)
-  const path = jaasFileIn(java)
+  const javaProperties = systemProperties(files.environment)
+  const path = jaasFileIn(javaProperties)
   if (path === undefined) return logins
   let sections: JaasSections | undefined
-  for (const { listener, mechanism, property } of saslLogins(given).filter(login => !given.has(login.property))) {
-    sections ??= readSections(path, java, files)
-    const login = loginFor(mechanism, serverModules(sections, listener))
+  const missingLogins = listSaslLogins(serverProperties).filter(login => !serverProperties.has(login.property))
+  for (const { listener, mechanism, property } of missingLogins) {
+    sections ??= readSections(path, javaProperties, files)
+    const login = buildLoginModule(mechanism, serverModules(sections, listener))
     if (login !== undefined) logins.set(property, loginModuleText(login))
     else warn(`${path} has no login module for ${mechanism.toUpperCase()} in a section KafkaServer or ${listener}.KafkaServer`)
   }
@@ -45,28 +50,28 @@ export function loginsOfJaasFile(given: Properties, files: Files, warn: (message
 }
 
 /** Lists each SASL listener with each mechanism that it accepts or authenticates with. The names are in lower case. */
-function saslLogins(given: Properties): { listener: string; mechanism: string; property: string }[] {
-  const list = (name: string) => listItemsOf(given.get(name)?.toLowerCase() ?? '')
-  const controllers = list('controller.listener.names')
-  const listeners = new Set([...list('listeners').map(item => item.replace(/:.*/, '')), ...controllers])
+function listSaslLogins(serverProperties: Properties): { listener: string; mechanism: string; property: string }[] {
+  const readList = (name: string) => listItemsOf(serverProperties.get(name)?.toLowerCase() ?? '')
+  const controllerListeners = readList('controller.listener.names')
+  const listeners = new Set([...readList('listeners').map(item => item.replace(/:.*/, '')), ...controllerListeners])
   return [...listeners]
-    .filter(listener => protocolOf(given, listener).startsWith('SASL'))
+    .filter(listener => protocolOf(serverProperties, listener).startsWith('SASL'))
     .flatMap(listener => {
       const prefix = `listener.name.${listener}.`
-      const accepted = list(
-        given.has(`${prefix}sasl.enabled.mechanisms`) ? `${prefix}sasl.enabled.mechanisms` : 'sasl.enabled.mechanisms',
+      const enabledMechanisms = readList(
+        serverProperties.has(`${prefix}sasl.enabled.mechanisms`) ? `${prefix}sasl.enabled.mechanisms` : 'sasl.enabled.mechanisms',
       )
       const mechanisms = new Set([
-        ...accepted,
-        ...(controllers.includes(listener) ? list('sasl.mechanism.controller.protocol') : []),
+        ...enabledMechanisms,
+        ...(controllerListeners.includes(listener) ? readList('sasl.mechanism.controller.protocol') : []),
       ])
       return [...mechanisms].map(mechanism => ({ listener, mechanism, property: `${prefix}${mechanism}.sasl.jaas.config` }))
     })
 }
 
-function readSections(path: string, java: Properties, files: Files): JaasSections {
+function readSections(path: string, javaProperties: Properties, files: Files): JaasSections {
   try {
-    return parseJaasFile(decodeText(files.readFile(path)).text, java)
+    return parseJaasFile(decodeText(files.readFile(path)).text, javaProperties)
   } catch (error) {
     const where = 'the JAAS file of -Djava.security.auth.login.config in KAFKA_OPTS'
     if (error instanceof JaasError) throw new ConfigError(`${where}: ${path}, ${error.message}`)
@@ -74,16 +79,16 @@ function readSections(path: string, java: Properties, files: Files): JaasSection
   }
 }
 
-/**
- * As in Kafka, modules of the same class are merged, the first value of an option wins, and the broker's own user name and password may
- * come from another module. A class that is not Kafka's is passed on, so that it is validated like one in a property.
- */
-function loginFor(mechanism: string, modules: readonly LoginModule[]): LoginModule | undefined {
-  const own = modules.filter(({ module }) => module === moduleClasses[mechanism])
-  const [first] = own
+/** Builds the one login module of a mechanism from all modules of a JAAS section, by Kafka's rules. */
+function buildLoginModule(mechanism: string, modules: readonly LoginModule[]): LoginModule | undefined {
+  const mechanismModules = modules.filter(({ module }) => module === moduleClasses[mechanism])
+  const [first] = mechanismModules
+  // Without Kafka's own class for the mechanism, a custom class is passed on, so that it is validated like one in a property.
   if (first === undefined) return modules.find(({ module }) => !Object.values(moduleClasses).includes(module))
+  // The user name and password with which the broker itself authenticates may come from the module of another mechanism.
   const { username, password } = modules.find(({ options }) => 'username' in options)?.options ?? {}
-  const fallback = username === undefined || password === undefined ? [] : Object.entries({ username, password })
-  const options = [...fallback, ...own.toReversed().flatMap(module => Object.entries(module.options))]
+  const defaultCredentials = username === undefined || password === undefined ? [] : Object.entries({ username, password })
+  // Later entries overwrite earlier ones. The modules are reversed, so that the first value of an option in the file wins.
+  const options = [...defaultCredentials, ...mechanismModules.toReversed().flatMap(module => Object.entries(module.options))]
   return { module: first.module, options: Object.fromEntries(options) }
 }

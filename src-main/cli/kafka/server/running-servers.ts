@@ -1,3 +1,4 @@
+// Lets `server-stop` stop the brokers that `server-start` has started, like Kafka's scripts of the same names.
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir, userInfo } from 'node:os'
 import { join } from 'node:path'
@@ -15,10 +16,10 @@ export const serverStop = command({
   isLocal: true,
   examples: [''],
   async run({ given: { 'process-role': role, 'node-id': nodeId } }) {
-    const stopped = stopServers(
-      server => (role === undefined || server.roles.split(',').includes(role)) && (nodeId ?? server.nodeId) === server.nodeId,
-    )
-    if (stopped === 0) throw new CommandFailure('No kafka server to stop')
+    const hasRole = (server: RunningServer) => role === undefined || server.roles.split(',').includes(role)
+    const hasNodeId = (server: RunningServer) => nodeId === undefined || server.nodeId === nodeId
+    const stoppedCount = stopServers(server => hasRole(server) && hasNodeId(server))
+    if (stoppedCount === 0) throw new CommandFailure('No kafka server to stop')
   },
 })
 
@@ -30,10 +31,10 @@ export interface RunningServer {
 }
 
 /**
- * Each running server has a file in this folder, and shuts down when the file is removed. Unlike a signal to a process id, this cannot
- * hit another process, and it also works on Windows.
+ * Each running server has a file `PID.json` in this folder, and shuts down when the file is removed. Unlike a signal to a process id,
+ * this cannot hit another process, and it also works on Windows.
  */
-const folder = (): string => join(tmpdir(), `brokerbench-servers-${userName()}`)
+const getServersFolder = (): string => join(tmpdir(), `brokerbench-servers-${userName()}`)
 const checkEveryMs = 250
 
 /** A container may run under a user id that has no name. */
@@ -47,8 +48,8 @@ function userName(): string {
 
 /** Registers this process so that `server-stop` can find and stop it. */
 export function registerServer(server: RunningServer): void {
-  mkdirSync(folder(), { recursive: true, mode: 0o700 })
-  const file = join(folder(), `${process.pid}.json`)
+  mkdirSync(getServersFolder(), { recursive: true, mode: 0o700 })
+  const file = join(getServersFolder(), `${process.pid}.json`)
   writeFileSync(file, JSON.stringify(server))
   process.once('exit', () => discardPathSync(file))
   const timer = setInterval(() => {
@@ -61,19 +62,21 @@ export function registerServer(server: RunningServer): void {
 
 /** Tells the selected servers to shut down, and returns their number. Also removes the stale files of killed processes. */
 function stopServers(isChosen: (server: RunningServer) => boolean): number {
-  if (!existsSync(folder())) return 0
-  const files = readdirSync(folder()).filter(name => name.endsWith('.json'))
-  const chosen = files.filter(name => {
+  if (!existsSync(getServersFolder())) return 0
+  const files = readdirSync(getServersFolder()).filter(name => name.endsWith('.json'))
+  let stoppedCount = 0
+  for (const name of files) {
     const isRunning = isAlive(Number.parseInt(name, 10))
-    const isSelected = isRunning && isChosen(JSON.parse(readFileSync(join(folder(), name), 'utf8')) as RunningServer)
-    if (!isRunning || isSelected) removePathSync(join(folder(), name))
-    return isSelected
-  })
-  return chosen.length
+    const isSelected = isRunning && isChosen(JSON.parse(readFileSync(join(getServersFolder(), name), 'utf8')) as RunningServer)
+    if (!isRunning || isSelected) removePathSync(join(getServersFolder(), name))
+    if (isSelected) stoppedCount += 1
+  }
+  return stoppedCount
 }
 
 function isAlive(processId: number): boolean {
   try {
+    // Signal 0 only checks whether the process exists.
     return process.kill(processId, 0)
   } catch {
     return false

@@ -76,7 +76,8 @@ function toCommandFailure({ failure: { code, message, hint, reason } }: FailureE
   if (code === 'CANCELLED') return new CommandFailure('stopped: nothing was kept')
   if (hint === undefined) return new CommandFailure(withoutControls(message))
   const advice = reason === 'FILE_EXISTS' ? 'Choose another name, or add --overwrite.' : hint
-  return new CommandFailure(withoutControls(message), undefined, [advice])
+  const defaultExitStatus = undefined
+  return new CommandFailure(withoutControls(message), defaultExitStatus, [advice])
 }
 
 function createProgressListener(context: SliceCommand): (progress: SliceProgress) => void {

@@ -1,45 +1,50 @@
+// In Avro's single-object encoding, a value names its schema by a fingerprint: the CRC-64-AVRO of the schema's Parsing Canonical Form.
+// Both algorithms follow the Avro specification.
 import type { AvroType } from './avro-type.ts'
 
-/** CRC-64-AVRO of a schema's parsing canonical form, as the Avro specification defines it for single-object encoding. */
-const empty = 0xc15d213aa4d7a795n
+/** The specification's `EMPTY`, which is both the initial value and the polynomial of the CRC. */
+const emptyFingerprint = 0xc15d213aa4d7a795n
 
-const table = Array.from({ length: 256 }, (_, byte) => {
+const crcTable = Array.from({ length: 256 }, (_, byte) => {
   let value = BigInt(byte)
-  for (let bit = 0; bit < 8; bit += 1) value = (value >> 1n) ^ (empty & -(value & 1n))
+  for (let bit = 0; bit < 8; bit += 1) value = (value >> 1n) ^ (emptyFingerprint & -(value & 1n))
   return BigInt.asUintN(64, value)
 })
 
 export function avroFingerprint(canonical: string): bigint {
-  let fingerprint = empty
+  let fingerprint = emptyFingerprint
   for (const byte of new TextEncoder().encode(canonical))
-    fingerprint = (fingerprint >> 8n) ^ (table[Number((fingerprint ^ BigInt(byte)) & 0xffn)] as bigint)
+    fingerprint = (fingerprint >> 8n) ^ (crcTable[Number((fingerprint ^ BigInt(byte)) & 0xffn)] as bigint)
   return fingerprint
 }
 
-/** The parsing canonical form: only what a reader needs, with each named type defined where it first occurs. */
-export function canonicalForm(type: AvroType, known = new Set<string>()): string {
-  const text = JSON.stringify
+/**
+ * Returns the schema as JSON without docs, defaults and aliases. A named type is written in full where it first occurs, and by its name
+ * afterwards. The recursion collects those names in `definedNames`.
+ */
+export function canonicalForm(type: AvroType, definedNames = new Set<string>()): string {
+  const toJson = JSON.stringify
   if ('name' in type) {
-    if (known.has(type.name)) return text(type.name)
-    known.add(type.name)
+    if (definedNames.has(type.name)) return toJson(type.name)
+    definedNames.add(type.name)
   }
   switch (type.kind) {
     case 'record': {
-      const fields = type.fields.map(it => `{"name":${text(it.name)},"type":${canonicalForm(it.type, known)}}`)
-      return `{"name":${text(type.name)},"type":"record","fields":[${fields.join(',')}]}`
+      const fields = type.fields.map(it => `{"name":${toJson(it.name)},"type":${canonicalForm(it.type, definedNames)}}`)
+      return `{"name":${toJson(type.name)},"type":"record","fields":[${fields.join(',')}]}`
     }
     case 'enum':
-      return `{"name":${text(type.name)},"type":"enum","symbols":${text(type.symbols)}}`
+      return `{"name":${toJson(type.name)},"type":"enum","symbols":${toJson(type.symbols)}}`
     case 'fixed':
-      return `{"name":${text(type.name)},"type":"fixed","size":${type.sizeBytes}}`
+      return `{"name":${toJson(type.name)},"type":"fixed","size":${type.sizeBytes}}`
     case 'array':
-      return `{"type":"array","items":${canonicalForm(type.items, known)}}`
+      return `{"type":"array","items":${canonicalForm(type.items, definedNames)}}`
     case 'map':
-      return `{"type":"map","values":${canonicalForm(type.values, known)}}`
+      return `{"type":"map","values":${canonicalForm(type.values, definedNames)}}`
     case 'union':
-      return `[${type.branches.map(branch => canonicalForm(branch, known)).join(',')}]`
+      return `[${type.branches.map(branch => canonicalForm(branch, definedNames)).join(',')}]`
     default:
-      return text(type.kind)
+      return toJson(type.kind)
   }
 }
 

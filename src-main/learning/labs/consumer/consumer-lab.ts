@@ -1,3 +1,5 @@
+// The consumer lab is an interactive lesson: the user starts, stops and crashes the members of a real consumer group on a practice cluster.
+// The call `labs.consumer` runs the lab and streams its state to the UI. `labs.consumerAct` applies one of the user's actions.
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Handlers } from '../../../base/calls/handlers.ts'
 import { FailureError } from '../../../contract/failure.ts'
@@ -7,51 +9,55 @@ import type { RunTools } from '../../../local-cluster/run-tools.ts'
 import { type GroupLimits, LabGroup, type ConsumerLabSettings } from './lab-group.ts'
 import type { Producer } from '../../../../broker-core/client/node/index.ts'
 
-const itemEveryMs = 100
+const updateIntervalMs = 100
 const topic = 'lab-consumer'
 
-/** Kafka's defaults are 45 s and 5 minutes. These are short enough to wait for, yet long enough to see partitions go unconsumed. */
+/**
+ * `session.timeout.ms` and `max.poll.interval.ms`, whose defaults are 45 s and 5 minutes. These values are short enough to wait for, yet
+ * long enough to see partitions go unconsumed.
+ */
 const defaultLimits: GroupLimits = { sessionMs: 6_000, pollMs: 10_000 }
 /** Long enough to read that the group is waiting for a static member, and to start that member again. */
 const staticSessionMs = 15_000
 
 type ConsumerLabHandlers = Pick<Handlers, 'labs.consumer' | 'labs.consumerAct'>
 
-/** An interactive consumer group. Each run creates a topic, produces to it, and starts members that consume it. */
-export function consumerLabHandlers(room: LabRoom, limits: GroupLimits = defaultLimits): ConsumerLabHandlers {
-  let current: LabGroup | undefined
-  let runs = 0
+/** Each run creates a topic, produces to it, and starts members that consume it. */
+export function consumerLabHandlers(labRunner: LabRoom, limits: GroupLimits = defaultLimits): ConsumerLabHandlers {
+  let runningGroup: LabGroup | undefined
+  let runCount = 0
   async function* run(settings: ConsumerLabSettings, tools: RunTools): AsyncGenerator<ConsumerLabItem, void> {
-    runs += 1
-    const groupId = `${topic}-${runs}`
+    runCount += 1
+    const groupId = `${topic}-${runCount}`
     const group = await openGroup(
       settings,
       settings.isStatic ? { ...limits, sessionMs: staticSessionMs } : limits,
       tools,
       groupId,
     )
-    current = group
+    runningGroup = group
     const records = new NumberedRecords(settings.partitions)
-    const writing = records.write(tools.producer(), topic, tools.signal)
-    const trouble = { error: undefined as unknown }
-    writing.catch((error: unknown) => (trouble.error = error))
+    const producing = records.write(tools.producer(), topic, tools.signal)
+    const producerFailure = { error: undefined as unknown }
+    producing.catch((error: unknown) => (producerFailure.error = error))
     void followMembers(group, groupId, tools)
     try {
       while (!tools.signal.aborted) {
-        if (trouble.error !== undefined) throw trouble.error
-        yield group.next(records.counts)
-        await sleep(itemEveryMs, undefined, { signal: tools.signal })
+        if (producerFailure.error !== undefined) throw producerFailure.error
+        const labState = group.next(records.counts)
+        yield labState
+        await sleep(updateIntervalMs, undefined, { signal: tools.signal })
       }
     } finally {
-      if (current === group) current = undefined
+      if (runningGroup === group) runningGroup = undefined
       group.end()
     }
   }
   return {
-    'labs.consumer': (settings, { signal }) => room.run(tools => run(settings, tools), signal),
+    'labs.consumer': (settings, { signal }) => labRunner.run(tools => run(settings, tools), signal),
     async 'labs.consumerAct'(action) {
-      if (current === undefined) throw new FailureError({ code: 'NOT_FOUND', message: 'The consumer lab is not running.' })
-      await current.act(action)
+      if (runningGroup === undefined) throw new FailureError({ code: 'NOT_FOUND', message: 'The consumer lab is not running.' })
+      await runningGroup.act(action)
       return null
     },
   }
@@ -64,27 +70,28 @@ async function openGroup(
   groupId: string,
 ): Promise<LabGroup> {
   await admin.createTopics([{ name: topic, numPartitions: settings.partitions, replicationFactor: 1 }])
-  // With this protocol, the group sets the session timeout of its members.
-  const session = { 'consumer.session.timeout.ms': String(limits.sessionMs) }
-  if (settings.protocol === 'consumer') await admin.incrementalAlterConfigs({ type: 'group', name: groupId }, session)
+  // With the `consumer` protocol (KIP-848), the session timeout is a config of the group, not of its members.
+  const sessionTimeoutConfig = { 'consumer.session.timeout.ms': String(limits.sessionMs) }
+  if (settings.protocol === 'consumer')
+    await admin.incrementalAlterConfigs({ type: 'group', name: groupId }, sessionTimeoutConfig)
   const startMs = performance.now()
   return new LabGroup({ settings, limits, bootstrap, topic, groupId, nowMs: () => Math.round(performance.now() - startMs) })
 }
 
 const memberPollIntervalMs = 250
 
-/** Polls the coordinator for the group's members while it may still list some that are gone. */
+/** A ghost is a member that has stopped, but that the coordinator may still list. While there are any, this polls the group's members. */
 async function followMembers(group: LabGroup, groupId: string, { admin, signal }: RunTools): Promise<void> {
   while (!signal.aborted) {
     if (group.hasGhosts) {
-      const found = await admin.describeConsumerGroup(groupId).catch(() => undefined)
-      if (found !== undefined) group.learnMembers(new Set(found.members.map(({ memberId }) => memberId)))
+      const description = await admin.describeConsumerGroup(groupId).catch(() => undefined)
+      if (description !== undefined) group.learnMembers(new Set(description.members.map(({ memberId }) => memberId)))
     }
     await sleep(memberPollIntervalMs)
   }
 }
 
-const everyMs = 250
+const produceIntervalMs = 250
 
 /** Writes one record to each partition every quarter of a second. Records are numbered from 0 within their partition. */
 class NumberedRecords {
@@ -105,7 +112,7 @@ class NumberedRecords {
         await producer.send({ topic, partition, value: String(number) })
         this.#counts[partition] = number + 1
       })
-      await Promise.all([...sent, sleep(everyMs)])
+      await Promise.all([...sent, sleep(produceIntervalMs)])
     }
   }
 }

@@ -1,3 +1,5 @@
+// An experiment for learners: they predict the result by picking one of `choices`, and each of the `variants` is then run against a real
+// cluster. `stage` provides the clients and shows the reported steps. `basis` lists the documented rules and KIPs behind the explanations.
 import { experiment, type Stage } from './experiment.ts'
 import {
   accept,
@@ -12,12 +14,14 @@ import {
 } from './share-group.ts'
 
 const lockMs = 2_000
-const shortLock = 'share.record.lock.duration.ms is 2,000. The default is 30 seconds.'
+const shortLockNote = 'share.record.lock.duration.ms is 2,000. The default is 30 seconds.'
 
 interface Settings {
+  /** What happens to the member Ada once she has the record. */
   readonly ada: 'crashes' | 'silent' | 'slow'
 }
 
+/** How the record passed from Ada to the other member, Ben. */
 interface Handover {
   /** From Ada's delivery to Ben's. */
   readonly afterMs: number
@@ -38,19 +42,19 @@ export const dyingWorker = experiment({
   variants: [
     {
       title: 'Her process crashes',
-      setting: `Ada’s process ends, so her connections close. ${shortLock}`,
+      setting: `Ada’s process ends, so her connections close. ${shortLockNote}`,
       why: 'When a member’s connection closes, the broker releases the records that it holds. Nobody has to wait for the lock.',
       settings: { ada: 'crashes' },
     },
     {
       title: 'She goes silent',
-      setting: `Ada’s connections stay open, but nothing gets through, as when her machine loses power. ${shortLock}`,
+      setting: `Ada’s connections stay open, but nothing gets through, as when her machine loses power. ${shortLockNote}`,
       why: 'The broker cannot tell a dead member from a busy one, so it waits until the lock expires. It does not wait for her session timeout.',
       settings: { ada: 'silent' },
     },
     {
       title: 'She is only slow',
-      setting: `Ada is running, but her processing outlasts the lock. ${shortLock}`,
+      setting: `Ada is running, but her processing outlasts the lock. ${shortLockNote}`,
       why: 'Heartbeats do not extend a lock. Both members processed the order, and Ada’s acknowledgement was rejected because the order was no longer hers. For long work, choose a longer lock, or renew it.',
       settings: { ada: 'slow' },
     },
@@ -66,30 +70,34 @@ export const dyingWorker = experiment({
       waitForMembers(stage, 2),
       stage.producer({ 'linger.ms': 0 }).send({ topic: sharedTopic, value: orderAt(0) }),
     ])
-    const first = await nextRecord(stage, ada)
+    const adasDelivery = await nextRecord(stage, ada)
     const startMs = performance.now()
-    await reportDelivery(stage, ada, [first])
+    await reportDelivery(stage, ada, [adasDelivery])
     if (settings.ada === 'crashes') ada.kill()
     if (settings.ada === 'silent') await stage.brokers.faults.add({ client: ada.name, silent: true })
-    stage.report({ actor: 'Ada', ...fates[settings.ada] })
+    stage.report({ actor: 'Ada', ...adasFailureReports[settings.ada] })
 
-    const second = await nextRecord(stage, ben)
+    const bensDelivery = await nextRecord(stage, ben)
     const afterMs = performance.now() - startMs
-    const hasLockRunOut = (await inFlight(stage)).workers.some(({ clientId, expired }) => clientId === ada.name && expired > 0)
+    const { workers: members } = await inFlight(stage)
+    const hasLockRunOut = members.some(({ clientId, expired: expiredLocks }) => clientId === ada.name && expiredLocks > 0)
     stage.report({ actor: 'Broker', text: hasLockRunOut ? 'Ada’s lock has expired' : 'The broker has released Ada’s order' })
-    await reportDelivery(stage, ben, [second])
-    const errorCode = settings.ada === 'slow' ? await accept(stage, ada, first) : null
-    await accept(stage, ben, second)
-    return { afterMs, deliveryCount: second.deliveryCount, hasLockRunOut, errorCode }
+    await reportDelivery(stage, ben, [bensDelivery])
+    const errorCode = settings.ada === 'slow' ? await accept(stage, ada, adasDelivery) : null
+    await accept(stage, ben, bensDelivery)
+    return { afterMs, deliveryCount: bensDelivery.deliveryCount, hasLockRunOut, errorCode }
   },
 
   conclude({ afterMs, deliveryCount, hasLockRunOut, errorCode }) {
-    const got = `Ben got the order ${(afterMs / 1000).toFixed(2)} s after Ada, as delivery ${deliveryCount}.`
-    return { choice: hasLockRunOut ? 'lock' : 'at-once', text: errorCode === null ? got : `${got} Ada got ${errorCode}.` }
+    const summary = `Ben got the order ${(afterMs / 1000).toFixed(2)} s after Ada, as delivery ${deliveryCount}.`
+    return {
+      choice: hasLockRunOut ? 'lock' : 'at-once',
+      text: errorCode === null ? summary : `${summary} Ada got ${errorCode}.`,
+    }
   },
 })
 
-const fates = {
+const adasFailureReports = {
   crashes: { text: 'Ada crashes, and her connections close', tone: 'bad', isDown: true },
   silent: { text: 'Ada goes silent', tone: 'bad', isDown: true },
   slow: { text: 'Ada is still processing', tone: 'warn' },

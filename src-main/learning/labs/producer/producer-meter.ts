@@ -3,38 +3,43 @@ import type { ProducerFigures } from '../../../contract/views/lab-producer.ts'
 import type { TrackedProducer } from './pipeline-tracker.ts'
 import { RecentLatencies, RecentSums } from './sliding-windows.ts'
 
-/** Two seconds of items: short enough to show a change at once, long enough for steady figures. */
-const slots = 20
-const summed = ['ms', 'records', 'failed', 'bytes', 'wireBytes', 'requests', 'batches', 'batchRecords', 'fill'] as const
+/**
+ * The figures cover a sliding window, with one slot for each call of `take`. At ten calls per second, that is two seconds: short enough
+ * to show a change at once, and long enough for steady figures.
+ */
+const slotCount = 20
+/** `bytes` is before compression, and `wireBytes` after it. `fill` adds up the fraction of `batch.size` that each batch uses. */
+const sumNames = ['ms', 'records', 'failed', 'bytes', 'wireBytes', 'requests', 'batches', 'batchRecords', 'fill'] as const
 
-/** Measures what a producer achieves with its settings. */
+/** Measures throughput, latency and batching for the producer lab, in which the user tries out producer settings. */
 export class ProducerMeter {
-  readonly #sums = new RecentSums(summed, slots)
-  readonly #latencies = new RecentLatencies(slots)
-  /** Sizes in bytes of batches that wait for their request, by producer, partition and batch. */
-  readonly #closed = new Map<string, number>()
+  readonly #sums = new RecentSums(sumNames, slotCount)
+  readonly #latencies = new RecentLatencies(slotCount)
+  /** The sizes of the batches that are closed but not sent yet, by producer, partition and batch number. */
+  readonly #uncompressedBytesByBatch = new Map<string, number>()
   #takenAtMs: number
 
   constructor(nowMs: number) {
     this.#takenAtMs = nowMs
   }
 
-  onEvent({ number, batchSize }: TrackedProducer, event: ProducerEvent): void {
+  onEvent({ number: producerNumber, batchSize }: TrackedProducer, event: ProducerEvent): void {
     const sums = this.#sums
-    const nameOf = (at: { readonly partition: number; readonly batch: number }) => `${number} ${at.partition} ${at.batch}`
+    const toBatchKey = (at: { readonly partition: number; readonly batch: number }) =>
+      `${producerNumber} ${at.partition} ${at.batch}`
     if (event.type === 'batchClosed') {
       sums.add('batches', 1)
       sums.add('batchRecords', event.records)
-      this.#closed.set(nameOf(event), event.bytes)
+      this.#uncompressedBytesByBatch.set(toBatchKey(event), event.bytes)
       sums.add('fill', Math.min(1, event.bytes / Math.max(1, batchSize)))
     } else if (event.type === 'requestSent') {
       sums.add('requests', 1)
       for (const batch of event.batches) {
         sums.add('wireBytes', batch.bytes)
-        sums.add('bytes', this.#closed.get(nameOf(batch)) ?? 0)
-        this.#closed.delete(nameOf(batch))
+        sums.add('bytes', this.#uncompressedBytesByBatch.get(toBatchKey(batch)) ?? 0)
+        this.#uncompressedBytesByBatch.delete(toBatchKey(batch))
       }
-    } else if (event.type === 'batchFailed') this.#closed.delete(nameOf(event))
+    } else if (event.type === 'batchFailed') this.#uncompressedBytesByBatch.delete(toBatchKey(event))
   }
 
   delivered(latencyMs: number): void {
@@ -46,6 +51,7 @@ export class ProducerMeter {
     this.#sums.add('failed', 1)
   }
 
+  /** Returns the figures of the window, and starts its next slot. `isHeldBack` says that `buffer.memory` is full, and is only passed on. */
   take(nowMs: number, isHeldBack: boolean): ProducerFigures {
     const sums = this.#sums
     sums.add('ms', Math.max(1, nowMs - this.#takenAtMs))

@@ -9,7 +9,7 @@ import { groupDraft } from './group-draft.ts'
 
 /** Churn means that members keep joining and leaving. It is looked for in this period. */
 export const churnWindowMs = 300_000
-/** A member that stays longer does not count as churn. */
+/** A stay is the time from a member's joining to its leaving. A longer stay than this does not count as churn. */
 const shortStayMs = 120_000
 /** The number of consecutive short stays that count as churn. A deployment or a restart replaces each member only once. */
 const staysMin = 3
@@ -41,7 +41,6 @@ export function checkChurn(context: GroupContext): Draft[] {
   return [{ ...draft, clients: distinct(stays.map(it => it.clientId)) }]
 }
 
-/** The time between a member's joining and leaving. */
 interface Stay {
   readonly clientId: string
   readonly fromMs: number
@@ -71,11 +70,12 @@ function findShortStays(rebalances: readonly Rebalance[]): Stay[] {
 const interruptsOtherMembers = ({ joined, membersAfter }: Rebalance): boolean =>
   membersAfter === null || membersAfter > joined.length
 
-/** In the classic protocol, consumption stops until every member has rejoined. */
+/** Detects a rebalance that is waiting for a member. In the classic protocol, consumption stops until every member has rejoined. */
 export function checkDelayedRebalance(context: GroupContext): Draft[] {
   const { detail, nowMs, progress, members } = context
+  // `detail` is the group's current description. `progress` is from the last background poll, and says when the group entered its state.
+  // Both must show a rebalance, or `waitedMs` would be the time spent in an earlier state.
   const waitedMs = nowMs - progress.inStateSinceMs
-  // The group's description can be newer than the last sample, whose wait would then be that of the previous state. So both must agree.
   const isWaiting = detail.summary.state === 'PreparingRebalance' && progress.state === 'PreparingRebalance'
   if (!isWaiting || waitedMs < minStallThresholdMs) return []
   const lateMembers = members.filter(isAliveButNotRejoining)

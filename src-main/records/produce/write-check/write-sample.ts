@@ -1,4 +1,4 @@
-// Caches the sample of a topic's records with which new records are compared before they are produced. A sample consists of "windows":
+// Before a record is produced, its format is compared with a sample of the topic. This file caches that sample. It consists of "windows":
 // runs of consecutive records from several positions in the topic. It is "provisional", and expires sooner, if the topic has so few
 // records that the next ones may change its usual format, or if it could not be renewed.
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
@@ -10,7 +10,7 @@ import { readSpreadSample } from '../../reading/spread-sample.ts'
 /** Fewer records without a schema do not establish a format. */
 export const recordsToEstablishFormat = 3
 
-const topicsMax = 8
+const cachedTopicsMax = 8
 const metadataTimeoutMs = 3_000
 const maxAgeMs = 300_000
 const provisionalMaxAgeMs = 10_000
@@ -20,6 +20,7 @@ type Windows = SpreadSample['windows']
 interface CachedSample {
   readonly topicId: string | undefined
   readonly windows: Windows
+  /** When the sample expires. */
   readonly untilMs: number
 }
 
@@ -29,8 +30,9 @@ const getCache = oncePer((_client: KafkaClient) => ({
 }))
 
 /**
- * Returns the sample by which the list of records judges a topic. All checks and writes of a client share it. `backgroundClient` renews it,
- * and the old sample stays in use if that fails or exceeds the traffic budget. Rejects if the topic cannot be read.
+ * Returns a topic's sample, which is taken in the same way as the one from which the message list detects the topic's format. It is cached
+ * per client. An expired sample is renewed through `backgroundClient`, whose downloads may be limited, and stays in use if that fails.
+ * Rejects if there is no cached sample and the topic cannot be read.
  */
 export function readWriteSample(client: KafkaClient, topic: string, backgroundClient = client): Promise<Windows> {
   const { pending } = getCache(client)
@@ -52,7 +54,7 @@ async function readThroughCache(client: KafkaClient, topic: string, backgroundCl
   // The next record may decide the format of an almost empty topic, so its sample is not cached.
   const isAlmostEmpty = isProvisional && windows.flat().length < recordsToEstablishFormat
   if (isAlmostEmpty) samples.delete(topic)
-  else setNewest(samples, topic, { topicId: client.cluster().topics.get(topic)?.topicId, windows, untilMs }, topicsMax)
+  else setNewest(samples, topic, { topicId: client.cluster().topics.get(topic)?.topicId, windows, untilMs }, cachedTopicsMax)
   return windows
 }
 

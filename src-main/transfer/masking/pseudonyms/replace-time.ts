@@ -1,6 +1,7 @@
 // Recognizes a value as a time, and chooses how to replace it. A time may be a number whose unit is in the schema, a text such as
 // `2026-03-09`, or a number whose unit has to be guessed. Each function returns undefined for a value that it does not handle.
-// Joins with earlier runs depend on the exact results, so no change in this file may alter one.
+// `Original` is the value to mask. Its `domain` is the group of fields in which equal values get equal pseudonyms.
+// Users join masked data with that of earlier runs, so a change to this file must never alter a result.
 import { replaceDateText } from './date-text.ts'
 import { guessUnit, scrambleTime, shiftTime } from './dates.ts'
 import { isTimeUnit } from './domain.ts'
@@ -8,7 +9,10 @@ import { mustKeepPartition, type Original } from './pick-candidate.ts'
 
 const epochMillisDigits = 13
 
-/** An event time is shifted, which keeps the order of events. Any other time is scrambled: it becomes an unrelated time nearby. */
+/**
+ * An event time, such as `createdAt`, is shifted by `shiftDays`, which keeps the order of events. For any other time, such as a birthday,
+ * `shiftDays` is 0, and the time is scrambled: it becomes an unrelated time nearby.
+ */
 export function replaceTime(original: Original): string | undefined {
   const { text, type, secretKey } = original
   const shifted = shiftNumericTime(original)
@@ -24,8 +28,10 @@ function replaceFormattedTime({ text, type, domain, secretKey, shiftDays }: Orig
 }
 
 function scrambleTimeOfUnknownUnit({ text, domain, secretKey, partitionFilter }: Original): string | undefined {
+  // The pseudonym of a record key must hash to the same partition, so a key is not treated as a time just because of its shape.
+  const mayBeRecordKey = mustKeepPartition(partitionFilter)
   // Whatever its field is called, such a number is most likely a time of this century in milliseconds.
-  const looksLikeMillis = !mustKeepPartition(partitionFilter) && text.length === epochMillisDigits && text.startsWith('1')
+  const looksLikeMillis = !mayBeRecordKey && text.length === epochMillisDigits && text.startsWith('1')
   const unit = domain.kind === 'date' || looksLikeMillis ? guessUnit(text) : undefined
   return unit && scrambleTime(text, unit, secretKey)
 }

@@ -7,21 +7,25 @@ import { ZoomOverview } from '../../../charts/zoom-overview.tsx'
 import { useLast } from '../../../widgets/use-debounced.ts'
 import { texts } from '../texts.ts'
 
+const samplesMax = 240
+
 interface LagOverviewProps {
   readonly connection: string
   /** Null for the total of all groups. */
   readonly group: string | null
   readonly nowMs: number
+  /** The time range of the page's charts: the selected period up to now (`spanMs`), and the part that the user has zoomed into. */
   readonly shown: ShownRange
 }
 
-/** Shows where the zoomed range lies within the whole period. */
+/** A small chart of the lag over the whole period, which marks the zoomed range. It is hidden while nothing is zoomed. */
 export function LagOverview({ connection, group, nowMs, shown }: LagOverviewProps) {
   const { zoom, setZoom, spanMs } = shown
+  // The limits are rounded to whole minutes, so that the samples are requested only once a minute. They always include the zoom's start.
   const toMs = Math.ceil(nowMs / minuteMs) * minuteMs
   const fromMs = Math.min(toMs - spanMs, zoom?.fromMs ?? toMs)
   const limits = useMemo(() => ({ fromMs: Math.max(0, Math.floor(fromMs / minuteMs) * minuteMs), toMs }), [fromMs, toMs])
-  const { data } = useCall('timeline.lag', zoom === null ? null : { connection, group, ...limits, max: 240 })
+  const { data } = useCall('timeline.lag', zoom === null ? null : { connection, group, ...limits, max: samplesMax })
   // The period changes every minute. Keep the last samples while new ones load, or the line would flicker.
   const samples = useLast(data)?.samples
   const series = useMemo(

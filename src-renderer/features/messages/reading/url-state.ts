@@ -1,3 +1,5 @@
+// Converts between the state of a topic's Messages tab and the part of it that is stored in the URL (`MessagesShown`).
+// In the tab's state, `choice` says where reading starts: at the newest or oldest records, at an offset, at a time, or between two times.
 import type { MessagesShown, TopicStart } from '../../../navigation/topic-address.ts'
 import { omitUndefined } from '../../../navigation/timeline-route.ts'
 import { fieldFiltersFromUrl, fieldFiltersToUrl } from '../scan/field-filters.ts'
@@ -8,15 +10,19 @@ import { offsetText, parseOffset } from '../../../../src-main/shared/text/offset
 import { initialChoice, isStartKind, resolveRange, type StartChoice } from '../toolbar/start-choice.ts'
 import type { TabState } from './tab-state.ts'
 
-type Shown = Pick<TabState, 'choice' | 'partitions' | 'isolation' | 'showControl' | 'search' | 'fieldFilters' | 'openView'>
+type UrlBackedState = Pick<
+  TabState,
+  'choice' | 'partitions' | 'isolation' | 'showControl' | 'search' | 'fieldFilters' | 'openView'
+>
 
-/** Returns the view state for the URL: only what differs from a topic that was just opened at `at`. */
-export function viewToUrlState(view: Shown, at: TopicStart | undefined): MessagesShown | undefined {
+/** Returns only what differs from a newly opened tab. `openedAt` is the record or time at which the tab was opened, if any. */
+export function viewToUrlState(view: UrlBackedState, openedAt: TopicStart | undefined): MessagesShown | undefined {
   const { kind, offset, timestampMs, untilMs } = view.choice
   const hasTime = kind === 'time' || kind === 'between'
-  const shown = omitUndefined({
-    // The record at which the tab was opened is already in the URL.
-    start: kind === 'record' || (kind === 'newest' && at === undefined) ? undefined : kind,
+  // The record at which the tab was opened is already in the URL. Otherwise, `newest` is the default unless `openedAt` is set.
+  const isStartImplied = kind === 'record' || (kind === 'newest' && openedAt === undefined)
+  const urlState = omitUndefined({
+    start: isStartImplied ? undefined : kind,
     offset: kind === 'offset' ? offsetText(offset) : undefined,
     timestampMs: hasTime ? (timestampMs ?? undefined) : undefined,
     untilMs: kind === 'between' ? (untilMs ?? undefined) : undefined,
@@ -27,38 +33,49 @@ export function viewToUrlState(view: Shown, at: TopicStart | undefined): Message
     where: fieldFiltersToUrl(view.fieldFilters ?? []),
     layout: view.openView?.name,
   })
-  return Object.keys(shown).length === 0 ? undefined : shown
+  return Object.keys(urlState).length === 0 ? undefined : urlState
 }
 
 /** Builds the view from the state in a URL. An incomplete or inverted range is ignored. */
-export function viewFromUrlState(shown: MessagesShown | undefined, at: TopicStart | undefined): TabState {
-  const first = initialChoice(at)
-  const { start, offset = '', timestampMs = null, untilMs = null, partitions, isolation, markers, selected = '' } = shown ?? {}
-  const typed = parseOffset(offset)
-  const choice = isStartKind(start) ? { ...first, kind: start, timestampMs, untilMs } : first
-  const record = /^(\d{1,7}):(\d{1,15})$/.exec(selected)
+export function viewFromUrlState(urlState: MessagesShown | undefined, openedAt: TopicStart | undefined): TabState {
+  const defaultChoice = initialChoice(openedAt)
+  const { start, offset = '', timestampMs = null, untilMs = null, partitions, isolation, markers, selected = '' } = urlState ?? {}
+  const parsedOffset = parseOffset(offset)
+  const choice = isStartKind(start) ? { ...defaultChoice, kind: start, timestampMs, untilMs } : defaultChoice
+  const offsetChoice = 'choice' in parsedOffset ? parsedOffset.choice : defaultChoice.offset
+  // Whether the range is valid does not depend on the current time.
+  const anyTimeMs = 0
+  const isRangeValid = resolveRange(choice, anyTimeMs) !== null
+  // A plain link to a record shows only that record's partition.
+  const defaultPartitions = urlState === undefined && openedAt?.kind === 'record' ? [openedAt.partition] : null
+  // The selected record is written as `PARTITION:OFFSET`.
+  const selectedMatch = /^(\d{1,7}):(\d{1,15})$/.exec(selected)
   return {
-    choice: resolveRange(choice, 0) === null ? first : { ...choice, offset: 'choice' in typed ? typed.choice : first.offset },
-    partitions: partitions ?? (shown === undefined && at?.kind === 'record' ? [at.partition] : null),
+    choice: isRangeValid ? { ...choice, offset: offsetChoice } : defaultChoice,
+    partitions: partitions ?? defaultPartitions,
     isolation: isolation === 'read-uncommitted' ? isolation : 'read-committed',
     showControl: markers === 'shown',
-    search: searchFromUrlState(shown ?? {}, Date.now()),
-    fieldFilters: fieldFiltersFromUrl(shown?.where),
-    selected: record === null ? null : { partition: Number(record[1]), offset: Number(record[2]) },
-    isInspecting: record !== null,
+    search: searchFromUrlState(urlState ?? {}, Date.now()),
+    fieldFilters: fieldFiltersFromUrl(urlState?.where),
+    selected: selectedMatch === null ? null : { partition: Number(selectedMatch[1]), offset: Number(selectedMatch[2]) },
+    isInspecting: selectedMatch !== null,
     position: null,
   }
 }
 
-/** Builds the view for an existing scan, which keeps running after its tab is closed. */
+/** The view without a URL state, and without a record or time to open at. */
+const createDefaultView = (): TabState => viewFromUrlState(undefined, undefined)
+
+/** Restores the view from a scan, which is a search through the topic. A scan keeps running after its tab is closed. */
 export function viewFromScan({ start, untilMs, partitions, isolation, filter }: ScanRequest): TabState {
-  const view = viewFromUrlState(undefined, undefined)
+  const view = createDefaultView()
   let choice: StartChoice = view.choice
   if (start.kind === 'time')
     choice = { ...choice, kind: untilMs === null ? 'time' : 'between', timestampMs: start.timestampMs, untilMs }
   else if (start.kind === 'offset' || start.kind === 'offsets') choice = { ...choice, kind: 'offset', offset: start }
   else choice = { ...choice, kind: start.kind }
   const fieldFilters = splitFilter(filter).filter(part => part.kind === 'field')
+  // Relative times in the query keep referring to the time at which the scan was started.
   const nowMs = splitFilter(filter).find(part => part.kind === 'query')?.nowMs ?? Date.now()
   return { ...view, choice, partitions, isolation, search: searchFor(filterToDraft(filter), nowMs), fieldFilters }
 }

@@ -21,7 +21,7 @@ interface FieldsProps {
   readonly onChange: (change: Partial<CopyForm>) => void
 }
 
-/** Asks which records to copy. */
+/** Asks which records to copy. `origin` is the state of the message list from which the user opened the dialog. */
 export function CopiedRecords({ origin, form, onChange }: FieldsProps & { readonly origin: CopyOrigin }) {
   const { context, scanFilter, selected = [] } = origin
   const range = rangeText(context, useTimeZone())
@@ -96,7 +96,10 @@ export function CopyTargetFields({
   )
 }
 
-/** Asks whether to anonymize the records, and which fields to leave unchanged. */
+/**
+ * Asks whether to anonymize the records, which fields to leave unchanged, and how to treat times and records that cannot be masked.
+ * `sample` names the topic whose records are sampled to list the fields.
+ */
 export const CopyMasking = ({
   form,
   onChange,
@@ -119,6 +122,7 @@ export const CopyMasking = ({
         onChange={keptFields => onChange({ keptFields })}
         keepSafe={form.keepSafe}
         onKeepSafe={keepSafe => onChange({ keepSafe })}
+        // In plain JSON, property names can be private data too, so the user confirms which ones are only names.
         names={{
           masking: buildCopyMasking(sample.topic, form),
           confirmed: form.confirmedNames,
@@ -130,14 +134,16 @@ export const CopyMasking = ({
   </>
 )
 
+/** The remaining checkboxes. Skipping rejected records is offered only if the preview has found some, or if it is already on. */
 export function CopyOptions({ form, onChange, hasRejectedRecords }: FieldsProps & { readonly hasRejectedRecords: boolean }) {
   const renderOption = (name: keyof typeof copyTexts.options, label: string = copyTexts.options[name]) => (
     <Checkbox label={label} checked={form[name]} onChange={checked => onChange({ [name]: checked })} />
   )
+  const shiftsTimes = form.isMasked && form.treatment.times === 'shift'
   return (
     <div className={styles.choiceRow}>
       {renderOption('keepPartition')}
-      {renderOption('keepTimestamp', form.isMasked && form.treatment.times === 'shift' ? copyTexts.shiftTimestamp : undefined)}
+      {renderOption('keepTimestamp', shiftsTimes ? copyTexts.shiftTimestamp : copyTexts.options.keepTimestamp)}
       {renderOption('withSchemas')}
       {(hasRejectedRecords || form.skipsRefused) && renderOption('skipsRefused')}
     </div>

@@ -13,7 +13,7 @@ import { CoverageNotice } from '../../../common/records/coverage-notice.tsx'
 
 const words = texts.transferState
 
-/** Shows the progress or the result of a transfer. */
+/** Shows the progress or the result of a transfer, which is an export, an import or a copy of records. */
 export function TransferState({ run }: { readonly run: TransferRun }) {
   if (run.phase === 'failed' && run.failure !== null)
     return (
@@ -23,6 +23,7 @@ export function TransferState({ run }: { readonly run: TransferRun }) {
       </>
     )
   const fraction = run.phase === 'done' ? 1 : computeFraction(run.progress)
+  // The coverage says which of the selected records could not be read. Notes that only repeat one of its gaps are not shown.
   const coverage = run.progress?.coverage ?? fullCoverage
   const gaps = listGaps(coverage).map(toSentence)
   const otherNotes = run.progress?.notes?.filter(note => !gaps.includes(toSentence(note)))
@@ -50,6 +51,7 @@ export function TransferState({ run }: { readonly run: TransferRun }) {
 function statusText({ phase, request, progress }: TransferRun): string {
   switch (phase) {
     case 'running':
+      // Only an export that is sorting reports how many records it has `sorted`.
       if (progress?.sorted !== undefined) return words.sorting
       if (progress?.phase !== 'checking') return words.running[request.kind]
       return request.kind === 'copy' ? words.checkingCopy : words.checking
@@ -62,17 +64,20 @@ function statusText({ phase, request, progress }: TransferRun): string {
   }
 }
 
+/** Shows the counts, the size, the rate and the duration in one line. */
 function Figures({ run: { progress, phase, request } }: { readonly run: TransferRun }) {
   if (progress === null) return <span className="muted">{phase === 'running' ? words.starting : ''}</span>
-  const isFiltered = request.kind === 'export' && progress.scanned !== progress.records
+  const isFilteredExport = request.kind === 'export' && progress.scanned !== progress.records
+  const isFilteredCopy = request.kind === 'copy' && Boolean(request.filter)
+  const isResumedCopy = request.kind === 'copy' && request.continueFrom !== undefined
+  // The total counts the records to read, so it says nothing about how many a filter lets through.
+  const expectedTotal = progress.done || isFilteredCopy ? null : progress.recordsTotal
   const figures = [
     words.records(progress.records),
-    isFiltered ? words.scanned(progress.scanned) : undefined,
-    progress.recordsTotal === null || progress.done || (request.kind === 'copy' && request.filter)
-      ? undefined
-      : words.ofAbout(progress.recordsTotal),
+    isFilteredExport ? words.scanned(progress.scanned) : undefined,
+    expectedTotal === null ? undefined : words.ofAbout(expectedTotal),
     formatBytes(progress.bytes),
-    request.kind === 'copy' && request.continueFrom !== undefined ? undefined : rateText(progress),
+    isResumedCopy ? undefined : rateText(progress),
     formatDuration(progress.tookMs),
   ]
   return <span className={styles.figures}>{figures.filter(Boolean).join(' · ')}</span>

@@ -15,7 +15,7 @@ import type { OpenTopic } from './view-route.ts'
  * Converts between a saved view and the state of the Messages page. A view has two parts: its selection (range, partitions,
  * isolation level and query) and its layout (columns, order and decoders).
  * The two use different notations. For example, a view's `from: '-1h'` is the page's choice `last-1h`, and a view's column
- * `timestamp` has the id `time` in the table.
+ * `timestamp` has the id `time` in the table. The page's `choice` is the entry of its menu that says where reading starts.
  */
 
 interface TimeContext {

@@ -1,3 +1,5 @@
+// Finds what is under the pointer on the storage map, which draws a partition's bytes as rows of segments, batches, records and fields.
+// Two more rows have a tick for each entry of the offset index and of the time index.
 import type { Point } from '../../../charts/axis-pointer.ts'
 import type { StoragePart } from '../../../navigation/storage-part.ts'
 import { formatCount } from '../../../../src-main/shared/text/numbers.ts'
@@ -13,14 +15,17 @@ export interface MapHit {
   /** The row of the item to highlight. For an index entry, this is the row of the batch that it points to. */
   readonly name: LayerName
   readonly item: StripItem
-  /** Undefined if several items are drawn as one. */
+  /** What a click selects. Undefined if several items are drawn as one. */
   readonly part: StoragePart | undefined
+  /** The title and the lines of the tooltip. */
   readonly title: string
   readonly lines: readonly string[]
 }
 
 export interface RenderedMap {
+  /** The rows of segments, batches, records and fields. */
   readonly layers: readonly Layer[]
+  /** The batches that are currently loaded, with their index entries. */
   readonly loaded: readonly LoadedBatches[]
   readonly partition: StoragePart
   readonly view: StripView
@@ -29,12 +34,14 @@ export interface RenderedMap {
 }
 
 export function hitTest(rendered: RenderedMap, { x, y }: Point): MapHit | undefined {
-  const entry = entryAt(rendered, { x, y })
-  if (entry !== undefined) return entry
+  const indexHit = hitTestIndexRows(rendered, { x, y })
+  if (indexHit !== undefined) return indexHit
   const { layers, view, widthPx } = rendered
   for (const layer of layers) {
-    // A point in the bytes row hits the field above it.
-    if (!isInRow(layer.name, y) && !(layer.name === 'fields' && isInRow('bytes', y))) continue
+    // The row of raw bytes has no layer of its own. A point in it hits the field above it.
+    const isOnBytesOfField = layer.name === 'fields' && isInRow('bytes', y)
+    if (!isInRow(layer.name, y) && !isOnBytesOfField) continue
+    // A piece is one drawn box. It covers the items from `first` to `last`, and has a `main` item if one of them nearly fills it.
     const piece = visiblePieces(layer, view, widthPx).find(it => x >= it.x && x < it.x + it.width)
     const first = layer.items[piece?.first ?? -1]
     const last = layer.items[piece?.last ?? -1]
@@ -51,7 +58,7 @@ export function hitTest(rendered: RenderedMap, { x, y }: Point): MapHit | undefi
   return undefined
 }
 
-function entryAt({ loaded, partition, view, widthPx, timeText }: RenderedMap, { x, y }: Point): MapHit | undefined {
+function hitTestIndexRows({ loaded, partition, view, widthPx, timeText }: RenderedMap, { x, y }: Point): MapHit | undefined {
   const row = (['offsets', 'times'] as const).find(name => isInRow(name, y))
   if (row === undefined) return undefined
   const tick = findTickAt(getIndexTicks(loaded)[row], x, pixelScale(view, widthPx))

@@ -1,3 +1,4 @@
+// The records of the metadata log that track the registration of brokers.
 import { message } from '../../message.ts'
 import { array } from '../../schema/array.ts'
 import { bool, int16, int32, int64, int8, nullable, nullableString, string, uint16, uuid } from '../../schema/primitives.ts'
@@ -17,7 +18,7 @@ const brokerFeature = struct({
 })
 
 /**
- * A broker said that it exists; replaces its earlier registration.
+ * A broker has registered with the controller. This replaces its earlier registration. Fields added by version:
  * - v1: inControlledShutdown
  * - v2: isMigratingZkBroker
  * - v3: logDirs
@@ -43,7 +44,7 @@ export const registerBrokerRecord = message({
   }),
 })
 
-/** A broker was forgotten. */
+/** A broker's registration was removed. */
 export const unregisterBrokerRecord = message({
   name: 'UnregisterBrokerRecord',
   key: 1,
@@ -55,7 +56,7 @@ export const unregisterBrokerRecord = message({
   }),
 })
 
-/** A broker stopped responding. Only in old logs; BrokerRegistrationChange replaced it. */
+/** A broker was fenced. Only in old logs; BrokerRegistrationChange replaced it. */
 export const fenceBrokerRecord = message({
   name: 'FenceBrokerRecord',
   key: 7,
@@ -67,7 +68,7 @@ export const fenceBrokerRecord = message({
   }),
 })
 
-/** A broker responds again. Only in old logs; BrokerRegistrationChange replaced it. */
+/** A broker was unfenced. Only in old logs; BrokerRegistrationChange replaced it. */
 export const unfenceBrokerRecord = message({
   name: 'UnfenceBrokerRecord',
   key: 8,
@@ -80,7 +81,7 @@ export const unfenceBrokerRecord = message({
 })
 
 /**
- * A broker was fenced or unfenced, shuts down, or its log directories changed.
+ * A broker was fenced or unfenced, has begun a controlled shutdown, or its log directories have changed. Fields added by version:
  * - v1: inControlledShutdown
  * - v2: logDirs
  * - v3: cordonedLogDirs
@@ -93,7 +94,9 @@ export const brokerRegistrationChangeRecord = message({
   body: struct({
     brokerId: int32,
     brokerEpoch: int64,
+    // 1 fences the broker, -1 unfences it, and 0 changes nothing.
     fenced: field(int8, { tag: 0 }),
+    // 1 begins a controlled shutdown, and 0 changes nothing.
     inControlledShutdown: field(int8, { since: 1, tag: 1 }),
     logDirs: field(array(uuid), { since: 2, tag: 2 }),
     cordonedLogDirs: field(nullable(array(uuid)), { since: 3, default: null, tag: 3 }),
