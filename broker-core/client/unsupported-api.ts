@@ -1,6 +1,6 @@
 import { type ErrorContext, KafkaClientError } from './client-error.ts'
 
-/** The release of Apache Kafka that added an API, or a version of it that some feature requires. */
+/** The APIs that each release of Apache Kafka added. `Produce:7` means version 7 of that API, which some feature of this client needs. */
 const additions: Readonly<Record<string, string>> = {
   '0.11': `Produce:3 Fetch:4 Metadata:4 DeleteRecords InitProducerId AddPartitionsToTxn AddOffsetsToTxn EndTxn TxnOffsetCommit
     DescribeAcls CreateAcls DeleteAcls DescribeConfigs AlterConfigs`,
@@ -33,14 +33,14 @@ const additions: Readonly<Record<string, string>> = {
 const findRelease = (entry: string): string | undefined =>
   Object.keys(additions).find(release => additions[release]?.split(/\s+/).includes(entry))
 
-/** Says which API the cluster lacks, and which release has it. Managed services also leave out APIs of older releases. */
+/** Says which API the cluster lacks, and which release added it. The cluster need not be older: managed services leave out some APIs. */
 function describeUnsupported(api: string, versionMin: number): string {
   const release = findRelease(versionMin === 0 ? api : `${api}:${versionMin}`)
   const what = versionMin === 0 ? `the ${api} API` : `version ${versionMin} of the ${api} API`
   return `the cluster does not support ${what}${release === undefined ? '' : `, which was added in Kafka ${release}`}`
 }
 
-/** The error for every request that is not sent because the broker lacks the API, or the version of it. */
+/** Creates the error for a request that is not sent because the broker lacks the API, or lacks `versionMin` of it. */
 export function unsupportedApi(api: string, versionMin = 0, context: ErrorContext = {}): KafkaClientError {
   return new KafkaClientError('UNSUPPORTED_VERSION', context, describeUnsupported(api, versionMin))
 }

@@ -2,11 +2,14 @@ import type { FailureError } from '../contract/failure.ts'
 import { refused } from './failures.ts'
 
 /**
- * The event for a connection that now leads to different data, so that offsets, ids and history from before mean nothing. For the
- * local cluster it is emitted while no broker is running: work that stops synchronously never touches the new cluster.
+ * Emitted when the cluster behind a connection has been replaced, so that earlier offsets, ids and history are no longer valid.
+ * For the local cluster, it is emitted while no broker is running. A listener that stops its work at once never touches the new cluster.
  */
 export interface ClusterReplaced {
-  /** `accepted`: the user has confirmed that the address of another cluster leads to a new one, or to the pinned one again. */
+  /**
+   * - `restore`, `reset`: the local cluster was restored from a snapshot, or was reset.
+   * - `accepted`: a remote address has responded with an unexpected cluster id. The user has accepted the new cluster, or has retried.
+   */
   readonly cause: 'restore' | 'reset' | 'accepted'
   /** A lower-case clause, such as `the snapshot “seeded” was restored`. */
   readonly summary: string

@@ -1,3 +1,4 @@
+// Chooses the target partition of each record that is imported into a topic.
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { partitionOfKey } from '../../broker-core/client/producer/partitioners.ts'
 import type { ImportedRecord } from './imported-record.ts'
@@ -6,6 +7,7 @@ export interface PartitionerRules {
   readonly partitionCount: number
   /** The partitions for records without a key, used round-robin. */
   readonly keyless: readonly number[]
+  /** Whether a record that names its original partition goes to that one. */
   readonly keepPartition: boolean
 }
 
@@ -17,10 +19,14 @@ export async function rulesOfTopic(
   signal: AbortSignal,
 ): Promise<PartitionerRules> {
   const { partitions } = await client.topic(topic, { signal })
-  const leaders = partitions.filter(it => it.leaderId >= 0).map(it => it.partition)
+  const availablePartitions = partitions.filter(it => it.leaderId >= 0).map(it => it.partition)
   // Starts at a random partition, so that small imports do not all go to the first one.
-  const from = Math.floor(client.env.random.fraction() * leaders.length)
-  return { partitionCount: partitions.length, keepPartition, keyless: [...leaders.slice(from), ...leaders.slice(0, from)] }
+  const from = Math.floor(client.env.random.fraction() * availablePartitions.length)
+  return {
+    partitionCount: partitions.length,
+    keepPartition,
+    keyless: [...availablePartitions.slice(from), ...availablePartitions.slice(0, from)],
+  }
 }
 
 /** Records without a key stick to one partition for this many bytes, which makes batches larger. */
@@ -31,12 +37,12 @@ const stickyBytes = 262_144
  * import can be resumed.
  */
 export function newPartitioner({ partitionCount, keyless, keepPartition }: PartitionerRules): (record: ImportedRecord) => number {
-  let bytes = 0
+  let keylessBytes = 0
   return ({ partition, key, value }) => {
     if (keepPartition && partition !== undefined) return partition
     if (key !== null) return partitionOfKey(key, partitionCount)
-    const turn = Math.floor(bytes / stickyBytes)
-    bytes += value?.length ?? 0
-    return keyless[turn % keyless.length] ?? 0
+    const stickyRound = Math.floor(keylessBytes / stickyBytes)
+    keylessBytes += value?.length ?? 0
+    return keyless[stickyRound % keyless.length] ?? 0
   }
 }

@@ -1,30 +1,34 @@
+// Keeps the browser's address bar and the app's active tab in sync. The URL's hash encodes a route, such as a topic's page.
 import { routeFromHash, routeToHash } from '../navigation/route.ts'
 import type { Route } from '../navigation/pages.ts'
 import { openPage, useTabs } from '../navigation/tabs.ts'
 import { takeToken } from '../bridge/token.ts'
 
 /** The route in the address bar, held until the previous session's tabs are restored. */
-let requested: ReturnType<typeof routeFromHash>
+let requestedRoute: ReturnType<typeof routeFromHash>
+/** True once the tabs are restored. From then on, a new URL opens its page at once. */
 let isFollowing = false
 
 /** Call this first, so that no change of the URL is missed. */
 export function watchAddress(): void {
+  // Removes the authentication token from the URL, and stores it.
   takeToken()
-  requested = routeFromHash(location.hash)
+  requestedRoute = routeFromHash(location.hash)
   window.addEventListener('hashchange', ({ newURL }) => {
     // Use the event's URL, because a page may have changed `location` since.
     const route = routeFromHash(new URL(newURL).hash)
     if (route === undefined) return
     if (isFollowing) openPage(route)
-    else requested = route
+    else requestedRoute = route
   })
 }
 
-const withoutShown = (route: Route): string => routeToHash(route.kind === 'topic' ? { ...route, shown: {} } : route)
+/** Returns a route's hash without the view state of a topic's page (`shown`), such as its filter. */
+const toPageHash = (route: Route): string => routeToHash(route.kind === 'topic' ? { ...route, shown: {} } : route)
 
 export function openRequestedPage(): void {
-  if (requested !== undefined) openPage(requested)
-  requested = undefined
+  if (requestedRoute !== undefined) openPage(requestedRoute)
+  requestedRoute = undefined
 }
 
 /**
@@ -34,20 +38,21 @@ export function openRequestedPage(): void {
 export function followAddress(): () => void {
   openRequestedPage()
   isFollowing = true
-  const show = ({ tabs, activeId }: ReturnType<typeof useTabs.getState>) => {
+  const updateAddress = ({ tabs, activeId }: ReturnType<typeof useTabs.getState>) => {
     const active = tabs.find(tab => tab.id === activeId)
     const hash = active === undefined ? '' : routeToHash(active.route)
     if (hash === location.hash) return
-    // Restoring the tabs adds no entry to the browser's history.
-    const before = routeFromHash(location.hash)
-    // Changes within a page, such as each letter typed into a filter, add no history entry either.
-    const isSamePage = before === undefined || (active !== undefined && withoutShown(before) === withoutShown(active.route))
-    history[isSamePage ? 'replaceState' : 'pushState'](null, '', `${location.pathname}${hash}`)
+    const previousRoute = routeFromHash(location.hash)
+    // No history entry is added if the URL had no route yet, as when the tabs are restored. Nor is one added for a change within
+    // a page, such as each letter typed into a filter.
+    const replacesEntry =
+      previousRoute === undefined || (active !== undefined && toPageHash(previousRoute) === toPageHash(active.route))
+    history[replacesEntry ? 'replaceState' : 'pushState'](null, '', `${location.pathname}${hash}`)
   }
-  show(useTabs.getState())
-  const stop = useTabs.subscribe(show)
+  updateAddress(useTabs.getState())
+  const unsubscribe = useTabs.subscribe(updateAddress)
   return () => {
-    stop()
+    unsubscribe()
     isFollowing = false
   }
 }

@@ -21,7 +21,10 @@ const topicViews: Readonly<Partial<Record<TimelineKind, TopicView>>> = {
 
 const topicsMax = 5
 
-/** Returns links to an event's subjects, most important first. They point to the exact transaction, rebalance, partition or segment. */
+/**
+ * Returns links to the group, transaction, topics and broker that a timeline event is about, most important first. Where possible, they
+ * point to the exact transaction, rebalance, partition or segment.
+ */
 export function subjectLinks(connection: string, event: TimelineEvent): SubjectLink[] {
   const { topic, group, brokerId, transactionalId } = event
   const topics = new Set(topic === null ? event.topics : [topic, ...event.topics])
@@ -37,17 +40,17 @@ export function subjectLinks(connection: string, event: TimelineEvent): SubjectL
   ]
 }
 
-const endOf = ({ atMs, untilMs }: TimelineEvent): number => untilMs ?? atMs
+const getEndMs = ({ atMs, untilMs }: TimelineEvent): number => untilMs ?? atMs
 
 function groupLink(connection: string, group: string, event: TimelineEvent): SubjectLink {
-  const at = event.kind === 'rebalance' ? { rebalanceMs: endOf(event) } : {}
+  const at = event.kind === 'rebalance' ? { rebalanceMs: getEndMs(event) } : {}
   return { kind: 'group', name: group, route: { kind: 'group', connection, group, ...at } }
 }
 
 const transactionLink = (connection: string, transactionalId: string, event: TimelineEvent): SubjectLink => ({
   kind: 'transaction',
   name: transactionalId,
-  route: { kind: 'transactions', connection, chosen: { transactionalId, atMs: endOf(event) } },
+  route: { kind: 'transactions', connection, chosen: { transactionalId, atMs: getEndMs(event) } },
 })
 
 function topicLink(connection: string, name: string, event: TimelineEvent): SubjectLink {
@@ -55,16 +58,15 @@ function topicLink(connection: string, name: string, event: TimelineEvent): Subj
   const route = { kind: 'topic', connection, topic: name, view } as const
   const partition = name === event.topic ? event.partition : null
   if (partition === null) return { kind: 'topic', name, route }
-  const isPart = view === 'storage' || view === 'partitions'
-  return {
-    kind: 'topic',
-    name: `${name}-${partition}`,
-    route: isPart ? { ...route, part: view === 'storage' ? filesOf(event, partition) : { partition } } : route,
-  }
+  const link = { kind: 'topic', name: `${name}-${partition}`, route } as const
+  // Only these two views can select a `part` of the topic.
+  if (view === 'storage') return { ...link, route: { ...route, part: locateInStorage(event, partition) } }
+  if (view === 'partitions') return { ...link, route: { ...route, part: { partition } } }
+  return link
 }
 
-/** Each broker compacts its replica independently, while retention deletes the same segments from all replicas. */
-const filesOf = ({ kind, brokerId, offset }: TimelineEvent, partition: number): StoragePart => ({
+/** Returns the replica and the segment that an event is about. Retention affects all replicas alike, so it selects no broker. */
+const locateInStorage = ({ kind, brokerId, offset }: TimelineEvent, partition: number): StoragePart => ({
   partition,
   ...(brokerId === null || kind === 'retention' ? {} : { broker: brokerId }),
   ...(offset === null ? {} : { segment: offset }),

@@ -12,8 +12,10 @@ import { SharePartitions } from '../share/share-partitions.ts'
 import { ShareSessions } from '../share/share-sessions.ts'
 import { brokerDeadLetters, type DeadLetterParts } from './dead-letter-wiring.ts'
 
+/** The components of the broker that share groups depend on. */
 interface ShareParts extends DeadLetterParts {
   readonly store: ShareStateStore
+  /** Reports an unexpected error. */
   bug(error: unknown): void
 }
 
@@ -24,11 +26,13 @@ export interface Shares {
   close(): void
 }
 
+/** Creates and connects the broker's components for share groups (KIP-932): share partitions, share sessions and request handlers. */
 export function shareWiring(parts: ShareParts): Shares {
   const { bug, config, env, metadata, store } = parts
+  // Writes the records that a group has given up on to its dead-letter topic.
   const deadLetters = brokerDeadLetters(parts)
   const { clock, timers } = env
-  const settingsOf = groupSettings(config, metadata)
+  const settingsOf = createSettingsLookup(config, metadata)
   const shares = new SharePartitions({ clock, timers, store, deadLetters, settingsOf, bug })
   const sessions = new ShareSessions(configNumber(config, 'group.share.max.share.sessions'))
   const maxBytes = configNumber(config, 'fetch.max.bytes')
@@ -45,15 +49,18 @@ export function shareWiring(parts: ShareParts): Shares {
   }
 }
 
-/** Every fetch asks several times, so the settings are parsed only when those of the group have changed. */
-function groupSettings(config: BrokerConfig, metadata: MetadataView): (groupId: string) => ShareSettings {
-  const parsed = new WeakMap<ReadonlyMap<string, string>, ShareSettings>()
+/**
+ * Returns a function that looks up a group's settings. Every ShareFetch request calls it several times, so the results are cached. The key
+ * is the group's map of dynamic configs, which is replaced when they change.
+ */
+function createSettingsLookup(config: BrokerConfig, metadata: MetadataView): (groupId: string) => ShareSettings {
+  const cache = new WeakMap<ReadonlyMap<string, string>, ShareSettings>()
   return groupId => {
-    const own = dynamicConfigs(metadata.image(), resourceTypes.group, groupId)
-    const known = parsed.get(own)
-    if (known !== undefined) return known
-    const settings = shareSettingsOf(own, property => configNumber(config, property))
-    parsed.set(own, settings)
+    const groupConfigs = dynamicConfigs(metadata.image(), resourceTypes.group, groupId)
+    const cached = cache.get(groupConfigs)
+    if (cached !== undefined) return cached
+    const settings = shareSettingsOf(groupConfigs, property => configNumber(config, property))
+    cache.set(groupConfigs, settings)
     return settings
   }
 }

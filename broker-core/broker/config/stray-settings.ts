@@ -1,3 +1,6 @@
+// Finds "stray" settings, which the broker would ignore because their name is mistyped or their listener prefix is wrong.
+// Public Compose files are full of harmless ones, so a stray setting prevents startup only if it was probably meant to restrict access.
+// Example: `authorizer.class=…` resembles `authorizer.class.name`. Ignoring it would leave the broker without ACLs.
 import { editDistance } from '../../kafka/base/closest-name.ts'
 import { unsupportedProblem } from '../../kafka/model/broker-config-rules.ts'
 import { brokerConfigEntry, scopeOf } from '../../kafka/model/broker-config-table.ts'
@@ -6,54 +9,56 @@ import { saslMechanisms } from '../../kafka/model/broker-configs/secured.ts'
 import { listItemsOf } from '../../kafka/model/config-value.ts'
 import type { ConfigNotices, ConfigProblem } from './config-error.ts'
 import { hasSasl, hasTls, prefixed, type ListenerSettings } from './listener-settings.ts'
-import { keysProperty } from './sign-in-config.ts'
-
-// A stray setting is one that nothing reads: its name is mistyped, or its prefix is wrong. Public compose files are full of harmless
-// ones, so it stops the start only if the setting that it resembles would have kept somebody out.
+import { keysProperty as jwksUrlProperty } from './sign-in-config.ts'
 
 interface NodeSettings {
+  /** The settings as the user wrote them. */
   readonly given: ReadonlyMap<string, string>
+  /** The listeners that this node opens. */
   readonly listeners: readonly ListenerSettings[]
-  /** All listeners that the settings name, in lower case. */
+  /** The names of all listeners in the settings, including those of other nodes, in lower case. */
   readonly declared: readonly string[]
 }
 
-/** A property that keeps clients out. */
+/** A guard is a property that restricts which clients get access. */
 interface Guard {
   readonly property: string
+  /** The SASL mechanism that the property belongs to. */
   readonly mechanism?: string
-  /** Other names that people give it, without their dots. Small typing errors need no pattern. */
+  /** Matches common wrong names, in lower case and without dots, such as `authorizationenabled`. Small typos need no pattern. */
   readonly aliases?: RegExp
-  /** Undefined for a property of the whole broker. */
+  /** Whether the property has any effect on a listener. Undefined for a broker-wide property. */
   readonly concerns?: (listener: ListenerSettings) => boolean
-  /** Whether `wanted`, which is not the present value, asks for more. Any other value than the default does, unless given. */
-  readonly isStricter?: (wanted: string, present: string) => boolean
+  /** Whether the stray setting's value is stricter than the current one. Without this function, every non-default value is. */
+  readonly isStricter?: (wanted: string, current: string) => boolean
 }
 
-const speaksTls = ({ protocol }: ListenerSettings): boolean => hasTls(protocol)
-const signsIn = ({ protocol }: ListenerSettings): boolean => hasSasl(protocol)
+const usesTls = ({ protocol }: ListenerSettings): boolean => hasTls(protocol)
+const usesSasl = ({ protocol }: ListenerSettings): boolean => hasSasl(protocol)
 const asksForCertificates = (listener: ListenerSettings): boolean =>
-  speaksTls(listener) && listener.value('ssl.client.auth') !== 'none'
-const takesTokens = (listener: ListenerSettings): boolean =>
-  signsIn(listener) && listItemsOf(listener.value('sasl.enabled.mechanisms') ?? '').includes('OAUTHBEARER')
-const takesUnsignedTokens = (listener: ListenerSettings): boolean =>
-  takesTokens(listener) && listener.value(keysProperty, 'OAUTHBEARER') === null
+  usesTls(listener) && listener.value('ssl.client.auth') !== 'none'
+const acceptsTokens = (listener: ListenerSettings): boolean =>
+  usesSasl(listener) && listItemsOf(listener.value('sasl.enabled.mechanisms') ?? '').includes('OAUTHBEARER')
+const acceptsUnsignedTokens = (listener: ListenerSettings): boolean =>
+  acceptsTokens(listener) && listener.value(jwksUrlProperty, 'OAUTHBEARER') === null
 
 const isOff = (value: string): boolean => /^(none|false)$/i.test(value)
-const ofTokens = (property: string, aliases?: RegExp): Guard => ({
+const tokenGuard = (property: string, aliases?: RegExp): Guard => ({
   property,
   mechanism: 'OAUTHBEARER',
-  concerns: takesTokens,
+  concerns: acceptsTokens,
   ...(aliases === undefined ? {} : { aliases }),
 })
-const javaClass = (property: string, aliases: RegExp): Guard => ({
+/** A property that names a Java plug-in. Naming a class that this broker cannot run counts as stricter. */
+const javaClassGuard = (property: string, aliases: RegExp): Guard => ({
   property,
   aliases,
   isStricter: wanted => unsupportedProblem(property, wanted) !== undefined,
 })
-const validatorClass = (property: string, aliases: RegExp): Guard => ({
-  ...ofTokens(property, aliases),
-  concerns: takesUnsignedTokens,
+/** A property that names the validator of tokens. Naming one that checks signatures counts as stricter. */
+const validatorClassGuard = (property: string, aliases: RegExp): Guard => ({
+  ...tokenGuard(property, aliases),
+  concerns: acceptsUnsignedTokens,
   isStricter: wanted => signatureValidators.includes(wanted),
 })
 
@@ -61,7 +66,7 @@ const guards: readonly Guard[] = [
   {
     property: 'authorizer.class.name',
     aliases: /^authori[sz](er|ation)(class.*|name|enabled?)?$/,
-    isStricter: (wanted, present) => present === '' && !isOff(wanted),
+    isStricter: (wanted, current) => current === '' && !isOff(wanted),
   },
   { property: 'allow.everyone.if.no.acl.found', aliases: /^alloweveryone/, isStricter: isOff },
   {
@@ -72,106 +77,116 @@ const guards: readonly Guard[] = [
   {
     property: 'ssl.client.auth',
     aliases: /^(ssl|tls)?(need|require)?client(auth|cert)/,
-    concerns: speaksTls,
-    isStricter: (wanted, present) => present !== 'required' && !isOff(wanted),
+    concerns: usesTls,
+    isStricter: (wanted, current) => current !== 'required' && !isOff(wanted),
   },
   { property: 'ssl.principal.mapping.rules', aliases: /^(ssl)?principalmap/, concerns: asksForCertificates },
   { property: 'ssl.truststore.location', aliases: /^(ssl|tls)truststore(path|file)?$/, concerns: asksForCertificates },
   { property: 'ssl.truststore.certificates', concerns: asksForCertificates },
-  { property: 'ssl.enabled.protocols', aliases: /^(ssl|tls)protocols$/, concerns: speaksTls },
-  { property: 'ssl.cipher.suites', aliases: /^(ssl|tls)(enabled)?cipher/, concerns: speaksTls },
+  { property: 'ssl.enabled.protocols', aliases: /^(ssl|tls)protocols$/, concerns: usesTls },
+  { property: 'ssl.cipher.suites', aliases: /^(ssl|tls)(enabled)?cipher/, concerns: usesTls },
   {
     property: 'sasl.enabled.mechanisms',
-    concerns: signsIn,
-    isStricter: (wanted, present) => listItemsOf(present).some(name => !listItemsOf(wanted).includes(name)),
+    concerns: usesSasl,
+    isStricter: (wanted, current) => listItemsOf(current).some(name => !listItemsOf(wanted).includes(name)),
   },
-  { property: 'connections.max.reauth.ms', aliases: /^connections?.*reauth/, concerns: signsIn },
-  ofTokens(keysProperty, /jwks?(?!.*(ms|seconds)$)/),
-  ofTokens('sasl.oauthbearer.expected.issuer', /(expected|valid|oauth|bearer)iss/),
-  ofTokens('sasl.oauthbearer.expected.audience', /(expected|valid|oauth|bearer)aud/),
-  ofTokens('sasl.oauthbearer.sub.claim.name'),
-  ofTokens('sasl.oauthbearer.clock.skew.seconds'),
+  { property: 'connections.max.reauth.ms', aliases: /^connections?.*reauth/, concerns: usesSasl },
+  // Any name with `jwk` counts, except for durations such as `jwks.endpoint.refresh.ms`.
+  tokenGuard(jwksUrlProperty, /jwks?(?!.*(ms|seconds)$)/),
+  tokenGuard('sasl.oauthbearer.expected.issuer', /(expected|valid|oauth|bearer)iss/),
+  tokenGuard('sasl.oauthbearer.expected.audience', /(expected|valid|oauth|bearer)aud/),
+  tokenGuard('sasl.oauthbearer.sub.claim.name'),
+  tokenGuard('sasl.oauthbearer.clock.skew.seconds'),
   {
-    ...ofTokens('sasl.jaas.config'),
-    concerns: takesUnsignedTokens,
+    ...tokenGuard('sasl.jaas.config'),
+    concerns: acceptsUnsignedTokens,
     isStricter: wanted => /unsecuredValidator|jwks/.test(wanted),
   },
-  validatorClass('sasl.server.callback.handler.class', /^(sasl)?servercallback/),
-  validatorClass('sasl.oauthbearer.jwt.validator.class', /validatorclass$/),
-  javaClass('sasl.server.callback.handler.class', /^(sasl)?servercallback/),
-  javaClass('sasl.oauthbearer.jwt.validator.class', /^(sasl)?oauth.*validatorclass$/),
-  javaClass('principal.builder.class', /^principalbuilder/),
-  javaClass('ssl.engine.factory.class', /^sslenginefactory/),
-  javaClass('create.topic.policy.class.name', /^createtopics?policy/),
-  javaClass('alter.config.policy.class.name', /^alterconfigs?policy/),
+  validatorClassGuard('sasl.server.callback.handler.class', /^(sasl)?servercallback/),
+  validatorClassGuard('sasl.oauthbearer.jwt.validator.class', /validatorclass$/),
+  javaClassGuard('sasl.server.callback.handler.class', /^(sasl)?servercallback/),
+  javaClassGuard('sasl.oauthbearer.jwt.validator.class', /^(sasl)?oauth.*validatorclass$/),
+  javaClassGuard('principal.builder.class', /^principalbuilder/),
+  javaClassGuard('ssl.engine.factory.class', /^sslenginefactory/),
+  javaClassGuard('create.topic.policy.class.name', /^createtopics?policy/),
+  javaClassGuard('alter.config.policy.class.name', /^alterconfigs?policy/),
 ]
 
-/** The stray settings that must stop the start. Warns of a wrong prefix that does no harm; unknown names have their warning already. */
+/** Returns the stray settings that must prevent startup. Warns about harmless wrong prefixes. Unknown names are reported elsewhere. */
 export function strayProblems(node: NodeSettings, notices: ConfigNotices): ConfigProblem[] {
   const problems: ConfigProblem[] = []
   for (const [name, value] of node.given) {
     const isKnown = brokerConfigEntry(name) !== undefined
-    const why = isKnown ? prefixProblem(name, node.declared) : 'there is no property of that name'
-    if (why === undefined) continue
-    const meant = resembled(name, node.declared).flatMap(guard => rightNames(guard, name, value.trim(), node))[0]
-    const message = `${name} would be ignored, and more clients let in than it says: ${why}. Write ${meant}, or remove it`
-    if (meant !== undefined) problems.push({ name, message })
-    else if (isKnown) notices.warn(`${name} is ignored: ${why}`)
+    const reason = isKnown ? findPrefixProblem(name, node.declared) : 'there is no property of that name'
+    if (reason === undefined) continue
+    const intendedName = findSimilarGuards(name, node.declared).flatMap(guard =>
+      listIntendedNames(guard, name, value.trim(), node),
+    )[0]
+    const message = `${name} would be ignored, and more clients let in than it says: ${reason}. Write ${intendedName}, or remove it`
+    if (intendedName !== undefined) problems.push({ name, message })
+    else if (isKnown) notices.warn(`${name} is ignored: ${reason}`)
   }
   return problems
 }
 
-const ofWholeBroker = /^(authorizer\.|super\.users|allow\.everyone\.|delegation\.token\.|listener\.security\.|security\.inter\.)/
-const ofAnyMechanism = /^(sasl\.(jaas\.config|login\.|kerberos\.|\w+\.callback\.handler\.class)|connections\.max\.reauth\.ms)/
+/** The properties that take no listener prefix. */
+const brokerWideProperty =
+  /^(authorizer\.|super\.users|allow\.everyone\.|delegation\.token\.|listener\.security\.|security\.inter\.)/
+/** The properties that can be set for each SASL mechanism of a listener. */
+const perMechanismProperty =
+  /^(sasl\.(jaas\.config|login\.|kerberos\.|\w+\.callback\.handler\.class)|connections\.max\.reauth\.ms)/
 
-/** Why nothing reads a known property under this prefix; undefined when something does. */
-function prefixProblem(name: string, declared: readonly string[]): string | undefined {
+/** Explains why a known property is ignored under its prefix, `listener.name.<listener>.[<mechanism>.]`. Undefined if it is not. */
+function findPrefixProblem(name: string, declared: readonly string[]): string | undefined {
   const { listener, mechanism, property } = scopeOf(name)
   if (listener === undefined) return undefined
-  if (ofWholeBroker.test(property)) return `${property} is for the whole broker, and takes no prefix`
+  if (brokerWideProperty.test(property)) return `${property} is for the whole broker, and takes no prefix`
   if (listener !== listener.toLowerCase()) return 'the name of the listener must be in lower case there'
   if (!declared.includes(listener)) return `there is no listener ${listener.toUpperCase()}`
   if (mechanism === undefined) return undefined
-  const known = [...saslMechanisms, 'GSSAPI'].map(one => one.toLowerCase())
-  if (!known.includes(mechanism)) return `${mechanism} is none of the mechanisms ${known.join(', ')}`
-  const isRead = ofAnyMechanism.test(property) || (mechanism === 'oauthbearer' && property.startsWith('sasl.oauthbearer.'))
+  const knownMechanisms = [...saslMechanisms, 'GSSAPI'].map(one => one.toLowerCase())
+  if (!knownMechanisms.includes(mechanism)) return `${mechanism} is none of the mechanisms ${knownMechanisms.join(', ')}`
+  const isRead = perMechanismProperty.test(property) || (mechanism === 'oauthbearer' && property.startsWith('sasl.oauthbearer.'))
   return isRead ? undefined : `${property} cannot be set for the mechanism ${mechanism}`
 }
 
-/** The guards that a name may have been meant for. */
-function resembled(name: string, declared: readonly string[]): readonly Guard[] {
+/** Returns the guards that the user may have meant by this name. */
+function findSimilarGuards(name: string, declared: readonly string[]): readonly Guard[] {
   if (brokerConfigEntry(name) !== undefined) return guards.filter(({ property }) => property === scopeOf(name).property)
   const words = name.toLowerCase().split(/[^a-z0-9]+/)
-  const [first = ''] = words
-  // Plug-ins have the settings of their own clients under other prefixes, such as `confluent.metrics.reporter.ssl.…`.
-  const hasOurPrefix =
-    isClose(first, 'listener') ||
-    first.startsWith('listener') ||
-    ['kafka', 'cfg', 'plain', 'scram', 'oauthbearer'].includes(first) ||
+  const [firstWord = ''] = words
+  // Only a prefix that seems meant for the broker is skipped. Others, as in `confluent.metrics.reporter.ssl.…`, configure plug-ins.
+  const hasBrokerPrefix =
+    isClose(firstWord, 'listener') ||
+    firstWord.startsWith('listener') ||
+    ['kafka', 'cfg', 'plain', 'scram', 'oauthbearer'].includes(firstWord) ||
     declared.some(listener => name.toLowerCase().startsWith(`${listener}.`))
-  const endings = (hasOurPrefix ? words : [first]).map((_, at) => words.slice(at).join(''))
+  const wholeName = words.join('')
+  // The prefix may have any length, so every ending is tried: `kafka.ssl.auth` gives `kafkasslauth`, `sslauth` and `auth`.
+  const candidates = hasBrokerPrefix ? words.map((_, at) => words.slice(at).join('')) : [wholeName]
   return guards.filter(({ aliases, property }) => {
-    const letters = property.replaceAll('.', '')
-    const isItsEnd = hasOurPrefix && words.join('').endsWith(letters)
-    return isItsEnd || endings.some(ending => aliases?.test(ending) === true || isClose(ending, letters))
+    const propertyWithoutDots = property.replaceAll('.', '')
+    const endsWithProperty = hasBrokerPrefix && wholeName.endsWith(propertyWithoutDots)
+    return endsWithProperty || candidates.some(it => aliases?.test(it) === true || isClose(it, propertyWithoutDots))
   })
 }
 
-function isClose(typed: string, right: string): boolean {
-  const slipsMax = right.length < 20 ? 2 : 3
-  return Math.abs(typed.length - right.length) <= slipsMax && editDistance(typed, right) <= slipsMax
+function isClose(typed: string, correct: string): boolean {
+  const typosMax = correct.length < 20 ? 2 : 3
+  return Math.abs(typed.length - correct.length) <= typosMax && editDistance(typed, correct) <= typosMax
 }
 
-/** The names under which the value would keep out somebody who gets in now. */
-function rightNames(guard: Guard, name: string, wanted: string, { declared, given, listeners }: NodeSettings): string[] {
+/** Returns the correct names under which the value would restrict access further. Empty if it would change nothing of the kind. */
+function listIntendedNames(guard: Guard, name: string, wanted: string, { declared, given, listeners }: NodeSettings): string[] {
   const { concerns, mechanism, property } = guard
-  const fallback = brokerConfigEntry(property)?.fallback ?? ''
-  const asksForMore = (present: string) =>
-    wanted !== '' && wanted !== present && (guard.isStricter?.(wanted, present) ?? wanted !== fallback)
-  if (concerns === undefined) return asksForMore(given.get(property) ?? fallback) ? [property] : []
-  const named = declared.find(listener => listener === scopeOf(name).listener?.toLowerCase())
+  const defaultValue = brokerConfigEntry(property)?.fallback ?? ''
+  const isStricterThan = (current: string) =>
+    wanted !== '' && wanted !== current && (guard.isStricter?.(wanted, current) ?? wanted !== defaultValue)
+  if (concerns === undefined) return isStricterThan(given.get(property) ?? defaultValue) ? [property] : []
+  // If the stray name mentions a listener, only that one is considered.
+  const namedListener = declared.find(listener => listener === scopeOf(name).listener?.toLowerCase())
   return listeners
-    .filter(listener => named === undefined || named === listener.name.toLowerCase())
-    .filter(listener => concerns(listener) && asksForMore(listener.value(property, mechanism) ?? ''))
+    .filter(listener => namedListener === undefined || namedListener === listener.name.toLowerCase())
+    .filter(listener => concerns(listener) && isStricterThan(listener.value(property, mechanism) ?? ''))
     .map(listener => prefixed(listener.name, property, mechanism))
 }

@@ -1,3 +1,6 @@
+// Logs failed connections from this node to other brokers and controllers, without the noise that starting and stopping nodes cause.
+// A failure is either a rejection (something responded, but the handshake failed), or the peer is unreachable. It is logged only after
+// it has persisted for a grace period, and then at most every five minutes.
 import type { Env } from '../../kafka/env/env.ts'
 import { NetworkError } from '../../kafka/env/network.ts'
 import { AuthenticationFailed, ConnectionLost } from '../../kafka/wire/connection-errors.ts'
@@ -16,7 +19,7 @@ interface ConnectFailuresOptions {
   readonly env: Pick<Env, 'clock' | 'logger'>
   readonly role: 'broker' | 'controller'
   readonly listener: string
-  /** False while it is normal that nothing answers there, because the node may be stopped. */
+  /** Returns false if the node may have been stopped, so that it is normal for it to be unreachable. */
   shouldBeReachable(nodeId: number | undefined): boolean
 }
 
@@ -26,17 +29,18 @@ interface Streak {
   readonly sinceMs: number
   lastMs: number
   attempts: number
+  /** When the last warning was logged, if any. */
   warnedMs: number | undefined
 }
 
-/** A node that is stopping drops handshakes, and nodes switch their listeners to SASL at slightly different times. */
+/** Brief rejections are normal: a stopping node drops handshakes, and nodes switch their listeners to SASL at slightly different times. */
 const rejectedGraceMs = 3_000
 /** Longer than the default broker session, after which a crashed broker is fenced. */
 const unreachableGraceMs = 10_000
 const attemptsMin = 2
-const repeatMs = 300_000
+const warningIntervalMs = 300_000
 /** Failures that are further apart than this are unrelated. It exceeds the default connection timeouts. */
-const forgetMs = 60_000
+const streakExpiryMs = 60_000
 
 /** Whether something answered at the address, and the TLS handshake or the authentication failed. */
 export const isRejection = (error: unknown): boolean =>
@@ -44,18 +48,19 @@ export const isRejection = (error: unknown): boolean =>
     ? error.kind === 'tls' || error.kind === 'reset'
     : error instanceof AuthenticationFailed || error instanceof ConnectionLost
 
-/** Logs why connections to other nodes fail, once the failures outlast what starting and stopping nodes cause. */
+/** Returns a tracker that must be told the outcome of every connection attempt. */
 export function connectFailures({ env, listener, role, shouldBeReachable }: ConnectFailuresOptions): ConnectFailures {
   const streaks = new Map<string, Streak>()
-  const keyOf = ({ address, nodeId }: Peer) => address ?? String(nodeId)
-  const fieldsOf = ({ address, nodeId }: Peer) => ({ role, node: nodeId, address, listener })
+  const toKey = ({ address, nodeId }: Peer) => address ?? String(nodeId)
+  const toLogFields = ({ address, nodeId }: Peer) => ({ role, node: nodeId, address, listener })
 
+  /** Counts a failure. It begins a new streak if the peer has none, or has one of the other kind. Expired streaks are dropped first. */
   function extendStreak(key: string, kind: Pick<Streak, 'isRejection'>, nowMs: number): Streak {
-    for (const [other, { lastMs }] of streaks) if (nowMs - lastMs > forgetMs) streaks.delete(other)
-    const known = streaks.get(key)
+    for (const [other, { lastMs }] of streaks) if (nowMs - lastMs > streakExpiryMs) streaks.delete(other)
+    const previous = streaks.get(key)
     const streak =
-      known?.isRejection === kind.isRejection
-        ? known
+      previous?.isRejection === kind.isRejection
+        ? previous
         : { ...kind, sinceMs: nowMs, lastMs: nowMs, attempts: 0, warnedMs: undefined }
     streak.lastMs = nowMs
     streak.attempts += 1
@@ -66,26 +71,29 @@ export function connectFailures({ env, listener, role, shouldBeReachable }: Conn
   return {
     failed(peer, error) {
       const kind = { isRejection: isRejection(error) }
-      if (!kind.isRejection && !shouldBeReachable(peer.nodeId)) return void streaks.delete(keyOf(peer))
+      if (!kind.isRejection && !shouldBeReachable(peer.nodeId)) return void streaks.delete(toKey(peer))
       const nowMs = env.clock.monotonicMs()
-      const streak = extendStreak(keyOf(peer), kind, nowMs)
+      const streak = extendStreak(toKey(peer), kind, nowMs)
       const { attempts, sinceMs, warnedMs } = streak
-      if (attempts < attemptsMin || nowMs - sinceMs < (kind.isRejection ? rejectedGraceMs : unreachableGraceMs)) return
-      if (warnedMs !== undefined && nowMs - warnedMs < repeatMs) return
+      const graceMs = kind.isRejection ? rejectedGraceMs : unreachableGraceMs
+      if (attempts < attemptsMin || nowMs - sinceMs < graceMs) return
+      if (warnedMs !== undefined && nowMs - warnedMs < warningIntervalMs) return
       streak.warnedMs = nowMs
-      // The user has already been told about a repeated failure, and about a quorum without a leader.
-      const isKnown = warnedMs !== undefined || (role === 'controller' && !kind.isRejection)
-      const fields = { ...fieldsOf(peer), attempts, error: reasonOf(error), ...(isKnown ? { expected: true } : {}) }
+      // An `expected` warning is logged without notifying the user. That applies to a repeated warning, and to an unreachable
+      // controller, because a quorum without a leader is reported separately.
+      const isExpected = warnedMs !== undefined || (role === 'controller' && !kind.isRejection)
+      const fields = { ...toLogFields(peer), attempts, error: describeError(error), ...(isExpected ? { expected: true } : {}) }
       env.logger.write('warn', 'connection.peer-failed', fields)
     },
     connected(peer) {
-      if (streaks.get(keyOf(peer))?.warnedMs !== undefined) env.logger.write('info', 'connection.peer-restored', fieldsOf(peer))
-      streaks.delete(keyOf(peer))
+      if (streaks.get(toKey(peer))?.warnedMs !== undefined)
+        env.logger.write('info', 'connection.peer-restored', toLogFields(peer))
+      streaks.delete(toKey(peer))
     },
   }
 }
 
-function reasonOf(error: unknown): string {
+function describeError(error: unknown): string {
   if (error instanceof ConnectionLost)
     return `${error.message}; the other node may have refused this node's certificate or security protocol, see its log`
   return error instanceof Error ? error.message : String(error)

@@ -7,7 +7,10 @@ import { translateJavaPattern, translateJavaReplacement } from './java-regex.ts'
 type Rule = (subject: string) => string | undefined
 
 const property = 'ssl.principal.mapping.rules'
-/** `DEFAULT`, `RULE:pattern/replacement/` with an optional L or U for lower or upper case, or nothing. */
+/**
+ * Matches one item of the comma-separated list: `DEFAULT`, `RULE:pattern/replacement/` with an optional L or U for lower or upper case,
+ * or nothing. The pattern and the replacement each end at the first slash that is not escaped with a backslash.
+ */
 const ruleSyntax =
   /\s*(?:(?<defaultKeyword>DEFAULT)|RULE:(?<pattern>(?:\\.|[^\\/])*)\/(?<replacement>(?:\\.|[^\\/])*)\/(?<caseFlag>[LU]?))?\s*(?:,|$)/y
 

@@ -16,7 +16,7 @@ export interface MemberSettings {
   readonly instanceId: string | null
   readonly rackId: string | null
   readonly sessionTimeoutMs: number
-  /** With KIP-848, the broker decides. */
+  /** For the classic protocol. With KIP-848, the broker sets the interval. */
   readonly heartbeatIntervalMs: number
   /** How long a rebalance waits for this member. */
   readonly rebalanceTimeoutMs: number
@@ -34,7 +34,7 @@ export function memberSettings<K, V>(values: ConsumerValues<K, V>, topics: () =>
     rackId: values['client.rack'] || null,
     sessionTimeoutMs: values['session.timeout.ms'],
     heartbeatIntervalMs: values['heartbeat.interval.ms'],
-    // A rebalance does not wait longer than that for a member that does not poll.
+    // A member rejoins when it polls, so a rebalance waits for at most one poll interval.
     rebalanceTimeoutMs: values['max.poll.interval.ms'],
     get topics() {
       return topics()

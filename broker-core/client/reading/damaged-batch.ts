@@ -1,3 +1,4 @@
+// Detects damaged record batches in fetched bytes, and finds the next intact one, so that a consumer can skip the damage.
 import type { Crc32c } from '../../kafka/env/codec.ts'
 import {
   batchBaseOffset,
@@ -24,7 +25,7 @@ export interface DamagedBatch {
   readonly bytes: Uint8Array
 }
 
-/** The end of the byte with the record format, which is at the same position in all formats. */
+/** The position after the magic byte, which has the record format's version. It is the same in all versions. */
 export const magicEnd = 17
 
 /**
@@ -33,28 +34,31 @@ export const magicEnd = 17
  */
 const searchBytesMax = 268_435_456
 
-/** Describes the damage of the batch at `at`; undefined if the batch is valid. The checksum does not cover its offset. */
+/** Describes the damage of the batch at `at`; undefined if the batch is valid. A wrong base offset goes unnoticed: the CRC omits it. */
 export function problemAt(bytes: Uint8Array, at: number, crc32c: Crc32c): string | undefined {
-  const left = bytes.length - at
-  if (left < magicEnd) return `cut off: only ${left} bytes of its header are there`
+  const availableBytes = bytes.length - at
+  if (availableBytes < magicEnd) return `cut off: only ${availableBytes} bytes of its header are there`
   const magic = batchMagic(bytes, at)
   if (magic !== currentMagic) return `record format ${magic} is unknown: it is newer than this program, or that byte is damaged`
-  if (left < batchHeaderBytes) return `cut off: only ${left} bytes of its header are there`
+  if (availableBytes < batchHeaderBytes) return `cut off: only ${availableBytes} bytes of its header are there`
   const size = batchSizeBytes(bytes, at)
   if (size < batchHeaderBytes) return `impossible length: ${size - batchOverheadBytes}`
-  if (size > left) return `cut off: ${left} of ${size} bytes are there`
+  if (size > availableBytes) return `cut off: ${availableBytes} of ${size} bytes are there`
   if (!batchCrcIsValid(bytes, at, crc32c)) return 'wrong checksum'
   const count = batchRecordCount(bytes, at)
-  const delta = batchLastOffsetDelta(bytes, at)
-  return count < 0 || delta < 0 || count > delta + 1 ? `impossible count: ${count} records in ${delta + 1} offsets` : undefined
+  const lastOffsetDelta = batchLastOffsetDelta(bytes, at)
+  return count < 0 || lastOffsetDelta < 0 || count > lastOffsetDelta + 1
+    ? `impossible count: ${count} records in ${lastOffsetDelta + 1} offsets`
+    : undefined
 }
 
-/** Returns the position of the next batch after the damaged one at `at`, or -1. Its offset must be greater than `above`. */
-export function nextBatchAt(bytes: Uint8Array, at: number, above: number, crc32c: Crc32c): number {
+/** Returns the position of the next batch after the damaged one at `at`, or -1. Its base offset must be greater than `aboveOffset`. */
+export function nextBatchAt(bytes: Uint8Array, at: number, aboveOffset: number, crc32c: Crc32c): number {
   const size = batchSizeBytes(bytes, at)
   // Usually the length is correct, so the next batch follows immediately. It may be damaged, too.
-  if (size >= batchHeaderBytes && looksLikeBatch(bytes, at + size, above)) return at + size
-  let bytesLeft = searchBytesMax
+  if (size >= batchHeaderBytes && looksLikeBatch(bytes, at + size, aboveOffset)) return at + size
+  // Otherwise, try every byte that could be a magic byte, until the batch around it has a valid checksum.
+  let searchBytesLeft = searchBytesMax
   for (
     let magicAt = bytes.indexOf(currentMagic, at + magicEnd);
     magicAt !== -1;
@@ -62,23 +66,30 @@ export function nextBatchAt(bytes: Uint8Array, at: number, above: number, crc32c
   ) {
     const start = magicAt - magicEnd + 1
     const end = batchEnd(bytes, start)
-    if (end === -1 || !looksLikeBatch(bytes, start, above)) continue
+    if (end === -1 || !looksLikeBatch(bytes, start, aboveOffset)) continue
     if (batchCrcIsValid(bytes, start, crc32c)) return start
-    bytesLeft -= end - start
-    if (bytesLeft < 0) return -1
+    searchBytesLeft -= end - start
+    if (searchBytesLeft < 0) return -1
   }
   return -1
 }
 
-function looksLikeBatch(bytes: Uint8Array, at: number, above: number): boolean {
+/** Whether the header at `at` is plausible. The checksum is not verified. */
+function looksLikeBatch(bytes: Uint8Array, at: number, aboveOffset: number): boolean {
   if (at + batchHeaderBytes > bytes.length || batchMagic(bytes, at) !== currentMagic) return false
   const offset = batchBaseOffset(bytes, at)
-  const delta = batchLastOffsetDelta(bytes, at)
+  const lastOffsetDelta = batchLastOffsetDelta(bytes, at)
   const count = batchRecordCount(bytes, at)
-  return offset > above && batchSizeBytes(bytes, at) >= batchHeaderBytes && delta >= 0 && count >= 0 && count <= delta + 1
+  return (
+    offset > aboveOffset &&
+    batchSizeBytes(bytes, at) >= batchHeaderBytes &&
+    lastOffsetDelta >= 0 &&
+    count >= 0 &&
+    count <= lastOffsetDelta + 1
+  )
 }
 
-/** The last offset according to the batch's own header, if it is plausible: between `from` and `to`. */
+/** Returns the last offset that a damaged batch's header claims. Undefined if the header is implausible or the offset is out of range. */
 export function claimedLastOffset(bytes: Uint8Array, from: number, to: number): number | undefined {
   if (bytes.length < batchHeaderBytes || batchMagic(bytes, 0) !== currentMagic) return undefined
   const last = batchLastOffset(bytes, 0)

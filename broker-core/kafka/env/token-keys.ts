@@ -1,23 +1,25 @@
-/** Public keys as JSON (RFC 7517). */
+// The interface through which a broker validates the JWTs of SASL/OAUTHBEARER clients.
+/** A JSON Web Key Set (JWKS, RFC 7517): the public keys of an identity provider. */
 export interface KeySet {
   readonly keys: readonly Readonly<Record<string, unknown>>[]
 }
 
 export type Claims = Readonly<Record<string, unknown>>
 
-/** What a token must say besides a time of expiry. */
+/** What a token's claims are checked against. Every token must also have an expiry time. */
 export interface ExpectedClaims {
   readonly nowMs: number
   readonly clockSkewMs: number
+  /** Undefined accepts any issuer. */
   readonly issuer: string | undefined
-  /** One of them must be in the token; undefined leaves its audience unchecked. */
+  /** The token must name one of these audiences. Undefined accepts any. */
   readonly audiences: readonly string[] | undefined
 }
 
-/** The message is the reason, and never has the token. */
+/** The message says why the token was rejected. It never contains the token itself. */
 export class TokenRefused extends Error {
   override readonly name = 'TokenRefused'
-  /** No key of the set made the signature, but a newer set may have one that did. */
+  /** True if the token was not signed by any key in the set. Reloading the set may then help. */
   readonly isKeyUnknown: boolean
   constructor(reason: string, isKeyUnknown = false) {
     super(reason)
@@ -25,13 +27,13 @@ export class TokenRefused extends Error {
   }
 }
 
-/** Checks tokens (JWT, RFC 7519), and loads the keys for that. */
+/** Loads key sets, and validates tokens (JWT, RFC 7519) against them. */
 export interface TokenKeys {
   /**
-   * The key set (JWKS) at a `file:`, `http:` or `https:` address. Rejects with an error that says what was wrong. A response beyond
-   * 1 MiB, or one that takes longer than `timeoutMs`, is refused.
+   * Loads the key set from a `file:`, `http:` or `https:` URL. Rejects with a descriptive error, for example if the response is larger
+   * than 1 MiB or takes longer than `timeoutMs`.
    */
   load(url: string, timeoutMs: number): Promise<KeySet>
-  /** The claims of a token that one of the keys signed; without keys, of an unsigned one. Rejects with TokenRefused. */
+  /** Returns the claims of a token that one of the keys has signed. Without `keys`, it must be unsigned. Rejects with TokenRefused. */
   check(token: string, keys: KeySet | undefined, expected: ExpectedClaims): Promise<Claims>
 }

@@ -1,5 +1,5 @@
 // One subscriber to a broker's live list of requests. It buffers the requests of the clients that it has selected, until it polls for
-// them. Under heavy traffic it takes only a sample. Times are monotonic.
+// them. Under heavy traffic it takes only a sample, limited by a token bucket (the allowance). Times are monotonic.
 
 import { estimateMemory, type RecordedRequest } from './recorded-request.ts'
 import { Ring } from './ring.ts'
@@ -13,13 +13,14 @@ export interface RecordedRequests {
   readonly dropped: number
 }
 
-/** The sender of a request. Its client key is unknown until the connection has identified its library and user. */
+/** The sender of a request. A client's `key` combines its client id, host, user and library. The last two are unknown at first. */
 export type RequestSender = { readonly key: string } | { readonly clientId: string; readonly host: string }
 
-/** A watcher that has not polled for this long is dropped. */
+/** The lease: a watcher that has not polled for this long is dropped. */
 export const leaseMs = 10_000
 /** Recording a request costs more than serving a small one, so heavy traffic is only sampled. */
 export const recordedPerSecond = 200
+/** The largest burst that is recorded: the size of a full allowance, and of the buffer. */
 export const recordedAtOnce = 2_000
 /** This much of the allowance is reserved for connections that send little, so that busy ones do not hide them. */
 const quietReserve = 200
@@ -48,6 +49,7 @@ export class Watcher {
     return nowMs - this.#polledMs > leaseMs
   }
 
+  /** Whether the sender is one of the selected clients. */
   wants(sender: RequestSender): boolean {
     if (this.#keys === null) return true
     if ('key' in sender) return this.#keys.includes(sender.key)
@@ -56,7 +58,7 @@ export class Watcher {
     return this.#keys.some(key => key.startsWith(keyPrefix))
   }
 
-  /** Returns true and uses up some allowance if the request may be recorded. Otherwise counts it as dropped. */
+  /** Uses up some allowance and returns true, or counts the request as dropped. A quiet connection may also use the reserve. */
   tryAdmit(isQuiet: boolean): boolean {
     const isAdmitted = this.#allowance >= (isQuiet ? 1 : quietReserve + 1)
     if (isAdmitted) this.#allowance -= 1
@@ -69,7 +71,7 @@ export class Watcher {
     this.#ring.add(this.#lastId, request, estimateMemory(request))
   }
 
-  /** Returns and clears the buffer. It also renews the lease and refills the allowance. */
+  /** The poll: returns and clears the buffer. It also renews the lease and refills the allowance. */
   take(nowMs: number): RecordedRequests {
     const taken = { isFirst: this.#isFirst, requests: this.#ring.all(), dropped: this.#skipped + this.#ring.dropped }
     this.#allowance = Math.min(recordedAtOnce, this.#allowance + ((nowMs - this.#polledMs) * recordedPerSecond) / 1_000)

@@ -1,6 +1,6 @@
 import type { ConfigChange } from '../../../broker-core/client/admin/configs.ts'
 
-/** A partition that is moving or will move. */
+/** A partition that is being reassigned, or is about to be. */
 export interface MovingPartition {
   readonly topic: string
   readonly partition: number
@@ -10,6 +10,7 @@ export interface MovingPartition {
   readonly to: readonly number[]
 }
 
+/** Two config values, each a list of `partition:brokerId` pairs such as `0:1,0:2`. */
 export interface ThrottledReplicas {
   readonly leader: string
   readonly follower: string
@@ -22,12 +23,12 @@ export interface ThrottledReplicas {
 export function throttledReplicas(partitions: readonly MovingPartition[]): ReadonlyMap<string, ThrottledReplicas> {
   const lists = new Map<string, { leader: Set<string>; follower: Set<string> }>()
   for (const { topic, partition, from, to } of partitions) {
-    const adding = to.filter(brokerId => !from.includes(brokerId))
-    if (adding.length === 0) continue
+    const addedBrokers = to.filter(brokerId => !from.includes(brokerId))
+    if (addedBrokers.length === 0) continue
     const list = lists.get(topic) ?? { leader: new Set(), follower: new Set() }
     lists.set(topic, list)
     for (const brokerId of from) list.leader.add(`${partition}:${brokerId}`)
-    for (const brokerId of adding) list.follower.add(`${partition}:${brokerId}`)
+    for (const brokerId of addedBrokers) list.follower.add(`${partition}:${brokerId}`)
   }
   return new Map(
     [...lists].map(([topic, { leader, follower }]) => [topic, { leader: [...leader].join(), follower: [...follower].join() }]),
@@ -35,8 +36,8 @@ export function throttledReplicas(partitions: readonly MovingPartition[]): Reado
 }
 
 const rateNames = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate']
-const leaderList = 'leader.replication.throttled.replicas'
-const followerList = 'follower.replication.throttled.replicas'
+const leaderReplicasName = 'leader.replication.throttled.replicas'
+const followerReplicasName = 'follower.replication.throttled.replicas'
 const directoryRateName = 'replica.alter.log.dirs.io.max.bytes.per.second'
 
 const set = (name: string, value: string): ConfigChange => ({ name, operation: 'set', value })
@@ -45,10 +46,10 @@ const remove = (name: string): ConfigChange => ({ name, operation: 'remove', val
 /** The config changes that set and remove throttles. Topic configs list the throttled replicas, and broker configs hold the rates. */
 export const throttleChanges = {
   setReplicas: ({ leader, follower }: ThrottledReplicas): ConfigChange[] => [
-    set(leaderList, leader),
-    set(followerList, follower),
+    set(leaderReplicasName, leader),
+    set(followerReplicasName, follower),
   ],
-  removeReplicas: [leaderList, followerList].map(remove),
+  removeReplicas: [leaderReplicasName, followerReplicasName].map(remove),
   setRates: (bytesPerSecond: number): ConfigChange[] => rateNames.map(name => set(name, String(bytesPerSecond))),
   removeRates: rateNames.map(remove),
   setDirectoryRate: (bytesPerSecond: number): ConfigChange[] => [set(directoryRateName, String(bytesPerSecond))],

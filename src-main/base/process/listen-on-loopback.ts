@@ -4,7 +4,7 @@ import { isFreeOnIpv6, listen, loopback } from '../../../broker-core/kafka/env/n
 
 export { loopback }
 
-/** Serves HTTP on both loopback addresses. Port 0 chooses a free one. Closing also ends the open connections. */
+/** Serves HTTP on both 127.0.0.1 and ::1. Port 0 chooses a free one. Closing also ends the open connections. */
 export async function listenOnLoopback(server: Server, port: number): Promise<Listener> {
   const listener = await listen(server, loopback, port, { allowHalfOpen: true, noDelay: true })
   return {
@@ -24,7 +24,7 @@ export function describePortError(error: unknown, port: number): string | undefi
   return code === 'EACCES' ? `port ${port} on ${loopback} is reserved by the system` : undefined
 }
 
-/** Skips the ports that are reserved, or in use on either loopback address. Returns undefined if none is left. */
+/** Tries `open` on each port in turn, skipping those that are reserved or in use on either address. Undefined if none is free. */
 export async function openOnFirstFreePort<Opened>(
   ports: readonly number[],
   open: (port: number) => Promise<Opened>,
@@ -38,8 +38,8 @@ export async function openOnFirstFreePort<Opened>(
   return undefined
 }
 
-/** `localhost` and `[::1]` are accepted in place of the loopback address. */
-export function isOwnHost(given: string | undefined, own: string): boolean {
-  const port = own.slice(own.lastIndexOf(':'))
-  return given === own || given === `localhost${port}` || given === `[::1]${port}`
+/** Whether a Host header names this server, whose address `own` is `127.0.0.1:PORT`. `localhost` and `[::1]` are accepted too. */
+export function isOwnHost(hostHeader: string | undefined, own: string): boolean {
+  const portSuffix = own.slice(own.lastIndexOf(':'))
+  return hostHeader === own || hostHeader === `localhost${portSuffix}` || hostHeader === `[::1]${portSuffix}`
 }

@@ -1,5 +1,7 @@
 /** Exits after this time even if shutdown hangs. It is just below the 5 s that a shutdown is allowed to take. */
 const forceExitAfterMs = 4_700
+/** EX_SOFTWARE in sysexits.h. */
+const internalErrorStatus = 70
 let forcedExit: NodeJS.Timeout | undefined
 
 /** On Windows, these are Ctrl+C, closing the console (SIGHUP) and Ctrl+Break. */
@@ -18,6 +20,7 @@ export function endWith(close: () => Promise<void>): { end(status: number): void
   const end = (status: number) => {
     if (isEnding) return
     isEnding = true
+    // A forced exit never reports success.
     forcedExit = setTimeout(() => process.exit(status === 0 ? 1 : status), forceExitAfterMs).unref()
     close().then(
       () => process.exit(status),
@@ -28,12 +31,12 @@ export function endWith(close: () => Promise<void>): { end(status: number): void
     )
   }
   for (const signal of stopSignals) process.on(signal, () => end(0))
-  // `npm start` sends this on Windows, where a signal from another process would be fatal.
+  // On Windows, `npm start` sends this message instead of a signal, which would kill the process without a clean shutdown.
   process.on('message', message => message === 'brokerbench:stop' && end(0))
   for (const event of ['uncaughtException', 'unhandledRejection'] as const)
     process.on(event, (error: unknown) => {
       printError(`internal error: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`)
-      end(70)
+      end(internalErrorStatus)
     })
   // Keep running when the process that reads our output has exited.
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined)

@@ -3,6 +3,7 @@ import { type TopicPartition, comparePartitions } from '../../../broker-core/kaf
 
 /** Parses `--topic` of Kafka's tools: a regular expression for the whole name, or several of them, separated by commas. */
 export function topicMatcher(input: string): (name: string) => boolean {
+  // Commas become alternatives. Spaces and surrounding quotes are dropped.
   const pattern = input
     .trim()
     .replaceAll(',', '|')

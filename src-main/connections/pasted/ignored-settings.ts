@@ -1,3 +1,4 @@
+// The settings that can safely be ignored when the user pastes an application's client configuration to create a connection.
 /** Settings of Kafka's clients and librdkafka that make no difference for connecting to a cluster and reading it. */
 const unrelatedToLogin = `
 acks allow.auto.create.topics api.version.fallback.ms api.version.request api.version.request.timeout.ms auto.commit.enable
@@ -25,7 +26,7 @@ transaction.two.phase.commit.enable transactional.id value.deserializer value.se
 topic topics auto.register.schemas use.latest.version specific.avro.reader connection.timeout api.version
 `
 
-/** The only security settings that are ignored, by the reason why they change neither who logs in nor with which credentials. */
+/** The only security settings that are ignored. Each key says why its settings affect neither the principal nor its credentials. */
 const harmlessByReason: Readonly<Record<string, string>> = {
   'TLS 1.2 or 1.3 is negotiated, with the ciphers of Node': `ssl.protocol ssl.enabled.protocols ssl.cipher.suites ssl.curves.list
     ssl.sigalgs.list`,
@@ -50,12 +51,12 @@ const splitNames = (text: string): ReadonlySet<string> => new Set(text.trim().sp
 const unrelatedNames = splitNames(unrelatedToLogin)
 const harmlessNames = splitNames(Object.values(harmlessByReason).join(' '))
 
-/** Whether a lower-case name with dots lies in a namespace of TLS or authentication. */
+/** Whether a name such as `kafka.ssl.protocol` has a segment that refers to TLS or authentication. The name must be in lower case. */
 export const isSecurityName = (name: string): boolean => /(?:^|\.)(?:sasl|ssl|tls|security|auth|oauth|jaas|kerberos)\./.test(name)
 
 /**
- * Whether a setting is known to make no difference. `ending` is the part of `name` after the application's own prefix. A security setting
- * has to be listed with a reason, so that `bearer.auth.client.id` can never pass as `client.id`.
+ * Whether a setting is known to make no difference. `ending` is `name` without the application's prefix: `acks` for `app.kafka.acks`.
+ * A security setting is only looked up among the harmless ones, so that `bearer.auth.client.id` can never pass as `client.id`.
  */
 export const isWithoutEffect = (name: string, ending: string): boolean =>
   (isSecurityName(name) ? harmlessNames : unrelatedNames).has(ending)

@@ -4,6 +4,7 @@
 import { addressInUrl } from '../registry/client.ts'
 import { type ConnectionDraft, type RegistryLoginOptions, type SettingHandler, createSetter } from './connection-draft.ts'
 
+/** Like every handler, this returns a message if the value is invalid, and otherwise undefined. */
 const applyUserInfo: SettingHandler = (value, { registry, secrets }, { name }) => {
   const colonIndex = value.indexOf(':')
   const hasUser = colonIndex > 0
@@ -46,6 +47,7 @@ export const registrySettings: Readonly<Record<string, SettingHandler>> = {
 /** Completes the registry's login in the draft. If that is impossible, returns the reason. */
 type CredentialsSource = (draft: ConnectionDraft) => string | undefined
 
+/** Moves a user and password out of the URL, as in `https://ada:secret@host`. */
 const fromUrl: CredentialsSource = ({ registry, secrets }) => {
   const { url, username, password } = addressInUrl(registry.url ?? '')
   if (username === null) return undefined
@@ -54,6 +56,7 @@ const fromUrl: CredentialsSource = ({ registry, secrets }) => {
   return undefined
 }
 
+/** Reuses the user and password of the brokers. */
 const fromSaslPassword: CredentialsSource = ({ registry, security: { mechanism, username }, secrets }) => {
   if (!username || !/^(PLAIN|SCRAM)/.test(mechanism ?? 'PLAIN')) return 'needs a PLAIN or SCRAM user in these settings'
   registry.username = username
@@ -76,6 +79,7 @@ function fromEndpoint(
   return undefined
 }
 
+/** Reuses the OAuth client with which the connection authenticates to the brokers. */
 const fromSaslEndpoint: CredentialsSource = draft => {
   const { security, secrets, oauth, registry } = draft
   // Client credentials are the default method.
@@ -122,7 +126,7 @@ export function resolveRegistryLogin(draft: ConnectionDraft): void {
   if (problem !== undefined)
     warnings.push(`${kind}.auth.credentials.source=${source} ${problem}: enter the registry’s credentials.`)
   else if (kind === 'bearer') {
-    // A user would take precedence over the token.
+    // Remove any basic credentials, because they would take precedence over the bearer token.
     delete registry.username
     delete draft.secrets.registryPassword
   }

@@ -17,11 +17,12 @@ const latestForMs = 10_000
 const concurrentRequestsMax = 20
 
 interface CacheEntry {
+  /** The schema, `'missing'` if the registry does not have it, or the problem that prevented loading it. */
   readonly result: Exclude<SchemaLookup, undefined>
   readonly untilMs: number
 }
 
-/** Caches the results of `read`. Failures are cached too, for a short time. */
+/** Caches the results of `read`, and its failures for a short time. A `SchemaKey` identifies a schema, usually by its id. */
 export function schemaStore(read: (key: SchemaKey) => Promise<RegisteredSchema>, nowMs: () => number): Schemas {
   const schemas = new Map<SchemaKey, CacheEntry>()
   /** The schemas that do not exist or could not be loaded. */
@@ -86,7 +87,7 @@ export function schemaStore(read: (key: SchemaKey) => Promise<RegisteredSchema>,
   }
 }
 
-/** Real ids appear in many records, while values that only look like ids differ from record to record. */
+/** Returns the pending keys, most frequent first. Real ids appear in many records, while values that only look like ids keep changing. */
 function mostFrequentFirst(keys: Iterable<SchemaKey>, isPending: (key: SchemaKey) => boolean): SchemaKey[] {
   const counts = new Map<SchemaKey, number>()
   for (const key of keys) counts.set(key, (counts.get(key) ?? 0) + 1)

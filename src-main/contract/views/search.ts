@@ -13,7 +13,7 @@ export type TraceItem =
   | { readonly kind: 'found'; readonly records: readonly TracedRecord[] }
   /** Progress in one topic: `records` is the number searched so far. */
   | { readonly kind: 'reading'; readonly topic: string; readonly records: number }
-  /** The topic is finished. `problem` explains why parts of it could not be read. */
+  /** The topic is finished. If parts of it could not be read, `problem` explains why. */
   | {
       readonly kind: 'read'
       readonly topic: string
@@ -166,7 +166,7 @@ interface ScanRange extends OffsetRange {
 
 /** An item of `records.tail`. */
 export type TailItem =
-  /** The live view has started. `from` has the first offset to read in each of `partitions`. */
+  /** The live view has started. `from` has the first offset to read in each of `partitions`: a `Cut` is one offset per partition. */
   | { readonly kind: 'ready'; readonly partitions: readonly number[]; readonly from: Cut }
   | {
       readonly kind: 'rows'

@@ -1,37 +1,40 @@
+// The progress of exporting records to a file or importing them from one, and the preview of an import.
 import type { z } from 'zod'
 import type { importPosition, importReading } from '../calls/transfer.ts'
 import type { HeaderPreview, Preview } from './records.ts'
 import type { DamageSummary, QueryExplanation } from './search.ts'
 import type { Coverage } from '../coverage.ts'
 
-/** The progress of an export or import, several times a second. The last item has `done`. */
+/** An export or import reports its progress several times a second. In the last item, `done` is true. */
 export interface TransferProgress {
   readonly path: string
+  /** The number of records that have been exported or imported. */
   readonly records: number
-  /** The number of records read. More than `records` if a filter skips some, or if an import waits for acknowledgements. */
+  /** The number of records read. More than `records` if a filter skips some, or if an import is waiting for acknowledgements. */
   readonly scanned: number
   readonly bytes: number
   /** The expected final value of `scanned`, estimated from offsets or the file size; null if unknown. */
   readonly recordsTotal: number | null
   readonly tookMs: number
-  /** Set while an export with an `order` is sorting what it has read: how many of `records` are in the file. */
+  /** A sorted export reads all records before it writes any. While it is writing, this is the number already in the file. */
   readonly sorted?: number
   /** Damaged records that an export has skipped. */
   readonly damaged?: DamageSummary
-  /** What else a finished export may lack, and why, or what an import has changed. */
+  /** Sentences for the user: what else may be missing from a finished export and why, or what an import has changed. */
   readonly notes?: readonly string[]
   readonly done: boolean
   /** For an import: nothing is written while the file is checked. */
   readonly phase?: 'checking' | 'writing'
   /** For an import: the first line that may not have been written. */
   readonly line?: number
-  /** For an import that has written something: pass it as `continueFrom` if the import fails. */
+  /** The checkpoint of an import that has written something. Pass it as `continueFrom` to resume after a failure. */
   readonly position?: ImportPosition
 }
 
 export interface ExportProgress extends TransferProgress {
+  /** Which records could not be read, and why. */
   readonly coverage: Coverage
-  /** Empty until the last item, whose `notes` have the hints too. */
+  /** How the filter's query was understood, with hints about likely mistakes. Empty until the last item, whose `notes` repeat the hints. */
   readonly explanation: QueryExplanation
 }
 
@@ -43,21 +46,21 @@ export type ImportParseOptions = z.output<typeof importReading>
 export interface ImportPreview {
   readonly path: string
   readonly sizeBytes: number
-  /** How the file is interpreted, with all relevant choices filled in. Pass it to the import. */
+  /** The options for parsing the file, including those that were detected. Pass them to the import. */
   readonly reading: ImportParseOptions
   /** The available fields or columns. */
   readonly names: readonly string[]
-  /** Why the import would be rejected without `reading`; null if it would not. */
+  /** Describes what is ambiguous about the file, or is null. An import of an ambiguous file is rejected unless it passes `reading`. */
   readonly unclear: string | null
   /** Warnings for the user. */
   readonly warnings: readonly string[]
-  /** The format of the target, if the option `encode` would resolve a warning. */
+  /** The format of the target topic. Set if encoding the records in that format (the option `encode`) would resolve a warning. */
   readonly encodeAs?: string
-  /** The last line, if it looks like a total: see `reading.totalRow`. */
+  /** The number of the last line, if it looks like a spreadsheet's row of totals. `reading.totalRow` says whether it is imported. */
   readonly totalRowLine: number | null
-  /** The first line with an apostrophe before a formula: see `reading.apostrophes`. */
+  /** The first line with an escaped formula such as `'=1+1`. `reading.apostrophes` says whether the apostrophe is removed. */
   readonly apostropheLine: number | null
-  /** The first line that cannot be imported. Nothing is written if there is one. */
+  /** Describes the first line that cannot be imported. Nothing is written if there is one. */
   readonly problem: string | null
   /** The first records as they would be written. */
   readonly rows: readonly ImportRow[]
@@ -74,9 +77,9 @@ export interface ImportCounts {
 
 export interface ImportRow {
   readonly line: number
-  /** Null if the key decides. */
+  /** Null if the partition is chosen by the key. */
   readonly partition: number | null
-  /** Null for the time of the import. */
+  /** Null if the record gets the time of the import. */
   readonly timestampMs: number | null
   readonly key: Preview | null
   readonly value: Preview | null

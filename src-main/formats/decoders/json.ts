@@ -7,41 +7,45 @@ import { toByteSpans, locateJsonFields } from './spans/span-tree.ts'
 import { readText } from './text.ts'
 
 const indent = '  '
-
-/**
- * Formats JSON text without parsing it into values, so that large numbers, trailing zeros, duplicate keys and the order of keys stay as they
- * were written.
- */
-export const json: Decoder = {
-  name: 'json',
-  language: 'json',
-  recognise(bytes, isWhole) {
-    const characters = readText(bytes, isWhole)?.trim()
-    const first = characters?.[0]
-    if (characters === undefined || (first !== '{' && first !== '[')) return undefined
-    // A large value is validated without creating objects, which takes a third of the time and no memory.
-    if (!(isWhole ? isJsonText(bytes) || isJson(characters) : looksLikeJson(characters))) return undefined
-    if (isWhole) validated.add(bytes)
-    return `starts with ${first}`
-  },
-  decode: bytes => prettyPrintJson(checkedText(bytes)),
-  decodeStart: (bytes, charsMax) => prettyPrintJson(checkedText(bytes), charsMax),
-  preview(bytes, isWhole) {
-    const characters = readText(bytes, isWhole) ?? ''
-    return isWhole && !characters.includes('\\') && isCompactJson(bytes)
-      ? characters
-      : minifyJson(characters, previewCharsMax + 1, unescapeVisible)
-  },
-  spans(bytes) {
-    const characters = checkedText(bytes)
-    return toByteSpans(locateJsonFields(characters), characters, startOfText(bytes))
-  },
-}
+/** Deeper levels are not indented any further. */
+const indentLevelMax = 100
 
 /** Values that have been validated as JSON, so that formatting them does not validate them again. */
 const validated = new WeakSet<Uint8Array>()
 
-function checkedText(bytes: Uint8Array): string {
+/**
+ * The decoder for JSON. It formats the text without parsing it into values, so that large numbers, trailing zeros, duplicate keys and the
+ * order of keys stay as they were written. If `isWhole` is false, the bytes are only the start of a longer value.
+ */
+export const json: Decoder = {
+  name: 'json',
+  language: 'json',
+  /** Returns why the bytes look like JSON, or undefined if they do not. */
+  recognise(bytes, isWhole) {
+    const characters = readText(bytes, isWhole)?.trim()
+    const first = characters?.[0]
+    if (characters === undefined || (first !== '{' && first !== '[')) return undefined
+    // `isJsonText` is the fast check. It gives up on very deep nesting, which `isJson` then handles.
+    const isRecognised = isWhole ? isJsonText(bytes) || isJson(characters) : looksLikeJson(characters)
+    if (!isRecognised) return undefined
+    if (isWhole) validated.add(bytes)
+    return `starts with ${first}`
+  },
+  decode: bytes => prettyPrintJson(readValidJson(bytes)),
+  decodeStart: (bytes, charsMax) => prettyPrintJson(readValidJson(bytes), charsMax),
+  preview(bytes, isWhole) {
+    const characters = readText(bytes, isWhole) ?? ''
+    const needsNoChanges = isWhole && !characters.includes('\\') && isCompactJson(bytes)
+    return needsNoChanges ? characters : minifyJson(characters, previewCharsMax + 1, unescapeVisible)
+  },
+  /** Returns the byte range of each field, for highlighting. */
+  spans(bytes) {
+    const characters = readValidJson(bytes)
+    return toByteSpans(locateJsonFields(characters), characters, startOfText(bytes))
+  },
+}
+
+function readValidJson(bytes: Uint8Array): string {
   const characters = readText(bytes, true)
   const error = validated.has(bytes) ? undefined : findJsonError(bytes)
   if (error !== undefined) throw new DecodeError(`not JSON ${describeJsonError(bytes, error).message}`)
@@ -52,24 +56,26 @@ function checkedText(bytes: Uint8Array): string {
 const looksLikeJson = (characters: string): boolean => /^(\{\s*"|\[\s*[[{"\d\-tfn]|\{\s*$|\[\s*$)/.test(characters)
 
 /**
- * Formats valid JSON on several lines, up to about `charsMax` characters. It does not use recursion, so that deep nesting cannot overflow the
- * call stack. Throws DecodeError when the result would be too long.
+ * Formats valid JSON on several lines, up to about `charsMax` characters. It does not use recursion, so that deep nesting cannot overflow
+ * the call stack. Throws DecodeError when the result would be longer than `shownMax`.
  */
 export function prettyPrintJson(characters: string, charsMax = Number.POSITIVE_INFINITY, shownMax = shownCharsMax): string {
   const out = createTextBuilder()
   let depth = 0
-  let last = ''
+  let previousToken = ''
   forEachToken(characters, token => {
     const isOpening = token === '{' || token === '['
     const isClosing = token === '}' || token === ']'
-    const followsOpening = last === '{' || last === '['
+    const followsOpening = previousToken === '{' || previousToken === '['
     if (isClosing) depth -= 1
-    if (isClosing ? !followsOpening : followsOpening) out.append(lineAt(depth))
-    out.append(token === ',' ? `,${lineAt(depth)}` : token === ':' ? ': ' : unescapeVisible(token))
+    // A line break follows an opening bracket and precedes a closing one, except in `{}` and `[]`.
+    if (isClosing ? !followsOpening : followsOpening) out.append(getLineBreak(depth))
+    out.append(token === ',' ? `,${getLineBreak(depth)}` : token === ':' ? ': ' : unescapeVisible(token))
     if (isOpening) depth += 1
-    last = token
+    previousToken = token
     // With deep nesting, one character can become two hundred.
     checkShownChars(out.length(), shownMax)
+    // Returning false ends the iteration.
     return out.length() < charsMax
   })
   return out.text()
@@ -80,28 +86,36 @@ export function prettyPrintJson(characters: string, charsMax = Number.POSITIVE_I
  * escaped, and the JSON value does not change.
  */
 const unescapeVisible = (token: string): string =>
-  token.includes('\\') ? token.replaceAll(escapes, written => (written === '\\/' ? '/' : unescaped(written))) : token
+  token.includes('\\')
+    ? token.replaceAll(escapePattern, sequence => (sequence === '\\/' ? '/' : unescapeIfVisible(sequence)))
+    : token
 
-/** A pair of surrogates is one character. Other escapes are matched too, so that the second half of `\\` does not begin one. */
-const escapes = /\\u[dD][89abAB][\da-fA-F]{2}\\u[dD][c-fC-F][\da-fA-F]{2}|\\u[\da-fA-F]{4}|\\[^u]/g
+/**
+ * Matches a surrogate pair such as `\ud83d\ude00`, a single `\uXXXX`, or a short escape such as `\n`. Matching the short ones keeps the
+ * second backslash of `\\` from being taken for the start of an escape.
+ */
+const escapePattern = /\\u[dD][89abAB][\da-fA-F]{2}\\u[dD][c-fC-F][\da-fA-F]{2}|\\u[\da-fA-F]{4}|\\[^u]/g
 
-function unescaped(written: string): string {
-  if (written[1] !== 'u') return written
+function unescapeIfVisible(sequence: string): string {
+  if (sequence[1] !== 'u') return sequence
   const character = String.fromCharCode(
-    ...written
+    ...sequence
       .split('\\u')
       .slice(1)
       .map(digits => Number.parseInt(digits, 16)),
   )
-  return isVisible.test(character) ? character : written
+  return visibleCharacter.test(character) ? character : sequence
 }
 
-/** Joiners are part of emoji and of some scripts. */
-const isVisible = /^(?:[^\p{C}\p{Z}"\\]|[ \u200c\u200d])$/u
+/**
+ * Matches any character except control characters (`\p{C}`), separators (`\p{Z}`), quotes and backslashes. The space counts as visible,
+ * and so do the two zero-width joiners, which are part of emoji and of some scripts.
+ */
+const visibleCharacter = /^(?:[^\p{C}\p{Z}"\\]|[ \u200c\u200d])$/u
 
-const lines: string[] = []
-/** A line break with the indentation of a nesting level, at most that of level 100. */
-function lineAt(depth: number): string {
-  const level = Math.min(depth, 100)
-  return (lines[level] ??= `\n${indent.repeat(level)}`)
+const lineBreaksByLevel: string[] = []
+/** Returns a line break with the indentation of a nesting level. */
+function getLineBreak(depth: number): string {
+  const level = Math.min(depth, indentLevelMax)
+  return (lineBreaksByLevel[level] ??= `\n${indent.repeat(level)}`)
 }

@@ -43,7 +43,7 @@ export interface ClusterOptions {
   readonly security?: boolean | SecurityOptions
   /** Starts a schema registry beside the brokers. Default: only for a bundle with schemas. */
   readonly schemaRegistry?: boolean
-  /** The path of a bundle. Its topics, schemas and committed offsets are imported at startup and after each `reset()`. */
+  /** The path of a bundle: a file with topics, schemas and committed offsets. They are imported at startup and after each `reset()`. */
   readonly from?: string
 }
 
@@ -331,6 +331,7 @@ export interface Cluster extends AsyncDisposable {
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
   requireSupportedNode()
   const workerData = dropUnknownOptions(options)
+  // Ensures that the warning about a slower fallback codec is printed only once, rather than by every thread.
   shareFallbackWarning()
   const thread = new Worker(findThreadEntry(), { workerData, name: 'brokerbench', ...threadOptions(process) })
   const client = await connectThread(thread, () => isTestRun(process, globalThis))

@@ -1,4 +1,4 @@
-// Describes the records of the KRaft metadata log for display. Ids such as REPL-10 refer to docs/rules.
+// Describes the records of the KRaft metadata log for display.
 import { resourceTypes } from '../../../broker-core/kafka/model/config-values.ts'
 import { type MetadataRecord, leaderUnchanged } from '../../../broker-core/broker/controller/metadata-records.ts'
 import { quotaEntityKey } from '../../../broker-core/broker/controller/image.ts'
@@ -68,7 +68,7 @@ function listConfigSubjects(resourceType: number, name: string): MetadataSubject
 
 const findTopicName = ({ topicId }: { readonly topicId: string }, names: TopicNamesById): string => names.get(topicId) ?? topicId
 
-/** Describes what a record changed in a few words. See KIP-631, KIP-730 and IDEM-01. */
+/** Describes what a record changed in a few words. See KIP-631, KIP-730, and IDEM-01 in docs/rules. */
 export function summarizeRecord(record: MetadataRecord, names: TopicNamesById): string {
   switch (record.type) {
     case 'TopicRecord':

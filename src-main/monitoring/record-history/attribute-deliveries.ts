@@ -1,4 +1,5 @@
-// Decides which Fetch responses with the record went to a group. A Fetch request names no group, so proof must come from elsewhere:
+// A record's history shows which groups received it. This file decides which of the Fetch responses that contained the record went to
+// a given group. A Fetch request names no group, so proof must come from elsewhere:
 // 1. A ShareFetch request does name its share group.
 // 2. `match-consumers.ts` has tied the connection to one of the group's consumers.
 // 3. The client that received the record later committed past it (`proof-by-commit.ts`).
@@ -40,6 +41,7 @@ export function attributeDeliveries(record: ObservedRecord, state: GroupState): 
   ]
   // The responses on connections that belong to no known consumer, but may be the group's.
   const unmatched = responses.filter(it => mayFetchForGroup(record, state, it.fetcher, it.time))
+  // A commit is needed as proof only if nothing else shows that the group received the record.
   const provenByCommit = deliveries.length === 0 ? proveByCommit(record, state, unmatched) : []
   // A commit proves one delivery, even if several responses could have been it.
   const [firstProven] = provenByCommit
@@ -113,16 +115,17 @@ function findCertainReceiver(
   return owners.length === 1 ? owners[0] : undefined
 }
 
-/** Whether a connection that `matchConsumers` could not match may have been fetching for the group at this time. */
+/** Whether a connection (`fetcher`) that is not tied to any known consumer may have been fetching for the group at this time. */
 export function mayFetchForGroup(record: ObservedRecord, state: GroupState, fetcher: FetchConnection, time: Period): boolean {
   const { traffic, evidence, matchedConnections } = record
   const isAlreadyAttributed = fetcher.share !== null || matchedConnections.has(fetcher)
-  if (isAlreadyAttributed || hasOwnerAnotherConnection(record, state.group, fetcher, time)) return false
+  if (isAlreadyAttributed || areOwnersConnectedElsewhere(record, state.group, fetcher, time)) return false
   if (hasClientIdOfMember(record, state.group, fetcher, time)) return true
+  // Each link ties the client to a group. Its `evidence` says how that is known.
   const links = traffic.applications.listGroups(fetcher.client.key)
   const commitsWithoutJoining = links.some(it => it.groupId === state.group && it.evidence === 'commit')
   if (commitsWithoutJoining) return true
-  // The restore consumer and the global consumer of Kafka Streams never fetch for a group.
+  // A `sibling` is a helper client of Kafka Streams, such as its restore consumer or global consumer. These never fetch for a group.
   const isStreamsHelperClient = links.some(it => it.evidence === 'sibling')
   if (isStreamsHelperClient) return false
   // An unrelated client counts only if a member may have gone unnoticed, or if someone must have fetched on the group's behalf.
@@ -137,9 +140,9 @@ function hasClientIdOfMember({ traffic }: ObservedRecord, groupId: string, fetch
   })
 }
 
-/** Whether the partition's owners already had a connection to this broker. A member fetches a partition on only one connection. */
-function hasOwnerAnotherConnection(record: ObservedRecord, groupId: string, fetcher: FetchConnection, time: Period): boolean {
-  // Brokerbench's own client is the exception to that rule.
+/** Whether the partition's owners already had another connection to this broker. A member fetches a partition on only one connection. */
+function areOwnersConnectedElsewhere(record: ObservedRecord, groupId: string, fetcher: FetchConnection, time: Period): boolean {
+  // Brokerbench's own client is an exception: it may fetch on several connections.
   if (opensSpareConnections(fetcher.client)) return false
   const isConcurrent = (other: FetchConnection) =>
     other.brokerIncarnation === fetcher.brokerIncarnation && isOpenAt(other, fetcher.firstMs) && isOpenAt(other, time.toMs)

@@ -1,6 +1,6 @@
-// Chooses the headline of a record's history. It is about the record itself if consumers cannot fetch it, as when it was aborted or
-// deleted.
-// Otherwise it is about the group with the worstGroup outcome.
+// Chooses the headline of a record's history. The history tells what happened to one record, from its producer to its consumers.
+// The headline is about the record itself if consumers cannot fetch it, as when it was aborted or deleted. Otherwise it is about the
+// group with the worst outcome. It consists of a `Wording`, which is the fixed text for an outcome, and a summary of this case.
 import { isFailedRead, toSentence } from '../../contract/coverage.ts'
 import { formatList } from '../../shared/text/lists.ts'
 import { formatCount, plural } from '../../shared/text/numbers.ts'
@@ -15,13 +15,15 @@ import type { RecordLogStatus } from './record-outcome.ts'
 const acksAll = -1
 
 interface Conclusions {
+  /** Everything that was read or observed about the record. */
   readonly evidence: RecordEvidence
+  /** What became of the record in the log. */
   readonly status: RecordLogStatus
-  /** The worst outcome first. */
+  /** Each group with its outcome for this record, the worst first. */
   readonly judgedGroups: readonly JudgedGroup[]
   /** The consumers that none of the groups accounts for. */
   readonly consumers: readonly ConsumerHistory[]
-  /** Describes a dead-letter record whose headers name none of the groups. */
+  /** Set if the record was dead-lettered, but the headers of the dead-letter record name none of the groups. Describes that record. */
   readonly ungroupedDeadLetterText: string | undefined
 }
 
@@ -54,6 +56,7 @@ function chooseRecordWording(outcome: keyof typeof recordWordings, { evidence, s
   // Deletion and compaction are routine once every group has moved on.
   const isCleanedUp = outcome === 'deleted' || outcome === 'compacted'
   if (isCleanedUp && !judgedGroups.some(hasCertainlyMissedRecord)) return { tone: 'info', main: wording.main }
+  // `position` is null if the user searched for the record and none was found. A gap is a range that could not be searched.
   const hasCompleteSearchFoundNothing = evidence.position === null && evidence.matches?.coverage.gaps.length === 0
   if (outcome === 'not-found' && hasCompleteSearchFoundNothing) return recordCauseWordings['no-match']
   const receivers = judgedGroups.filter(it => it.history.deliveries.atLeast > 0).map(it => it.history.group)
@@ -78,7 +81,8 @@ function chooseConsumerHeadline({ evidence, judgedGroups, consumers }: Conclusio
   if (worstGroup !== undefined) return toHeadline(worstGroup.wording, worstGroup.history.summary, worstGroup.history.group)
   const consumer = consumers.find(it => it.outcome === 'started-after') ?? consumers[0]
   if (consumer !== undefined) return toHeadline(chooseUngroupedWording(consumer), consumer.summary)
-  // A group whose consumers cannot join does not exist, so it appears only in the findings of the diagnosis.
+  // No consumer is known. That may be because consumers cannot join, so that their group was never created. The cluster's diagnosis
+  // then has a problem that affects groups without being about an existing one.
   const obstacle = evidence.findings.find(it => it.level === 'problem' && it.groups.length > 0 && it.about.kind !== 'group')
   return toHeadline(withFinding(recordCauseWordings['no-consumer'], obstacle), `No group is known to consume ${evidence.topic}.`)
 }
@@ -105,6 +109,7 @@ function describeIdenticalRecords(
 
 function describeNoMatch(evidence: RecordEvidence): string {
   const { topic, matches } = evidence
+  // The partitions whose oldest records were deleted, each with its log start offset.
   const logStarts = evidence.logStarts ?? []
   const failed = matches?.coverage.gaps.find(isFailedRead)
   if (failed !== undefined) return toSentence(failed.message)

@@ -1,5 +1,7 @@
-// Stores the events of a timeline as JSON lines, in one file per day. Files are only appended to: an event that changes is written again.
+// Stores the events of a cluster's timeline as JSON lines, in one file per day. The files also record how far the cluster's metadata log,
+// a source of events, has been read. Files are only appended to: an event that changes is written again.
 // Events change in two ways: an ongoing one ("broker 2 is down") ends, and a combined one ("1,200 partitions reassigned") grows.
+// An ongoing event has `isOpen` set, and has a `span`: a key such as `gone 2`, by which it is found again when it ends.
 import { dayMs } from '../../shared/time/time-units.ts'
 import type { TimelineEvent } from '../../contract/views/timeline.ts'
 import { dayOfFile, type DayFiles } from './day-files.ts'
@@ -21,8 +23,8 @@ const retryAfterMs = 30_000
 /** The number of combined or ongoing events whose last write is remembered. */
 const lastWritesMax = 1_000
 /**
- * The share of `dayBytesMax` that a file may use before the timeline saves space by combining all instant events: 20% at the start
- * of its day, rising evenly to 90% at the end. That way a busy morning leaves room for the evening.
+ * The share of `dayBytesMax` that a file may use before the timeline saves space by combining all events without a duration:
+ * 20% at the start of its day, rising evenly to 90% at the end. That way a busy morning leaves room for the evening.
  */
 const allowedShare = { atStart: 0.2, growthPerDay: 0.7 }
 
@@ -47,7 +49,7 @@ interface LastWrite {
  * read on its own. If it was still ongoing at midnight, only a later file has its end.
  */
 export class EventStore {
-  /** By their `span`, a name such as `gone 2` by which an event is found again when it ends. */
+  /** Keyed by `span`. */
   readonly ongoingEvents = new Map<string, TimelineEvent>()
   readonly #files: DayFiles
   readonly #nowMs: () => number
@@ -95,7 +97,7 @@ export class EventStore {
     return this.#files.sizeBytes(this.#today) > dayBytesMax
   }
 
-  /** Adds an event, or replaces the one with its id. `span` names an event that is ongoing, or has just ended. */
+  /** Adds an event, or replaces the one with its id. Pass `span` for an event that is ongoing, or has just ended. */
   put(event: TimelineEvent, span?: string): void {
     if (span !== undefined && event.isOpen) this.ongoingEvents.set(span, event)
     else if (span !== undefined) this.ongoingEvents.delete(span)

@@ -26,10 +26,11 @@ const spansMax = 500
 
 /** What happened in the cluster of one connection. */
 export interface TimelineView {
+  /** Returns the stored events of a period. */
   window(request: EventWindowRequest): Promise<TimelineWindow>
   /** New and changed events, until the signal aborts. */
   follow(filter: EventFilter, signal: AbortSignal): AsyncGenerator<readonly TimelineEvent[], void>
-  /** What is currently missed or seen late, as sentences. */
+  /** Returns sentences that say which events the timeline currently misses, or only sees late. */
   listGaps(): readonly string[]
 }
 
@@ -68,6 +69,7 @@ export function openTimeline({ store, nowMs, after: runAfter }: TimelineOptions)
     if (reports.length === 0) return
     const instantEvents = reports.flatMap(it => findInstantEvent(it, store.ongoingEvents) ?? [])
     const spanReports = reports.filter(it => isEventEnd(it) || it.span !== undefined)
+    // When the store is over its size budget, the combiner merges events more aggressively.
     const combinedEvents = combiner.take(instantEvents, store.isOverBudget)
     for (const event of combinedEvents) store.put(event)
     const changedEvents = [
@@ -108,6 +110,7 @@ export function openTimeline({ store, nowMs, after: runAfter }: TimelineOptions)
     },
     async *follow(filter, signal) {
       const matches = createEventPredicate(filter)
+      // `pushed` is the number of updates so far, so reading starts with the next one.
       for await (const changedEvents of changes.read(signal, changes.pushed)) {
         const matching = changedEvents.filter(matches).map(event => rewordForTopic(event, filter.topic))
         if (matching.length > 0) yield matching
@@ -131,6 +134,7 @@ function beginSpan(store: EventStore, { event, span }: ReportedEvent, nowMs: () 
   return [...evictedEvents, openEvent]
 }
 
+/** Ends an ongoing event, and appends `ending` to its text. Returns the changed event, or nothing if it was not ongoing. */
 function finishSpan(store: EventStore, { endedSpan: spanName, atMs, ending = '', level }: EventEnd): TimelineEvent[] {
   const event = store.ongoingEvents.get(spanName)
   if (event === undefined) return []

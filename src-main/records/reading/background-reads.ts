@@ -1,3 +1,4 @@
+// Limits how much Brokerbench downloads from a remote cluster for background work, which the user did not ask for.
 import { orCancelled } from '../../../broker-core/client/cancel.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { fetch } from '../../../broker-core/kafka/protocol/messages/01-fetch.ts'
@@ -6,12 +7,12 @@ import { FailureError } from '../../contract/failure.ts'
 import { BatchCache, type SendFetch, withFetch } from './batch-cache.ts'
 
 /**
- * Work that the user did not ask for may fetch 5 MB per topic and period from another cluster. The main process and the shared worker each
- * count their own share. The histogram stops before the main process's share is used up, so that it cannot starve the diagnosis.
+ * The budget is 5 MB per topic and period: 3.5 MB for the main process, and 1.5 MB for the worker thread, which counts separately.
+ * In the main process, the histogram and monitoring share one counter. The histogram's lower limit keeps it from starving monitoring.
  */
 const limitBytes = { histogram: 2_500_000, monitoring: 3_500_000, worker: 1_500_000 }
 const periodMs = 600_000
-/** A broker returns the first batch whatever its size. This is about the default of `message.max.bytes`. */
+/** A broker returns the first batch even if it exceeds `maxBytes`, so any response may be this large: about `message.max.bytes`. */
 const unknownBatchBytes = 1_000_000
 
 export class BudgetExhausted extends FailureError {
@@ -20,53 +21,57 @@ export class BudgetExhausted extends FailureError {
   }
 }
 
-interface Account {
+/** What has been fetched from one topic in the current period, which began at `sinceMs`. */
+interface TopicUsage {
   sinceMs: number
   spentBytes: number
+  /** The size of the largest batch that a response has started with. */
   batchBytesMax: number
   /** The requests in flight, with the most that each is expected to return. */
   readonly pending: Map<Promise<unknown>, number>
 }
 
 /**
- * Returns the clients for work that the user did not ask for. They share their batches and their budget, and a Fetch request that might
- * exceed it throws BudgetExhausted.
+ * Returns a function that creates a client for each kind of background work. The clients share a cache of batches and their byte counts.
+ * A Fetch request that might exceed the client's limit throws BudgetExhausted.
  */
 export function createBackgroundClients(client: KafkaClient): (purpose: keyof typeof limitBytes) => KafkaClient {
   const cache = new BatchCache(client)
-  const accounts = new Map<string, Account>()
-  const accountOf = (topic: string): Account => {
+  const usageByTopic = new Map<string, TopicUsage>()
+  const getUsage = (topic: string): TopicUsage => {
     const nowMs = client.env.clock.monotonicMs()
-    const account = accounts.get(topic) ?? { sinceMs: nowMs, spentBytes: 0, batchBytesMax: 0, pending: new Map() }
-    accounts.set(topic, account)
-    if (nowMs - account.sinceMs >= periodMs) Object.assign(account, { sinceMs: nowMs, spentBytes: 0, batchBytesMax: 0 })
-    return account
+    const usage = usageByTopic.get(topic) ?? { sinceMs: nowMs, spentBytes: 0, batchBytesMax: 0, pending: new Map() }
+    usageByTopic.set(topic, usage)
+    if (nowMs - usage.sinceMs >= periodMs) Object.assign(usage, { sinceMs: nowMs, spentBytes: 0, batchBytesMax: 0 })
+    return usage
   }
-  return purpose => cache.wrap(withFetch(client, limitFetches(client, accountOf, limitBytes[purpose])))
+  return purpose => cache.wrap(withFetch(client, limitFetches(client, getUsage, limitBytes[purpose])))
 }
 
-function limitFetches(client: KafkaClient, accountOf: (topic: string) => Account, bytesMax: number): SendFetch {
+function limitFetches(client: KafkaClient, getUsage: (topic: string) => TopicUsage, bytesMax: number): SendFetch {
   return async (request, to, options) => {
-    const account = accountOf(request.topics[0]?.topic ?? '')
-    const { pending } = account
-    const bytesLeft = () => [...pending.values()].reduce((left, bytes) => left - bytes, bytesMax - account.spentBytes)
-    while (pending.size > 0 && bytesLeft() < Math.max(unknownBatchBytes, account.batchBytesMax))
+    const usage = getUsage(request.topics[0]?.topic ?? '')
+    const { pending } = usage
+    const bytesLeft = () => [...pending.values()].reduce((left, bytes) => left - bytes, bytesMax - usage.spentBytes)
+    // While the requests in flight might leave too little for one more batch, wait for the next of them to finish.
+    while (pending.size > 0 && bytesLeft() < Math.max(unknownBatchBytes, usage.batchBytesMax))
       await orCancelled(Promise.allSettled([Promise.race(pending.keys())]), options?.signal)
-    if (bytesLeft() <= account.batchBytesMax) throw new BudgetExhausted()
-    const requested = request.topics.flatMap(it => it.partitions).reduce((sum, it) => sum + it.partitionMaxBytes, 0)
-    const maxBytes = Math.min(request.maxBytes, requested, bytesLeft())
+    if (bytesLeft() <= usage.batchBytesMax) throw new BudgetExhausted()
+    const requestedBytes = request.topics.flatMap(it => it.partitions).reduce((sum, it) => sum + it.partitionMaxBytes, 0)
+    const maxBytes = Math.min(request.maxBytes, requestedBytes, bytesLeft())
     const sent = client.send(fetch, { ...request, maxBytes }, to, options)
-    pending.set(sent, Math.max(maxBytes, unknownBatchBytes, account.batchBytesMax))
+    pending.set(sent, Math.max(maxBytes, unknownBatchBytes, usage.batchBytesMax))
     try {
       const response = await sent
       for (const records of response.responses.flatMap(it => it.partitions).flatMap(it => it.records?.chunks ?? [])) {
-        account.spentBytes += records.length
-        account.batchBytesMax = Math.max(account.batchBytesMax, batchEnd(records, 0))
+        usage.spentBytes += records.length
+        const firstBatchBytes = batchEnd(records, 0)
+        usage.batchBytesMax = Math.max(usage.batchBytesMax, firstBatchBytes)
       }
       return response
     } catch (error) {
-      // The response to a cancelled request still arrives.
-      if (options?.signal?.aborted === true) account.spentBytes += account.batchBytesMax
+      // The response to a cancelled request is still downloaded. Its size is unknown, so it counts as one batch.
+      if (options?.signal?.aborted === true) usage.spentBytes += usage.batchBytesMax
       throw error
     } finally {
       pending.delete(sent)

@@ -11,7 +11,7 @@ const denialsMax = 100_000
  * repeated after a backoff.
  */
 export interface DenialCache {
-  /** The cached denial for this key; undefined if there is none, or if it is time to retry. */
+  /** The authorization error of the request that `key` identifies; undefined if there is none, or if it is time to retry. */
   get(key: string): unknown
   markDenied(key: string, denial: unknown): void
   markAllowed(key: string): void
@@ -22,20 +22,22 @@ export interface DenialCache {
 }
 
 export function createDenialCache(nowMs: () => number): DenialCache {
-  const known = new Map<string, { readonly denial: unknown; readonly untilMs: number }>()
+  const denials = new Map<string, { readonly denial: unknown; readonly untilMs: number }>()
   const cache: DenialCache = {
     get(key) {
-      const found = known.get(key)
+      const found = denials.get(key)
       return found !== undefined && nowMs() < found.untilMs ? found.denial : undefined
     },
     markDenied(key, denial) {
       // Requests that were sent at the same time count as one.
       if (cache.get(key) !== undefined) return
-      const pauseMs = known.delete(key) ? laterBackoffMs : firstBackoffMs
-      known.set(key, { denial, untilMs: nowMs() + pauseMs })
-      if (known.size > denialsMax) known.delete(known.keys().next().value as string)
+      // Deleting the expired entry first keeps the map ordered from oldest to newest.
+      const wasDeniedBefore = denials.delete(key)
+      const backoffMs = wasDeniedBefore ? laterBackoffMs : firstBackoffMs
+      denials.set(key, { denial, untilMs: nowMs() + backoffMs })
+      if (denials.size > denialsMax) denials.delete(denials.keys().next().value as string)
     },
-    markAllowed: key => void known.delete(key),
+    markAllowed: key => void denials.delete(key),
     async guard(key, request) {
       const denial = cache.get(key)
       if (denial !== undefined) throw denial
@@ -48,7 +50,7 @@ export function createDenialCache(nowMs: () => number): DenialCache {
         throw error
       }
     },
-    forget: () => known.clear(),
+    forget: () => denials.clear(),
   }
   return cache
 }

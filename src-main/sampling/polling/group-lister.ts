@@ -8,11 +8,15 @@ import type { PollingBudget } from './polling-budget.ts'
 import type { ListedGroups, Probe } from './probe.ts'
 import type { TrackedGroups } from '../groups/tracked-groups.ts'
 
-/** Until all brokers have responded to one listing, many groups are missing. So up to this many retries may ignore the traffic budget. */
+/**
+ * Listings are normally limited by the budget for monitoring traffic. However, groups are missing until all brokers have responded to
+ * one listing, so up to this many retries may ignore the budget.
+ */
 const unbudgetedRetriesMax = 3
 
 /** Keeps the list of groups up to date, and knows why it may not be. */
 export class GroupLister {
+  /** Sends the requests to the cluster. */
   readonly #probe: Probe
   readonly #groups: TrackedGroups
   readonly #budget: PollingBudget
@@ -50,6 +54,7 @@ export class GroupLister {
     let listing = withOfflineCoordinators(response, cluster)
     // Before any group counts as deleted, the metadata is read again, because its coordinator may have gone offline just now.
     if (this.#groups.findMissing(listing).length > 0) {
+      // In a large cluster (`isLimited`), most topics come from a cache, and only the `current` ones are requested again.
       const topicsToRefresh = cluster.topics.has(offsetsTopic) ? [offsetsTopic] : []
       const refreshedCluster = await this.#probe.metadata(signal, { isLimited: this.#budget.isLimited, current: topicsToRefresh })
       listing = withOfflineCoordinators(listing, refreshedCluster)
@@ -71,7 +76,7 @@ export class GroupLister {
     this.#unbudgetedRetriesLeft -= 1
     this.#isRunning = true
     void this.list(Promise.resolve(cluster), signal)
-      // The polls report a cluster that cannot be reached.
+      // The error is ignored here, because the regular polls already report an unreachable cluster.
       .catch(() => undefined)
       .finally(() => (this.#isRunning = false))
   }

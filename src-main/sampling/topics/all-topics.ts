@@ -9,7 +9,7 @@ import { oncePer } from '../../base/once.ts'
 
 type Topics = ClusterMetadata['topics']
 
-/** Larger metadata is downloaded at a limited pace, whoever needs it. */
+/** Metadata above this size is always paced. */
 const largeMetadataBytes = 250_000
 const bytesPerSecond = 20_000
 /** As in the protocol, a null list of topics requests all of them. */
@@ -25,6 +25,7 @@ interface ListingState {
   brokerIds?: string
   /** True if listings are paced even though the metadata is small. */
   isPaced?: boolean
+  /** The background listing that is in progress. */
   running?: Promise<ClusterMetadata> | undefined
 }
 
@@ -83,7 +84,7 @@ async function listAll(client: KafkaClient, state: ListingState, options: RetryO
 /** When the cluster last listed all its topics; undefined before that. */
 export const findTopicsAsOfMs = (client: KafkaClient): number | undefined => getListingState(client.settings).listedAtMs
 
-/** Limits the pace even if the metadata is small, for a cluster whose groups need the budget. */
+/** Paces listings even if the metadata is small. Monitoring does this when it has to limit its traffic, as with very many groups. */
 export function paceAllTopics(client: KafkaClient, isPaced: boolean): void {
   getListingState(client.settings).isPaced = isPaced
 }

@@ -1,3 +1,4 @@
+// Checks and parses the HTTP requests to the built-in schema registry: their origin, URL, body and credentials.
 import type { IncomingMessage } from 'node:http'
 import { createHash } from 'node:crypto'
 import { isOwnHost } from '../../base/process/listen-on-loopback.ts'
@@ -7,6 +8,7 @@ import { registryCodes, RegistryError } from '../registry-error.ts'
 /** The content type of responses, unless the client only accepts `application/json`. */
 export const registryType = 'application/vnd.schemaregistry.v1+json'
 
+/** The content types that are parsed as JSON. A missing content type matches too. */
 const jsonTypes = /^(application\/(vnd\.schemaregistry(\.v1)?\+json|json|octet-stream))?$/
 
 /**
@@ -35,7 +37,7 @@ const noQuery = new URLSearchParams()
 export const hasBody = ({ headers }: IncomingMessage): boolean =>
   headers['transfer-encoding'] !== undefined || (headers['content-length'] ?? '0') !== '0'
 
-/** Reads the body up to the size limit. Undefined if there is none. */
+/** Reads and parses the JSON body. Returns undefined if there is none. Throws RegistryError if it is too large or not JSON. */
 export async function readBody(request: IncomingMessage): Promise<unknown> {
   const chunks: Buffer[] = []
   let bytes = 0
@@ -73,46 +75,48 @@ const cacheTtlMs = 5_000
 /** The maximum number of cached and pending checks. Beyond it, requests are rejected with 503, which clients retry. */
 const checksMax = 100
 
+/** The verification of one name and password. */
 interface Check {
   readonly isValid: Promise<boolean>
+  /** When the cached result expires. A pending check never expires, and a failed one expires at once. */
   untilMs: number
 }
 
 /**
  * HTTP Basic authentication (RFC 7617), as Confluent's clients use it. The returned function takes the `Authorization` header, and
- * rejects with RegistryRefusal.
+ * rejects with RegistryError.
  */
 export function createBasicAuth(users: RegistryUsers, nowMs: () => number): (authorization: string | undefined) => Promise<void> {
   const checks = new Map<string, Check>()
-  function checkOf(login: Login): Check {
+  function getOrStartCheck(login: Login): Check {
     // Keyed by hash, so that the lookup's timing reveals nothing about cached passwords.
     const key = createHash('sha256').update(`${login.name}:${login.password}`).digest('base64')
-    const known = checks.get(key)
-    if (known !== undefined && known.untilMs > nowMs()) return known
+    const cached = checks.get(key)
+    if (cached !== undefined && cached.untilMs > nowMs()) return cached
     for (const [other, { untilMs }] of checks) if (untilMs <= nowMs()) checks.delete(other)
     if (checks.size >= checksMax) throw new RegistryError(503, 'Too many users are signing in at once. Try again.')
     const check: Check = { isValid: users.hasPassword(login), untilMs: Number.POSITIVE_INFINITY }
     checks.set(key, check)
-    const settle = (isValid: boolean) => (check.untilMs = isValid ? nowMs() + cacheTtlMs : Number.NEGATIVE_INFINITY)
-    check.isValid.then(settle, () => settle(false))
+    const setExpiry = (isValid: boolean) => (check.untilMs = isValid ? nowMs() + cacheTtlMs : Number.NEGATIVE_INFINITY)
+    check.isValid.then(setExpiry, () => setExpiry(false))
     return check
   }
   return async authorization => {
-    const login = loginOf(authorization)
+    const login = parseBasicAuth(authorization)
     if (login === undefined)
       throw new RegistryError(
         401,
         'Unauthorized: the cluster is closed. Sign in as one of its users with HTTP Basic (basic.auth.user.info).',
       )
-    const isValid = await checkOf(login).isValid.catch(() => {
+    const isValid = await getOrStartCheck(login).isValid.catch(() => {
       throw new RegistryError(503, 'The password cannot be checked, because no broker answers.')
     })
     if (!isValid) throw new RegistryError(401, 'Unauthorized: the user name or the password is wrong.')
   }
 }
 
-/** The name ends at the first colon; the password may contain more. */
-function loginOf(authorization = ''): Login | undefined {
+/** Parses `Basic <name:password in Base64>`. The name ends at the first colon, so the password may contain colons. */
+function parseBasicAuth(authorization = ''): Login | undefined {
   const encoded = /^Basic +([\w+/]+=*)$/i.exec(authorization)?.[1] ?? ''
   const [, name, password] = /^([^:]+):(.+)$/s.exec(Buffer.from(encoded, 'base64').toString('utf8')) ?? []
   return name === undefined || password === undefined ? undefined : { name, password }

@@ -58,20 +58,21 @@ export function parseSearchTerms(search: TextSearch): SearchTerm[] {
   })
 }
 
+/** Matches several words in double quotes, such as `"out of stock"`, or else a single word. */
 const phraseOrWord = /"(?<phrase>[^"\s]+\s[^"]*)"(?!\S)|\S+/g
 
 /** Double quotes keep several words together. Around a single word they are literal, so that `"A-1"` finds exactly that JSON string. */
 export const splitWords = (text: string): string[] =>
   Array.from(text.matchAll(phraseOrWord), match => match.groups?.['phrase'] ?? match[0])
 
-/** Returns a function that normalizes Unicode forms and, unless the search is case sensitive, letter case. */
+/** Returns a function that normalizes Unicode forms and, unless `caseSensitive`, letter case, as far as a search for `text` needs it. */
 export function createFolding(text: string, caseSensitive: boolean): (text: string) => string {
   // An accent may be a separate code point, as in macOS file names.
-  const composed = hasTwoForms(text) ? (given: string) => given.normalize('NFC') : (given: string) => given
-  if (caseSensitive) return composed
+  const compose = hasTwoForms(text) ? (given: string) => given.normalize('NFC') : (given: string) => given
+  if (caseSensitive) return compose
   // The lowercase form of Σ is ς at the end of a word and σ elsewhere, so both are treated as σ.
-  if (/[σς]/i.test(text)) return given => composed(given).toLowerCase().replaceAll('ς', 'σ')
-  return given => composed(given).toLowerCase()
+  if (/[σς]/i.test(text)) return given => compose(given).toLowerCase().replaceAll('ς', 'σ')
+  return given => compose(given).toLowerCase()
 }
 
 /** Whether Unicode can spell the text in two ways, as with `é` and `e` plus an accent. */
@@ -139,12 +140,13 @@ export const formatHeader = (name: string, preview: string | undefined): string 
 export const matchesPreview = (test: (text: string) => boolean, preview: string): boolean =>
   test(preview) || (preview.includes('\\') && test(withoutEscapes(preview)))
 
+/** Resolves JSON escapes such as `\n` and `\u00e9`. Invalid ones stay as they are. */
 export function withoutEscapes(text: string): string {
-  return text.replaceAll(/\\(?:u[\da-fA-F]{4}|.)/g, written => {
+  return text.replaceAll(/\\(?:u[\da-fA-F]{4}|.)/g, sequence => {
     try {
-      return String(JSON.parse(`"${written}"`))
+      return String(JSON.parse(`"${sequence}"`))
     } catch {
-      return written
+      return sequence
     }
   })
 }

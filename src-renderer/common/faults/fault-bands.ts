@@ -1,3 +1,5 @@
+// Prepares the chart that shows injected faults against the cluster's flow: its produce rate (`written`), consume rate (`read`) and lag
+// (`behind`). Each fault is drawn as a horizontal band over its duration, in a row of its own (a lane).
 import type { FaultView } from '../../../src-main/contract/views/faults.ts'
 import type { ScenarioRunView } from '../../../src-main/contract/views/scenarios.ts'
 import type { Flow } from '../../charts/flow.ts'
@@ -20,6 +22,7 @@ export interface FaultChartData {
   readonly isElapsed: boolean
 }
 
+/** The live chart reaches back to the first sample, within these limits. */
 const pastMinMs = 60_000
 const pastMaxMs = 300_000
 
@@ -36,39 +39,43 @@ export function liveChartData(faults: readonly FaultView[], flow: Flow, nowMs: n
       state: ended === null ? 'on' : 'ended',
     }),
   )
-  const gapped = {
+  const flowWithGaps = {
     written: withGaps(flow.written, bands),
     read: withGaps(flow.read, bands),
     behind: withGaps(flow.behind, bands),
   }
-  return { range, nowMs, flow: gapped, bands: bands.filter(({ toMs }) => toMs > range.fromMs), isElapsed: false }
+  return { range, nowMs, flow: flowWithGaps, bands: bands.filter(({ toMs }) => toMs > range.fromMs), isElapsed: false }
 }
 
+/** Samples that are further apart than this were delayed. */
 const gapMs = 5_000
 
 /** Inserts a gap where a fault delayed sampling. A straight line there would suggest that nothing happened. */
 function withGaps(points: readonly ChartPoint[], bands: readonly FaultPeriod[]): ChartPoint[] {
   return points.flatMap((point, at) => {
     const nextMs = points[at + 1]?.atMs ?? point.atMs
-    const isGap = nextMs - point.atMs > gapMs && bands.some(({ fromMs, toMs }) => fromMs < nextMs - gapMs && toMs > point.atMs)
+    const isNextLate = nextMs - point.atMs > gapMs
+    // A fault explains the delay if it lasted beyond this sample, and began well before the next one.
+    const isGap = isNextLate && bands.some(({ fromMs, toMs }) => fromMs < nextMs - gapMs && toMs > point.atMs)
     return isGap ? [point, { atMs: point.atMs + 1, value: null }] : [point]
   })
 }
 
+/** Charts a whole scenario run, whose samples and faults have times relative to its start. */
 export function scenarioChartData({ startedAtMs, elapsedMs, lengthMs, faults, samples }: ScenarioRunView): FaultChartData {
-  const zeroMs = startedAtMs ?? 0
-  const line = (name: 'writtenPerSecond' | 'readPerSecond' | 'lag') =>
-    samples.map(sample => ({ atMs: zeroMs + sample.atMs, value: sample[name] }))
+  const startMs = startedAtMs ?? 0
+  const toPoints = (name: 'writtenPerSecond' | 'readPerSecond' | 'lag') =>
+    samples.map(sample => ({ atMs: startMs + sample.atMs, value: sample[name] }))
   return {
-    range: { fromMs: zeroMs, toMs: zeroMs + Math.max(1_000, lengthMs) },
-    nowMs: zeroMs + elapsedMs,
-    flow: { written: line('writtenPerSecond'), read: line('readPerSecond'), behind: line('lag') },
+    range: { fromMs: startMs, toMs: startMs + Math.max(1_000, lengthMs) },
+    nowMs: startMs + elapsedMs,
+    flow: { written: toPoints('writtenPerSecond'), read: toPoints('readPerSecond'), behind: toPoints('lag') },
     bands: faults.map(({ sentence, state, fromMs, untilMs }, id) => ({
       id,
       sentence,
       state,
-      fromMs: zeroMs + fromMs,
-      toMs: zeroMs + untilMs,
+      fromMs: startMs + fromMs,
+      toMs: startMs + untilMs,
     })),
     isElapsed: true,
   }
@@ -78,12 +85,13 @@ const lanesMax = 6
 
 /** Selects the bands that get a lane. If there are too many, active faults take priority, then those closest to now. */
 export function selectVisibleBands(bands: readonly FaultPeriod[], nowMs: number): FaultPeriod[] {
-  const awayMs = ({ state, fromMs, toMs }: FaultPeriod) =>
+  const distanceFromNowMs = ({ state, fromMs, toMs }: FaultPeriod) =>
     state === 'on' ? -1 : Math.abs(nowMs - (state === 'ended' ? toMs : fromMs))
-  const kept = new Set(bands.toSorted((a, b) => awayMs(a) - awayMs(b)).slice(0, lanesMax))
+  const kept = new Set(bands.toSorted((a, b) => distanceFromNowMs(a) - distanceFromNowMs(b)).slice(0, lanesMax))
   return bands.filter(band => kept.has(band))
 }
 
+/** The approximate width of a label's character. */
 const characterPx = 6.6
 const paddingPx = 20
 

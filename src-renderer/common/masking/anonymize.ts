@@ -1,3 +1,4 @@
+// The texts and helpers of the Anonymize option, which masks private data when records are taken from a cluster as a slice or a copy.
 import type { Masking } from '../../../src-main/contract/masking.ts'
 
 export const anonymizeTexts = {
@@ -14,12 +15,15 @@ export const anonymizeTexts = {
 
 export const rulesFileName = 'masking-rules.json'
 
-/** The choices in which a slice and a copy differ by default. */
+/** Whether times are shifted, and what happens to records that cannot be masked. Slices and copies have different defaults for these. */
 export type Treatment = Required<Pick<Masking, 'times' | 'unmaskable'>>
 
 type ByTopic = readonly (readonly [topic: string, items: readonly string[]])[]
 
-/** The kept fields are optional, because they come from a sample that may have other fields than the selected records. */
+/**
+ * Returns masking options that mask everything except `keptFields`. `confirmedNames` are the JSON property names that the user has
+ * confirmed to be field names rather than data. Kept fields are marked optional, because the selected records may lack a sampled field.
+ */
 export const anonymizeExcept = (keptFields: ByTopic, confirmedNames: ByTopic, keepSafe: boolean): Masking => ({
   anonymize: true,
   ...(keepSafe && { keepSafe }),

@@ -1,3 +1,4 @@
+// Formats ACLs for display, as `kafka-acls` commands, as YAML and as a Strimzi resource, and warns about likely mistakes in them.
 import type { AccessRuleView } from '../../../src-main/contract/views/access.ts'
 import type { PermissionView } from '../../../src-main/contract/views/local-cluster.ts'
 import { shellText } from '../../../src-main/shared/text/shell-text.ts'
@@ -14,6 +15,7 @@ export const createAllowAcl = ({ operation, principal, resource, resourceType }:
   pattern: 'LITERAL',
 })
 
+/** A `*` is a wildcard only if it is the whole name of a LITERAL pattern. Anywhere else, it is an ordinary character. */
 const hasLiteralStar = ({ pattern, resource }: AccessRuleView): boolean =>
   resource.includes('*') && (pattern === 'PREFIXED' || resource !== '*')
 
@@ -23,21 +25,25 @@ export function formatResourceName(acl: AccessRuleView): string {
   return acl.pattern === 'PREFIXED' ? `${name}*` : name
 }
 
+// Kafka compares an ACL's host with the client's IP address as text, so the host must be written as Java prints it.
+/** Four numbers from 0 to 255, without leading zeros. */
 const ipv4 = /^((25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(\.(?!$)|$)){4}$/
+/** All eight groups, in lower case and without leading zeros, as in `0:0:0:0:0:0:0:1`. A zone such as `%eth0` may follow. */
 const fullIpv6 = /^((0|[1-9a-f][\da-f]{0,3}):){7}(0|[1-9a-f][\da-f]{0,3})(%.+)?$/
 
-function hostWarning(host: string): string | undefined {
+function findHostWarning(host: string): string | undefined {
   if (host === '*' || host === '' || ipv4.test(host) || fullIpv6.test(host)) return undefined
   if (host.includes('/')) return aclTexts.warnings.range
   return host.includes(':') ? aclTexts.warnings.ipv6 : aclTexts.warnings.host
 }
 
-function nameWarning(acl: AccessRuleView): string | undefined {
+function findNameWarning(acl: AccessRuleView): string | undefined {
   if (hasLiteralStar(acl)) return aclTexts.warnings.star
-  return acl.resourceType === 'TOPIC' && /[^\w.*-]/.test(acl.resource) ? aclTexts.warnings.topic : undefined
+  const isInvalidTopicName = acl.resourceType === 'TOPIC' && /[^\w.*-]/.test(acl.resource)
+  return isInvalidTopicName ? aclTexts.warnings.topic : undefined
 }
 
-function principalWarning(principal: string): string | undefined {
+function findPrincipalWarning(principal: string): string | undefined {
   if (principal.includes(':') && !principal.startsWith('User:')) return aclTexts.warnings.principalType
   return principal !== 'User:*' && principal.endsWith('*') ? aclTexts.warnings.principalStar : undefined
 }
@@ -46,9 +52,9 @@ function principalWarning(principal: string): string | undefined {
 export const findAclWarnings = (
   acl: AccessRuleView,
 ): Readonly<Record<'principal' | 'resource' | 'host', string | undefined>> => ({
-  principal: principalWarning(acl.principal),
-  resource: nameWarning(acl),
-  host: hostWarning(acl.host),
+  principal: findPrincipalWarning(acl.principal),
+  resource: findNameWarning(acl),
+  host: findHostWarning(acl.host),
 })
 
 export const aclKey = (acl: AccessRuleView): string =>
@@ -120,11 +126,11 @@ const strimziTypes: Readonly<Record<string, string>> = {
 
 /** Formats a Strimzi KafkaUser resource. It is named after the user, but Kubernetes allows fewer characters in names than Kafka. */
 export function formatKafkaUser(principal: string, acls: readonly AccessRuleView[]): string {
-  const certificate = /^User:CN=([^,]+)$/.exec(principal)?.[1]
-  const name = certificate ?? principal.replace(/^User:/, '')
-  const isAllowed = /^[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?$/.test(name) && name.length <= 253
+  const commonName = /^User:CN=([^,]+)$/.exec(principal)?.[1]
+  const name = commonName ?? principal.replace(/^User:/, '')
+  const isKubernetesName = /^[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?$/.test(name) && name.length <= 253
   return [
-    ...(isAllowed ? [] : ['# This is not a valid Kubernetes name: use only lowercase letters, digits, dots and hyphens.']),
+    ...(isKubernetesName ? [] : ['# This is not a valid Kubernetes name: use only lowercase letters, digits, dots and hyphens.']),
     ...commentUnsupportedAcls(acls.filter(({ resourceType }) => !(resourceType in strimziTypes))),
     '# Strimzi before 0.49 needs kafka.strimzi.io/v1beta2 instead.',
     'apiVersion: kafka.strimzi.io/v1',
@@ -135,11 +141,11 @@ export function formatKafkaUser(principal: string, acls: readonly AccessRuleView
     '    strimzi.io/cluster: my-cluster',
     'spec:',
     '  authentication:',
-    `    type: ${certificate === undefined ? 'scram-sha-512' : 'tls'}`,
+    `    type: ${commonName === undefined ? 'scram-sha-512' : 'tls'}`,
     '  authorization:',
     '    type: simple',
     '    acls:',
-    ...groupAcls(acls.filter(({ resourceType }) => resourceType in strimziTypes)).flatMap(strimziAcl),
+    ...groupAcls(acls.filter(({ resourceType }) => resourceType in strimziTypes)).flatMap(formatStrimziAcl),
   ].join('\n')
 }
 
@@ -149,7 +155,7 @@ function commentUnsupportedAcls(acls: readonly AccessRuleView[]): readonly strin
   return ['# A KafkaUser has no ACLs for users or delegation tokens. Add these with kafka-acls:', ...lines]
 }
 
-const strimziAcl = ({ host, operations, pattern, permission, resource, resourceType }: AclGroup): readonly string[] => [
+const formatStrimziAcl = ({ host, operations, pattern, permission, resource, resourceType }: AclGroup): readonly string[] => [
   '      - resource:',
   `          type: ${strimziTypes[resourceType]}`,
   ...(resourceType === 'CLUSTER'

@@ -30,7 +30,10 @@ import { texts } from './texts.ts'
 import styles from './messages.module.css'
 import toolbar from './toolbar/toolbar.module.css'
 
-/** A topic's Messages view: the toolbar, the list of records with its histogram, and beside them the inspector or the statistics. */
+/**
+ * A topic's Messages view: the toolbar, and the list of records with its histogram. A side panel shows either the selected record (the
+ * inspector) or the statistics of a field.
+ */
 export function MessagesView(props: MessagesViewProps) {
   // Undefined while the saved view that the tab opens with is loading.
   const initialState = useInitialState(props)
@@ -44,7 +47,9 @@ export function MessagesView(props: MessagesViewProps) {
 
 function OpenedMessages({ initialState, ...props }: MessagesViewProps & { readonly initialState: TabState }) {
   const messages = useMessages(props, initialState)
+  // `reading` has the user's choice of which records to read. `live` is null unless new records are shown as they arrive.
   const { context, reading, live, isPaging, pager } = messages
+  // The list reports which columns it shows, because the toolbar's menus need them.
   const [columns, setColumns] = useState<ColumnsInView | null>(null)
   const isActiveTab = useIsActiveTab()
   const stats = useStatsPanel(props, messages)
@@ -53,6 +58,7 @@ function OpenedMessages({ initialState, ...props }: MessagesViewProps & { readon
   /** Arrow Down in the search box moves the focus to the rows. */
   const focusRows = () => {
     const grid = viewRef.current?.querySelector<HTMLElement>('[role=grid]')
+    // The rows are outdated if they do not reflect the typed search yet.
     if (messages.rows.length === 0 || messages.matching.state === 'outdated') return
     grid?.focus()
     // The list then handles the key as if it had had the focus, and selects a row.
@@ -116,6 +122,7 @@ function useStatsPanel({ onInspect, isInspecting }: MessagesViewProps, messages:
     }
   }, [timesOpened])
   const show: ShowStats = next => {
+    // Close the inspector, which would cover the panel.
     onInspect(null)
     setTarget(next)
     setTimesOpened(timesOpened + 1)

@@ -1,3 +1,6 @@
+// The Metadata page: the KRaft metadata log, and the cluster state that it builds up. A slider moves back to any earlier state.
+// A state is identified by the offset `before`: it results from all records before that offset. Null means the current state.
+// A subject is a part of the state, such as `topic orders`. Choosing one lists only the records that have changed it.
 import { ChevronDown, ChevronRight, ChevronLeft } from 'lucide-react'
 import { useState } from 'react'
 import type { MetadataLogRecord, MetadataState } from '../../../src-main/contract/views/metadata.ts'
@@ -43,16 +46,17 @@ interface HeadProps {
 /** Summarizes the metadata at the slider's offset, and its last change. The height is fixed, so the slider stays under the pointer. */
 function MetadataHead({ connection, state, isNow, onSeek }: HeadProps) {
   const timeZone = useTimeZone()
+  // An idle cluster keeps writing records that change nothing. `changedUntil` is the offset after the last real change.
   const before = isNow ? (state.changedUntil ?? state.offset) : state.offset
-  const last = useCall('metadata.records', { connection, subject: null, find: '', before, count: 1 }).data?.records[0]
-  const countOf = (kind: 'brokers' | 'topics') => state.sections.find(section => section.kind === kind)?.count ?? 0
-  const holds = stateTexts.holds(countOf('brokers'), countOf('topics'))
-  const change = last === undefined ? '' : stateTexts.lastChange(formatTime(last.atMs, timeZone), last.summary)
+  const lastRecord = useCall('metadata.records', { connection, subject: null, find: '', before, count: 1 }).data?.records[0]
+  const countItems = (kind: 'brokers' | 'topics') => state.sections.find(section => section.kind === kind)?.count ?? 0
+  const contentsText = stateTexts.holds(countItems('brokers'), countItems('topics'))
+  const change = lastRecord === undefined ? '' : stateTexts.lastChange(formatTime(lastRecord.atMs, timeZone), lastRecord.summary)
   return (
     <>
       <PageHead
         tone="muted"
-        main={isNow ? stateTexts.now(holds) : stateTexts.after(state.offset - 1, holds)}
+        main={isNow ? stateTexts.now(contentsText) : stateTexts.after(state.offset - 1, contentsText)}
         rest=""
         isTitle
         isOneLine
@@ -67,6 +71,7 @@ function MetadataHead({ connection, state, isNow, onSeek }: HeadProps) {
 }
 
 function OffsetSlider({ state, onSeek }: Pick<HeadProps, 'state' | 'onSeek'>) {
+  // The buttons step to the previous and the next state that differs. These offsets are null if there is none.
   const { startOffset, offset, endOffset, earlierOffset = offset - 1, laterOffset = offset + 1 } = state
   const seek = (to: number) => onSeek(to >= endOffset ? null : to)
   return (
@@ -130,7 +135,7 @@ export function MetadataPage({ connection }: { readonly connection: string }) {
   )
 }
 
-const words = texts.records
+const recordTexts = texts.records
 /** Large, because many records collapse into one row, such as the partitions of a new topic. */
 const pageSize = 500
 
@@ -141,8 +146,10 @@ interface RecordsProps {
   readonly find: string
   /** New records are loaded when this increases. */
   readonly endOffset: number
+  /** The `before` offset of the displayed state. The record just before it is highlighted. */
   readonly shownBefore: number | null
   readonly onRecord: (record: MetadataLogRecord) => void
+  /** Clears the subject. */
   readonly onAll: () => void
 }
 
@@ -150,19 +157,19 @@ interface RecordsProps {
 function RecordList({ subject, onAll, ...list }: RecordsProps) {
   return (
     <Section
-      title={words.title}
+      title={recordTexts.title}
       aside={
         subject !== null && (
           <>
-            <span className="muted cut">{words.about(subject)}</span>
+            <span className="muted cut">{recordTexts.about(subject)}</span>
             <Grow />
-            <Button onClick={onAll}>{words.all}</Button>
+            <Button onClick={onAll}>{recordTexts.all}</Button>
           </>
         )
       }
     >
       <div className={styles.records}>
-        <Records {...list} subject={subject} before={list.endOffset} />
+        <RecordPage {...list} subject={subject} before={list.endOffset} />
       </div>
     </Section>
   )
@@ -171,7 +178,7 @@ function RecordList({ subject, onAll, ...list }: RecordsProps) {
 type ListProps = Omit<RecordsProps, 'endOffset' | 'onAll'> & { readonly before: number }
 
 /** Lists one page of records before an offset, with a button that loads the previous page. */
-function Records(props: ListProps) {
+function RecordPage(props: ListProps) {
   const { connection, subject, find, before, ...rest } = props
   const [showsEarlier, setShowsEarlier] = useState(false)
   const state = useCall('metadata.records', { connection, subject, find, before, count: pageSize })
@@ -180,7 +187,7 @@ function Records(props: ListProps) {
       {({ records, hasEarlier }) => (
         <>
           {records.length === 0 ? (
-            <EmptyState title={words.none} />
+            <EmptyState title={recordTexts.none} />
           ) : (
             <ol>
               {groupIntoRuns(records).map(run => (
@@ -188,8 +195,8 @@ function Records(props: ListProps) {
               ))}
             </ol>
           )}
-          {hasEarlier && !showsEarlier && <Button onClick={() => setShowsEarlier(true)}>{words.earlier}</Button>}
-          {hasEarlier && showsEarlier && <Records {...props} before={records.at(-1)?.offset ?? 0} />}
+          {hasEarlier && !showsEarlier && <Button onClick={() => setShowsEarlier(true)}>{recordTexts.earlier}</Button>}
+          {hasEarlier && showsEarlier && <RecordPage {...props} before={records.at(-1)?.offset ?? 0} />}
         </>
       )}
     </Loaded>
@@ -204,22 +211,22 @@ interface RunProps extends Pick<RecordsProps, 'shownBefore' | 'onRecord'> {
 function Run({ run, shownBefore, onRecord }: RunProps) {
   const [isOpen, setOpen] = useState(false)
   const isShown = (record: MetadataLogRecord) => record.offset + 1 === shownBefore
-  const row = (record: MetadataLogRecord) => (
+  const renderRow = (record: MetadataLogRecord) => (
     <Row key={record.offset} record={record} isShown={isShown(record)} onRecord={onRecord} />
   )
-  if (run.length === 1) return row(run[0])
+  if (run.length === 1) return renderRow(run[0])
   const isExpanded = isOpen || run.slice(1).some(isShown)
   return (
     <>
-      {row(run[0])}
+      {renderRow(run[0])}
       <li>
         <button type="button" aria-expanded={isExpanded} onClick={() => setOpen(!isExpanded)}>
           <span className={styles.fold}>{isExpanded ? <ChevronDown size={13} /> : <ChevronRight size={13} />}</span>
           <span />
-          <span className="muted">{words.like(run.length - 1)}</span>
+          <span className="muted">{recordTexts.like(run.length - 1)}</span>
         </button>
       </li>
-      {isExpanded && run.slice(1).map(row)}
+      {isExpanded && run.slice(1).map(renderRow)}
     </>
   )
 }
@@ -233,14 +240,14 @@ function Row({ record, isShown, onRecord }: RowProps) {
   const timeZone = useTimeZone()
   return (
     <li data-shown={isShown}>
-      <button type="button" title={words.travel(record.offset)} aria-pressed={isShown} onClick={() => onRecord(record)}>
+      <button type="button" title={recordTexts.travel(record.offset)} aria-pressed={isShown} onClick={() => onRecord(record)}>
         <span className="mono faint">{formatCount(record.offset)}</span>
         <span className="mono faint">{formatTime(record.atMs, timeZone, 'time')}</span>
         <span className="cut">{record.summary}</span>
       </button>
       {isShown && (
         <pre className="mono" tabIndex={0}>
-          {`${record.type} · ${words.epoch(record.epoch)}\n${record.json}`}
+          {`${record.type} · ${recordTexts.epoch(record.epoch)}\n${record.json}`}
         </pre>
       )}
     </li>

@@ -50,22 +50,23 @@ const refreshMs = 2_000
 /** A cluster at a glance: its health, its throughput, and its brokers. */
 export function OverviewPage({ connection, broker }: { readonly connection: string; readonly broker?: number | undefined }) {
   const view = useConnection(connection)
+  // The state of the built-in cluster and its broker processes. Undefined for any other connection.
   const local = useLocalOf(connection)
   const state = useCall('cluster.overview', { connection }, { refreshMs })
   const { data: overview, failure, reload } = state
-  // Process states change before the metadata does, so reload immediately.
-  const states = local?.brokers.map(broker => broker.state).join(' ')
-  useEffect(() => void reload(), [states, reload])
+  // Reload as soon as a local broker starts or stops, instead of waiting for the next refresh.
+  const brokerStates = local?.brokers.map(broker => broker.state).join(' ')
+  useEffect(() => void reload(), [brokerStates, reload])
   const retry = () => void reload()
   // While the local cluster is not running or has no controller, its banner or headline explains why there is no data.
   const hasNoController = useHasNoController(connection)
-  const isExplained = hasNoController || (local !== undefined && local.state !== 'running')
+  const isOutageExplained = hasNoController || (local !== undefined && local.state !== 'running')
   return (
     <Page label={texts.title}>
       <StableHeight>
         {local !== undefined && <LocalBanner local={local} />}
         <StorageBanner troubles={storageProblems(overview, local)} />
-        {overview !== undefined && failure !== undefined && !isExplained && (
+        {overview !== undefined && failure !== undefined && !isOutageExplained && (
           <StaleBanner asOfMs={state.asOfMs} failure={failure} onRetry={retry} />
         )}
         {overview !== undefined && failure === undefined && !hasNoController && (
@@ -75,9 +76,10 @@ export function OverviewPage({ connection, broker }: { readonly connection: stri
       <Scroll>
         {view !== undefined && (
           <div className={styles.page}>
-            {overview === undefined && !isExplained && (
+            {overview === undefined && !isOutageExplained && (
               <OverviewPlaceholder failure={failure} isForeign={view.kind === 'foreign'} retry={retry} />
             )}
+            {/* A `directory` connection reads the files of a stopped broker. */}
             {overview !== undefined && view.kind === 'directory' && <DirectoryOverview overview={overview} />}
             {view.kind !== 'directory' && (
               <Cluster
@@ -116,6 +118,7 @@ function Cluster({ view, overview, local, isStale, broker, reload }: ClusterProp
   const rows = useMemo(
     () =>
       buildBrokerRows({
+        // The metadata may still name the last controller. An id of -1 means that there is none.
         overview: overview && hasNoController ? { ...overview, controllerId: -1 } : overview,
         local,
         rates,
@@ -124,6 +127,7 @@ function Cluster({ view, overview, local, isStale, broker, reload }: ClusterProp
     [overview, hasNoController, local, rates, addresses],
   )
   const isStopped = local?.state === 'stopped'
+  // `onlySecured` is the address of the secured listener, if applications must use it.
   const bootstrap = local?.onlySecured ?? view.bootstrap.join(',')
   if (rows.length === 0) return null
   return (
@@ -151,9 +155,10 @@ function Cluster({ view, overview, local, isStale, broker, reload }: ClusterProp
   )
 }
 
-type Brokers = Parameters<typeof rememberAddresses>[1]
+type BrokerList = Parameters<typeof rememberAddresses>[1]
 
-function useAddresses(brokers: Brokers | undefined): ReadonlyMap<number, string> {
+/** Remembers each broker's address by its id, so that it can still be shown after the broker has left the metadata. */
+function useAddresses(brokers: BrokerList | undefined): ReadonlyMap<number, string> {
   const [known, setKnown] = useState<ReadonlyMap<number, string>>(new Map())
   useEffect(() => {
     if (brokers !== undefined) setKnown(before => rememberAddresses(before, brokers))
@@ -163,6 +168,7 @@ function useAddresses(brokers: Brokers | undefined): ReadonlyMap<number, string>
 
 interface OverviewPlaceholderProps {
   readonly failure: Failure | undefined
+  /** Whether this is a remote cluster, whose connection settings the user can edit. */
   readonly isForeign: boolean
   readonly retry: () => void
 }
@@ -194,7 +200,7 @@ function ClusterDetails({ overview, isStale }: { readonly overview: ClusterOverv
   )
 }
 
-const words = texts.health
+const healthTexts = texts.health
 
 interface ClusterMenuProps {
   readonly view: ConnectionView
@@ -207,19 +213,20 @@ interface ClusterMenuProps {
 function ClusterMenu({ view, overview, local, reload }: ClusterMenuProps) {
   const [isConfirming, setConfirming] = useState(false)
   const route = { kind: 'overview', connection: view.id } as const
+  // These actions can also be triggered from outside this page.
   usePageAction(route, 'stop-cluster', () => setConfirming(true))
   usePageAction(route, 'elect-leaders', () => void rebalanceLeaders(view.id).then(reload))
   const { isBusy, start } = useStartCluster()
-  const readOnly = useReadOnlyReason(view.id)
-  const rest = local === undefined || local.state === 'stopped' ? 0 : local.brokers.length - runningCount(local)
+  const readOnlyReason = useReadOnlyReason(view.id)
+  const downBrokerCount = local === undefined || local.state === 'stopped' ? 0 : local.brokers.length - runningCount(local)
   const isTransitioning = local?.state === 'starting' || local?.state === 'stopping'
-  const count = overview?.health.notPreferred ?? 0
+  const notPreferredCount = overview?.health.notPreferred ?? 0
   const clusterId = overview?.clusterId ?? null
   const entries: MenuEntry[] = [
     {
-      label: words.rebalance,
-      hint: count === 0 ? '' : words.notPreferred(count),
-      disabledReason: readOnly ?? (count === 0 ? words.allPreferred : undefined),
+      label: healthTexts.rebalance,
+      hint: notPreferredCount === 0 ? '' : healthTexts.notPreferred(notPreferredCount),
+      disabledReason: readOnlyReason ?? (notPreferredCount === 0 ? healthTexts.allPreferred : undefined),
       run: () => void rebalanceLeaders(view.id).then(reload),
     },
     ...(clusterId === null
@@ -239,9 +246,9 @@ function ClusterMenu({ view, overview, local, reload }: ClusterMenuProps) {
   ]
   return (
     <>
-      {rest > 0 && (
+      {downBrokerCount > 0 && (
         <Button disabled={isBusy || isTransitioning} onClick={() => void start()}>
-          {texts.cluster.startRest(rest)}
+          {texts.cluster.startRest(downBrokerCount)}
         </Button>
       )}
       <Menu entries={entries} align="end">
@@ -254,18 +261,19 @@ function ClusterMenu({ view, overview, local, reload }: ClusterMenuProps) {
   )
 }
 
+/** Runs a preferred leader election, and reports the result in a toast. */
 async function rebalanceLeaders(connection: string): Promise<void> {
   try {
     const outcomes = await bridge.call('topics.electLeaders', { connection })
     const failed = outcomes.filter(outcome => outcome.error !== null)
     const done = outcomes.length - failed.length
-    if (failed.length === 0) toast({ level: 'info', title: words.rebalanced(done), detail: '' })
+    if (failed.length === 0) toast({ level: 'info', title: healthTexts.rebalanced(done), detail: '' })
     else {
       const reasons = failed.slice(0, 5).map(({ name, error, message }) => `${name}: ${message ?? error}`)
-      toast({ level: 'warning', title: words.rebalancedPartly(done, failed.length), detail: reasons.join('; ') })
+      toast({ level: 'warning', title: healthTexts.rebalancedPartly(done, failed.length), detail: reasons.join('; ') })
     }
   } catch (error) {
-    toast({ level: 'error', title: words.notRebalanced, detail: failureOf(error).message })
+    toast({ level: 'error', title: healthTexts.notRebalanced, detail: failureOf(error).message })
   }
 }
 

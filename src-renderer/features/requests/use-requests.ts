@@ -1,3 +1,4 @@
+// The state of the Requests page, which lists the Kafka requests of the selected clients as they arrive.
 import { useState } from 'react'
 import { useStream } from '../../bridge/use-stream.ts'
 import type { Failure } from '../../../src-main/contract/failure.ts'
@@ -6,12 +7,15 @@ import type { RequestsUpdate, RecordedRequestView } from '../../../src-main/cont
 /** The requests that the page has received, newest first. */
 export interface RequestLog {
   readonly requests: readonly RecordedRequestView[]
-  /** Stored separately, so that heartbeats never evict other requests. */
+  /** Heartbeats, empty fetches and expected errors. They are stored separately, so that they never evict other requests. */
   readonly routine: readonly RecordedRequestView[]
-  /** The total number of requests received, including evicted ones. */
+  /** The number of non-routine requests received, including evicted ones. */
   readonly received: number
+  /** The same for routine requests, by kind. */
   readonly receivedRoutine: Readonly<Partial<Record<NonNullable<RecordedRequestView['routine']>, number>>>
+  /** The number of requests that came too fast to be recorded. */
   readonly dropped: number
+  /** The ids of the brokers that have missed requests because of a restart or a stall. */
   readonly interrupted: readonly number[]
 }
 
@@ -59,9 +63,10 @@ export interface LiveRequests {
   readonly setPaused: (isPaused: boolean) => void
 }
 
-/** Recording pauses after this many newer requests, because the bytes of the frozen rows would soon be evicted. */
+/** Recording pauses after this many newer requests, because the stored bytes of the frozen requests would soon be evicted. */
 const newerMax = 2_000
 
+/** Records the requests of `clients`, or of all clients if it is undefined. `includesOwn` then adds Brokerbench's own clients. */
 export function useRequests(connection: string, clients: readonly string[] | undefined, includesOwn: boolean): LiveRequests {
   const [latest, setLatest] = useState<RequestLog | undefined>(undefined)
   const [frozen, setFrozen] = useState<RequestLog | undefined>(undefined)

@@ -13,7 +13,7 @@ import { formatList } from '../../../src-main/shared/text/lists.ts'
 import { texts } from './texts.ts'
 import styles from './schemas.module.css'
 
-const words = texts.deletion
+const deletionTexts = texts.deletion
 /** The most topics to search for records if the subject name does not identify a topic. */
 const topicsMax = 200
 
@@ -24,6 +24,7 @@ interface DeleteDialogProps {
   /** Null means the whole subject. */
   readonly version: number | null
   readonly onClose: () => void
+  /** `isGone` is true if the subject no longer exists at all. */
   readonly onDeleted: (isGone: boolean) => void
 }
 
@@ -31,31 +32,31 @@ interface DeleteDialogProps {
 export function DeleteDialog({ connection, subject, versions, version, onClose, onDeleted }: DeleteDialogProps) {
   const toDelete = versions.filter(it => version === null || it.version === version)
   // Versions that are already soft-deleted can only be deleted permanently.
-  const isDeleted = toDelete.every(it => it.isDeleted)
-  const [isChosen, setPermanent] = useState(false)
-  const isPermanent = isDeleted || isChosen
-  const what = version === null ? subject : texts.subject.versionOf(subject, version)
+  const isSoftDeleted = toDelete.every(it => it.isDeleted)
+  const [isPermanentChosen, setPermanentChosen] = useState(false)
+  const isPermanent = isSoftDeleted || isPermanentChosen
+  const targetName = version === null ? subject : texts.subject.versionOf(subject, version)
   const run = async () => {
     await bridge.call('registry.delete', { connection, subject, version, isPermanent })
-    toast({ level: 'info', title: isPermanent ? words.permanentDone : words.done, detail: what })
+    toast({ level: 'info', title: isPermanent ? deletionTexts.permanentDone : deletionTexts.done, detail: targetName })
     onDeleted(isPermanent && toDelete.length === versions.length)
   }
   return (
     <ConfirmDialog
-      title={version === null ? words.subjectTitle : words.versionTitle}
+      title={version === null ? deletionTexts.subjectTitle : deletionTexts.versionTitle}
       isOpen
       onClose={onClose}
-      action={isPermanent ? words.permanentAction : words.action}
+      action={isPermanent ? deletionTexts.permanentAction : deletionTexts.action}
       {...(isPermanent ? { typeToConfirm: subject } : {})}
       run={run}
     >
       <div className={styles.form}>
         <p>
-          <b className="mono">{what}</b> {isPermanent ? words.permanentEffect : words.effect}
+          <b className="mono">{targetName}</b> {isPermanent ? deletionTexts.permanentEffect : deletionTexts.effect}
         </p>
         <Uses connection={connection} subject={subject} version={version} />
         <Referrers connection={connection} subject={subject} versions={toDelete} />
-        {!isDeleted && <Checkbox label={words.permanentOption} checked={isPermanent} onChange={setPermanent} />}
+        {!isSoftDeleted && <Checkbox label={deletionTexts.permanentOption} checked={isPermanent} onChange={setPermanentChosen} />}
       </div>
     </ConfirmDialog>
   )
@@ -67,21 +68,22 @@ interface UsesProps {
   readonly version: number | null
 }
 
+/** Lists the topics whose recent records use the schema. If the subject is named after a topic, only that topic is searched. */
 function Uses({ connection, subject, version }: UsesProps) {
   const nowMs = useNow(10_000)
-  const all = useTopicSummaries(connection)
-  const names = all?.filter(topic => !topic.internal).map(({ name }) => name)
-  const named = topicOfSubject(subject, name => names?.includes(name) === true)
-  const topics = named === undefined ? names?.slice(0, topicsMax) : [named.topic]
+  const allTopics = useTopicSummaries(connection)
+  const names = allTopics?.filter(topic => !topic.internal).map(({ name }) => name)
+  const subjectTopic = topicOfSubject(subject, name => names?.includes(name) === true)
+  const topics = subjectTopic === undefined ? names?.slice(0, topicsMax) : [subjectTopic.topic]
   const { data, failure } = useCall('registry.uses', topics === undefined ? null : { connection, subject, version, topics })
   if (failure !== undefined) return <FailureText failure={failure} />
-  if (data === undefined) return <p className="muted">{words.checkingRecords}</p>
+  if (data === undefined) return <p className="muted">{deletionTexts.checkingRecords}</p>
   return (
     <div className={styles.names}>
-      {data.uses.length === 0 && <span className="muted">{words.unused(named?.topic, data.topics)}</span>}
+      {data.uses.length === 0 && <span className="muted">{deletionTexts.unused(subjectTopic?.topic, data.topics)}</span>}
       {data.uses.map(use => (
         <span key={`${use.topic} ${use.part} ${use.version}`} className="warn">
-          {words.used(use.topic, use.records, texts.list.parts[use.part], use.version, formatAgo(use.timestampMs, nowMs))}
+          {deletionTexts.used(use.topic, use.records, texts.list.parts[use.part], use.version, formatAgo(use.timestampMs, nowMs))}
         </span>
       ))}
       {data.missing.length > 0 && <span className="warn">{texts.recordCheck.missing(data.missing.join(' · '))}</span>}
@@ -104,5 +106,5 @@ function Referrers({
   const names = data.map(it =>
     it.subject === null ? texts.subject.id(it.id) : texts.subject.versionOf(it.subject, it.version ?? 0),
   )
-  return <p className="bad">{words.referred(formatList(names, 10))}</p>
+  return <p className="bad">{deletionTexts.referred(formatList(names, 10))}</p>
 }

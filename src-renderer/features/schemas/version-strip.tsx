@@ -27,10 +27,11 @@ export function VersionSelect({ label, versions, value, onChange }: VersionSelec
   return <Select label={label} value={String(value)} options={options} onChange={next => onChange(Number(next))} />
 }
 
-const words = texts.versionStrip
-/** Any further versions go into a menu. */
-const stepsMax = 5
+const stripTexts = texts.versionStrip
+/** The number of versions in the row. If there are more, a menu lists them all. */
+const rowLengthMax = 5
 
+/** A schema that the user is editing and has not registered yet. It follows the registered versions in the row. */
 export interface DraftStep {
   readonly version: number
   readonly state: 'unchecked' | 'compatible' | 'rejected'
@@ -41,7 +42,9 @@ export interface VersionStripProps {
   readonly connection: string
   readonly subject: string
   readonly versions: readonly VersionName[]
+  /** The selected version. */
   readonly shown: number
+  /** The versions that recent records use. */
   readonly uses: readonly SchemaUse[] | undefined
   readonly onShow: (version: number) => void
   readonly draft?: DraftStep | undefined
@@ -49,23 +52,31 @@ export interface VersionStripProps {
 
 /** Shows the versions around the selected one in a row, each with a summary of its changes, followed by the draft. */
 export function VersionStrip({ connection, subject, versions, shown, uses, onShow, draft }: VersionStripProps) {
-  const at = versions.findIndex(it => it.version === shown)
-  const from = Math.max(0, Math.min(at - 2, versions.length - stepsMax))
-  const read = versions.slice(Math.max(0, from - 1), from + stepsMax).map(it => it.version)
-  const { data } = useCall('registry.outlines', read.length > 1 ? { connection, subject, versions: read } : null)
+  const selectedIndex = versions.findIndex(it => it.version === shown)
+  // The selected version is in the middle of the row, unless it is near either end.
+  const firstIndex = Math.max(0, Math.min(selectedIndex - 2, versions.length - rowLengthMax))
+  // Each version is compared with the previous one, so the version before the row is loaded too. An outline lists a version's fields.
+  const versionsToLoad = versions.slice(Math.max(0, firstIndex - 1), firstIndex + rowLengthMax).map(it => it.version)
+  const { data: outlines } = useCall(
+    'registry.outlines',
+    versionsToLoad.length > 1 ? { connection, subject, versions: versionsToLoad } : null,
+  )
   const describeVersion = ({ version, isDeleted }: VersionName): string => {
-    const index = read.indexOf(version)
-    const before = data?.[index - 1]
-    const own = data?.[index]
-    const change = before === undefined || own === undefined ? '' : summarizeChanges(diffFields(before.fields, own.fields))
+    const index = versionsToLoad.indexOf(version)
+    const previous = outlines?.[index - 1]
+    const current = outlines?.[index]
+    const change =
+      previous === undefined || current === undefined ? '' : summarizeChanges(diffFields(previous.fields, current.fields))
     const isUsed = uses?.some(use => use.version === version) === true
-    return [isDeleted && words.deleted, isUsed && words.inUse, change].filter(Boolean).join(', ')
+    return [isDeleted && stripTexts.deleted, isUsed && stripTexts.inUse, change].filter(Boolean).join(', ')
   }
   return (
     <div className={styles.strip}>
-      {versions.length > stepsMax && <VersionSelect label={words.all} versions={versions} value={shown} onChange={onShow} />}
-      <ol aria-label={words.label} data-draft={draft?.state}>
-        {versions.slice(from, from + stepsMax).map(it => (
+      {versions.length > rowLengthMax && (
+        <VersionSelect label={stripTexts.all} versions={versions} value={shown} onChange={onShow} />
+      )}
+      <ol aria-label={stripTexts.label} data-draft={draft?.state}>
+        {versions.slice(firstIndex, firstIndex + rowLengthMax).map(it => (
           <li key={it.version}>
             <button type="button" aria-current={it.version === shown} onClick={() => onShow(it.version)}>
               <Step version={it.version} notes={describeVersion(it)} />
@@ -75,7 +86,7 @@ export function VersionStrip({ connection, subject, versions, shown, uses, onSho
         {draft !== undefined && (
           <li className={styles.draft}>
             <button type="button" disabled={draft.onOpen === undefined} onClick={draft.onOpen}>
-              <Step version={draft.version} notes={words.draft} />
+              <Step version={draft.version} notes={stripTexts.draft} />
             </button>
           </li>
         )}
@@ -87,7 +98,7 @@ export function VersionStrip({ connection, subject, versions, shown, uses, onSho
 const Step = ({ version, notes }: { readonly version: number; readonly notes: string }) => (
   <>
     <b>
-      <span className="visually-hidden">{words.version}</span> {version}
+      <span className="visually-hidden">{stripTexts.version}</span> {version}
     </b>{' '}
     <span className="muted cut" title={notes}>
       {notes || '\u00a0'}

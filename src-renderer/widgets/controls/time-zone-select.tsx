@@ -39,18 +39,19 @@ export function zoneText(zone: string): string {
 
 /** For example `UTC+05:30`. */
 export function utcOffsetText(minutes: number): string {
-  const size = Math.abs(minutes)
-  const digits = (number: number) => String(number).padStart(2, '0')
-  return `UTC${minutes < 0 ? '−' : '+'}${digits(Math.floor(size / 60))}:${digits(size % 60)}`
+  const absoluteMinutes = Math.abs(minutes)
+  const toTwoDigits = (number: number) => String(number).padStart(2, '0')
+  return `UTC${minutes < 0 ? '−' : '+'}${toTwoDigits(Math.floor(absoluteMinutes / 60))}:${toTwoDigits(absoluteMinutes % 60)}`
 }
 
-const words = texts.timeZone
+const zoneTexts = texts.timeZone
 
 export interface TimeZoneSelectProps {
   /** An IANA name, or `system`. */
   readonly value: string
   readonly onChange: (value: string) => void
   readonly className?: string | undefined
+  /** Shows just the zone's IANA name, without a border, for use in toolbars. */
   readonly isPlain?: boolean
 }
 
@@ -58,16 +59,17 @@ export interface TimeZoneSelectProps {
 export function TimeZoneSelect({ value, onChange, className, isPlain = false }: TimeZoneSelectProps) {
   const system = systemZone()
   const zone = value === 'system' ? system : value
-  const shown = isPlain ? zone : value === 'system' ? words.system(zoneText(system)) : zoneText(value)
+  const fullLabel = value === 'system' ? zoneTexts.system(zoneText(system)) : zoneText(value)
+  const shown = isPlain ? zone : fullLabel
   return (
     <SearchSelect
-      label={words.named(shown)}
+      label={zoneTexts.named(shown)}
       value={value}
       shown={shown}
       options={zoneOptions}
       onChange={onChange}
-      placeholder={words.search}
-      nothing={words.nothing}
+      placeholder={zoneTexts.search}
+      nothing={zoneTexts.nothing}
       className={className}
       isPlain={isPlain}
     />
@@ -77,7 +79,7 @@ export function TimeZoneSelect({ value, onChange, className, isPlain = false }: 
 const systemZone = (): string => Intl.DateTimeFormat().resolvedOptions().timeZone
 
 const zoneOptions = (): readonly SearchOption[] => [
-  { value: 'system', label: words.system(zoneText(systemZone())) },
+  { value: 'system', label: zoneTexts.system(zoneText(systemZone())) },
   ...zoneRows(allZones(), Date.now()).map(row => ({
     value: row.zone,
     label: zoneText(row.zone),

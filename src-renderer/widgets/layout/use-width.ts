@@ -1,5 +1,6 @@
 import { useLayoutEffect, useRef, useState, useSyncExternalStore, type RefObject } from 'react'
 
+/** A ref to attach to the element, and the element's current size. */
 type Measured = readonly [RefObject<HTMLDivElement | null>, number]
 
 /** The width of an element in whole pixels, or 0 while it is hidden. */
@@ -8,19 +9,19 @@ export const useWidth = (): Measured => useMeasured('clientWidth')
 /** The height of an element in whole pixels. Its size must not depend on its content. */
 export const useHeight = (): Measured => useMeasured('clientHeight')
 
-function useMeasured(side: 'clientWidth' | 'clientHeight'): Measured {
-  const box = useRef<HTMLDivElement>(null)
+function useMeasured(dimension: 'clientWidth' | 'clientHeight'): Measured {
+  const elementRef = useRef<HTMLDivElement>(null)
   const [sizePx, setSizePx] = useState(0)
   useLayoutEffect(() => {
-    const element = box.current
+    const element = elementRef.current
     if (element === null) return undefined
-    const measure = () => setSizePx(Math.floor(element[side]))
+    const measure = () => setSizePx(Math.floor(element[dimension]))
     measure()
     const observer = new ResizeObserver(measure)
     observer.observe(element)
     return () => observer.disconnect()
-  }, [side])
-  return [box, sizePx]
+  }, [dimension])
+  return [elementRef, sizePx]
 }
 
 const subscribeToResize = (onChange: () => void) => {

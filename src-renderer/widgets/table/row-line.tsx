@@ -1,3 +1,4 @@
+// One row of the virtualized table. A row can be selected (one at a time), and it can be marked with a checkbox (any number).
 import { memo, type MouseEvent } from 'react'
 import { classes } from '../classes.ts'
 import type { Column } from './column.ts'
@@ -6,9 +7,11 @@ import { texts } from '../texts.ts'
 
 /** A row's callbacks. The object is stable, so that a row re-renders only when its own data changes. */
 export interface LineActions<Row> {
+  /** Selects the row. */
   readonly activate: (index: number) => void
   readonly click: (index: number, event: MouseEvent) => void
   readonly open: (row: Row) => void
+  /** Toggles the row's checkbox. */
   readonly mark: (row: Row) => void
 }
 
@@ -16,12 +19,15 @@ export interface RowLineProps<Row> {
   readonly row: Row
   readonly rowKey: string
   readonly index: number
+  /** The row's vertical position in pixels. */
   readonly top: number
+  /** The CSS `grid-template-columns`. */
   readonly template: string
   readonly columns: readonly Column<Row>[]
   readonly isSelected: boolean
   /** Undefined if rows cannot be marked. */
   readonly isMarked: boolean | undefined
+  /** Whether the table is interactive, which ARIA calls a grid. */
   readonly isGrid: boolean
   readonly actions: LineActions<Row>
 }
@@ -32,6 +38,7 @@ function Line<Row>(props: RowLineProps<Row>) {
   return (
     <div
       role="row"
+      // ARIA counts from 1, and the header is the first row.
       aria-rowindex={index + 2}
       {...(isGrid ? { 'aria-selected': isSelected } : {})}
       data-active={isSelected}

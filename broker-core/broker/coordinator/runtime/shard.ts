@@ -1,6 +1,7 @@
 // Runs a coordinator's state machine on one partition of its internal topic, such as `__consumer_offsets`, like Kafka's
 // CoordinatorRuntime. For each command, the machine returns a decision: state changes ("facts"), timers, responses and side effects.
 // The shard applies the facts, appends them to the log, and holds back the responses and side effects until they are committed.
+// Each waiting request has a "ticket": a number by which the machine addresses its response, either at once or in a later decision.
 
 import { assert } from '../../../kafka/base/assert.ts'
 import { unlessMalformed } from '../../../kafka/base/bytes/wire-format-error.ts'
@@ -39,9 +40,10 @@ export const defaultShardLimits: ShardLimits = { waitingMax: 20_000, commitTimeo
 type Status = 'loading' | 'active' | 'closed'
 /** How long a timer's command waits after the log refused it. */
 const refusedTimerRetryMs = 1_000
+/** How long loading waits when a file of the log is temporarily locked. */
 const lockedLogRetryMs = 200
 
-/** An entry in the queue. The `ticket` ties the response to its waiting request. */
+/** An entry in the queue. */
 type Task<Command> =
   | { readonly kind: 'command'; readonly ticket: number; readonly command: Command }
   | { readonly kind: 'timer'; readonly timer: FiredTimer<Command> }
@@ -68,7 +70,9 @@ export class Shard<State, Command, Fact, Effect> {
   readonly #perform: (effect: Effect) => void
   readonly #timers: ShardTimers<Command>
   readonly #unwatch: () => void
+  /** The output that is waiting for the high watermark. */
   #commits: CommitQueue
+  /** The records that are waiting to be appended. */
   #batches: FactBatches
   #state: State
   #status: Status = 'loading'
@@ -107,7 +111,7 @@ export class Shard<State, Command, Fact, Effect> {
     return this.#status
   }
 
-  /** Reads the log in steps. Until it is finished, every request gets COORDINATOR_LOAD_IN_PROGRESS (TXN-15). */
+  /** Reads the log in steps. Until it is finished, every request gets COORDINATOR_LOAD_IN_PROGRESS (TXN-15 in docs/rules). */
   load(): void {
     this.#loadStep(this.#log.logStartOffset, this.#ports.clock.monotonicMs())
   }
@@ -175,13 +179,13 @@ export class Shard<State, Command, Fact, Effect> {
         output.replies.push({ ticket: task.ticket, value: task.read() })
         continue
       }
-      // A timer may have been cancelled or replaced while it was in the queue.
+      // `take` returns false if the timer was cancelled or replaced while it was in the queue.
       if (task.kind === 'timer' && !task.timer.take()) continue
       const command = task.kind === 'timer' ? task.timer.command : task.command
       const decision = this.#machine.decide(this.#state, command, nowMs)
       const error = this.#apply(decision, logError, output)
       if (error === undefined) continue
-      // A member's session is renewed even though its request has failed.
+      // Renewals are the timer changes that apply even if the request fails, such as extending a member's session.
       for (const change of decision.renewals ?? []) this.#timers.apply(change)
       this.#rejectTask(task, error)
     }
@@ -261,6 +265,7 @@ export class Shard<State, Command, Fact, Effect> {
     })
   }
 
+  /** Discards the state, fails all waiting requests with `error`, and loads the log again. */
   #reload(error: KafkaErrorName): void {
     this.#status = 'loading'
     this.#timers.close()
@@ -311,9 +316,11 @@ export class Shard<State, Command, Fact, Effect> {
       logger.write('warn', 'coordinator.unknown-records', { partition, count: this.#unknownRecordCount })
     }
     logger.write('debug', 'coordinator.loaded', { partition, leaderEpoch, tookMs: Math.round(clock.monotonicMs() - startedMs) })
+    // The machine now resumes its work, for example by restarting its timers.
     const output: Output<Effect> = { replies: [], effects: [] }
     const decision = this.#machine.loaded(this.#state, clock.nowMs())
     assert(!decision.facts.some(fact => this.#machine.encode(fact) !== undefined), 'loading writes nothing')
+    // The decision writes no records, so there is no log error to pass.
     this.#apply(decision, undefined, output)
     this.#releaseAfterCommit(output)
     if (this.#log.isJustRestored !== true) return

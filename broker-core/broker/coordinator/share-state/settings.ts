@@ -1,8 +1,12 @@
+/** The settings of the share coordinator, which stores the state of share groups in `__share_group_state`. */
 export interface ShareStateSettings {
-  /** share.coordinator.state.topic.num.partitions, .replication.factor, .segment.bytes, .min.isr */
+  /** share.coordinator.state.topic.num.partitions */
   readonly stateTopicPartitions: number
+  /** share.coordinator.state.topic.replication.factor */
   readonly stateTopicReplicationFactor: number
+  /** share.coordinator.state.topic.segment.bytes */
   readonly stateTopicSegmentBytes: number
+  /** share.coordinator.state.topic.min.isr */
   readonly stateTopicInSyncReplicasMin: number
   /** share.coordinator.snapshot.update.records.per.snapshot */
   readonly updatesPerSnapshot: number

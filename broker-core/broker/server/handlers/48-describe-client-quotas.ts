@@ -8,11 +8,11 @@ type Component = RequestOf<typeof describeClientQuotas>['components'][number]
 
 const matchTypes = { exact: 0, default: 1, any: 2 } as const
 
-/** DescribeClientQuotas (48), QUO-07: from the broker's own image. */
+/** Handles DescribeClientQuotas (API key 48) from the broker's own metadata image. See QUO-07 in docs/rules. */
 export function describeClientQuotasHandler(deps: { image(): MetadataImage }): Handler<typeof describeClientQuotas> {
   return handler(describeClientQuotas, ({ components, strict }) => {
-    const problem = filterProblem(components)
-    if (problem !== undefined) return refused(problem)
+    const problem = findFilterProblem(components)
+    if (problem !== undefined) return createErrorResponse(problem)
     const entries = [...deps.image().quotas.values()]
       .filter(quota => matches(quota, components, strict))
       .map(({ entity, values }) => ({ entity, values: [...values].map(([key, value]) => ({ key, value })) }))
@@ -20,7 +20,7 @@ export function describeClientQuotasHandler(deps: { image(): MetadataImage }): H
   })
 }
 
-const refused = ({ error, message }: Problem): ResponseOf<typeof describeClientQuotas> => ({
+const createErrorResponse = ({ error, message }: Problem): ResponseOf<typeof describeClientQuotas> => ({
   throttleTimeMs: 0,
   errorCode: errorCode(error),
   errorMessage: message,
@@ -33,8 +33,8 @@ interface Problem {
 }
 const entityTypes = ['user', 'client-id', 'ip']
 
-/** In Kafka's words. */
-function filterProblem(components: readonly Component[]): Problem | undefined {
+/** Validates the request's filter. The error messages are the same as Kafka's. */
+function findFilterProblem(components: readonly Component[]): Problem | undefined {
   const invalid = (message: string): Problem => ({ error: 'INVALID_REQUEST', message })
   const types = components.map(component => component.entityType)
   const repeated = types.find((type, index) => types.indexOf(type) !== index)
@@ -57,7 +57,7 @@ function filterProblem(components: readonly Component[]): Problem | undefined {
   return undefined
 }
 
-/** `strict`: the entity has only the parts that the filter names. */
+/** Whether a quota's entity matches every component of the filter. With `strict`, it must have no other entity types. */
 function matches({ entity }: QuotaImage, components: readonly Component[], strict: boolean): boolean {
   if (strict && entity.length !== components.length) return false
   return components.every(({ entityType, matchType, match }) => {

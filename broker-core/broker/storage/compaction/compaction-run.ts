@@ -1,5 +1,6 @@
 // One pass of log compaction, like Kafka's Cleaner. It first fills a map with the newest offset of each key in the dirty part of the
-// log, and then rewrites groups of segments without the obsolete records. Ids such as CLEAN-03 refer to docs/rules.
+// log, and then rewrites groups of segments without the obsolete records.
+// The same code also serves forecasts: dry runs that show what compaction would remove. They pass a different `CompactionOutput`.
 
 import { joinBytes } from '../../../kafka/base/bytes/join-bytes.ts'
 import type { StorageEnv } from '../directory/log-directory-port.ts'
@@ -78,14 +79,16 @@ export interface CompactionOutput {
   onRecordChecked?(record: RecordCursor, batch: Uint8Array, removal: Removal | undefined, newestOffset: number): void
 }
 
+// The `batch…` functions take the position of the batch in the bytes. Each batch here has its own array, so that is always 0.
+
 const writeBufferBytes = 1024 * 1024
 const unknownOffset = -1
 
 const hasKey = (record: RecordCursor): boolean => record.keyLength >= 0
 
 /**
- * Decides what one pass over a log keeps (CLEAN-03 to CLEAN-08), in small steps: it yields after each batch. It writes nothing
- * itself, so a forecast can use it too.
+ * Decides what one pass over a log keeps (CLEAN-03 to CLEAN-08 in docs/rules), in small steps: it yields after each batch.
+ * It writes nothing itself.
  */
 export class CompactionRun {
   readonly #log: CompactedLog
@@ -115,6 +118,7 @@ export class CompactionRun {
     this.#rules = {
       codecs: env,
       compressionLevel: { codec: log.config.compression, level: log.config.compressionLevel },
+      // The delete horizon (KIP-534) for batches that get one in this pass: the time from which their tombstones may be removed.
       newHorizonMs: this.#nowMs + log.config.deleteRetentionMs,
       keeps: record => this.#keeps(record),
     }
@@ -132,6 +136,7 @@ export class CompactionRun {
     const bytesBefore = sources.reduce((sum, segment) => sum + segment.sizeBytes, 0)
     // Whole segments are rewritten, even if the map ends within one.
     const limits = this.#groupLimits(sources)
+    // Tracks which batches are aborted. The callback receives the aborted transactions that must stay in the new segment's index.
     const transactions = new CleanedTransactions(this.#listAborted(0, limits.endOffset), transaction =>
       this.#output.appendAborted(transaction),
     )
@@ -161,6 +166,7 @@ export class CompactionRun {
   /** Adds the keys of the dirty part to the map, as far as it has room (CLEAN-08). */
   *#fillMap(): Generator<Pause, void> {
     const { firstDirtyOffset, firstUncleanableOffset } = this.#cleanable
+    // No segment is written yet, so the callback for the transaction index does nothing.
     const transactions = new CleanedTransactions(this.#listAborted(firstDirtyOffset, firstUncleanableOffset), () => undefined)
     for (const segment of [...this.#log.segments.from(firstDirtyOffset)]) {
       if (segment.baseOffset >= firstUncleanableOffset) return
@@ -262,6 +268,7 @@ export class CompactionRun {
     const marker = transactionMarkerIn(batch, 0, this.#env.compression)
     // Control records other than transaction markers are always kept.
     const hasOtherControlRecord = marker === undefined && batchRecordCount(batch, 0) > 0
+    // `trackMarker` returns true if the marker's transaction has no data left.
     const isMarkerOfEmptyTransaction = !hasOtherControlRecord && transactions.trackMarker(marker)
     this.#batchRemoval = isMarkerOfEmptyTransaction && this.#isPastDeleteHorizon(batch) ? 'marker' : undefined
     return filterBatch(batch, this.#rules, { keepsEmpty: this.#mustKeepEmpty(batch), isMarkerOfEmptyTransaction })

@@ -1,15 +1,22 @@
-/** `meta.properties` (docs/rules/files.md) in version 1; version 0 can be read. */
+// Parses and formats three small files of a log directory, as Kafka does: `meta.properties`, `partition.metadata` and
+// `.kafka_cleanshutdown`. The formats are described in docs/rules/files.md.
+
+/** The content of `meta.properties`. It is written in version 1. Version 0, with `broker.id` for `node.id`, can be read too. */
 export interface MetaProperties {
   readonly clusterId: string | undefined
   readonly nodeId: number | undefined
   readonly directoryId: string | undefined
 }
 
+/** Matches `name=value` or `name: value`, but not a comment, which starts with `#` or `!`. */
+const propertyLine = /^\s*([^#!=:\s]+)\s*[=:]\s*(.*?)\s*$/
+const removeBackslashEscapes = (value: string): string => value.replace(/\\(.)/g, '$1')
+
 export function parseMetaProperties(text: string): MetaProperties {
   const values = new Map<string, string>()
   for (const line of text.split('\n')) {
-    const match = /^\s*([^#!=:\s]+)\s*[=:]\s*(.*?)\s*$/.exec(line)
-    if (match !== null) values.set(match[1]!, match[2]!.replace(/\\(.)/g, '$1'))
+    const match = propertyLine.exec(line)
+    if (match !== null) values.set(match[1]!, removeBackslashEscapes(match[2]!))
   }
   const nodeId = values.get('node.id') ?? values.get('broker.id')
   return {
@@ -19,30 +26,31 @@ export function parseMetaProperties(text: string): MetaProperties {
   }
 }
 
-export const formatMetaProperties = (of: { clusterId: string; nodeId: number; directoryId: string }): string =>
-  ['version=1', `cluster.id=${of.clusterId}`, `node.id=${of.nodeId}`, `directory.id=${of.directoryId}`, ''].join('\n')
+export const formatMetaProperties = (ids: { clusterId: string; nodeId: number; directoryId: string }): string =>
+  ['version=1', `cluster.id=${ids.clusterId}`, `node.id=${ids.nodeId}`, `directory.id=${ids.directoryId}`, ''].join('\n')
 
 export const partitionMetadataName = 'partition.metadata'
 
 /** Two lines without a newline at the end. */
 export const formatPartitionMetadata = (topicId: string): string => `version: 0\ntopic_id: ${topicId}`
 
-/** Undefined when the file is torn or has another version. */
+/** The all-zero UUID in Base64, which means that there is no topic id. */
+const zeroTopicId = 'AAAAAAAAAAAAAAAAAAAAAA'
+
+/** Returns the topic id. Undefined if the file is incomplete, has another version, or has no topic id. */
 export function parsePartitionMetadata(text: string): string | undefined {
   const match = /^version: 0\ntopic_id: ([A-Za-z0-9_-]{22})\s*$/.exec(text)
   return match === null || match[1] === zeroTopicId ? undefined : match[1]
 }
 
-const zeroTopicId = 'AAAAAAAAAAAAAAAAAAAAAA'
-
-/** `.kafka_cleanshutdown`: JSON since Kafka 3.7, before that an empty file (then -1). */
+/** Returns the broker epoch in `.kafka_cleanshutdown`, or -1 if it has none. Before Kafka 3.7, the file was empty. */
 export function parseCleanShutdown(text: string): number {
   try {
     const value: unknown = JSON.parse(text)
     const epoch = typeof value === 'object' && value !== null && 'brokerEpoch' in value ? value.brokerEpoch : undefined
     return typeof epoch === 'number' ? epoch : -1
   } catch {
-    // Even an empty or unknown file proves a clean stop.
+    // This is not an error: the file's existence alone proves a clean shutdown.
     return -1
   }
 }

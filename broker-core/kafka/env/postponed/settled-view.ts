@@ -1,9 +1,11 @@
+// On Windows, a file cannot be renamed or removed while another program has it open. The broker then postpones the change, notes it in
+// a journal, and continues as if it were done. A "settled" view shows a log directory as the broker sees it: with those changes applied.
 import { type Disk, type DiskFile, DiskError, type ReadableDisk } from '../disk.ts'
 import { ignoresCase } from '../ignores-case.ts'
 import { isJournalName, readJournal } from './change-journal.ts'
 import { type Change, ChangeQueue } from './change-queue.ts'
 
-/** For reading a log directory that no broker has open, or whose broker is blocked. */
+/** Builds the view from the journal. Use it for a log directory that no broker has open, or whose broker is blocked. */
 export function readSettled(root: string, disk: Disk): SettledView {
   const { pending } = readJournal(root, disk)
   const queue = new ChangeQueue(pending, pending.length > 0 && ignoresCase(root, disk))
@@ -11,7 +13,10 @@ export function readSettled(root: string, disk: Disk): SettledView {
   return new SettledView(disk, queue)
 }
 
-/** The broker may have ended between doing a change and noting that. */
+/**
+ * Returns the changes that are listed as pending but were already made, because the broker exited before it could update the journal.
+ * The source of such a change is gone, and no earlier pending change explains that.
+ */
 export const findUnnotedChanges = (queue: ChangeQueue, disk: Disk): Change[] =>
   queue.changes.filter(change => queue.isIndependent(change) && !disk.exists(change.from))
 
@@ -53,6 +58,7 @@ export class SettledView implements ReadableDisk {
   list(path: string): string[] {
     const stored = this.disk.list(this.locate(path)).filter(name => !isJournalName(name))
     if (!this.queue.affects(path)) return stored
+    // A pending rename may add a name to this directory, and any pending change may remove one.
     return this.queue.possibleNames(stored).filter(name => this.exists(`${path}/${name}`))
   }
 }

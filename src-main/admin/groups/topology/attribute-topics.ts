@@ -35,6 +35,7 @@ export function attributeTopics(
   changelogs: readonly string[],
   repartitionTopics: readonly string[],
 ): { readonly stores: readonly TopicAttribution[]; readonly sinks: readonly TopicAttribution[] } {
+  // A thread output is what one stream thread has been seen producing to one topic.
   const allThreadOutputs =
     evidence.observed?.threads.flatMap(thread => thread.outputs.map(output => ({ ...output, thread }))) ?? []
   const threadOutputsByTopic = groupedBy(allThreadOutputs, it => it.topic)
@@ -59,6 +60,7 @@ export function attributeTopics(
   }
 }
 
+/** Each `match…` function applies one heuristic, and returns a filter that accepts the subtopologies that fit it. */
 function attributeChangelog(topic: string, threadOutputs: readonly ThreadOutput[], evidence: TopologyEvidence): TopicAttribution {
   const attributionByTasks = attributeByTasks(topic, threadOutputs, evidence, matchChangelogTasks)
   const candidates = narrow(attributionByTasks.candidates, [
@@ -67,6 +69,7 @@ function attributeChangelog(topic: string, threadOutputs: readonly ThreadOutput[
     matchTaskCount(topic, evidence),
     ...threadOutputs.map(it => matchFirstInput(it, evidence)),
   ])
+  // Finally, prefer the candidates that consume the same record keys as the changelog has, if that is conclusive.
   return { ...attributionByTasks, candidates: findCandidatesByKeys(topic, candidates, evidence) ?? candidates }
 }
 

@@ -1,5 +1,6 @@
 // Converts what the coordinator of a streams group (KIP-1071) reports into the topology view. The response has two parts: `topology` lists
 // the topics of each subtopology, and the optional `topologyDescription` adds the processor nodes, as in `Topology#describe()`.
+// For classic groups, the same view has to be inferred from traffic, which is why it has the flags `isInferred` and `isGuess`.
 import type { StreamsGroup } from '../../../../broker-core/client/admin/streams-group.ts'
 import { topologyNodeType } from '../../../../broker-core/kafka/protocol/streams-group-parts.ts'
 import type { Processor, StreamsTask, StreamsTopology, Subtopology } from '../../../contract/views/topology.ts'
@@ -37,9 +38,9 @@ function readSubtopology(
   // The description names repartition topics without their prefix, the application id, which is also the group id.
   const toFullTopicName = (topic: string) => (repartitionTopics.has(`${groupId}-${topic}`) ? `${groupId}-${topic}` : topic)
   const sinks = new Set([...reported.repartitionSinkTopics, ...nodes.flatMap(it => it.sinkTopic ?? []).map(toFullTopicName)])
-  const changelogs = new Map(reported.stateChangelogTopics.map(({ name }) => [findStoreName(groupId, name), name]))
+  const changelogByStore = new Map(reported.stateChangelogTopics.map(({ name }) => [findStoreName(groupId, name), name]))
   const stores = new Set([
-    ...changelogs.keys(),
+    ...changelogByStore.keys(),
     ...nodes.flatMap(it => it.stores).filter(name => !globalStoreNames.includes(name)),
   ])
   return {
@@ -47,7 +48,7 @@ function readSubtopology(
     sources: [...reported.sourceTopics, ...reported.repartitionSourceTopics.map(it => it.name)],
     sinks: [...sinks].map(topic => ({ topic, isGuess: false })),
     hasDynamicSink: nodes.some(it => it.nodeType === topologyNodeType.sink && it.sinkTopic === null),
-    stores: [...stores].map(name => ({ name, changelog: changelogs.get(name) ?? null, isGuess: false })),
+    stores: [...stores].map(name => ({ name, changelog: changelogByStore.get(name) ?? null, isGuess: false })),
     globalStores: findGlobalStores(nodes, globalStoreNames),
     processors: nodes.map(({ name, sourceTopics, sinkTopic, stores, successors }) => ({
       name,
@@ -78,6 +79,7 @@ function listTasks({ memberId, assignment, taskOffsets, taskEndOffsets }: Member
       partitions.map((partition): StreamsTask => {
         const offset = offsets.get(`${subtopology}_${partition}`)
         const endOffset = endOffsets.get(`${subtopology}_${partition}`)
+        // How far the task has restored its state from the changelogs.
         const restore = offset === undefined || endOffset === undefined ? null : { offset, endOffset }
         return { memberId, subtopology, partition, role, restore }
       }),
@@ -89,7 +91,7 @@ function listTasks({ memberId, assignment, taskOffsets, taskEndOffsets }: Member
   ]
 }
 
-/** Streams reports an offset that it does not know as a negative number or as the largest int64. */
+/** Maps task ids such as `0_1` to offsets. Leaves out unknown offsets, which Streams reports as negative or as the largest int64. */
 const indexOffsets = (offsets: Member['taskOffsets']): ReadonlyMap<string, number> =>
   new Map(
     offsets

@@ -1,3 +1,4 @@
+// The equivalent of kafka-share-consumer-perf-test, with the same options and output format.
 import type { ShareReader } from '../../../../broker-core/client/share/share-reader.ts'
 import { command } from '../../shell/command.ts'
 import { ConsumerMeter, megabytes, meterOptions, type MeterReading, speeds } from './consumer-meter.ts'
@@ -7,6 +8,7 @@ import { commandProperties } from '../../shell/properties.ts'
 import { connectToShare } from '../records/share-reading.ts'
 
 const membersMax = 1_000
+const pollTimeoutMs = 100
 
 export const shareConsumerPerfTest = command({
   summary: 'Measures the throughput of a share group.',
@@ -23,14 +25,18 @@ export const shareConsumerPerfTest = command({
     const { topic, threads = 1, group: groupId = 'perf-share-consumer' } = given
     if (topic === undefined) throw new UsageFailure('Missing required argument "[topic]"')
     if (threads < 1 || threads > membersMax) throw new UsageFailure(`--threads must be from 1 to ${membersMax}`)
+    // The meter runs the members' poll loops until enough records have arrived. A reading is a time with the records and bytes so far.
     const meter = new ConsumerMeter(context)
-    const all = new Map(commandProperties(io, given['command-config'] ?? given['consumer.config'], given['command-property']))
-    all.set('fetch.max.bytes', String(given['fetch-size'] ?? 1_048_576))
-    const clientId = all.get('client.id') ?? 'perf-share-consumer-client'
-    const { join } = await connectToShare(context, { topic, groupId }, all.set('client.id', clientId))
+    const properties = new Map(
+      commandProperties(io, given['command-config'] ?? given['consumer.config'], given['command-property']),
+    )
+    properties.set('fetch.max.bytes', String(given['fetch-size'] ?? 1_048_576))
+    const clientId = properties.get('client.id') ?? 'perf-share-consumer-client'
+    properties.set('client.id', clientId)
+    const { join } = await connectToShare(context, { topic, groupId }, properties)
     if (!given['hide-header'])
       await io.write('start.time, end.time, data.consumed.in.MB, MB.sec, nMsg.sec, data.consumed.in.nMsg, fetch.time.ms\n')
-    const line = (before: MeterReading, now: MeterReading): string =>
+    const formatLine = (before: MeterReading, now: MeterReading): string =>
       [
         meter.date(before.atMs),
         meter.date(now.atMs),
@@ -41,25 +47,28 @@ export const shareConsumerPerfTest = command({
       ].join(', ')
     const start = { atMs: Date.now(), count: 0, bytes: 0 }
     const members = Array.from({ length: threads }, () => join())
-    const read = (member: ShareReader, index: number) =>
+    const runMember = (member: ShareReader, index: number) =>
       meter.read(
-        () => accepted(member, io.signal),
-        (before, now) => `${line(before, now)} for share consumer ${index + 1}`,
+        () => pollAndAccept(member, io.signal),
+        (before, now) => `${formatLine(before, now)} for share consumer ${index + 1}`,
       )
-    const ends = await Promise.all(members.map(read)).finally(() => Promise.all(members.map(it => it.close())))
-    const atMs = Math.max(...ends.map(it => it.atMs))
-    for (const [index, end] of given['show-consumer-stats'] ? ends.entries() : []) {
-      const name = `${index + 1} having client id ${threads === 1 ? clientId : `${clientId}-${index + 1}`}`
-      await io.write(`Share consumer ${name} consumption metrics- ${line(start, { ...end, atMs })}\n`)
+    const finalReadings = await Promise.all(members.map(runMember)).finally(() => Promise.all(members.map(it => it.close())))
+    const endMs = Math.max(...finalReadings.map(it => it.atMs))
+    const readingsToPrint = given['show-consumer-stats'] ? finalReadings : []
+    for (const [index, reading] of readingsToPrint.entries()) {
+      const memberClientId = threads === 1 ? clientId : `${clientId}-${index + 1}`
+      const name = `${index + 1} having client id ${memberClientId}`
+      await io.write(`Share consumer ${name} consumption metrics- ${formatLine(start, { ...reading, atMs: endMs })}\n`)
     }
+    // Warns if fewer records have arrived than were requested.
     meter.warnIfShort()
-    const sum = (part: 'count' | 'bytes'): number => ends.reduce((total, it) => total + it[part], 0)
-    await io.write(`${line(start, { atMs, count: sum('count'), bytes: sum('bytes') })}\n`)
+    const sum = (part: 'count' | 'bytes'): number => finalReadings.reduce((total, it) => total + it[part], 0)
+    await io.write(`${formatLine(start, { atMs: endMs, count: sum('count'), bytes: sum('bytes') })}\n`)
   },
 })
 
-async function accepted(member: ShareReader, signal: AbortSignal) {
-  const polled = await member.poll(100, signal)
-  for (const shared of polled) for (const record of shared.records) shared.acknowledge(record, 'accept')
+async function pollAndAccept(member: ShareReader, signal: AbortSignal) {
+  const polled = await member.poll(pollTimeoutMs, signal)
+  for (const batch of polled) for (const record of batch.records) batch.acknowledge(record, 'accept')
   return polled.flatMap(it => it.records)
 }

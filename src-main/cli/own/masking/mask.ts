@@ -39,6 +39,7 @@ export const mask = command({
   options,
   examples: ['orders', 'orders --anonymize --keep-safe --out rules.json'],
   async run(context) {
+    // `given` has the values of the command-line options.
     const { given, rest: positionals, io } = context
     const [topic, ...extraTopics] = [...(given.topic === undefined ? [] : [given.topic]), ...positionals]
     if (topic === undefined || extraTopics.length > 0) throw new UsageFailure('name one topic')
@@ -80,7 +81,7 @@ function assertRequiredFieldsExist(masking: Masking, { unmatched }: MaskPreview)
   if (missingFields.length > 0) throw new CommandFailure(`no sampled record has the field ${missingFields.join(', ')}`)
 }
 
-/** Property names are grouped by what they appear to be. Every kind but `data` may be a field name. */
+/** A `NameGroup` has the property names that appear to be of one kind. Every kind but `data` may consist of field names. */
 const mayBeFieldNames = (group: NameGroup): boolean => group.kind !== 'data'
 
 function adviseOnNames({ given, io }: Context, nameGroups: readonly NameGroup[]): void {
@@ -146,6 +147,7 @@ function formatNameGroup({ object, names, hasMore }: NameGroup): string {
   return `    ${prefix}${names.join(', ')}${hasMore ? ', …' : ''}`
 }
 
+/** Safe values are those that seem harmless enough to stay unmasked when everything else is anonymized. */
 const formatSafeValueLines = (heading: string, safeValues: readonly SafeValues[]): string[] =>
   safeValues.length === 0 ? [] : [heading, ...formatSafeValues(safeValues).map(line => `  ${line}`)]
 

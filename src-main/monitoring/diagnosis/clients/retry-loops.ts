@@ -21,8 +21,12 @@ export const intentionalRepeatsMax = 100
 /** An application that reloads a topic on purpose waits longer than this in between. */
 const reloadIntervalMinMs = 2_000
 
-/** The repeated deliveries of an offset to one client, attributed to one of its groups. */
+/**
+ * A `Repeat` says how many `times` an offset was redelivered to one client, and how many of those went to a new connection (`reconnects`).
+ * This type attributes it to one of the client's groups.
+ */
 interface AttributedRepeat extends Repeat {
+  /** The client's fetch activity on the topic. */
   readonly consumed: ConsumedTopic
   readonly partition: number
   readonly groupId: string
@@ -77,7 +81,7 @@ function mergeIntoLoop(context: ClientContext, redeliveries: readonly Attributed
   }
 }
 
-/** Whether a member has joined in several distinct seconds, and was still doing so well after the redeliveries began. */
+/** Whether a member has joined several times, and again well after the redeliveries began. Joins within one second count as one. */
 const keepsRejoining = ({ counts: { joins } }: ObservedMember, loopSinceMs: number): boolean =>
   joins.seconds > repeatsMin && joins.lastMs > loopSinceMs + autoCommitDelayMs
 
@@ -126,6 +130,7 @@ function hasStoppedAt({ offset, sinceMs }: CommittedPartition, repeat: Repeat): 
   if (offset > repeat.offset + 1) return false
   const hasCommitted = offset >= 0
   const allowedDelayMs = hasCommitted ? autoCommitDelayMs : 0
+  // `sinceMs` is when the committed offset last changed.
   return sinceMs <= repeat.sinceMs + allowedDelayMs
 }
 
@@ -161,6 +166,7 @@ function chooseBlamed(suspects: readonly CommittedPartition[], repeat: Repeat) {
 
 /** A group that never commits may be reloading the topic on purpose. It would then fetch beyond the offset, and pause between reloads. */
 function mayBeReloading({ deliveriesInPlace, sinceMs, lastMs }: Repeat, times: number): boolean {
+  // `deliveriesInPlace` is how many times in a row a consumer that is still at this offset has received it.
   const neverGetsPastOffset = deliveriesInPlace > repeatsMin
   const isTooRapid = times >= intentionalRepeatsMax && lastMs - sinceMs < times * reloadIntervalMinMs
   return !neverGetsPastOffset && !isTooRapid

@@ -31,7 +31,7 @@ export function maskProtobuf(type: MessageType, bytes: Buffer, start: number, no
   return masked === undefined ? bytes : Buffer.concat([bytes.subarray(0, start), masked])
 }
 
-/** Adds the fields of a schema to the tree, since a message omits those that are empty. */
+/** Adds all fields of a schema to the tree. Messages omit their empty fields, so records alone may not reveal them all. */
 export function declareProtobuf(type: MessageType, node: FieldNode, enclosingTypes: ReadonlySet<MessageType> = new Set()): void {
   // A type may contain itself. It is then only followed as deep as the path of a masking rule goes.
   const isRecursive = enclosingTypes.has(type) && !node.hasMaskRuleInside
@@ -43,6 +43,7 @@ export function declareProtobuf(type: MessageType, node: FieldNode, enclosingTyp
   }
 }
 
+/** Returns the node for a field's values: those of a map, the elements of a list, or else the field itself. */
 function findValueNode(field: FieldType, fieldNode: FieldNode): FieldNode {
   if (field.keyType !== undefined) return fieldNode.mapValue('*')
   return field.isRepeated ? fieldNode.element() : fieldNode
@@ -63,13 +64,14 @@ type Replacement = Piece | typeof removed | undefined
 /** Calls `replace` after each tag, which may read the value and return a replacement. Returns undefined if nothing was replaced. */
 function rewriteFields(bytes: Buffer, replace: (tag: ProtobufTag, reader: ProtobufBytes) => Replacement): Buffer | undefined {
   const reader = new ProtobufBytes(bytes)
+  // `splices.put(from, to, ...pieces)` replaces a range of the bytes with the pieces, or deletes it if there are none.
   const splices = new Splices(bytes)
   reader.forEachField(bytes.length, (tag, tagFrom) => {
     const from = reader.at
     const masked = replace(tag, reader)
     if (masked === undefined) return
-    // A length-delimited value needs its new length in front of it, and a group needs its end tag after it.
     if (masked === removed) splices.put(tagFrom, reader.at)
+    // A length-delimited value needs its new length in front of it, and a group needs its end tag after it.
     else if (tag.wireType === lengthDelimitedWireType)
       splices.put(from, reader.at, encodeVarint(Buffer.byteLength(masked)), masked)
     else if (tag.wireType === startGroupWireType) splices.put(from, reader.at, masked, encodeTag(tag.number, endGroupWireType))
@@ -79,6 +81,7 @@ function rewriteFields(bytes: Buffer, replace: (tag: ProtobufTag, reader: Protob
 }
 
 function readValueBytes(reader: ProtobufBytes, tag: ProtobufTag): Buffer {
+  // `pass` skips the value, and returns the range of its content.
   const { from, to } = reader.pass(tag)
   return reader.bytes.subarray(from, to) as Buffer
 }
@@ -89,6 +92,7 @@ function readString(reader: ProtobufBytes): string {
   return reader.text(to - reader.at)
 }
 
+/** JSON puts 64-bit integers in quotes, which are removed here. */
 const readIntegerText = (type: ScalarType, reader: ProtobufBytes): string => readScalarJson(type, reader).replaceAll('"', '')
 
 /**

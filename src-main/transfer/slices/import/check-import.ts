@@ -1,3 +1,4 @@
+// The checks that precede the import of a slice: topics and committed offsets that were taken from another cluster for the local one.
 import { statfs } from 'node:fs/promises'
 import { listGroups } from '../../../../broker-core/client/admin/groups.ts'
 import { describeTopics, listTopics } from '../../../../broker-core/client/admin/topics.ts'
@@ -8,7 +9,7 @@ import { describeCaseConflict, findCaseConflict } from '../../../base/files/lett
 import type { SlicedGroup } from '../../../contract/slice-contents.ts'
 import type { ClusterHost } from '../../../local-cluster/cluster-host.ts'
 
-/** The topics and groups that an import would add. Topics have their local names. */
+/** The topics and groups that an import would add. Topics have the names that they would get in the local cluster. */
 export interface ImportContents {
   readonly topics: readonly string[]
   readonly groups: readonly Pick<SlicedGroup, 'name' | 'kind'>[]
@@ -26,17 +27,19 @@ export async function checkImport(
   const hint = 'Give it another name here.'
   const reserved = topics.find(isReservedTopic)
   if (reserved !== undefined) throw badInput(`the topic ${reserved} belongs to the cluster, so a slice cannot bring it`, hint)
-  const twice = topics.find((name, index) => topics.indexOf(name) < index)
-  if (twice !== undefined) throw badInput(`two topics would both be named ${twice}`, hint)
+  const duplicate = topics.find((name, index) => topics.indexOf(name) < index)
+  if (duplicate !== undefined) throw badInput(`two topics would both be named ${duplicate}`, hint)
   const existing = (await listTopics(client)).map(topic => topic.name)
   const taken = topics.find(name => existing.includes(name))
   if (taken !== undefined)
     throw refused(`the local cluster already has a topic ${taken}`, 'Delete it, or give the new one another name.')
+  // On a case-insensitive file system, topics such as `Orders` and `orders` would share their directories.
   const conflict = findCaseConflict(host.shape.dataDirectory, topics, existing)
   if (conflict !== undefined) throw refused(describeCaseConflict('topics', conflict), `Give ${conflict[1]} another name here.`)
   if (groups.length > 0) await checkGroups(client, groups)
 }
 
+/** The import sets each group's offsets, so an existing group of the same name must be of the same kind and have no members. */
 async function checkGroups(client: KafkaClient, groups: ImportContents['groups']): Promise<void> {
   const kinds = new Map(groups.map(group => [group.name, group.kind]))
   for (const { groupId, state, type } of (await listGroups(client)).groups.filter(it => kinds.has(it.groupId))) {
@@ -47,7 +50,7 @@ async function checkGroups(client: KafkaClient, groups: ImportContents['groups']
   }
 }
 
-/** A full disk would take the brokers' log directories offline. */
+/** Throws FailureError unless `bytes` are free. A full disk would take the brokers' log directories offline. */
 export async function checkDiskSpace(dataDirectory: string, bytes: number): Promise<void> {
   const { bavail, bsize } = await statfs(dataDirectory)
   const megabytes = (count: number) => `${Math.ceil(count / 1_048_576).toLocaleString('en')} MB`

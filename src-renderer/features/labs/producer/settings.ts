@@ -1,3 +1,4 @@
+// The presets and slider values of the producer lab, which shows how a producer's settings affect batching and throughput.
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
 
 export type ProducerLabInput = InputOf<'labs.produce'>
@@ -14,6 +15,7 @@ export const slowSettings: ProducerLabInput = {
   inFlightMax: 5,
   isIdempotent: true,
   partitioner: 'byKey',
+  // The lab delays each broker response by this much, to simulate network latency.
   answerDelayMs: 500,
 }
 

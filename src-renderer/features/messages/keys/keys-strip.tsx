@@ -1,3 +1,5 @@
+// The controls and the progress line of the Keys view, which reads a whole topic to list the latest record of each key.
+// The view shows either one point in time, at which a key is present or deleted, or how the keys changed since an earlier point.
 import type { KeysProgress, KeyState } from '../../../../src-main/contract/views/keys.ts'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
@@ -8,21 +10,26 @@ import styles from './keys.module.css'
 import { texts } from './texts.ts'
 import type { KeyList } from './use-key-rows.ts'
 
-const words = texts.progress
-const knownAfterMs = 2_000
+const progressTexts = texts.progress
+/** The remaining time is estimated only after reading for this long. */
+const estimateAfterMs = 2_000
 
 interface KeyStatesProps {
   readonly list: KeyList | null
+  /** Whether the view compares two points in time. */
   readonly isCompared: boolean
   /** Older records were removed, so a key without an earlier value is not necessarily new. */
   readonly mayLackEarlierValues: boolean
+  /** The states whose keys are listed. At least one is always selected. */
   readonly states: readonly KeyState[]
   readonly onStates: (states: readonly KeyState[]) => void
 }
 
 const plainStates: readonly KeyState[] = ['present', 'deleted']
+/** In a comparison, `removed` means deleted since the earlier time, `deleted` means already deleted then, and `present` unchanged. */
 const comparedStates: readonly KeyState[] = ['changed', 'added', 'removed', 'present', 'deleted']
 
+/** Returns the labels of the states in a comparison. An added key is labelled "Written" instead of "New" if it may not be new. */
 export const comparedNames = (mayLackEarlierValues: boolean): Readonly<Record<KeyState, string>> =>
   mayLackEarlierValues ? { ...texts.states.compared, added: texts.states.written } : texts.states.compared
 
@@ -33,11 +40,11 @@ export function KeyStates({ list, isCompared, mayLackEarlierValues, states, onSt
     const next = states.includes(state) ? states.filter(one => one !== state) : [...states, state]
     if (next.length > 0) onStates(next)
   }
-  // Keys that were already deleted at the earlier moment are rare, and their button is the longest.
-  const isSilent = (state: KeyState) => state === 'deleted' && !states.includes(state) && (list?.counts.deleted ?? 0) === 0
+  // To save space, a comparison hides the rarely needed `deleted` button unless it is selected or has keys.
+  const isHidden = (state: KeyState) => state === 'deleted' && !states.includes(state) && (list?.counts.deleted ?? 0) === 0
   return (
     <div className={styles.states} role="group" aria-label={texts.states.name}>
-      {(isCompared ? comparedStates.filter(state => !isSilent(state)) : plainStates).map(state => (
+      {(isCompared ? comparedStates.filter(state => !isHidden(state)) : plainStates).map(state => (
         <Button
           key={state}
           tone="quiet"
@@ -53,15 +60,15 @@ export function KeyStates({ list, isCompared, mayLackEarlierValues, states, onSt
 }
 
 /** Estimates the remaining time. Null until there is enough progress to extrapolate from. */
-function leftText({ offsetsDone, offsetsTotal, tookMs }: KeysProgress): string | null {
-  if (offsetsDone === 0 || tookMs < knownAfterMs) return null
+function formatTimeLeft({ offsetsDone, offsetsTotal, tookMs }: KeysProgress): string | null {
+  if (offsetsDone === 0 || tookMs < estimateAfterMs) return null
   const leftMs = (tookMs * (offsetsTotal - offsetsDone)) / offsetsDone
   return formatDuration(Math.ceil(leftMs / 1_000) * 1_000)
 }
 
 interface ProgressProps {
   readonly progress: KeysProgress
-  /** Whether the table shows the current state. Only then is the time of reading shown. */
+  /** Whether the table shows the topic's current keys, not those at a past time. Only then does the line say when they were read. */
   readonly isNow: boolean
   readonly isSorting: boolean
 }
@@ -73,13 +80,13 @@ export function Progress({ progress, isNow, isSorting }: ProgressProps) {
   if (isDone)
     return (
       <span role="status">
-        {isNow && `${words.asOf(formatTime(asOfMs, zone, 'time').slice(0, 8))} · `}
-        {words.done(records, formatDuration(tookMs))}
-        {isSorting && ` · ${words.sorting}`}
-        {progress.offsetsDeleted > 0 && <span title={words.deletedHint}> · {words.deleted}</span>}
+        {isNow && `${progressTexts.asOf(formatTime(asOfMs, zone, 'time').slice(0, 'hh:mm:ss'.length))} · `}
+        {progressTexts.done(records, formatDuration(tookMs))}
+        {isSorting && ` · ${progressTexts.sorting}`}
+        {progress.offsetsDeleted > 0 && <span title={progressTexts.deletedHint}> · {progressTexts.deleted}</span>}
       </span>
     )
-  return <span role="status">{words.running(records, keys, leftText(progress))}</span>
+  return <span role="status">{progressTexts.running(records, keys, formatTimeLeft(progress))}</span>
 }
 
 /** Replaces the `Read again` button while the topic is being read. */
@@ -87,8 +94,8 @@ export function CancelReading({ progress, onCancel }: { readonly progress: KeysP
   const share = progress.offsetsTotal === 0 ? 1 : progress.offsetsDone / progress.offsetsTotal
   return (
     <>
-      <ProgressBar name={words.name} share={share} className={styles.progress} />
-      <Button onClick={onCancel}>{words.cancel}</Button>
+      <ProgressBar name={progressTexts.name} share={share} className={styles.progress} />
+      <Button onClick={onCancel}>{progressTexts.cancel}</Button>
     </>
   )
 }

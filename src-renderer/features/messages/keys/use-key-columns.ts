@@ -17,17 +17,21 @@ import { buildHighlight } from '../scan/filter-draft.ts'
 
 /** How often to check whether the rows are still from today. */
 const dateCheckIntervalMs = 60_000
+/** The limit for the name under which a column layout is stored. */
 const storageKeyCharsMax = 180
 
 interface KeyColumnsInput {
   readonly connection: string
   readonly topic: string
+  /** The loaded rows, each with the latest record of one key. */
   readonly list: KeyList | null
+  /** The fields of the record values that get their own columns. */
   readonly fields: readonly string[]
   /** Whether the table shows how the keys have changed since an earlier time. */
   readonly isCompared: boolean
-  /** The detected fields have columns, which replace the value column. */
+  /** Whether the columns of the fields replace the column with the whole value. */
   readonly fieldsReplaceValue: boolean
+  /** Older records were removed, so a key without an earlier value is not necessarily new. */
   readonly mayLackEarlierValues: boolean
   /** The text that listed keys must contain. */
   readonly keySearchText: string
@@ -36,6 +40,7 @@ interface KeyColumnsInput {
 
 interface KeyColumns {
   readonly all: readonly Column<KeyRow>[]
+  /** The user's stored layout of these columns, such as their widths. */
   readonly choice: ColumnChoice<KeyRow>
 }
 
@@ -44,7 +49,7 @@ export function useKeyColumns(input: KeyColumnsInput): KeyColumns {
   const { connection, topic, list, fields, isCompared, fieldsReplaceValue, mayLackEarlierValues, keySearchText, filter } = input
   const timeZone = useTimeZone()
   const nowMs = useNow(dateCheckIntervalMs)
-  // As JSON, so that new rows only rebuild the columns if they change the summary.
+  // The summary is turned into JSON so that it compares by value. New rows then rebuild the columns only if the summary has changed.
   const summaryJson = useMemo(() => JSON.stringify(summarizeRows(list, fields, nowMs, timeZone)), [list, fields, nowMs, timeZone])
   const all = useMemo(() => {
     const highlight = filter === null ? null : buildHighlight(filter)

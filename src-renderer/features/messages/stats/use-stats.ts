@@ -12,6 +12,7 @@ export interface StatsRun {
   /** Undefined until the first report for the current field, range and search. */
   readonly stats: FieldStats | undefined
   readonly failure: Failure | undefined
+  /** The filter that selects the records to count. Null if all records count. */
   readonly filter: ScanFilter | null
   readonly isRunning: boolean
   /** The user stopped the scan before its end. */
@@ -20,32 +21,34 @@ export interface StatsRun {
   readonly restart: () => void
 }
 
+/** The number of most frequent values to request. */
 const topCount = 50
 const typingPauseMs = 300
 
 /** Scans the range and search of the message list for the statistics of a field. A null `target` stops the scan. */
 export function useStats({ context, searching, typedFilter }: Messages, target: StatsTarget | null): StatsRun {
-  const [round, setRound] = useState(0)
+  const [restartCount, setRestartCount] = useState(0)
   const isTyping = useDebounced(typedFilter, typingPauseMs) !== typedFilter
+  // `by` is a second field to group by. With `latest`, only the newest record of each key counts.
   const { field = '', by, latest = false } = target ?? {}
-  // The filter from the panel's own bars is left out, so that the other bars stay on screen and can be chosen instead.
+  // The panel shows a bar for each value of the field, and a click on a bar filters the list by that value. The scan ignores that
+  // filter, so that the other bars stay on screen.
   const filter = combineFilters([searching.submittedFilter, typedFilter, ...withoutField(searching.fieldFilters, by ?? field)])
   const partitions = context.partitions && [...context.partitions]
-  // The contract ignores `round`, but a new one reopens the stream.
-  const input = target === null || isTyping ? null : { ...context, partitions, field, by, latest, filter, top: topCount, round }
+  const shouldScan = target !== null && !isTyping
+  // `records.stats` ignores `round`, but any change to the input reopens the stream.
+  const input = shouldScan ? { ...context, partitions, field, by, latest, filter, top: topCount, round: restartCount } : null
+  // A run is identified by its input, so its state is reset whenever the input changes.
   const id = JSON.stringify(input)
   const [run, setRun] = useState<{ id: string; stats?: FieldStats; isStopped?: boolean; hasStarted?: boolean }>({ id })
   if (run.id !== id) setRun({ id })
   const { stats, isStopped = false, hasStarted = false } = run.id === id ? run : {}
   const isOver = isStopped || (stats !== undefined && stats.state !== 'running')
+  const onStats = (item: FieldStats) => setRun({ id, stats: item, hasStarted: true })
+  const onStart = () => setRun({ id, hasStarted: true })
   // A finished stream stays closed. Otherwise it would scan the topic again after each reconnection.
-  const stream = useStream(
-    'records.stats',
-    isOver ? null : input,
-    item => setRun({ id, stats: item, hasStarted: true }),
-    () => setRun({ id, hasStarted: true }),
-    { whileHidden: true },
-  )
+  const stream = useStream('records.stats', isOver ? null : input, onStats, onStart, { whileHidden: true })
+  // Until this run has started, the stream may still report the failure of the previous one.
   const failure = hasStarted && !isOver ? stream.failure : undefined
   return {
     stats,
@@ -54,6 +57,6 @@ export function useStats({ context, searching, typedFilter }: Messages, target: 
     isRunning: !isOver && failure === undefined,
     isStopped,
     stop: () => setRun({ ...run, isStopped: true }),
-    restart: () => setRound(round + 1),
+    restart: () => setRestartCount(restartCount + 1),
   }
 }

@@ -1,6 +1,9 @@
 import type { DirectoryProblem, EntryKind, EntryProblem } from '../../../../src-main/contract/views/directories.ts'
 import { formatBytes, formatCount, plural } from '../../../../src-main/shared/text/numbers.ts'
 
+// Each `Basis` comment lists the sources of the texts below it: rules in docs/rules, KIPs and Kafka's classes.
+
+// The problems of a whole log directory. Each text continues a sentence whose subject is the directory.
 // Basis: DISK-31, DISK-32, DISK-38, KIP-631, KIP-858, MetaPropertiesEnsemble
 const directoryProblems: Readonly<Record<DirectoryProblem, string>> = {
   unreadable: 'cannot be read. Check the permissions of this folder.',
@@ -10,6 +13,7 @@ const directoryProblems: Readonly<Record<DirectoryProblem, string>> = {
     'is in use, or its broker was not stopped cleanly. After a crash, the broker checks the newest segments when it starts.',
 }
 
+// The problems of an entry, which is a file or folder in a log directory.
 // Basis: DISK-13, DISK-30, DISK-38, LogLoader, CheckpointFileWithFailureHandler
 const entryProblems: Readonly<Record<EntryProblem, string>> = {
   unreadable: 'cannot be read. Check its permissions.',
@@ -44,16 +48,17 @@ export const texts = {
   facts: (topics: number, partitions: number, bytes: number) =>
     `${plural(topics, 'topic')} · ${plural(partitions, 'replica')} · ${formatBytes(bytes)}`,
 
+  // The summary of the disk usage.
   // Basis: RET-06, LogManager
   answers: {
     largest: (topic: string, share: number) => `${topic} uses ${percent(share)} of the log directories.`,
     noTopics: 'There are no topics here.',
     room: (freeBytes: number) => `The fullest disk has ${formatBytes(freeBytes)} free.`,
     tight: (usedShare: number, freeBytes: number) => `A disk is ${percent(usedShare)} full, with ${formatBytes(freeBytes)} left.`,
-    removable: (soon: number, stray: number) =>
+    removable: (soonRemovedBytes: number, strayBytes: number) =>
       [
-        ...(soon === 0 ? [] : [`${formatBytes(soon)} will be removed soon`]),
-        ...(stray === 0 ? [] : [`${formatBytes(stray)} in stray replicas`]),
+        ...(soonRemovedBytes === 0 ? [] : [`${formatBytes(soonRemovedBytes)} will be removed soon`]),
+        ...(strayBytes === 0 ? [] : [`${formatBytes(strayBytes)} in stray replicas`]),
       ].join(', '),
     removableHint:
       'Brokers remove replaced files and deleted replicas after file.delete.delay.ms, a minute by default. Stray replicas stay until you delete them.',
@@ -71,6 +76,7 @@ export const texts = {
     chooseHint: 'Click to show only this directory, or all of them again',
   },
 
+  // The treemap of the disk usage.
   map: {
     hint: 'Each area is proportional to its size on disk. Use the arrow keys to move, and click or press Enter to open a partition.',
     removable: 'reclaimable',

@@ -7,34 +7,37 @@ export interface DeletionTime {
   readonly isEstimate: boolean
 }
 
-const secondsCountMs = 600_000
+/** Estimates beyond this time are rounded to minutes, because seconds would suggest false precision. */
+const roundAfterMs = 600_000
 
 /** Forecasts when each segment is deleted, by age or by size, whichever comes first, but never before an older segment. */
 export function forecastDeletionTimes(
   { segments, roll }: Pick<ReplicaForecast, 'segments' | 'roll'>,
   asOfMs: number,
 ): DeletionTime[] {
-  let beforeMs = asOfMs
+  // The deletion time of the previous segment, or now.
+  let earliestMs = asOfMs
   return segments.map(segment => {
+    // `isDeleted` means that the next retention check will delete the segment.
     if (segment.isDeleted) return { atMs: asOfMs, isEstimate: false }
-    const fullMs = tooLargeMs(segment, roll.bytesPerSecond, asOfMs)
-    const { dueMs } = segment
-    if (dueMs === null && fullMs === null) return { atMs: null, isEstimate: false }
-    const isEstimate = fullMs !== null && (dueMs === null || fullMs < dueMs)
-    beforeMs = Math.max(beforeMs, (isEstimate ? fullMs : dueMs) ?? beforeMs)
-    return { atMs: beforeMs, isEstimate }
+    const bySizeMs = estimateDeletionBySizeMs(segment, roll.bytesPerSecond, asOfMs)
+    const { dueMs: byAgeMs } = segment
+    if (byAgeMs === null && bySizeMs === null) return { atMs: null, isEstimate: false }
+    const isEstimate = bySizeMs !== null && (byAgeMs === null || bySizeMs < byAgeMs)
+    earliestMs = Math.max(earliestMs, (isEstimate ? bySizeMs : byAgeMs) ?? earliestMs)
+    return { atMs: earliestMs, isEstimate }
   })
 }
 
 /** Forecasts when the active segment rolls, by age or, at the recent produce rate, by size. Returns null if unknown. */
-export function forecastRollMs({ roll: { dueMs, fullMs } }: Pick<ReplicaForecast, 'roll'>): number | null {
-  if (dueMs === null || fullMs === null) return dueMs ?? fullMs
-  return Math.min(dueMs, fullMs)
+export function forecastRollMs({ roll: { dueMs: byAgeMs, fullMs: bySizeMs } }: Pick<ReplicaForecast, 'roll'>): number | null {
+  if (byAgeMs === null || bySizeMs === null) return byAgeMs ?? bySizeMs
+  return Math.min(byAgeMs, bySizeMs)
 }
 
-function tooLargeMs({ dueBytes }: SegmentForecast, bytesPerSecond: number | null, asOfMs: number): number | null {
+/** Estimates when retention.bytes deletes a segment. That happens after `dueBytes` more have been produced, if there is a limit. */
+function estimateDeletionBySizeMs({ dueBytes }: SegmentForecast, bytesPerSecond: number | null, asOfMs: number): number | null {
   if (dueBytes === null || bytesPerSecond === null || bytesPerSecond <= 0) return null
-  const inMs = (dueBytes * 1_000) / bytesPerSecond
-  // Round longer estimates to minutes, because seconds would suggest false precision.
-  return asOfMs + (inMs < secondsCountMs ? inMs : Math.round(inMs / 60_000) * 60_000)
+  const remainingMs = (dueBytes * 1_000) / bytesPerSecond
+  return asOfMs + (remainingMs < roundAfterMs ? remainingMs : Math.round(remainingMs / 60_000) * 60_000)
 }

@@ -53,6 +53,7 @@ export const texts = {
     editNote: 'Nothing is applied until you have reviewed it.',
   },
 
+  /** The dialog in which pending changes are reviewed and applied. */
   review: {
     title: 'Change configuration',
     back: 'Back',
@@ -69,6 +70,7 @@ export const texts = {
     notYetDetail: (names: string) => `The broker still reports the old value of ${names}`,
   },
 
+  /** Warnings about what a change would do, such as deleting records. A `count` that is a string includes its noun. */
   effects: {
     counting: 'Counting the records that would be deleted…',
     unknown: 'Records may be deleted, but they could not be counted.',

@@ -1,3 +1,4 @@
+// The data of the reassignment dialog: the new replicas that the user edits for each partition, and the progress of the resulting moves.
 import type {
   ReassignmentMove,
   ReassignmentPlan,
@@ -6,14 +7,14 @@ import type {
 } from '../../../../src-main/contract/views/topics.ts'
 import { texts } from '../texts.ts'
 
-const words = texts.reassign
+const reassignTexts = texts.reassign
 
 /** A partition with its current and its new replicas. */
 export interface MoveLine {
   readonly partition: number
   readonly from: readonly number[]
   readonly to: readonly number[]
-  /** The new replicas as text. */
+  /** The new replicas as they appear in the input field. */
   readonly text: string
   readonly error: string | undefined
   readonly isChanged: boolean
@@ -23,40 +24,48 @@ export interface MoveLine {
 
 /** Parses broker ids such as `2, 3 1`, with the preferred leader first. */
 export function parseReplicas(text: string, brokers: readonly number[]): { readonly ids: number[]; readonly error?: string } {
-  const typed = text.split(/[\s,]+/).filter(word => word !== '')
-  const wrong = typed.find(word => !/^\d{1,10}$/.test(word))
-  if (wrong !== undefined) return { ids: [], error: words.notAnId(wrong) }
-  const ids = typed.map(Number)
-  if (ids.length === 0) return { ids, error: words.oneBroker }
+  const tokens = text.split(/[\s,]+/).filter(word => word !== '')
+  const invalid = tokens.find(word => !/^\d{1,10}$/.test(word))
+  if (invalid !== undefined) return { ids: [], error: reassignTexts.notAnId(invalid) }
+  const ids = tokens.map(Number)
+  if (ids.length === 0) return { ids, error: reassignTexts.oneBroker }
   const unknown = ids.find(id => !brokers.includes(id))
-  if (unknown !== undefined) return { ids, error: words.notUp(unknown) }
-  const twice = ids.find((id, at) => ids.indexOf(id) !== at)
-  return twice === undefined ? { ids } : { ids, error: words.twice(twice) }
+  if (unknown !== undefined) return { ids, error: reassignTexts.notUp(unknown) }
+  const duplicate = ids.find((id, at) => ids.indexOf(id) !== at)
+  return duplicate === undefined ? { ids } : { ids, error: reassignTexts.twice(duplicate) }
 }
 
 /** Builds a line per partition. Manual edits take precedence over the plan, and the plan over the current replicas. */
 export function buildMoveLines(
   partitions: readonly PartitionView[],
   plan: ReassignmentPlan | undefined,
-  typed: ReadonlyMap<number, string>,
+  manualEdits: ReadonlyMap<number, string>,
   brokers: readonly number[],
 ): MoveLine[] {
   const planned = new Map(plan?.moves.map(move => [move.partition, move]))
-  return partitions.map(it => {
-    const text = typed.get(it.partition) ?? (planned.get(it.partition)?.to ?? it.replicas).join(', ')
-    const isTyped = typed.has(it.partition)
-    const { ids, error } = isTyped ? parseReplicas(text, brokers) : { ids: idsOf(text), error: undefined }
-    const isChanged = ids.join() !== it.replicas.join()
-    return { partition: it.partition, from: it.replicas, to: ids, text, error, isChanged, bytes: bytesToCopy(it, ids) }
+  return partitions.map(current => {
+    const text = manualEdits.get(current.partition) ?? (planned.get(current.partition)?.to ?? current.replicas).join(', ')
+    const isEdited = manualEdits.has(current.partition)
+    const { ids, error } = isEdited ? parseReplicas(text, brokers) : { ids: splitIds(text), error: undefined }
+    const isChanged = ids.join() !== current.replicas.join()
+    return {
+      partition: current.partition,
+      from: current.replicas,
+      to: ids,
+      text,
+      error,
+      isChanged,
+      bytes: bytesToCopy(current, ids),
+    }
   })
 }
 
-const idsOf = (text: string): number[] => text.split(', ').map(Number)
+const splitIds = (text: string): number[] => text.split(', ').map(Number)
 
-function bytesToCopy(it: PartitionView, to: readonly number[]): number | null {
-  const adding = to.filter(id => !it.replicas.includes(id)).length
-  if (adding === 0) return 0
-  return it.sizeBytes === null ? null : it.sizeBytes * adding
+function bytesToCopy(current: PartitionView, to: readonly number[]): number | null {
+  const addedCount = to.filter(id => !current.replicas.includes(id)).length
+  if (addedCount === 0) return 0
+  return current.sizeBytes === null ? null : current.sizeBytes * addedCount
 }
 
 /** Sums the bytes to copy for all changed partitions, or returns null if a size is unknown. */
@@ -76,6 +85,10 @@ export interface MoveProgress {
   /** Null for moves that were started elsewhere. */
   readonly from: readonly number[] | null
   readonly to: readonly number[]
+  /**
+   * If a move is no longer in progress but the replicas are not the requested ones, it is `not as planned`. It is `reading back`
+   * instead while the loaded data may still be from before the move.
+   */
   readonly phase: 'moving' | 'done' | 'not as planned' | 'reading back'
   readonly doneBytes: number | null
   readonly totalBytes: number | null
@@ -83,6 +96,7 @@ export interface MoveProgress {
 
 export interface MoveState {
   readonly moves: readonly Move[]
+  /** The reassignments that the cluster reports as in progress. */
   readonly ongoing: readonly ReassignmentView[]
   readonly partitions: readonly PartitionView[]
   /** Whether both `ongoing` and `partitions` were loaded after the moves started. */
@@ -92,10 +106,11 @@ export interface MoveState {
 /** Returns the progress of the moves started here, followed by the topic's other moves. */
 export function computeMoveProgress({ moves, ongoing, partitions, isFresh }: MoveState): MoveProgress[] {
   const own = moves.map((move): MoveProgress => {
-    const current = ongoing.find(it => it.partition === move.partition)
-    const now = partitions.find(it => it.partition === move.partition)?.replicas ?? []
-    if (current !== undefined) return { ...move, phase: 'moving', doneBytes: current.doneBytes, totalBytes: current.totalBytes }
-    const isDone = now.join() === move.to.join()
+    const reassignment = ongoing.find(it => it.partition === move.partition)
+    const currentReplicas = partitions.find(it => it.partition === move.partition)?.replicas ?? []
+    if (reassignment !== undefined)
+      return { ...move, phase: 'moving', doneBytes: reassignment.doneBytes, totalBytes: reassignment.totalBytes }
+    const isDone = currentReplicas.join() === move.to.join()
     const phase = isDone ? 'done' : isFresh ? 'not as planned' : 'reading back'
     return { ...move, phase, doneBytes: null, totalBytes: null }
   })

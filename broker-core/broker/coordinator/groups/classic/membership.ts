@@ -1,6 +1,9 @@
+// Handles Heartbeat, LeaveGroup and session timeouts for classic groups. Each `decide…` function collects the group's next state,
+// timers and responses in a draft, and returns them. A `ticket` identifies the waiting request that a response is for.
+// A pending member has been given a member id (MEMBER_ID_REQUIRED), but has not joined with it yet.
 import { unreachable } from '../../../../kafka/base/assert.ts'
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
-import { answer, nothing } from '../../runtime/machine.ts'
+import { answer as replyOnly, nothing as noChange } from '../../runtime/machine.ts'
 import type { HeartbeatCommand, LeaveCommand, LeaveReply, MemberIdentity } from '../commands.ts'
 import type { GroupDecision } from '../common/decision.ts'
 import type { GroupSettings } from '../settings.ts'
@@ -8,20 +11,20 @@ import { type ClassicGroup, memberRefusal } from './classic-group.ts'
 import { ClassicDraft } from './draft.ts'
 import { rebalanceOrCompleteJoin } from './rebalance.ts'
 
-/** Heartbeat: the table in docs/rules/groups.md. */
+/** Handles Heartbeat. The errors follow the table in docs/rules/groups.md. */
 export function decideHeartbeat(group: ClassicGroup | undefined, command: HeartbeatCommand, nowMs: number): GroupDecision {
-  if (command.groupId === '') return answer(command.ticket, 'INVALID_GROUP_ID')
-  if (group === undefined) return answer(command.ticket, 'UNKNOWN_MEMBER_ID')
-  const refusal = memberRefusal(group, command)
-  if (refusal !== undefined) return answer(command.ticket, refusal)
-  if (command.generationId !== group.generationId) return answer(command.ticket, 'ILLEGAL_GENERATION')
+  if (command.groupId === '') return replyOnly(command.ticket, 'INVALID_GROUP_ID')
+  if (group === undefined) return replyOnly(command.ticket, 'UNKNOWN_MEMBER_ID')
+  const memberError = memberRefusal(group, command)
+  if (memberError !== undefined) return replyOnly(command.ticket, memberError)
+  if (command.generationId !== group.generationId) return replyOnly(command.ticket, 'ILLEGAL_GENERATION')
   const draft = new ClassicDraft(group, nowMs)
   touchSession(draft, command.memberId)
-  draft.reply(command.ticket, heartbeatError(group))
+  draft.reply(command.ticket, chooseHeartbeatError(group))
   return draft.decision()
 }
 
-function heartbeatError(group: ClassicGroup): KafkaErrorName {
+function chooseHeartbeatError(group: ClassicGroup): KafkaErrorName {
   switch (group.state) {
     case 'Empty':
     case 'Dead':
@@ -36,78 +39,83 @@ function heartbeatError(group: ClassicGroup): KafkaErrorName {
   }
 }
 
-/** Restarts a member's session after a request from it. In the join phase, waiting members need no session. */
+/** Restarts a member's session timer after a request from it. A new member's session only starts with its first JoinGroup response. */
 export function touchSession(draft: ClassicDraft, memberId: string): void {
   const member = draft.group.members.get(memberId)
   if (member !== undefined && !member.isNew) draft.sessionTimer(memberId, member.sessionTimeoutMs)
 }
 
-/** LeaveGroup: GRP-08, GRP-10. */
+/** Handles LeaveGroup (GRP-08 and GRP-10 in docs/rules). Each listed member gets its own error code. */
 export function decideLeave(
   group: ClassicGroup | undefined,
   command: LeaveCommand,
   nowMs: number,
   settings: GroupSettings,
 ): GroupDecision {
-  if (command.groupId === '') return answer(command.ticket, { error: 'INVALID_GROUP_ID', members: [] })
+  if (command.groupId === '') return replyOnly(command.ticket, { error: 'INVALID_GROUP_ID', members: [] })
   if (group === undefined) {
     const members = command.members.map(member => ({ ...member, error: 'UNKNOWN_MEMBER_ID' as const }))
-    return answer(command.ticket, { error: 'NONE', members })
+    return replyOnly(command.ticket, { error: 'NONE', members })
   }
   const draft = new ClassicDraft(group, nowMs)
   const members: LeaveReply['members'][number][] = []
-  let hasLeft = false
+  let hasAnyLeft = false
   for (const identity of command.members) {
-    const left = leaver(draft.group, identity)
-    if (left.error === 'NONE') {
-      hasLeft = true
-      draft.removePending(left.memberId)
-      draft.cancelSession(left.memberId)
-      draft.removeMember(left.memberId)
+    const leaving = resolveLeavingMember(draft.group, identity)
+    if (leaving.error === 'NONE') {
+      hasAnyLeft = true
+      draft.removePending(leaving.memberId)
+      draft.cancelSession(leaving.memberId)
+      draft.removeMember(leaving.memberId)
     }
-    members.push({ ...identity, error: left.error })
+    members.push({ ...identity, error: leaving.error })
   }
   draft.reply(command.ticket, { error: 'NONE', members })
-  if (hasLeft) membersLeft(draft, settings)
+  if (hasAnyLeft) rebalanceAfterLeave(draft, settings)
   return draft.decision()
 }
 
-function leaver(group: ClassicGroup, identity: MemberIdentity): { memberId: string; error: KafkaErrorName } {
+/** Returns the id of the member that is to leave, with the error `NONE` if it may. */
+function resolveLeavingMember(group: ClassicGroup, identity: MemberIdentity): { memberId: string; error: KafkaErrorName } {
   const { memberId, groupInstanceId } = identity
   if (groupInstanceId === null) {
-    const isThere = group.pendingMembers.has(memberId) || group.members.has(memberId)
-    return { memberId, error: isThere ? 'NONE' : 'UNKNOWN_MEMBER_ID' }
+    const isKnown = group.pendingMembers.has(memberId) || group.members.has(memberId)
+    return { memberId, error: isKnown ? 'NONE' : 'UNKNOWN_MEMBER_ID' }
   }
-  const present = group.staticMembers.get(groupInstanceId)
-  if (present === undefined) return { memberId, error: 'UNKNOWN_MEMBER_ID' }
+  const currentMemberId = group.staticMembers.get(groupInstanceId)
+  if (currentMemberId === undefined) return { memberId, error: 'UNKNOWN_MEMBER_ID' }
   // Administrators remove members by instance id alone.
-  if (memberId === '') return { memberId: present, error: 'NONE' }
+  if (memberId === '') return { memberId: currentMemberId, error: 'NONE' }
   return { memberId, error: memberRefusal(group, identity) ?? 'NONE' }
 }
 
-function membersLeft(draft: ClassicDraft, settings: GroupSettings): void {
+function rebalanceAfterLeave(draft: ClassicDraft, settings: GroupSettings): void {
   if (draft.group.state === 'Empty' || draft.group.state === 'Dead') return
   rebalanceOrCompleteJoin(draft, settings)
 }
 
-/** GRP-02, GRP-08. A member that waits for our response counts as alive, unless it is new and has waited too long. */
+/**
+ * Removes a member whose session has timed out (GRP-02, GRP-08). A member that is waiting for its JoinGroup or SyncGroup response cannot
+ * send heartbeats, so it stays, unless it is new.
+ */
 export function decideSessionExpired(
   group: ClassicGroup | undefined,
   memberId: string,
   nowMs: number,
   settings: GroupSettings,
 ): GroupDecision {
-  if (group === undefined) return nothing
+  if (group === undefined) return noChange
   const draft = new ClassicDraft(group, nowMs)
   const member = group.members.get(memberId)
   if (group.pendingMembers.has(memberId)) {
     draft.removePending(memberId)
   } else {
-    const isWaiting =
-      member !== undefined && !member.isNew && (member.joinTicket !== undefined || member.syncTicket !== undefined)
-    if (member === undefined || isWaiting) return nothing
+    if (member === undefined) return noChange
+    const isWaiting = member.joinTicket !== undefined || member.syncTicket !== undefined
+    if (isWaiting && !member.isNew) return noChange
     draft.removeMember(memberId)
   }
-  if (draft.group.state === 'PreparingRebalance' || member !== undefined) membersLeft(draft, settings)
+  // Removing a pending member starts no rebalance, but may complete one that was waiting for it.
+  if (draft.group.state === 'PreparingRebalance' || member !== undefined) rebalanceAfterLeave(draft, settings)
   return draft.decision()
 }

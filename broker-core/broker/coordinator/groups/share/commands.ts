@@ -1,9 +1,13 @@
+// The commands that the group coordinator's state machine handles for share groups (KIP-932).
+// The delivery state of each partition is stored by the share coordinators, so initializing or deleting it takes three steps:
+// `share-plan` records the intent in the group and returns a plan, the caller sends it to the share coordinators, and `share-done`
+// reports the outcome. A `ticket` identifies the waiting request that gets a command's response.
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
 import type { Ticket } from '../../runtime/machine.ts'
 import type { GroupCaller } from '../common/context.ts'
 import type { GroupHeartbeatReply } from '../common/heartbeat-reply.ts'
 
-/** Null means "unchanged". */
+/** A ShareGroupHeartbeat request. A null field is unchanged since the member's previous heartbeat. */
 export interface ShareHeartbeat {
   readonly caller: GroupCaller
   readonly groupId: string
@@ -25,21 +29,22 @@ export interface NamedPartition {
 }
 
 export interface StartOfPartition extends NamedPartition {
-  /** Without it, the leader of the partition chooses it. */
+  /** If omitted, the partition's leader chooses the start offset. */
   readonly startOffset?: number
 }
 
-/** Why the state of share partitions is to change. */
+/** Why the state of share partitions needs to change. All but `catch-up` are admin requests. */
 export type StatePurpose =
-  /** For the subscriptions of members, and to finish what failed or was interrupted. */
+  /** Initializes newly subscribed partitions, and finishes work that failed or was interrupted. */
   | { readonly kind: 'catch-up' }
   | { readonly kind: 'alter-offsets'; readonly partitions: readonly StartOfPartition[] }
   | { readonly kind: 'delete-offsets'; readonly topicIds: readonly string[] }
   | { readonly kind: 'delete-group' }
 
-/** What the share coordinators are to do. The ledger of the group already says so. */
+/** The work to request from the share coordinators. The group has already recorded it as pending. */
 export interface StatePlan {
   readonly error: 'NONE'
+  /** The group epoch, which fences older writes of the partitions' state. */
   readonly stateEpoch: number
   readonly toInitialize: readonly StartOfPartition[]
   readonly toDelete: readonly NamedPartition[]
@@ -50,6 +55,7 @@ export interface ShareRefusal {
   readonly message?: string
 }
 
+/** The part of a plan that the share coordinators have completed. */
 export interface StateOutcome {
   readonly initialized: readonly NamedPartition[]
   readonly deletedTopicIds: readonly string[]
@@ -61,6 +67,7 @@ export type ShareCommand = { readonly groupId: string } & (
   | { readonly kind: 'share-session-expired'; readonly memberId: string }
   | { readonly kind: 'share-plan'; readonly ticket: Ticket<StatePlan | ShareRefusal>; readonly purpose: StatePurpose }
   | { readonly kind: 'share-done'; readonly ticket: Ticket<KafkaErrorName>; readonly outcome: StateOutcome }
+  /** Sent by a timer, to resume pending work after a failure. */
   | { readonly kind: 'share-retry' }
 )
 

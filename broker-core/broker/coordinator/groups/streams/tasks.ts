@@ -1,9 +1,7 @@
+// Streams groups (KIP-1071) reuse the reconciliation code of consumer groups, which assigns partitions by topic id. So tasks are passed
+// to it with a "task key" in place of the topic id. For example, the active task 0_2 is partition 2 of the key `activeTasks:0`.
 import type { TopicIdPartitions, Owned, TargetAssignment } from '../common/members.ts'
 
-/**
- * Streams groups reconcile their members with `common/reconcile.ts` (CG-05). In place of a topic id, they use a task key:
- * a role and a subtopology. The partition is the task's number.
- */
 export const taskRoles = ['activeTasks', 'standbyTasks', 'warmupTasks'] as const
 export type TaskRole = (typeof taskRoles)[number]
 
@@ -15,16 +13,21 @@ export interface TaskIds {
   readonly partitions: readonly number[]
 }
 
-/** Tasks as messages and records have them. */
+/** Tasks as they appear in requests, responses and log records: one list for each role. */
 export type TaskLists<Ids = TaskIds> = Readonly<Record<TaskRole, readonly Ids[]>>
 
+/** Flattens the lists, and gives each entry its task key as `topicId`. */
 export const keyTasks = <Ids extends TaskIds>(lists: TaskLists<Ids>): (Ids & TopicIdPartitions)[] =>
   taskRoles.flatMap(role => lists[role].map(ids => ({ ...ids, topicId: taskKey(role, ids.subtopologyId) })))
 
+/** The reverse of `keyTasks`: converts an assignment, which maps task keys to partitions, to one list for each role. */
 export function listTasks(tasks: Owned | TargetAssignment): TaskLists {
   const listRole = (role: TaskRole): TaskIds[] =>
     [...tasks]
       .filter(([key]) => key.startsWith(role))
-      .map(([key, numbers]) => ({ subtopologyId: subtopologyInKey(key), partitions: [...numbers.keys()].sort((a, b) => a - b) }))
+      .map(([key, partitions]) => ({
+        subtopologyId: subtopologyInKey(key),
+        partitions: [...partitions.keys()].sort((a, b) => a - b),
+      }))
   return { activeTasks: listRole('activeTasks'), standbyTasks: listRole('standbyTasks'), warmupTasks: listRole('warmupTasks') }
 }

@@ -10,11 +10,11 @@ export async function openedKey(text: string, password: string | null): Promise<
   if (pem === undefined)
     throw new KeyStoreProblem('the private key must be in PEM format, beginning with -----BEGIN PRIVATE KEY-----')
   if (isEncrypted(pem) && !password) throw new KeyStoreProblem('the private key is encrypted: enter its password')
-  const key = readKey(pem, password ?? '') ?? (await readOldKey(pem, password ?? ''))
+  const key = readKey(pem, password ?? '') ?? (await readLegacyKey(pem, password ?? ''))
   return key.export({ type: 'pkcs8', format: 'pem' }).toString()
 }
 
-/** Undefined if this runtime does not support the encryption. */
+/** Reads the key with Node's crypto module. Returns undefined if that does not support the key's encryption. */
 function readKey(pem: string, passphrase: string): KeyObject | undefined {
   try {
     return createPrivateKey({ key: pem, passphrase })
@@ -27,11 +27,11 @@ function readKey(pem: string, passphrase: string): KeyObject | undefined {
 }
 
 /** Reads keys encrypted with RC2, which OpenSSL no longer supports. */
-async function readOldKey(pem: string, password: string): Promise<KeyObject> {
+async function readLegacyKey(pem: string, password: string): Promise<KeyObject> {
   const { default: forge } = await import('node-forge')
-  let opened: ReturnType<typeof forge.pki.decryptPrivateKeyInfo>
+  let decryptedKey: ReturnType<typeof forge.pki.decryptPrivateKeyInfo>
   try {
-    opened = forge.pki.decryptPrivateKeyInfo(forge.pki.encryptedPrivateKeyFromPem(pem), password)
+    decryptedKey = forge.pki.decryptPrivateKeyInfo(forge.pki.encryptedPrivateKeyFromPem(pem), password)
   } catch (error) {
     if (!/unsupported|OID/i.test((error as Error).message)) throw new KeyStoreProblem('wrong password for the private key')
     throw new KeyStoreProblem(
@@ -39,6 +39,7 @@ async function readOldKey(pem: string, password: string): Promise<KeyObject> {
       'Decrypt it with: openssl pkey -in KEY -out PLAIN-KEY',
     )
   }
-  if (!opened) throw new KeyStoreProblem('wrong password for the private key')
-  return createPrivateKey({ key: Buffer.from(forge.asn1.toDer(opened).getBytes(), 'binary'), format: 'der', type: 'pkcs8' })
+  // With a wrong password, node-forge may return null instead of throwing.
+  if (!decryptedKey) throw new KeyStoreProblem('wrong password for the private key')
+  return createPrivateKey({ key: Buffer.from(forge.asn1.toDer(decryptedKey).getBytes(), 'binary'), format: 'der', type: 'pkcs8' })
 }
