@@ -14,7 +14,10 @@ interface KnownCluster {
   readonly coordinators: CoordinatorCache
 }
 
-/** Finds the address of a destination, with fresh metadata if necessary. Makes one attempt: the sender decides about retries. */
+/**
+ * Resolves the destination of a request, such as "the leader of orders-0", to a broker's address, and refreshes the metadata if
+ * necessary. Makes only one attempt: the sender decides about retries.
+ */
 export class Router {
   readonly #settings: Pick<ClientSettings, 'metadataMaxAgeMs'>
   readonly #random: Pick<Random, 'fraction'>
@@ -49,6 +52,7 @@ export class Router {
 
   /** Chooses a random one of the least loaded brokers, so that a slow one gets no backlog. Avoids those that have failed recently. */
   async #chooseAnyBroker(): Promise<Endpoint> {
+    // With an empty list of topics, only the brokers and the controller are refreshed.
     if (this.#metadata.brokersAreStale()) await this.#metadata.refresh([])
     const brokers = [...this.#metadata.cluster().brokers.values()]
     const healthyBrokers = brokers.filter(node => !this.#pool.failedRecently(node))

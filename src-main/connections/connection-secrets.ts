@@ -1,3 +1,5 @@
+// Reads and writes the passwords, tokens and private keys of a saved connection, which are kept in the secret store, apart from its
+// other settings. Also combines both into the TLS and SASL options of the Kafka client.
 import { z } from 'zod'
 import { KafkaClientError } from '../../broker-core/client/client-error.ts'
 import {
@@ -41,7 +43,8 @@ export type SecretsPatch = { readonly [K in keyof ConnectionSecrets]?: string | 
 
 export const noSecrets: ConnectionSecrets = storedSecrets.parse({})
 
-/** Older releases drop unknown secrets when they save a connection, so Kafka Connect, the tunnel and OAuth have separate entries. */
+// A connection has up to four entries in the store: one each for Kafka Connect, the tunnel and OAuth, and one for all other secrets.
+// They are separate because older releases drop the secrets that they don't know when they save the main entry.
 const connectEntry = (connection: string): string => `${connection}/connect`
 const isForConnect = ([name]: readonly [string, unknown]): boolean => name.startsWith('connect')
 const tunnelEntry = (connection: string): string => `${connection}/route`
@@ -60,7 +63,10 @@ export function readSecrets(store: SecretStore, connection: string): ConnectionS
   return parsed.success ? parsed.data : noSecrets
 }
 
-/** Decrypts the private key, because the secret store encrypts it anyway. Throws BAD_INPUT for a wrong password. */
+/**
+ * Replaces a password-protected private key with the plain key, and drops its password. That is safe because the secret store has its
+ * own encryption. Throws BAD_INPUT for a wrong password.
+ */
 export async function withDecryptedKey<S extends SecretsPatch & { readonly keyPassword?: string | null | undefined }>(
   secrets: S | null | undefined,
 ): Promise<SecretsPatch | null | undefined> {
@@ -70,14 +76,15 @@ export async function withDecryptedKey<S extends SecretsPatch & { readonly keyPa
   return { ...others, keyPem: await decryptPemKey(others.keyPem, keyPassword ?? null) }
 }
 
-/** Changes only the named secrets. Null deletes one. */
+/** Changes only the secrets that the patch names. A null value deletes that secret, and a null patch deletes all. */
 export function mergeSecrets(before: ConnectionSecrets, patch: SecretsPatch | null | undefined): ConnectionSecrets {
   if (patch === null) return noSecrets
-  const named = Object.entries(patch ?? {}).filter(([, value]) => value !== undefined)
-  return { ...before, ...(Object.fromEntries(named) as Partial<ConnectionSecrets>) }
+  const changedSecrets = Object.entries(patch ?? {}).filter(([, value]) => value !== undefined)
+  return { ...before, ...(Object.fromEntries(changedSecrets) as Partial<ConnectionSecrets>) }
 }
 
 export function writeSecrets(store: SecretStore, connection: string, secrets: ConnectionSecrets): void {
+  // Writing undefined deletes an entry that has no secrets left.
   const write = (entry: string, part: readonly (readonly [string, string | null])[]) =>
     store.write(entry, part.every(([, value]) => value === null) ? undefined : JSON.stringify(Object.fromEntries(part)))
   const all = Object.entries(secrets)
@@ -90,11 +97,13 @@ export function writeSecrets(store: SecretStore, connection: string, secrets: Co
   write(oauthEntry(connection), all.filter(isForOauth))
 }
 
+/** Lists the names of the stored tunnel secrets. The UI contract calls the tunnel `route`. */
 function tunnelSecretsView(secrets: ConnectionSecrets): Pick<ConnectionView['secretsKept'], 'route'> {
   const route = tunnelSecretNames.filter(name => secrets[name] !== null)
   return route.length === 0 ? {} : { route }
 }
 
+/** Tells the UI which secrets are stored and where, without revealing their values. */
 export const storedSecretsView = (store: SecretStore, secrets: ConnectionSecrets): ConnectionView['secretsKept'] => ({
   password: secrets.password !== null,
   key: secrets.keyPem !== null,
@@ -136,7 +145,7 @@ function tlsOptions(security: ConnectionSecurity, secrets: ConnectionSecrets): N
   }
 }
 
-const notSet = { tokenUrl: null, scope: null, extensions: {}, caPem: null, command: null } as const
+const defaultOauthSettings = { tokenUrl: null, scope: null, extensions: {}, caPem: null, command: null } as const
 
 function toSaslSettings(security: ConnectionSecurity, secrets: ConnectionSecrets): SaslSettings {
   const { username, aws } = security
@@ -148,14 +157,15 @@ function toSaslSettings(security: ConnectionSecurity, secrets: ConnectionSecrets
     const settings = aws ?? { credentials: 'profile', profile: null, region: null }
     if (settings.credentials !== 'keys')
       return { ...settings, mechanism, accessKeyId: null, secretAccessKey: null, sessionToken: null }
-    if (username === null || password === null) throw missing('an access key and its secret')
+    if (username === null || password === null) throw createMissingCredentialsError('an access key and its secret')
     return { ...settings, mechanism, accessKeyId: username, secretAccessKey: password, sessionToken: secrets.sessionToken }
   }
-  if (username === null || password === null) throw missing('a user and a password')
+  if (username === null || password === null) throw createMissingCredentialsError('a user and a password')
   return { mechanism, username, password }
 }
 
-const secretOfMethod: Readonly<Partial<Record<OauthMethod, string>>> = {
+/** What `oauthSecret` holds for each method that needs it, worded for an error message. */
+const requiredSecretByMethod: Readonly<Partial<Record<OauthMethod, string>>> = {
   'client-assertion': 'a private key or an assertion',
   'jwt-bearer': 'a private key or an assertion',
   'refresh-token': 'a refresh token',
@@ -164,24 +174,31 @@ const secretOfMethod: Readonly<Partial<Record<OauthMethod, string>>> = {
 }
 
 function toOauthCredentials({ protocol, username, oauth }: ConnectionSecurity, secrets: ConnectionSecrets): OauthCredentials {
-  const settings: OauthSettings = oauth ?? notSet
+  const settings: OauthSettings = oauth ?? defaultOauthSettings
   const { method, tokenUrl, file } = settings
   const { password, oauthSecret } = secrets
-  if (method === undefined && tokenUrl?.startsWith('http') && (username === null || password === null))
-    throw missing('a client id and a client secret for the token endpoint')
-  if ((method === 'az' || method === 'gcloud' || method === 'managed-identity') && protocol !== 'sasl-tls')
+  const usesClientCredentials = method === undefined && tokenUrl?.startsWith('http')
+  if (usesClientCredentials && (username === null || password === null))
+    throw createMissingCredentialsError('a client id and a client secret for the token endpoint')
+  const usesCloudAccount = method === 'az' || method === 'gcloud' || method === 'managed-identity'
+  if (usesCloudAccount && protocol !== 'sasl-tls')
     throw new KafkaClientError(
       'SASL_AUTHENTICATION_FAILED',
       {},
       'the token of a cloud account is only sent over TLS: use SASL_SSL',
     )
-  const required = method === undefined ? undefined : secretOfMethod[method]
-  if (required !== undefined && file === undefined && oauthSecret === null)
-    throw new KafkaClientError('SASL_AUTHENTICATION_FAILED', {}, `the connection needs ${required}: enter it in its settings`)
+  const requiredSecret = method === undefined ? undefined : requiredSecretByMethod[method]
+  // The secret may also come from a file.
+  if (requiredSecret !== undefined && file === undefined && oauthSecret === null)
+    throw new KafkaClientError(
+      'SASL_AUTHENTICATION_FAILED',
+      {},
+      `the connection needs ${requiredSecret}: enter it in its settings`,
+    )
   // A public client has no secret, even if one is still stored for the connection.
   const clientSecret = username === null ? null : password
-  return { ...settings, mechanism: 'OAUTHBEARER', clientId: username, clientSecret, ...(required ? { oauthSecret } : {}) }
+  return { ...settings, mechanism: 'OAUTHBEARER', clientId: username, clientSecret, ...(requiredSecret ? { oauthSecret } : {}) }
 }
 
-const missing = (what: string): KafkaClientError =>
+const createMissingCredentialsError = (what: string): KafkaClientError =>
   new KafkaClientError('SASL_AUTHENTICATION_FAILED', {}, `the connection needs ${what}: enter them in its settings`)

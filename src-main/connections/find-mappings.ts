@@ -1,3 +1,5 @@
+// Helps when a bootstrap address works but the addresses that the brokers advertise do not, as often with Docker. It looks for those
+// brokers elsewhere, and suggests address mappings of the form `ADVERTISED=ACTUAL`, such as `kafka:9092=localhost:29092`.
 import { clusterIdOf } from '../../broker-core/client/connections/cluster-id.ts'
 import { endpointText } from '../../broker-core/kafka/env/address-mapping.ts'
 import type { Env } from '../../broker-core/kafka/env/env.ts'
@@ -27,34 +29,56 @@ export interface MappingSearch {
 const timeoutMs = 3_000
 /** Further brokers and bootstrap addresses are not probed. */
 const brokersMax = 20
-const typedMax = 10
+const bootstrapAddressesMax = 10
 /** The first version of ApiVersions that checks the cluster id and node id (KIP-1242). */
 const idCheckMinVersion = 5
-const brokerResource = 4
+const brokerResourceType = 4
 
 /**
  * Probes for each broker on the bootstrap hosts, at both the bootstrap port and the advertised one. Returns a mapping for each broker
  * that confirms its cluster id and node id there.
  */
 export async function findMappings(brokers: readonly Broker[], search: MappingSearch): Promise<readonly string[]> {
-  const typed = search.typed.slice(0, typedMax).map(search.reachable)
-  const mappingsOf = async (broker: Broker) => {
-    const others = [...new Set(typed.map(it => it.host))].map(host => ({ host, port: broker.port }))
-    const candidates = [...typed, ...others.filter(it => !typed.some(known => isSameEndpoint(known, it)))]
-    const answers = await Promise.all(candidates.map((it, index) => isBrokerAt(it, broker, index < typed.length, search)))
-    const found = candidates[answers.indexOf(true)]
+  const bootstrapAddresses = search.typed.slice(0, bootstrapAddressesMax).map(search.reachable)
+  const findMapping = async (broker: Broker) => {
+    const atAdvertisedPort = [...new Set(bootstrapAddresses.map(it => it.host))].map(host => ({ host, port: broker.port }))
+    const candidates = [
+      ...bootstrapAddresses,
+      ...atAdvertisedPort.filter(it => !bootstrapAddresses.some(known => isSameEndpoint(known, it))),
+    ]
+    const probeResults = await Promise.all(
+      candidates.map((candidate, index) => {
+        const isBootstrapAddress = index < bootstrapAddresses.length
+        return isBrokerAt(candidate, broker, isBootstrapAddress, search)
+      }),
+    )
+    const found = candidates[probeResults.indexOf(true)]
     return found === undefined ? [] : [`${endpointText(broker)}=${endpointText(found)}`]
   }
-  // A bootstrap address that is also advertised for another broker would move with its mapping.
-  const movable = brokers.filter(broker => !search.typed.some(it => isSameEndpoint(it, broker)))
-  return (await Promise.all(movable.slice(0, brokersMax).map(mappingsOf))).flat()
+  // Skip a broker whose advertised address is also a bootstrap address, because its mapping would redirect the bootstrap address too.
+  const mappableBrokers = brokers.filter(broker => !search.typed.some(it => isSameEndpoint(it, broker)))
+  return (await Promise.all(mappableBrokers.slice(0, brokersMax).map(findMapping))).flat()
 }
 
-/** Sends credentials only to an address that the user entered. Any other address has to identify itself without authentication. */
-async function isBrokerAt(candidate: Endpoint, broker: Broker, isTyped: boolean, search: MappingSearch): Promise<boolean> {
+/**
+ * Whether `broker` is reachable at `candidate`. SASL credentials are sent only to a bootstrap address, which the user entered. Any
+ * other address has to identify itself without authentication.
+ */
+async function isBrokerAt(
+  candidate: Endpoint,
+  broker: Broker,
+  isBootstrapAddress: boolean,
+  search: MappingSearch,
+): Promise<boolean> {
   const { tls, sasl } = securityOptions(search.security)
-  const options = { clientId: 'brokerbench', requestTimeoutMs: timeoutMs, ...(tls && { tls }), ...(isTyped && sasl && { sasl }) }
+  const options = {
+    clientId: 'brokerbench',
+    requestTimeoutMs: timeoutMs,
+    ...(tls && { tls }),
+    ...(isBootstrapAddress && sasl && { sasl }),
+  }
   const { env } = search
+  // Connect as if to the broker's advertised address, which TLS checks the certificate against, but dial the candidate.
   const network: Network = {
     ...env.network,
     connect: (advertised, given) => env.network.connect(candidate, { ...given, advertised }),
@@ -65,7 +89,8 @@ async function isBrokerAt(candidate: Endpoint, broker: Broker, isTyped: boolean,
     if ((connection.negotiatedVersion(apiVersions) ?? 0) >= idCheckMinVersion)
       return await confirmsIds(connection, broker, search)
     if ((await clusterIdOf(connection)) !== search.clusterId) return false
-    return (isTyped && search.brokerCount === 1) || (await hasNodeId(connection, broker))
+    // If the cluster has only one broker, a bootstrap address can only lead to that one.
+    return (isBootstrapAddress && search.brokerCount === 1) || (await hasNodeId(connection, broker))
   } catch {
     return false
   } finally {
@@ -83,7 +108,9 @@ async function confirmsIds(connection: OutboundConnection, { nodeId }: Broker, {
 async function hasNodeId(connection: OutboundConnection, { nodeId }: Broker): Promise<boolean> {
   const version = connection.negotiatedVersion(describeConfigs)
   if (version === undefined) return false
-  const resources = [{ resourceType: brokerResource, resourceName: String(nodeId), configurationKeys: ['broker.id', 'node.id'] }]
+  const resources = [
+    { resourceType: brokerResourceType, resourceName: String(nodeId), configurationKeys: ['broker.id', 'node.id'] },
+  ]
   const [result] = (await connection.call(describeConfigs, version, { ...describeConfigs.request.zero, resources })).results
   return result?.errorCode === errorCode('NONE') && result.configs.some(({ value }) => value === String(nodeId))
 }

@@ -1,3 +1,5 @@
+// The entry point of `brokerbench format`, which does what `kafka-storage format` does. It prints `formatted node.id=N cluster.id=C`
+// when the directories are ready for the first start.
 import { scramArgument } from '../../broker-core/broker/security/scram-argument.ts'
 import { uuidFromRandom } from '../../broker-core/kafka/base/bytes/uuid.ts'
 import { ConfigError, type BrokerConfig } from '../../broker-core/broker/config/broker-config.ts'
@@ -8,10 +10,6 @@ import { readBrokerConfig } from '../cli/own/broker-process.ts'
 import { UsageFailure } from '../cli/shell/failure.ts'
 import { parseFormatOptions } from '../cli/own/program-options.ts'
 
-/**
- * `brokerbench format`: does what `kafka-storage format` does. Prints `formatted node.id=N cluster.id=C` when the directories are
- * ready for the first start.
- */
 try {
   const options = parseFormatOptions(process.argv.slice(2))
   const config = readBrokerConfig(options, printError)
@@ -20,15 +18,16 @@ try {
   if (clusterId === undefined)
     throw new UsageFailure('format needs a cluster id: pass --cluster-id ID, or set cluster.id in the properties')
   const listenerName = config.controllerListener?.name ?? 'CONTROLLER'
-  const list = options.isStandalone
-    ? standalone(config, uuidFromRandom(env.random.bytes(16)))
+  const controllersText = options.isStandalone
+    ? formatStandaloneController(config, uuidFromRandom(env.random.bytes(16)))
     : (options.initialControllers ?? '')
   formatDirectories(
     config,
     {
       clusterId,
-      initialControllers: list === '' ? [] : parseInitialControllers(list, listenerName),
+      initialControllers: controllersText === '' ? [] : parseInitialControllers(controllersText, listenerName),
       features: options.features,
+      // Each `--add-scram` argument becomes a metadata record that creates the user.
       records: options.scramUsers.map(user => scramArgument(user, env)),
     },
     env,
@@ -40,7 +39,7 @@ try {
 }
 
 /** The `--initial-controllers` value for a quorum with a single voter. */
-function standalone({ controllerListener, nodeId }: BrokerConfig, directoryId: string): string {
+function formatStandaloneController({ controllerListener, nodeId }: BrokerConfig, directoryId: string): string {
   if (controllerListener === undefined)
     throw new ConfigError('--standalone needs a controller: process.roles must include controller')
   return `${nodeId}@${controllerListener.host}:${controllerListener.port}:${directoryId}`

@@ -50,6 +50,7 @@ export interface ClusterSampler {
   readonly startedAtMs: number
   /** The traffic limit for all repeated requests to a large cluster. */
   readonly budget: PollingBudget
+  /** The groups and topics that the UI is currently showing. `show` adds to them. */
   readonly onScreen: OnScreen
   /** How often the cluster-wide totals, such as the lag of all groups, are recomputed. 0 if each poll does that. */
   surveyIntervalMs(): number
@@ -58,11 +59,13 @@ export interface ClusterSampler {
 
   /** Null until DescribeGroups has returned the group's members. */
   memberCount(group: string): number | null
-  /** A group's last description with its members, the time of that description, and a way to request a new one. */
+  /** Returns a group's last description, with its members. */
   readonly description: RebalanceTracker['description']
+  /** Returns the time of that description. */
   readonly describedMs: RebalanceTracker['describedMs']
+  /** Raises a group's priority for the next DescribeGroups requests. */
   readonly describeSoon: RebalanceTracker['describeSoon']
-  /** Brings the group's next turn forward. */
+  /** Makes a group be sampled before its turn, because the diagnosis of its problems is waiting for a new sample. */
   sampleSoon(group: string): void
   readonly recentRebalances: RebalanceTracker['recent']
 
@@ -71,7 +74,10 @@ export interface ClusterSampler {
   end(topic: string, partition: number): number | undefined
   /** The end offset from the topic's last sample. Undefined if that sample lacks it, or if the last poll has failed. */
   currentEnd(topic: string, partition: number): number | undefined
-  /** Reads log start offsets within the budget, and makes them available through `topic()`. Polls read only those that a lag depends on. */
+  /**
+   * Reads log start offsets within the budget, and makes them available through `topic()`. A normal poll reads only the start offsets
+   * that it needs to compute a lag.
+   */
   readStarts(partitions: readonly TopicPartition[]): Promise<void>
   topicRate(topic: string): number | null
   /** The rates of the last five minutes, for these topics or for all. */
@@ -167,7 +173,7 @@ export function startSampler(options: SamplerOptions): ClusterSampler {
     nextRound,
     untilRead: withinMs => waitForFirstRead({ now, nextRound, stopped: abort.signal }, clock, withinMs),
     sampleNow() {
-      // The user is waiting, so the next poll may send ListGroups even if earlier ones have overdrawn the budget.
+      // The user is waiting, so let the next poll send ListGroups even if earlier listings have exceeded the budget.
       budget.forgive('listing')
       loop.wakeUp.abort()
     },

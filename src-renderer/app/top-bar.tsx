@@ -1,5 +1,5 @@
 import type { CSSProperties } from 'react'
-import { ChevronDown, FlaskConical, Menu as Lines, Moon, Search, Settings, Sun, X } from 'lucide-react'
+import { ChevronDown, FlaskConical, Menu as MenuIcon, Moon, Search, Settings, Sun, X } from 'lucide-react'
 import type { ConnectionView } from '../../src-main/contract/views/app.ts'
 import { setPreferences } from '../preferences/preferences.ts'
 import { useTheme } from '../preferences/use-appearance.ts'
@@ -18,7 +18,9 @@ import { pageOf } from '../navigation/pages.ts'
 import { pageTitle } from '../navigation/route.ts'
 
 const words = texts.tools
+const middleMouseButton = 1
 
+/** The bar at the top of the window: the cluster menu, the open tabs and the global buttons. */
 export function TopBar() {
   const theme = useTheme()
   const isNarrow = useIsNarrow()
@@ -27,7 +29,7 @@ export function TopBar() {
       <div className={styles.cluster}>
         {isNarrow && (
           <IconButton label={words.tree} onClick={() => setTreeOpen(true)}>
-            <Lines aria-hidden />
+            <MenuIcon aria-hidden />
           </IconButton>
         )}
         <ClusterSwitch isShort={isNarrow} />
@@ -61,7 +63,7 @@ function ClusterSwitch({ isShort }: { readonly isShort: boolean }) {
   const connections = useConnections(state => state.connections)
   const id = useCurrentConnection()
   const connection = useConnection(id ?? '')
-  const { tone, text } = useClusterState(id)
+  const { tone, text: stateText } = useClusterState(id)
   const entries: MenuEntry[] = [
     ...connections.map(one => ({
       label: one.name,
@@ -73,11 +75,11 @@ function ClusterSwitch({ isShort }: { readonly isShort: boolean }) {
   ]
   return (
     <Menu entries={entries}>
-      <button type="button" className={styles.clusterButton} title={`${connection?.name ?? ''} ${text}`.trim()}>
+      <button type="button" className={styles.clusterButton} title={`${connection?.name ?? ''} ${stateText}`.trim()}>
         <span className="visually-hidden">{texts.connection.label}</span>
         <span className={styles.dot} style={{ '--dot': `var(--${tone})` } as CSSProperties} aria-hidden />
         <span className="cut">{connection?.name ?? texts.connection.none}</span>
-        {!isShort && text !== '' && <span className={`${styles.clusterNote} muted cut`}>{text}</span>}
+        {!isShort && stateText !== '' && <span className={`${styles.clusterNote} muted cut`}>{stateText}</span>}
         <span className="grow" />
         <ChevronDown size={14} aria-hidden className="faint" />
       </button>
@@ -89,27 +91,37 @@ function ClusterSwitch({ isShort }: { readonly isShort: boolean }) {
 function OpenTabs() {
   const { tabs, activeId } = useTabs()
   const connections = useConnections(state => state.connections)
-  const current = useCurrentConnection()
-  const [bar, barPx] = useWidth()
-  const clusterOf = ({ route }: Tab) => connections.find(({ id }) => 'connection' in route && id === route.connection)
-  const otherClusterOf = (tab: Tab) => (clusterOf(tab)?.id === current ? undefined : clusterOf(tab))
-  const textOf = (tab: Tab) => [pageTitle(tab.route), otherClusterOf(tab)?.name].filter(Boolean).join(' · ')
-  const shown = tabsThatFit(tabs, activeId, barPx, textOf)
-  const rest = tabs
-    .filter(tab => !shown.includes(tab))
-    .map(tab => ({ label: pageTitle(tab.route), hint: otherClusterOf(tab)?.name ?? '', run: () => activateTab(tab.id) }))
+  const currentConnectionId = useCurrentConnection()
+  const [barRef, barWidthPx] = useWidth()
+  const findConnection = ({ route }: Tab) => connections.find(({ id }) => 'connection' in route && id === route.connection)
+  // A tab names its connection only if that is not the current one.
+  const findOtherConnection = (tab: Tab) => (findConnection(tab)?.id === currentConnectionId ? undefined : findConnection(tab))
+  const formatTabText = (tab: Tab) => [pageTitle(tab.route), findOtherConnection(tab)?.name].filter(Boolean).join(' · ')
+  const visibleTabs = tabsThatFit(tabs, activeId, barWidthPx, formatTabText)
+  const overflowEntries = tabs
+    .filter(tab => !visibleTabs.includes(tab))
+    .map(tab => ({ label: pageTitle(tab.route), hint: findOtherConnection(tab)?.name ?? '', run: () => activateTab(tab.id) }))
   const closeOthers = () => useTabs.setState({ tabs: tabs.filter(tab => tab.id === activeId) })
   return (
-    <div ref={bar} className={styles.tabs}>
+    <div ref={barRef} className={styles.tabs}>
       <nav className={styles.tabList} aria-label={texts.tabs.open}>
-        {shown.map(tab => (
-          <OneTab key={tab.id} tab={tab} text={textOf(tab)} isActive={tab.id === activeId} cluster={otherClusterOf(tab)} />
+        {visibleTabs.map(tab => (
+          <OneTab
+            key={tab.id}
+            tab={tab}
+            text={formatTabText(tab)}
+            isActive={tab.id === activeId}
+            cluster={findOtherConnection(tab)}
+          />
         ))}
       </nav>
-      {rest.length > 0 && (
-        <Menu entries={[...rest, { kind: 'separator' }, { label: texts.tabs.closeOthers, run: closeOthers }]} align="end">
+      {overflowEntries.length > 0 && (
+        <Menu
+          entries={[...overflowEntries, { kind: 'separator' }, { label: texts.tabs.closeOthers, run: closeOthers }]}
+          align="end"
+        >
           <Button tone="quiet">
-            {texts.tabs.more(rest.length)}
+            {texts.tabs.more(overflowEntries.length)}
             <ChevronDown aria-hidden />
           </Button>
         </Menu>
@@ -126,6 +138,7 @@ interface OneTabProps {
   readonly cluster: ConnectionView | undefined
 }
 
+/** A preview tab is replaced by the next preview, unless the user double-clicks it to keep it. */
 function OneTab({ tab, text, isActive, cluster }: OneTabProps) {
   const title = pageTitle(tab.route)
   const Icon = pageOf(tab.route.kind).icon
@@ -135,7 +148,7 @@ function OneTab({ tab, text, isActive, cluster }: OneTabProps) {
       data-active={isActive}
       data-preview={tab.isPreview === true}
       title={text}
-      onAuxClick={event => event.button === 1 && closeTab(tab.id)}
+      onAuxClick={event => event.button === middleMouseButton && closeTab(tab.id)}
     >
       <button
         type="button"

@@ -1,7 +1,7 @@
 import { formatCount } from '../../src-main/shared/text/numbers.ts'
 
-/** `Topics` becomes `topics`, and `ACLs` stays. */
-const inSentence = (name: string): string => (/^[A-Z]{2}/.test(name) ? name : name.toLowerCase())
+/** Lowercases a name for use within a sentence, unless it starts with an acronym: `Topics` becomes `topics`, and `ACLs` stays. */
+const lowercaseUnlessAcronym = (name: string): string => (/^[A-Z]{2}/.test(name) ? name : name.toLowerCase())
 
 /** Texts that are the same on every screen. */
 export const texts = {
@@ -33,8 +33,8 @@ export const texts = {
   },
 
   table: {
-    filter: (name: string) => `Filter ${inSentence(name)}`,
-    filterPlaceholder: (name: string) => `Filter ${inSentence(name)}…`,
+    filter: (name: string) => `Filter ${lowercaseUnlessAcronym(name)}`,
+    filterPlaceholder: (name: string) => `Filter ${lowercaseUnlessAcronym(name)}…`,
     of: (shown: string, all: string) => `${shown} of ${all}`,
     noMatch: (noun: string, text: string) => `No ${noun} matches “${text}”.`,
     columns: 'Columns',

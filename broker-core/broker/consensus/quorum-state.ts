@@ -3,22 +3,23 @@ import type { ElectionState, OffsetAndEpoch } from './ports.ts'
 import type { ReplicaKey } from './voter-set.ts'
 
 /**
- * What one node of the quorum knows about the leader of its epoch (KIP-595, with the pre-vote of KIP-996). These are values only,
- * without time, log or network; node.ts carries the moves out.
+ * The Raft role of one node in the metadata quorum (KIP-595, with the pre-vote of KIP-996). This file has only the values and the rules
+ * for the transitions between them, which it calls moves. Timers, the log and the network are handled elsewhere.
  *
- * Invariants: an epoch never goes back; in one epoch a node votes for at most one candidate; a leader of epoch e never follows in
- * e.
+ * Invariants: the epoch never decreases, a node votes for at most one candidate per epoch, and the leader of an epoch never becomes
+ * a follower in that same epoch.
  */
 export type Role = Unattached | Prospective | Candidate | Leader | Follower | Resigned
 
+/** The node knows no leader for its epoch. */
 interface Unattached {
   readonly kind: 'unattached'
   readonly epoch: number
-  /** The vote of this node in this epoch, also while it knows no leader. */
+  /** The candidate that this node has voted for in this epoch, if any. */
   readonly voted: ReplicaKey | undefined
 }
 
-/** Finds out whether an election could be won before it disturbs the others with a new epoch. */
+/** The node is collecting pre-votes, to find out whether it could win an election before it disturbs the others with a new epoch. */
 interface Prospective {
   readonly kind: 'prospective'
   readonly epoch: number
@@ -35,6 +36,7 @@ interface Candidate {
 export interface Leader {
   readonly kind: 'leader'
   readonly epoch: number
+  /** The voters that granted this leader their vote. */
   readonly granting: readonly ReplicaKey[]
 }
 
@@ -45,7 +47,10 @@ interface Follower {
   readonly voted: ReplicaKey | undefined
 }
 
-/** It led this epoch and gave up: a clean stop, a lost majority, or a restart. It does not vote in this epoch. */
+/**
+ * The node was the leader of this epoch, and stepped down after a clean stop, a lost majority or a restart. It no longer votes in this
+ * epoch.
+ */
 interface Resigned {
   readonly kind: 'resigned'
   readonly epoch: number
@@ -53,10 +58,7 @@ interface Resigned {
 
 type RoleKind = Role['kind']
 
-/**
- * The legal moves. Within one epoch a node only moves towards knowing its leader. Every role may become `unattached` in a higher
- * epoch.
- */
+/** The roles that each role may move to. `move` checks the further rules about epochs. */
 export const moves: { readonly [From in RoleKind]: readonly RoleKind[] } = {
   unattached: ['unattached', 'prospective', 'follower'],
   prospective: ['unattached', 'candidate', 'follower'],
@@ -76,17 +78,17 @@ export function move(from: Role, to: Role, self: ReplicaKey): Role {
       from.kind !== 'resigned' || to.kind === 'prospective' || to.kind === 'unattached',
       `quorum: resigned leader of epoch ${to.epoch} became ${to.kind} in it`,
     )
-    const voted = votedOf(from, self)
-    const kept = votedOf(to, self)
+    const voteBefore = votedOf(from, self)
+    const voteAfter = votedOf(to, self)
     assert(
-      voted === undefined || (kept !== undefined && isVoteFor(voted, kept)),
+      voteBefore === undefined || (voteAfter !== undefined && isVoteFor(voteBefore, voteAfter)),
       `quorum: vote of epoch ${to.epoch} changed or forgotten`,
     )
-    const leader = leaderIdOf(from, self.id)
-    const next = leaderIdOf(to, self.id)
+    const leaderBefore = leaderIdOf(from, self.id)
+    const leaderAfter = leaderIdOf(to, self.id)
     assert(
-      leader === undefined || next === undefined || leader === next,
-      `quorum: two leaders in epoch ${to.epoch}: ${leader}, ${next}`,
+      leaderBefore === undefined || leaderAfter === undefined || leaderBefore === leaderAfter,
+      `quorum: two leaders in epoch ${to.epoch}: ${leaderBefore}, ${leaderAfter}`,
     )
   }
   if (to.kind === 'candidate') assert(to.epoch === from.epoch + 1, 'quorum: a candidate opens the next epoch')
@@ -113,11 +115,11 @@ export function votedOf(role: Role, self: ReplicaKey): ReplicaKey | undefined {
   }
 }
 
-/** Without a known directory (kraft.version 0) only the id of a vote counts. */
+/** Whether the vote that was cast is for this candidate. If it has no directory id (kraft.version 0), only the node id is compared. */
 const isVoteFor = (voted: ReplicaKey, candidate: ReplicaKey): boolean =>
   voted.id === candidate.id && (voted.directoryId === undefined || voted.directoryId === candidate.directoryId)
 
-interface VoteQuestion {
+interface VoteRequest {
   readonly candidate: ReplicaKey
   readonly preVote: boolean
   /** The end of the candidate's log. */
@@ -125,12 +127,15 @@ interface VoteQuestion {
 }
 
 /**
- * Whether a node in `role` grants a vote for its own epoch; other epochs are handled before. `hasFetched`: this follower is in
- * contact with its leader, so a pre-vote would only disturb it.
+ * Whether a node grants a vote or a pre-vote that is requested for its current epoch. The caller has already handled other epochs.
+ * `ownEnd` is the end of the node's log. `hasFetched` is true for a follower that has fetched from its leader, and so needs no
+ * election.
  */
-export function grantsVote(role: Role, question: VoteQuestion, ownEnd: OffsetAndEpoch, hasFetched: boolean): boolean {
+export function grantsVote(role: Role, question: VoteRequest, ownEnd: OffsetAndEpoch, hasFetched: boolean): boolean {
   const upToDate = isAtLeast(question.lastOffset, ownEnd)
+  // A pre-vote is not binding. It is denied only for a log that is behind, or if this node is the leader or is in contact with it.
   if (question.preVote) return upToDate && role.kind !== 'leader' && !(role.kind === 'follower' && hasFetched)
+  // A real vote needs a node that knows no leader and has not voted for another candidate. Repeating its vote is allowed.
   if (role.kind !== 'unattached' && role.kind !== 'prospective') return false
   if (role.voted !== undefined) return isVoteFor(role.voted, question.candidate)
   if (role.kind === 'prospective' && role.leaderId !== undefined) return false
@@ -142,7 +147,7 @@ export function isAtLeast(log: OffsetAndEpoch, other: OffsetAndEpoch): boolean {
   return log.epoch > other.epoch || (log.epoch === other.epoch && log.endOffset >= other.endOffset)
 }
 
-/** The state to persist before other nodes learn of this role. */
+/** Returns the state to persist before other nodes learn of this role. The leader id -1 means unknown. */
 export function electionStateOf(role: Role, self: ReplicaKey): ElectionState {
   return {
     epoch: role.epoch,
@@ -157,7 +162,10 @@ export const isSameElection = (one: ElectionState, other: ElectionState): boolea
   one.voted?.id === other.voted?.id &&
   one.voted?.directoryId === other.voted?.directoryId
 
-/** The role after a restart. A leader comes back as resigned, because what it told others about this epoch still holds. */
+/**
+ * Returns the role after a restart, from the persisted state and the last epoch in the log. A former leader comes back as resigned,
+ * because the others may still regard it as the leader of that epoch.
+ */
 export function restoredRole(state: ElectionState | undefined, logEpoch: number, selfId: number): Role {
   if (state === undefined || state.epoch < logEpoch) return { kind: 'unattached', epoch: logEpoch, voted: undefined }
   const { voted } = state
@@ -167,23 +175,23 @@ export function restoredRole(state: ElectionState | undefined, logEpoch: number,
 }
 
 /**
- * The role after another node mentioned `epoch` and perhaps its leader; undefined when that is not new. A known leader of the
- * same epoch is never forgotten.
+ * Returns the role after a message from another node has named `epoch` and perhaps its leader, or undefined if the role stays the same.
+ * A leader that is already known for the epoch is never forgotten.
  */
 export function roleAfterHearing(role: Role, epoch: number, leaderId: number | undefined, self: ReplicaKey): Role | undefined {
   if (epoch < role.epoch) return undefined
-  const other = leaderId === self.id ? undefined : leaderId
+  const otherLeaderId = leaderId === self.id ? undefined : leaderId
   if (epoch > role.epoch) {
-    return other === undefined
+    return otherLeaderId === undefined
       ? { kind: 'unattached', epoch, voted: undefined }
-      : { kind: 'follower', epoch, leaderId: other, voted: undefined }
+      : { kind: 'follower', epoch, leaderId: otherLeaderId, voted: undefined }
   }
-  if (other === undefined || role.kind === 'leader' || role.kind === 'resigned') return undefined
-  // It is asking the others because this leader went silent, so naming it again is not new.
-  if (role.kind === 'prospective' && role.leaderId === other) return undefined
+  if (otherLeaderId === undefined || role.kind === 'leader' || role.kind === 'resigned') return undefined
+  // A prospective node is collecting pre-votes because this very leader went silent, so hearing its id again changes nothing.
+  if (role.kind === 'prospective' && role.leaderId === otherLeaderId) return undefined
   if (role.kind === 'follower') {
-    assert(role.leaderId === other, `quorum: two leaders in epoch ${epoch}: ${role.leaderId}, ${other}`)
+    assert(role.leaderId === otherLeaderId, `quorum: two leaders in epoch ${epoch}: ${role.leaderId}, ${otherLeaderId}`)
     return undefined
   }
-  return { kind: 'follower', epoch, leaderId: other, voted: votedOf(role, self) }
+  return { kind: 'follower', epoch, leaderId: otherLeaderId, voted: votedOf(role, self) }
 }

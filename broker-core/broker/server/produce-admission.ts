@@ -1,3 +1,5 @@
+// Decides whether the transactional batches of a Produce request may be written (KIP-890). Such a batch claims that its partition belongs
+// to the producer's open transaction. The transaction gate verifies that claim with the coordinator, and remembers verified partitions.
 import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 import type { RequestOf } from '../../kafka/protocol/api.ts'
 import type { produce } from '../../kafka/protocol/messages/00-produce.ts'
@@ -24,10 +26,13 @@ export type ProduceRefusals = ReadonlyMap<PartitionData, KafkaErrorName>
 export const noRefusals: ProduceRefusals = new Map()
 
 /** TXN-22: from this version on the broker adds partitions to the transaction. Before, it only verifies them (TXN-20). */
-const addsPartitionsSince = 12
-const abortableSince = 11
+const addsPartitionsSinceVersion = 12
+/** From this version on, producers know the error TRANSACTION_ABORTABLE. */
+const abortableErrorSinceVersion = 11
+const topicIdsSinceVersion = 13
 
-interface Claimed {
+/** A transactional batch for a partition that this broker leads. */
+interface TransactionalBatch {
   readonly data: PartitionData
   readonly target: GatePartition
   readonly producerId: number
@@ -37,108 +42,119 @@ interface Claimed {
 type AdmissionDeps = PartitionDirectory & { readonly gate: TransactionGate }
 
 /**
- * Returns undefined when the request can be written at once: it is not transactional, or the gate has already confirmed
- * everything.
+ * Resolves with the partitions that must be rejected. Returns undefined if the request can be written at once, because it is not
+ * transactional or has nothing to wait for.
  */
 type AdmitTransaction = (request: Request, context: RequestContext) => Promise<ProduceRefusals> | undefined
 
 /**
- * Writes the requests of a connection in their order. A request that is ready waits for earlier ones that are still being
- * verified; otherwise sequences would arrive out of order.
+ * Admits the transactional requests of each connection in their order. A request that is ready still waits for earlier ones that are
+ * being verified; otherwise sequence numbers would arrive out of order.
  */
 export function transactionAdmissions(deps: AdmissionDeps): AdmitTransaction {
-  const underWay = new Map<number, Promise<void>>()
+  const lastAdmissionByConnection = new Map<number, Promise<void>>()
   return (request, context) => {
-    const claimed = transactionalData(deps, request, context)
-    if (claimed.length === 0) return undefined
+    const batches = listTransactionalBatches(deps, request, context)
+    if (batches.length === 0) return undefined
     const { connectionId } = context
-    const before = underWay.get(connectionId)
-    const claim = claimOf(request, context, claimed)
-    if (before === undefined && typeof claim !== 'string' && deps.gate.isVerified(claim)) return undefined
-    const go = async () => {
-      const refusals = await enter(deps, claim, context, claimed)
-      return refuseUnverified(refusals, claimed, transactionalData(deps, request, context))
+    const previousAdmission = lastAdmissionByConnection.get(connectionId)
+    const claim = buildClaim(request, context, batches)
+    const canWriteNow = previousAdmission === undefined && typeof claim !== 'string' && deps.gate.isVerified(claim)
+    if (canWriteNow) return undefined
+    const admit = async () => {
+      const refusals = await verifyClaim(deps, claim, context, batches)
+      // List the batches again, because leadership may have changed in the meantime.
+      return refuseUnverified(refusals, batches, listTransactionalBatches(deps, request, context))
     }
-    const admission = before === undefined ? go() : before.then(go)
-    const over = (): void => {
-      if (underWay.get(connectionId) === settled) underWay.delete(connectionId)
+    const admission = previousAdmission === undefined ? admit() : previousAdmission.then(admit)
+    const forgetIfLast = (): void => {
+      if (lastAdmissionByConnection.get(connectionId) === settled) lastAdmissionByConnection.delete(connectionId)
     }
-    const settled: Promise<void> = admission.then(over, over)
-    underWay.set(connectionId, settled)
+    const settled: Promise<void> = admission.then(forgetIfLast, forgetIfLast)
+    lastAdmissionByConnection.set(connectionId, settled)
     return admission
   }
 }
 
 /**
- * Partitions whose leader or leader epoch changed during the check have not been verified, so refuse them. `present` is the state
- * when the request is written. Otherwise a batch could join a transaction before its own, whose marker is lost or still on its
- * way (TXN-20).
+ * Also rejects the partitions whose leader epoch changed during the verification, or that this broker has only just begun to lead. They
+ * are not verified for the current epoch, so a batch could join an earlier transaction whose marker has not arrived (TXN-20).
  */
-function refuseUnverified(refusals: ProduceRefusals, claimed: readonly Claimed[], present: readonly Claimed[]): ProduceRefusals {
-  const epochs = new Map(claimed.map(({ data, target }) => [data, target.leaderEpoch]))
-  const unverified = present.filter(({ data, target }) => epochs.get(data) !== target.leaderEpoch)
+function refuseUnverified(
+  refusals: ProduceRefusals,
+  batches: readonly TransactionalBatch[],
+  currentBatches: readonly TransactionalBatch[],
+): ProduceRefusals {
+  const verifiedEpochs = new Map(batches.map(({ data, target }) => [data, target.leaderEpoch]))
+  const unverified = currentBatches.filter(({ data, target }) => verifiedEpochs.get(data) !== target.leaderEpoch)
   if (unverified.length === 0) return refusals
   return new Map([...refusals, ...unverified.map(({ data }) => [data, 'NOT_LEADER_OR_FOLLOWER'] as const)])
 }
 
 /** The claim to verify, or an error when the request does not belong to one producer in one transaction. */
-function claimOf(
+function buildClaim(
   { transactionalId }: Request,
   { apiVersion }: RequestContext,
-  claimed: readonly Claimed[],
+  batches: readonly TransactionalBatch[],
 ): GateRequest | KafkaErrorName {
-  const [first] = claimed
+  const [first] = batches
   if (first === undefined || transactionalId === null) return 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED'
   const { producerEpoch, producerId } = first
-  const isOne = claimed.every(one => one.producerId === producerId && one.producerEpoch === producerEpoch)
-  if (!isOne) return 'INVALID_PRODUCER_ID_MAPPING'
-  const mode = apiVersion >= addsPartitionsSince ? 'add' : 'verify'
-  return { transactionalId, producerId, producerEpoch, mode, targets: claimed.map(({ target }) => target) }
+  const hasSingleProducer = batches.every(batch => batch.producerId === producerId && batch.producerEpoch === producerEpoch)
+  if (!hasSingleProducer) return 'INVALID_PRODUCER_ID_MAPPING'
+  const mode = apiVersion >= addsPartitionsSinceVersion ? 'add' : 'verify'
+  return { transactionalId, producerId, producerEpoch, mode, targets: batches.map(({ target }) => target) }
 }
 
-async function enter(
+async function verifyClaim(
   { gate }: AdmissionDeps,
   claim: GateRequest | KafkaErrorName,
   { apiVersion }: RequestContext,
-  claimed: readonly Claimed[],
+  batches: readonly TransactionalBatch[],
 ): Promise<ProduceRefusals> {
-  if (typeof claim === 'string') return new Map(claimed.map(({ data }) => [data, claim]))
+  // An invalid claim is an error name, which applies to all batches.
+  if (typeof claim === 'string') return new Map(batches.map(({ data }) => [data, claim]))
   if (gate.isVerified(claim)) return noRefusals
   const errors = await gate.verify(claim)
   const refusals = new Map<PartitionData, KafkaErrorName>()
-  for (const [index, { data }] of claimed.entries()) {
+  for (const [index, { data }] of batches.entries()) {
     const error = errors[index] ?? 'UNKNOWN_SERVER_ERROR'
-    if (error !== 'NONE') refusals.set(data, refusalFor(error, apiVersion))
+    if (error !== 'NONE') refusals.set(data, toProduceError(error, apiVersion))
   }
   return refusals
 }
 
-/** Reads each batch header once. Partitions without a batch or without leadership here get their own error later. */
-function transactionalData(deps: PartitionDirectory, request: Request, { apiVersion }: RequestContext): readonly Claimed[] {
-  const claimed: Claimed[] = []
+/** Skips partitions that have no valid batch header or that this broker does not lead. They get their own errors later. */
+function listTransactionalBatches(
+  deps: PartitionDirectory,
+  request: Request,
+  { apiVersion }: RequestContext,
+): readonly TransactionalBatch[] {
+  const batches: TransactionalBatch[] = []
   for (const { name, topicId, partitionData } of request.topicData) {
     for (const data of partitionData) {
       const bytes = data.records?.chunks[0]
       if (bytes === undefined || bytes.length < batchHeaderBytes || batchMagic(bytes, 0) !== currentMagic) continue
       if (!batchIsTransactional(bytes, 0) || batchProducerId(bytes, 0) < 0) continue
-      const replica = findReplica(deps, { topic: name, topicId, partition: data.index, byId: apiVersion >= 13 })
+      const replica = findReplica(deps, { topic: name, topicId, partition: data.index, byId: apiVersion >= topicIdsSinceVersion })
       if (typeof replica === 'string' || !replica.isLeader) continue
       const { leaderEpoch, partition, topic } = replica
       const producer = { producerId: batchProducerId(bytes, 0), producerEpoch: batchProducerEpoch(bytes, 0) }
       const target = { topic, partition, leaderEpoch, firstSequence: batchBaseSequence(bytes, 0) }
-      claimed.push({ data, target, ...producer })
+      batches.push({ data, target, ...producer })
     }
   }
-  return claimed
+  return batches
 }
 
-const isOfCoordinator = (error: KafkaErrorName): boolean =>
+const isCoordinatorError = (error: KafkaErrorName): boolean =>
   error === 'COORDINATOR_LOAD_IN_PROGRESS' || error === 'COORDINATOR_NOT_AVAILABLE' || error === 'NOT_COORDINATOR'
 
 /** Producers do not expect coordinator errors in a Produce response, so they get a retriable error that they know (TXN-20). */
-function refusalFor(error: KafkaErrorName, apiVersion: number): KafkaErrorName {
+function toProduceError(error: KafkaErrorName, apiVersion: number): KafkaErrorName {
   const retriable = 'NOT_ENOUGH_REPLICAS'
-  if (isOfCoordinator(error)) return retriable
-  const knowsAbortable = apiVersion >= abortableSince
-  return claimError(error, { knowsAbortable, knowsConcurrent: apiVersion >= addsPartitionsSince, retriable })
+  if (isCoordinatorError(error)) return retriable
+  const knowsAbortable = apiVersion >= abortableErrorSinceVersion
+  // Replaces errors that this version of Produce does not know.
+  return claimError(error, { knowsAbortable, knowsConcurrent: apiVersion >= addsPartitionsSinceVersion, retriable })
 }

@@ -47,7 +47,7 @@ export class MetadataCache {
   /** The topics that `refreshTopic` has collected for its next request. */
   #pendingTopicBatch: { readonly names: Set<string>; readonly refreshed: Promise<ClusterMetadata> } | undefined
   #cluster = noMetadata
-  #confirmedAtMs = Number.NEGATIVE_INFINITY
+  #lastRefreshAtMs = Number.NEGATIVE_INFINITY
   #rotationCount = 0
   #brokersAreStale = true
   #transferredBytes = 0
@@ -72,7 +72,7 @@ export class MetadataCache {
   }
 
   ageMs(): number {
-    return this.#clock.monotonicMs() - this.#confirmedAtMs
+    return this.#clock.monotonicMs() - this.#lastRefreshAtMs
   }
 
   transferredBytes(): number {
@@ -115,6 +115,7 @@ export class MetadataCache {
     return () => this.#listeners.delete(listener)
   }
 
+  /** Applies a leader change that was reported outside a metadata response. `nodes` has the addresses that came with it. */
   noteLeader(
     topicPartition: { readonly topic: string; readonly partition: number },
     leader: { readonly leaderId: number; readonly leaderEpoch: number },
@@ -124,8 +125,8 @@ export class MetadataCache {
   }
 
   /**
-   * Requests metadata from the known brokers and then from the bootstrap addresses, until one responds. Calls for the same topics
-   * share the request.
+   * Requests metadata from the known brokers and then from the bootstrap addresses, until one responds. Null requests all topics.
+   * Concurrent calls for the same topics share one request.
    */
   refresh(topics: readonly string[] | null): Promise<ClusterMetadata> {
     const key = topics === null ? '*' : JSON.stringify(topics)
@@ -166,6 +167,7 @@ export class MetadataCache {
     return this.#cluster
   }
 
+  /** A `LargeReply` arrives undecoded. It is decoded here, and each of its topics is added to `repliedTopics`. */
   async #decode(response: MetadataResponse | LargeReply, repliedTopics: RepliedTopics): Promise<MetadataResponse> {
     if (!(response instanceof LargeReply)) return response
     try {
@@ -196,6 +198,7 @@ export class MetadataCache {
       // Hedge only when several brokers are known. The very first response decides which cluster the client belongs to, so the
       // bootstrap addresses are tried strictly in order.
       hedgeAfterMs: () => (this.#cluster.brokers.size > 1 ? baseDelayMs + 2 * this.#lastDurationMs[scope] : undefined),
+      // A broker whose response is still arriving is not treated as slow.
       hasReceivedSinceLastCheck: () => {
         const hadReceivedData = hasReceivedData
         hasReceivedData = false
@@ -257,10 +260,12 @@ export class MetadataCache {
 
   #update(response: MetadataResponse, topics: readonly string[] | null, repliedTopics: RepliedTopics): void {
     const nowMs = this.#clock.monotonicMs()
-    this.#confirmedAtMs = nowMs
+    this.#lastRefreshAtMs = nowMs
     this.#brokersAreStale = response.brokers.length === 0
+    // Requested topics count as fresh only if the response contains them.
     if (topics === null) this.#topicRefreshedAtMs.clear()
     for (const name of topics ?? []) this.#topicRefreshedAtMs.delete(name)
+    // `withReply` also adds the topics in `response` to `repliedTopics`.
     const nextCluster = withReply(this.#cluster, response, topics, repliedTopics)
     for (const { name } of repliedTopics.byName.values()) this.#topicRefreshedAtMs.set(name, nowMs)
     this.#replace(nextCluster)

@@ -299,7 +299,7 @@ const byName = new Map([...topicConfigs, ...hiddenConfigs].map(definition => [de
 
 export const topicConfig = (name: string): TopicConfigDefinition | undefined => byName.get(name)
 
-/** The value in `values`, otherwise the built-in default. Values were checked when they were set. */
+/** Returns a config's value from `values`, or else its built-in default. The values were already validated when they were set. */
 export const topicConfigText = (values: Readonly<Record<string, string>>, name: string): string =>
   (values[name] ?? byName.get(name)?.defaultValue ?? '').trim()
 

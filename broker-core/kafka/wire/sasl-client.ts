@@ -1,3 +1,4 @@
+// The client side of SASL authentication. `exchangeOf` prepares the messages of a mechanism, and `authenticate` sends them to a broker.
 import type { Env } from '../env/env.ts'
 import type { Endpoint } from '../env/network.ts'
 import { errorName } from '../model/kafka-errors.ts'
@@ -9,7 +10,10 @@ import { oauthExchange } from './oauth-bearer.ts'
 import type { Link, OutboundConnection } from './outbound-connection.ts'
 import { scramExchange } from './scram.ts'
 
-/** The credentials for another cluster. Never logged. */
+/** Version 1 announces that the SASL messages follow in SaslAuthenticate requests. */
+const handshakeVersion = 1
+
+/** The credentials with which a client authenticates. They must never be logged. */
 export type SaslCredentials = PasswordCredentials | BearerCredentials | SignedCredentials | GssapiCredentials
 
 export interface PasswordCredentials {
@@ -30,7 +34,7 @@ interface BearerCredentials {
 
 interface SignedCredentials {
   readonly mechanism: 'AWS_MSK_IAM'
-  /** Returns a text for this broker that is only valid for a few minutes. */
+  /** Returns a signed message for this broker, which is only valid for a few minutes. */
   readonly payload: (endpoint: Endpoint) => Promise<string>
 }
 
@@ -46,14 +50,14 @@ interface GssapiCredentials {
  */
 export interface SaslExchange {
   readonly first: Uint8Array
-  next(answer: Uint8Array): Uint8Array | undefined
+  next(response: Uint8Array): Uint8Array | undefined
   /** Adds likely causes to the broker's reason for a rejection. */
   explainRejection?(reason: string): string
   /** Releases native resources. Called once, however the exchange ends. */
   close?(): void
 }
 
-/** Prepares the exchange before it needs the connection. Rejects with AuthenticationFailed when no token is available. */
+/** Prepares the exchange, which needs no connection yet. Rejects with AuthenticationFailed when no token is available. */
 export async function exchangeOf(
   credentials: SaslCredentials,
   endpoint: Endpoint,
@@ -61,73 +65,79 @@ export async function exchangeOf(
 ): Promise<SaslExchange> {
   switch (credentials.mechanism) {
     case 'PLAIN':
-      return plainExchange(credentials)
+      return createPlainExchange(credentials)
     case 'SCRAM-SHA-256':
       return scramExchange('sha-256', credentials, env)
     case 'SCRAM-SHA-512':
       return scramExchange('sha-512', credentials, env)
     case 'OAUTHBEARER':
-      return oauthExchange(await obtained(credentials.token(endpoint)), credentials.extensions ?? {})
+      return oauthExchange(await awaitCredentials(credentials.token(endpoint)), credentials.extensions ?? {})
     case 'AWS_MSK_IAM':
-      return singleMessage(await obtained(credentials.payload(endpoint)))
+      return createSingleMessageExchange(await awaitCredentials(credentials.payload(endpoint)))
     case 'GSSAPI':
-      return gssapiExchange(await obtained(credentials.createContext(endpoint)))
+      return gssapiExchange(await awaitCredentials(credentials.createContext(endpoint)))
   }
 }
 
 /**
- * Kafka's frames around SASL (KIP-43, KIP-152), while all other requests on the connection wait. Resolves with the lifetime of
- * the session, 0 for no limit (KIP-368). Rejects with AuthenticationFailed when the server refuses.
+ * Sends SaslHandshake (KIP-43), and then each message of the exchange in a SaslAuthenticate request (KIP-152). All requests that are
+ * not urgent wait meanwhile. Resolves with the lifetime of the session, or 0 for no limit (KIP-368). Rejects with AuthenticationFailed.
  */
 export async function authenticate(
   connection: Pick<OutboundConnection, 'negotiatedVersion'> & Pick<Link, 'call' | 'hold'>,
   mechanism: SaslCredentials['mechanism'],
   exchange: SaslExchange,
 ): Promise<number> {
-  const release = connection.hold()
+  const resumeOtherRequests = connection.hold()
   try {
-    const handshake = await connection.call(saslHandshake, 1, { mechanism }, { isUrgent: true })
-    if (handshake.errorCode !== 0) throw new AuthenticationFailed(refusalOf(mechanism, handshake))
+    const handshake = await connection.call(saslHandshake, handshakeVersion, { mechanism }, { isUrgent: true })
+    if (handshake.errorCode !== 0) throw new AuthenticationFailed(describeHandshakeError(mechanism, handshake))
     const version = connection.negotiatedVersion(saslAuthenticate) ?? 0
     let lifetimeMs = 0
     for (let message: Uint8Array | undefined = exchange.first; message !== undefined; ) {
-      const answer = await connection.call(saslAuthenticate, version, { authBytes: message }, { isUrgent: true })
-      if (answer.errorCode !== 0) {
-        const reason = reasonOf(answer.errorMessage) || errorName(answer.errorCode)
+      const response = await connection.call(saslAuthenticate, version, { authBytes: message }, { isUrgent: true })
+      if (response.errorCode !== 0) {
+        const reason = describeAuthenticateError(response.errorMessage) || errorName(response.errorCode)
         throw new AuthenticationFailed(exchange.explainRejection?.(reason) ?? reason)
       }
-      message = exchange.next(answer.authBytes)
-      lifetimeMs = answer.sessionLifetimeMs
+      message = exchange.next(response.authBytes)
+      lifetimeMs = response.sessionLifetimeMs
     }
     return lifetimeMs
   } finally {
     exchange.close?.()
-    release()
+    resumeOtherRequests()
   }
 }
 
-/** Brokers refuse a token with JSON (RFC 7628). */
-function reasonOf(message: string | null): string | undefined {
+/** A broker rejects an OAuth token with JSON such as `{"status":"invalid_token"}` (RFC 7628). Any other message is returned unchanged. */
+function describeAuthenticateError(message: string | null): string | undefined {
   const status = /^\s*\{.*"status"\s*:\s*"([^"]+)"/s.exec(message ?? '')?.[1]
   return status === undefined ? (message ?? undefined) : `the broker refuses the token: ${status}`
 }
 
-function refusalOf(mechanism: string, handshake: { errorCode: number; mechanisms: readonly string[] }): string {
+function describeHandshakeError(mechanism: string, handshake: { errorCode: number; mechanisms: readonly string[] }): string {
   const name = errorName(handshake.errorCode)
   if (name === 'ILLEGAL_SASL_STATE') return 'this port asks for no authentication: choose a security protocol without SASL'
   if (name !== 'UNSUPPORTED_SASL_MECHANISM') return `${mechanism}: ${name}`
   return `the broker does not take ${mechanism}; it offers ${handshake.mechanisms.join(', ') || 'none'}`
 }
 
-/** RFC 4616: no authorization id, then user and password, each after a zero byte. */
-const plainExchange = ({ username, password }: PasswordCredentials): SaslExchange => singleMessage(`\0${username}\0${password}`)
+/** RFC 4616: an empty authorization id, the user and the password, separated by zero bytes. */
+const createPlainExchange = ({ username, password }: PasswordCredentials): SaslExchange =>
+  createSingleMessageExchange(`\0${username}\0${password}`)
 
-const singleMessage = (text: string): SaslExchange => ({ first: new TextEncoder().encode(text), next: () => undefined })
+const createSingleMessageExchange = (text: string): SaslExchange => ({
+  first: new TextEncoder().encode(text),
+  next: () => undefined,
+})
 
-async function obtained<T>(credentials: Promise<T>): Promise<T> {
+/** Reports any failure to obtain credentials as AuthenticationFailed, of which TokenUnavailable is a subclass. */
+async function awaitCredentials<T>(credentials: Promise<T>): Promise<T> {
   try {
     return await credentials
   } catch (error) {
-    throw error instanceof AuthenticationFailed ? error : new TokenUnavailable(error, false)
+    const isTemporary = false
+    throw error instanceof AuthenticationFailed ? error : new TokenUnavailable(error, isTemporary)
   }
 }

@@ -1,3 +1,5 @@
+// Works out from a list of ACLs what each user may do with each resource. That result is called a verdict: the operations that are
+// allowed and denied, and the ACLs that apply.
 import { AclIndex, isForUser } from '../../../broker-core/broker/security/acl-index.ts'
 import {
   type Acl,
@@ -18,28 +20,30 @@ interface EvaluationRequest {
   readonly resources: readonly { readonly type: string; readonly name: string }[]
 }
 
+/** An ACL with its index in the request's list, by which a verdict refers to it. */
 interface NumberedAcl extends Acl {
   readonly position: number
 }
 
+/** The names of the operations that exist for each resource type. A type's index in `resourceNames` is its protocol code. */
 export const operationsByResource: AccessView['operations'] = Object.fromEntries(
   resourceNames.flatMap((name, type) => (operationsOn(type).length === 0 ? [] : [[name, operationsOn(type).map(operationName)]])),
 )
 
-/** The limit for users times resources. A larger request would block the main process for seconds. */
+/** The limit for users times resources, and for users times ACLs. A larger request would block the main process for seconds. */
 const evaluationsMax = 3_000_000
 
 /** Evaluates ACLs with the brokers' own authorizer code (SEC-11, SEC-12). Throws BAD_INPUT if the request is too large. */
 export function evaluateAcls({ acls, principals, resources }: EvaluationRequest): readonly UserVerdicts[] {
   if (principals.length * Math.max(resources.length, acls.length) > evaluationsMax)
     throw badInput(`Too many users to evaluate at once (${principals.length}). Search for the one that you need.`)
-  const numbered = acls.map(numberedAcl)
+  const numberedAcls = acls.map(toNumberedAcl)
   return principals.map(principal =>
-    verdictsOf(principal, new AclIndex(numbered.filter(acl => isForUser(acl, principal))), resources),
+    evaluateUser(principal, new AclIndex(numberedAcls.filter(acl => isForUser(acl, principal))), resources),
   )
 }
 
-const numberedAcl = (view: AccessRuleView, position: number): NumberedAcl => ({
+const toNumberedAcl = (view: AccessRuleView, position: number): NumberedAcl => ({
   position,
   principal: view.principal,
   host: view.host,
@@ -50,38 +54,41 @@ const numberedAcl = (view: AccessRuleView, position: number): NumberedAcl => ({
   permissionType: permissionNames.indexOf(view.permission),
 })
 
-function verdictsOf(principal: string, index: AclIndex<NumberedAcl>, resources: EvaluationRequest['resources']): UserVerdicts {
+/** Resources with the same ACLs share one verdict. For each resource, `verdictOfResource` has an index into `verdicts`. */
+function evaluateUser(principal: string, index: AclIndex<NumberedAcl>, resources: EvaluationRequest['resources']): UserVerdicts {
   const verdicts: VerdictView[] = []
-  const known = new Map<string, number>()
+  const verdictIndexByAcls = new Map<string, number>()
   const verdictOfResource = resources.map(({ name, type }) => {
     const resourceType = resourceNames.indexOf(type)
     const acls = index.aclsFor(resourceType, name)
-    const key = acls.map(({ position }) => position).join()
-    if (!known.has(key)) {
-      known.set(key, verdicts.length)
+    const aclsKey = acls.map(({ position }) => position).join()
+    if (!verdictIndexByAcls.has(aclsKey)) {
+      verdictIndexByAcls.set(aclsKey, verdicts.length)
       const authorize = (host: string, operation: number) => index.verdict({ principal, host }, operation, resourceType, name)
-      verdicts.push(verdictOf(acls, operationsOn(resourceType), authorize))
+      verdicts.push(computeVerdict(acls, operationsOn(resourceType), authorize))
     }
-    return known.get(key) ?? 0
+    return verdictIndexByAcls.get(aclsKey) ?? 0
   })
   return { principal, verdicts, verdictOfResource }
 }
 
 type Authorize = (host: string, operation: number) => ReturnType<AclIndex['verdict']>
 
-function verdictOf(acls: readonly NumberedAcl[], possible: readonly number[], authorize: Authorize): VerdictView {
-  // The host `*` represents every address that no ACL names.
+function computeVerdict(acls: readonly NumberedAcl[], possibleOperations: readonly number[], authorize: Authorize): VerdictView {
+  // An operation counts as allowed if it is allowed from at least one host. `*` represents every host that no ACL names.
   const hosts = [...new Set(['*', ...acls.map(({ host }) => host)])]
-  const allowed = possible.filter(operation => hosts.some(host => authorize(host, operation) === 'allowed'))
-  const denied = possible.filter(operation => authorize('*', operation) === 'denied')
-  const isAll = (count: number) => count > 1 && count === possible.length
-  const names = (operations: readonly number[]) => (isAll(operations.length) ? ['ALL'] : operations.map(operationName))
+  const allowed = possibleOperations.filter(operation => hosts.some(host => authorize(host, operation) === 'allowed'))
+  const denied = possibleOperations.filter(operation => authorize('*', operation) === 'denied')
+  const coversAllOperations = (count: number) => count > 1 && count === possibleOperations.length
+  const toNames = (operations: readonly number[]) =>
+    coversAllOperations(operations.length) ? ['ALL'] : operations.map(operationName)
   // "All except write" is clearer than a list of the other operations.
-  const isAllButDenied = allowed.length > 2 && isAll(allowed.length + denied.length)
+  const isAllButDenied = allowed.length > 2 && coversAllOperations(allowed.length + denied.length)
+  // The short form omits what follows from another operation: READ implies DESCRIBE, for example.
   const notImplied = allowed.filter(operation => !allowed.some(other => implies(other, operation)))
   return {
-    allowed: names(allowed),
-    inShort: { allowed: isAllButDenied ? ['ALL'] : names(notImplied), denied: names(denied) },
+    allowed: toNames(allowed),
+    inShort: { allowed: isAllButDenied ? ['ALL'] : toNames(notImplied), denied: toNames(denied) },
     acls: acls.map(({ position }) => position),
   }
 }

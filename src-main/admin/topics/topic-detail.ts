@@ -9,7 +9,7 @@ import { isInternal } from '../../base/internal-topics.ts'
 
 const requestTimeoutMs = 3_000
 
-/** Reads the current state of a topic's partitions. */
+/** Reads the current state of a topic's partitions. If offsets or sizes cannot be read, they are null, and `missing` says why. */
 export async function fetchTopicDetail(
   client: KafkaClient,
   name: string,
@@ -19,7 +19,7 @@ export async function fetchTopicDetail(
   await client.refresh([name], { signal })
   const topic = await client.topic(name, { signal })
   const missing: string[] = []
-  const offsetsAt = async (at: 'earliest' | 'latest', isolation: 'read_committed' | 'read_uncommitted') => {
+  const fetchOffsets = async (at: 'earliest' | 'latest', isolation: 'read_committed' | 'read_uncommitted') => {
     const queries = topic.partitions.map(({ partition }) => ({ topic: name, partition, at }))
     const results = await listOffsets(client, queries, { signal, isolation, timeoutMs: requestTimeoutMs }).catch(
       (error: unknown) => {
@@ -29,22 +29,22 @@ export async function fetchTopicDetail(
     )
     return new Map(results.map(result => [result.partition, result]))
   }
-  const [starts, ends, stable, moves, directories] = await Promise.all([
-    offsetsAt('earliest', 'read_uncommitted'),
-    offsetsAt('latest', 'read_uncommitted'),
-    offsetsAt('latest', 'read_committed'),
+  const [startOffsets, endOffsets, lastStableOffsets, addingByPartition, directories] = await Promise.all([
+    fetchOffsets('earliest', 'read_uncommitted'),
+    fetchOffsets('latest', 'read_uncommitted'),
+    fetchOffsets('latest', 'read_committed'),
     fetchAddingReplicas(client, topic, signal),
     describeLogDirectories(client, { topics: [name], signal, timeoutMs: requestTimeoutMs }).catch((error: unknown) => {
       missing.push(`sizes (${reasonOf(error)})`)
       return []
     }),
   ])
-  const replicas = replicasOnDisk(directories, name)
+  const replicas = indexReplicasOnDisk(directories, name)
   const partitions = topic.partitions.map(it =>
-    partitionView(
+    toPartitionView(
       it,
-      { start: starts.get(it.partition), end: ends.get(it.partition), stable: stable.get(it.partition) },
-      { replicas, adding: moves.get(it.partition) ?? [] },
+      { start: startOffsets.get(it.partition), end: endOffsets.get(it.partition), stable: lastStableOffsets.get(it.partition) },
+      { replicas, adding: addingByPartition.get(it.partition) ?? [] },
     ),
   )
   return {
@@ -54,10 +54,10 @@ export async function fetchTopicDetail(
     asOfMs: context.nowMs(),
     partitionCount: partitions.length,
     replicationFactor: topic.partitions[0]?.replicas.length ?? 0,
-    records: total(
+    records: sumIfAllKnown(
       partitions.map(it => (it.endOffset === null || it.startOffset === null ? null : it.endOffset - it.startOffset)),
     ),
-    sizeBytes: total(partitions.map(it => it.sizeBytes)),
+    sizeBytes: sumIfAllKnown(partitions.map(it => it.sizeBytes)),
     partitions,
     missing: [...new Set(missing)],
   }
@@ -69,7 +69,8 @@ interface Offsets {
   readonly stable: OffsetAnswer | undefined
 }
 
-type Replicas = ReadonlyMap<string, { readonly sizeBytes: number; readonly offsetLag: number }>
+/** What DescribeLogDirs reports about a topic's replicas, by `"BROKER_ID PARTITION"`. */
+type ReplicasOnDisk = ReadonlyMap<string, { readonly sizeBytes: number; readonly offsetLag: number }>
 
 /** The replicas that are being added, by partition. Empty if the cluster is too old to report them, or if the user has no permission. */
 async function fetchAddingReplicas(
@@ -78,48 +79,54 @@ async function fetchAddingReplicas(
   signal: AbortSignal,
 ): Promise<Map<number, readonly number[]>> {
   const partitions = topic.partitions.map(({ partition }) => ({ topic: topic.name, partition }))
-  const moves = await listReassignments(client, { partitions, signal, timeoutMs: requestTimeoutMs }).catch(() => {
+  const reassignments = await listReassignments(client, { partitions, signal, timeoutMs: requestTimeoutMs }).catch(() => {
     signal.throwIfAborted()
     return []
   })
-  return new Map(moves.map(({ partition, addingReplicas }) => [partition, addingReplicas]))
+  return new Map(reassignments.map(({ partition, addingReplicas }) => [partition, addingReplicas]))
 }
 
-interface OnDisk {
-  readonly replicas: Replicas
+interface ReplicaDetails {
+  readonly replicas: ReplicasOnDisk
+  /** The brokers to which a running reassignment is adding the partition. */
   readonly adding: readonly number[]
 }
 
-function partitionView(it: PartitionMetadata, offsets: Offsets, { replicas, adding }: OnDisk): PartitionView {
-  const failed = [offsets.start, offsets.end].find(result => result !== undefined && result.error !== 'NONE')
-  const on = (brokerId: number) => replicas.get(`${brokerId} ${it.partition}`)
+function toPartitionView(metadata: PartitionMetadata, offsets: Offsets, { replicas, adding }: ReplicaDetails): PartitionView {
+  const failedOffset = [offsets.start, offsets.end].find(result => result !== undefined && result.error !== 'NONE')
+  const findReplicaOn = (brokerId: number) => replicas.get(`${brokerId} ${metadata.partition}`)
   return {
-    partition: it.partition,
-    leader: it.leaderId,
-    leaderEpoch: it.leaderEpoch,
-    replicas: it.replicas,
-    inSync: it.isr,
-    offline: it.offlineReplicas,
+    partition: metadata.partition,
+    leader: metadata.leaderId,
+    leaderEpoch: metadata.leaderEpoch,
+    replicas: metadata.replicas,
+    inSync: metadata.isr,
+    offline: metadata.offlineReplicas,
     adding,
-    leaderIsPreferred: it.leaderId === it.replicas[0],
-    startOffset: offsetIn(offsets.start),
-    endOffset: offsetIn(offsets.end),
-    lastStableOffset: offsetIn(offsets.stable),
-    sizeBytes: on(it.leaderId)?.sizeBytes ?? null,
-    followers: it.replicas
-      .filter(brokerId => brokerId !== it.leaderId)
-      .map(brokerId => ({ brokerId, lagRecords: on(brokerId)?.offsetLag ?? null, sizeBytes: on(brokerId)?.sizeBytes ?? null })),
-    error: it.error === 'NONE' ? (failed?.error ?? null) : it.error,
+    leaderIsPreferred: metadata.leaderId === metadata.replicas[0],
+    startOffset: toOffset(offsets.start),
+    endOffset: toOffset(offsets.end),
+    lastStableOffset: toOffset(offsets.stable),
+    sizeBytes: findReplicaOn(metadata.leaderId)?.sizeBytes ?? null,
+    followers: metadata.replicas
+      .filter(brokerId => brokerId !== metadata.leaderId)
+      .map(brokerId => ({
+        brokerId,
+        lagRecords: findReplicaOn(brokerId)?.offsetLag ?? null,
+        sizeBytes: findReplicaOn(brokerId)?.sizeBytes ?? null,
+      })),
+    error: metadata.error === 'NONE' ? (failedOffset?.error ?? null) : metadata.error,
   }
 }
 
-const offsetIn = (result: OffsetAnswer | undefined): number | null =>
+const toOffset = (result: OffsetAnswer | undefined): number | null =>
   result === undefined || result.error !== 'NONE' || result.offset < 0 ? null : result.offset
 
-function replicasOnDisk(directories: readonly DescribedLogDir[], topic: string): Replicas {
+/** Leaves out future replicas, which are copies on their way to another log directory of the same broker. */
+function indexReplicasOnDisk(directories: readonly DescribedLogDir[], topic: string): ReplicasOnDisk {
   const all = directories.flatMap(({ brokerId, replicas }) => replicas.map(replica => ({ brokerId, ...replica })))
   return new Map(all.filter(it => it.topic === topic && !it.isFuture).map(it => [`${it.brokerId} ${it.partition}`, it]))
 }
 
-const total = (numbers: readonly (number | null)[]): number | null =>
+const sumIfAllKnown = (numbers: readonly (number | null)[]): number | null =>
   numbers.reduce<number | null>((sum, number) => (sum === null || number === null ? null : sum + number), 0)

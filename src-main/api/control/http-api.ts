@@ -15,9 +15,9 @@ import {
 } from './run-operation.ts'
 
 type Reply = readonly [status: number, body?: unknown]
-type Run = (name: string, input: object) => Promise<unknown>
+type RunOperation = (name: string, input: object) => Promise<unknown>
 
-/** Only the container image chooses these. By default the API is on a free loopback port, with a random token. */
+/** These are only set when running in the container image. By default the API is on a free loopback port, with a random token. */
 export interface HttpApiOptions {
   readonly host: string
   readonly port: number
@@ -25,7 +25,10 @@ export interface HttpApiOptions {
 }
 
 export interface HttpApiSettings extends Partial<HttpApiOptions> {
-  /** A test cluster stores nothing that outlives it. Its faults URL contains the API token, which released programs may rely on. */
+  /**
+   * On a test cluster, the faults URL contains the API token itself, which existing test code may rely on. That is harmless, because a
+   * test cluster stores nothing that outlives it.
+   */
   readonly isTestCluster?: boolean
 }
 
@@ -59,9 +62,10 @@ export const statusCodes: Readonly<Partial<Record<Failure['code'], number>>> = {
 }
 
 /**
- * Serves tests in other languages. Every request needs a secret, so that neither a web page nor another user can call it.
+ * Starts the HTTP API, with which tests in any language can control the local cluster and inject faults.
+ * Every request needs a secret, so that neither a web page nor another user can call it.
  *
- * - `POST /api/NAME` with `Authorization: Bearer TOKEN` runs an operation of the contract with the JSON body as its input. A stream
+ * - `POST /api/NAME` with `Authorization: Bearer TOKEN` runs the app's operation NAME with the JSON body as its input. A stream
  *   responds with one line of JSON per item, `{"item": …}`. An error is `{"error": text, "failure": …}`, which is the last line if items
  *   came before it.
  * - `/SECRET/faults` is a REST resource for the `faults.*` operations. URLs end up in logs, so this secret opens no other operation.
@@ -84,7 +88,8 @@ export async function startHttpApi(dispatcher: Dispatcher, settings: HttpApiSett
   }
 }
 
-function createRunner(dispatcher: Dispatcher, response: ServerResponse): Run {
+/** Returns a function that runs an operation and writes any stream items to `response`. Faults default to the local cluster. */
+function createRunner(dispatcher: Dispatcher, response: ServerResponse): RunOperation {
   return (name, input) =>
     runOperation(
       dispatcher,
@@ -99,7 +104,7 @@ function createRunner(dispatcher: Dispatcher, response: ServerResponse): Run {
 
 function send(response: ServerResponse, [status, body]: Reply): void {
   const text = body === undefined ? '' : `${JSON.stringify(body)}\n`
-  // A stream has sent its result as its last item.
+  // If the headers are out, a stream has already sent its result as its last item. Only an error remains to be added.
   if (response.headersSent) return void response.end(status === 200 ? '' : text)
   response.writeHead(status, {
     Connection: 'close',
@@ -109,12 +114,13 @@ function send(response: ServerResponse, [status, body]: Reply): void {
   response.end(text)
 }
 
-async function serveCall(request: IncomingMessage, secrets: Secrets, run: Run): Promise<Reply> {
+async function serveCall(request: IncomingMessage, secrets: Secrets, run: RunOperation): Promise<Reply> {
   try {
     const { origin, authorization = '' } = request.headers
     if (origin !== undefined) throw unauthorized('web pages may not use this API')
     const name = /^\/api\/([\w.]{1,100})$/.exec(request.url ?? '')?.[1]
-    authorizeCall(name ?? '', /^Bearer +(\S+)$/i.exec(authorization)?.[1] ?? '', secrets)
+    const bearerToken = /^Bearer +(\S+)$/i.exec(authorization)?.[1] ?? ''
+    authorizeCall(name ?? '', bearerToken, secrets)
     if (name === undefined || request.method !== 'POST') throw notFound('use POST /api/NAME, such as /api/testCluster.reset')
     const input = await readJson(request, bodyBytesMax, '{}')
     if (!isObject(input)) throw badInput('the body must be a JSON object')
@@ -126,9 +132,9 @@ async function serveCall(request: IncomingMessage, secrets: Secrets, run: Run): 
   }
 }
 
-function authorizeCall(name: string, given: string, { token, faultsSecret }: Secrets): void {
-  if (matchesSecret(given, token)) return
-  if (!matchesSecret(given, faultsSecret))
+function authorizeCall(name: string, givenSecret: string, { token, faultsSecret }: Secrets): void {
+  if (matchesSecret(givenSecret, token)) return
+  if (!matchesSecret(givenSecret, faultsSecret))
     throw unauthorized('send the token of this cluster in the header "Authorization: Bearer TOKEN"')
   if (!name.startsWith('faults.'))
     throw unauthorized('the secret of the faults URL can only manage faults: send the apiToken from running.json instead')
@@ -136,18 +142,19 @@ function authorizeCall(name: string, given: string, { token, faultsSecret }: Sec
 
 const unauthorized = (message: string) => new FailureError({ code: 'UNAUTHORIZED', message })
 
-async function serveFaults(request: IncomingMessage, { faultsSecret }: Secrets, run: Run): Promise<Reply> {
+async function serveFaults(request: IncomingMessage, { faultsSecret }: Secrets, run: RunOperation): Promise<Reply> {
   const { method, url = '', headers } = request
-  const [, given = '', id] = /^\/([^/]+)\/faults(?:\/(\d{1,9}))?\/?$/.exec(url) ?? []
+  // The URL is /SECRET/faults or /SECRET/faults/ID.
+  const [, givenSecret = '', faultId] = /^\/([^/]+)\/faults(?:\/(\d{1,9}))?\/?$/.exec(url) ?? []
   if (headers.origin !== undefined) return [403, { error: 'web pages may not use this address' }]
-  if (!matchesSecret(given, faultsSecret))
+  if (!matchesSecret(givenSecret, faultsSecret))
     return [404, { error: 'this is not the address of the faults: "brokerbench faults url" prints it' }]
   try {
-    if (method === 'GET' && id === undefined) return [200, await run('faults.list', {})]
-    if (method === 'POST' && id === undefined)
+    if (method === 'GET' && faultId === undefined) return [200, await run('faults.list', {})]
+    if (method === 'POST' && faultId === undefined)
       return [201, await run('faults.add', { fault: await readJson(request, faultBytesMax, '') })]
     if (method !== 'DELETE') return [405, { error: 'use GET, POST or DELETE on …/faults, or DELETE on …/faults/ID' }]
-    await (id === undefined ? run('faults.clear', {}) : run('faults.remove', { id: Number(id) }))
+    await (faultId === undefined ? run('faults.clear', {}) : run('faults.remove', { id: Number(faultId) }))
     return [204]
   } catch (error) {
     const { code, message } = toDetailedFailure(error)
@@ -155,6 +162,7 @@ async function serveFaults(request: IncomingMessage, { faultsSecret }: Secrets, 
   }
 }
 
+/** Parses the body. An empty body is replaced by the text `ifEmpty`, so passing an empty string makes it an error. */
 async function readJson(request: IncomingMessage, bytesMax: number, ifEmpty: string): Promise<unknown> {
   const parts: Buffer[] = []
   let bytes = 0

@@ -1,16 +1,17 @@
+// Other programs can control a running app through a local socket or through HTTP. This file has what both share. Each connection runs
+// one operation of the app's API, which is either a call with one result or a stream of items.
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto'
 import { once } from 'node:events'
 import type { Writable } from 'node:stream'
 import { createContext, type Dispatcher } from '../../base/calls/handlers.ts'
 import { cancelled, toFailure } from '../../base/failures.ts'
 import { messageOf } from '../../base/process/process-end.ts'
-import { valueOf } from '../../contract/encoded-json.ts'
+import { valueOf as decodeIfEncoded } from '../../contract/encoded-json.ts'
 import type { Failure } from '../../contract/failure.ts'
 
-// Shared by the control socket and HTTP, which both run one operation per connection.
-
-/** A connection beyond this number is closed, and so is one that has not sent its request in time. */
+/** Connections beyond this number are closed. */
 export const controlConnectionsMax = 64
+/** A connection that has not sent its request within this time is closed. */
 export const controlRequestTimeoutMs = 10_000
 
 export const createSecret = (): string => randomBytes(24).toString('base64url')
@@ -34,14 +35,17 @@ export async function runOperation(
   output.once('close', () => closed.abort())
   const context = createContext('control', closed.signal)
   const { isStream } = await import('../../base/calls/dispatcher.ts')
-  if (!(await isStream(name))) return valueOf(await dispatcher.call(name, input, context))
-  let last: unknown
-  for await (last of dispatcher.stream(name, input, context)) {
-    const line = formatItem(last)
-    if (line !== undefined && !output.write(`${JSON.stringify(line)}\n`)) await once(output, 'drain', { signal: closed.signal })
+  if (!(await isStream(name))) return decodeIfEncoded(await dispatcher.call(name, input, context))
+  let lastItem: unknown
+  for await (const item of dispatcher.stream(name, input, context)) {
+    lastItem = item
+    const line = formatItem(item)
+    if (line === undefined) continue
+    const canWriteMore = output.write(`${JSON.stringify(line)}\n`)
+    if (!canWriteMore) await once(output, 'drain', { signal: closed.signal })
   }
   if (closed.signal.aborted) throw cancelled(closed.signal)
-  return last
+  return lastItem
 }
 
 /** Unlike `toFailure`, keeps the message of an internal error, because callers outside the UI may not see the app's terminal. */

@@ -32,17 +32,17 @@ export function appHandlers(
   const { notices, settings, connections, clusters } = workbench
   const { schemaFolder, sharedWorker } = getWorkerPool(workbench)
   const info = describeApp(workbench)
-  const marks = openTopicMarks(join(workbench.dataDirectory, 'topic-notes.json'), settings, workbench.reportProblem)
+  const favouritesAndNotes = openTopicMarks(join(workbench.dataDirectory, 'topic-notes.json'), settings, workbench.reportProblem)
   // Opened on demand, so that an unreadable file affects only the drafts.
-  const drafts = oncePer(({ dataDirectory, reportProblem }: Workbench) =>
+  const getDrafts = oncePer(({ dataDirectory, reportProblem }: Workbench) =>
     openProduceDrafts(join(dataDirectory, 'drafts.json'), reportProblem),
   )
   // The name under which the data of a connection's cluster is stored.
   const getClusterName = (id: string) => historyName(connections.get(id))
   return {
     ...decoderHandlers(workbench.decoders, sharedWorker),
-    ...favouriteAndNoteHandlers(marks, getClusterName),
-    ...draftHandlers(() => drafts(workbench), getClusterName),
+    ...favouriteAndNoteHandlers(favouritesAndNotes, getClusterName),
+    ...draftHandlers(() => getDrafts(workbench), getClusterName),
     'app.info': () => Promise.resolve(info),
     'app.prepareWorker'() {
       sharedWorker.prepare()
@@ -74,7 +74,7 @@ export function appHandlers(
     async 'connections.remove'({ connection }) {
       connections.remove(connection)
       await clusters.remove(connection)
-      drafts(workbench).forget(connection)
+      getDrafts(workbench).forget(connection)
       return null
     },
     'connections.acceptCluster': ({ connection, clusterId }) => clusters.accept(connection, clusterId).then(() => null),
@@ -90,7 +90,10 @@ export function appHandlers(
   }
 }
 
-/** Kafka Connect's secrets don't count: the Kafka client doesn't use them, and replacing it would stop the charts and the sample shop. */
+/**
+ * Whether the patch changes a secret of the Kafka client, which then has to be replaced. Kafka Connect's secrets don't count: the
+ * client doesn't use them, and replacing it would interrupt the charts and the sample applications.
+ */
 function changesClientSecrets(secretsPatch: object | null | undefined): boolean {
   const removesAllSecrets = secretsPatch === null
   return removesAllSecrets || Object.keys(secretsPatch ?? {}).some(name => !name.startsWith('connect'))
@@ -117,23 +120,23 @@ async function testAllServices(
   try {
     const registryEndpoint = registryAddress(registry ?? null, security, allSecrets, tunnel?.forClients)
     const connectEndpoint = connectAddress(connect ?? null, security, allSecrets, tunnel?.forClients)
-    const steps = await Promise.all([
+    const stepsByService = await Promise.all([
       testConnection(bootstrap, signal, clientSecurity(security, allSecrets), tunnel),
       ...(registryEndpoint === null ? [] : [testRegistry(registryEndpoint, signal)]),
       ...(glue ? [testGlue(glueAddress(glue, clientSecurity(security, allSecrets)), signal)] : []),
       ...(connectEndpoint === null ? [] : [testConnect(connectEndpoint, signal)]),
     ])
-    return steps.flat()
+    return stepsByService.flat()
   } finally {
     tunnel?.close()
   }
 }
 
 function describeApp({ host, dataDirectory, version, door, runtime, startedAtMs, connections }: Workbench): AppInfo {
-  const all = connections.list.value
+  const allConnections = connections.list.value
   // The app was started either with its local cluster, or with a cluster or log directory that the command line names.
-  const startupConnection = all.find(it => it.id === localConnection || it.id === openedConnection)
-  const firstConnection = startupConnection ?? all.find(it => it.kind !== 'practice')
+  const startupConnection = allConnections.find(it => it.id === localConnection || it.id === openedConnection)
+  const firstConnection = startupConnection ?? allConnections.find(it => it.kind !== 'practice')
   return {
     name: 'Brokerbench',
     version,
@@ -177,6 +180,7 @@ const connectionImportHandlers: Pick<Handlers, 'connections.readSettings' | 'con
 /** Tries each password. If none works, throws the error of the first one, which is the one that the user typed. */
 async function openWithAnyPassword(bytes: Buffer, passwords: readonly string[]): Promise<StoreContents> {
   let failure: unknown
+  // Without any password, try once with none (null).
   for (const password of passwords.length === 0 ? [null] : passwords) {
     try {
       return await readKeyStore(bytes, password)
@@ -234,22 +238,23 @@ function favouriteAndNoteHandlers(
 }
 
 /** The unsent content of each topic's produce form. */
-function draftHandlers(drafts: () => ProduceDrafts, getClusterName: (connection: string) => string): HandlersOf<'drafts'> {
+function draftHandlers(getDrafts: () => ProduceDrafts, getClusterName: (connection: string) => string): HandlersOf<'drafts'> {
   return {
-    'drafts.read': ({ connection, topic }) => Promise.resolve(drafts().read(getClusterName(connection), topic)),
+    'drafts.read': ({ connection, topic }) => Promise.resolve(getDrafts().read(getClusterName(connection), topic)),
     'drafts.write'({ connection, topic, draft }) {
-      if (!isPractice(connection)) drafts().write(getClusterName(connection), topic, draft)
+      if (!isPractice(connection)) getDrafts().write(getClusterName(connection), topic, draft)
       return Promise.resolve(null)
     },
   }
 }
 
-/** The list of custom decoders. This process also runs the brokers, so only a worker ever loads one. */
+/** Handlers for the user's custom decoder files. Only a worker ever loads their code, because this process also runs the brokers. */
 function decoderHandlers(files: DecoderFiles, worker: SharedWorker): HandlersOf<'decoders'> {
   return {
     'decoders.watch': (_input, { signal }) => files.list.read(signal),
     async 'decoders.add'(request, context) {
       const path = parseTypedPath(request.path, 'JavaScript')
+      // Load the file in the worker first, so that it is only added to the list if that succeeds.
       await worker.call('decoders.add', { path }, context)
       return files.add(path).name
     },
@@ -260,7 +265,7 @@ function decoderHandlers(files: DecoderFiles, worker: SharedWorker): HandlersOf<
   }
 }
 
-/** Expands `~`, and removes the quotes that Windows puts around a copied path. */
+/** Expands `~`, and removes the quotes that Windows puts around a copied path. Throws BAD_INPUT unless the path is absolute. */
 export function parseTypedPath(text: string, fileType: string): string {
   const path = text
     .trim()

@@ -13,7 +13,7 @@ import { DecodeError } from '../../formats/decoders/decoder.ts'
 import { connectCache } from './cache-channel.ts'
 import { noGuard, type DecodeGuard } from './decode-guard.ts'
 import { maskingWorkerCalls } from './masking-calls.ts'
-import { remember, type FromWorker, type ToWorker } from './messages.ts'
+import { remember as setOrDelete, type FromWorker, type ToWorker } from './messages.ts'
 import { pageCalls } from './page-calls.ts'
 import type { ParentPort } from './parent-port.ts'
 import { schemaCalls } from './schema-calls.ts'
@@ -24,22 +24,25 @@ import type { WorkerContext } from './worker-context.ts'
 
 /** Serves the calls of all ports to this process. The main process may kill it at any time. */
 export function serveWorker(parent: ParentPort): void {
-  /** The main process sends these before a job. `guard` lists the values that have crashed earlier workers. */
+  /** The main process sends these before a job. `guard` lists the record values that have crashed earlier workers. */
   let jobSettings: { readonly guard: DecodeGuard; readonly hasCache: boolean } = { guard: noGuard, hasCache: false }
+  // The main process holds a cache of fetched records.
   const cache = connectCache(parent)
   const send = (message: FromWorker) => parent.post(message)
   const getDecoderAt = customDecoders({ onWait: createHeartbeat(send) })
+  // A source is what the worker needs to read the records of one connection.
   const sources = openSources(getDecoderAt, send)
   const survivingValues = new Map<string, unknown>()
-  /** The main process keeps a copy, which it sends to the next worker if this one is replaced. */
+  /** Stores a value that survives this worker: the main process keeps a copy, and sends it to the next one. Null deletes the value. */
   const storeSurvivingValue = (name: string, value: unknown) => {
-    remember(survivingValues, name, value)
+    setOrDelete(survivingValues, name, value)
     send({ kind: 'remember', name, value })
   }
   const context: WorkerContext = {
     sources,
     guard: () => jobSettings.guard,
     cache: () => (jobSettings.hasCache ? cache : undefined),
+    // Tells the main process not to treat missed pings as a hang during this time.
     announceSlowStep: forMs => send({ kind: 'busy', forMs }),
     survivingValues: {
       get: name => survivingValues.get(name),
@@ -76,7 +79,7 @@ export function serveWorker(parent: ParentPort): void {
     else if (message.kind === 'ping') send({ kind: 'pong' })
     else if (message.kind === 'guard') jobSettings = message
     else if (message.kind === 'source') sources.set(message.connection, message.source)
-    else if (message.kind === 'remembered') remember(survivingValues, message.name, message.value)
+    else if (message.kind === 'remembered') setOrDelete(survivingValues, message.name, message.value)
   })
   // The first pong tells the main process that loading is complete. From now on, a missed ping means that the worker is stuck.
   send({ kind: 'pong' })

@@ -1,6 +1,6 @@
 import type { ClientEnv } from '../../../broker-core/client/client-options.ts'
 
-/** The process that a command runs in. */
+/** What a CLI command gets from the process that it runs in: the standard streams, files and the environment. */
 export interface CommandIo {
   /**
    * Writes to standard output. Await it before writing more: it resolves when the stream can accept more and the buffer can be
@@ -26,13 +26,13 @@ export interface CommandIo {
   readonly dataDirectory?: string
   /** The command line that starts the CLI, for generated scripts. */
   readonly program: readonly string[]
-  /** Switches to another entry point of Brokerbench, in the same process. */
-  become(program: 'broker', words: readonly string[]): Promise<never>
+  /** Turns this process into a broker, with `args` as its command line. Never returns. */
+  become(program: 'broker', args: readonly string[]): Promise<never>
   /** The version of Brokerbench, as opposed to the Kafka version that the commands report. */
   readonly version: string
   /** The width of the terminal, if there is one. */
   readonly columns: number | undefined
-  /** The time and the network of the command's clients, which then use no tunnels. Default: the real ones. */
+  /** Replaces the real clock and network for the command's Kafka clients. If it is set, they use no tunnels. */
   readonly clientEnv?: ClientEnv | undefined
 }
 

@@ -34,38 +34,52 @@ export async function tokenFromEndpoint(credentials: OauthCredentials, url: URL)
   const { method, clientId, clientSecret, scope, audience, caPem } = credentials
   const form = { ...(await buildGrant(credentials)), ...(scope ? { scope } : {}), ...(audience ? { audience } : {}) }
   const send = (fields: Form, headers: Form = {}) => sendThroughProxy(url, { headers, form: fields, caPem })
+  // With these two methods, a signed assertion replaces the client secret.
   const secret = method === 'client-assertion' || method === 'jwt-bearer' ? null : clientSecret
-  const id = clientId === null ? {} : { client_id: clientId }
+  const clientIdField = clientId === null ? {} : { client_id: clientId }
   const encode = credentials.urlencodesHeader === true ? urlencode : (text: string) => text
-  const basic = Buffer.from(`${encode(clientId ?? '')}:${encode(secret ?? '')}`).toString('base64')
-  const first =
+  const basicCredentials = Buffer.from(`${encode(clientId ?? '')}:${encode(secret ?? '')}`).toString('base64')
+  const firstResponse =
     secret === null
-      ? await send(method === 'jwt-bearer' ? form : { ...form, ...id })
-      : await send(form, { Authorization: `Basic ${basic}` })
-  // Sending a user's rejected password again would count twice towards a lockout.
-  const isClientRejected = [400, 401].includes(first.status) && (!method || /(invalid|unauthorized)_client/.test(first.text))
-  const response = secret !== null && isClientRejected ? await send({ ...form, ...id, client_secret: secret }) : first
-  const secrets = [secret, secret && encode(secret), ...secretFields.map(name => (form as Form)[name])]
-  return tokenIn(response.status === 200 ? response : first, url, secrets)
+      ? await send(method === 'jwt-bearer' ? form : { ...form, ...clientIdField })
+      : await send(form, { Authorization: `Basic ${basicCredentials}` })
+  const shouldRetry = secret !== null && isClientRejected(firstResponse, method)
+  const response = shouldRetry ? await send({ ...form, ...clientIdField, client_secret: secret }) : firstResponse
+  const secretsToHide = [secret, secret && encode(secret), ...secretFields.map(name => (form as Form)[name])]
+  // If the retry has failed too, report the first error.
+  return readTokenOrThrow(response.status === 200 ? response : firstResponse, url, secretsToHide)
+}
+
+/**
+ * Whether the endpoint rejected the client's own credentials. Without a `method`, the request has no others. With one, the response must
+ * name the client as the cause, because sending a user's rejected password again would count twice towards a lockout.
+ */
+function isClientRejected({ status, text }: TokenResponse, method: OauthCredentials['method']): boolean {
+  return [400, 401].includes(status) && (!method || /(invalid|unauthorized)_client/.test(text))
 }
 
 /** The encoding of forms (RFC 6749, 2.3.1), as in Java's URLEncoder. */
 const urlencode = (text: string): string => new URLSearchParams({ '': text }).toString().slice(1)
 
-/** The URL is that of Azure's instance metadata service. It is only queried if the connection's settings name it, and never through a proxy. */
+/**
+ * The URL is that of Azure's instance metadata service. It is only queried if the connection's settings name it, and never through a
+ * proxy.
+ */
 export async function tokenFromManagedIdentity({ caPem }: OauthCredentials, url: URL): Promise<FreshToken> {
-  return tokenIn(await sendRequest(url, { headers: { Metadata: 'true' }, caPem }), url, [])
+  return readTokenOrThrow(await sendRequest(url, { headers: { Metadata: 'true' }, caPem }), url, [])
 }
 
-function tokenIn(response: TokenResponse, url: URL, secrets: readonly (string | null | undefined)[]): FreshToken {
-  const found = response.status === 200 ? parseToken(response.text) : undefined
-  if (found !== undefined) return found
-  const message = `the token endpoint ${url.host} ${describeFailure(response, secrets)}`
+function readTokenOrThrow(response: TokenResponse, url: URL, secretsToHide: readonly (string | null | undefined)[]): FreshToken {
+  const token = response.status === 200 ? parseToken(response.text) : undefined
+  if (token !== undefined) return token
+  const message = `the token endpoint ${url.host} ${describeFailure(response, secretsToHide)}`
   throw response.status >= 500 || response.status === 429 ? new ProviderUnavailable(message) : new Error(message)
 }
 
+/** The form fields whose values must not appear in error messages. */
 const secretFields = ['refresh_token', 'password', 'assertion', 'client_assertion']
 
+/** Returns the form fields of the grant. `oauthSecret` is the refresh token or the user's password, depending on the method. */
 async function buildGrant(credentials: OauthCredentials): Promise<Form> {
   const { method, file, oauthSecret, user } = credentials
   const createAssertion = async () => await (await import('./assertion.ts')).createAssertion(credentials)
@@ -87,15 +101,18 @@ async function buildGrant(credentials: OauthCredentials): Promise<Form> {
   }
 }
 
-/** Some endpoints quote the credentials that they reject. */
-function describeFailure({ status, text }: TokenResponse, secrets: readonly (string | null | undefined)[]): string {
+/** Hides the secrets in the reason, because some endpoints quote the credentials that they reject. */
+function describeFailure({ status, text }: TokenResponse, secretsToHide: readonly (string | null | undefined)[]): string {
   if (status === 200) return 'returned no access_token'
-  const reason = secrets.reduce<string>((rest, secret) => (secret ? rest.replaceAll(secret, '[hidden]') : rest), reasonIn(text))
+  const reason = secretsToHide.reduce<string>(
+    (redacted, secret) => (secret ? redacted.replaceAll(secret, '[hidden]') : redacted),
+    extractOauthError(text),
+  )
   return `returned status ${status}${reason.slice(0, 500)}`
 }
 
 /** Extracts the error from a response (RFC 6749, 5.2). Any other body may be a whole web page, so it is not shown. */
-function reasonIn(text: string): string {
+function extractOauthError(text: string): string {
   try {
     const { error, error_description: description } = JSON.parse(text) as Record<string, unknown>
     const parts = [error, description].filter(part => typeof part === 'string')
@@ -107,20 +124,23 @@ function reasonIn(text: string): string {
 
 interface TokenRequest {
   readonly headers: Form
-  /** Posted. Without a form, the request is a GET. */
+  /** The body of a POST request. Without a form, the request is a GET. */
   readonly form?: Form
   readonly caPem: string | null
 }
 
-/** Tries the proxy from the environment variables first. It is often meant for the internet only, so a direct request follows. */
+/**
+ * Tries the proxy from the environment variables first. It is often meant for the internet only, so if it fails, a direct request
+ * follows.
+ */
 async function sendThroughProxy(url: URL, request: TokenRequest): Promise<TokenResponse> {
   const proxy = isLoopback(url.href) ? undefined : environmentProxy(process.env)
   if (proxy === undefined) return await sendRequest(url, request)
   const proxied = await sendRequest(url, request, proxy).catch((error: Error) => error)
-  // A proxy responds to plain HTTP with its own error pages.
-  const isFromProxy =
-    proxied instanceof Error || (url.protocol === 'http:' && proxied.status > 401 && reasonIn(proxied.text) === '')
-  if (!isFromProxy) return proxied
+  // For plain HTTP, a proxy sends its own error pages. A status above 401 without an OAuth error in the body is taken to be one.
+  const hasProxyFailed =
+    proxied instanceof Error || (url.protocol === 'http:' && proxied.status > 401 && extractOauthError(proxied.text) === '')
+  if (!hasProxyFailed) return proxied
   return await sendRequest(url, request).catch((error: Error) => {
     const reason = proxied instanceof Error ? describeRequestError(proxied.cause, url.href) : `status ${proxied.status}`
     throw new ProviderUnavailable(`${error.message}; through the proxy from the environment variables: ${reason}`, {

@@ -17,7 +17,7 @@ export interface LocalClusterView {
   readonly state: 'stopped' | 'starting' | 'running' | 'stopping' | 'failed'
   /** The bootstrap address of the plaintext listener. */
   readonly bootstrap: string
-  /** The same address as `secured`, but only set while applications must use it, because the plaintext listener is closed to them. */
+  /** The same address as `secured`. It is only set while the plaintext listener is closed to applications, so that they must use it. */
   readonly onlySecured?: string
   /** The address of the listener with TLS and SASL, once the cluster is secured. */
   readonly secured?: string
@@ -85,7 +85,7 @@ export interface LocalPermissions {
   readonly clients: readonly ClientView[]
   /** Applications connected to the plaintext listener, excluding Brokerbench's own clients. */
   readonly plainClients: readonly Pick<ClientView, 'host' | 'clientId' | 'connections'>[]
-  /** The active security fault (certificate, password or permission), or else the most recent one. */
+  /** The injected security fault (certificate, password or permission) that is active, or else the most recent one. */
   readonly rehearsal: InjectedFaultView | null
 }
 
@@ -99,7 +99,7 @@ export interface ClientView {
   readonly lastSignInMs: number | null
   /** When the client first authenticated again after the last fault was injected. Only for clients that were connected at that time. */
   readonly backAtMs: number | null
-  /** The most recent rejection, with the total count. */
+  /** The most recent rejection, with the total count. `step` says whether authentication (`sign-in`) or authorization failed. */
   readonly refusal: {
     readonly step: 'sign-in' | 'permission'
     readonly listener?: string
@@ -110,7 +110,7 @@ export interface ClientView {
   } | null
 }
 
-/** A fault that simulates a security failure in production. In a permission, the resource `*` matches all names. */
+/** A fault that simulates a security failure in production. In a `removed-permission` fault, the resource `*` matches all names. */
 export type SecurityFaultView<Permission = PermissionView> =
   | { readonly kind: 'expired-certificate' | 'wrong-host-name' }
   | { readonly kind: 'changed-password'; readonly user: string }
@@ -124,6 +124,7 @@ export interface InjectedFaultView {
   readonly untilMs: number | null
 }
 
+/** The `server.properties` of the local brokers. */
 export interface LocalProperties {
   readonly properties: readonly ServerPropertyView[]
   /** The ids of the running brokers that need a restart, because they were started with different values. */
@@ -170,10 +171,11 @@ export interface LostRecordsView {
   readonly partition: number
   /** For example `offsets 0 to 99`. */
   readonly offsets: string
-  /** For committed records that were truncated, the directory that has them now. Absent for records whose files are gone. */
+  /** If the records were truncated although they were committed, the directory where they were saved. Absent if their files are gone. */
   readonly keptIn?: string
 }
 
+/** A partition whose compaction has failed. */
 export interface UncleanableView {
   /** For example `orders-3`. */
   readonly partition: string

@@ -24,6 +24,7 @@ import type { Needles } from './needles.ts'
 
 export function compileAvroWalk(type: AvroType, paths: PathTree, needles: Needles): FieldWalk {
   const root = new AvroCompiler(needles).compile(type, paths)
+  // The walk succeeds only if the value ends exactly where the bytes do.
   return (scan, from) => walk(scan, root, from, 0) === scan.to
 }
 
@@ -32,15 +33,20 @@ const isNegative = (zigzag: number): boolean => (zigzag & 1) === 1
 const decodeNonNegative = (zigzag: number): number => zigzag >> 1
 const decodeAbsolute = (zigzag: number): number => (zigzag + 1) >> 1
 
-/** Returns the position after the value. Giving up returns `giveUpPosition`, which is beyond the end of any value. */
+/**
+ * Walks one value and returns the position after it, or `giveUpPosition`, which is beyond the end of any value. Sets of needles are bit
+ * masks: `scan.foundNeedles` collects those that the value's JSON contains.
+ */
 function walk(scan: FieldScan, plan: ValuePlan, from: number, depth: number): number {
   const to = plan.isScalar ? skipScalar(scan, plan, from) : walkContainer(scan, plan, from, depth)
   if (to > scan.to) return giveUpPosition
   scan.foundNeedles |= plan.needlesAlwaysShown
   if (plan.encoding === 'enum') scan.foundNeedles |= plan.needlesShownByIndex[readSymbolIndex(scan, from)] as number
   if (plan.wantedPath !== undefined) scan.addValue(plan.wantedPath, readToken(scan, plan, from, to))
+  // Some needles depend on the actual value, such as "42" for a long. Check those that have not been found yet.
   const missingNeedles = plan.needlesToCheck & ~scan.foundNeedles
   if (missingNeedles === 0) return to
+  // A string's bytes are its text, apart from the escapes that JSON adds. Other values have to be converted to text.
   if (plan.isString) scan.searchEscapes(scan.skipVarint(from), to, missingNeedles)
   else scan.searchText(readToken(scan, plan, from, to), missingNeedles)
   return to
@@ -153,7 +159,10 @@ function readOneByteCount(bytes: Uint8Array, at: number, to: number): number {
 /** A longer varint may not fit into a double. */
 const exactVarintBytesMax = 7
 
-/** Reads the most common scalars itself, and leaves all other values to the full decoder. */
+/**
+ * Returns a value as a token: its JSON text, or a number. Reads the most common scalars itself, and leaves the rest to the full
+ * decoder.
+ */
 function readToken(scan: FieldScan, plan: ValuePlan, from: number, to: number): JsonToken {
   if (plan.isString) return scan.readString(scan.skipVarint(from), to)
   if (plan.isDouble) return toNumberToken(readDouble(scan.bytes, from))
@@ -164,5 +173,6 @@ function readToken(scan: FieldScan, plan: ValuePlan, from: number, to: number): 
   const zigzag = scan.readVarint(from, to)
   // The number may exceed 32 bits, so it is divided instead of shifted.
   const value = isNegative(scan.bytes[from] as number) ? -(zigzag + 1) / 2 : zigzag / 2
+  // A logical type, such as a date, has its own text.
   return plan.logical?.show(value) ?? value
 }

@@ -24,6 +24,7 @@ export const indentCharsMax = 4
 const continuationBit = 0x80
 const varintBytesMax = 10
 
+/** Limits the decoded text of a value to a base amount plus an amount per encoded byte, up to a maximum. */
 const textBudget = { baseChars: 500_000, charsPerByte: 500, charsMax: 32_000_000 }
 
 const scratch = new DataView(new ArrayBuffer(8))
@@ -61,8 +62,9 @@ export class FieldScan {
   varintEnd = 0
   /** The result for the field paths: one list of values per path. */
   readonly values: JsonToken[][] = []
+  /** The search words. A `NeedleMask` is a subset of them, with one bit for each. */
   readonly needles = new Needles()
-  /** The result for the needles that are not in the bytes, but may be in the decoded text, such as a field name or the digits of an int. */
+  /** The needles that the decoded text may contain even though the bytes don't, for example in a field name or the digits of an int. */
   foundNeedles: NeedleMask = 0
   /**
    * How much decoded text and how many elements the value may still have before the walk gives up. Both are far below the limits
@@ -72,9 +74,10 @@ export class FieldScan {
   elementsLeft = 0
   #buffer: Buffer | undefined
   #view: DataView | undefined
-  readonly #strings = new StringCache((from, to) => JSON.stringify(this.readText(from, to)))
-  readonly #jsonTokens = new StringCache((from, to) => this.readText(from, to))
+  readonly #quotedStringCache = new StringCache((from, to) => JSON.stringify(this.readText(from, to)))
+  readonly #jsonTextCache = new StringCache((from, to) => this.readText(from, to))
 
+  /** Resets the scan for the next key or value. */
   begin(bytes: Uint8Array, from: number, to: number): void {
     if (bytes !== this.bytes) {
       this.#buffer = undefined
@@ -105,7 +108,7 @@ export class FieldScan {
     return this.#view
   }
 
-  /** Records the value that was found at a node of the path tree, and the values of the paths that continue inside it. */
+  /** Stores a value that was found at `path`, a node in the trie of all field paths. Also stores the values of longer paths inside it. */
   addValue(path: PathTree, token: JsonToken): void {
     if (typeof token === 'string' && path.children.size > 0) return this.#addNestedValues(path, token)
     const { ends: indexesOfEndingPaths } = path
@@ -137,12 +140,12 @@ export class FieldScan {
 
   /** Returns a range of UTF-8 as a quoted JSON string. */
   readString(from: number, to: number): string {
-    return this.#strings.read(this.bytes, from, to)
+    return this.#quotedStringCache.read(this.bytes, from, to)
   }
 
   /** Returns a range that already is JSON as text. */
   readJson(from: number, to: number): string {
-    return this.#jsonTokens.read(this.bytes, from, to)
+    return this.#jsonTextCache.read(this.bytes, from, to)
   }
 
   /** Reads a varint of up to four bytes, and sets `varintEnd`. Returns `giveUpPosition` for a longer one. */
@@ -180,7 +183,7 @@ export class FieldScan {
   }
 }
 
-/** Remembers what has been compiled for a type at a node of the paths, so that recursive types end and shared ones compile once. */
+/** Caches what has been compiled for a type at a node of the path trie. That stops recursive types, and compiles shared types only once. */
 export class CompiledTypes<Type, Compiled> {
   readonly #byPath = new Map<PathTree | undefined, Map<Type, Compiled>>()
 

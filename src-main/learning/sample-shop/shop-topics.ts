@@ -1,3 +1,4 @@
+// The topics and groups of the sample shop, a set of demo producers and consumers that generates traffic to explore.
 import type { TopicToCreate } from '../../../broker-core/client/admin/topics.ts'
 
 /** The names of the shop's topics and groups in one cluster. */
@@ -21,6 +22,7 @@ export function shopNames(isTaken: { topic(name: string): boolean; group(name: s
   }
 }
 
+/** Returns the first name that is not taken: `orders`, `shop-orders`, `shop-shop-orders` and so on. */
 export function freeName(defaultName: string, isTaken: (name: string) => boolean): string {
   let name = defaultName
   while (isTaken(name)) name = `shop-${name}`
@@ -40,9 +42,9 @@ export const isShopShareGroup = (groupId: string): boolean => withoutPrefix(grou
 /** Kafka's minimum, so that a topic soon has several segments to explore. */
 const smallSegments = { 'segment.bytes': '1048576' }
 /** Segments also roll by time in topics where retention or compaction keeps their number small. */
-const shortSegments = { ...smallSegments, 'segment.ms': '20000' }
+const shortLivedSegments = { ...smallSegments, 'segment.ms': '20000' }
 
-/** The shop's topics, one of each kind. */
+/** The shop's topics. Their settings differ, so that there is an example of compaction, short retention and so on. */
 export const shopTopics: readonly Omit<TopicToCreate, 'replicationFactor'>[] = [
   { name: 'orders', partitions: 6, configs: { ...smallSegments, 'retention.ms': '604800000' } },
   { name: 'payments', partitions: 3, configs: { ...smallSegments, 'min.insync.replicas': '1' } },
@@ -50,9 +52,9 @@ export const shopTopics: readonly Omit<TopicToCreate, 'replicationFactor'>[] = [
   {
     name: 'profiles',
     partitions: 3,
-    configs: { ...shortSegments, 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0.2' },
+    configs: { ...shortLivedSegments, 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0.2' },
   },
-  { name: 'page-views', partitions: 3, configs: { ...shortSegments, 'retention.ms': '600000' } },
+  { name: 'page-views', partitions: 3, configs: { ...shortLivedSegments, 'retention.ms': '600000' } },
   { name: 'shop-log', partitions: 1, configs: { ...smallSegments, 'retention.ms': '86400000' } },
 ]
 

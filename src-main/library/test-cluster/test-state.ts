@@ -1,3 +1,5 @@
+// A test cluster is a temporary cluster for a user's test suite. Between two tests, `reset()` returns it to its baseline: the ACLs,
+// users, quotas and settings that every test begins with, together with the declared topics and the schemas.
 import type { ContinuedOffset } from '../../../broker-core/broker/cluster/broker.ts'
 import type { TopicToCreate } from '../../../broker-core/client/admin/topics.ts'
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
@@ -13,7 +15,7 @@ import { requirePlaintextListener } from './option-errors.ts'
 import { TopicShapes } from './topic-shapes.ts'
 import { createAll, describeAll } from './topics.ts'
 
-/** The bundle of the option `from`. */
+/** A file with topics, schemas and committed offsets, named by the option `from`. It is imported at startup and after each reset. */
 export interface TestBundle {
   readonly topics: ReadonlySet<string>
   readonly hasSchemas: boolean
@@ -23,51 +25,62 @@ export interface TestBundle {
 interface StateParts {
   readonly app: RunningApp
   readonly host: ClusterHost
-  /** For clients whose connections are internal. */
+  /** The brokers recognize connections from this environment as internal, and apply no ACLs or quotas to them. */
   readonly env: Env
   readonly bundle: TestBundle | undefined
 }
 
 interface ResetRequest {
+  /** Whether topics with running consumers also restart at offset 0. Otherwise they are emptied, but their offsets continue. */
   readonly restartOffsets: boolean
+  /** Whether to restore the schema registry to its baseline. */
   readonly schemas: boolean
+  /** Topics for the next test only. */
   readonly topics: readonly TopicToCreate[]
 }
 
-/** What a test cluster keeps from one test to the next, and the waits that must not outlive a test. */
+/** Holds what a test cluster keeps from one test to the next, and cancels a test's pending waits when that test is over. */
 export class TestState {
   readonly #parts: StateParts
   readonly #client: KafkaClient
   readonly #baseline: Baseline
-  readonly #waits = new Set<AbortController>()
-  readonly #shapes = new TopicShapes()
+  readonly #pendingWaits = new Set<AbortController>()
+  /** Remembers the partition counts and replication factors of undeclared topics, so that a reset can restore them. */
+  readonly #topicShapes = new TopicShapes()
   #restoreSchemas: (() => Promise<void>) | undefined
+  /** The topics that exist at the start of every test, apart from those of the bundle. */
   #declaredTopics: readonly TopicToCreate[] = []
+  /** The offset at which each partition continues after the last reset emptied it under a running consumer. */
   #continuedOffsets: readonly ContinuedOffset[] = []
 
   constructor(parts: StateParts) {
     const { host, env } = parts
     this.#parts = parts
+    // The pin makes the client reject any other cluster that appears on the same port.
     this.#client = createClient(
       { bootstrap: host.bootstrap, clientId: 'brokerbench', pin: localPin(() => host.shape.clusterId) },
       env,
     )
     this.#baseline = new Baseline(host)
+    // Called when the cluster's files have been replaced, for example by restoring a snapshot.
     host.onReplaced(() => {
       this.#continuedOffsets = []
       this.#cancelWaits('restored')
     })
   }
 
-  /** Creates what the first test expects. */
+  /** Creates the topics and imports the bundle before the first test. */
   async prepare(topics: readonly TopicToCreate[]): Promise<void> {
     const { app, host, env, bundle } = this.#parts
-    this.#declaredTopics = await createAll(this.#client, this.#withoutBundled(topics))
+    this.#declaredTopics = await createAll(this.#client, this.#excludeBundledTopics(topics))
     await bundle?.import(host, app.registryUrl, env)
     this.#restoreSchemas = await app.checkpointSchemas()
   }
 
-  /** The client has credentials if the plain listener has been closed in the UI since the cluster started. */
+  /**
+   * Calls `use` with the shared client. If the user has closed the plaintext listener in the UI since the cluster started, a temporary
+   * client with SASL credentials is used instead.
+   */
   async withClient<Result>(use: (client: KafkaClient) => Promise<Result>): Promise<Result> {
     const { host, env } = this.#parts
     const sasl = localSaslCredentials(host.shape.security)
@@ -79,17 +92,17 @@ export class TestState {
     return await use(client).finally(() => client.close())
   }
 
-  /** Runs a wait with a signal that also aborts when the test is over, so that the next test cannot fulfil it. */
-  async untilReset<Result>(caller: AbortSignal, wait: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
+  /** Runs a wait, such as one for records. Its signal also aborts when the test is over, so that the next test cannot fulfil it. */
+  async untilReset<Result>(callerSignal: AbortSignal, wait: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
     const controller = new AbortController()
-    this.#waits.add(controller)
-    return await wait(AbortSignal.any([caller, controller.signal])).finally(() => this.#waits.delete(controller))
+    this.#pendingWaits.add(controller)
+    return await wait(AbortSignal.any([callerSignal, controller.signal])).finally(() => this.#pendingWaits.delete(controller))
   }
 
   async setBaseline(client: KafkaClient, includesTopics: boolean): Promise<void> {
     await this.#baseline.set()
     this.#restoreSchemas = await this.#parts.app.checkpointSchemas()
-    if (includesTopics) this.#declaredTopics = this.#withoutBundled(await describeAll(client))
+    if (includesTopics) this.#declaredTopics = this.#excludeBundledTopics(await describeAll(client))
   }
 
   async reset(client: KafkaClient, { restartOffsets, schemas, topics }: ResetRequest): Promise<void> {
@@ -101,20 +114,25 @@ export class TestState {
       client,
       host,
       declaredTopics: this.#declaredTopics,
-      testTopics: this.#withoutBundled(topics),
-      shapes: this.#shapes,
+      testTopics: this.#excludeBundledTopics(topics),
+      shapes: this.#topicShapes,
       baseline: this.#baseline,
       continueOffsets: offsets => this.continueOffsets(offsets),
       hasRegistry: app.registryUrl !== undefined,
       restartOffsets: restartOffsets || bundle !== undefined,
     })
+    // Wait until the schema registry has caught up with its topic.
     await app.schemasRead()
     if (schemas) await this.#restoreSchemas?.()
     await bundle?.import(host, app.registryUrl, env)
+    // Clear the problems that were diagnosed in the previous test's clients.
     await app.api.resetFindings(runningGroups)
   }
 
-  /** Brokers keep these offsets only in memory, so they have to be sent again after a restart. */
+  /**
+   * Tells all brokers at which offsets the emptied partitions continue. Brokers keep these only in memory, so after a restart this is
+   * called without an argument to send the same offsets again.
+   */
   async continueOffsets(offsets = this.#continuedOffsets): Promise<void> {
     const { host } = this.#parts
     this.#continuedOffsets = offsets
@@ -126,20 +144,21 @@ export class TestState {
     await this.#client.close()
   }
 
-  #withoutBundled(topics: readonly TopicToCreate[]): TopicToCreate[] {
+  #excludeBundledTopics(topics: readonly TopicToCreate[]): TopicToCreate[] {
     return topics.filter(topic => this.#parts.bundle?.topics.has(topic.name) !== true)
   }
 
   #cancelWaits(event: 'reset' | 'restored' | 'stopped'): void {
-    for (const wait of this.#waits)
+    for (const wait of this.#pendingWaits)
       wait.abort(new FailureError({ code: 'CANCELLED', message: `the cluster was ${event} during the wait` }))
   }
 }
 
-/** Does not wait for a broker that is paused or has a slow disk. It receives the offsets when the fault ends. */
+/** Does not wait for a broker that an injected fault has paused or slowed down. It receives the offsets when the fault ends. */
 async function sendOffsets(host: ClusterHost, brokerId: number, offsets: readonly ContinuedOffset[]): Promise<void> {
-  const own = host.faults.list().filter(({ ended, fault }) => ended === null && fault.broker === brokerId)
-  const sent = host.broker(brokerId).continueOffsets(offsets)
-  if (own.some(({ fault }) => fault.pause === true || fault.disk === 'slow')) sent.catch(() => undefined)
-  else await sent
+  const activeFaults = host.faults.list().filter(({ ended, fault }) => ended === null && fault.broker === brokerId)
+  const delivery = host.broker(brokerId).continueOffsets(offsets)
+  const isStalled = activeFaults.some(({ fault }) => fault.pause === true || fault.disk === 'slow')
+  if (isStalled) delivery.catch(() => undefined)
+  else await delivery
 }

@@ -1,4 +1,5 @@
-// Creates the events of a record's history that are about Fetch responses, such as "Delivered to billing-1."
+// A record's history lists what happened to one record, as reconstructed from the brokers' traffic. This file creates its events about
+// Fetch responses, such as "Delivered to billing-1."
 import { formatCount, plural } from '../../shared/text/numbers.ts'
 import type { HistoryEvent } from '../../contract/views/record-history.ts'
 import { clientName } from '../diagnosis/libraries.ts'
@@ -19,6 +20,13 @@ export function limitEvents(events: readonly HistoryEvent[]): readonly HistoryEv
 export const byTime = (one: HistoryEvent, other: HistoryEvent): number =>
   (one.time?.fromMs ?? Number.MAX_VALUE) - (other.time?.fromMs ?? Number.MAX_VALUE)
 
+/**
+ * What is known about a Fetch response that covered the record:
+ * - `delivered`: the consumer certainly received the record
+ * - `filtered`: it was sent, but a read_committed consumer drops it
+ * - `unconfirmed`: it was sent, but may not have arrived
+ * - `unattributed`: it was sent to a client that may not belong to the group in question
+ */
 type Certainty = 'delivered' | 'filtered' | 'unconfirmed' | 'unattributed'
 
 export function describeDelivery(
@@ -31,12 +39,12 @@ export function describeDelivery(
   if (certainty === 'delivered') return createEvent('delivered', `Delivered to ${name}.`, details)
   if (certainty === 'filtered')
     return createEvent('filtered', `Sent to ${name}, which uses read_committed and so drops it.`, details)
-  const doubts = {
+  const uncertainTexts = {
     unattributed: `Sent to ${name}, which may or may not have been a consumer of this group.`,
     unconfirmed: `Sent to ${name}, which has not confirmed the response by fetching again.`,
   }
   const text = isKnownToContainRecord
-    ? doubts[certainty]
+    ? uncertainTexts[certainty]
     : `A response to ${name} covered its offset, but may not have contained it.`
   return createEvent('possibly-delivered', text, details)
 }

@@ -3,24 +3,27 @@ import type { LogRecord } from '../../formats/log-record.ts'
 
 /*
  * Timestamps need not ascend with offsets: records may be produced late, or by a client whose clock is ahead. Brokers can find the first
- * record at or after a time, but not the last one before it. So a time range is read some offsets beyond its end, and filtered by timestamp.
- * A search also reads the rest of a partition if it is short or known to be out of order. A page can't afford that, and shows a note.
+ * record at or after a time, but not the last one before it. So a time range is read some offsets beyond its end, and filtered by
+ * timestamp.
+ * Those extra offsets are called late offsets here, because they may hold records of the range that were produced late.
+ * A search goes further, and reads the rest of a partition if that is short or known to be out of order. Browsing page by page would
+ * be too slow that way, so it shows a note instead.
  */
 
 const lateOffsetsMax = 10_000
 const lateOffsetsMin = 100
-/** Shared by all partitions. */
+/** The total number of late offsets, which is divided among the partitions. */
 export const lateOffsetsOfAll = 100_000
 
-/** How many offsets after the end of a time range are searched for records that belong to it. */
+/** How many offsets after the end of a time range are searched in each partition, for records that belong to the range. */
 export const lateOffsets = (partitions: number): number =>
   Math.max(lateOffsetsMin, Math.min(lateOffsetsMax, Math.floor(lateOffsetsOfAll / Math.max(1, partitions))))
 
 export type TimeRange = Pick<ParsedOf<'records.open'>, 'start' | 'untilMs'>
 
 /**
- * Returns the timestamp bounds of a range; `untilMs` is exclusive. Without an end, all records after the first are included, whatever
- * their timestamps.
+ * Returns the timestamps by which records are filtered; `untilMs` is exclusive. A range without an end is not filtered at all: it has
+ * every record from its start offset on, even one with an earlier timestamp.
  */
 export const timeBoundsOf = ({ start, untilMs }: TimeRange): { readonly fromMs: number; readonly untilMs: number } => ({
   fromMs: untilMs !== null && start.kind === 'time' ? start.timestampMs : Number.NEGATIVE_INFINITY,

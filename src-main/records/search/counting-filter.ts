@@ -22,6 +22,7 @@ const problemCharsMax = 300
 export class CountingFilter {
   /** The number of records on which the decoder or the user's expression failed. They don't match. */
   undecodable = 0
+  /** The error message for the first of those records. */
   firstProblem: string | null = null
   /** A quick check of a record's raw bytes, which rules out most records that cannot match. */
   readonly screen: Screen | undefined
@@ -35,9 +36,9 @@ export class CountingFilter {
   readonly matchParts: readonly PayloadPart[]
   /** Whether a query contains a regular expression. */
   readonly hasRegex: boolean
-  /** Whether a query contains `is:poison`, which compares records with the topic's usual formats. */
+  /** Whether a query contains `is:poison`, which matches records that don't fit the formats that the topic's records usually have. */
   readonly hasPoisonTerm: boolean
-  /** Whether the filter is not combined with any other. */
+  /** Whether the filter has only one part, as opposed to a query combined with JavaScript, for example. */
   readonly #isOnlyQuery: boolean
   readonly #decoding: Decoding
   /** Resolves when the topic's usual formats have been loaded. */
@@ -60,7 +61,7 @@ export class CountingFilter {
     this.reader = new RecordFields(decoding)
     this.fieldWatch = new FieldWatch(this.reader)
     for (const field of watchedFields) this.fieldWatch.add(field)
-    // Compiling the filter registers its fields and queries with the two watches.
+    // Compiling the filter registers its fields with `fieldWatch`, and its queries with `queryWatch`.
     const queryWatch = new QueryWatch()
     this.#filter = filter === null ? undefined : compileFilter(filter, this.reader, { fieldWatch: this.fieldWatch, queryWatch })
     this.queryWatch = queryWatch.queries.length === 0 ? undefined : queryWatch
@@ -75,7 +76,7 @@ export class CountingFilter {
     this.#schemas = new MissingSchemas(decoding)
   }
 
-  /** Whether every record matches, and none has to be observed. */
+  /** Whether `matches` can be skipped: there is no filter, and `fieldWatch` needs to see no further records. */
   get acceptsAll(): boolean {
     return this.#filter === undefined && this.fieldWatch.isSettled
   }
@@ -87,7 +88,7 @@ export class CountingFilter {
     return this.#loadingUsualFormats.then(() => this.#schemas.load(records))
   }
 
-  /** Makes `loadSchemas` load the usual formats again. A tail needs this, because it may have started on an empty topic. */
+  /** Makes `loadSchemas` load the usual formats again. A live tail needs this, because it may have started on an empty topic. */
   refreshFormats(): void {
     this.#loadingUsualFormats = undefined
   }
@@ -95,7 +96,7 @@ export class CountingFilter {
   matches(partition: number, record: LogRecord): boolean {
     try {
       this.fieldWatch.observe(partition, record)
-      // Some records are decoded only as a sample for the explanation. They are already known not to match.
+      // To explain the result, a few records are passed in as a sample even though they are already known not to match.
       const isOnlySample = this.queryWatch?.sampleIfReserved(partition, record) ?? false
       if (isOnlySample) return false
       this.queryWatch?.observeCandidate(partition, record)
@@ -121,12 +122,12 @@ export class CountingFilter {
     this.#firstFilterFailure ??= describeProblem(error)
   }
 
-  /** Whether a match is missing the schema of one of `matchParts`. It is already counted in `gaps`. */
+  /** Whether a matching record lacks a schema that the caller needs to decode it. `matches` has already counted such a record in `gaps`. */
   lacksSchema(record: LogRecord): boolean {
     return this.#schemas.findProblem(record, this.matchParts) !== undefined
   }
 
-  /** Returns the part of a result that says how the query was understood. */
+  /** Returns how the query was understood, and hints on why it may match less than the user expects. */
   explain(stage: ScanStage): Explained {
     const fieldHints = this.fieldWatch.hints()
     const sources = {
@@ -135,7 +136,7 @@ export class CountingFilter {
       fields: this.fieldWatch.sampledFields,
     }
     const { terms, hints } = explainQueries({ ...sources, ...stage, fieldHints })
-    // Undecoded records lack every field and value, so hints about those would mislead. `gaps` has the real reason.
+    // If nothing could be decoded, hints that a field is missing or that a term matches nothing would mislead. `gaps` has the real reason.
     const relevantHints = this.#hasDecodedNothing() ? hints.filter(({ kind }) => kind !== 'missing' && kind !== 'term') : hints
     const explanation = { terms, hints: relevantHints }
     return { explanation, ...(fieldHints.length > 0 && { fieldHints }) }

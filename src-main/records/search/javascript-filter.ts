@@ -15,7 +15,7 @@ type Matches = (partition: number, record: LogRecord) => boolean
 /** Throws BAD_INPUT for a syntax error. It doesn't run the expression, which only the scan's own process may do. */
 export function checkExpression(expression: string): void {
   try {
-    // Compile it on its own, so that an extra closing bracket can't break out of the wrapper code.
+    // Compile the expression without the code that `wrapExpression` adds, so that an extra closing bracket can't break out of that code.
     void new Script(`(${expression}\n)`)
   } catch (error) {
     throw badInput(`expression: ${(error as Error).message}`)
@@ -41,7 +41,7 @@ export function compileExpression(expression: string, reader: RecordFields): Mat
   const usesValue = mayUseWholeValue || valueFields.length > 0
   return (partition, record) => {
     const { key, value, headers } = record
-    // If the fields cannot be read from the bytes, the whole value is decoded instead.
+    // `read` extracts the registered fields from the record's bytes. If it fails or the value is no object, the whole value is decoded.
     const canPickFields = slots.length > 0 && reader.value.read(record) && reader.value.isObject
     const fields = canPickFields ? slots.map(readToken) : undefined
     // Parts that the expression does not use are not decoded.
@@ -90,11 +90,12 @@ const formatHeaders = (record: LogRecord, decoding: Decoding): string =>
   JSON.stringify(record.headers.map(({ name, value }) => [name, decodePart(decoding, 'header', value, record) ?? null]))
 
 /**
- * Returns the source of the `Evaluate` function for an expression.
+ * Returns the source of the `Evaluate` function for an expression. `makeExact` rewrites the expression so that it can mix BigInts and
+ * numbers, using the functions that `exactHelpers` defines.
  *
  * Text that looks like JSON is parsed, with integers beyond 2^53 as BigInts; a missing key and a tombstone are null. If the expression uses
- * only some fields of an object, the object has only these. Their strings and numbers are read without `JSON.parse`, because that keeps
- * every short string in memory.
+ * only some fields of an object, the object has only these. Their strings and numbers are read without `JSON.parse`, because V8's
+ * parser would keep every short string in memory.
  */
 const wrapExpression = (expression: string, fields: readonly string[]): string => String.raw`'use strict';
 (() => {
@@ -164,6 +165,7 @@ export function analyzeExpression(expression: string): ExpressionUsage {
   // An identifier may be written with Unicode escapes, which the patterns below would miss.
   if (/\\u/i.test(expression)) return { usesKey: true, usesHeaders: true, valueFields: null }
   return {
+    // These patterns match a whole identifier, so `key` is not found in `monkey`.
     usesKey: /(?<![\w$])key(?![\w$])/.test(expression),
     usesHeaders: /(?<![\w$])headers(?![\w$])/.test(expression),
     valueFields: listValueFields(expression),

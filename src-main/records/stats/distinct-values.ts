@@ -1,7 +1,7 @@
 import type { CanonicalValue } from '../search/record-field.ts'
 import { detach, toCountKey } from './value-counts.ts'
 
-/** Only a large set gets a bitmap, which then takes less memory than its entries. */
+/** A set gets its bitmap when it reaches this size. From then on, the bitmap takes less memory than the set's entries. */
 const bitmapFromSize = 2_048
 const bitCount = 262_144
 
@@ -10,7 +10,7 @@ const fitsBitmap = (key: CanonicalValue): key is number => typeof key === 'numbe
 
 /**
  * The set of a field's distinct values. A lookup in a large Set misses the CPU cache several times, so small numbers are also kept in a
- * bitmap. `toCountKey` converts a number with up to two decimals to hundredths, so 12.99 is bit 1299.
+ * bitmap. Values are stored as keys: `toCountKey` converts a number with up to two decimals to hundredths, so 12.99 is bit 1299.
  */
 export class DistinctValues {
   readonly #keys = new Set<CanonicalValue>()

@@ -14,7 +14,10 @@ const describedPerRound = 32
 const priorityFactor = 30
 const eventsMax = 2_000
 const recentPeriodMs = 3_600_000
-/** The rebalances kept per group. The diagnosis examines the last five minutes, in which each poll may have found one. */
+/**
+ * The rebalances kept per group. The diagnosis of group problems examines the last five minutes, and each poll (one a second) may find
+ * one.
+ */
 const recentMax = 300
 /** States of a rebalance that is not finished, so that the assignment is still changing. */
 const rebalancingStates: ReadonlySet<string> = new Set(['PreparingRebalance', 'CompletingRebalance', 'Assigning', 'Reconciling'])
@@ -37,6 +40,7 @@ interface GroupHistory {
   lastDescribedRound: number | undefined
   /** The time of the last description. */
   describedMs: number | null
+  /** The group's latest rebalances, oldest first. Undefined before the first. */
   recent: readonly RecentRebalance[] | undefined
 }
 
@@ -48,7 +52,7 @@ interface RoundOptions<Group = GroupToDescribe> {
   readonly candidates?: readonly Group[]
   /** Leaves out the groups that would only be described because it is their turn. */
   readonly isUrgentOnly?: boolean
-  /** Such groups come first in every round, for example because the user has their page open. */
+  /** Returns true for a group that comes first in every round, for example because the user has its page open. */
   readonly isAlwaysDue?: (group: string) => boolean
 }
 
@@ -56,7 +60,8 @@ interface RoundOptions<Group = GroupToDescribe> {
 export interface RebalanceTracker {
   /**
    * Starts a round, and returns the groups to describe in it: those that have waited longest. A group that is rebalancing, or
-   * was passed to `describeSoon`, counts as having waited longer. Groups that have become empty need no request, so they are all included.
+   * was passed to `describeSoon`, counts as having waited longer. Groups that have just become empty are always included, because
+   * they can be described without a request.
    */
   startRound<Group extends GroupToDescribe>(groups: readonly Group[], options?: RoundOptions<Group>): readonly Group[]
   /** Stores a description, and emits an event if it shows that a rebalance has finished. */

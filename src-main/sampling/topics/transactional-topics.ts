@@ -5,8 +5,8 @@ import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 
-/** Leaders list all producers of a partition, so a poll queries only this many partitions. */
-const partitionsAtOnce = 1_000
+/** A poll queries at most this many partitions, because the response lists every producer of each and can get large. */
+const partitionsPerPollMax = 1_000
 const requestTimeoutMs = 5_000
 
 interface PartitionWithLeader {
@@ -16,10 +16,10 @@ interface PartitionWithLeader {
   readonly leaderId: number
 }
 
-/** A topic stays transactional once it is known to be, because leaders forget a producer a day after its last record. */
+/** Once a topic is known to be transactional, that is remembered: leaders forget a producer a day after its last record. */
 export interface TransactionalTopics {
   has(topic: TopicMetadata): boolean
-  /** Call this for a topic in which a marker was seen. */
+  /** Marks a topic as transactional. Call this when a transaction marker was seen in it. */
   add(topic: TopicMetadata): void
   /** Checks the topics that are not known to be transactional. Never rejects, since older clusters don't support the request. */
   check(client: KafkaClient, topics: readonly TopicMetadata[]): Promise<void>
@@ -62,8 +62,8 @@ export function createTransactionalTopics(): TransactionalTopics {
       isRunning = true
       const partitions = listPartitionsToCheck(topics)
       if (nextPollIndex >= partitions.length) nextPollIndex = 0
-      const batch = partitions.slice(nextPollIndex, nextPollIndex + partitionsAtOnce)
-      nextPollIndex += partitionsAtOnce
+      const batch = partitions.slice(nextPollIndex, nextPollIndex + partitionsPerPollMax)
+      nextPollIndex += partitionsPerPollMax
       await checkProducers(client, batch)
       isRunning = false
     },

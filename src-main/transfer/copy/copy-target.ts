@@ -1,3 +1,4 @@
+// The target topic of a copy between topics: finds or creates it, and predicts which records it would reject.
 import { describeTopicConfigs } from '../../../broker-core/client/admin/configs.ts'
 import { createTopics, describeTopics } from '../../../broker-core/client/admin/topics.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
@@ -26,9 +27,10 @@ export interface CopyTarget {
  */
 const inheritedSettings = ['cleanup.policy', 'retention.ms', 'retention.bytes', 'max.message.bytes', 'delete.retention.ms']
 
-/** Whether the records get timestamps of up to three years ago. */
+/** Whether masking (anonymizing the records) moves their timestamps into the past, by up to three years. */
 export const shiftsTimestamps = ({ masking, keepTimestamp }: CopyRequest): boolean => masking?.times === 'shift' && keepTimestamp
 
+/** Describes the target topic. If it does not exist yet, it would get the partition count and some configs of the source topic. */
 export async function findTarget({ source, target, request, signal }: CopyContext): Promise<CopyTarget> {
   const { topic } = request.to
   if ((await describeTopics(target.client, [topic], { signal })).length > 0) {
@@ -37,17 +39,19 @@ export async function findTarget({ source, target, request, signal }: CopyContex
       exists: true,
       id: topicId,
       partitionCount: partitions.length,
-      settings: await settingsOf(target.client, topic, signal),
+      settings: await readSettings(target.client, topic, signal),
     }
   }
   const { partitions } = await source.client.topic(request.topic, { signal })
-  const all = await settingsOf(source.client, request.topic, signal)
-  const settings = all && Object.fromEntries(Object.entries(all).filter(([name]) => inheritedSettings.includes(name)))
+  const sourceSettings = await readSettings(source.client, request.topic, signal)
+  const settings =
+    sourceSettings && Object.fromEntries(Object.entries(sourceSettings).filter(([name]) => inheritedSettings.includes(name)))
+  // Retention would delete records with such old timestamps right away, so turn it off.
   if (settings !== null && shiftsTimestamps(request)) settings['retention.ms'] = '-1'
   return { exists: false, id: null, partitionCount: partitions.length, settings }
 }
 
-async function settingsOf(client: KafkaClient, topic: string, signal: AbortSignal): Promise<Settings | null> {
+async function readSettings(client: KafkaClient, topic: string, signal: AbortSignal): Promise<Settings | null> {
   try {
     const configs = await describeTopicConfigs(client, topic, { signal })
     return Object.fromEntries(configs.flatMap(({ name, value }) => (value === null ? [] : [[name, value]])))
@@ -101,20 +105,21 @@ interface SendOptions {
 /** Returns a function that explains why the target would reject a record. The reason completes "left out because …". */
 export function createTargetCheck(target: CopyTarget, options: SendOptions): (record: LogRecord) => string | undefined {
   const bytesMax = limitOf(target, 'max.message.bytes')
-  const timeLimit = (side: 'before' | 'after') =>
+  const findTimestampLimitMs = (side: 'before' | 'after') =>
     Math.min(limitOf(target, `message.timestamp.${side}.max.ms`), limitOf(target, 'message.timestamp.difference.max.ms'))
-  const beforeMs = timeLimit('before')
-  const afterMs = timeLimit('after')
+  const pastMsMax = findTimestampLimitMs('before')
+  const futureMsMax = findTimestampLimitMs('after')
   const checksTimes = options.keepTimestamp && !usesLogAppendTime(target)
   const isCompacted = hasPolicy(target, 'compact')
   return record => {
     if (isCompacted && record.key === null) return 'the target is compacted and rejects records without a key'
-    if (isLarger(record, bytesMax, options)) return `the target rejects records over ${formatBytes(bytesMax)} (max.message.bytes)`
+    if (exceedsSize(record, bytesMax, options))
+      return `the target rejects records over ${formatBytes(bytesMax)} (max.message.bytes)`
     if (!checksTimes || record.timestampMs < 0) return undefined
-    if (options.nowMs - record.timestampMs > beforeMs)
-      return `the target rejects timestamps more than ${formatDuration(beforeMs)} in the past (message.timestamp.before.max.ms)`
-    if (record.timestampMs - options.nowMs > afterMs)
-      return `the target rejects timestamps more than ${formatDuration(afterMs)} in the future (message.timestamp.after.max.ms)`
+    if (options.nowMs - record.timestampMs > pastMsMax)
+      return `the target rejects timestamps more than ${formatDuration(pastMsMax)} in the past (message.timestamp.before.max.ms)`
+    if (record.timestampMs - options.nowMs > futureMsMax)
+      return `the target rejects timestamps more than ${formatDuration(futureMsMax)} in the future (message.timestamp.after.max.ms)`
     return undefined
   }
 }
@@ -122,8 +127,8 @@ export function createTargetCheck(target: CopyTarget, options: SendOptions): (re
 /** The minimum size of a record apart from its key, value and headers. */
 const recordOverheadMin = 7
 
-/** Underestimates by a few bytes, because the broker makes the final decision. */
-function isLarger(record: LogRecord, bytesMax: number, { codec, compression }: SendOptions): boolean {
+/** Whether a batch with only this record would exceed `bytesMax`. Underestimates by a few bytes, so that the broker decides close cases. */
+function exceedsSize(record: LogRecord, bytesMax: number, { codec, compression }: SendOptions): boolean {
   if (batchHeaderBytes + recordOverheadMin + sizeOf(record) <= bytesMax) return false
   if (codec === 'none') return true
   const parts = [record.key, record.value, ...record.headers.map(it => it.value)].filter(part => part !== null)

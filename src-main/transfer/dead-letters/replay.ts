@@ -1,3 +1,6 @@
+// Replays dead-letter records, that is, produces them again to their target topics. A journal on disk remembers which records were
+// replayed, so that none is sent twice by accident. Records are sent in small groups, called steps. Each step is journaled as `perhaps`
+// before it is produced. Afterwards its records become `sent` if they were acknowledged, or `unsent` if they never left.
 import { describeTopicConfigs } from '../../../broker-core/client/admin/configs.ts'
 import type { ReplayProgress } from '../../contract/views/dead-letters.ts'
 import { rulesOfTopic } from '../partitioner.ts'
@@ -10,70 +13,84 @@ export interface ReplayRequest extends ReplaySelection {
   readonly emit: (progress: ReplayProgress) => void
 }
 
-/** A crash leaves the outcome of at most one step unknown. With a rate limit, a step takes at most a second. */
-const step = { letters: 200, bytes: 4_000_000 }
+/** The maximum size of a step, and so of what a crash can leave with an unknown outcome. */
+const stepRecordsMax = 200
+const stepBytesMax = 4_000_000
 
-/** Replays records in steps. Each step is journaled as `perhaps` before it is produced, and as `sent` once it is acknowledged. */
 export async function replayDeadLetters(request: ReplayRequest): Promise<void> {
   const { client, signal, ratePerSecond, emit } = request
   const planner = new ReplayPlanner(request)
-  const lettersMax = Math.min(step.letters, Math.ceil(ratePerSecond ?? step.letters))
+  // With a rate limit, a step has no more records than are sent in a second.
+  const recordsPerStep = Math.min(stepRecordsMax, Math.ceil(ratePerSecond ?? stepRecordsMax))
   let sent = 0
-  const report = (more: number) => emit({ sent: (sent += more), leftOut: { ...planner.leftOut } })
+  const reportProgress = (newlySent: number) => {
+    sent += newlySent
+    emit({ sent, leftOut: { ...planner.leftOut } })
+  }
   for (const [topic, ids] of await planner.targets()) {
-    const rules = await rulesOfTopic(client, topic, true, signal)
-    const batchBytesMax = await batchLimit(request, topic)
+    const keepPartition = true
+    const rules = await rulesOfTopic(client, topic, keepPartition, signal)
+    const batchBytesMax = await readBatchBytesMax(request, topic)
+    // `check` validates each record against the target topic before it is produced.
     const check = await WriteCheck.open({ ...request.writeSide, topic })
     const writer = await openWriter({ client, topic, check, rules, batchBytesMax, keepTimestamp: false, ratePerSecond, signal })
-    for await (const letters of inSteps(planner.records(ids, check), lettersMax))
-      await replayStep(request, { writer, topic }, letters, report)
+    for await (const records of splitIntoSteps(planner.records(ids, check), recordsPerStep))
+      await replayStep(request, { writer, topic }, records, reportProgress)
     await writer.close()
   }
-  report(0)
+  // Report the final counts, which may include further records that were left out.
+  reportProgress(0)
 }
 
-const batchBytes = { usual: 1_048_576, max: 33_554_432 }
+const defaultBatchBytes = 1_048_576
+const batchBytesCap = 33_554_432
 
-/** Falls back to the default, because a user who can write to a topic may not be allowed to describe its configs. */
-async function batchLimit({ client, signal }: ReplayRequest, topic: string): Promise<number> {
+/**
+ * Returns the topic's max.message.bytes. Falls back to a default, because a user who can produce may not be allowed to describe
+ * configs.
+ */
+async function readBatchBytesMax({ client, signal }: ReplayRequest, topic: string): Promise<number> {
   const settings = await describeTopicConfigs(client, topic, { signal }).catch(() => [])
-  return Math.min(batchBytes.max, Number(settings.find(({ name }) => name === 'max.message.bytes')?.value) || batchBytes.usual)
+  const configuredBytes = Number(settings.find(({ name }) => name === 'max.message.bytes')?.value)
+  return Math.min(batchBytesCap, configuredBytes || defaultBatchBytes)
 }
 
-async function* inSteps(all: AsyncIterable<ReplayRecord>, lettersMax: number): AsyncGenerator<ReplayRecord[]> {
-  let letters: ReplayRecord[] = []
+async function* splitIntoSteps(allRecords: AsyncIterable<ReplayRecord>, recordsPerStep: number): AsyncGenerator<ReplayRecord[]> {
+  let records: ReplayRecord[] = []
   let bytes = 0
-  for await (const deadLetter of all) {
-    letters.push(deadLetter)
+  for await (const deadLetter of allRecords) {
+    records.push(deadLetter)
     bytes += (deadLetter.record.key?.length ?? 0) + (deadLetter.record.value?.length ?? 0)
-    if (letters.length < lettersMax && bytes < step.bytes) continue
-    yield letters
-    letters = []
+    if (records.length < recordsPerStep && bytes < stepBytesMax) continue
+    yield records
+    records = []
     bytes = 0
   }
-  if (letters.length > 0) yield letters
+  if (records.length > 0) yield records
 }
 
 async function replayStep(
   { journal, client }: ReplayRequest,
   { writer, topic: to }: { readonly writer: RecordWriter; readonly topic: string },
-  letters: readonly ReplayRecord[],
-  report: (sent: number) => void,
+  records: readonly ReplayRecord[],
+  reportProgress: (sent: number) => void,
 ): Promise<void> {
-  const ids = letters.map(({ id }) => id)
-  const untouched = new Set(ids.filter(id => journal.stateOf(id) === undefined))
-  const acknowledged: string[] = []
-  const note = (state: 'perhaps' | 'sent' | 'unsent', some: string[]) =>
-    journal.add({ state, atMs: client.env.clock.nowMs(), to, letters: some })
-  note('perhaps', ids)
+  const ids = records.map(({ id }) => id)
+  // Only records without an earlier journal entry can become `unsent`. The others may have been sent by an earlier replay.
+  const unsentIds = new Set(ids.filter(id => journal.stateOf(id) === undefined))
+  const acknowledgedIds: string[] = []
+  const writeJournal = (state: 'perhaps' | 'sent' | 'unsent', recordIds: string[]) =>
+    journal.add({ state, atMs: client.env.clock.nowMs(), to, letters: recordIds })
+  writeJournal('perhaps', ids)
   try {
     await writer.write(
-      letters.map((deadLetter, line) => ({ ...deadLetter, line })),
-      { onSent: ({ id }) => untouched.delete(id), onAcknowledged: ({ id }) => acknowledged.push(id) },
+      // The writer calls a record's position in its source `line`.
+      records.map((deadLetter, line) => ({ ...deadLetter, line })),
+      { onSent: ({ id }) => unsentIds.delete(id), onAcknowledged: ({ id }) => acknowledgedIds.push(id) },
     )
   } finally {
-    note('sent', acknowledged)
-    note('unsent', [...untouched])
-    report(acknowledged.length)
+    writeJournal('sent', acknowledgedIds)
+    writeJournal('unsent', [...unsentIds])
+    reportProgress(acknowledgedIds.length)
   }
 }

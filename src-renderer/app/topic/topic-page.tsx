@@ -79,6 +79,7 @@ interface TopicHeaderProps {
 /** Polls the diagnosis in a component of its own, so that a response does not re-render the views of the page. */
 function TopicHeader({ route, detail, isGone }: TopicHeaderProps) {
   const { connection, topic, view } = route
+  // The diagnosis is the app's continuous health check of the topic and its consumer groups.
   const diagnosis = useCall('findings.topic', { connection, topic }, { refreshMs: 2_000 }).data
   const note = useTopicMarks(connection).notes.get(topic)
   return (
@@ -113,11 +114,14 @@ const TopicGone = ({ route }: { readonly route: TopicRoute }) => (
   </Banner>
 )
 
-/** Stays mounted while another view is shown, so that scroll position and selection are still there on return. */
+/**
+ * Mounts its children when they are first shown, and then only hides them, so that scroll position and selection are kept. While they
+ * are hidden, `ActiveTab` is false, which stops them from refreshing their data.
+ */
 function KeepMounted({ isShown, children }: { readonly isShown: boolean; readonly children: ReactNode }) {
   const isActiveTab = useIsActiveTab()
-  const [wasShown, setShown] = useState(isShown)
-  if (isShown && !wasShown) setShown(true)
+  const [wasShown, setWasShown] = useState(isShown)
+  if (isShown && !wasShown) setWasShown(true)
   if (!wasShown) return null
   return (
     <div hidden={!isShown} className={styles.keptView}>
@@ -135,6 +139,7 @@ function useTimesRecreated(connection: string, topic: string, detail: TopicDetai
   }
   const { times } = lastCheck
   useEffect(() => {
+    // Discard the search results from the old topic.
     if (times > 0) clearScan(scanKey(connection, topic))
   }, [times, connection, topic])
   return times
@@ -150,7 +155,7 @@ function wasRecreated(before: TopicDetail, now: TopicDetail): boolean {
   )
 }
 
-/** The export and import dialogs for a whole topic, opened from the palette. Partial exports are in the Messages view's menu. */
+/** The export and import dialogs for a whole topic, opened from the command palette. Partial exports are in the Messages view's menu. */
 function TopicTransfer({ route }: { readonly route: TopicRoute }) {
   const { connection, topic } = route
   const [dialog, setDialog] = useState<'export' | 'import' | null>(null)

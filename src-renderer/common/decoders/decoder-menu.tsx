@@ -19,15 +19,19 @@ export interface DecoderMenuProps {
   readonly onChoose: (choice: DecoderChoice) => void
   /** The auto-detected decoder and the reason for choosing it. Undefined until something has been decoded. */
   readonly automatic: { readonly title: string; readonly reason: string } | undefined
-  /** Decoders that fit the bytes shown. */
+  /** The names of the decoders that fit the bytes shown. They are listed first. */
   readonly suited?: readonly string[]
 }
 
-/** Selects how keys or values are decoded: automatically, by format, with a schema from the schema folder, or with a typed chain. */
+/**
+ * Selects how keys or values are decoded: automatically, by format, or with a schema from the schema folder. The user can also type a
+ * chain of decoding steps, such as `base64>gunzip>json`.
+ */
 export function DecoderMenu(props: DecoderMenuProps) {
   const { label, choice, automatic } = props
   const [isOpen, setOpen] = useState(false)
-  const text = choice !== 'auto' ? decoderTitle(choice) : automatic === undefined ? 'Automatic' : `${automatic.title} · automatic`
+  const automaticText = automatic === undefined ? 'Automatic' : `${automatic.title} · automatic`
+  const buttonText = choice === 'auto' ? automaticText : decoderTitle(choice)
   return (
     <Popover.Root open={isOpen} onOpenChange={setOpen}>
       <Popover.Trigger asChild>
@@ -39,7 +43,7 @@ export function DecoderMenu(props: DecoderMenuProps) {
           title={props.title ?? label}
           className={styles.trigger ?? ''}
         >
-          <span className="cut">{text}</span>
+          <span className="cut">{buttonText}</span>
           <ChevronDown size={12} aria-hidden className="faint" />
         </Button>
       </Popover.Trigger>
@@ -54,11 +58,18 @@ export function DecoderMenu(props: DecoderMenuProps) {
 
 function DecoderList(props: DecoderMenuProps & { readonly onClose: () => void }) {
   const { choice, automatic, suited = noNames, onChoose, onClose } = props
-  const [typed, setTyped] = useState('')
-  const { data: folder } = useLatest('schemas.watch', undefined)
-  const { data: custom = [] } = useLatest('decoders.watch', undefined)
-  const groups = decoderGroups({ schemas: folder?.schemas ?? [], custom, choice, suited, typed })
-  const item = (option: DecoderOption) => (
+  const [searchText, setSearchText] = useState('')
+  const { data: schemaFolder } = useLatest('schemas.watch', undefined)
+  const { data: customDecoders = [] } = useLatest('decoders.watch', undefined)
+  const groups = decoderGroups({
+    schemas: schemaFolder?.schemas ?? [],
+    custom: customDecoders,
+    choice,
+    suited,
+    typed: searchText,
+  })
+  const hasNoSchemaFolder = schemaFolder?.folder === null
+  const renderOption = (option: DecoderOption) => (
     <Command.Item
       key={option.choice}
       value={option.choice}
@@ -74,18 +85,18 @@ function DecoderList(props: DecoderMenuProps & { readonly onClose: () => void })
   )
   return (
     <Command shouldFilter={false} label={props.label}>
-      <Command.Input value={typed} onValueChange={setTyped} placeholder={texts.decoders.search} />
+      <Command.Input value={searchText} onValueChange={setSearchText} placeholder={texts.decoders.search} />
       <Command.List>
         <Command.Empty>Not a decoder name or a chain such as base64&gt;gunzip&gt;json.</Command.Empty>
-        {typed.trim() === '' &&
-          item({ choice: 'auto', label: 'Automatic', hint: automatic === undefined ? '' : automatic.title })}
-        {typed.trim() === '' && automatic !== undefined && <p className={styles.reason}>{automatic.reason}</p>}
+        {searchText.trim() === '' &&
+          renderOption({ choice: 'auto', label: 'Automatic', hint: automatic === undefined ? '' : automatic.title })}
+        {searchText.trim() === '' && automatic !== undefined && <p className={styles.reason}>{automatic.reason}</p>}
         {groups.map(({ title, options }) => (
           <Command.Group key={title} heading={title}>
-            {options.map(item)}
+            {options.map(renderOption)}
           </Command.Group>
         ))}
-        {folder?.folder === null && typed === '' && (
+        {hasNoSchemaFolder && searchText === '' && (
           <p className={styles.reason}>
             You can add a schema folder (.avsc, .proto, .json) and decoder files (.avsc, JavaScript) in Settings.
           </p>

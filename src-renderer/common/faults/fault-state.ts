@@ -1,3 +1,5 @@
+// The UI's shared state of fault injection. A fault is a failure that the user injects on purpose, such as a paused broker.
+// A scenario is a script that injects faults and checks how an application copes.
 import { useEffect } from 'react'
 import { create } from 'zustand'
 import type { Failure } from '../../../src-main/contract/failure.ts'
@@ -20,23 +22,27 @@ interface FaultState {
   readonly run?: ScenarioRunView | undefined
 }
 
-const unknown: FaultState = {}
-const useFaultStore = create<FaultState & { readonly connection?: string | null }>(() => unknown)
+const emptyState: FaultState = {}
+const useFaultStore = create<FaultState & { readonly connection?: string | null }>(() => emptyState)
 
-/** Subscribes to faults and scenario runs. Call it once, in the shell, so that the band and the page agree. */
+/** Keeps the store up to date with faults and scenario runs. Call it only once in the app, so that all components show the same state. */
 export function useFaultSubscription(connection: string | null): void {
   const isLocal = useConnection(connection ?? '')?.kind === 'local'
   const { faults, failure } = useFaultList(connection)
+  // Scenarios exist only for the local cluster. The stream takes no input (undefined), and null turns the subscription off.
   const run = useLatest('scenarios.watch', isLocal ? undefined : null).data ?? undefined
   useEffect(() => useFaultStore.setState({ connection, faults, failure, run }), [connection, faults, failure, run])
 }
 
-/** Falls back to polling if the stream is rejected, because it is not reopened. An external cluster has faults only through its proxy. */
+/** Follows the faults as a stream. A stream that has failed is not reopened, so the hook then falls back to polling. */
 function useFaultList(connection: string | null): FaultState {
   const kind = useConnection(connection ?? '')?.kind
   const proxy = useProxy(connection ?? '')
-  const input = connection === null || (kind === 'foreign' && !proxy) ? null : { connection }
+  // Faults can be injected into a remote cluster only through its proxy.
+  const isRemoteWithoutProxy = kind === 'foreign' && !proxy
+  const input = connection === null || isRemoteWithoutProxy ? null : { connection }
   const watched = useLatest('faults.watch', input)
+  // A `directory` connection only reads the files of a stopped broker, so it never has faults to poll for.
   const isPolled = watched.failure !== undefined && kind !== 'directory'
   const polled = useCall('faults.list', isPolled ? input : null, { refreshMs: 1_000 })
   const { data, failure } = isPolled ? polled : watched
@@ -45,14 +51,17 @@ function useFaultList(connection: string | null): FaultState {
 
 /** The faults of a cluster. Empty while the active page belongs to another cluster. */
 export const useFaults = (connection: string | null): FaultState =>
-  useFaultStore(state => (state.connection === connection ? state : unknown))
+  useFaultStore(state => (state.connection === connection ? state : emptyState))
 
-/** A frozen broker delays sampling. Figures and verdicts older than this may predate the fault. */
+/** The age at which the UI treats sampled cluster data as outdated. A paused broker delays sampling, so such data may predate the fault. */
 export const outdatedAfterMs = 4_000
 
 export const isOn = ({ ended }: FaultView): boolean => ended === null
 
-export const timeLeft = (leftMs: number): string => `${formatDuration(Math.max(1, Math.ceil(leftMs / 1_000)) * 1_000)} left`
+export function timeLeft(leftMs: number): string {
+  const wholeSeconds = Math.max(1, Math.ceil(leftMs / 1_000))
+  return `${formatDuration(wholeSeconds * 1_000)} left`
+}
 
 const toastOnFailure = (title: string, call: Promise<unknown>): void =>
   void call.catch((error: unknown) => toast({ level: 'error', title, detail: failureOf(error).message }))

@@ -32,7 +32,10 @@ interface KeptFieldsProps {
   readonly listsSafeValues?: boolean
 }
 
-/** Turns typed text into an option, for fields that are not in the sample. */
+/**
+ * Turns typed text into an option, for fields that are not in the sample. A path starts with `key`, `value` or `header`; the default is
+ * `value`.
+ */
 function toTypedOption(text: string) {
   const hasRoot = /^(?:key|value|header)(?:$|[.[])/.test(text)
   const field = hasRoot ? text : `value.${text}`
@@ -56,6 +59,7 @@ export function KeptFields({
   listsSafeValues,
 }: KeptFieldsProps) {
   const { data, failure, reload } = useCall('masking.propose', sample)
+  // The previous proposal stays visible while the next one is loading.
   const proposal = useLast(data)
   const fields = proposal?.fields
   const nameGroups = proposal?.names ?? []

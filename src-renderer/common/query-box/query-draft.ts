@@ -1,3 +1,5 @@
+// Converts between a draft, which is what the user has typed into the search box, and the filter that a scan runs.
+// The text after `js:` becomes a JavaScript filter. Together with a query, it forms a filter of the kind `all`, whose parts must all match.
 import type { InputOf } from '../../../src-main/contract/contract.ts'
 import { parseQuery } from '../../../src-main/shared/query/parse-query.ts'
 import { type QueryDraft, type QueryOptions, queryToFilter } from '../../../src-main/shared/query/query-text.ts'
@@ -14,9 +16,10 @@ export const isSameDraft = (a: QueryDraft, b: QueryDraft): boolean =>
 export const draftToFilter = ({ text, caseSensitive }: QueryDraft, options: QueryOptions = {}): ScanFilter | null =>
   parseQuery(text).error === null ? queryToFilter(text, { ...options, caseSensitive }) : null
 
+/** Returns the parts of a combined filter, or a single filter as the only part. */
 export const splitFilter = (filter: ScanFilter) => (filter.kind === 'all' ? filter.filters : [filter])
 
-/** The inverse of `draftToFilter`. Other parts of the filter are left out. */
+/** The inverse of `draftToFilter`. Parts that are neither a query nor JavaScript are left out. */
 export function filterToDraft(filter: ScanFilter): QueryDraft {
   const query = splitFilter(filter).find(part => part.kind === 'query')
   const script = splitFilter(filter).find(part => part.kind === 'javascript')

@@ -42,6 +42,7 @@ export const texts = {
     unreachable: (name: string) => `${name} cannot be reached.`,
     refuses: (name: string) => `Authentication to ${name} failed.`,
     needsLook: (name: string) => `${name} needs attention:`,
+    /** Follows another sentence. The no-break space keeps the number with the next word. */
     others: (count: number) =>
       count === 0
         ? ''
@@ -50,6 +51,7 @@ export const texts = {
     noneRuns: 'No cluster is running.',
     oneAnswers: (name: string) => `${name} is reachable.`,
     allAnswer: (count: number) => `${formatCount(count)} clusters are reachable.`,
+    /** Follows a sentence about clusters, so the noun is left out. */
     waiting: (count: number) => `${formatCount(count)} ${count === 1 ? 'has' : 'have'} not responded yet.`,
     allInSync: 'All replicas are in sync.',
   },

@@ -1,5 +1,5 @@
 // Formats what the group pages show: lag trends, catch-up times, states, members and rebalances. The last part adapts the group id
-// in the sentence of a finding.
+// in a finding, which is a sentence in which the app's diagnosis reports a problem, such as "billing is stuck."
 import { partitionName } from '../../common/topics/partition-name.ts'
 import { stripBidiControls } from '../../common/monitoring/sentence.ts'
 import type { GroupSummary, ListedGroup, RebalanceEvent, RebalanceMember } from '../../../src-main/contract/views/groups.ts'
@@ -22,8 +22,10 @@ export function formatLagTrend(
 
 /** What decides the text in a "Catches up in" column. `isPastEnd` means that the committed offset is beyond the end of the partition. */
 export interface CatchUp {
+  /** A lag is exact, a lower bound (`at-least`) or unknown. */
   readonly lag: Lag
   readonly isPastEnd: boolean
+  /** Whether the lag consists only of records that are awaiting the next commit. */
   readonly isKeepingUp: boolean
   readonly secondsToCatchUp: number | null
   readonly growthPerSecond: number | null
@@ -53,6 +55,7 @@ export function formatCatchUp(input: CatchUp): string {
 export function catchUpSortKey(group: ListedGroup): number | null {
   if (group.trend === 'keeping-up') return 0
   if (group.secondsToCatchUp !== null) return group.secondsToCatchUp
+  // The lag and its trend are known, and still there is no estimate, so the lag is not shrinking.
   const neverCatchesUp = group.lag.kind === 'exact' && group.trendPerSecond !== null
   return neverCatchesUp ? Number.MAX_SAFE_INTEGER : null
 }

@@ -35,7 +35,9 @@ interface PartitionChoiceProps {
   readonly form: ProduceForm
   /** The partition that the record's key maps to, if known. */
   readonly keyPartition: number | undefined
+  /** Whether the form is a template for many records, which may go to different partitions. */
   readonly isMany: boolean
+  /** Called with a partition number as text, or with `auto`. */
   readonly onChange: (partition: string) => void
 }
 
@@ -74,7 +76,7 @@ function listPartitions(partitionCount: number, chosenPartition: number | undefi
 
 function explainPartition(form: ProduceForm, keyPartition: number | undefined): string {
   const { partition, key } = form
-  // The two only differ for a resent record whose key is unchanged: `auto` then resolves to the record's original partition.
+  // When a record is resent with its key unchanged, `auto` resolves to its original partition. Any other choice resolves to itself.
   const keepsOriginalPartition = partition !== resolvePartition(form)
   if (keepsOriginalPartition) return words.original
   if (partition !== 'auto') {

@@ -40,6 +40,7 @@ export const texts = {
     fill: 'Fill in placeholders at each send',
   },
 
+  /** In these texts, `part` names the key or the value. */
   record: {
     key: 'Key',
     value: 'Value',
@@ -91,6 +92,7 @@ export const texts = {
     open: 'Schema',
     version: (version: number) => `Version ${version}`,
     latest: 'latest',
+    /** Names a schema that the user cannot change. */
     fixed: ({ subject, version, id }: Envelope) =>
       subject === undefined ? `Schema ${id?.value}` : `${subject} version ${version}`,
     sentAs: (envelope: string) => `Sent as ${envelope}.`,
@@ -121,6 +123,7 @@ export const texts = {
     notJson: (reason: string) => `Not JSON: ${reason}`,
   },
 
+  /** A warning has a headline in two parts, `main` and `rest`, and optionally a `note` below it. */
   warnings: {
     misfit: (part: string) => ({ main: `The ${part} may not fit this topic.`, rest: 'Its consumers may fail.' }),
     headerName: {
@@ -152,6 +155,7 @@ export const texts = {
     withoutKey: 'Without a key, any partition is used, unless you choose one.',
     chosen: 'You chose this partition.',
     original: 'The original record is in this partition. If you change the key, the new key decides.',
+    /** The user chose another partition than `partition`, to which the key maps. */
     chosenOver: (partition: number) => `You chose this partition. Its key maps to partition ${partition}.`,
     reset: 'Choose automatically',
     automatic: 'Automatic',
@@ -195,6 +199,7 @@ export const texts = {
     notAcknowledged: 'not acknowledged (acks=0)',
   },
 
+  /** The form for producing many records. */
   run: {
     title: 'Many records',
     stop: 'Stop',

@@ -1,3 +1,5 @@
+// The editor for a draft: a new version of a schema that the user has not registered yet. It also shows the registry's verdict, which says
+// whether the draft would be accepted. `verdict.places` lists the problems whose position in the schema text is known.
 import { useEffect, useMemo, useState } from 'react'
 import type { OutlinedVersion, LocatedProblem, SchemaVerdict, SchemaVersion } from '../../../src-main/contract/views/registry.ts'
 import { useCall } from '../../bridge/use-call.ts'
@@ -21,8 +23,9 @@ export type SchemaDraft = Pick<SchemaVersion, 'type' | 'schema' | 'references'>
 interface DraftEditorProps {
   readonly connection: string
   readonly draft: SchemaDraft
+  /** The version number that the draft would get. */
   readonly version: number
-  /** Undefined for the first version of a subject. */
+  /** The version that the draft is compared with. Undefined for the first version of a subject. */
   readonly base: OutlinedVersion | undefined
   readonly verdict: SchemaVerdict | undefined
   readonly onChange: (draft: SchemaDraft) => void
@@ -33,16 +36,16 @@ interface DraftEditorProps {
 /** Edits a draft, either as text or as a table that compares its fields with the base version. */
 export function DraftEditor(props: DraftEditorProps) {
   const { connection, draft, base, verdict, onChange, onDiscard } = props
-  const [isText, setText] = useState(base === undefined)
+  const [isTextMode, setTextMode] = useState(base === undefined)
   const { setEditor, reveal } = useReveal()
   const setSchema = (schema: string) => onChange({ ...draft, schema })
-  const open = ({ from }: { readonly from: number }) => {
-    setText(true)
+  const showInText = ({ from }: { readonly from: number }) => {
+    setTextMode(true)
     reveal(from)
   }
   return (
     <section className={styles.editing} aria-label={words.label}>
-      {isText ? (
+      {isTextMode ? (
         <>
           <div className={styles.text}>
             <CodeInput
@@ -54,16 +57,16 @@ export function DraftEditor(props: DraftEditorProps) {
               onEditor={setEditor}
             />
           </div>
-          <Problems verdict={verdict} problems={verdict?.places ?? noProblems} onOpen={open} />
+          <Problems verdict={verdict} problems={verdict?.places ?? noProblems} onOpen={showInText} />
         </>
       ) : (
-        <DraftFields {...props} onOpen={open} />
+        <DraftFields {...props} onOpen={showInText} />
       )}
       <DraftReferences references={draft.references} onChange={references => onChange({ ...draft, references })} />
       <div className={styles.actions}>
         <AddField draft={{ connection, type: draft.type, schema: draft.schema }} onAdded={setSchema} />
-        <Button tone="quiet" onClick={() => setText(!isText)}>
-          {isText ? words.asTable : words.asText}
+        <Button tone="quiet" onClick={() => setTextMode(!isTextMode)}>
+          {isTextMode ? words.asTable : words.asText}
         </Button>
         <AddReference {...draft} onChange={references => onChange({ ...draft, references })} />
         {onDiscard !== undefined && (
@@ -91,20 +94,25 @@ function useReveal() {
   return { setEditor, reveal: setPendingOffset }
 }
 
-type Open = (recency: { readonly from: number }) => void
+/** Shows a problem in the text editor. `from` is its character offset. */
+type OpenProblem = (problem: { readonly from: number }) => void
 
-function DraftFields({ connection, draft, version, base, verdict, onOpen }: DraftEditorProps & { readonly onOpen: Open }) {
+function DraftFields({ connection, draft, version, base, verdict, onOpen }: DraftEditorProps & { readonly onOpen: OpenProblem }) {
+  // The outline lists the fields of the schema. An empty draft is sent as a space, because the call needs some text.
   const outline = useCall('registry.outline', { connection, type: draft.type, schema: draft.schema || ' ' })
   const fields = outline.data?.fields
   const changes = useMemo(() => (fields?.length ? diffFields(base?.fields ?? [], fields) : []), [base, fields])
   const problems = verdict?.places ?? noProblems
-  const unlisted = problems.filter(problem => problem.field === '' || !changes.some(change => problemAppliesTo(change, problem)))
+  // The table shows a problem in the row of its field. The remaining problems are listed above the table.
+  const problemsWithoutRow = problems.filter(
+    problem => problem.field === '' || !changes.some(change => problemAppliesTo(change, problem)),
+  )
   return (
     <div className={styles.fields}>
       <Loaded state={outline}>
         {() => (
           <>
-            <Problems verdict={verdict} problems={unlisted} onOpen={onOpen} />
+            <Problems verdict={verdict} problems={problemsWithoutRow} onOpen={onOpen} />
             {changes.length > 0 && (
               <ChangesTable
                 changes={changes}
@@ -123,8 +131,8 @@ function DraftFields({ connection, draft, version, base, verdict, onOpen }: Draf
 }
 
 /**
- * Whether the verdict lists every problem. A rejection covers only one direction and one version, so under other compatibility levels
- * there may be more.
+ * Whether the verdict lists every problem. A rejection describes the conflict with one version in one direction, so it is only complete
+ * under BACKWARD and FORWARD. Under FULL and the transitive levels, there may be more problems.
  */
 const listsAllProblems = ({ state, reason, level }: SchemaVerdict): boolean =>
   state === 'compatible' || (reason !== null && (level === 'BACKWARD' || level === 'FORWARD'))
@@ -132,7 +140,7 @@ const listsAllProblems = ({ state, reason, level }: SchemaVerdict): boolean =>
 interface ProblemsProps {
   readonly verdict: SchemaVerdict | undefined
   readonly problems: readonly LocatedProblem[]
-  readonly onOpen: Open
+  readonly onOpen: OpenProblem
 }
 
 /** Each problem links to its position in the text. If none has a position, the registry's own messages are shown. */

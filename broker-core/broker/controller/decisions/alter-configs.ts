@@ -1,6 +1,6 @@
 // The controller's handling of AlterConfigs and IncrementalAlterConfigs. For each resource, it computes the new values, validates them,
 // and turns the differences into metadata records. It returns those with the response, and changes nothing itself.
-// Ids such as META-09 refer to docs/rules.
+// `state.image` is the current cluster metadata. A `Refusal` is an error code with a message, which rejects one resource.
 
 import { isPerBroker } from '../../../kafka/model/broker-config-table.ts'
 import { listItemsOf } from '../../../kafka/model/config-value.ts'
@@ -147,8 +147,8 @@ function checkPerBrokerConfigs(
   if (resourceType !== resourceTypes.broker || resourceName !== clusterDefaultName) return undefined
   const names = [...values.keys()].filter(isPerBroker)
   if (names.length === 0) return undefined
-  const why = 'Cannot update these configs at default cluster level, broker id must be specified'
-  return refusal('INVALID_REQUEST', `${why}: [${names.join(', ')}]`)
+  const reason = 'Cannot update these configs at default cluster level, broker id must be specified'
+  return refusal('INVALID_REQUEST', `${reason}: [${names.join(', ')}]`)
 }
 
 function checkResource(state: ControllerState, { resourceType, resourceName }: Resource): Refusal | undefined {
@@ -271,9 +271,11 @@ function electAfterUncleanElectionChange(state: ControllerState, records: readon
     record => record.type === 'ConfigRecord' && record.name === 'unclean.leader.election.enable',
   )
   if (!isConfigChanged) return []
+  // Elect against the metadata as it will be after the records. The last argument keeps its position in the metadata log unchanged.
   const image = evolveImage(state.image, records, state.image)
   const elections: MetadataRecord[] = []
   for (const { topic, partition } of partitionsWhere(image, each => each.leader === noLeader)) {
+    // Undefined if the partition still has no electable replica.
     const record = changeRecordFor(partition, changeContext({ image, defaults: state.defaults }, topic))
     if (record !== undefined) elections.push(record)
   }

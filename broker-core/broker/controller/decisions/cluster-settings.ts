@@ -1,3 +1,5 @@
+// Reads the settings of a cluster, and replaces them with an earlier copy. A test cluster uses this to undo a test's changes.
+// Like every controller decision, it returns the metadata records to write and a reply, and changes nothing itself.
 import { resourceTypes } from '../../../kafka/model/config-values.ts'
 import { errorCode } from '../../../kafka/model/kafka-errors.ts'
 import type { ControllerDecision, ControllerState } from '../controller.ts'
@@ -21,10 +23,13 @@ export interface SettingsResult {
   readonly problems: readonly string[]
 }
 
-/** Writes only the differences, in one batch, so that a running application never loses a permission for a moment. */
+/**
+ * Replies with the current settings, and switches to `replacement` if that is given. Only the differences are written, in one batch, so
+ * that a running application never loses a permission for a moment.
+ */
 export function decideSettings(state: ControllerState, replacement?: ClusterSettings): ControllerDecision<SettingsResult> {
-  const settings = settingsIn(state.image)
-  const changes = replacement === undefined ? [] : changesBetween(settings, replacement)
+  const settings = listSettings(state.image)
+  const changes = replacement === undefined ? [] : diffSettings(settings, replacement)
   const configs = decideConfigs(
     state,
     changes.filter(record => record.type === 'ConfigRecord'),
@@ -35,23 +40,23 @@ export function decideSettings(state: ControllerState, replacement?: ClusterSett
   }
 }
 
-function settingsIn({ accessControlEntries, configs, quotas, scramCredentials }: MetadataImage): ClusterSettings {
-  const records = [
-    ...eachImageRecord({ ...emptyImage(''), accessControlEntries, configs, quotas, scramCredentials }),
-  ] as Setting[]
+function listSettings({ accessControlEntries, configs, quotas, scramCredentials }: MetadataImage): ClusterSettings {
+  // Convert metadata that has nothing but the settings to records. Its cluster id does not matter.
+  const settingsImage = { ...emptyImage(''), accessControlEntries, configs, quotas, scramCredentials }
+  const records = [...eachImageRecord(settingsImage)] as Setting[]
   return records.filter(record => record.type !== 'ConfigRecord' || record.resourceType !== resourceTypes.topic)
 }
 
-function changesBetween(present: ClusterSettings, wanted: ClusterSettings): MetadataRecord[] {
-  const presentValues = new Map(present.map(setting => [keyOf(setting), valueOf(setting)]))
-  const wantedKeys = new Set(wanted.map(keyOf))
+function diffSettings(current: ClusterSettings, wanted: ClusterSettings): MetadataRecord[] {
+  const currentValues = new Map(current.map(setting => [toSettingKey(setting), toComparableValue(setting)]))
+  const wantedKeys = new Set(wanted.map(toSettingKey))
   return [
-    ...present.filter(setting => !wantedKeys.has(keyOf(setting))).map(removalOf),
-    ...wanted.filter(setting => presentValues.get(keyOf(setting)) !== valueOf(setting)),
+    ...current.filter(setting => !wantedKeys.has(toSettingKey(setting))).map(toRemovalRecord),
+    ...wanted.filter(setting => currentValues.get(toSettingKey(setting)) !== toComparableValue(setting)),
   ]
 }
 
-function keyOf(setting: Setting): string {
+function toSettingKey(setting: Setting): string {
   switch (setting.type) {
     case 'AccessControlEntryRecord':
       return `acl ${setting.id}`
@@ -64,13 +69,16 @@ function keyOf(setting: Setting): string {
   }
 }
 
-/** An ACL never changes under its id, and the stored key of a credential depends on password, salt and iterations. */
-function valueOf(setting: Setting): string | number | null {
+/**
+ * Returns a value that differs if the setting has changed. An ACL needs none, because it never changes under its id. For a credential,
+ * the stored key is enough, because it depends on the password, the salt and the iterations.
+ */
+function toComparableValue(setting: Setting): string | number | null {
   if (setting.type === 'AccessControlEntryRecord') return null
   return setting.type === 'UserScramCredentialRecord' ? setting.storedKey.join() : setting.value
 }
 
-function removalOf(setting: Setting): MetadataRecord {
+function toRemovalRecord(setting: Setting): MetadataRecord {
   switch (setting.type) {
     case 'AccessControlEntryRecord':
       return { type: 'RemoveAccessControlEntryRecord', id: setting.id }
@@ -83,22 +91,24 @@ function removalOf(setting: Setting): MetadataRecord {
   }
 }
 
-/** A broker that has been removed from the cluster needs no configuration, so that refusal is no problem. */
+/** A broker that has been removed from the cluster needs no configs, so that error is not reported as a problem. */
 const harmlessErrors = [errorCode('NONE'), errorCode('BROKER_ID_NOT_REGISTERED')]
 
-/** Decided like a request, because some configurations also change leaders and eligible leader replicas. */
+/**
+ * Applies config changes as an IncrementalAlterConfigs request, because some configs also change leaders and eligible leader replicas.
+ * The reply has the error messages.
+ */
 function decideConfigs(state: ControllerState, changes: readonly ConfigRecord[]): ControllerDecision<readonly string[]> {
-  const resourceKeyOf = (change: ConfigRecord) => configKey(change.resourceType, change.resourceName)
-  const resources = [...new Map(changes.map(change => [resourceKeyOf(change), change]))].map(
-    ([key, { resourceType, resourceName }]) => ({
-      resourceType,
-      resourceName,
-      configs: changes
-        .filter(change => resourceKeyOf(change) === key)
-        .map(({ name, value }) => ({ name, value, configOperation: value === null ? operations.delete : operations.set })),
-    }),
-  )
+  const toResourceKey = (change: ConfigRecord) => configKey(change.resourceType, change.resourceName)
+  const oneChangePerResource = new Map(changes.map(change => [toResourceKey(change), change]))
+  const resources = [...oneChangePerResource].map(([key, { resourceType, resourceName }]) => ({
+    resourceType,
+    resourceName,
+    configs: changes
+      .filter(change => toResourceKey(change) === key)
+      .map(({ name, value }) => ({ name, value, configOperation: value === null ? operations.delete : operations.set })),
+  }))
   const { records, reply } = decideIncrementalAlterConfigs(state, { resources, validateOnly: false })
-  const refused = reply.responses.filter(response => !harmlessErrors.includes(response.errorCode))
-  return { records, reply: refused.map(response => response.errorMessage ?? '') }
+  const failedResponses = reply.responses.filter(response => !harmlessErrors.includes(response.errorCode))
+  return { records, reply: failedResponses.map(response => response.errorMessage ?? '') }
 }

@@ -1,4 +1,5 @@
-// Converts between the records of `__transaction_state` and *facts*: the new state of one transactional id, or its removal.
+// Converts between the records of `__transaction_state` and the coordinator's own form of them, which it calls facts. A fact is the new
+// state of one transactional id. If its `transaction` is undefined, the id was removed, and the record is a tombstone.
 
 import { unlessMalformed } from '../../../kafka/base/bytes/wire-format-error.ts'
 import { encodeRecordKey, encodeRecordValue, type RecordValueOf } from '../../../kafka/protocol/persisted/coordinator-record.ts'
@@ -69,6 +70,7 @@ function toTransaction(transactionalId: string, value: RecordValueOf<typeof tran
     producerEpoch: value.producerEpoch,
     previousProducerId: value.previousProducerId,
     nextProducerId: value.nextProducerId,
+    // The record does not store the previous epoch.
     previousEpoch: noEpoch,
     timeoutMs: value.transactionTimeoutMs,
     partitions,

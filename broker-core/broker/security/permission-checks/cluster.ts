@@ -1,3 +1,5 @@
+// The ACL checks for the APIs that administer configs and the cluster. A check runs before the API's handler, which it calls as `next`.
+// It passes on the request, or only its authorized part, and builds the error response for the rest itself.
 import { aclOperation, aclResource, clusterName } from '../../../kafka/model/acls.ts'
 import { resourceTypes } from '../../../kafka/model/config-values.ts'
 import { errorCode, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
@@ -40,117 +42,120 @@ import {
 } from './permission-check.ts'
 import { withClusterOperations } from './topics.ts'
 
-const refusal = errorFields(clusterAuthorizationFailed)
-const refusedCluster = errorCode(clusterAuthorizationFailed)
+/** The `errorCode` and `errorMessage` of CLUSTER_AUTHORIZATION_FAILED. */
+const deniedFields = errorFields(clusterAuthorizationFailed)
+const deniedErrorCode = errorCode(clusterAuthorizationFailed)
 
 interface ConfigResource {
   readonly resourceType: number
   readonly resourceName: string
 }
 
-/** Settings belong to a topic, a group, or else to the cluster. Returns the error for a user who may not do this with them. */
-function configError(
+/** Returns the error if the user may not perform `operation` on the configs. Those of anything but a topic or group need a cluster ACL. */
+function findConfigAccessError(
   access: Access,
-  wanted: number,
+  operation: number,
   { resourceName, resourceType: type }: ConfigResource,
 ): KafkaErrorName | undefined {
   if (type === resourceTypes.topic)
-    return access.may(wanted, aclResource.topic, resourceName) ? undefined : topicAuthorizationFailed
+    return access.may(operation, aclResource.topic, resourceName) ? undefined : topicAuthorizationFailed
   if (type === resourceTypes.group)
-    return access.may(wanted, aclResource.group, resourceName) ? undefined : groupAuthorizationFailed
-  return access.may(wanted, aclResource.cluster, clusterName) ? undefined : clusterAuthorizationFailed
+    return access.may(operation, aclResource.group, resourceName) ? undefined : groupAuthorizationFailed
+  return access.may(operation, aclResource.cluster, clusterName) ? undefined : clusterAuthorizationFailed
 }
 
-/** Separates resources, and gives each refused one its error. */
-function separatedConfigs<R extends ConfigResource>(access: Access, wanted: number, resources: readonly R[]) {
-  const errors = new Map(resources.map(it => [it, configError(access, wanted, it)]))
+/** Returns the resources that the user is authorized for, and an error result for each of the others. */
+function splitConfigResources<R extends ConfigResource>(access: Access, operation: number, resources: readonly R[]) {
+  const errors = new Map(resources.map(it => [it, findConfigAccessError(access, operation, it)]))
   const { allowed, refused } = splitByPermission(resources, it => errors.get(it) === undefined)
-  const answers = refused.map(it => ({
+  const deniedResults = refused.map(it => ({
     ...errorFields(errors.get(it) ?? clusterAuthorizationFailed),
     resourceType: it.resourceType,
     resourceName: it.resourceName,
   }))
-  return { allowed, answers }
+  return { allowed, answers: deniedResults }
 }
 
 const describeConfigsCheck = permissionCheck(describeConfigs, ({ access, next, request }) => {
-  const { allowed, answers } = separatedConfigs(access, aclOperation.describeConfigs, request.resources)
-  if (answers.length === 0) return next(request)
-  const refused = answers.map(answer => ({ ...answer, configs: [] }))
+  const { allowed, answers: deniedResults } = splitConfigResources(access, aclOperation.describeConfigs, request.resources)
+  if (deniedResults.length === 0) return next(request)
+  const deniedWithoutConfigs = deniedResults.map(result => ({ ...result, configs: [] }))
   return mapResponse(next({ ...request, resources: allowed }), response => ({
     ...response,
-    results: [...response.results, ...refused],
+    results: [...response.results, ...deniedWithoutConfigs],
   }))
 })
 
-type Altering = typeof alterConfigs | typeof incrementalAlterConfigs
+type AlterConfigsApi = typeof alterConfigs | typeof incrementalAlterConfigs
 
-const alteringCheck = <A extends Altering>(api: A): PermissionCheck =>
+const createAlterConfigsCheck = <A extends AlterConfigsApi>(api: A): PermissionCheck =>
   permissionCheck(api as typeof alterConfigs, ({ access, next, request }: CheckedRequest<typeof alterConfigs>) => {
-    const { allowed, answers } = separatedConfigs(access, aclOperation.alterConfigs, request.resources)
-    if (answers.length === 0) return next(request)
-    if (allowed.length === 0) return { throttleTimeMs: 0, responses: answers }
+    const { allowed, answers: deniedResults } = splitConfigResources(access, aclOperation.alterConfigs, request.resources)
+    if (deniedResults.length === 0) return next(request)
+    if (allowed.length === 0) return { throttleTimeMs: 0, responses: deniedResults }
     return mapResponse(next({ ...request, resources: allowed }), response => ({
       ...response,
-      responses: [...response.responses, ...answers],
+      responses: [...response.responses, ...deniedResults],
     }))
   })
 
-/** Everybody may learn where the brokers are. */
+/** Everybody may call DescribeCluster. Only the authorized operations in the response depend on the user. */
 export const describeClusterCheck = permissionCheck(describeCluster, ({ access, next, request }) =>
   mapResponse(next(request), response => withClusterOperations(access, response)),
 )
 
 export const clusterChecks: readonly PermissionCheck[] = [
   describeConfigsCheck,
-  alteringCheck(alterConfigs),
-  alteringCheck(incrementalAlterConfigs),
+  createAlterConfigsCheck(alterConfigs),
+  createAlterConfigsCheck(incrementalAlterConfigs),
+  // Each of these APIs needs one operation on the cluster. The third argument builds the response to a denied request, if a top-level
+  // error code is not enough.
   onCluster(describeAcls, 'describe'),
-  onCluster(createAcls, 'alter', ({ creations }) => ({ throttleTimeMs: 0, results: creations.map(() => refusal) })),
+  onCluster(createAcls, 'alter', ({ creations }) => ({ throttleTimeMs: 0, results: creations.map(() => deniedFields) })),
   onCluster(deleteAcls, 'alter', ({ filters }) => ({
     throttleTimeMs: 0,
-    filterResults: filters.map(() => ({ ...refusal, matchingAcls: [] })),
+    filterResults: filters.map(() => ({ ...deniedFields, matchingAcls: [] })),
   })),
   onCluster(alterReplicaLogDirs, 'alter', ({ dirs }) => ({
     throttleTimeMs: 0,
     results: dirs.flatMap(({ topics }) =>
       topics.map(({ name, partitions }) => ({
         topicName: name,
-        partitions: partitions.map(partitionIndex => ({ partitionIndex, errorCode: refusedCluster })),
+        partitions: partitions.map(partitionIndex => ({ partitionIndex, errorCode: deniedErrorCode })),
       })),
     ),
   })),
   onCluster(describeLogDirs, 'describe'),
   onCluster(electLeaders, 'alter', ({ topicPartitions }) => ({
     throttleTimeMs: 0,
-    errorCode: refusedCluster,
+    errorCode: deniedErrorCode,
     replicaElectionResults: (topicPartitions ?? []).map(({ partitions, topic }) => ({
       topic,
-      partitionResult: partitions.map(partitionId => ({ partitionId, ...refusal })),
+      partitionResult: partitions.map(partitionId => ({ partitionId, ...deniedFields })),
     })),
   })),
   onCluster(alterPartitionReassignments, 'alter', ({ topics }) => ({
     ...errorResponse(alterPartitionReassignments, clusterAuthorizationFailed),
     responses: topics.map(({ name, partitions }) => ({
       name,
-      partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, ...refusal })),
+      partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, ...deniedFields })),
     })),
   })),
   onCluster(listPartitionReassignments, 'describe'),
-  onCluster(describeClientQuotas, 'describeConfigs', () => ({ throttleTimeMs: 0, ...refusal, entries: null })),
+  onCluster(describeClientQuotas, 'describeConfigs', () => ({ throttleTimeMs: 0, ...deniedFields, entries: null })),
   onCluster(alterClientQuotas, 'alterConfigs', ({ entries }) => ({
     throttleTimeMs: 0,
-    entries: entries.map(({ entity }) => ({ ...refusal, entity })),
+    entries: entries.map(({ entity }) => ({ ...deniedFields, entity })),
   })),
   onCluster(describeUserScramCredentials, 'describe', ({ users }) => ({
     throttleTimeMs: 0,
-    ...refusal,
+    ...deniedFields,
     // As in Kafka, the results do not repeat the names of the users.
-    results: (users ?? []).map(() => ({ user: '', ...refusal, credentialInfos: [] })),
+    results: (users ?? []).map(() => ({ user: '', ...deniedFields, credentialInfos: [] })),
   })),
   onCluster(alterUserScramCredentials, 'alter', ({ deletions, upsertions }) => ({
     throttleTimeMs: 0,
-    results: [...new Set([...deletions, ...upsertions].map(({ name }) => name))].map(user => ({ user, ...refusal })),
+    results: [...new Set([...deletions, ...upsertions].map(({ name }) => name))].map(user => ({ user, ...deniedFields })),
   })),
   onCluster(describeQuorum, 'describe'),
   onCluster(updateFeatures, 'alter'),

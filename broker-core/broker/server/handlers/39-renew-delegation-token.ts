@@ -6,20 +6,24 @@ import { expireDelegationToken } from '../../../kafka/protocol/messages/40-expir
 import { handler, type Handler } from '../handler.ts'
 import { type TokenGate, tokenError } from './38-create-delegation-token.ts'
 
-type Changing = typeof renewDelegationToken | typeof expireDelegationToken
+type RenewOrExpireApi = typeof renewDelegationToken | typeof expireDelegationToken
 
-const refused = (error: number) => ({ errorCode: error, expiryTimestampMs: -1, throttleTimeMs: 0 })
+const errorResponse = (error: number) => ({ errorCode: error, expiryTimestampMs: -1, throttleTimeMs: 0 })
 
-/** RenewDelegationToken (39) and ExpireDelegationToken (40): the checks that brokers and controllers both make. */
-export const checkedChangeTokenHandler = <A extends Changing>(api: A, gate: TokenGate, next: Handler<A>): Handler<A> => ({
+/**
+ * Wraps the handler of RenewDelegationToken (39) or ExpireDelegationToken (40) in the checks that both brokers and controllers make.
+ * `gate` says whether delegation tokens are enabled, and whether this client may send requests about them.
+ */
+export const checkedChangeTokenHandler = <A extends RenewOrExpireApi>(api: A, gate: TokenGate, next: Handler<A>): Handler<A> => ({
   api,
   handle(request, context) {
     const error = tokenError(gate, context)
-    return error === undefined ? next.handle(request, context) : (refused(error) as ReturnType<typeof next.handle>)
+    return error === undefined ? next.handle(request, context) : (errorResponse(error) as ReturnType<typeof next.handle>)
   },
 })
 
-const notController = refused(errorCode('NOT_CONTROLLER'))
+/** `controller.perform` resolves with undefined if this node is not the active controller. The client then gets this response. */
+const notControllerResponse = errorResponse(errorCode('NOT_CONTROLLER'))
 
 /** RenewDelegationToken (39) at the controller. */
 export const renewDelegationTokenHandler = (
@@ -29,7 +33,7 @@ export const renewDelegationTokenHandler = (
   handler(
     renewDelegationToken,
     async (request, { principal }) =>
-      (await controller.perform(state => decideRenewToken(state, request, principal, rules))) ?? notController,
+      (await controller.perform(state => decideRenewToken(state, request, principal, rules))) ?? notControllerResponse,
   )
 
 /** ExpireDelegationToken (40) at the controller. */
@@ -40,5 +44,5 @@ export const expireDelegationTokenHandler = (
   handler(
     expireDelegationToken,
     async (request, { principal }) =>
-      (await controller.perform(state => decideExpireToken(state, request, principal, rules))) ?? notController,
+      (await controller.perform(state => decideExpireToken(state, request, principal, rules))) ?? notControllerResponse,
   )

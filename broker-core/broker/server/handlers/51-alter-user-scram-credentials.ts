@@ -1,16 +1,19 @@
 import type { Controller } from '../../controller/controller.ts'
 import { decideScramCredentials } from '../../controller/decisions/scram.ts'
+import type { RequestOf } from '../../../kafka/protocol/api.ts'
 import { alterUserScramCredentials } from '../../../kafka/protocol/messages/51-alter-user-scram-credentials.ts'
 import type { Handler } from '../handler.ts'
-import { decided, notController } from './decided.ts'
+import { decided as createControllerHandler, notController } from './decided.ts'
 
-/** AlterUserScramCredentials (51) at the controller: SEC-07. */
+/**
+ * Handles AlterUserScramCredentials (51, rule SEC-07). On the active controller, `decideScramCredentials` computes the metadata records
+ * and the response. Any other node responds with NOT_CONTROLLER for each user.
+ */
 export function alterUserScramCredentialsHandler(controller: Controller): Handler<typeof alterUserScramCredentials> {
-  return decided(alterUserScramCredentials, controller, decideScramCredentials, request => ({
-    throttleTimeMs: 0,
-    results: [...new Set([...request.deletions, ...request.upsertions].map(each => each.name))].map(user => ({
-      user,
-      ...notController,
-    })),
-  }))
+  return createControllerHandler(alterUserScramCredentials, controller, decideScramCredentials, buildNotControllerResponse)
+}
+
+function buildNotControllerResponse({ deletions, upsertions }: RequestOf<typeof alterUserScramCredentials>) {
+  const users = new Set([...deletions, ...upsertions].map(({ name }) => name))
+  return { throttleTimeMs: 0, results: [...users].map(user => ({ user, ...notController })) }
 }

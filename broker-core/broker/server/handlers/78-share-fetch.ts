@@ -1,3 +1,5 @@
+// ShareFetch (KIP-932) lets a member of a share group acknowledge records and acquire new ones in one request. The broker remembers
+// the member's partitions in a share session, so a request names only the changes. Special epochs open and close the session.
 import { groupedBy } from '../../../kafka/base/grouped-by.ts'
 import { errorCode } from '../../../kafka/model/kafka-errors.ts'
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
@@ -21,78 +23,86 @@ type Request = RequestOf<typeof shareFetch>
 type Response = ResponseOf<typeof shareFetch>
 
 /** What a response says about one partition. */
-interface Listed extends PartitionId {
+interface PartitionResult extends PartitionId {
   fetched?: Fetched
   acknowledged?: AcknowledgeResult
 }
 
-/** A request that would give its session more gets INVALID_REQUEST. */
+/** A request that would exceed this limit fails with INVALID_REQUEST, and its session is closed. */
 const partitionsPerSessionMax = 50_000
-/** Clients ask again at once after SHARE_SESSION_LIMIT_REACHED, so that answer waits a moment. */
+/** Clients retry immediately after SHARE_SESSION_LIMIT_REACHED, so that response is delayed by up to this time. */
 const sessionLimitWaitMsMax = 500
 
-/** ShareFetch v1-2: SH-02 to SH-04, SH-12 to SH-19. */
+/** Handles ShareFetch v1-2 (rules SH-02 to SH-04 and SH-12 to SH-19). */
 export function shareFetchHandler(deps: ShareDeps): Handler<typeof shareFetch> {
   return handler(shareFetch, async (request, context) => {
+    // Identifies the group member, or returns the error that rejects the whole request.
     const caller = callerOf(deps, request, context)
-    if ('error' in caller) return refused(caller)
-    const session = sessionOf(deps, caller, request)
-    if (!('error' in session)) return await serve(deps, caller, session, request)
+    if ('error' in caller) return errorResponse(caller)
+    const session = openOrResumeSession(deps, caller, request)
+    if (!('error' in session)) return await acknowledgeAndFetch(deps, caller, session, request)
     if (session.error === 'SHARE_SESSION_LIMIT_REACHED' && request.maxWaitMs > 0)
       await new Promise<void>(resolve => deps.timers.after(Math.min(request.maxWaitMs, sessionLimitWaitMsMax), resolve))
-    return refused(session)
+    return errorResponse(session)
   })
 }
 
-function sessionOf(
+function openOrResumeSession(
   { sessions }: ShareDeps,
   { context, groupId, memberId }: ShareCaller,
   request: Request,
 ): ShareSession | ShareRequestError {
-  const message = problemOf(request)
+  const message = findRequestProblem(request)
   if (message !== undefined) return { error: 'INVALID_REQUEST', message }
   const epoch = request.shareSessionEpoch
   const session = epoch === openingEpoch ? sessions.open(groupId, memberId, context) : sessions.resume(groupId, memberId, epoch)
   if (typeof session === 'string') return { error: session }
-  const named = request.topics.reduce((count, { partitions }) => count + partitions.length, 0)
-  if (Math.max(session.size, named) <= partitionsPerSessionMax) return session
+  const requestedPartitionCount = request.topics.reduce((count, { partitions }) => count + partitions.length, 0)
+  if (Math.max(session.size, requestedPartitionCount) <= partitionsPerSessionMax) return session
   sessions.close(session)
   return { error: 'INVALID_REQUEST', message: `A share session has at most ${partitionsPerSessionMax} partitions.` }
 }
 
-function problemOf(request: Request): string | undefined {
+function findRequestProblem(request: Request): string | undefined {
   const { isRenewAck, maxBytes, maxRecords, maxWaitMs, minBytes, shareAcquireMode, shareSessionEpoch, topics } = request
   if (shareAcquireMode !== acquireModes.batchOptimized && shareAcquireMode !== acquireModes.recordLimit)
     return `There is no acquire mode ${shareAcquireMode}.`
   if (isRenewAck && [maxBytes, minBytes, maxWaitMs, maxRecords].some(limit => limit !== 0))
     return 'A request that renews locks fetches nothing: MaxBytes, MinBytes, MaxWaitMs and MaxRecords have to be 0.'
   if (shareSessionEpoch !== openingEpoch) return undefined
-  const acknowledges = topics.some(({ partitions }) => partitions.some(it => it.acknowledgementBatches.length > 0))
-  return acknowledges ? 'The request that opens a session cannot acknowledge records.' : undefined
+  const hasAcknowledgements = topics.some(({ partitions }) => partitions.some(it => it.acknowledgementBatches.length > 0))
+  return hasAcknowledgements ? 'The request that opens a session cannot acknowledge records.' : undefined
 }
 
-async function serve(deps: ShareDeps, caller: ShareCaller, session: ShareSession, request: Request): Promise<Response> {
-  const listed = new Map<string, Listed>()
-  const list = ({ topicId, partition }: PartitionId): Listed => {
+async function acknowledgeAndFetch(
+  deps: ShareDeps,
+  caller: ShareCaller,
+  session: ShareSession,
+  request: Request,
+): Promise<Response> {
+  const results = new Map<string, PartitionResult>()
+  const getOrAddResult = ({ topicId, partition }: PartitionId): PartitionResult => {
     const key = `${topicId} ${partition}`
-    const entry = listed.get(key) ?? { topicId, partition }
-    listed.set(key, entry)
+    const entry = results.get(key) ?? { topicId, partition }
+    results.set(key, entry)
     return entry
   }
-  const acknowledged = acknowledgeAll(deps, caller, request)
+  // The acknowledgements take effect now. The promise resolves when they are stored, which happens while the fetch runs.
+  const acknowledgeResults = acknowledgeAll(deps, caller, request)
   if (request.shareSessionEpoch === closingEpoch) deps.sessions.close(session)
-  const added = session.isEnded ? [] : changeSession(session, request)
+  const added = session.isEnded ? [] : updateSessionPartitions(session, request)
   if (!session.isEnded && !request.isRenewAck) {
-    for (const at of added) list(at)
-    for (const fetched of await new ShareFetching(deps, caller, session, request).run(acknowledged))
-      list(fetched).fetched = fetched
+    // The fetch returns only partitions with records or an error. A newly added partition is in the response even without either.
+    for (const partitionId of added) getOrAddResult(partitionId)
+    for (const fetched of await new ShareFetching(deps, caller, session, request).run(acknowledgeResults))
+      getOrAddResult(fetched).fetched = fetched
   }
-  for (const result of await acknowledged) list(result).acknowledged = result
-  return responseOf(deps, caller, [...listed.values()])
+  for (const result of await acknowledgeResults) getOrAddResult(result).acknowledged = result
+  return buildResponse(deps, caller, [...results.values()])
 }
 
-/** Returns the partitions that are new. One that is both named and forgotten is forgotten. */
-function changeSession(session: ShareSession, { forgottenTopicsData, topics }: Request): PartitionId[] {
+/** Adds the request's partitions to the session, then removes its forgotten ones. Returns those that were not in the session before. */
+function updateSessionPartitions(session: ShareSession, { forgottenTopicsData, topics }: Request): PartitionId[] {
   const added = topics.flatMap(({ topicId, partitions }) =>
     partitions.flatMap(({ partitionIndex: partition }) => (session.add(topicId, partition) ? [{ topicId, partition }] : [])),
   )
@@ -101,38 +111,41 @@ function changeSession(session: ShareSession, { forgottenTopicsData, topics }: R
   return added
 }
 
-function responseOf(deps: ShareDeps, { context, groupId }: ShareCaller, listed: readonly Listed[]): Response {
-  const responses = [...groupedBy(listed, it => it.topicId)].map(([topicId, some]) => ({
+function buildResponse(deps: ShareDeps, { context, groupId }: ShareCaller, results: readonly PartitionResult[]): Response {
+  const responses = [...groupedBy(results, it => it.topicId)].map(([topicId, resultsOfTopic]) => ({
     topicId,
-    partitions: some.map(it => partitionResponse(deps, it)),
+    partitions: resultsOfTopic.map(it => buildPartitionResponse(deps, it)),
   }))
-  const leaders = responses.flatMap(({ partitions }) => partitions.map(it => it.currentLeader.leaderId).filter(id => id >= 0))
+  const newLeaderIds = responses.flatMap(({ partitions }) =>
+    partitions.map(it => it.currentLeader.leaderId).filter(id => id >= 0),
+  )
   return {
-    ...refused({ error: 'NONE' }),
+    ...errorResponse({ error: 'NONE' }),
     acquisitionLockTimeoutMs: deps.settingsOf(groupId).lockDurationMs,
     responses,
-    nodeEndpoints: nodeEndpoints(deps.image(), leaders, context),
+    nodeEndpoints: nodeEndpoints(deps.image(), newLeaderIds, context),
   }
 }
 
-function partitionResponse(deps: ShareDeps, listed: Listed): Response['responses'][number]['partitions'][number] {
-  const { acknowledged, fetched } = listed
+function buildPartitionResponse(deps: ShareDeps, result: PartitionResult): Response['responses'][number]['partitions'][number] {
+  const { acknowledged, fetched } = result
   const fetchError = fetched?.error ?? 'NONE'
   const acknowledgeError = acknowledged?.error ?? 'NONE'
   const acquisition = fetched?.acquisition
   return {
-    partitionIndex: listed.partition,
+    partitionIndex: result.partition,
     errorCode: errorCode(fetchError),
     errorMessage: null,
     acknowledgeErrorCode: errorCode(acknowledgeError),
     acknowledgeErrorMessage: acknowledged?.message ?? null,
-    currentLeader: leaderAfter(deps, listed, [fetchError, acknowledgeError]),
+    // After NOT_LEADER_OR_FOLLOWER, this names the current leader (KIP-951). Otherwise its id is -1.
+    currentLeader: leaderAfter(deps, result, [fetchError, acknowledgeError]),
     records: { chunks: acquisition?.chunks ?? [], sizeBytes: acquisition?.sizeBytes ?? 0 },
     acquiredRecords: acquisition?.ranges ?? [],
   }
 }
 
-const refused = ({ error, message }: ShareRequestError): Response => ({
+const errorResponse = ({ error, message }: ShareRequestError): Response => ({
   ...shareFetch.response.zero,
   errorCode: errorCode(error),
   errorMessage: message ?? null,

@@ -7,74 +7,81 @@ import { rateWindow } from './rate-window.ts'
 import { Rate } from './rate.ts'
 
 type Configs = ReturnType<BrokerLayers['image']>['configs']
-type Covered = 'all' | ReadonlySet<number>
+type ThrottledPartitions = 'all' | ReadonlySet<number>
 
 /** Kafka's default is the largest long, which means no limit. */
-const unlimitedFrom = Number.MAX_SAFE_INTEGER
+const unlimitedRateMin = Number.MAX_SAFE_INTEGER
 
 /**
- * LEAD-12 (KIP-73) for one side of this broker: `leader` limits what is sent to followers, `follower` what is fetched from
- * leaders. The rate is `<side>.replication.throttled.rate`. It covers the partitions in the topics'
- * `<side>.replication.throttled.replicas`. All traffic of these partitions counts, but only replicas outside of the ISR are held
- * back.
+ * Replication throttling (KIP-73, LEAD-12) for one side of this broker: `leader` limits what is sent to followers, and `follower` what
+ * is fetched from leaders.
+ * The limit is `<side>.replication.throttled.rate`. It covers the partitions in each topic's `<side>.replication.throttled.replicas`.
+ * All traffic of these partitions counts, but only replicas outside of the ISR are held back.
  */
 export class ReplicationThrottle implements CatchUpLimit {
+  /** The sources of this broker's configs. `image()` returns the current cluster metadata, which has the dynamic ones. */
   readonly #layers: BrokerLayers
   readonly #nowMs: () => number
-  readonly #rateName: string
-  readonly #replicasName: string
+  readonly #rateConfigName: string
+  readonly #replicasConfigName: string
   readonly #rate: Rate
-  /** Topics that were looked up since the configurations last changed. */
-  readonly #covered = new Map<string, Covered>()
-  #configs: Configs | undefined
+  /** A cache, which is cleared whenever a dynamic config changes. */
+  readonly #throttledByTopic = new Map<string, ThrottledPartitions>()
+  #lastSeenConfigs: Configs | undefined
   #bytesPerSecond = Number.POSITIVE_INFINITY
 
   constructor(side: 'leader' | 'follower', layers: BrokerLayers, nowMs: () => number) {
     this.#layers = layers
     this.#nowMs = nowMs
+    // The rate is measured from the first sample on, within the window that `replication.quota.window.*` configures.
     this.#rate = new Rate('since-first', rateWindow(layers, 'replication.'))
-    this.#rateName = `${side}.replication.throttled.rate`
-    this.#replicasName = `${side}.replication.throttled.replicas`
+    this.#rateConfigName = `${side}.replication.throttled.rate`
+    this.#replicasConfigName = `${side}.replication.throttled.replicas`
   }
 
   get isOn(): boolean {
-    this.#takeConfigs()
-    return this.#bytesPerSecond < unlimitedFrom
+    this.#refreshConfigs()
+    return this.#bytesPerSecond < unlimitedRateMin
   }
 
   covers(topic: string, partition: number): boolean {
-    this.#takeConfigs()
-    let covered = this.#covered.get(topic)
-    if (covered === undefined) {
+    this.#refreshConfigs()
+    let throttled = this.#throttledByTopic.get(topic)
+    if (throttled === undefined) {
       const image = this.#layers.image()
-      const text = dynamicConfigs(image, resourceTypes.topic, topic).get(this.#replicasName)
-      covered = throttledPartitions(text ?? topicConfig(this.#replicasName)?.defaultValue ?? '', this.#layers.nodeId)
-      this.#covered.set(topic, covered)
+      const text = dynamicConfigs(image, resourceTypes.topic, topic).get(this.#replicasConfigName)
+      throttled = throttledPartitions(text ?? topicConfig(this.#replicasConfigName)?.defaultValue ?? '', this.#layers.nodeId)
+      this.#throttledByTopic.set(topic, throttled)
     }
-    return covered === 'all' || covered.has(partition)
+    return throttled === 'all' || throttled.has(partition)
   }
 
-  /** At most the bytes of one second at a time; otherwise quiet times would be followed by a burst. */
+  /**
+   * Returns how many bytes may be transferred now. That is at most one second's worth, so that a quiet period is not followed by a
+   * burst.
+   */
   roomBytes(): number {
-    this.#takeConfigs()
+    this.#refreshConfigs()
     return Math.min(this.#rate.room(this.#bytesPerSecond, this.#nowMs()), this.#bytesPerSecond)
   }
 
+  /** Counts bytes that were transferred. */
   took(bytes: number): void {
     if (bytes > 0) this.#rate.record(bytes, this.#nowMs())
   }
 
-  #takeConfigs(): void {
+  /** Reads the limit again if the configs have changed. The metadata is immutable, so comparing references is enough. */
+  #refreshConfigs(): void {
     const { configs } = this.#layers.image()
-    if (configs === this.#configs) return
-    this.#configs = configs
-    this.#covered.clear()
-    this.#bytesPerSecond = Number(brokerValue(this.#layers, this.#rateName) ?? Number.POSITIVE_INFINITY)
+    if (configs === this.#lastSeenConfigs) return
+    this.#lastSeenConfigs = configs
+    this.#throttledByTopic.clear()
+    this.#bytesPerSecond = Number(brokerValue(this.#layers, this.#rateConfigName) ?? Number.POSITIVE_INFINITY)
   }
 }
 
 /** Parses `partition:broker,…` and returns the partitions with this broker; `*` means all, empty or `none` no partition. */
-export function throttledPartitions(text: string, brokerId: number): Covered {
+export function throttledPartitions(text: string, brokerId: number): ThrottledPartitions {
   if (text.trim() === '*') return 'all'
   const partitions = new Set<number>()
   for (const item of text.split(',')) {

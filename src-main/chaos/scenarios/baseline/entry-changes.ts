@@ -1,6 +1,7 @@
-// Compares the entries of results field by field, so that the spelling and the rounding errors of numbers make no difference.
-// An *entry* is an output record, or a line of the user's --result command. From {total: 1.0} to {total: 1}, nothing has changed; from
-// {total: 1} to {total: 2}, the change is `higher`.
+// A fault scenario checks an application by comparing its results with those of a run without faults. This file compares the entries of
+// such results field by field, so that the spelling and the rounding errors of numbers make no difference.
+// An *entry* is an output record, or a line of the user's --result command.
+// From {total: 1.0} to {total: 1}, nothing has changed; from {total: 1} to {total: 2}, the change is `higher`.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { normalizeNumbers } from './normalize-numbers.ts'
 import type { ResultEntry } from './run-result.ts'
@@ -10,6 +11,7 @@ export type Entries = readonly ResultEntry[]
 /** How a field differs between two entries. Only a number can be higher or lower. */
 export type ChangeDirection = 'higher' | 'lower' | 'other'
 
+/** Returns a field's text with its numbers in a canonical form. `strings` names the fields that were JSON strings. */
 function normalizeField({ fields, strings }: ResultEntry, field: string): string | undefined {
   const text = fields.get(field)
   return text && normalizeNumbers(text, strings?.has(field) === true)

@@ -1,3 +1,6 @@
+// The part of the `configs` command (`kafka-configs.sh`) that describes and alters quotas and SCRAM credentials.
+// An entity is a user, a client id or an IP address from the command line, and a quota may belong to a user and a client id together.
+// An entity's name is null for the default entity of its type, and undefined if the command line gives no name, which means all.
 import {
   describeScramUsers,
   removeScramPassword,
@@ -13,8 +16,8 @@ import type { ConfigAlterations, ConfigsContext } from './configs.ts'
 import { UsageFailure, expectDone } from '../../shell/failure.ts'
 import { javaDouble } from '../../shell/java-compat.ts'
 
-const quotaTypes: Readonly<Partial<Record<EntityType, string>>> = { users: 'user', clients: 'client-id', ips: 'ip' }
-const shownTypes: Readonly<Record<string, string>> = { user: 'user-principal', 'client-id': 'client-id', ip: 'ip' }
+const protocolEntityTypes: Readonly<Partial<Record<EntityType, string>>> = { users: 'user', clients: 'client-id', ips: 'ip' }
+const entityTypeLabels: Readonly<Record<string, string>> = { user: 'user-principal', 'client-id': 'client-id', ip: 'ip' }
 const matchTypes = { exact: 0, default: 1, any: 2 } as const
 
 const userQuotas = ['consumer_byte_rate', 'controller_mutation_rate', 'producer_byte_rate', 'request_percentage']
@@ -34,22 +37,25 @@ interface QuotaEntry {
 export async function describeQuotas(context: ConfigsContext, entities: readonly Entity[]): Promise<void> {
   const { given, io } = context
   const client = await context.connect()
-  const entries = await quotasOf(client, entities)
-  const [only] = entities
-  const isOneUser = entities.length === 1 && only?.type === 'users' && only.name !== null
-  const users = isOneUser ? (await describeScramUsers(client)).filter(it => only.name === undefined || it.user === only.name) : []
+  const entries = await fetchQuotas(client, entities)
+  const [firstEntity] = entities
+  // SCRAM credentials are listed for one named user or for all users, but not for the default user.
+  const selectsOnlyUsers = entities.length === 1 && firstEntity?.type === 'users' && firstEntity.name !== null
+  const users = selectsOnlyUsers
+    ? (await describeScramUsers(client)).filter(it => firstEntity.name === undefined || it.user === firstEntity.name)
+    : []
   if (given.json) return io.write(`${JSON.stringify({ quotas: entries, scram: users }, null, 2)}\n`)
-  const scram = users.map(({ user, credentials }) => {
+  const scramLines = users.map(({ user, credentials }) => {
     const shown = credentials.map(it => `${it.mechanism}=iterations=${it.iterations}`)
     return `SCRAM credential configs for user-principal '${user}' are ${shown.join(', ')}\n`
   })
-  await io.write([...entries.map(quotaLine), ...scram].join(''))
+  await io.write([...entries.map(formatQuotaLine), ...scramLines].join(''))
 }
 
-async function quotasOf(client: KafkaClient, entities: readonly Entity[]): Promise<readonly QuotaEntry[]> {
+async function fetchQuotas(client: KafkaClient, entities: readonly Entity[]): Promise<readonly QuotaEntry[]> {
   const components = entities.map(({ type, name }) => ({
-    entityType: quotaTypes[type] ?? type,
-    matchType: name === undefined ? matchTypes.any : name === null ? matchTypes.default : matchTypes.exact,
+    entityType: protocolEntityTypes[type] ?? type,
+    matchType: toMatchType(name),
     match: name ?? null,
   }))
   const reply = await client.send(describeClientQuotas, { components, strict: true }, { to: 'any' })
@@ -60,10 +66,17 @@ async function quotasOf(client: KafkaClient, entities: readonly Entity[]): Promi
   }))
 }
 
-function quotaLine({ entity, values }: QuotaEntry): string {
-  const sortPartitions = [...entity].sort((a, b) => Number(a.entityType === 'client-id') - Number(b.entityType === 'client-id'))
-  const names = sortPartitions.map(({ entityType, entityName }) => {
-    const shown = shownTypes[entityType] ?? entityType
+function toMatchType(name: Entity['name']): number {
+  if (name === undefined) return matchTypes.any
+  return name === null ? matchTypes.default : matchTypes.exact
+}
+
+function formatQuotaLine({ entity, values }: QuotaEntry): string {
+  const partsWithClientIdLast = [...entity].sort(
+    (a, b) => Number(a.entityType === 'client-id') - Number(b.entityType === 'client-id'),
+  )
+  const names = partsWithClientIdLast.map(({ entityType, entityName }) => {
+    const shown = entityTypeLabels[entityType] ?? entityType
     return entityName === null ? `the default ${shown}` : `${shown} '${entityName}'`
   })
   return `Quota configs for ${names.join(', ')} are ${values.map(it => `${it.key}=${javaDouble(it.value)}`).join(', ')}\n`
@@ -74,32 +87,37 @@ export async function alterQuotas(
   entities: readonly Entity[],
   changes: ConfigAlterations,
 ): Promise<void> {
-  const [first] = entities as [Entity, ...Entity[]]
+  const [firstEntity] = entities as [Entity, ...Entity[]]
   const names = [...changes.set.map(([name]) => name), ...changes.remove]
   const isAboutScram = names.some(isMechanism)
   if (isAboutScram && names.some(name => !isMechanism(name)))
     throw new UsageFailure(
       "Cannot alter both quota and SCRAM credential configs simultaneously for 'users' using --bootstrap-server.",
     )
-  const known = quotaNames[first.type] ?? []
-  const unknown = names.filter(name => !known.includes(name) && !(isMechanism(name) && first.type === 'users'))
-  if (unknown.length > 0) {
-    const kinds = first.type === 'users' ? 'quota and SCRAM credential' : 'quota'
+  const validNames = quotaNames[firstEntity.type] ?? []
+  const invalidNames = names.filter(name => !validNames.includes(name) && !(isMechanism(name) && firstEntity.type === 'users'))
+  if (invalidNames.length > 0) {
+    const kinds = firstEntity.type === 'users' ? 'quota and SCRAM credential' : 'quota'
     throw new UsageFailure(
-      `Only ${kinds} configs can be added for '${first.type}' using --bootstrap-server. Unexpected config names: ${unknown.join(', ')}`,
+      `Only ${kinds} configs can be added for '${firstEntity.type}' using --bootstrap-server. Unexpected config names: ${invalidNames.join(', ')}`,
     )
   }
-  if (isAboutScram && (entities.length > 1 || typeof first.name !== 'string'))
+  if (isAboutScram && (entities.length > 1 || typeof firstEntity.name !== 'string'))
     throw new UsageFailure('SCRAM passwords belong to one user: give --user NAME alone')
   const client = await context.connect()
-  if (isAboutScram) await alterPasswords(client, first.name ?? '', changes)
-  else await alterEntry(client, entities, changes)
+  if (isAboutScram) await alterPasswords(client, firstEntity.name ?? '', changes)
+  else await alterQuotaEntry(client, entities, changes)
 }
 
-async function alterEntry(client: KafkaClient, entities: readonly Entity[], { set, remove }: ConfigAlterations): Promise<void> {
-  const wrong = set.find(([, value]) => !Number.isFinite(Number(value)) || value === '')
-  if (wrong !== undefined) throw new UsageFailure(`Cannot parse quota configuration value for ${wrong[0]}: ${wrong[1]}`)
-  const entity = entities.map(({ type, name }) => ({ entityType: quotaTypes[type] ?? type, entityName: name ?? null }))
+async function alterQuotaEntry(
+  client: KafkaClient,
+  entities: readonly Entity[],
+  { set, remove }: ConfigAlterations,
+): Promise<void> {
+  const invalidSetting = set.find(([, value]) => !Number.isFinite(Number(value)) || value === '')
+  if (invalidSetting !== undefined)
+    throw new UsageFailure(`Cannot parse quota configuration value for ${invalidSetting[0]}: ${invalidSetting[1]}`)
+  const entity = entities.map(({ type, name }) => ({ entityType: protocolEntityTypes[type] ?? type, entityName: name ?? null }))
   const ops = [
     ...set.map(([key, value]) => ({ key, value: Number(value), remove: false })),
     ...remove.map(key => ({ key, value: 0, remove: true })),
@@ -110,14 +128,17 @@ async function alterEntry(client: KafkaClient, entities: readonly Entity[], { se
 
 const iterationsDefault = 4096
 
-/** Parses values such as `SCRAM-SHA-256=[iterations=8192,password=secret]`. */
+/** Parses a text such as `iterations=8192,password=secret`. Each field is split at its first `=`, because a password may have more. */
+function parseScramFields(text: string): Record<string, string> {
+  const fields = text.split(',').map(field => field.trim().split(/=([^]*)/, 2))
+  return Object.fromEntries(fields) as Record<string, string>
+}
+
+/** Applies settings such as `SCRAM-SHA-256=[iterations=8192,password=secret]`. The brackets have already been removed. */
 async function alterPasswords(client: KafkaClient, user: string, { set, remove }: ConfigAlterations): Promise<void> {
-  const request = { api: 'AlterUserScramCredentials' }
+  const errorContext = { api: 'AlterUserScramCredentials' }
   for (const [mechanism, value] of set) {
-    const { iterations, password } = Object.fromEntries(value.split(',').map(part => part.trim().split(/=([^]*)/, 2))) as Record<
-      string,
-      string
-    >
+    const { iterations, password } = parseScramFields(value)
     if (password === undefined)
       throw new UsageFailure(`${mechanism} needs a password: ${mechanism}=[iterations=${iterationsDefault},password=…]`)
     const credential = {
@@ -126,8 +147,8 @@ async function alterPasswords(client: KafkaClient, user: string, { set, remove }
       mechanism: mechanism as ScramMechanism,
       iterations: Number(iterations ?? iterationsDefault),
     }
-    expectDone(await setScramPassword(client, credential), request)
+    expectDone(await setScramPassword(client, credential), errorContext)
   }
   for (const mechanism of remove)
-    expectDone(await removeScramPassword(client, { user, mechanism: mechanism as ScramMechanism }), request)
+    expectDone(await removeScramPassword(client, { user, mechanism: mechanism as ScramMechanism }), errorContext)
 }

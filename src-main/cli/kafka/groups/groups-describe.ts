@@ -4,7 +4,7 @@ import type { GroupDescription } from '../../../../broker-core/client/admin/desc
 import { groupByTopic } from '../../../../broker-core/client/admin/group-by-topic.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
-import { missing, widthOf } from '../../shell/columns.ts'
+import { missing as missingCell, widthOf } from '../../shell/columns.ts'
 import { listConsumerGroups, selectGroups, type GroupsContext } from './consumer-groups.ts'
 import { table, type TextColumn } from './group-tables.ts'
 import { describeGroupsInBatches, type FailedGroup, type GroupOffset, readGroupOffsets } from './read-groups.ts'
@@ -28,7 +28,7 @@ export async function printGroupDescriptions(context: GroupsContext): Promise<vo
         jsonGroups.push({ ...group, offsets })
         continue
       }
-      if (group.state !== 'Stable') printState(group, context)
+      if (group.state !== 'Stable') printStateNotice(group, context)
       if (group.state !== 'Dead') await io.write(`\n${formatView(view, result, client, given.verbose)}`)
     }
   }
@@ -47,7 +47,7 @@ function parseView({ offsets, members, state }: GroupsContext['given']): View {
 
 const withoutOffsets = (group: GroupDescription | FailedGroup) => ('error' in group ? group : { group, offsets: [] })
 
-function printState({ groupId, state }: GroupDescription, { io }: GroupsContext): void {
+function printStateNotice({ groupId, state }: GroupDescription, { io }: GroupsContext): void {
   if (state === 'Empty') io.printError(`Consumer group '${groupId}' has no active members.`)
   else if (state === 'Dead') io.printError(`Error: Consumer group '${groupId}' does not exist.`)
   else io.printError(`Warning: Consumer group '${groupId}' is rebalancing.`)
@@ -64,7 +64,7 @@ function formatView(
   return formatOffsetsTable(group, offsets, isVerbose)
 }
 
-const formatCell = (value: string | number | null): string => (value === null || value === '' ? missing : String(value))
+const formatCell = (value: string | number | null): string => (value === null || value === '' ? missingCell : String(value))
 
 function formatOffsetsTable({ groupId, members }: GroupDescription, offsets: readonly GroupOffset[], isVerbose: boolean): string {
   const partitionColumns: readonly TextColumn[] = [
@@ -90,14 +90,14 @@ function formatOffsetsTable({ groupId, members }: GroupDescription, offsets: rea
     formatCell(it.committed),
     formatCell(it.end),
     formatCell(it.lag),
-    it.member?.memberId ?? missing,
-    it.member?.host ?? missing,
-    it.member?.clientId ?? missing,
+    it.member?.memberId ?? missingCell,
+    it.member?.host ?? missingCell,
+    it.member?.clientId ?? missingCell,
   ])
   const idleMembers = members.filter(it => it.assignment.length === 0)
   const idleMemberRows = idleMembers.map(it => [
     groupId,
-    ...partitionColumns.map(() => missing),
+    ...partitionColumns.map(() => missingCell),
     it.memberId,
     it.host,
     it.clientId,
@@ -117,7 +117,7 @@ export function formatMembersTable({ groupId, members, type, assignmentEpoch }: 
     { title: 'TARGET-EPOCH', width: 15, isVerboseOnly: true },
     { title: 'TARGET-ASSIGNMENT', width: 20, isVerboseOnly: true },
   ]
-  const formatEpoch = (epoch: number) => (type === 'classic' ? missing : String(epoch))
+  const formatEpoch = (epoch: number) => (type === 'classic' ? missingCell : String(epoch))
   const rows = members.map(it => [
     groupId,
     it.memberId,
@@ -136,14 +136,14 @@ export function formatMembersTable({ groupId, members, type, assignmentEpoch }: 
 function formatAssignment(assignment: readonly TopicPartition[] | null): string {
   const topics = groupByTopic(sortPartitions(assignment ?? []))
   return topics.length === 0
-    ? missing
+    ? missingCell
     : topics.map(([topic, partitions]) => `${topic}:${partitions.map(it => it.partition).join(',')}`).join(';')
 }
 
 function formatStateTable(group: GroupDescription, client: KafkaClient, isVerbose: boolean): string {
   const node = client.cluster().brokers.get(group.coordinatorId)
-  const coordinator = node === undefined ? missing : `${node.host}:${node.port}  (${node.nodeId})`
-  const formatEpoch = (value: number) => (value < 0 ? missing : value)
+  const coordinator = node === undefined ? missingCell : `${node.host}:${node.port}  (${node.nodeId})`
+  const formatEpoch = (value: number) => (value < 0 ? missingCell : value)
   const columns: readonly TextColumn[] = [
     { title: 'GROUP', width: widthOf([group.groupId]) },
     { title: 'COORDINATOR (ID)', width: 25 },

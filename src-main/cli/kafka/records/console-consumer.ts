@@ -1,3 +1,4 @@
+// The `console-consumer` command, which behaves like `kafka-console-consumer.sh`. `given` has the values of the options.
 import type { IsolationLevel } from '../../../../broker-core/client/admin/offsets.ts'
 import { KafkaConsumer } from '../../../../broker-core/client/consumer/consumer.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
@@ -5,7 +6,7 @@ import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { consumerProperties, resolveGroupId } from '../../connection/client-properties.ts'
 import { command, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
-import { follow, listPartitions, subscribeConsumer, type TakeRecords, walkRecords } from './consume-records.ts'
+import { follow as pollUntilDone, listPartitions, subscribeConsumer, type TakeRecords, walkRecords } from './consume-records.ts'
 import { flag, text, texts, integer } from '../../shell/options.ts'
 import { OutputBuffer } from '../../shell/output-buffer.ts'
 import { connectionProperties, commandProperties } from '../../shell/properties.ts'
@@ -43,85 +44,88 @@ export const consoleConsumer = command({
 
 async function run(context: Context): Promise<void> {
   const { given, io } = context
-  const { client, consumer, isolation } = await prepare(context)
-  const ending = new AbortController()
-  io.signal.addEventListener('abort', () => ending.abort(), { once: true })
+  const { client, consumer, isolation } = await prepareConsumer(context)
+  const stopper = new AbortController()
+  io.signal.addEventListener('abort', () => stopper.abort(), { once: true })
   const printer = createPrinter(context, client, isolation)
-  const timer = idleTimer(given['timeout-ms'], () => ending.abort())
-  const take: TakeRecords = async batches => {
-    timer.restart()
-    const walked = await printer.take(batches)
-    timer.restart()
-    return walked
+  const idleTimer = startIdleTimer(given['timeout-ms'], () => stopper.abort())
+  const printBatches: TakeRecords = async batches => {
+    idleTimer.restart()
+    const progress = await printer.take(batches)
+    idleTimer.restart()
+    return progress
   }
   try {
     if (given['max-messages'] === 0) return await consumer.close()
-    await follow(consumer, ending.signal, take)
+    await pollUntilDone(consumer, stopper.signal, printBatches)
   } finally {
-    timer.stop()
+    idleTimer.stop()
   }
   io.printError(`Processed a total of ${printer.printed()} messages`)
 }
 
-/** Prints records until one of the limits is reached. */
+/** Creates a printer whose `take` prints the records of one poll, and returns how far it got and whether more records are needed. */
 function createPrinter({ given, io }: Context, client: KafkaClient, isolation: IsolationLevel) {
   const print = selectFormat(given, io)
   const output = new OutputBuffer(io)
   const recordsMax = given['max-messages'] ?? Number.POSITIVE_INFINITY
-  const skips = given['skip-message-on-error']
-  let printed = 0
-  const reading = { compression: client.env.compression, isolation }
+  const skipsErrors = given['skip-message-on-error']
+  let printedCount = 0
+  const readOptions = { compression: client.env.compression, isolation }
   return {
-    printed: () => printed,
+    printed: () => printedCount,
     async take(batches: Parameters<typeof walkRecords>[0]) {
-      const walked = walkRecords(batches, reading, record => {
+      const progress = walkRecords(batches, readOptions, record => {
         try {
-          if (skips) output.addWhole(() => print(record, output))
+          // `addWhole` discards the partial output of a record that cannot be printed.
+          if (skipsErrors) output.addWhole(() => print(record, output))
           else print(record, output)
         } catch (error) {
-          if (!skips) throw error
+          if (!skipsErrors) throw error
           io.printError(`${record.topic}-${record.partition} at offset ${record.offset}: ${(error as Error).message}`)
         }
-        return ++printed < recordsMax
+        // Continue until --max-messages is reached.
+        return ++printedCount < recordsMax
       })
       await output.flush()
-      return walked
+      return progress
     },
   }
 }
 
 /** Checks the options, connects, and returns a consumer that has its topics or partitions. */
-async function prepare(context: Context) {
+async function prepareConsumer(context: Context) {
   const { given, io } = context
   const pattern = given.include ?? given.whitelist
   checkOptions(given, pattern)
   const file = given['command-config'] ?? given['consumer.config']
   const properties = new Map(commandProperties(io, file, [...given['consumer-property'], ...given['command-property']]))
-  const isolation = isolationOf(given['isolation-level'] ?? properties.get('isolation.level') ?? 'read_uncommitted')
-  const offsetReset = resetOf(properties.get('auto.offset.reset'), given['from-beginning'])
+  const isolation = parseIsolationLevel(given['isolation-level'] ?? properties.get('isolation.level') ?? 'read_uncommitted')
+  const offsetReset = chooseOffsetReset(properties.get('auto.offset.reset'), given['from-beginning'])
   const groupId = resolveGroupId(given.group, properties.get('group.id'), '--consumer.config')
   const usesGroup = groupId !== undefined && given.partition === undefined
   properties.delete('group.id')
   if (usesGroup) properties.set('group.id', groupId)
   properties.set('auto.offset.reset', offsetReset)
   properties.set('isolation.level', isolation)
-  const consuming = consumerProperties(properties, io)
+  const consumerConfig = consumerProperties(properties, io)
   const client = await context.connect({
+    // A pattern needs the metadata of all topics (null).
     topics: pattern === undefined ? [given.topic ?? ''] : null,
     properties: connectionProperties(properties),
-    options: consuming.options,
+    options: consumerConfig.options,
   })
-  const topics = pattern === undefined ? [given.topic ?? ''] : matching(client, pattern)
+  const topics = pattern === undefined ? [given.topic ?? ''] : findMatchingTopics(client, pattern)
   if (pattern === undefined) await waitForTopic(client, topics[0] ?? '', context)
-  if (usesGroup) return { client, isolation, consumer: subscribeConsumer(client, consuming.properties, topics, io) }
-  const consumer = new KafkaConsumer(consuming.properties, client)
+  if (usesGroup) return { client, isolation, consumer: subscribeConsumer(client, consumerConfig.properties, topics, io) }
+  const consumer = new KafkaConsumer(consumerConfig.properties, client)
   await assignPartitions(consumer, selectPartitions(client, topics, given.partition), given.offset)
   return { client, isolation, consumer }
 }
 
 function checkOptions(given: Context['given'], pattern: string | undefined): void {
-  if ((given.topic === undefined) === (pattern === undefined))
-    throw new UsageFailure('Exactly one of the following arguments is required: [topic], [include]')
+  const hasBothOrNeither = (given.topic === undefined) === (pattern === undefined)
+  if (hasBothOrNeither) throw new UsageFailure('Exactly one of the following arguments is required: [topic], [include]')
   if (given.offset === undefined) return
   if (given.partition === undefined) throw new UsageFailure('The partition is required when offset is specified.')
   if (given['from-beginning']) throw new UsageFailure('Options from-beginning and offset cannot be specified together.')
@@ -131,14 +135,14 @@ function checkOptions(given: Context['given'], pattern: string | undefined): voi
     )
 }
 
-function isolationOf(input: string): IsolationLevel {
+function parseIsolationLevel(input: string): IsolationLevel {
   if (input === 'read_committed' || input === 'read_uncommitted') return input
   throw new UsageFailure(
     `Invalid value ${input} for configuration isolation.level: String must be one of: read_committed, read_uncommitted`,
   )
 }
 
-function resetOf(input: string | undefined, isFromBeginning: boolean): string {
+function chooseOffsetReset(input: string | undefined, isFromBeginning: boolean): string {
   if (isFromBeginning && input !== undefined && input !== 'earliest')
     throw new UsageFailure(
       `Can't simultaneously specify --from-beginning and 'auto.offset.reset=${input}', please remove one option`,
@@ -146,16 +150,20 @@ function resetOf(input: string | undefined, isFromBeginning: boolean): string {
   return isFromBeginning ? 'earliest' : (input ?? 'latest')
 }
 
-function matching(client: KafkaClient, pattern: string): readonly string[] {
+function findMatchingTopics(client: KafkaClient, pattern: string): readonly string[] {
   const isSelected = topicMatcher(pattern)
   const found = [...client.cluster().topics.keys()].filter(isSelected).sort()
   if (found.length === 0) throw new CommandFailure(`no topic matches ${pattern}`)
   return found
 }
 
-function selectPartitions(client: KafkaClient, topics: readonly string[], only: number | undefined): readonly TopicPartition[] {
-  const requested = listPartitions(client, topics).filter(it => only === undefined || it.partition === only)
-  if (requested.length === 0) throw new CommandFailure(`topic ${topics.join()} has no partition ${only}`)
+function selectPartitions(
+  client: KafkaClient,
+  topics: readonly string[],
+  onlyPartition: number | undefined,
+): readonly TopicPartition[] {
+  const requested = listPartitions(client, topics).filter(it => onlyPartition === undefined || it.partition === onlyPartition)
+  if (requested.length === 0) throw new CommandFailure(`topic ${topics.join()} has no partition ${onlyPartition}`)
   return requested
 }
 
@@ -166,10 +174,10 @@ async function assignPartitions(
   offset: string | undefined,
 ): Promise<void> {
   consumer.assign(partitions)
-  const at = offset?.toLowerCase()
-  if (at === 'earliest') await consumer.seekToBeginning()
-  else if (at === 'latest') await consumer.seekToEnd()
-  else if (at !== undefined) for (const it of partitions) consumer.seek(it, Number(at))
+  const start = offset?.toLowerCase()
+  if (start === 'earliest') await consumer.seekToBeginning()
+  else if (start === 'latest') await consumer.seekToEnd()
+  else if (start !== undefined) for (const it of partitions) consumer.seek(it, Number(start))
 }
 
 const retryAfterMs = 500
@@ -186,14 +194,15 @@ async function waitForTopic(client: KafkaClient, topic: string, { given, io }: C
   }
 }
 
-function idleTimer(timeoutMs: number | undefined, expired: () => void) {
-  const start = () => (timeoutMs === undefined || timeoutMs < 0 ? undefined : setTimeout(expired, timeoutMs))
-  let timer = start()
+/** Calls `onTimeout` when `timeoutMs` passes without a restart. An undefined or negative timeout never expires. */
+function startIdleTimer(timeoutMs: number | undefined, onTimeout: () => void) {
+  const start = () => (timeoutMs === undefined || timeoutMs < 0 ? undefined : setTimeout(onTimeout, timeoutMs))
+  let idleTimer = start()
   return {
     restart() {
-      clearTimeout(timer)
-      timer = start()
+      clearTimeout(idleTimer)
+      idleTimer = start()
     },
-    stop: () => clearTimeout(timer),
+    stop: () => clearTimeout(idleTimer),
   }
 }

@@ -37,9 +37,11 @@ export function subscribeConsumer(
 /** Called for each record, with a reused object. Returns false after the last record that is needed. */
 type VisitRecord = (record: PrintedRecord) => boolean
 
+/** How far `walkRecords` got in the batches of one poll. */
 export interface Walked {
   /** The offset of the first record that was not visited. */
   readonly nextOffset: number
+  /** False if the visitor needs no more records. */
   readonly continues: boolean
 }
 
@@ -56,6 +58,7 @@ export function walkRecords(
       const { baseOffset, baseTimestampMs, maxTimestampMs, leaderEpoch } = header
       const isAppendTime = batchIsLogAppendTime(bytes, 0)
       const cursor = openRecords(bytes, 0, compression)
+      // One object serves all records of the batch. It reads key, value and headers at the cursor's current position.
       const record = {
         topic,
         partition,
@@ -88,13 +91,14 @@ export function walkRecords(
 export type TakeRecords = (batches: PolledBatches) => Promise<Walked> | Walked
 
 /**
- * Polls a subscribed or assigned consumer until the signal aborts or `take` is done. Then closes the consumer, which in a group commits
+ * Polls a subscribed or assigned consumer until the signal aborts or `processBatches` is done. Then closes the consumer, which in a
+ * group commits
  * the offset after the last processed record of each partition.
  */
 export async function follow(
   consumer: KafkaConsumer,
   signal: AbortSignal,
-  take: TakeRecords,
+  processBatches: TakeRecords,
   closeTimeoutMs?: number,
 ): Promise<void> {
   const wake = () => consumer.wakeup()
@@ -103,12 +107,13 @@ export async function follow(
     while (!signal.aborted) {
       const polled = await consumer.pollBatches()
       if (polled === undefined) continue
-      // The position advances only past processed records, even if processing throws.
+      // Polling has moved the position past all of these batches. If the loop ends here, even by an exception, seek back to the first
+      // unprocessed record, so that closing does not commit too much.
       let nextOffset = polled.fromOffset
       let continues = false
       try {
         if (signal.aborted) break
-        ;({ nextOffset, continues } = await take(polled))
+        ;({ nextOffset, continues } = await processBatches(polled))
       } finally {
         if (!continues) consumer.seek(polled, nextOffset)
       }

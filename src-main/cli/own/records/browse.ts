@@ -47,7 +47,8 @@ export const browse = command({
     const { topic } = selection
     const registry = await findBrowseRegistry(context)
     const decoders = commandDecoders(given, io, registry, savedView?.schemas)
-    // The decoders are checked before connecting. `client` is only used later, when records are decoded.
+    // This runs before connecting, so that an invalid decoder fails early. `client` is only read later, when records are decoded.
+    // A view's `flags` are the given options, with the view's settings in place of the missing ones.
     const decoding = selectDecoding(savedView?.flags ?? given, decoders, { topic, client: () => client })
     const decodeFailures = createDecodeFailureCounter()
     const client = await context.connect({ topics: [topic] })
@@ -59,10 +60,12 @@ export const browse = command({
       savedView === undefined
         ? openOutput(context, format)
         : await openViewOutput(context, { savedView, selection, decoding }, format)
+    // Counts the printed records of aborted or open transactions, for a note at the end.
     const uncommittedRecords = new UncommittedRecords()
     const progressPrinter = createProgressPrinter(context)
     const onProgress = (scanned: number, offsetCount: number) =>
       progressPrinter.report(() => `${plural(scanned, 'record')} searched, of at most ${formatCount(offsetCount)}`)
+    // `watched` names the fields that the view shows, so that a note can report any that no record has.
     const request = { client, selection, decoding, signal: io.signal, onProgress, watched: savedView?.fields }
     let recordCount = 0
     try {
@@ -148,6 +151,7 @@ async function openViewOutput(context: Context, { savedView, selection, decoding
   const { given, io } = context
   const { view } = savedView
   const table = view.columns === null || given.json || given.values ? undefined : createTable(view.columns, decoding)
+  // By default, the newest records come first, unless reading begins at a given start.
   const order = view.order ?? { by: 'timestamp', descending: !hasStart(context, savedView) }
   const hasQuery = selection.filter !== null || selection.newest !== null
   const formatLine = (browsed: BrowsedRecord) => {

@@ -1,5 +1,6 @@
 // Compares the fields in a Protobuf value with those of a message type, without decoding their values. Protobuf is lenient, so bytes that
-// can be decoded with a type need not be of that type. `reader.pass(tag)` skips the value that follows a tag.
+// can be decoded with a type need not be of that type.
+// `type.numbered(n)` returns the field with the number n, and `reader.pass(tag)` skips the value that follows a tag.
 import { formatErrorPath } from '../decoder.ts'
 import { fieldTypeName, type MessageType } from './proto-types.ts'
 import { classifyEncoding, ProtobufBytes, type ProtobufTag } from './protobuf-bytes.ts'
@@ -46,10 +47,12 @@ function checkField(
     const actualType = wireTypeDescriptions.get(tag.wireType) ?? 'something else'
     return `${formatErrorPath([...parentPath, field.name])}: expected ${fieldTypeName(field)}, found ${actualType}`
   }
+  // The wire type fits. What remains is to check the fields of a nested message.
   if (typeof type !== 'object' || type.kind !== 'message') return undefined
   const path = [...parentPath, field.name]
   const isMapEntryOrGroup = encoding !== 'single' || tag.wireType !== lengthDelimitedWireType
   if (isMapEntryOrGroup || path.length >= depthMax) return undefined
+  // `within` moves the reader into the nested message for the duration of the callback.
   return reader.within(tag, messageEnd => checkMessage(reader, type, messageEnd, path))
 }
 

@@ -39,19 +39,19 @@ export const lostAcknowledgement = experiment({
     await stage.admin.createTopics([{ name: topic, numPartitions: 1, replicationFactor: 1 }])
     const producer = stage.producer({ 'linger.ms': 0, 'enable.idempotence': isIdempotent })
     // The loop below updates this, so that the observer knows which payment a request is for.
-    let sending = { payment: '', attempts: 0 }
+    let currentSend = { payment: '', attempts: 0 }
     producer.observe(event => {
       if (event.type === 'batchRetried' && event.error.code === 'NETWORK_EXCEPTION')
         stage.report({ actor: 'Broker', to: 'Producer', text: 'The acknowledgement is lost', tone: 'bad', isLost: true })
       if (event.type !== 'requestSent') return
-      sending.attempts += 1
-      const { payment, attempts } = sending
+      currentSend.attempts += 1
+      const { payment, attempts } = currentSend
       const isRetry = attempts > 1
       const retryTone = isRetry ? ({ tone: 'warn' } as const) : {}
       stage.report({ actor: 'Producer', to: 'Broker', text: isRetry ? `${payment} again` : payment, ...retryTone })
     })
     for (const payment of payments) {
-      sending = { payment, attempts: 0 }
+      currentSend = { payment, attempts: 0 }
       if (payment === affectedPayment) await stage.brokers.faults.add({ topic, api: 'Produce', lose: 'response', count: 1 })
       await producer.send({ topic, value: payment })
       await stage.report({ actor: 'Broker', to: 'Producer', text: 'Acknowledged', tone: 'good' }, () => drawLog(stage))
@@ -59,6 +59,7 @@ export const lostAcknowledgement = experiment({
     return (await storedRecords(stage, topic)).map(({ value }) => value)
   },
 
+  /** Returns which of the `choices` came true. */
   conclude(stored) {
     const count = stored.filter(value => value === affectedPayment).length
     const found = `${affectedPayment} is in the log ${formatCopies(count)}`

@@ -1,13 +1,16 @@
+// An interactive lab about zombie fencing. One producer hangs in an open transaction while a second one makes the same payment, and the
+// learner predicts whose payment counts. Each variant is run against real brokers. `stage.report` shows a step in the lab's sequence
+// diagram, optionally with a picture of the log at that moment.
 import type { Producer } from '../../../../broker-core/client/node/index.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
 import { experiment, type Stage } from './experiment.ts'
 import { logEntries, markerTile, errorCodeOf, storedRecords } from './on-brokers.ts'
 
 const topic = 'payments'
-type Program = 'First' | 'Second'
+type Application = 'First' | 'Second'
 
 interface Result {
-  /** The producers whose payments are visible to consumers. */
+  /** The payments that read_committed consumers see. Each is the name of the application that produced it. */
   readonly visible: readonly string[]
   /** The error code that the first producer got after it woke up; null if its payment was accepted. */
   readonly errorCode: string | null
@@ -37,54 +40,68 @@ export const zombie = experiment({
     },
   ],
   why: 'An application that hangs does not know that it was replaced. Only the brokers can stop it.',
+  // The sources for these texts: two rules in docs/rules, and a KIP.
   basis: ['TXN-02', 'TXN-05', 'KIP-98'],
 
   async run(stage: Stage, { isSame }: { readonly isSame: boolean }): Promise<Result> {
     await stage.admin.createTopics([{ name: topic, numPartitions: 1, replicationFactor: 1 }])
-    const first = await begin(stage, 'First', 'paying')
+    const first = await producePaymentInOpenTransaction(stage, 'First', 'paying')
     stage.report({ actor: 'First', text: 'The first application hangs', tone: 'bad' })
-    const second = await begin(stage, 'Second', isSame ? 'paying' : 'paying-2')
+    const second = await producePaymentInOpenTransaction(stage, 'Second', isSame ? 'paying' : 'paying-2')
     await second.commitTransaction()
-    await stage.report({ actor: 'Second', to: 'Coordinator', text: 'Commits', tone: 'good' }, () => picture(stage))
+    await stage.report({ actor: 'Second', to: 'Coordinator', text: 'Commits', tone: 'good' }, () => drawLog(stage))
     stage.report({ actor: 'First', text: 'The first application wakes up', tone: 'warn' })
     stage.report({ actor: 'First', to: 'Coordinator', text: 'Commits too' })
     const errorCode = await errorCodeOf(first.commitTransaction())
-    const answer = errorCode === null ? ({ text: 'Done', tone: 'good' } as const) : ({ text: errorCode, tone: 'bad' } as const)
-    await stage.report({ actor: 'Coordinator', to: 'First', ...answer }, () => picture(stage))
-    return { visible: await visiblePayments(stage), errorCode }
+    const response = errorCode === null ? ({ text: 'Done', tone: 'good' } as const) : ({ text: errorCode, tone: 'bad' } as const)
+    await stage.report({ actor: 'Coordinator', to: 'First', ...response }, () => drawLog(stage))
+    return { visible: await readCommittedPayments(stage), errorCode }
   },
 
+  /** Returns which of the `choices` came true. */
   conclude({ visible, errorCode }) {
-    const heard = errorCode === null ? 'Both applications could commit' : `The first application was fenced with ${errorCode}`
-    const text = `${heard}, and consumers see ${visible.length === 1 ? 'one payment' : `${visible.length} payments`}.`
+    const commitOutcome =
+      errorCode === null ? 'Both applications could commit' : `The first application was fenced with ${errorCode}`
+    const text = `${commitOutcome}, and consumers see ${visible.length === 1 ? 'one payment' : `${visible.length} payments`}.`
     if (visible.length > 1) return { choice: 'both', text }
     return { choice: visible[0] === 'Second' ? 'second' : 'first', text }
   },
 })
 
-async function begin(stage: Stage, program: Program, transactionalId: string): Promise<Producer<string, string>> {
+async function producePaymentInOpenTransaction(
+  stage: Stage,
+  application: Application,
+  transactionalId: string,
+): Promise<Producer<string, string>> {
   const producer = stage.producer({ 'linger.ms': 0, 'transactional.id': transactionalId })
   await producer.initTransactions()
-  stage.report({ actor: program, to: 'Coordinator', text: `transactional.id=${transactionalId}` })
+  stage.report({ actor: application, to: 'Coordinator', text: `transactional.id=${transactionalId}` })
   producer.beginTransaction()
-  await producer.send({ topic, value: program })
-  await stage.report({ actor: program, text: 'Produces the payment' }, () => picture(stage))
+  await producer.send({ topic, value: application })
+  await stage.report({ actor: application, text: 'Produces the payment' }, () => drawLog(stage))
   return producer
 }
 
-const visiblePayments = async (stage: Stage): Promise<readonly string[]> =>
+const readCommittedPayments = async (stage: Stage): Promise<readonly string[]> =>
   (await storedRecords(stage, topic, 'read_committed')).map(({ value }) => value)
 
-const notes = { open: 'not committed yet', aborted: 'aborted', committed: 'committed', none: '', unknown: '' } as const
+const noteByTransactionState = {
+  open: 'not committed yet',
+  aborted: 'aborted',
+  committed: 'committed',
+  none: '',
+  unknown: '',
+} as const
 
-const picture = async (stage: Stage): Promise<Picture> => [
+/** Draws the log with one tile for each record or transaction marker. */
+const drawLog = async (stage: Stage): Promise<Picture> => [
   {
     label: 'Payments',
     tiles: (await logEntries(stage, topic)).map(entry => {
       const { value, record } = entry
       if (record.isMarker) return markerTile(entry)
       const tone = record.transaction === 'committed' ? ({ tone: 'good' } as const) : {}
-      return { text: value, colour: value === 'First' ? 0 : 1, note: notes[record.transaction], record, ...tone }
+      return { text: value, colour: value === 'First' ? 0 : 1, note: noteByTransactionState[record.transaction], record, ...tone }
     }),
   },
 ]

@@ -1,4 +1,5 @@
-// Tells the user that a fault that they injected is failing requests, so that it is not mistaken for a real error.
+// A check of the client diagnosis. It tells the user that a fault that they injected is failing requests, so that it is not mistaken for
+// a real error. A check returns drafts of findings, each with a headline (`sentence`), its `evidence` and a fix (`cure`).
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { plural } from '../../../shared/text/numbers.ts'
 import { clientName } from '../libraries.ts'
@@ -6,10 +7,11 @@ import { distinct, nameOrCount } from '../wording.ts'
 import { type Check, clientDraft, rowsOfClient, sumCounts, toOccurrences } from './client-context.ts'
 import { formatList } from '../../../shared/text/lists.ts'
 
-/** Reports the injected faults that have failed requests. They are at most a risk: the user injected them, and the application may cope. */
+/** Reports one finding per fault. Its level is `risk` rather than `problem`, because the user injected it and the application may cope. */
 export const injectedFaults: Check = ({ activity, clientOf }) => {
-  const failedRequests = activity.faultHits.filter(it => it.replacesResponse && it.count.total > 0)
-  return [...groupedBy(failedRequests, it => it.description)].map(([description, hits]) => {
+  // A hit counts one client's requests that a fault has matched. Skip faults that let the real response through, such as delays.
+  const failingHits = activity.faultHits.filter(it => it.replacesResponse && it.count.total > 0)
+  return [...groupedBy(failingHits, it => it.description)].map(([description, hits]) => {
     const clients = [...new Set(hits.map(clientOf))]
     const count = sumCounts(hits, it => it.count)
     const apis = distinct(hits.map(it => it.api))
@@ -17,6 +19,7 @@ export const injectedFaults: Check = ({ activity, clientOf }) => {
     const requests = apis.length === 1 ? `${apis[0]} requests` : 'requests'
     return clientDraft(clients, {
       id: 'injected-fault',
+      // Findings with the same shared cause are merged, even across clients.
       sharedCause: description,
       role: 'fault',
       level: 'risk',

@@ -1,12 +1,12 @@
-// Creates a sample message for a Protobuf schema, as JSON. `Nesting` ends recursive types and limits the size.
-// `SampleValues` makes all choices, either for one fixed example (`isExample`) or for random records. A field's name guides its value, so
-// that `email` gets an address.
+// Creates a sample message for a Protobuf schema, as JSON. `Nesting` stops recursive types and limits the size.
+// `SampleValues` makes all choices, either for one fixed example (`isExample`) or for random records; `exampleOrRandom(example, min, max)`
+// covers both. A field's name guides its value, so that `email` gets an address. An empty name gives no such guidance.
 import type { ScalarType } from '../../../formats/decoders/protobuf/proto-source.ts'
 import type { EnumType, FieldType, MessageType } from '../../../formats/decoders/protobuf/proto-types.ts'
 import { infiniteRecursionReason, Nesting } from './nesting.ts'
 import { isUnsetSymbol, type SampleValues } from './sample-values.ts'
 
-/** Creates a message for the Protobuf encoder. Throws an Error if the type has none. */
+/** Creates a message for the Protobuf encoder. Throws an Error if required fields make the type infinitely recursive. */
 export function createProtobufSample(type: MessageType, values: SampleValues): unknown {
   const sample = new ProtobufSampler(values).createMessage(type, { isOptional: false })
   if (sample === undefined) throw new Error(infiniteRecursionReason)
@@ -30,6 +30,7 @@ class ProtobufSampler {
     return members && Object.fromEntries(members)
   }
 
+  /** Returns the name and value of each chosen field, or undefined if a required field cannot get a value. */
   #createMembers({ fields }: MessageType): [string, unknown][] | undefined {
     const members: [string, unknown][] = []
     for (const field of this.#chooseFields(fields)) {
@@ -94,11 +95,12 @@ function createScalar(type: ScalarType, name: string, values: SampleValues): unk
     case 'float':
       return values.float(name)
     default:
+      // All other types are integers. Those of 32 bits must fit into an int32.
       return type.endsWith('64') ? values.integer(name) : values.integer(name) % 2 ** 31
   }
 }
 
-/** The first value of an enum usually means that it was not set. */
+/** Avoids the value that means "not set", which is usually the first one, unless there is no other. */
 function pickEnumValue({ numbers }: EnumType, values: SampleValues): string | undefined {
   const names = [...numbers.keys()]
   return values.pick(values.isExample ? names.slice(1) : names.filter(name => !isUnsetSymbol(name))) ?? names[0]

@@ -1,3 +1,6 @@
+// Imports a slice into the local cluster. A slice is an extract of another cluster: a range of offsets (`from`, `to`) of each partition of
+// some topics, with their schemas and committed offsets. Records keep their offsets. If a schema gets another id in the local registry,
+// the ids in the records are rewritten ("renumbered"). Each step is first written to a journal, so that it can be rolled back.
 import { listGroups } from '../../../../broker-core/client/admin/groups.ts'
 import { createTopics, describeTopics } from '../../../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
@@ -57,25 +60,26 @@ class SliceImport {
   readonly #slice: Slice
   readonly #contents: SliceContents
   readonly #target: ImportTarget
-  readonly #names: ReadonlyMap<string, string>
+  readonly #localNames: ReadonlyMap<string, string>
   readonly #signal: AbortSignal
   readonly #onProgress: ImportOptions['onProgress']
   readonly #journal: ImportJournal
-  readonly #schemas: SchemaImporter | undefined
+  readonly #schemaImporter: SchemaImporter | undefined
   readonly #topics: LocalTopic[] = []
   readonly #notes: string[] = []
   readonly #imported = { records: 0, bytes: 0 }
-  #lookUp: SchemaLookUp | undefined
+  #schemaLookUp: SchemaLookUp | undefined
 
   constructor(slice: Slice, target: ImportTarget, { names = {}, onProgress, signal }: ImportOptions) {
     this.#slice = slice
     this.#contents = slice.contents
     this.#target = target
-    this.#names = new Map(Object.entries(names))
+    this.#localNames = new Map(Object.entries(names))
     this.#signal = signal ?? new AbortController().signal
     this.#onProgress = onProgress
     this.#journal = new ImportJournal(newImportJournalPath(target.host.shape.dataDirectory))
-    this.#schemas = target.registry && new SchemaImporter(target.registry, this.#journal, subject => this.#localSubject(subject))
+    this.#schemaImporter =
+      target.registry && new SchemaImporter(target.registry, this.#journal, subject => this.#localSubject(subject))
   }
 
   async run(): Promise<readonly string[]> {
@@ -83,11 +87,11 @@ class SliceImport {
     await checkImport(this.#target, { topics: topics.map(topic => this.#localName(topic.name)), groups })
     await this.#createTopics()
     await this.#importSchemas()
-    for (const topic of this.#topics) await this.#fill(topic)
+    for (const topic of this.#topics) await this.#importTopicRecords(topic)
     await this.#importGroups()
     this.#signal.throwIfAborted()
     await this.#openTopics()
-    // If the journal is locked, the next start finds that its import is complete.
+    // If the file is locked and stays behind, the next start sees from it that the import was complete.
     await discardPath(this.#journal.path)
     return this.#notes
   }
@@ -96,6 +100,7 @@ class SliceImport {
   async undo(): Promise<void> {
     const { client, registry } = this.#target
     const { path, steps } = this.#journal
+    // Once the topics are being opened to producers, they may hold new records and must not be deleted.
     if (stepsOfKind(steps, 'open').length > 0) return
     const names = this.#topics.map(topic => topic.name)
     await removeTopics(client, names)
@@ -108,17 +113,18 @@ class SliceImport {
   }
 
   #localName(topic: string): string {
-    return this.#names.get(topic) ?? topic
+    return this.#localNames.get(topic) ?? topic
   }
 
-  /** Serializers name subjects after the topic. */
+  /** Subjects are named after their topic, so `orders-value` is renamed if `orders` is. */
   #localSubject(subject: string): string {
     return subject.replace(/^.+(?=-(?:key|value)$)/, topic => this.#localName(topic))
   }
 
+  /** Creates the topics with configs that reject producers until `#openTopics`. */
   async #createTopics(): Promise<void> {
     const { client, host } = this.#target
-    let replicas = 1
+    let replicationFactor = 1
     for (const source of this.#contents.topics) {
       this.#signal.throwIfAborted()
       const name = this.#localName(source.name)
@@ -130,14 +136,14 @@ class SliceImport {
         throw toClientError(created?.error ?? 'UNKNOWN_SERVER_ERROR', created?.message ?? 'it was not created', { topic: name })
       this.#topics.push({ name, topicId: created.topicId, source })
       await this.#journal.add({ kind: 'topic', name, topicId: created.topicId })
-      replicas = created.replicationFactor
+      replicationFactor = created.replicationFactor
     }
-    await checkDiskSpace(host.shape.dataDirectory, replicas * this.#slice.bytes)
+    await checkDiskSpace(host.shape.dataDirectory, replicationFactor * this.#slice.bytes)
   }
 
   async #importSchemas(): Promise<void> {
     const { schemas } = this.#contents
-    const importer = this.#schemas
+    const importer = this.#schemaImporter
     if (importer === undefined) {
       if (schemas.length > 0) this.#notes.push('The schemas were left out, because no schema registry runs beside this cluster.')
       return
@@ -147,26 +153,29 @@ class SliceImport {
       this.#notes.push(`The id ${id} belongs to another schema here, so that of the slice is now ${newId}, also in the records.`)
   }
 
-  async #fill(topic: LocalTopic): Promise<void> {
+  async #importTopicRecords(topic: LocalTopic): Promise<void> {
     const imported = this.#imported
     const onPiece = (records: number, bytes: number) => {
       imported.records += records
       imported.bytes += bytes
       this.#onProgress?.({ records: imported.records, fraction: Math.min(1, imported.bytes / this.#slice.bytes) })
     }
-    const renumberer = await this.#renumbererFor(topic)
-    const ends = await importRecords({ ...this.#target, slice: this.#slice, renumberer, signal: this.#signal, onPiece }, topic)
+    const renumberer = await this.#createRenumberer(topic)
+    const endOffsets = await importRecords(
+      { ...this.#target, slice: this.#slice, renumberer, signal: this.#signal, onPiece },
+      topic,
+    )
     if (renumberer?.hasRejected === true)
       this.#notes.push(`Some records of ${topic.name} begin like a schema id but don't match that schema, so they are unchanged.`)
-    if (topic.source.partitions.some(({ to }, partition) => ends[partition] !== to))
+    if (topic.source.partitions.some(({ to }, partition) => endOffsets[partition] !== to))
       this.#notes.push(`${topic.name} ends within a transaction. Its abort marker takes an offset after the slice.`)
   }
 
-  async #renumbererFor({ source }: LocalTopic): Promise<BatchRenumberer | undefined> {
-    const newIds = this.#schemas?.newIds
+  async #createRenumberer({ source }: LocalTopic): Promise<BatchRenumberer | undefined> {
+    const newIds = this.#schemaImporter?.newIds
     if (newIds === undefined || newIds.size === 0) return undefined
-    this.#lookUp ??= await indexSchemas(this.#contents.schemas)
-    return new BatchRenumberer(source.name, this.#lookUp, newIds, this.#target.client.env)
+    this.#schemaLookUp ??= await indexSchemas(this.#contents.schemas)
+    return new BatchRenumberer(source.name, this.#schemaLookUp, newIds, this.#target.client.env)
   }
 
   async #importGroups(): Promise<void> {
@@ -199,6 +208,7 @@ interface RecordImport {
   /** Undefined if all schemas have kept their ids. */
   readonly renumberer: BatchRenumberer | undefined
   readonly signal: AbortSignal
+  /** Reports progress after each piece, which is a few megabytes of whole batches. */
   readonly onPiece: (records: number, bytes: number) => void
 }
 
@@ -211,45 +221,53 @@ interface LocalTopic {
 
 /** Resolves with the end offset of each partition, once all in-sync replicas have the records. Throws FailureError. */
 async function importRecords(job: RecordImport, topic: LocalTopic): Promise<readonly number[]> {
-  if (job.renumberer !== undefined) await observeTopic(job, topic.source, job.renumberer)
-  const ends: number[] = []
-  for (const partition of topic.source.partitions.keys()) ends.push(await importPartition(job, topic, partition))
-  const partitions = ends.map((_end, partition) => ({ topic: topic.name, partition }))
+  if (job.renumberer !== undefined) await observeAllRecords(job, topic.source, job.renumberer)
+  const endOffsets: number[] = []
+  for (const partition of topic.source.partitions.keys()) endOffsets.push(await importPartition(job, topic, partition))
+  const partitions = endOffsets.map((_end, partition) => ({ topic: topic.name, partition }))
   const isReplicated = async () =>
-    (await offsetRanges(job.client, partitions, { signal: job.signal })).every(it => it.endOffset === ends[it.partition])
+    (await offsetRanges(job.client, partitions, { signal: job.signal })).every(it => it.endOffset === endOffsets[it.partition])
   await pollUntil(isReplicated, `the followers have not copied ${topic.name}`)
-  return ends
+  return endOffsets
 }
 
-async function observeTopic({ slice, signal }: RecordImport, { name, partitions }: SlicedTopic, renumberer: BatchRenumberer) {
+/** The renumberer has to see all records of a topic before it rewrites any, so that it treats equal keys alike. */
+async function observeAllRecords(
+  { slice, signal }: RecordImport,
+  { name, partitions }: SlicedTopic,
+  renumberer: BatchRenumberer,
+) {
   for (const partition of partitions.keys())
     for await (const piece of slice.batchesOf(name, partition)) {
       signal.throwIfAborted()
-      orDamaged(`${name}-${partition}`, () => renumberer.observe(piece))
+      reportErrorsAsDamage(`${name}-${partition}`, () => renumberer.observe(piece))
     }
 }
 
+/** Appends the partition's batches to its leader, and returns the new end offset. */
 async function importPartition(job: RecordImport, topic: LocalTopic, partition: number): Promise<number> {
   const { client, renumberer, onPiece, slice } = job
-  const span = topic.source.partitions[partition] as SlicedTopic['partitions'][number]
-  const imported = new PartitionImport(span, client.env)
-  const append = leaderAppender(job, topic, partition)
+  const offsetRange = topic.source.partitions[partition] as SlicedTopic['partitions'][number]
+  const partitionImport = new PartitionImport(offsetRange, client.env)
+  const append = createLeaderAppender(job, topic, partition)
   for await (const piece of slice.batchesOf(topic.source.name, partition)) {
-    const { endOffset, records } = imported
-    const batches = orDamaged(`${topic.source.name}-${partition}`, () => {
+    const { endOffset, records: recordsBefore } = partitionImport
+    const batches = reportErrorsAsDamage(`${topic.source.name}-${partition}`, () => {
       const renumbered = renumberer?.renumber(piece) ?? piece
-      imported.take(renumbered)
+      // Validates the batches, rewrites their producer ids in place, and advances `endOffset` and `records`.
+      partitionImport.take(renumbered)
       return renumbered
     })
     await append({ endOffset, batches, isLast: false })
-    onPiece(imported.records - records, piece.length)
+    onPiece(partitionImport.records - recordsBefore, piece.length)
   }
-  const { endOffset } = imported
-  await append({ endOffset, batches: imported.ending(), isLast: true })
-  return imported.endOffset
+  const { endOffset } = partitionImport
+  // The ending aborts transactions that are still open, or fills the last offsets if they have no records.
+  await append({ endOffset, batches: partitionImport.ending(), isLast: true })
+  return partitionImport.endOffset
 }
 
-function orDamaged<T>(partition: string, check: () => T): T {
+function reportErrorsAsDamage<T>(partition: string, check: () => T): T {
   try {
     return check()
   } catch (error) {
@@ -257,10 +275,12 @@ function orDamaged<T>(partition: string, check: () => T): T {
   }
 }
 
+/** Appends batches to a log that currently ends at `endOffset`. */
 type Append = (next: { readonly endOffset: number; readonly batches: Uint8Array; readonly isLast: boolean }) => Promise<void>
 
 /** Appends to the new partition, waiting for a leader if necessary. After a leader change, the log must end at the expected offset. */
-function leaderAppender({ client, host, signal }: RecordImport, { name, topicId }: LocalTopic, partition: number): Append {
+function createLeaderAppender({ client, host, signal }: RecordImport, { name, topicId }: LocalTopic, partition: number): Append {
+  // -1 while the leader is unknown. `place` writes batches directly into a broker's log, at their own offsets.
   let leader = -1
   return next =>
     pollUntil(async () => {
@@ -268,39 +288,41 @@ function leaderAppender({ client, host, signal }: RecordImport, { name, topicId 
       if (leader < 0) leader = (await describeTopics(client, [name], { signal }))[0]?.partitions[partition]?.leaderId ?? -1
       const error = leader < 0 ? 'NOT_LEADER_OR_FOLLOWER' : await host.broker(leader).place({ topicId, partition, ...next })
       if (error === 'NOT_LEADER_OR_FOLLOWER') leader = -1
-      else if (error !== 'NONE') throw appendFailure(error, `${name}-${partition}`, leader)
+      else if (error !== 'NONE') throw createAppendFailure(error, `${name}-${partition}`, leader)
       return error === 'NONE'
     }, `${name}-${partition} has got no leader`)
 }
 
-function appendFailure(error: KafkaErrorName, partition: string, leader: number): Error {
+function createAppendFailure(error: KafkaErrorName, partition: string, leader: number): Error {
   if (error === 'KAFKA_STORAGE_ERROR') return refused(`broker ${leader} could not write ${partition}`, 'Its disk may be full.')
   const reason = error === 'BROKER_NOT_AVAILABLE' ? `broker ${leader} has ended` : 'its leader has changed'
   return refused(`${partition} could not be filled, because ${reason}`, 'Try again when all brokers run.')
 }
 
 /** Maps committed offsets to the local topics. Offsets outside the slice are clamped, because `auto.offset.reset` would otherwise apply. */
-function localPositions({ positions }: SlicedGroup, topics: readonly LocalTopic[]) {
+function toLocalOffsets({ positions }: SlicedGroup, topics: readonly LocalTopic[]) {
   const bySource = new Map(topics.map(topic => [topic.source.name, topic]))
   return positions.flatMap(position => {
     const topic = bySource.get(position.topic)
-    const span = topic?.source.partitions[position.partition]
-    if (topic === undefined || span === undefined) return []
-    const offset = Math.min(Math.max(position.offset, span.from), span.to)
+    const offsetRange = topic?.source.partitions[position.partition]
+    if (topic === undefined || offsetRange === undefined) return []
+    const offset = Math.min(Math.max(position.offset, offsetRange.from), offsetRange.to)
     return [{ ...position, topic: topic.name, offset, isMoved: offset !== position.offset }]
   })
 }
 
 /** Commits a group's offsets, and returns notes for the user. */
 async function importGroup(client: KafkaClient, group: SlicedGroup, topics: readonly LocalTopic[]): Promise<string[]> {
-  const positions = localPositions(group, topics)
+  const positions = toLocalOffsets(group, topics)
   if (positions.length === 0) return []
   if (group.kind === 'share') await alterShareOffsets(client, group.name, positions)
   else {
     const failed = (await alterGroupOffsets(client, group.name, positions)).find(it => it.error !== 'NONE')
     if (failed !== undefined) throw toClientError(failed.error, 'its position could not be set', { group: group.name })
   }
-  const moved = positions.filter(it => it.isMoved).length
-  const where = moved === 1 ? '1 partition' : `${moved} partitions`
-  return moved === 0 ? [] : [`${group.name} was outside of the slice in ${where}, and now stands at its nearest end.`]
+  const clampedCount = positions.filter(it => it.isMoved).length
+  const partitionsText = clampedCount === 1 ? '1 partition' : `${clampedCount} partitions`
+  return clampedCount === 0
+    ? []
+    : [`${group.name} was outside of the slice in ${partitionsText}, and now stands at its nearest end.`]
 }

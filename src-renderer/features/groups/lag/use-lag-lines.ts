@@ -8,6 +8,7 @@ import type { ChartPoint, TimeRange } from '../../../charts/series.ts'
 /** A group's lag over time. */
 export interface LagLine {
   readonly group: string
+  /** The lag in records. */
   readonly records: readonly ChartPoint[]
   /** The age of the oldest unconsumed record. */
   readonly ages: readonly ChartPoint[]
@@ -15,7 +16,7 @@ export interface LagLine {
 
 const liveRefreshMs = 2_000
 const storedRefreshMs = 60_000
-const liveSteps = 300
+const livePointsMax = 300
 
 export interface LagLines {
   readonly lines: readonly LagLine[]
@@ -24,14 +25,18 @@ export interface LagLines {
   readonly state: CallState<unknown>
 }
 
-/** Loads the lag of all groups: the stored history, plus per-second samples from memory for the last 15 minutes. */
+/**
+ * Loads the lag history of the groups for a chart of the last `spanMs`, or of the range `zoom` if the user has zoomed in. It combines
+ * the stored history with the live samples, which cover the last 15 minutes in more detail.
+ */
 export function useLagLines(connection: string, spanMs: number, zoom: TimeRange | null): LagLines {
   const [openedAtMs] = useState(() => Date.now())
   // Round to minutes, so that the range doesn't trigger a new call on every render.
   const fromMs = Math.max(0, Math.floor((zoom?.fromMs ?? openedAtMs - spanMs) / minuteMs) * minuteMs)
   const toMs = zoom === null ? null : Math.ceil(zoom.toMs / minuteMs) * minuteMs
   const stored = useCall('groups.lagLines', { connection, fromMs, toMs, max: 1_000 }, { refreshMs: storedRefreshMs })
-  const live = useCall('groups.lagLines', { connection, max: liveSteps }, { refreshMs: liveRefreshMs })
+  // Without a time range, the call returns the live samples. `max` limits the points per line.
+  const live = useCall('groups.lagLines', { connection, max: livePointsMax }, { refreshMs: liveRefreshMs })
   const lines = useMemo(() => mergeLagLines(stored.data ?? [], live.data ?? []), [stored.data, live.data])
   const nowMs = Math.max(0, ...(live.data ?? []).map(line => line.atMs.at(-1) ?? 0))
   return { lines, nowMs, state: live }
@@ -39,19 +44,19 @@ export function useLagLines(connection: string, spanMs: number, zoom: TimeRange 
 
 /** Merges each group's stored and live history. Live samples are more detailed, so they take precedence. */
 export function mergeLagLines(stored: readonly GroupLagLine[], live: readonly GroupLagLine[]): readonly LagLine[] {
-  const byGroup = new Map(live.map(line => [line.group, line]))
-  const older = new Map(stored.map(line => [line.group, line]))
-  return [...new Set([...byGroup.keys(), ...older.keys()])].sort().map(group => {
-    const old = older.get(group)
-    const fresh = byGroup.get(group)
-    const liveFromMs = fresh?.atMs[0] ?? Number.POSITIVE_INFINITY
-    const points = (key: 'lags' | 'ages'): ChartPoint[] => [
-      ...pointsOf(old, key).filter(({ atMs }) => atMs < liveFromMs),
-      ...pointsOf(fresh, key),
+  const liveByGroup = new Map(live.map(line => [line.group, line]))
+  const storedByGroup = new Map(stored.map(line => [line.group, line]))
+  return [...new Set([...liveByGroup.keys(), ...storedByGroup.keys()])].sort().map(group => {
+    const storedLine = storedByGroup.get(group)
+    const liveLine = liveByGroup.get(group)
+    const liveFromMs = liveLine?.atMs[0] ?? Number.POSITIVE_INFINITY
+    const mergePoints = (key: 'lags' | 'ages'): ChartPoint[] => [
+      ...readPoints(storedLine, key).filter(({ atMs }) => atMs < liveFromMs),
+      ...readPoints(liveLine, key),
     ]
-    return { group, records: points('lags'), ages: points('ages') }
+    return { group, records: mergePoints('lags'), ages: mergePoints('ages') }
   })
 }
 
-const pointsOf = (line: GroupLagLine | undefined, key: 'lags' | 'ages'): ChartPoint[] =>
+const readPoints = (line: GroupLagLine | undefined, key: 'lags' | 'ages'): ChartPoint[] =>
   line === undefined ? [] : toLinePoints(line, key)

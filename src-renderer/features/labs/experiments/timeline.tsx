@@ -1,3 +1,5 @@
+// The timeline of a lab experiment, drawn like a sequence diagram on its side. Each actor, such as a producer or a broker, has a
+// horizontal lane. A step is an action of one actor (a dot) or a message to another (an arrow). A stored record is a tile on a lane.
 import { useEffect, useRef, type CSSProperties, type KeyboardEvent } from 'react'
 import { X } from 'lucide-react'
 import { RecordTile } from './record-tile.tsx'
@@ -11,23 +13,25 @@ interface TimelineProps {
   readonly steps: readonly TimedStep[]
   /** Placeholder text, shown until the first step arrives. */
   readonly waiting: string
+  /** The index of the selected step. */
   readonly selected: number
   readonly onSelect: (index: number) => void
 }
 
-const moves: Readonly<Record<string, number>> = { ArrowRight: 1, ArrowDown: 1, ArrowLeft: -1, ArrowUp: -1 }
+const selectionDeltaByKey: Readonly<Record<string, number>> = { ArrowRight: 1, ArrowDown: 1, ArrowLeft: -1, ArrowUp: -1 }
 
 /** Draws one lane per actor, with steps from left to right. The arrow keys select a step. */
 export function StepTimeline({ label, actors, steps, waiting, selected, onSelect }: TimelineProps) {
   const list = useRef<HTMLOListElement>(null)
   const count = steps.length
   useEffect(() => {
+    // Scroll to the newest step.
     if (list.current !== null) list.current.scrollLeft = list.current.scrollWidth
   }, [count])
   const onKeyDown = (event: KeyboardEvent) => {
-    const move = moves[event.key] ?? 0
-    const next = selected + move
-    if (move === 0 || next < 0 || next >= count) return
+    const delta = selectionDeltaByKey[event.key] ?? 0
+    const next = selected + delta
+    if (delta === 0 || next < 0 || next >= count) return
     event.preventDefault()
     onSelect(next)
     list.current?.children[next]?.querySelector('button')?.focus()
@@ -61,7 +65,7 @@ export function StepTimeline({ label, actors, steps, waiting, selected, onSelect
               tabIndex={index === selected ? 0 : -1}
               onClick={() => onSelect(index)}
             >
-              <Lanes actors={actors} step={step} gone={stoppedAfter(steps, index)} />
+              <Lanes actors={actors} step={step} gone={findDownActors(steps, index)} />
               <span className={styles.text} data-tone={step.tone}>
                 <span className="mono muted">{texts.time(step.atMs)}</span> {step.text}
               </span>
@@ -75,22 +79,27 @@ export function StepTimeline({ label, actors, steps, waiting, selected, onSelect
 }
 
 /** Returns the actors that are down after a step. */
-function stoppedAfter(steps: readonly TimedStep[], index: number): ReadonlySet<string> {
-  const gone = new Set<string>()
+function findDownActors(steps: readonly TimedStep[], index: number): ReadonlySet<string> {
+  const downActors = new Set<string>()
   for (const { actor, isDown } of steps.slice(0, index + 1)) {
-    if (isDown === true) gone.add(actor)
-    if (isDown === false) gone.delete(actor)
+    // `isDown` is true if the actor goes down in this step, false if it comes back, and otherwise undefined.
+    if (isDown === true) downActors.add(actor)
+    if (isDown === false) downActors.delete(actor)
   }
-  return gone
+  return downActors
 }
 
+/** The CSS variables that position an element between two lanes, which are given as indexes into `actors`. */
 const laneSpanStyle = (from: number, to: number) => ({ '--from': from, '--lanes': Math.abs(to - from) }) as CSSProperties
 
-/** Drawn over the step's button, since buttons cannot be nested. */
+/**
+ * Draws the record that a step stores as a clickable tile on the lane of each actor that has it. The tiles lie over the step's button
+ * instead of inside it, because buttons cannot be nested.
+ */
 function StoredTiles({ actors, step }: { readonly actors: readonly string[]; readonly step: TimedStep }) {
-  const { actors: holders = [], record = '', position } = step.stored ?? {}
+  const { actors: storingActors = [], record = '', position } = step.stored ?? {}
   if (position === undefined) return null
-  return holders.map(actor => (
+  return storingActors.map(actor => (
     <RecordTile
       key={actor}
       className={styles.tile}
@@ -104,33 +113,40 @@ function StoredTiles({ actors, step }: { readonly actors: readonly string[]; rea
   ))
 }
 
+/** Draws one step's column: the lanes, the arrows between them, and a dot for the actor, or a cross if it goes down. */
 function Lanes({
   actors,
   step,
-  gone,
+  gone: downActors,
 }: {
   readonly actors: readonly string[]
   readonly step: TimedStep
   readonly gone: ReadonlySet<string>
 }) {
-  const from = actors.indexOf(step.actor)
-  const to = step.to === undefined ? from : actors.indexOf(step.to)
-  const holders = step.stored?.actors.map(actor => actors.indexOf(actor)) ?? []
-  const [source = from, ...copies] = holders
+  const fromLane = actors.indexOf(step.actor)
+  const toLane = step.to === undefined ? fromLane : actors.indexOf(step.to)
+  const storingLanes = step.stored?.actors.map(actor => actors.indexOf(actor)) ?? []
+  // The first actor that stores the record passes copies on to the others, as a leader does to its followers.
+  const [sourceLane = fromLane, ...copyLanes] = storingLanes
   return (
-    <span className={styles.lanes} data-tone={step.tone} style={laneSpanStyle(from, to)} aria-hidden>
+    <span className={styles.lanes} data-tone={step.tone} style={laneSpanStyle(fromLane, toLane)} aria-hidden>
       {actors.map(actor => (
-        <i key={actor} className={styles.lane} data-gone={gone.has(actor)} />
+        <i key={actor} className={styles.lane} data-gone={downActors.has(actor)} />
       ))}
-      {to !== from && (
-        <i className={styles.arrow} data-back={to < from} data-lost={step.isLost === true} data-to-tile={holders.includes(to)} />
+      {toLane !== fromLane && (
+        <i
+          className={styles.arrow}
+          data-back={toLane < fromLane}
+          data-lost={step.isLost === true}
+          data-to-tile={storingLanes.includes(toLane)}
+        />
       )}
-      {copies.map(lane => (
+      {copyLanes.map(lane => (
         <i
           key={lane}
           className={styles.arrow}
-          style={laneSpanStyle(source, lane)}
-          data-back={lane < source}
+          style={laneSpanStyle(sourceLane, lane)}
+          data-back={lane < sourceLane}
           data-to-tile
           data-copy
         />

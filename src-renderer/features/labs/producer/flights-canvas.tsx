@@ -1,3 +1,5 @@
+// The animated layer of the producer lab's drawing, which shows the inside of a producer. `Flights` tracks the records and requests that
+// are moving across the drawing, and returns their current positions as particles. This file paints those on a canvas.
 import { useEffect, useRef } from 'react'
 import type { ProducerLabItem } from '../../../../src-main/contract/views/lab-producer.ts'
 import { useLatestValue } from '../../../bridge/use-latest-value.ts'
@@ -6,38 +8,41 @@ import { acknowledgement, Flights, type Particle, unpartitioned } from './flight
 import { type SceneLayout, sceneWidth } from './scene-layout.ts'
 import styles from './producer-lab.module.css'
 
-/** Animates records and requests over the scene. Requests no frames while nothing is moving. */
+/** Requests no animation frames while nothing is moving. */
 export function FlightsCanvas(props: {
+  /** The lab's latest report, with the records and requests since the previous one. */
   readonly item: ProducerLabItem | undefined
   readonly layout: SceneLayout
   readonly isDimmed: boolean
+  /** How many requests are shown per broker at a time. */
   readonly inFlightMax: number
 }) {
   const canvas = useRef<HTMLCanvasElement>(null)
   const flights = useRef(new Flights())
-  const latest = useLatestValue(props)
-  const draw = useRef<() => void>(() => undefined)
+  const latestProps = useLatestValue(props)
+  const startAnimation = useRef<() => void>(() => undefined)
 
   useEffect(() => {
-    let frame = 0
-    const step = () => {
-      frame = 0
+    // 0 while no frame is requested.
+    let pendingFrameId = 0
+    const drawFrame = () => {
+      pendingFrameId = 0
       if (canvas.current === null) return
-      drawParticles(canvas.current, flights.current.particles(latest.current.layout, performance.now()))
-      if (!flights.current.isEmpty()) frame = requestAnimationFrame(step)
+      drawParticles(canvas.current, flights.current.particles(latestProps.current.layout, performance.now()))
+      if (!flights.current.isEmpty()) pendingFrameId = requestAnimationFrame(drawFrame)
     }
-    draw.current = () => {
-      if (frame === 0) frame = requestAnimationFrame(step)
+    startAnimation.current = () => {
+      if (pendingFrameId === 0) pendingFrameId = requestAnimationFrame(drawFrame)
     }
-    return () => cancelAnimationFrame(frame)
-  }, [latest])
+    return () => cancelAnimationFrame(pendingFrameId)
+  }, [latestProps])
 
   const { item } = props
   useEffect(() => {
     if (item === undefined || prefersReducedMotion()) return
-    flights.current.add(item, performance.now(), latest.current.inFlightMax)
-    draw.current()
-  }, [item, latest])
+    flights.current.add(item, performance.now(), latestProps.current.inFlightMax)
+    startAnimation.current()
+  }, [item, latestProps])
 
   return <canvas ref={canvas} className={styles.flights} data-dimmed={props.isDimmed} aria-hidden />
 }
@@ -49,16 +54,17 @@ function drawParticles(canvas: HTMLCanvasElement, particles: readonly Particle[]
   const context = canvas.getContext('2d')
   if (context === null) return
   const { clientWidth, clientHeight } = canvas
-  const density = devicePixelRatio
-  const width = Math.round(clientWidth * density)
-  const height = Math.round(clientHeight * density)
+  const pixelRatio = devicePixelRatio
+  const width = Math.round(clientWidth * pixelRatio)
+  const height = Math.round(clientHeight * pixelRatio)
   if (canvas.width !== width || canvas.height !== height) Object.assign(canvas, { width, height })
+  // Particles use the drawing's coordinates, in which the full width is `sceneWidth`.
   const scale = width / sceneWidth
   context.setTransform(scale, 0, 0, scale, 0, 0)
   context.clearRect(0, 0, sceneWidth, height / Math.max(scale, 0.01))
-  const colours = getComputedStyle(canvas)
+  const style = getComputedStyle(canvas)
   for (const { x, y, partition, shape } of particles) {
-    context.fillStyle = colours.getPropertyValue(colourOf(partition))
+    context.fillStyle = style.getPropertyValue(chooseColourVariable(partition))
     context.beginPath()
     if (shape === 'record') context.arc(x, y, recordRadius, 0, 2 * Math.PI)
     else context.roundRect(x - batchSize.width / 2, y - batchSize.height / 2, batchSize.width, batchSize.height, 2)
@@ -66,5 +72,11 @@ function drawParticles(canvas: HTMLCanvasElement, particles: readonly Particle[]
   }
 }
 
-const colourOf = (partition: number): string =>
-  partition === unpartitioned ? '--text' : partition === acknowledgement ? '--good' : `--p${partition % 6}`
+const partitionColourCount = 6
+
+/** Returns the name of a CSS variable. Two special partition numbers mark a record without a partition and an acknowledgement. */
+function chooseColourVariable(partition: number): string {
+  if (partition === unpartitioned) return '--text'
+  if (partition === acknowledgement) return '--good'
+  return `--p${partition % partitionColourCount}`
+}

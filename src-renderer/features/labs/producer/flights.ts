@@ -1,3 +1,6 @@
+// The animation model of the producer lab, which draws the inside of a producer from left to right. A flight is one record or request
+// moving across that drawing. A record flies from the application through the partitioner into its partition's lane. A request gathers
+// batches from the lanes at the sender and travels to a broker, and its acknowledgement travels back.
 import type { ProducerLabItem } from '../../../../src-main/contract/views/lab-producer.ts'
 import { columns, pointOnCurve, type SceneLayout } from './scene-layout.ts'
 
@@ -5,12 +8,12 @@ import { columns, pointOnCurve, type SceneLayout } from './scene-layout.ts'
  * These durations control how long records and requests take to cross the scene. In reality that takes microseconds, too fast to see.
  * Each part of the scene therefore shows slightly delayed data, so that a record is counted when it visibly arrives.
  */
-const recordMs = 900
+const recordFlightMs = 900
 const gatherMs = 250
 const travelMs = 400
-export const lanesDelayMs = recordMs
-export const requestsDelayMs = recordMs + gatherMs
-export const brokersDelayMs = recordMs + gatherMs + travelMs
+export const lanesDelayMs = recordFlightMs
+export const requestsDelayMs = recordFlightMs + gatherMs
+export const brokersDelayMs = recordFlightMs + gatherMs + travelMs
 /** A request without a response is removed after this time. */
 const lostAfterMs = 10_000
 /** More particles than this would be indistinguishable. */
@@ -26,7 +29,9 @@ interface RequestFlight {
   readonly brokerId: number
   readonly partitions: readonly number[]
   readonly startMs: number
+  /** Undefined until the response has arrived. */
   answeredMs: number | undefined
+  /** Whether an acknowledgement flies back. Only meaningful once `answeredMs` is set. */
   isAcknowledged: boolean
 }
 
@@ -45,8 +50,8 @@ export class Flights {
   #requests: RequestFlight[] = []
 
   /**
-   * `nowMs` is when the item was received. A request's animation outlasts the real request, so some are skipped to show at most
-   * `inFlightMax` per broker.
+   * Starts flights for the records and requests that the lab has reported at `nowMs`, and notes the responses (`answers`). The
+   * animation of a request outlasts the real request, so some are skipped to show at most `inFlightMax` per broker.
    */
   add(
     { records, requests, answers }: Pick<ProducerLabItem, 'records' | 'requests' | 'answers'>,
@@ -56,8 +61,8 @@ export class Flights {
     for (const { partition, agoMs } of records) this.#records.push({ partition, startMs: nowMs - agoMs })
     for (const { agoMs, ...request } of requests) {
       const startMs = nowMs - agoMs + lanesDelayMs
-      const flying = this.#requests.filter(it => it.brokerId === request.brokerId && endsAtMs(it) > startMs)
-      if (flying.length < inFlightMax) this.#requests.push({ ...request, startMs, answeredMs: undefined, isAcknowledged: true })
+      const inFlight = this.#requests.filter(it => it.brokerId === request.brokerId && endsAtMs(it) > startMs)
+      if (inFlight.length < inFlightMax) this.#requests.push({ ...request, startMs, answeredMs: undefined, isAcknowledged: true })
     }
     for (const { id, agoMs, isAcknowledged } of answers) {
       const request = this.#requests.find(it => it.id === id)
@@ -75,7 +80,7 @@ export class Flights {
 
   /** Returns the particles to draw now, and removes records and requests that have arrived. */
   particles(layout: SceneLayout, nowMs: number): readonly Particle[] {
-    this.#records = this.#records.filter(it => nowMs < it.startMs + recordMs)
+    this.#records = this.#records.filter(it => nowMs < it.startMs + recordFlightMs)
     this.#requests = this.#requests.filter(it => nowMs < endsAtMs(it))
     return [
       ...this.#records.flatMap(flight => recordParticle(flight, layout, nowMs)),
@@ -95,42 +100,52 @@ function endsAtMs(flight: RequestFlight): number {
 
 /** The fraction of a record's animation that it spends on the straight line from the application to the partitioner. */
 const straightFraction = 0.6
+/** A record leaves the partitioner this far to the right of its center. */
+const partitionerExitOffsetX = 24
 
 function recordParticle({ partition, startMs }: RecordFlight, layout: SceneLayout, nowMs: number): Particle[] {
-  const progress = (nowMs - startMs) / recordMs
+  const progress = (nowMs - startMs) / recordFlightMs
   const lane = layout.lanes.find(it => it.partition === partition)
   if (progress < 0 || lane === undefined) return []
-  const { program, partitioner, batch } = columns
+  const { program: applicationX, partitioner: partitionerX, batch: batchX } = columns
   if (progress < straightFraction) {
-    const x = program + ((partitioner - program) * progress) / straightFraction
+    const x = applicationX + ((partitionerX - applicationX) * progress) / straightFraction
     return [{ x, y: layout.y, partition: unpartitioned, shape: 'record' }]
   }
-  const rest = (progress - straightFraction) / (1 - straightFraction)
-  return [{ ...pointOnCurve({ x: partitioner + 24, y: layout.y }, { x: batch, y: lane.y }, rest), partition, shape: 'record' }]
+  const curveProgress = (progress - straightFraction) / (1 - straightFraction)
+  return [
+    {
+      ...pointOnCurve({ x: partitionerX + partitionerExitOffsetX, y: layout.y }, { x: batchX, y: lane.y }, curveProgress),
+      partition,
+      shape: 'record',
+    },
+  ]
 }
 
-const spacingX = 9
+const batchSpacingX = 9
 
+/** A request has three phases: its batches gather at the sender, they travel to the broker, and the acknowledgement travels back. */
 function requestParticles(flight: RequestFlight, layout: SceneLayout, nowMs: number): Particle[] {
   const broker = layout.brokers.find(it => it.brokerId === flight.brokerId)
-  const sinceMs = nowMs - flight.startMs
-  if (broker === undefined || sinceMs < 0) return []
+  const elapsedMs = nowMs - flight.startMs
+  if (broker === undefined || elapsedMs < 0) return []
   const sender = { x: columns.senderStart, y: broker.y }
-  if (sinceMs < gatherMs) {
+  if (elapsedMs < gatherMs) {
     return flight.partitions.flatMap(partition => {
       const lane = layout.lanes.find(it => it.partition === partition)
       if (lane === undefined) return []
       return [
-        { ...pointOnCurve({ x: columns.queueEnd, y: lane.y }, sender, sinceMs / gatherMs), partition, shape: 'batch' as const },
+        { ...pointOnCurve({ x: columns.queueEnd, y: lane.y }, sender, elapsedMs / gatherMs), partition, shape: 'batch' as const },
       ]
     })
   }
   const distance = columns.broker - columns.senderEnd
-  const leavesMs = endsAtMs(flight) - travelMs
-  if (flight.answeredMs !== undefined && flight.isAcknowledged && nowMs >= leavesMs) {
-    const x = columns.broker - (distance * (nowMs - leavesMs)) / travelMs
+  const ackLeavesAtMs = endsAtMs(flight) - travelMs
+  const isAckTravelling = flight.answeredMs !== undefined && flight.isAcknowledged && nowMs >= ackLeavesAtMs
+  if (isAckTravelling) {
+    const x = columns.broker - (distance * (nowMs - ackLeavesAtMs)) / travelMs
     return [{ x, y: broker.y, partition: acknowledgement, shape: 'record' }]
   }
-  const x = columns.senderEnd + distance * Math.min(1, (sinceMs - gatherMs) / travelMs)
-  return flight.partitions.map((partition, index) => ({ x: x - index * spacingX, y: broker.y, partition, shape: 'batch' }))
+  const x = columns.senderEnd + distance * Math.min(1, (elapsedMs - gatherMs) / travelMs)
+  return flight.partitions.map((partition, index) => ({ x: x - index * batchSpacingX, y: broker.y, partition, shape: 'batch' }))
 }

@@ -64,7 +64,10 @@ export interface ScanState {
   readonly before: ScanCounts
   /** The counts of the current run. */
   readonly now: ScanCounts
-  /** What could not be searched: `before` has the gaps of earlier runs that won't be retried, and `now` those of the current run. */
+  /**
+   * A gap is a part that could not be searched, such as a partition that could not be read. `before` has the gaps of earlier runs that
+   * won't be retried, and `now` those of the current run.
+   */
   readonly gaps: { readonly before: readonly Gap[]; readonly now: readonly Gap[] }
 }
 
@@ -125,7 +128,8 @@ function withItem(state: ScanState, item: ScanItem): ScanState {
 }
 
 /**
- * Removes matches from ranges that will be searched again, so that they are not found twice. They arrived after the last progress report.
+ * Removes the matches in the ranges that the next run will search, because it would find them a second time. There can be such matches
+ * because they may arrive ahead of the progress report that covers them.
  */
 function withoutRowsIn(rows: readonly RecordRow[], ranges: readonly OffsetRange[] | null): readonly RecordRow[] {
   // Without a progress report, the whole scan is repeated.
@@ -148,9 +152,10 @@ function withProgress(state: ScanState, progress: Omit<ScanProgress, 'kind'>): S
   }
 }
 
+/** Returns the scan's coverage: the gaps of all runs, combined. */
 export const toScanCoverage = ({ gaps }: ScanState): Coverage => toCoverage(gaps.before, gaps.now)
 
-/** The number of matches. Damaged batches are in the list too, because they could contain some. */
+/** Counts the rows that are real matches. The other rows represent damaged batches, which are listed because they may contain matches. */
 export const countMatches = ({ rows }: Pick<ScanState, 'rows'>): number =>
   rows.reduce((count, row) => (row.damage === undefined ? count + 1 : count), 0)
 
@@ -176,11 +181,11 @@ export function computeProgress(state: ScanState): number | null {
 }
 
 /** A rate that is measured over a shorter time is unreliable. */
-const rateMinMs = 50
+const rateMinDurationMs = 50
 
 /** The records scanned per second in the current run, once it has run long enough. */
 export const computeRate = ({ now }: ScanState): number | null =>
-  now.tookMs < rateMinMs ? null : (now.scanned * 1_000) / now.tookMs
+  now.tookMs < rateMinDurationMs ? null : (now.scanned * 1_000) / now.tookMs
 
 /** Whether the scan can be continued. */
 export function canContinueScan(state: ScanState): boolean {
@@ -189,7 +194,7 @@ export function canContinueScan(state: ScanState): boolean {
   return state.remaining === null || state.remaining.length > 0
 }
 
-/** Why an error ended the scan, or null if none did or if the coverage explains it. */
+/** Describes the error that ended the scan. Returns null if there was none, or if it is already shown as a gap. */
 export function describeScanFailure({ phase, gaps }: ScanState): string | null {
   if (phase.kind === 'failed') return scanTexts.failed([phase.failure.message, phase.failure.hint].filter(Boolean).join(' '))
   if (phase.kind === 'running') return null

@@ -1,10 +1,13 @@
-import { parseQuery } from '../../../../src-main/shared/query/parse-query.ts'
+// The logic of the search field in the Messages view. While the user types, the text only narrows the rows that are already loaded.
+// Pressing Enter submits it, which searches the topic itself. Text that is then appended narrows the hits of that search.
+// A query may end in JavaScript after `js:`. The last part of this file keeps the search in the URL.
+import { type ParsedQuery, parseQuery } from '../../../../src-main/shared/query/parse-query.ts'
 import { hasRegex, listTerms } from '../../../../src-main/shared/query/query-node.ts'
 import { filterToQuery, type QueryDraft, removeScript } from '../../../../src-main/shared/query/query-text.ts'
 import type { RecordField } from '../../../../src-main/shared/fields/record-field.ts'
 import type { MessagesShown } from '../../../navigation/topic-address.ts'
 import { emptyDraft, isSameDraft } from '../../../common/query-box/query-draft.ts'
-import { readReleasedDraft, readReleasedLink } from './released-drafts.ts'
+import { readReleasedDraft as readLegacyDraft, readReleasedLink as readLegacyLink } from './released-drafts.ts'
 
 /** The state of the search field. */
 export interface Search {
@@ -12,7 +15,7 @@ export interface Search {
   readonly draft: QueryDraft
   /** The content when the user last pressed Enter. Times such as `-15m` refer to that moment. */
   readonly submitted: (QueryDraft & { readonly nowMs: number }) | null
-  /** The `search` of an earlier release's link, if the field cannot hold it. It is shown as a chip. */
+  /** A search from a link that an earlier release created, if it cannot be expressed as a query. It is shown as a chip. */
   readonly linked?: string | undefined
 }
 
@@ -23,46 +26,70 @@ export const canSearch = ({ text }: QueryDraft): boolean => text.trim() !== '' &
 export const listFields = (query: string): RecordField[] =>
   listTerms(parseQuery(query).root).flatMap(({ term }) => (term.kind === 'condition' ? [term.field] : []))
 
+/** Returns the state after the user has submitted this text. */
 export const searchFor = ({ text, caseSensitive }: QueryDraft, nowMs: number): Search => ({
   draft: { text, caseSensitive },
   submitted: canSearch({ text, caseSensitive }) ? { text: text.trim(), caseSensitive, nowMs } : null,
 })
 
-/** Emptying the field ends the search. Toggling the case runs it again, if the field still contains it. */
+/**
+ * Applies an edit of the field. Emptying it ends the search. Toggling case sensitivity reruns the search, if the field still contains
+ * it.
+ */
 export function withTyped(search: Search, draft: QueryDraft): Search {
   const { submitted } = search
   if (draft.text.trim() === '') return { ...search, draft, submitted: null }
-  const isToggled = submitted !== null && draft.text === search.draft.text && isSameDraft(search.draft, submitted)
-  return { ...search, draft, submitted: isToggled ? { ...submitted, caseSensitive: draft.caseSensitive } : submitted }
+  const isOnlyCaseToggled = submitted !== null && draft.text === search.draft.text && isSameDraft(search.draft, submitted)
+  return { ...search, draft, submitted: isOnlyCaseToggled ? { ...submitted, caseSensitive: draft.caseSensitive } : submitted }
 }
 
 /**
  * Returns the part of a query that applies while the user is typing. It ends before the first term that is invalid, lacks its value, or
- * must wait for Enter, so that such a term leaves the rows as they were without it.
+ * must wait for Enter (a regular expression or JavaScript). For `city:Lagos total>`, that is `city:Lagos`.
  */
 export function findFinishedPart(text: string): string {
   const { tokens, error, script } = parseQuery(text)
-  const unfinished = tokens.findIndex(({ kind }, index) => {
-    const next = tokens[index + 1]
-    const isGroup = next !== undefined && text[next.from] === '(' && tokens[index + 2]?.kind !== 'field'
-    return kind === 'regex' || (kind === 'operator' && next?.kind !== 'value' && !isGroup)
-  })
-  const last = tokens.at(-1)
-  const minus = last !== undefined && text.slice(last.from) === '-' ? last.from : undefined
-  const token = tokens[tokens[unfinished - 1]?.kind === 'field' ? unfinished - 1 : unfinished]
-  const end = token?.from ?? error?.from ?? script?.from ?? minus
-  return end === undefined ? text.trim() : findFinishedPart(text.slice(0, Math.min(end, text.length - 1)))
+  const end = findUnfinishedTermStart(text, tokens) ?? error?.from ?? script?.from ?? findTrailingMinus(text, tokens)
+  if (end === undefined) return text.trim()
+  // The shortened text may be unfinished too, so check it again. Removing at least one character guarantees that this ends.
+  return findFinishedPart(text.slice(0, Math.min(end, text.length - 1)))
 }
 
-/** Returns the search whose hits the table shows, or null once the field no longer matches it. Appending terms only narrows the hits. */
+/** Returns the position of the first term that has a regular expression, or an operator without a value. */
+function findUnfinishedTermStart(text: string, tokens: ParsedQuery['tokens']): number | undefined {
+  const unfinishedIndex = tokens.findIndex(({ kind }, index) => {
+    const next = tokens[index + 1]
+    // As in `city:(Lagos OR Lima)`.
+    const isFollowedByValueGroup = next !== undefined && text[next.from] === '(' && tokens[index + 2]?.kind !== 'field'
+    const lacksValue = kind === 'operator' && next?.kind !== 'value' && !isFollowedByValueGroup
+    return kind === 'regex' || lacksValue
+  })
+  if (unfinishedIndex === -1) return undefined
+  const startsWithField = tokens[unfinishedIndex - 1]?.kind === 'field'
+  return tokens[startsWithField ? unfinishedIndex - 1 : unfinishedIndex]?.from
+}
+
+/** Returns the position of a lone `-` at the end, which is about to negate a term. */
+function findTrailingMinus(text: string, tokens: ParsedQuery['tokens']): number | undefined {
+  const lastToken = tokens.at(-1)
+  return lastToken !== undefined && text.slice(lastToken.from) === '-' ? lastToken.from : undefined
+}
+
+/**
+ * Returns the submitted search, as long as its hits still apply: the field is unchanged, or was extended in a way that can only narrow
+ * them. Otherwise returns null.
+ */
 export function activeSearch({ draft, submitted }: Search): Search['submitted'] {
   if (submitted === null || isSameDraft(draft, submitted)) return submitted
   const typed = findFinishedPart(draft.text)
   const isExtended = typed.startsWith(submitted.text) && findFinishedPart(submitted.text) === submitted.text
   if (!isExtended || draft.caseSensitive !== submitted.caseSensitive) return null
   const added = typed.slice(submitted.text.length)
-  const kind = parseQuery(typed).root?.kind
-  return added === '' || kind === 'words' || (added.startsWith(' ') && kind !== 'or') ? submitted : null
+  const rootKind = parseQuery(typed).root?.kind
+  // Plain words only get more specific as they grow. Any other query must gain a separate term, and not one that is joined by OR.
+  const addsRequiredTerm = added.startsWith(' ') && rootKind !== 'or'
+  const onlyNarrows = added === '' || rootKind === 'words' || addsRequiredTerm
+  return onlyNarrows ? submitted : null
 }
 
 /** Returns the query that filters the table's rows, whether they are search hits or ordinary messages. */
@@ -86,6 +113,7 @@ type SearchUrlState = {
   readonly [Name in 'query' | 'draft' | 'case' | 'search' | 'filter' | 'typed']?: MessagesShown[Name] | undefined
 }
 
+/** `query` is the submitted search, and `draft` is the content of the field if that differs. */
 export function searchToUrlState(search: Search): SearchUrlState {
   const query = removeCode(activeSearch(search)?.text)
   const draft = removeCode(search.draft.text)
@@ -97,24 +125,27 @@ export function searchToUrlState(search: Search): SearchUrlState {
   }
 }
 
-/** A query with a regular expression only fills the field, because it could keep a worker busy. */
+/** A query with a regular expression is only put into the field and not submitted, because it could keep a worker busy. */
 export function searchFromUrlState(state: SearchUrlState, nowMs: number): Search {
-  if (state.query === undefined && state.draft === undefined) return searchFromReleasedLink(state, nowMs)
+  if (state.query === undefined && state.draft === undefined) return searchFromLegacyLink(state, nowMs)
   const caseSensitive = state.case === 'match'
   const text = removeCode(state.query)
   return {
     draft: { text: removeCode(state.draft) || text, caseSensitive },
     submitted: hasRegex(parseQuery(text).root) ? null : searchFor({ text, caseSensitive }, nowMs).submitted,
-    linked: readReleasedLink(state.search) === null ? undefined : state.search,
+    linked: readLegacyLink(state.search) === null ? undefined : state.search,
   }
 }
 
-/** If such a link has both a search and text that narrows its hits, each has its own options, so they cannot be one query. */
-function searchFromReleasedLink({ filter, typed, search }: SearchUrlState, nowMs: number): Search {
-  const narrowing = filter === undefined ? readReleasedLink(typed) : readReleasedDraft({ text: filter })
-  const searched = readReleasedLink(search)
-  const query = searched === null || narrowing !== null ? undefined : filterToQuery(searched)
+/**
+ * Reads a link from an earlier release. `search` was its submitted search, and `filter` or `typed` was the text that narrowed the rows.
+ * If a link has both, they cannot be merged into one query, because each has its own options. The search then becomes `linked`.
+ */
+function searchFromLegacyLink({ filter, typed, search }: SearchUrlState, nowMs: number): Search {
+  const narrowingFilter = filter === undefined ? readLegacyLink(typed) : readLegacyDraft({ text: filter })
+  const legacySearch = readLegacyLink(search)
+  const query = legacySearch === null || narrowingFilter !== null ? undefined : filterToQuery(legacySearch)
   if (query !== undefined) return searchFor(query, nowMs)
-  const draft = (narrowing && filterToQuery(narrowing)) ?? emptyDraft
-  return { draft, submitted: null, linked: searched === null ? undefined : search }
+  const draft = (narrowingFilter && filterToQuery(narrowingFilter)) ?? emptyDraft
+  return { draft, submitted: null, linked: legacySearch === null ? undefined : search }
 }

@@ -17,13 +17,14 @@ export type ContentsTab = keyof typeof words.tabs
 export interface ContentsCardProps {
   readonly connection: string
   readonly topics: readonly TopicDiskUsage[]
+  /** The files and folders in the log directories. The `directory` of each is an index into `directories`. */
   readonly entries: readonly DirectoryEntry[]
   readonly directories: readonly LogDirectoryView[]
   readonly tab: ContentsTab
   readonly onTab: (tab: ContentsTab) => void
 }
 
-/** Tabs that list the topics, all other files, and problems. */
+/** Shows what the brokers' log directories contain, in three tabs: the topics, all other files, and problems. */
 export function ContentsCard({ connection, topics, entries, directories, tab, onTab: setTab }: ContentsCardProps) {
   const others = useMemo(() => entries.filter(({ kind }) => kind !== 'partition'), [entries])
   const problems = useMemo(() => buildProblemRows(directories, entries), [directories, entries])
@@ -35,45 +36,45 @@ export function ContentsCard({ connection, topics, entries, directories, tab, on
   }))
   const topicColumns = useMemo(() => buildTopicColumns(connection, topics), [connection, topics])
   const otherColumns = useMemo(() => buildOtherFileColumns(directories), [directories])
-  const common = { name: words.tabs[tab], rowNoun: words.rowNouns[tab], storageKey: `directories-${tab}` }
-  const empty = (text: string) => <p className={styles.empty}>{text}</p>
+  const commonTableProps = { name: words.tabs[tab], rowNoun: words.rowNouns[tab], storageKey: `directories-${tab}` }
+  const renderEmpty = (text: string) => <p className={styles.empty}>{text}</p>
   return (
     <section className={styles.contents} aria-label={words.title}>
       <SubTabs label={words.views} tabs={tabs} value={tab} onChange={setTab} />
       {tab === 'topics' && (
         <DataTable
-          {...common}
+          {...commonTableProps}
           rows={topics}
           columns={topicColumns}
           rowKey={({ topic }) => topic}
           initialSorting={{ column: 'size', descending: true }}
-          empty={empty(words.noTopics)}
+          empty={renderEmpty(words.noTopics)}
         />
       )}
       {tab === 'others' && (
         <DataTable
-          {...common}
+          {...commonTableProps}
           rows={others}
           columns={otherColumns}
           rowKey={({ directory, name }) => `${directory} ${name}`}
           initialSorting={{ column: 'size', descending: true }}
-          empty={empty(words.noOthers)}
+          empty={renderEmpty(words.noOthers)}
         />
       )}
       {tab === 'problems' && (
         <DataTable
-          {...common}
+          {...commonTableProps}
           rows={problems}
           columns={buildProblemColumns(connection)}
           rowKey={({ name, problem }) => `${name} ${problem}`}
-          empty={empty(words.noProblems)}
+          empty={renderEmpty(words.noProblems)}
         />
       )}
     </section>
   )
 }
 
-const bytes = <Row,>(id: string, title: string, value: (row: Row) => number, hint?: string): Column<Row> => ({
+const createBytesColumn = <Row,>(id: string, title: string, value: (row: Row) => number, hint?: string): Column<Row> => ({
   id,
   title,
   value,
@@ -83,7 +84,7 @@ const bytes = <Row,>(id: string, title: string, value: (row: Row) => number, hin
   ...(hint === undefined ? {} : { hint }),
   render: row => formatBytes(value(row)),
 })
-const count = <Row,>(id: string, title: string, value: (row: Row) => number, hint?: string): Column<Row> => ({
+const createCountColumn = <Row,>(id: string, title: string, value: (row: Row) => number, hint?: string): Column<Row> => ({
   id,
   title,
   value,
@@ -94,14 +95,15 @@ const count = <Row,>(id: string, title: string, value: (row: Row) => number, hin
   render: row => formatCount(value(row)),
 })
 
-/** Formats the size per replica, to match the topic's own pages. */
+/** Formats the size of one copy of the topic, as in `6.9 MB × 3 replicas`, to match the topic's own pages. */
 function formatTopicSize({ sizeBytes, replicaCount, partitions }: TopicDiskUsage): string {
-  const replicas = Math.max(1, Math.round(replicaCount / Math.max(1, partitions.length)))
-  return sizeText(sizeBytes / replicas, replicas)
+  const replicationFactor = Math.max(1, Math.round(replicaCount / Math.max(1, partitions.length)))
+  return sizeText(sizeBytes / replicationFactor, replicationFactor)
 }
 
 function buildTopicColumns(connection: string, topics: readonly TopicDiskUsage[]): readonly Column<TopicDiskUsage>[] {
-  const largest = Math.max(1, topics[0]?.sizeBytes ?? 1)
+  // The topics are sorted by size, largest first.
+  const largestBytes = Math.max(1, topics[0]?.sizeBytes ?? 1)
   return [
     {
       id: 'topic',
@@ -112,7 +114,7 @@ function buildTopicColumns(connection: string, topics: readonly TopicDiskUsage[]
       render: ({ topic }) => <PageLink route={{ kind: 'topic', connection, topic, view: 'storage' }}>{topic}</PageLink>,
     },
     {
-      ...bytes('size', words.size, ({ sizeBytes }: TopicDiskUsage) => sizeBytes, words.sizeHint),
+      ...createBytesColumn('size', words.size, ({ sizeBytes }: TopicDiskUsage) => sizeBytes, words.sizeHint),
       widthPx: 160,
       render: formatTopicSize,
     },
@@ -121,10 +123,13 @@ function buildTopicColumns(connection: string, topics: readonly TopicDiskUsage[]
       title: words.share,
       widthPx: 160,
       value: ({ sizeBytes }) => sizeBytes,
-      render: ({ sizeBytes }) => <i className={styles.share} style={{ width: `${(100 * sizeBytes) / largest}%` }} aria-hidden />,
+      render: ({ sizeBytes }) => (
+        <i className={styles.share} style={{ width: `${(100 * sizeBytes) / largestBytes}%` }} aria-hidden />
+      ),
     },
-    count('partitions', words.partitions, ({ partitions }) => partitions.length),
+    createCountColumn('partitions', words.partitions, ({ partitions }) => partitions.length),
     {
+      // The skew is how many times larger than the average the largest partition is.
       id: 'skew',
       title: words.skew,
       hint: words.skewHint,
@@ -137,16 +142,17 @@ function buildTopicColumns(connection: string, topics: readonly TopicDiskUsage[]
         return skew === undefined ? '' : words.skewText(skew.partition, skew.factor)
       },
     },
-    count('replicas', words.replicas, ({ replicaCount }) => replicaCount, words.replicasHint),
-    count('segments', words.segments, ({ segmentCount }) => segmentCount),
-    bytes('leftovers', words.leftovers, ({ leftoverBytes }) => leftoverBytes, words.leftoversHint),
+    createCountColumn('replicas', words.replicas, ({ replicaCount }) => replicaCount, words.replicasHint),
+    createCountColumn('segments', words.segments, ({ segmentCount }) => segmentCount),
+    // Leftovers are files that retention or compaction has replaced, and that the broker has not removed yet.
+    createBytesColumn('leftovers', words.leftovers, ({ leftoverBytes }) => leftoverBytes, words.leftoversHint),
   ]
 }
 
 const buildOtherFileColumns = (directories: readonly LogDirectoryView[]): readonly Column<DirectoryEntry>[] => [
   { id: 'name', title: words.name, widthPx: 260, mono: true, value: ({ name }) => name },
   { id: 'kind', title: words.kind, widthPx: 300, grows: true, value: ({ kind }) => texts.kinds[kind] },
-  bytes('size', words.size, ({ sizeBytes }) => sizeBytes),
+  createBytesColumn('size', words.size, ({ sizeBytes }) => sizeBytes),
   {
     id: 'directory',
     title: words.directory,

@@ -22,14 +22,14 @@ export type TargetAssignment = ReadonlyMap<string, ReadonlySet<number>>
 /** How far a member has come in reconciling its partitions with its target assignment. */
 export interface MemberProgress {
   readonly epoch: number
-  /** Also accepted, in case the response with the new epoch was lost (CG-07). */
+  /** A heartbeat with this epoch is still accepted, in case the response with the new epoch was lost (CG-07). */
   readonly previousEpoch: number
   readonly state: MemberState
   readonly assigned: Owned
   readonly pendingRevocation: Owned
 }
 
-/** Member epochs with a special meaning (CG-01). */
+/** Member epochs with a special meaning in a heartbeat: join, leave, and a static member's temporary leave (CG-01). */
 export const joinEpoch = 0
 export const leaveEpoch = -1
 export const staticLeaveEpoch = -2
@@ -62,7 +62,7 @@ export function computeAssignmentState(group: {
   return 'Stable'
 }
 
-/** CG-06: the commands of a member's timers, in a consumer group or a streams group. */
+/** CG-06: what the coordinator is told when a member's session timeout or its timeout for revoking partitions expires. */
 export type MemberTimeoutCommand = { readonly groupId: string; readonly memberId: string } & (
   | { readonly kind: 'member-session-expired' }
   /** `memberEpoch` is the epoch in which the member was told to revoke partitions. */

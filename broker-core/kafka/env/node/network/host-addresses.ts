@@ -1,3 +1,4 @@
+// DNS lookups for hosts with several addresses. Remembers which address of a host last accepted a connection, and tries that one first.
 import { lookup, type LookupAddress } from 'node:dns'
 import dns from 'node:dns/promises'
 import type { LookupFunction } from 'node:net'
@@ -5,12 +6,13 @@ import { setNewest } from '../../../base/newest-entries.ts'
 
 const hostsMax = 1_000
 
-/** The address of each host that answered last. Beyond the limit, the oldest host is dropped. */
-const answered = new Map<string, string>()
+/** Beyond `hostsMax` entries, the oldest host is dropped. */
+const lastWorkingAddressByHost = new Map<string, string>()
 
+/** Remembers the address at which a connection to `host` has succeeded. */
 export function noteAnswer(host: string, address: string | undefined): void {
   if (address === undefined || address === host) return
-  setNewest(answered, host, address, hostsMax)
+  setNewest(lastWorkingAddressByHost, host, address, hostsMax)
 }
 
 /**
@@ -18,11 +20,14 @@ export function noteAnswer(host: string, address: string | undefined): void {
  * many networks.
  */
 export const answeredFirst = (host: string, addresses: readonly LookupAddress[]): LookupAddress[] =>
-  [...addresses].sort((one, other) => Number(other.address === answered.get(host)) - Number(one.address === answered.get(host)))
+  [...addresses].sort(
+    (one, other) =>
+      Number(other.address === lastWorkingAddressByHost.get(host)) - Number(one.address === lastWorkingAddressByHost.get(host)),
+  )
 
 /**
- * The name of the address that connections to `host` are using, which matters for an alias of several hosts. As in Java, the name counts
- * only if it resolves to that address again. Undefined if there is no such name.
+ * Returns the reverse DNS name of the address that connections to `host` use, which matters if `host` is an alias of several machines.
+ * As in Java, the name counts only if it resolves to that address again. Returns undefined if there is no such name.
  */
 export async function findCanonicalName(host: string): Promise<string | undefined> {
   try {
@@ -34,7 +39,8 @@ export async function findCanonicalName(host: string): Promise<string | undefine
   }
 }
 
-const lookUp: LookupFunction = (host, options, done) =>
+/** Like `dns.lookup`, but with the last working address first. */
+const lookUpWorkingFirst: LookupFunction = (host, options, done) =>
   lookup(host, { ...options, all: true }, (error, found) => {
     if (error !== null) return done(error, [])
     const addresses = answeredFirst(host, found)
@@ -43,10 +49,11 @@ const lookUp: LookupFunction = (host, options, done) =>
   })
 
 /**
- * How the addresses of a host are tried in turn. Each gets a fifth of the time, the last one the rest. Node's default of 250 ms
- * is too short for a distant broker, and would give up the connection itself.
+ * Returns the options for `net.connect` that try a host's addresses in turn. Each gets a fifth of the timeout, and the last one gets
+ * the rest. Node's default of 250 ms per address is too short for a distant broker, and would abandon a connection that was about to
+ * succeed.
  */
 export const addressTrials = (timeoutMs: number) => ({
   autoSelectFamilyAttemptTimeout: Math.max(Math.floor(timeoutMs / 5), 250),
-  lookup: lookUp,
+  lookup: lookUpWorkingFirst,
 })

@@ -1,3 +1,4 @@
+// Opens TLS connections for clients, caches their secure contexts, and explains to the user why a certificate was rejected.
 import { X509Certificate } from 'node:crypto'
 import * as net from 'node:net'
 import * as tls from 'node:tls'
@@ -5,60 +6,66 @@ import type { DetailedPeerCertificate } from 'node:tls'
 import { type Endpoint, NetworkError, type TlsOptions } from '../../network.ts'
 import { readTrustedCertificates, systemTrust } from './trusted-certificates.ts'
 
-/** How long the system's certificates are kept in memory. After a failure they are read again, since one may have been added. */
+/** How long the system's trusted certificates are cached. */
 const trustMaxAgeMs = 600_000
+/** After a rejected certificate, a cache older than this is dropped, since the user may just have added the missing authority. */
 const trustMinAgeMs = 5_000
 
-type Trust = {
+/** The operating system's trusted certificates, and a context that trusts them. */
+type SystemTrust = {
   readonly readAtMs: number
   readonly context: Promise<tls.SecureContext>
   readonly certificates: Promise<readonly string[]>
 }
-let trust: Trust | undefined
+let cachedTrust: SystemTrust | undefined
 
-/** Creating a context parses all authorities, so it is kept as long as the options of its client. */
-const contexts = new WeakMap<TlsOptions, { readonly trust: Trust | undefined; readonly context: Promise<tls.SecureContext> }>()
+/** Creating a context parses all trusted certificates, so it is cached for as long as the client's options object exists. */
+const contextByOptions = new WeakMap<
+  TlsOptions,
+  { readonly trust: SystemTrust | undefined; readonly context: Promise<tls.SecureContext> }
+>()
 
-function systemTrustNow(): Trust {
-  if (trust !== undefined && performance.now() - trust.readAtMs < trustMaxAgeMs) return trust
+function getSystemTrust(): SystemTrust {
+  if (cachedTrust !== undefined && performance.now() - cachedTrust.readAtMs < trustMaxAgeMs) return cachedTrust
   const certificates = readTrustedCertificates(systemTrust)
   const context = certificates.then(ca => tls.createSecureContext({ ca: [...ca] }))
-  trust = { readAtMs: performance.now(), certificates, context }
-  return trust
+  cachedTrust = { readAtMs: performance.now(), certificates, context }
+  return cachedTrust
 }
 
-/** Trust and keys for any TLS connection. Rejects with NetworkError when a certificate or key cannot be used. */
+/** Returns the context with the trusted certificates and the client's key. Rejects with NetworkError if any of them cannot be used. */
 export async function secureContextOf(options: TlsOptions): Promise<tls.SecureContext> {
-  const needsSystem = options.caPem === undefined && options.rejectUnauthorized !== false
-  const current = needsSystem ? systemTrustNow() : undefined
-  const known = contexts.get(options)
-  if (known !== undefined && known.trust === current) return known.context
-  const context = newContext(options, current)
-  contexts.set(options, { trust: current, context })
+  const needsSystemTrust = options.caPem === undefined && options.rejectUnauthorized !== false
+  const requiredTrust = needsSystemTrust ? getSystemTrust() : undefined
+  const cached = contextByOptions.get(options)
+  if (cached !== undefined && cached.trust === requiredTrust) return cached.context
+  const context = createContext(options, requiredTrust)
+  contextByOptions.set(options, { trust: requiredTrust, context })
   return context
 }
 
-async function newContext(options: TlsOptions, system: Trust | undefined): Promise<tls.SecureContext> {
+async function createContext(options: TlsOptions, trust: SystemTrust | undefined): Promise<tls.SecureContext> {
   const { caPem, certificatePem, keyPem } = options
-  if (system !== undefined && certificatePem === undefined && keyPem === undefined) return system.context
+  if (trust !== undefined && certificatePem === undefined && keyPem === undefined) return trust.context
   if (caPem !== undefined && !isCertificate(caPem))
-    throw certificateError('the trusted certificates of this connection cannot be read: they must be PEM text')
-  const ca = caPem ?? (system === undefined ? undefined : [...(await system.certificates)])
+    throw createCertificateError('the trusted certificates of this connection cannot be read: they must be PEM text')
+  const ca = caPem ?? (trust === undefined ? undefined : [...(await trust.certificates)])
   try {
     return tls.createSecureContext({
       ...(ca === undefined ? {} : { ca }),
       ...(certificatePem === undefined ? {} : { cert: certificatePem }),
       ...(keyPem === undefined ? {} : { key: keyPem }),
-      // As with Java's trust stores, any given certificate is trusted: of an authority, of an intermediate one, or the broker's
-      // own.
+      // As with Java's trust stores, any given certificate is trusted: a root CA's, an intermediate CA's, or the broker's own.
       allowPartialTrustChain: true,
     })
   } catch (error) {
-    throw certificateError(`a certificate or the private key of this connection cannot be used: ${(error as Error).message}`)
+    throw createCertificateError(
+      `a certificate or the private key of this connection cannot be used: ${(error as Error).message}`,
+    )
   }
 }
 
-/** TLS itself would ignore a text without any certificate. */
+/** This check is needed because Node's TLS silently ignores a text without any certificate. */
 function isCertificate(pem: string): boolean {
   try {
     return new X509Certificate(pem).raw.length > 0
@@ -68,8 +75,8 @@ function isCertificate(pem: string): boolean {
 }
 
 /**
- * Server names to send, in turn. First the broker's own, since a proxy may choose it by that. The name in its certificates is for
- * addresses without a name, and for tunnels, where the other end knows only that one.
+ * Returns the SNI names to try in turn. The broker's host comes first, because a proxy may route by it. `serverName`, the name in its
+ * certificate, helps if the host is an IP address or a tunnel. SNI allows no IP addresses; `[undefined]` means one try without a name.
  */
 export function namesToAskFor(host: string, serverName: string | undefined): readonly (string | undefined)[] {
   const names = [host, serverName].filter(name => name !== undefined && net.isIP(name) === 0)
@@ -82,30 +89,31 @@ export interface TlsAttempt {
   readonly failureOf: () => NetworkError | undefined
 }
 
+/** Starts a handshake. `openTransport` returns the options of `tls.connect` that choose the transport: an address, or an open socket. */
 export async function startTls(
   { host, port }: Endpoint,
   options: TlsOptions,
-  name: string | undefined,
-  carrier: () => Promise<object>,
+  sniName: string | undefined,
+  openTransport: () => Promise<object>,
 ): Promise<TlsAttempt> {
   const expected = options.serverName ?? host
-  // First, so that no stream is open if a certificate cannot be used.
+  // Create the context first, so that no transport is left open if a certificate cannot be used.
   const secureContext = await secureContextOf(options)
   const socket = tls.connect({
-    ...(await carrier()),
+    ...(await openTransport()),
     secureContext,
-    // Checked below, where the certificate is still available to explain the problem.
+    // `failureOf` does the rejecting instead, while the certificate is still available to explain the problem.
     rejectUnauthorized: false,
     checkServerIdentity: (_name, certificate) =>
       options.takesAnyName === true ? undefined : tls.checkServerIdentity(expected, certificate),
-    ...(name === undefined ? {} : { servername: name }),
+    ...(sniName === undefined ? {} : { servername: sniName }),
   })
   return {
     socket,
     failureOf() {
       if (socket.authorized || options.rejectUnauthorized === false) return undefined
-      if (trust !== undefined && performance.now() - trust.readAtMs > trustMinAgeMs) trust = undefined
-      return certificateFailure(String(socket.authorizationError), socket.getPeerCertificate(true), {
+      if (cachedTrust !== undefined && performance.now() - cachedTrust.readAtMs > trustMinAgeMs) cachedTrust = undefined
+      return createRejectionError(String(socket.authorizationError), socket.getPeerCertificate(true), {
         address: `${host}:${port}`,
         expected,
       })
@@ -113,39 +121,39 @@ export async function startTls(
   }
 }
 
-const certificateError = (detail: string) => new NetworkError('tls', detail, { isAboutCertificate: true })
+const createCertificateError = (detail: string) => new NetworkError('tls', detail, { isAboutCertificate: true })
 
 const namesShownMax = 5
 
-/** The reason why a broker's certificate is refused, and what to do about it. */
-function certificateFailure(
+/** Says why a broker's certificate was rejected, and what to do about it. */
+function createRejectionError(
   code: string,
   certificate: DetailedPeerCertificate,
   { address, expected, nowMs = Date.now() }: { readonly address: string; readonly expected: string; readonly nowMs?: number },
 ): NetworkError {
-  return certificateError(`${address}: ${sentence(code, certificate, expected, nowMs)}`)
+  return createCertificateError(`${address}: ${explainRejection(code, certificate, expected, nowMs)}`)
 }
 
-function sentence(code: string, certificate: DetailedPeerCertificate, expected: string, nowMs: number): string {
-  const chain = chainOf(certificate)
+function explainRejection(code: string, certificate: DetailedPeerCertificate, expected: string, nowMs: number): string {
+  const chain = listChain(certificate)
   switch (code) {
     case 'CERT_HAS_EXPIRED': {
       const expired = chain.find(it => Date.parse(it.valid_to) < nowMs) ?? certificate
-      return `${whose(expired, certificate)} expired on ${dayOf(expired.valid_to)}`
+      return `${describeCertificate(expired, certificate)} expired on ${formatDay(expired.valid_to)}`
     }
     case 'CERT_NOT_YET_VALID': {
       const early = chain.find(it => Date.parse(it.valid_from) > nowMs) ?? certificate
-      return `${whose(early, certificate)} is not valid before ${dayOf(early.valid_from)}; is the clock of this computer right?`
+      return `${describeCertificate(early, certificate)} is not valid before ${formatDay(early.valid_from)}; is the clock of this computer right?`
     }
     case 'ERR_TLS_CERT_ALTNAME_INVALID':
-      return `the certificate is for ${namesOf(certificate)}, not for ${expected}. If that is the right broker, give the name in the certificate as server name`
+      return `the certificate is for ${formatHostNames(certificate)}, not for ${expected}. If that is the right broker, give the name in the certificate as server name`
     case 'DEPTH_ZERO_SELF_SIGNED_CERT':
-      return `the certificate is not trusted: the broker signed it itself. Give this certificate as a trusted one (subject ${nameOf(certificate.subject)})`
+      return `the certificate is not trusted: the broker signed it itself. Give this certificate as a trusted one (subject ${formatDistinguishedName(certificate.subject)})`
     case 'SELF_SIGNED_CERT_IN_CHAIN':
     case 'UNABLE_TO_GET_ISSUER_CERT':
     case 'UNABLE_TO_GET_ISSUER_CERT_LOCALLY':
     case 'UNABLE_TO_VERIFY_LEAF_SIGNATURE':
-      return `the certificate is not trusted: it was issued by ${nameOf(chain.at(-1)?.issuer)}, which is not among the trusted authorities. Give that authority's certificate as a trusted one`
+      return `the certificate is not trusted: it was issued by ${formatDistinguishedName(chain.at(-1)?.issuer)}, which is not among the trusted authorities. Give that authority's certificate as a trusted one`
     case 'CERT_REVOKED':
       return 'the certificate was revoked by its authority'
     default:
@@ -153,8 +161,8 @@ function sentence(code: string, certificate: DetailedPeerCertificate, expected: 
   }
 }
 
-/** From the broker's own certificate to the last one that it sent. */
-function chainOf(certificate: DetailedPeerCertificate): readonly DetailedPeerCertificate[] {
+/** Lists the chain from the broker's own certificate up. A self-signed certificate is its own issuer, which ends the chain. */
+function listChain(certificate: DetailedPeerCertificate): readonly DetailedPeerCertificate[] {
   const chain: DetailedPeerCertificate[] = []
   for (let next: DetailedPeerCertificate | undefined = certificate; next !== undefined; next = next.issuerCertificate) {
     if (chain.includes(next)) break
@@ -163,18 +171,22 @@ function chainOf(certificate: DetailedPeerCertificate): readonly DetailedPeerCer
   return chain
 }
 
-const whose = (one: DetailedPeerCertificate, own: DetailedPeerCertificate): string =>
-  one === own ? 'the certificate' : `the certificate of its authority ${nameOf(one.subject)}`
+const describeCertificate = (certificate: DetailedPeerCertificate, brokerCertificate: DetailedPeerCertificate): string =>
+  certificate === brokerCertificate
+    ? 'the certificate'
+    : `the certificate of its authority ${formatDistinguishedName(certificate.subject)}`
 
-const dayOf = (text: string): string => new Date(text).toISOString().slice(0, 10)
+const formatDay = (text: string): string => new Date(text).toISOString().slice(0, 10)
 
-type Names = DetailedPeerCertificate['subject'] | undefined
+type DistinguishedName = DetailedPeerCertificate['subject'] | undefined
 
-const nameOf = (names: Names): string => String(names?.CN ?? names?.O ?? names?.OU ?? 'an authority without a name')
+const formatDistinguishedName = (names: DistinguishedName): string =>
+  String(names?.CN ?? names?.O ?? names?.OU ?? 'an authority without a name')
 
-function namesOf({ subjectaltname, subject }: DetailedPeerCertificate): string {
+/** Lists the certificate's subject alternative names, which Node gives as `DNS:kafka, IP Address:10.0.0.1`. */
+function formatHostNames({ subjectaltname, subject }: DetailedPeerCertificate): string {
   const names = (subjectaltname ?? '').split(', ').flatMap(entry => /^(?:DNS|IP Address):(.+)$/.exec(entry)?.[1] ?? [])
-  if (names.length === 0) return nameOf(subject)
+  if (names.length === 0) return formatDistinguishedName(subject)
   const more = names.length - namesShownMax
   return more > 0 ? `${names.slice(0, namesShownMax).join(', ')} and ${more} more names` : names.join(', ')
 }
