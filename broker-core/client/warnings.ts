@@ -6,11 +6,11 @@ export interface Logger {
   warn(message: string): void
 }
 
-/** Passes on an error if it is worth a warning. */
+/** Logs the error if it is worth a warning. */
 export type Warn = (error: KafkaClientError) => void
 
-/** Errors that pass by themselves while brokers, leaders and members come and go. */
-const routine: ReadonlySet<ClientErrorCode> = new Set<ClientErrorCode>([
+/** Transient errors that are normal while brokers, leaders and members come and go. They are never logged. */
+const routineErrors: ReadonlySet<ClientErrorCode> = new Set<ClientErrorCode>([
   ...(['CANCELLED', 'CLOSED', 'NETWORK_EXCEPTION', 'BROKER_NOT_AVAILABLE', 'NOT_CONTROLLER'] as const),
   ...(['NOT_LEADER_OR_FOLLOWER', 'LEADER_NOT_AVAILABLE', 'FENCED_LEADER_EPOCH', 'UNKNOWN_LEADER_EPOCH'] as const),
   ...(['REPLICA_NOT_AVAILABLE', 'OFFSET_NOT_AVAILABLE', 'UNKNOWN_TOPIC_ID', 'INCONSISTENT_TOPIC_ID'] as const),
@@ -18,28 +18,29 @@ const routine: ReadonlySet<ClientErrorCode> = new Set<ClientErrorCode>([
   ...(['STALE_MEMBER_EPOCH', 'UNSTABLE_OFFSET_COMMIT', 'CONCURRENT_TRANSACTIONS'] as const),
 ])
 
-/** A topic that is just being created is missing for a moment. */
-const missingForMs = 900
-const topicsMax = 100
+/** A topic is reported only once it has been missing for this long, because it may be in the process of being created. */
+const missingTopicGraceMs = 900
+/** Limits both the number of warnings, and the number of missing topics that are tracked. */
+const entriesMax = 100
 
-/** Says each kind of trouble once. `name` tells which client has it. */
+/** Returns a function that logs each error code once, and each missing topic once. `name` identifies the client in the messages. */
 export function warnings(logger: Logger | null, name: string, clock: Pick<Clock, 'monotonicMs'>): Warn {
   if (logger === null) return () => {}
-  const said = new Set<string>()
+  const loggedKeys = new Set<string>()
   const missingSinceMs = new Map<string, number>()
   return error => {
     const { code, context } = error
-    const isMissing = code === 'UNKNOWN_TOPIC_OR_PARTITION'
-    const kind = isMissing ? `${code} ${context.topic}` : code
-    if (routine.has(code) || said.has(kind) || said.size >= topicsMax) return
-    if (isMissing) {
-      const sinceMs = missingSinceMs.get(kind)
-      if (sinceMs === undefined && missingSinceMs.size < topicsMax) missingSinceMs.set(kind, clock.monotonicMs())
-      if (sinceMs === undefined || clock.monotonicMs() - sinceMs < missingForMs) return
+    const isMissingTopic = code === 'UNKNOWN_TOPIC_OR_PARTITION'
+    const key = isMissingTopic ? `${code} ${context.topic}` : code
+    if (routineErrors.has(code) || loggedKeys.has(key) || loggedKeys.size >= entriesMax) return
+    if (isMissingTopic) {
+      const sinceMs = missingSinceMs.get(key)
+      if (sinceMs === undefined && missingSinceMs.size < entriesMax) missingSinceMs.set(key, clock.monotonicMs())
+      if (sinceMs === undefined || clock.monotonicMs() - sinceMs < missingTopicGraceMs) return
     }
-    said.add(kind)
-    const trouble = error.retriable ? `${error.message}: trying again` : error.message
-    const text = isMissing ? `there is no topic ${context.topic}: waiting for it` : trouble
+    loggedKeys.add(key)
+    const errorText = error.retriable ? `${error.message}: trying again` : error.message
+    const text = isMissingTopic ? `there is no topic ${context.topic}: waiting for it` : errorText
     logger.warn(`${name}: ${text}`)
   }
 }

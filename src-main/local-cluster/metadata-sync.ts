@@ -9,10 +9,13 @@ import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 export async function waitForMetadataSync(client: KafkaClient): Promise<void> {
   const brokerIds = [...client.cluster().brokers.keys()]
   if (brokerIds.length === 1) return
-  const appliedBy = async (nodeId: number) => (await describeFeatures(client, { to: 'broker', nodeId })).finalizedEpoch
-  const offsets = () => Promise.all(brokerIds.map(appliedBy))
-  const newest = Math.max(...(await offsets()))
-  await pollUntil(async () => Math.min(...(await offsets())) >= newest, 'not all brokers have caught up with the controller')
+  const fetchAppliedOffset = async (nodeId: number) => (await describeFeatures(client, { to: 'broker', nodeId })).finalizedEpoch
+  const fetchAppliedOffsets = () => Promise.all(brokerIds.map(fetchAppliedOffset))
+  const newestOffset = Math.max(...(await fetchAppliedOffsets()))
+  await pollUntil(
+    async () => Math.min(...(await fetchAppliedOffsets())) >= newestOffset,
+    'not all brokers have caught up with the controller',
+  )
 }
 
 const timeoutMs = 60_000

@@ -1,3 +1,5 @@
+// Reads the two sparse indexes of a log segment: `.index` maps offsets to file positions, and `.timeindex` maps timestamps to offsets.
+// The files may be damaged or belong to another segment, so an entry can be checked against the `.log` file before it is trusted.
 import { closeSync, openSync, readSync } from 'node:fs'
 import { getInt32, getInt64 } from '../../broker-core/kafka/base/bytes/big-endian.ts'
 import type { OffsetEntry, TimeEntry } from '../contract/views/storage.ts'
@@ -12,23 +14,26 @@ import {
 import { oldMessageHeader } from '../../broker-core/kafka/records/old-messages.ts'
 
 /**
- * Finds the last index entry for which `isBefore` is true and that points to a batch containing its offset. Entries of a damaged or
- * mismatched index don't, and reading from their position would report valid batches as damaged. Falls back to the start of the segment.
+ * Finds the index entry from which to start reading: the last one for which `isBefore` is true. If that entry is invalid, earlier ones
+ * are tried in doubling steps, and finally the start of the segment is used. Reading from the position of an invalid entry would report
+ * valid batches as damaged.
  */
 export function findLastValidEntry(
   segment: SegmentFile,
   { count, at }: IndexEntries<OffsetEntry>,
   isBefore: (entry: OffsetEntry) => boolean,
 ): { readonly used: OffsetEntry; readonly comparisons: number; readonly isDamaged: boolean } {
-  const { found, comparisons } = searchEntries(count, index => isBefore(at(index)))
-  for (let index = found - 1, step = 1; index >= 0; index -= step, step *= 2) {
-    const used = at(index)
-    // In a damaged index, the entries need not ascend.
-    if (isBefore(used) && isValidOffsetEntry(segment, used)) return { used, comparisons, isDamaged: index !== found - 1 }
+  const { found: countBefore, comparisons } = searchEntries(count, index => isBefore(at(index)))
+  for (let index = countBefore - 1, step = 1; index >= 0; index -= step, step *= 2) {
+    const entry = at(index)
+    // `isBefore` is checked again, because the entries of a damaged index may be out of order.
+    if (isBefore(entry) && isValidOffsetEntry(segment, entry))
+      return { used: entry, comparisons, isDamaged: index !== countBefore - 1 }
   }
-  return { used: { entry: 0, offset: segment.baseOffset, position: 0 }, comparisons, isDamaged: found > 0 }
+  return { used: { entry: 0, offset: segment.baseOffset, position: 0 }, comparisons, isDamaged: countBefore > 0 }
 }
 
+/** Whether the batch at the entry's position contains the entry's offset. */
 export function isValidOffsetEntry({ path }: SegmentFile, { offset, position }: OffsetEntry): boolean {
   if (position < 0) return false
   const header = new Uint8Array(batchHeaderBytes)
@@ -38,15 +43,18 @@ export function isValidOffsetEntry({ path }: SegmentFile, { offset, position }: 
   } finally {
     closeSync(file)
   }
-  // Before Kafka 0.11, an entry could hold the offset of the last message in a message set.
-  if (batchMagic(header, 0) < currentMagic) return (oldMessageHeader(header, 0)?.offset ?? offset + 1) <= offset
+  if (batchMagic(header, 0) < currentMagic) {
+    // Before Kafka 0.11, an entry could point to the first message of a message set, but hold the offset of the last one.
+    const message = oldMessageHeader(header, 0)
+    return message !== undefined && message.offset <= offset
+  }
   return batchMagic(header, 0) === currentMagic && batchBaseOffset(header, 0) <= offset && batchLastOffset(header, 0) >= offset
 }
 
 /** Whether the entry's timestamp is the largest in the batch at the entry's offset. `from` is the position of an earlier batch. */
 export function isValidTimeEntry(segment: SegmentFile, { offset, timestampMs }: TimeEntry, from: number): boolean {
   if (offset < segment.baseOffset || offset >= (segment.nextOffset ?? Number.POSITIVE_INFINITY)) return false
-  for (const span of batchSpans(segment, from)) if (span.lastOffset >= offset) return newestMsOf(span) === timestampMs
+  for (const batch of batchSpans(segment, from)) if (batch.lastOffset >= offset) return newestMsOf(batch) === timestampMs
   return false
 }
 
@@ -57,38 +65,43 @@ export interface IndexEntries<Entry> {
   at(index: number): Entry
 }
 
+/** An int32 offset, relative to the segment's base offset, and an int32 file position. */
 export const offsetEntryBytes = 8
+/** An int64 timestamp and an int32 relative offset. */
 export const timeEntryBytes = 12
 
 export function offsetEntries({ path, baseOffset }: SegmentFile): IndexEntries<OffsetEntry> {
-  const { count, at } = openEntries(path.replace(/\.log$/, '.index'), offsetEntryBytes)
+  const { count, at: readEntry } = openEntries(path.replace(/\.log$/, '.index'), offsetEntryBytes)
   // The index of an active segment may end in zeros, which reserve room for more entries.
-  const { found } = searchEntries(count, index => getInt32(at(index), 4) !== 0)
+  const { found: usedCount } = searchEntries(count, index => getInt32(readEntry(index), 4) !== 0)
   return {
-    count: found,
+    count: usedCount,
     at(index) {
-      const bytes = at(index)
+      const bytes = readEntry(index)
       return { entry: index + 1, offset: baseOffset + getInt32(bytes, 0), position: getInt32(bytes, 4) }
     },
   }
 }
 
 export function timeEntries({ path, baseOffset }: SegmentFile): IndexEntries<TimeEntry> {
-  const { count, at } = openEntries(path.replace(/\.log$/, '.timeindex'), timeEntryBytes)
-  const { found } = searchEntries(count, index => getInt64(at(index), 0) !== 0 || getInt32(at(index), 8) !== 0)
+  const { count, at: readEntry } = openEntries(path.replace(/\.log$/, '.timeindex'), timeEntryBytes)
+  const { found: usedCount } = searchEntries(
+    count,
+    index => getInt64(readEntry(index), 0) !== 0 || getInt32(readEntry(index), 8) !== 0,
+  )
   return {
-    count: found,
+    count: usedCount,
     at(index) {
-      const bytes = at(index)
+      const bytes = readEntry(index)
       return { entry: index + 1, timestampMs: getInt64(bytes, 0), offset: baseOffset + getInt32(bytes, 8) }
     },
   }
 }
 
-/** Binary search. Returns the number of leading entries for which `holds` is true, and the number of comparisons. */
+/** Binary search. Returns the number of leading entries for which `predicate` is true, and the number of comparisons. */
 export function searchEntries(
   count: number,
-  holds: (index: number) => boolean,
+  predicate: (index: number) => boolean,
 ): { readonly found: number; readonly comparisons: number } {
   let low = 0
   let high = count
@@ -96,7 +109,7 @@ export function searchEntries(
   while (low < high) {
     const middle = (low + high) >>> 1
     comparisons += 1
-    if (holds(middle)) low = middle + 1
+    if (predicate(middle)) low = middle + 1
     else high = middle
   }
   return { found: low, comparisons }
@@ -111,10 +124,10 @@ const entriesPerPage = 4_096
 function openEntries(path: string, entryBytes: number): { readonly count: number; at(index: number): Uint8Array } {
   const count = Math.floor(fileSizeOf(path) / entryBytes)
   const pages = new Map<number, Uint8Array>()
-  const pageOf = (index: number): Uint8Array => {
+  const loadPage = (index: number): Uint8Array => {
     const first = index - (index % entriesPerPage)
-    const known = pages.get(first)
-    if (known !== undefined) return known
+    const cached = pages.get(first)
+    if (cached !== undefined) return cached
     const page = new Uint8Array(Math.min(entriesPerPage, count - first) * entryBytes)
     readInto(page, path, first * entryBytes)
     pages.set(first, page)
@@ -124,7 +137,7 @@ function openEntries(path: string, entryBytes: number): { readonly count: number
     count,
     at(index) {
       const from = (index % entriesPerPage) * entryBytes
-      return pageOf(index).subarray(from, from + entryBytes)
+      return loadPage(index).subarray(from, from + entryBytes)
     },
   }
 }

@@ -70,7 +70,9 @@ export async function openWriter(options: WriterOptions): Promise<RecordWriter> 
     // With one request in flight, the acknowledged records of a partition are always a prefix of those sent.
     'max.in.flight.requests.per.connection': 1,
   }
-  const producer = new KafkaProducer(properties, client, {}, { stopsAtFailure: true })
+  // The client already has the security settings.
+  const security = {}
+  const producer = new KafkaProducer(properties, client, security, { stopsAtFailure: true })
   // The producer id is needed later to find out which records the brokers received.
   const { producerId } = await producer.ready()
   return new RecordWriter(options, producer, producerId)
@@ -80,7 +82,8 @@ export class RecordWriter {
   readonly #options: WriterOptions
   readonly #producer: KafkaProducer
   readonly #producerId: number
-  readonly #written: WrittenRecords
+  /** Tracks which records have been sent, and which of them have been acknowledged. */
+  readonly #progress: WrittenRecords
   readonly #choosePartition: (record: ImportedRecord) => number
   readonly #inFlight = createInFlightLimiter()
   /** When the next record may be sent under the rate limit. Undefined before the first record. */
@@ -91,24 +94,24 @@ export class RecordWriter {
     this.#options = options
     this.#producer = producer
     this.#producerId = producerId
-    this.#written = new WrittenRecords(options.client.env.crc32c, options.earlier ?? [], options.rules.partitionCount)
+    this.#progress = new WrittenRecords(options.client.env.crc32c, options.earlier ?? [], options.rules.partitionCount)
     this.#choosePartition = newPartitioner(options.rules)
   }
 
   /** The number of acknowledged records, including those of earlier attempts. */
   get records(): number {
-    return this.#written.records
+    return this.#progress.records
   }
 
   /** The first line that may not have been written. */
   get line(): number {
-    return this.#written.line
+    return this.#progress.line
   }
 
   /** Returns what a later attempt needs to resume. `keyless` lists the partitions that records without a key are spread over. */
   position(): ImportPosition {
     const { keyless, partitionCount } = this.#options.rules
-    const partitions = this.#written.partitions(this.#isClosed)
+    const partitions = this.#progress.partitions(this.#isClosed)
     return {
       clusterId: this.#options.client.cluster().clusterId,
       keyless,
@@ -163,7 +166,7 @@ export class RecordWriter {
       const leftToSkip = skipCountByPartition.get(partition) ?? 0
       if (leftToSkip > 0) {
         skipCountByPartition.set(partition, leftToSkip - 1)
-        this.#written.skip(item.line)
+        this.#progress.skip(item.line)
         continue
       }
       if (check.mayReject) await check.admit(item.record)
@@ -189,7 +192,7 @@ export class RecordWriter {
     const { topic, keepTimestamp } = this.#options
     const { key, value, headers, timestampMs } = item.record
     const timestampField = keepTimestamp && timestampMs !== undefined ? { timestamp: timestampMs } : {}
-    const markAcknowledged = this.#written.send(partition, item.record, item.line)
+    const markAcknowledged = this.#progress.send(partition, item.record, item.line)
     const sending = this.#producer.send({ topic, partition, key, value, headers, ...timestampField }).then(metadata => {
       markAcknowledged({ offset: metadata.offset, producerId: this.#producerId })
       onAcknowledged?.(item, metadata)

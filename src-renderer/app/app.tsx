@@ -88,8 +88,8 @@ export function App() {
   useStream('app.notices', undefined, notice => {
     if (notice.atMs >= openedAtMs) showNotice(notice)
   })
-  const isReady = useRestoredTabs(useConnections(state => state.isKnown))
-  useRecentPages(isReady)
+  const areTabsRestored = useRestoredTabs(useConnections(state => state.isKnown))
+  useRecentPages(areTabsRestored)
   const [sideWidthPx, setSideWidth] = useSideWidth()
   const isNarrow = useIsNarrow()
   return (
@@ -98,16 +98,17 @@ export function App() {
       style={{ '--side-width': `${isNarrow ? 0 : sideWidthPx}px` } as CSSProperties}
     >
       <TopBar />
-      {isNarrow ? <SideDrawer /> : <Side widthPx={sideWidthPx} onResize={setSideWidth} />}
+      {isNarrow ? <SidebarDrawer /> : <Sidebar widthPx={sideWidthPx} onResize={setSideWidth} />}
       <main className={styles.main}>
         <ReadOnlyBand />
         <StableHeight>
           <ConnectionLostBanner />
           <QuotaBanner />
         </StableHeight>
-        {isReady && <GettingStarted />}
-        {isReady && <EntryTabs />}
-        {isReady ? <TabContent /> : <ConnectingState />}
+        {areTabsRestored && <GettingStarted />}
+        {/* The title and sub-tabs of the active sidebar entry. */}
+        {areTabsRestored && <EntryTabs />}
+        {areTabsRestored ? <TabContent /> : <ConnectingState />}
         <FaultBand />
       </main>
       <StatusBar />
@@ -145,7 +146,7 @@ function StepTracker({ connection }: { readonly connection: string }) {
 }
 
 /** The sidebar: the command palette button and the navigation tree. */
-const Side = ({ widthPx, onResize }: { readonly widthPx: number; readonly onResize: (widthPx: number) => void }) => (
+const Sidebar = ({ widthPx, onResize }: { readonly widthPx: number; readonly onResize: (widthPx: number) => void }) => (
   <aside className={styles.side}>
     <FindButton />
     <SideTree />
@@ -154,7 +155,7 @@ const Side = ({ widthPx, onResize }: { readonly widthPx: number; readonly onResi
 )
 
 /** The sidebar as a drawer, for narrow windows. It closes when the user opens a page. */
-function SideDrawer() {
+function SidebarDrawer() {
   const isOpen = useOverlays(state => state.isTreeOpen)
   const route = useActiveRoute()
   useEffect(() => setTreeOpen(false), [route])
@@ -190,6 +191,10 @@ function FindButton() {
 /** How many recently used tabs stay mounted, so that they need not reload. Restored tabs load only when they are first opened. */
 const mountedTabsMax = 6
 
+/**
+ * Renders the pages of the mounted tabs, and hides all but the active one. Labs use a temporary practice cluster, and once that is gone,
+ * `PracticeGate` replaces its pages with an explanation.
+ */
 function TabContent() {
   const { tabs, activeId } = useTabs()
   const [openedIds, setOpenedIds] = useState<ReadonlySet<string>>(new Set())
@@ -238,7 +243,7 @@ class ErrorBoundary extends Component<{ readonly children: ReactNode }, ErrorBou
   }
 }
 
-/** The component of each page in `navigation/pages.ts`. It receives the route's fields as props. */
+/** The component of each page in `navigation/pages.ts`. It receives the route's fields as props. A `key` resets its state on a change. */
 const pageComponents: { readonly [Kind in PageKind]: FunctionComponent<RouteOf<Kind>> } = {
   overview: OverviewPage,
   lag: LagPage,
@@ -279,15 +284,15 @@ const PageContent = memo(function PageContent({ route }: { readonly route: Route
 const noPages: string[] = []
 
 /** Records the visited pages for the palette's list of recent pages. */
-function useRecentPages(isReady: boolean): void {
+function useRecentPages(areTabsRestored: boolean): void {
   const route = useActiveRoute()
   const [recentRoutes, remember] = useRemembered(recentKey, noPages, isRecentList)
   useEffect(() => {
-    if (!isReady || route === undefined) return
+    if (!areTabsRestored || route === undefined) return
     const updatedRoutes = withRecent(recentRoutes, route)
     const hasChanged = updatedRoutes.join(' ') !== recentRoutes.join(' ')
     if (hasChanged) remember(updatedRoutes)
-  }, [isReady, route, recentRoutes, remember])
+  }, [areTabsRestored, route, recentRoutes, remember])
 }
 
 const sideMinPx = 160

@@ -7,7 +7,10 @@ import { useConnection } from '../common/cluster/connections.ts'
 import { pageTitle } from '../navigation/route.ts'
 import { useCurrentConnection } from './current-connection.ts'
 
-/** Registers the keys that work everywhere, and listens for the keys of all screens. */
+/**
+ * Registers the global keyboard shortcuts, and installs the one listener that runs the shortcuts of all screens. `mod` means Ctrl or ⌘,
+ * and `inFields` makes a shortcut work in text fields too.
+ */
 export function useAppKeys(): void {
   useScreenKeys([
     {
@@ -18,9 +21,9 @@ export function useAppKeys(): void {
       inFields: true,
     },
     { key: '?', label: texts.keys.title, run: openShortcutHelp },
-    { key: 'w', mod: true, label: texts.keys.closeTab, run: closeActive, inFields: true },
-    { key: 'PageDown', mod: true, label: texts.keys.nextTab, run: () => step(1), inFields: true },
-    { key: 'PageUp', mod: true, label: texts.keys.previousTab, run: () => step(-1), inFields: true },
+    { key: 'w', mod: true, label: texts.keys.closeTab, run: closeActiveTab, inFields: true },
+    { key: 'PageDown', mod: true, label: texts.keys.nextTab, run: () => cycleTabs(1), inFields: true },
+    { key: 'PageUp', mod: true, label: texts.keys.previousTab, run: () => cycleTabs(-1), inFields: true },
   ])
   useEffect(() => {
     const listen = (event: KeyboardEvent) => {
@@ -31,15 +34,16 @@ export function useAppKeys(): void {
   }, [])
 }
 
-function closeActive(): void {
+function closeActiveTab(): void {
   const { activeId } = useTabs.getState()
   if (activeId !== null) closeTab(activeId)
 }
 
-function step(by: number): void {
+/** Activates the next tab (1) or the previous one (-1), wrapping around at the ends. */
+function cycleTabs(direction: number): void {
   const { tabs, activeId } = useTabs.getState()
-  const at = tabs.findIndex(tab => tab.id === activeId)
-  const next = tabs[(at + by + tabs.length) % tabs.length]
+  const activeIndex = tabs.findIndex(tab => tab.id === activeId)
+  const next = tabs[(activeIndex + direction + tabs.length) % tabs.length]
   if (next !== undefined) activateTab(next.id)
 }
 
@@ -53,7 +57,7 @@ export function useDroppedFiles(): void {
       const { dataTransfer } = event
       if (event.defaultPrevented || dataTransfer?.types.includes('Files') !== true) return
       event.preventDefault()
-      const input = nearestInput(event.target instanceof Element ? event.target : null)
+      const input = findNearestFileInput(event.target instanceof Element ? event.target : null)
       dataTransfer.dropEffect = input === null ? 'none' : 'copy'
       if (event.type !== 'drop' || input === null) return
       input.files = dataTransfer.files
@@ -65,10 +69,10 @@ export function useDroppedFiles(): void {
   }, [])
 }
 
-function nearestInput(from: Element | null): HTMLInputElement | null {
-  const frame = from?.closest('[role=dialog], [role=tabpanel]')
-  for (let at = from; at !== null && frame?.contains(at) === true; at = at.parentElement) {
-    const input = at.querySelector<HTMLInputElement>('input[type=file]')
+function findNearestFileInput(from: Element | null): HTMLInputElement | null {
+  const container = from?.closest('[role=dialog], [role=tabpanel]')
+  for (let ancestor = from; ancestor !== null && container?.contains(ancestor) === true; ancestor = ancestor.parentElement) {
+    const input = ancestor.querySelector<HTMLInputElement>('input[type=file]')
     if (input !== null) return input
   }
   return null
@@ -93,16 +97,16 @@ export function showTruncatedTextOnHover(): void {
   document.addEventListener('mouseover', ({ target }) => {
     if (!(target instanceof HTMLElement)) return
     const text = findTruncated(target)?.textContent.trim().slice(0, tooltipCharsMax)
-    const hint = target.closest('[title]')?.getAttribute('title') ?? ''
-    if (text === undefined || hint.includes(text)) return
-    const before = target.getAttribute('title')
-    const whole = `${text}\n${hint}`.trim()
-    target.title = whole
+    const existingTooltip = target.closest('[title]')?.getAttribute('title') ?? ''
+    if (text === undefined || existingTooltip.includes(text)) return
+    const originalTitle = target.getAttribute('title')
+    const tooltip = `${text}\n${existingTooltip}`.trim()
+    target.title = tooltip
     const restore = () => {
       // The page may have set another title in the meantime.
-      if (target.title !== whole) return
-      if (before === null) target.removeAttribute('title')
-      else target.title = before
+      if (target.title !== tooltip) return
+      if (originalTitle === null) target.removeAttribute('title')
+      else target.title = originalTitle
     }
     target.addEventListener('mouseout', restore, { once: true })
   })
@@ -111,6 +115,6 @@ export function showTruncatedTextOnHover(): void {
 /** Returns the element, or its nearest ancestor, whose text is truncated. */
 function findTruncated(element: HTMLElement | null): HTMLElement | undefined {
   if (element === null) return undefined
-  const isCut = getComputedStyle(element).textOverflow === 'ellipsis' && element.scrollWidth > element.clientWidth
-  return isCut ? element : findTruncated(element.parentElement)
+  const isTruncated = getComputedStyle(element).textOverflow === 'ellipsis' && element.scrollWidth > element.clientWidth
+  return isTruncated ? element : findTruncated(element.parentElement)
 }

@@ -14,8 +14,9 @@ export interface CodeInputProps {
   readonly placeholder?: string
   readonly isReadOnly?: boolean
   readonly problems?: readonly TextProblem[]
-  /** Ctrl+Enter. */
+  /** Called on Ctrl+Enter. */
   readonly onSubmit?: () => void
+  /** Receives the Monaco editor once it exists, and undefined when it is gone. */
   readonly onEditor?: (editor: CodeEditor | undefined) => void
 }
 
@@ -25,8 +26,9 @@ const noProblems: readonly TextProblem[] = []
 export function CodeInput(props: CodeInputProps) {
   const { label, value, language = 'plaintext', placeholder = '', isReadOnly = false, onEditor } = props
   const monaco = useMonaco()
-  const latest = useLatestValue(props)
-  const known = useRef(value)
+  const latestProps = useLatestValue(props)
+  // The text that the editor currently has. If `value` differs from it, the parent has changed the value.
+  const editorText = useRef(value)
   const { host, editor } = useEditor(monaco, {
     tabSize: 2,
     tabFocusMode: true,
@@ -39,28 +41,28 @@ export function CodeInput(props: CodeInputProps) {
 
   useEffect(() => {
     if (monaco === undefined || editor === undefined) return undefined
-    const { value: text, language: first = 'plaintext' } = latest.current
-    const model = monaco.editor.createModel(text, monacoLanguage(first))
-    known.current = text
+    const { value: text, language: initialLanguage = 'plaintext' } = latestProps.current
+    const model = monaco.editor.createModel(text, monacoLanguage(initialLanguage))
+    editorText.current = text
     editor.setModel(model)
     const subscription = model.onDidChangeContent(({ isFlush }) => {
-      // A programmatic change is not an edit: reporting it would mark an untouched form as changed.
+      // `isFlush` marks a change by `setValue`, not by the user. Reporting it would mark an untouched form as changed.
       if (isFlush) return
-      known.current = model.getValue()
-      latest.current.onChange(known.current)
+      editorText.current = model.getValue()
+      latestProps.current.onChange(editorText.current)
     })
     return () => {
       subscription.dispose()
       model.dispose()
     }
-  }, [monaco, editor, latest])
+  }, [monaco, editor, latestProps])
   useEffect(() => {
     const model = editor?.getModel()
     if (monaco !== undefined && model) monaco.editor.setModelLanguage(model, monacoLanguage(language))
   }, [monaco, editor, language])
   useEffect(() => {
-    if (editor === undefined || known.current === value) return
-    known.current = value
+    if (editor === undefined || editorText.current === value) return
+    editorText.current = value
     editor.getModel()?.setValue(value)
   }, [editor, value])
   useEffect(() => {
@@ -68,8 +70,8 @@ export function CodeInput(props: CodeInputProps) {
   }, [editor, label, placeholder, isReadOnly])
   useEffect(() => {
     if (monaco === undefined || editor === undefined) return
-    editor.addCommand(monaco.KeyMod.CtrlCmd | monaco.KeyCode.Enter, () => latest.current.onSubmit?.())
-  }, [monaco, editor, latest])
+    editor.addCommand(monaco.KeyMod.CtrlCmd | monaco.KeyCode.Enter, () => latestProps.current.onSubmit?.())
+  }, [monaco, editor, latestProps])
   useProblems(monaco, editor, props.problems ?? noProblems)
   useEffect(() => {
     onEditor?.(editor)
@@ -92,7 +94,8 @@ interface TextProblem {
   readonly message: string
 }
 
-const owner = 'problems'
+/** Monaco groups markers by an owner name, and replaces all markers of one owner at a time. */
+const markerOwner = 'problems'
 
 /** Underlines problems, highlights the line on which each begins, and shows its message on hover. */
 function useProblems(monaco: Monaco | undefined, editor: CodeEditor | undefined, problems: readonly TextProblem[]): void {
@@ -105,7 +108,7 @@ function useProblems(monaco: Monaco | undefined, editor: CodeEditor | undefined,
       message: problems[index]?.message ?? '',
       severity: monaco.MarkerSeverity.Error,
     }))
-    monaco.editor.setModelMarkers(model, owner, markers)
+    monaco.editor.setModelMarkers(model, markerOwner, markers)
     const lines = [...new Set(ranges.map(range => range.startLineNumber))].map(line => ({
       range: new monaco.Range(line, 1, line, 1),
       options: { isWholeLine: true, className: styles.problemLine ?? '' },
@@ -113,7 +116,7 @@ function useProblems(monaco: Monaco | undefined, editor: CodeEditor | undefined,
     const collection = editor.createDecorationsCollection(lines)
     return () => {
       collection.clear()
-      if (!model.isDisposed()) monaco.editor.setModelMarkers(model, owner, [])
+      if (!model.isDisposed()) monaco.editor.setModelMarkers(model, markerOwner, [])
     }
   }, [monaco, editor, problems])
 }

@@ -11,7 +11,7 @@ import {
   type RegisterBrokerRecord,
 } from './metadata-records.ts'
 
-/** Copied, because its bytes are views on the log. */
+/** Returns a copy of a credential, so that the image does not keep views on the bytes of the metadata log. */
 export const ownCredential = ({ name, mechanism, salt, storedKey, serverKey, iterations }: ScramCredential): ScramCredential => ({
   name,
   mechanism,
@@ -21,6 +21,7 @@ export const ownCredential = ({ name, mechanism, salt, storedKey, serverKey, ite
   iterations,
 })
 
+/** Whether the partition has any current or last known eligible leader replicas (ELR, KIP-966). */
 export const hasElr = (partition: PartitionImage): boolean =>
   partition.eligibleLeaderReplicas.length > 0 || partition.lastKnownElr.length > 0
 
@@ -70,21 +71,26 @@ export function newPartition(record: PartitionRecord): PartitionImage {
     eligibleLeaderReplicas: record.eligibleLeaderReplicas ?? [],
     lastKnownElr: record.lastKnownElr ?? [],
     leader: record.leader,
+    // 1 is RECOVERING, and 0 is RECOVERED.
     leaderRecoveryState: record.leaderRecoveryState === 1 ? 1 : 0,
     leaderEpoch: record.leaderEpoch,
     partitionEpoch: record.partitionEpoch,
   }
 }
 
-/** REPL-10: every change increases the partition epoch; one that names a leader, or none, also increases the leader epoch. */
+/**
+ * Applies a change record, in which null means unchanged. Every change increases the partition epoch. A change that sets the leader, even
+ * to "no leader", also increases the leader epoch (REPL-10).
+ */
 export function changedPartition(partition: PartitionImage, record: PartitionChangeRecord): PartitionImage {
   const replicas = record.replicas ?? partition.replicas
-  // The recovery state is 1 for RECOVERING and 0 for RECOVERED. In the record, a negative value means that it is unchanged.
+  // In the record, a negative recovery state means that it is unchanged.
   const newRecoveryState = record.leaderRecoveryState === 1 ? 1 : 0
   return {
     partition: partition.partition,
     replicas,
-    directories: record.directories ?? (record.replicas === null ? partition.directories : directoriesFor(partition, replicas)),
+    directories:
+      record.directories ?? (record.replicas === null ? partition.directories : carryOverDirectories(partition, replicas)),
     isr: record.isr ?? partition.isr,
     addingReplicas: record.addingReplicas ?? partition.addingReplicas,
     removingReplicas: record.removingReplicas ?? partition.removingReplicas,
@@ -97,6 +103,7 @@ export function changedPartition(partition: PartitionImage, record: PartitionCha
   }
 }
 
-function directoriesFor(partition: PartitionImage, replicas: readonly number[]): string[] {
+/** Each replica keeps its log directory. A new replica gets the zero UUID, because its directory is not known yet. */
+function carryOverDirectories(partition: PartitionImage, replicas: readonly number[]): string[] {
   return replicas.map(replica => partition.directories[partition.replicas.indexOf(replica)] ?? zeroUuid)
 }

@@ -1,3 +1,5 @@
+// Implements FindCoordinator. The coordinator of a key, such as a group id, is the leader of the key's partition in an internal topic. That
+// topic is created on first use, from a "plan": its name, partition count, replication factor and configs.
 import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 import type { CoordinatorPorts, InternalTopicPlan } from './ports.ts'
 import { partitionFor } from './runtime/partitioner.ts'
@@ -14,12 +16,12 @@ export type FoundCoordinator =
 
 export interface CoordinatorFinder {
   /**
-   * The broker that coordinates `key`, with its endpoint on `listener`. Requests the internal topic if it is missing (INT-01).
+   * The broker that coordinates `key`, with its endpoint on `listener`. Has the internal topic created if it is missing (INT-01).
    */
   find(keyType: CoordinatorKeyType, key: string, listener: string): Promise<FoundCoordinator>
   /**
-   * Requests the internal topic if it is missing, and waits a moment until this broker knows it. Returns false when it does not
-   * know it yet.
+   * Has the internal topic created if it is missing, and waits a moment until it is in this broker's metadata. Returns false if it is not
+   * there yet.
    */
   ensureTopic(keyType: CoordinatorKeyType): Promise<boolean>
 }
@@ -105,7 +107,10 @@ export const transactionTopicPlan = (options: {
   },
 })
 
-/** INT-01, SH-21: the settings of `__share_group_state`. Only its coordinators delete from it. */
+/**
+ * INT-01, SH-21: the settings of `__share_group_state`. It has no retention, because the share coordinators delete old records
+ * themselves.
+ */
 export const shareTopicPlan = (settings: ShareStateSettings): InternalTopicPlan => ({
   name: shareStateTopic,
   partitionCount: settings.stateTopicPartitions,

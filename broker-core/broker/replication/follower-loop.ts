@@ -12,37 +12,40 @@ import type {
 } from './ports.ts'
 
 /**
- * A leader that has not applied the metadata yet refuses its followers for a moment. The first pauses are short, otherwise every
- * new partition would wait for a whole back-off.
+ * A partition's backoff starts here and doubles. It starts short because a leader briefly rejects fetches for a new partition until it has
+ * applied the metadata, and otherwise every new partition would wait for the full backoff.
  */
 const firstBackoffMs = 20
-/** The number of retries that interrupt a waiting fetch. Further ones wait for the fetch in flight. */
+/** This many retries of a partition interrupt the fetch in flight. Later ones wait for it to return. */
 const eagerRetries = 5
 
 /** LEAD-12: how long throttled partitions are left out before they are considered again. */
-const heldBackMs = 250
+const throttlePauseMs = 250
 
-/** When a partition was added that a waiting fetch does not include, that fetch is given up after this time. */
+/** The leader may hold a fetch for up to `maxWaitMs`. If a partition is added meanwhile, the fetch is interrupted after this time. */
 const interruptAfterMs = 5
-/** Giving up a fetch also ends the session, and a new one lists every partition. So a loop with many partitions waits longer. */
+/** Interrupting a fetch also ends the session, and a new one must list every partition. So a loop with many partitions waits longer. */
 const interruptAfterMsPerPartition = 0.25
 
 /**
- * Replicates from one leader: one connection, one fetch in flight, an incremental session (KIP-227), truncation by epoch
- * (KIP-595). It holds the partitions that this broker follows there; adding one again with a newer epoch replaces it.
+ * Replicates the partitions of one leader, like Kafka's replica fetcher thread. It has one connection, one fetch in flight and an
+ * incremental fetch session (KIP-227), and truncates by epoch (KIP-595). Following a partition again with a newer epoch replaces it.
+ * `ports` are the broker's services, such as timers and the logger. `ports.limit` is the follower replication throttle.
  */
 export class FollowerLoop {
   readonly #ports: FollowerLoopPorts
   readonly #options: FollowerLoopOptions
   readonly #session = new FollowerSession()
-  /** The partitions whose log start has moved, and is not stored yet. */
+  /** The partitions whose log start offset has moved, but has not been written to the checkpoint file yet. */
   readonly #unstoredStarts = new Map<Partition, FollowedPartition>()
   #endpoint: LeaderEndpoint | undefined
-  /** Counts fetches; odd while one is in flight. */
-  #turn = 0
+  /** Counts the fetches, so that a timer can tell whether the same one is still in flight. */
+  #fetchCount = 0
+  #isFetching = false
   #isInterrupted = false
   #isRunning = false
   #isStopped = false
+  /** Ends the loop's current pause early. Undefined while it is not paused. */
   #wake: (() => void) | undefined
 
   constructor(ports: FollowerLoopPorts, options: FollowerLoopOptions) {
@@ -75,23 +78,23 @@ export class FollowerLoop {
   #resume(): void {
     this.#wake?.()
     if (!this.#isRunning) this.#run()
-    else this.#interruptWaiting()
+    else this.#interruptFetch()
   }
 
-  /** Otherwise a partition that is added while a fetch waits would be followed only after `maxWaitMs`. */
-  #interruptWaiting(): void {
-    const turn = this.#turn
-    if (turn % 2 === 0 || this.#isInterrupted) return
+  /** Closes the connection unless the fetch in flight returns soon. Otherwise a new partition would be followed only after `maxWaitMs`. */
+  #interruptFetch(): void {
+    const fetchNumber = this.#fetchCount
+    if (!this.#isFetching || this.#isInterrupted) return
     this.#isInterrupted = true
     this.#ports.timers.after(Math.max(interruptAfterMs, this.#session.partitionCount * interruptAfterMsPerPartition), () => {
-      if (this.#turn === turn) this.#endpoint?.close()
+      if (this.#isFetching && this.#fetchCount === fetchNumber) this.#endpoint?.close()
     })
   }
 
   #run(): void {
     if (this.#isStopped) return
     this.#isRunning = true
-    this.#rounds().then(
+    this.#fetchRepeatedly().then(
       () => (this.#isRunning = false),
       (error: unknown) => {
         this.#isRunning = false
@@ -103,17 +106,17 @@ export class FollowerLoop {
   }
 
   /** Ends when there is nothing left to follow. A rejection is a bug. */
-  async #rounds(): Promise<void> {
+  async #fetchRepeatedly(): Promise<void> {
     while (!this.#isStopped && this.#session.partitionCount > 0) {
-      if (this.#ports.limit.isOn) this.#holdBack()
+      if (this.#ports.limit.isOn) this.#pauseThrottled()
       if (this.#session.active.size === 0) {
         await this.#pause(this.#options.backoffMs)
         continue
       }
-      const answer = await this.#fetchOnce()
+      const response = await this.#fetchOnce()
       if (this.#isStopped) return
-      const more = answer === undefined ? this.#pauseUnlessInterrupted() : this.#take(answer)
-      if (more !== undefined) await more
+      const delay = response === undefined ? this.#pauseUnlessInterrupted() : this.#handleResponse(response)
+      if (delay !== undefined) await delay
     }
   }
 
@@ -130,8 +133,9 @@ export class FollowerLoop {
         this.#endpoint.close()
         return undefined
       }
-      const request = this.#session.buildRequest(this.#options, this.#positionOf)
-      this.#turn += 1
+      const request = this.#session.buildRequest(this.#options, this.#getFetchPosition)
+      this.#fetchCount += 1
+      this.#isFetching = true
       return await this.#endpoint.fetch(request)
     } catch (error) {
       this.#endpoint?.close()
@@ -140,32 +144,32 @@ export class FollowerLoop {
       this.#ports.logger.write('debug', 'follower.fetch-failed', { leader: this.#options.leaderId, error: String(error) })
       return undefined
     } finally {
-      this.#turn += this.#turn % 2
+      this.#isFetching = false
     }
   }
 
-  /** LEAD-12: above the limit, partitions that are not in sync are left out; all others continue. */
-  #holdBack(): void {
+  /** While the throttle is exceeded, pauses the throttled partitions that are not in sync (LEAD-12). All others continue. */
+  #pauseThrottled(): void {
     if (this.#ports.limit.roomBytes() > 0) return
     for (const followed of this.#session.active) {
-      if (!this.#isLimited(followed.partition)) continue
+      if (!this.#isThrottled(followed.partition)) continue
       this.#session.pause(followed)
-      this.#ports.timers.after(heldBackMs, () => {
+      this.#ports.timers.after(throttlePauseMs, () => {
         if (this.#session.resume(followed)) this.#wake?.()
       })
     }
   }
 
-  #isLimited(partition: Partition): boolean {
+  #isThrottled(partition: Partition): boolean {
     const { limit } = this.#ports
     return limit.isOn && !partition.isInSync && limit.covers(partition.topic, partition.partition)
   }
 
-  readonly #positionOf = (followed: FollowedPartition): FollowerPosition => {
+  readonly #getFetchPosition = (followed: FollowedPartition): FollowerPosition => {
     const { log, topic, topicId, partition } = followed.partition
     const { partitionMaxBytes } = this.#options
     // Never 0, because then no data would ever arrive.
-    const maxBytes = this.#isLimited(followed.partition)
+    const maxBytes = this.#isThrottled(followed.partition)
       ? Math.max(1, Math.min(partitionMaxBytes, Math.floor(this.#ports.limit.roomBytes())))
       : partitionMaxBytes
     return {
@@ -180,27 +184,27 @@ export class FollowerLoop {
     }
   }
 
-  /** Returns a promise only if something has to be awaited before the next fetch. */
-  #take(answer: FollowerFetchAnswer): Promise<unknown> | undefined {
-    if (answer.error !== 'NONE') {
+  /** Handles a Fetch response. Returns a promise only if something has to be awaited before the next fetch. */
+  #handleResponse(response: FollowerFetchAnswer): Promise<unknown> | undefined {
+    if (response.error !== 'NONE') {
       this.#session.reset()
-      const isSessionError = answer.error.includes('FETCH_SESSION')
+      const isSessionError = response.error.includes('FETCH_SESSION')
       return isSessionError ? undefined : this.#pause(this.#options.backoffMs)
     }
-    this.#session.advanceEpoch(answer.sessionId)
-    // The records are only lent until the next request to the leader, so all of them are stored first.
-    const questions: Promise<void>[] = []
-    for (const partitionAnswer of answer.partitions) {
-      const followed = this.#session.findRequested(partitionAnswer.topicId, partitionAnswer.partition)
+    this.#session.advanceEpoch(response.sessionId)
+    // The response's memory is reused by the next request to the leader, so all records are appended before anything is awaited.
+    const pendingErrors: Promise<void>[] = []
+    for (const partitionResponse of response.partitions) {
+      const followed = this.#session.findRequested(partitionResponse.topicId, partitionResponse.partition)
       if (followed === undefined) continue
-      const question = this.#takePartition(followed, partitionAnswer)
-      if (question !== undefined) questions.push(question)
+      const pendingError = this.#handlePartition(followed, partitionResponse)
+      if (pendingError !== undefined) pendingErrors.push(pendingError)
     }
     if (this.#unstoredStarts.size > 0) this.#storeLogStarts()
-    return questions.length > 0 ? Promise.all(questions) : undefined
+    return pendingErrors.length > 0 ? Promise.all(pendingErrors) : undefined
   }
 
-  /** RET-08. While the checkpoint is locked, replication continues, and each response leads to one more attempt. */
+  /** Checkpoints the new log start offsets (RET-08). If the file is locked, replication continues, and the next response tries again. */
   #storeLogStarts(): void {
     for (const [partition, followed] of this.#unstoredStarts) {
       if (!partition.isOffline && !partition.flushLogStartOffset()) return
@@ -210,57 +214,58 @@ export class FollowerLoop {
   }
 
   /** Handles a partition's response at once, except for errors that need another request. */
-  #takePartition(followed: FollowedPartition, answer: FollowerPartitionAnswer): Promise<void> | undefined {
+  #handlePartition(followed: FollowedPartition, response: FollowerPartitionAnswer): Promise<void> | undefined {
     const { partition } = followed
     if (partition.isOffline || partition.isLeader || partition.leaderEpoch !== followed.leaderEpoch) return undefined
-    if (answer.error !== 'NONE') return this.#takeError(followed, answer.error)
-    if (answer.divergingEpoch !== undefined) {
+    if (response.error !== 'NONE') return this.#handleError(followed, response.error)
+    if (response.divergingEpoch !== undefined) {
       this.#session.markPositionChanged(followed)
-      const own = partition.log.endOffsetOfEpoch(answer.divergingEpoch.epoch)
-      const to = truncationPoint(answer.divergingEpoch, own, partition.log.logEndOffset)
+      const ownEpochEnd = partition.log.endOffsetOfEpoch(response.divergingEpoch.epoch)
+      const to = truncationPoint(response.divergingEpoch, ownEpochEnd, partition.log.logEndOffset)
       if (!partition.truncateTo(to)) return this.#retryLater(followed)
       this.#ports.logger.write('info', 'follower.truncated', {
-        ...coordinates(partition),
+        ...toLogFields(partition),
         to,
-        epoch: answer.divergingEpoch.epoch,
+        epoch: response.divergingEpoch.epoch,
       })
       return undefined
     }
-    const hadRecords = answer.recordsSizeBytes > 0
+    const hadRecords = response.recordsSizeBytes > 0
     try {
-      const isAppended = partition.appendFromLeader(answer.records, {
-        highWatermark: answer.highWatermark,
-        logStartOffset: answer.logStartOffset,
+      const isAppended = partition.appendFromLeader(response.records, {
+        highWatermark: response.highWatermark,
+        logStartOffset: response.logStartOffset,
         leaderEpoch: followed.leaderEpoch,
       })
       if (!isAppended) return this.#retryLater(followed)
     } catch (error) {
       // The records were damaged on the way or at the leader. None of them was appended, and they are fetched again.
       if (!(error instanceof CorruptRecords)) throw error
-      this.#ports.logger.write('error', 'follower.corrupt-records', { ...coordinates(partition), error: error.message })
-      return this.#takeError(followed, 'CORRUPT_MESSAGE')
+      this.#ports.logger.write('error', 'follower.corrupt-records', { ...toLogFields(partition), error: error.message })
+      return this.#handleError(followed, 'CORRUPT_MESSAGE')
     }
-    this.#count(partition, answer.recordsSizeBytes)
+    this.#countThrottledBytes(partition, response.recordsSizeBytes)
     followed.failures = 0
     if (!partition.isLogStartStored) this.#unstoredStarts.set(partition, followed)
     if (hadRecords) this.#session.markPositionChanged(followed)
     return undefined
   }
 
-  #count({ topic, partition }: Partition, bytes: number): void {
+  #countThrottledBytes({ topic, partition }: Partition, bytes: number): void {
     const { limit } = this.#ports
     if (limit.isOn && limit.covers(topic, partition)) limit.took(bytes)
   }
 
-  async #takeError(followed: FollowedPartition, error: string): Promise<void> {
+  async #handleError(followed: FollowedPartition, error: string): Promise<void> {
     const action = afterError(error)
-    this.#ports.logger.write('debug', 'follower.partition-error', { ...coordinates(followed.partition), error })
-    if (action === 'out-of-range' && (await this.#returnIntoRange(followed))) return
-    if (action === 'wait') this.#suspend(followed, undefined)
+    this.#ports.logger.write('debug', 'follower.partition-error', { ...toLogFields(followed.partition), error })
+    if (action === 'out-of-range' && (await this.#handleOutOfRange(followed))) return
+    // 'wait' means until the metadata has a newer leader epoch.
+    if (action === 'wait') this.#suspend(followed)
     else this.#backOff(followed)
   }
 
-  /** DISK-39: a file is locked. A replica whose disk has failed is no longer followed. */
+  /** Called when the log could not be changed. Retries if a file was locked (DISK-39), but not if the disk has failed. */
   #retryLater(followed: FollowedPartition): undefined {
     if (!followed.partition.isOffline) this.#backOff(followed)
   }
@@ -271,25 +276,28 @@ export class FollowerLoop {
     this.#suspend(followed, delayMs)
   }
 
-  /** REPL-14. Returns false when the leader did not tell its range, or a file is locked. */
-  async #returnIntoRange(followed: FollowedPartition): Promise<boolean> {
+  /**
+   * Handles OFFSET_OUT_OF_RANGE (REPL-14): truncates the log to the leader's end, or restarts it at the leader's start. Returns false if
+   * the leader did not report its offsets, or a file is locked.
+   */
+  async #handleOutOfRange(followed: FollowedPartition): Promise<boolean> {
     const { partition } = followed
-    const bounds = await this.#endpoint?.logBounds(this.#positionOf(followed)).catch(() => undefined)
+    const bounds = await this.#endpoint?.logBounds(this.#getFetchPosition(followed)).catch(() => undefined)
     // The partition may be deleted meanwhile, or its disk may have failed: then there is no log to change.
     const isGone = partition.isOffline || partition.leaderEpoch !== followed.leaderEpoch
     if (bounds === undefined || !('logEndOffset' in bounds) || isGone) return false
     const action = afterOutOfRange(bounds, partition.log.logEndOffset)
     if (action.kind === 'truncate' && !partition.truncateTo(action.to)) return false
-    // A new replica has nothing to correct: its leader's log just begins later, as that of a slice does.
+    // For a new, empty replica this is no cause for a warning: the leader's log just doesn't begin at offset 0.
     const level = partition.log.logEndOffset === 0 ? 'info' : 'warn'
-    this.#ports.logger.write(level, 'follower.out-of-range', { ...coordinates(partition), action: action.kind })
+    this.#ports.logger.write(level, 'follower.out-of-range', { ...toLogFields(partition), action: action.kind })
     if (action.kind === 'restart') partition.restartAt(action.at)
     this.#session.markPositionChanged(followed)
     return true
   }
 
-  /** Leaves the partition out of the session, for a while or until newer metadata replaces it. */
-  #suspend(followed: FollowedPartition, delayMs: number | undefined): void {
+  /** Leaves the partition out of the session for `delayMs`. Without a delay, it stays out until newer metadata replaces it. */
+  #suspend(followed: FollowedPartition, delayMs?: number): void {
     this.#session.pause(followed)
     if (delayMs === undefined) return
     this.#ports.timers.after(delayMs, () => {
@@ -312,4 +320,4 @@ export class FollowerLoop {
   }
 }
 
-const coordinates = (partition: Partition) => ({ topic: partition.topic, partition: partition.partition })
+const toLogFields = (partition: Partition) => ({ topic: partition.topic, partition: partition.partition })

@@ -2,9 +2,9 @@ import { type Acl, aclOperation, aclPattern, aclPermission, implies } from '../.
 import { isRangeText, rangeContains } from '../../kafka/model/address-range.ts'
 import { kafkaHost } from '../server/address-bytes.ts'
 
-const everything = '*'
+const wildcard = '*'
 
-/** The user who asks, and the address from which it asks. */
+/** The user who sent a request, and the address that it came from. */
 export interface Requester {
   /** `User:alice` */
   readonly principal: string
@@ -15,27 +15,29 @@ export interface Requester {
 /** `no-entries`: there is no ACL for the resource. `no-match`: there are some, but none for this user and operation. */
 export type AclVerdict = 'allowed' | 'denied' | 'no-entries' | 'no-match'
 
-interface OfType<A> {
+/** The ACLs of one resource type, by resource name or by prefix. */
+interface AclsOfType<A> {
   readonly literal: Map<string, A[]>
   readonly prefixed: Map<string, A[]>
-  /** The lengths of the prefixes, so that a name is looked up once for each. */
+  /** The distinct lengths of the prefixes. To find the prefixes that match a name, it is cut to each length and looked up. */
   readonly lengths: Set<number>
 }
 
-/** The ACLs, arranged for decisions: their cost does not grow with the number of ACLs (SEC-10 to SEC-12). */
+/** Indexes ACLs by resource, so that authorizing a request does not have to scan all of them (SEC-10 to SEC-12). */
 export class AclIndex<A extends Acl = Acl> {
-  readonly #types = new Map<number, OfType<A>>()
+  readonly #types = new Map<number, AclsOfType<A>>()
 
   constructor(acls: Iterable<A>) {
     for (const acl of acls) this.#add(withComparableHost(acl))
   }
 
-  verdict(requester: Requester, wanted: number, resourceType: number, name: string): AclVerdict {
+  /** Decides whether the requester may perform the operation on a resource. A denying ACL wins over any allowing one. */
+  verdict(requester: Requester, operation: number, resourceType: number, name: string): AclVerdict {
     let result: AclVerdict = 'no-entries'
-    for (const entries of this.#matching(resourceType, name)) {
+    for (const entries of this.#findMatching(resourceType, name)) {
       if (result === 'no-entries') result = 'no-match'
       for (const entry of entries) {
-        if (!isFor(entry, requester) || !covers(entry, wanted)) continue
+        if (!matchesRequester(entry, requester) || !covers(entry, operation)) continue
         if (entry.permissionType === aclPermission.deny) return 'denied'
         result = 'allowed'
       }
@@ -45,77 +47,76 @@ export class AclIndex<A extends Acl = Acl> {
 
   /** The ACLs of all users that apply to this resource, by its name, a prefix or the wildcard. */
   aclsFor(resourceType: number, name: string): readonly A[] {
-    return [...this.#matching(resourceType, name)].flat()
+    return [...this.#findMatching(resourceType, name)].flat()
   }
 
-  /** KIP-679: whether there is a name of this type with which the user may do this. Implied operations do not count here. */
-  allowsAny(requester: Requester, wanted: number, resourceType: number): boolean {
-    const known = this.#types.get(resourceType)
-    if (known === undefined) return false
-    const names = (of: Map<string, A[]>, isDeny: boolean) =>
-      [...of].flatMap(([name, entries]) =>
-        entries.some(
-          entry =>
-            (entry.permissionType === aclPermission.deny) === isDeny &&
-            isFor(entry, requester) &&
-            (entry.operation === wanted || entry.operation === aclOperation.all),
-        )
-          ? [name]
-          : [],
-      )
-    const denied = new Set(names(known.literal, true))
-    const deniedPrefixes = names(known.prefixed, true)
-    if (denied.has(everything)) return false
-    const isOpen = (name: string) => !deniedPrefixes.some(prefix => name.startsWith(prefix))
-    const allowed = names(known.literal, false)
-    if (allowed.includes(everything)) return true
-    return allowed.some(name => isOpen(name) && !denied.has(name)) || names(known.prefixed, false).some(isOpen)
+  /** Whether the requester may perform the operation on at least one resource of this type (KIP-679). Implied operations do not count. */
+  allowsAny(requester: Requester, operation: number, resourceType: number): boolean {
+    const aclsOfType = this.#types.get(resourceType)
+    if (aclsOfType === undefined) return false
+    const applies = (entry: A) =>
+      matchesRequester(entry, requester) && (entry.operation === operation || entry.operation === aclOperation.all)
+    const denies = (entry: A) => entry.permissionType === aclPermission.deny && applies(entry)
+    const allows = (entry: A) => entry.permissionType !== aclPermission.deny && applies(entry)
+    const deniedNames = new Set(listNamesWhere(aclsOfType.literal, denies))
+    const deniedPrefixes = listNamesWhere(aclsOfType.prefixed, denies)
+    if (deniedNames.has(wildcard)) return false
+    const hasNoDeniedPrefix = (name: string) => !deniedPrefixes.some(prefix => name.startsWith(prefix))
+    const allowedNames = listNamesWhere(aclsOfType.literal, allows)
+    if (allowedNames.includes(wildcard)) return true
+    if (allowedNames.some(name => hasNoDeniedPrefix(name) && !deniedNames.has(name))) return true
+    return listNamesWhere(aclsOfType.prefixed, allows).some(hasNoDeniedPrefix)
   }
 
   #add(entry: A): void {
-    let known = this.#types.get(entry.resourceType)
-    if (known === undefined) {
-      known = { literal: new Map(), prefixed: new Map(), lengths: new Set() }
-      this.#types.set(entry.resourceType, known)
+    let aclsOfType = this.#types.get(entry.resourceType)
+    if (aclsOfType === undefined) {
+      aclsOfType = { literal: new Map(), prefixed: new Map(), lengths: new Set() }
+      this.#types.set(entry.resourceType, aclsOfType)
     }
     const { patternType, resourceName } = entry
     if (patternType !== aclPattern.literal && patternType !== aclPattern.prefixed) return
-    const byName = patternType === aclPattern.literal ? known.literal : known.prefixed
-    if (patternType === aclPattern.prefixed) known.lengths.add(resourceName.length)
-    const present = byName.get(resourceName)
-    if (present === undefined) byName.set(resourceName, [entry])
-    else present.push(entry)
+    const byName = patternType === aclPattern.literal ? aclsOfType.literal : aclsOfType.prefixed
+    if (patternType === aclPattern.prefixed) aclsOfType.lengths.add(resourceName.length)
+    const entries = byName.get(resourceName)
+    if (entries === undefined) byName.set(resourceName, [entry])
+    else entries.push(entry)
   }
 
-  *#matching(resourceType: number, name: string): Generator<readonly A[]> {
-    const known = this.#types.get(resourceType)
-    if (known === undefined) return
-    for (const literalName of name === everything ? [name] : [name, everything]) {
-      const entries = known.literal.get(literalName)
+  *#findMatching(resourceType: number, name: string): Generator<readonly A[]> {
+    const aclsOfType = this.#types.get(resourceType)
+    if (aclsOfType === undefined) return
+    for (const literalName of name === wildcard ? [name] : [name, wildcard]) {
+      const entries = aclsOfType.literal.get(literalName)
       if (entries !== undefined) yield entries
     }
-    for (const length of known.lengths) {
-      const entries = length <= name.length ? known.prefixed.get(name.slice(0, length)) : undefined
+    for (const length of aclsOfType.lengths) {
+      const entries = length <= name.length ? aclsOfType.prefixed.get(name.slice(0, length)) : undefined
       if (entries !== undefined) yield entries
     }
   }
 }
 
+const listNamesWhere = <A>(aclsByName: ReadonlyMap<string, readonly A[]>, test: (entry: A) => boolean): string[] =>
+  [...aclsByName].flatMap(([name, entries]) => (entries.some(test) ? [name] : []))
+
 /**
- * Kafka compares hosts as text, so an ACL for `::1` never applies there. Here one that denies does apply, because earlier releases
- * knew only that spelling, and an update must not lift a denial.
+ * Rewrites the IPv6 host of a denying ACL in Kafka's long form: `::1` becomes `0:0:0:0:0:0:0:1`. Kafka compares hosts as text, so the
+ * short form never matches there. But it did in our earlier releases, and an upgrade must not lift a denial.
  */
 const withComparableHost = <A extends Acl>(acl: A): A =>
   acl.permissionType === aclPermission.deny && acl.host.includes(':') ? { ...acl, host: kafkaHost(acl.host) } : acl
 
 export const isForUser = ({ principal }: Acl, user: string): boolean => principal === user || principal === 'User:*'
 
-const isFor = (entry: Acl, { host, principal }: Requester): boolean => isForUser(entry, principal) && isFrom(entry, host)
+const matchesRequester = (entry: Acl, { host, principal }: Requester): boolean =>
+  isForUser(entry, principal) && matchesHost(entry, host)
 
-const isFrom = (entry: Acl, host: string): boolean =>
-  isRangeText(entry.host) ? rangeContains(entry.host, host) : entry.host === everything || entry.host === host
+const matchesHost = (entry: Acl, host: string): boolean =>
+  isRangeText(entry.host) ? rangeContains(entry.host, host) : entry.host === wildcard || entry.host === host
 
-const covers = (entry: Acl, wanted: number): boolean =>
-  entry.operation === wanted ||
+/** An allowing ACL also covers the operations that its own implies, as Read implies Describe. */
+const covers = (entry: Acl, operation: number): boolean =>
+  entry.operation === operation ||
   entry.operation === aclOperation.all ||
-  (entry.permissionType !== aclPermission.deny && implies(entry.operation, wanted))
+  (entry.permissionType !== aclPermission.deny && implies(entry.operation, operation))

@@ -1,3 +1,5 @@
+// Resolves the configs of a broker and its topics. A config can have a value in several sources, and each such value is a "layer". In
+// order of precedence, the sources are: the topic, this broker's dynamic configs, those for all brokers, `server.properties`, the default.
 import {
   type ConfigLayer,
   layersOfProperty,
@@ -9,6 +11,7 @@ import { listTopicConfigs, type TopicConfigDefinition } from '../../kafka/model/
 import type { MetadataImage } from '../controller/image.ts'
 import { dynamicConfigs } from '../controller/topic-settings.ts'
 
+/** Where a broker's configs come from. The metadata image has the dynamic ones. */
 export interface BrokerLayers {
   readonly nodeId: number
   /** The known properties of `server.properties`. */
@@ -16,19 +19,23 @@ export interface BrokerLayers {
   image(): MetadataImage
 }
 
-function sourcesOf(broker: BrokerLayers): PropertySources {
+function collectSources(broker: BrokerLayers): PropertySources {
   const image = broker.image()
   return {
     broker: dynamicConfigs(image, resourceTypes.broker, String(broker.nodeId)),
+    // The empty resource name stands for all brokers.
     cluster: dynamicConfigs(image, resourceTypes.broker, ''),
     given: broker.given,
   }
 }
 
 /** All values of a broker property, the effective one first. */
-export const brokerLayers = (broker: BrokerLayers, name: string): ConfigLayer[] => layersOfProperty(sourcesOf(broker), name)
+export const brokerLayers = (broker: BrokerLayers, name: string): ConfigLayer[] => layersOfProperty(collectSources(broker), name)
 
-/** The synonyms of a broker property in DescribeConfigs. As in Kafka, there are none when only wider names have a value. */
+/**
+ * The synonyms of a broker property in DescribeConfigs. As in Kafka, there are none if only a fallback property has a value, such as
+ * `log.retention.hours` for `log.retention.ms`.
+ */
 export function synonymsOf(layers: readonly ConfigLayer[], name: string): readonly ConfigLayer[] {
   const first = layers.findIndex(layer => layer.name === name)
   return first === -1 ? [] : layers.slice(first)
@@ -43,31 +50,33 @@ export function chosenValue(broker: BrokerLayers, name: string): string | undefi
   return layer === undefined || layer.source === configSource.builtIn ? undefined : layer.value
 }
 
-/** All values of a topic configuration for `topic`, the effective one first. Times are in the topic's unit. */
+/** All values of a topic configuration for `topic`, the effective one first. Times are converted to milliseconds. */
 export const topicLayers = (broker: BrokerLayers, topic: string, definition: TopicConfigDefinition): readonly ConfigLayer[] =>
-  layersOfTopicConfig(sourcesOf(broker), dynamicConfigs(broker.image(), resourceTypes.topic, topic), definition)
+  layersOfTopicConfig(collectSources(broker), dynamicConfigs(broker.image(), resourceTypes.topic, topic), definition)
 
-interface Remembered {
+interface CachedDefaults {
   readonly configs: MetadataImage['configs']
   readonly values: Readonly<Record<string, string>>
 }
 
-/** The configuration of topics without settings of their own, which most topics are, for each broker's newest configurations. */
-const remembered = new WeakMap<BrokerLayers, Remembered>()
+/** Most topics have no overrides, and so share one configuration. It is cached for each broker until any dynamic config changes. */
+const defaultsByBroker = new WeakMap<BrokerLayers, CachedDefaults>()
 
 /** All effective topic configurations of `topic`, as storage and partitions need them. */
 export function effectiveTopicConfig(broker: BrokerLayers, topic: string): Readonly<Record<string, string>> {
   const image = broker.image()
   if (dynamicConfigs(image, resourceTypes.topic, topic).size > 0) return computeTopicConfig(broker, topic)
-  const known = remembered.get(broker)
-  if (known?.configs === image.configs) return known.values
+  const cached = defaultsByBroker.get(broker)
+  if (cached?.configs === image.configs) return cached.values
   const values = computeTopicConfig(broker, topic)
-  remembered.set(broker, { configs: image.configs, values })
+  defaultsByBroker.set(broker, { configs: image.configs, values })
   return values
 }
 
 function computeTopicConfig(broker: BrokerLayers, topic: string): Record<string, string> {
-  const sources = sourcesOf(broker)
-  const own = dynamicConfigs(broker.image(), resourceTypes.topic, topic)
-  return Object.fromEntries(listTopicConfigs(own).map(it => [it.name, layersOfTopicConfig(sources, own, it)[0].value]))
+  const sources = collectSources(broker)
+  const overrides = dynamicConfigs(broker.image(), resourceTypes.topic, topic)
+  return Object.fromEntries(
+    listTopicConfigs(overrides).map(it => [it.name, layersOfTopicConfig(sources, overrides, it)[0].value]),
+  )
 }

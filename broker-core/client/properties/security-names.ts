@@ -1,4 +1,7 @@
-/** These properties are read outside of this folder, because some of them refer to files on this machine. */
+/**
+ * The names of the client's SASL and TLS properties. Some of them refer to files, so they are not parsed with the other properties, but
+ * in `node/security-properties.ts`, which can use the file system.
+ */
 export const securityNames: readonly string[] = [
   'security.protocol',
   'sasl.mechanism',

@@ -5,7 +5,7 @@
 // 4. If a leader fails, the metadata is refreshed, and the remaining ranges start again at step 1.
 import { type IsolationLevel, offsetRanges } from '../admin/offsets.ts'
 import { type CancelSignal, pause, throwIfCancelled } from '../cancel.ts'
-import { isCurable, KafkaClientError } from '../client-error.ts'
+import { isCurable as needsOperator, KafkaClientError } from '../client-error.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 import { type FetchedPartition, fetchPartitions } from './fetch-partitions.ts'
 import {
@@ -20,7 +20,7 @@ import { type AnswerBatch, isDamaged, readAnswer } from './fetched-batch.ts'
 import { isOtherTopic, type KnownTopic, type PartitionAnswer, topicRecreated, readPartition } from './read-partition.ts'
 import type { SpareBatches } from './spare-batches.ts'
 
-/** A range of offsets of one partition. `next` moves from `from` to `to`. */
+/** A range of offsets of one partition. Reading updates `next` and `done` in place: both move from `from` to `to`. */
 export interface ReadRange {
   readonly partition: number
   readonly from: number
@@ -29,7 +29,10 @@ export interface ReadRange {
   next: number
   /** All records before this offset have been processed by `onChunk`. */
   done: number
-  /** Keeps batches that reach into an adjacent range, which shares this object, so that they are not fetched twice. */
+  /**
+   * Brokers return whole batches, which may extend beyond the range. Such spare batches are cached here for the adjacent range, which
+   * shares this object, so that they are not fetched twice. `spare.from(offset)` returns the cached batches from that offset on.
+   */
   readonly spare?: SpareBatches
 }
 
@@ -49,7 +52,7 @@ export interface RangeReading {
   readonly topic: string
   readonly isolation: IsolationLevel
   readonly ranges: readonly ReadRange[]
-  /** The topic that the offsets belong to. Rejects with INCONSISTENT_TOPIC_ID if it was recreated in the meantime. */
+  /** Holds the id of the topic that the offsets belong to. Reading rejects with INCONSISTENT_TOPIC_ID if the topic has been recreated. */
   readonly known: KnownTopic
   readonly signal: CancelSignal
   /** Called in order of offsets within each partition. Returning false ends the reading. */
@@ -63,6 +66,7 @@ export interface RangeReading {
 const waitMs = 100
 const backoffMs = 250
 const idleTimeoutDefaultMs = 30_000
+/** These fetches have their own connection to each broker. */
 export const scanConnectionName = 'scan'
 
 /**
@@ -93,7 +97,7 @@ export async function readRanges(reading: RangeReading): Promise<void> {
       )
       if (state.isStoppedByCaller || !ranges.some(isUnfinished)) return
       // Retrying does not help with an error that an operator has to fix, such as a missing permission.
-      accessError = failures.find(it => it instanceof KafkaClientError && isCurable(it))
+      accessError = failures.find(it => it instanceof KafkaClientError && needsOperator(it))
       if (accessError !== undefined) throw accessError
       if (isStalled()) throw failures.find(it => it !== undefined) ?? createStallError(topic, leaderless)
       await pause(timers, backoffMs, signal)
@@ -135,6 +139,7 @@ async function groupByLeader({ client, topic, signal, known }: RangeReading, ran
 interface ReadingState {
   isStoppedByCaller: boolean
   progressAtMs: number
+  /** The batch sizes seen in this topic, from which the size of each fetch is chosen. `noteSizes` updates them. */
   readonly sizes: BatchSizes
 }
 
@@ -155,7 +160,8 @@ async function readLeader(
     let pending = requestNext()
     while (pending !== undefined && !state.isStoppedByCaller) {
       const fetchedPartitions = await pending
-      const steps = await toSteps(reading, fetchedPartitions, unstableRanges)
+      // A step says how far this response has advanced one range, and has the chunk for the caller.
+      const steps = await advanceRanges(reading, fetchedPartitions, unstableRanges)
       noteSizes(
         state.sizes,
         steps.flatMap(({ chunk }) => chunk?.batches ?? []),
@@ -177,7 +183,7 @@ async function readLeader(
   }
 }
 
-/** The partition errors that `toSteps` can handle. Any other error stops reading from the leader. */
+/** The partition errors that `advanceRanges` can handle. Any other error stops reading from the leader. */
 const recoverableErrors: ReadonlySet<string> = new Set(['NONE', 'OFFSET_OUT_OF_RANGE', 'CORRUPT_MESSAGE'])
 
 /** Returns a function that sends the next request, or undefined if nothing is left. */
@@ -235,7 +241,7 @@ async function processStep({ range, chunk, done }: Step, reading: RangeReading, 
 }
 
 /** Advances the ranges by one Fetch response. Adds those that continue after the last stable offset to `unstableRanges`. */
-async function toSteps(
+async function advanceRanges(
   reading: RangeReading,
   fetchedPartitions: readonly FetchedPartition[],
   unstableRanges: Set<ReadRange>,

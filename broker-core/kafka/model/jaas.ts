@@ -121,11 +121,15 @@ const ignored = new RegExp([whiteSpace, blockComment, lineComment].map(pattern =
 const propertyWord = /[A-Za-z$_\xa0-\uffff][\w$.\xa0-\uffff-]*/y
 const fileWord = /[A-Za-z$_*\xa0-\uffff][\w$*.\xa0-\uffff-]*/y
 
-/** Accepts single and double quotes. As in Java, a quoted text without a closing quote ends at the end of its line. */
+/**
+ * For `sasl.jaas.config`. Accepts single and double quotes. As in Java, a quoted text without a closing quote ends at the end of its
+ * line.
+ */
 const propertySyntax: Syntax = {
   ignored,
   word: propertyWord,
   bareValue: propertyWord,
+  // The content consists of backslash escapes, and of any characters but the opening quote (`\1`) and line breaks.
   quoted: /(["'])(?<content>(?:\\[\s\S]|(?!\1)[^\\\r\n])*)\1?/y,
 }
 /** Accepts only double quotes. */
@@ -178,8 +182,8 @@ class Tokens {
 
   value(): string {
     const { bareValue, expand } = this.#syntax
-    const written = this.text('a value in double quotes', bareValue)
-    const value = expand === undefined ? written : expand(written)
+    const rawValue = this.text('a value in double quotes', bareValue)
+    const value = expand === undefined ? rawValue : expand(rawValue)
     if (value === undefined) throw this.error('a value has ${…} with a name that is not set: give it with -Dname=value')
     return value
   }

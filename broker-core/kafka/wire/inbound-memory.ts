@@ -1,36 +1,40 @@
-// The memory of the requests that a thread receives and of the records that it sends back. All its connections share it.
+// Buffer pools for the request frames that a server receives, and for the records in its responses. All connections of a thread share
+// them. A buffer is taken with `frameMemory` or `replyMemory`, and returned with `giveBackFrame` or `giveBackReply`.
 import { BufferPool } from '../base/bytes/buffer-pool.ts'
 
-const frames = new BufferPool()
-const replies = new BufferPool()
+const framePool = new BufferPool()
+const replyPool = new BufferPool()
 
-/** Small frames share a buffer, because one of their own would cost more than reading them. */
+/** Small frames are slices of a shared buffer, because allocating a buffer for each would cost more than reading it. */
 const SHARED_FRAME_BYTES_MAX = 1024
 const SHARED_BUFFER_BYTES = 16 * 1024
-let shared = new ArrayBuffer(0)
+let sharedBuffer = new ArrayBuffer(0)
 let sharedUsedBytes = 0
 
 export function frameMemory(sizeBytes: number): Uint8Array {
-  if (sizeBytes > SHARED_FRAME_BYTES_MAX) return frames.take(sizeBytes)
-  if (sharedUsedBytes + sizeBytes > shared.byteLength) {
-    shared = new ArrayBuffer(SHARED_BUFFER_BYTES)
+  if (sizeBytes > SHARED_FRAME_BYTES_MAX) return framePool.take(sizeBytes)
+  if (sharedUsedBytes + sizeBytes > sharedBuffer.byteLength) {
+    sharedBuffer = new ArrayBuffer(SHARED_BUFFER_BYTES)
     sharedUsedBytes = 0
   }
   sharedUsedBytes += sizeBytes
-  return new Uint8Array(shared, sharedUsedBytes - sizeBytes, sizeBytes)
+  return new Uint8Array(sharedBuffer, sharedUsedBytes - sizeBytes, sizeBytes)
 }
 
 /** Every request begins with its API key, which is 0 for Produce. */
 export const isProduce = (frame: Uint8Array): boolean => frame[0] === 0 && frame[1] === 0
 
-/** Only Produce requests: others may leave views on their frame behind, such as the subscription of a group member. */
+/**
+ * Only the frames of Produce requests are reused. The handler of another request may keep a view on its frame, for example on the
+ * subscription of a group member.
+ */
 export function giveBackFrame(frame: Uint8Array): void {
-  if (isProduce(frame)) frames.giveBack(frame)
+  if (isProduce(frame)) framePool.giveBack(frame)
 }
 
 /** Memory for one chunk of one response. It is used again as soon as that response was sent, so keep no view on it. */
-export const replyMemory = (sizeBytes: number): Uint8Array => replies.take(sizeBytes)
+export const replyMemory = (sizeBytes: number): Uint8Array => replyPool.take(sizeBytes)
 
 export function giveBackReply(chunks: readonly Uint8Array[]): void {
-  for (const chunk of chunks) replies.giveBack(chunk)
+  for (const chunk of chunks) replyPool.giveBack(chunk)
 }

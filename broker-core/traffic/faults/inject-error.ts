@@ -1,3 +1,7 @@
+// Makes a request fail with the error of a fault. Depending on the API and the error, the broker gets none of the request, only the topics
+// that the fault does not select, or all of it. In the last case, the error is put into the broker's response.
+// `request.passOn` sends a frame to the broker. `request.takeHit` counts a hit of the fault, and returns false if the fault doesn't apply
+// after all, for example because its count is used up. A "part" is the entry of one topic in a request or response.
 import { joinBytes } from '../../kafka/base/bytes/join-bytes.ts'
 import { errorCode, type KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 import type { Api } from '../../kafka/protocol/api.ts'
@@ -16,24 +20,28 @@ import { type Body, partsOf, topicLists, type TopicPart, withOnly } from './topi
 /** Fails a request with the fault's error, with the side effects that it has in Kafka. Returns null if the request is not hit. */
 export function injectError(request: MatchedRequest, fault: Fault): Promise<ReplyChunks> | null {
   const { api, body, header, matchesTopic } = request
+  // Fetch, Metadata and OffsetFetch don't always list their topics, so the error is put into the broker's real response.
   const isRead = failedReads.has(api)
   const isAcknowledgement = 'shareSessionEpoch' in body && acknowledgementErrors.some(it => it === fault.error)
-  const lists = fault.topic === undefined ? undefined : topicLists[api.name]
-  if (!isRead && lists !== undefined && !partsOf(body, lists.request).some(matchesTopic)) return null
-  const selected = isRead || lists === undefined ? body : withOnly(body, lists.request, matchesTopic)
-  const error = resolveError(api.name, header.apiVersion, selected, fault.error as KafkaErrorName)
+  // If the fault is limited to a topic, these are the names of the fields that list the topics in this API.
+  const topicFields = fault.topic === undefined ? undefined : topicLists[api.name]
+  if (!isRead && topicFields !== undefined && !partsOf(body, topicFields.request).some(matchesTopic)) return null
+  const selectedBody = isRead || topicFields === undefined ? body : withOnly(body, topicFields.request, matchesTopic)
+  // Undefined if Kafka could never return this error for this request.
+  const error = resolveError(api.name, header.apiVersion, selectedBody, fault.error as KafkaErrorName)
   if (error === undefined) return null
   if (isRead) return failRead(request, fault, error)
   // Share session errors apply to the whole request.
-  const topics = lists === undefined || api.name.startsWith('Share') ? undefined : splitTopics(request, lists)
-  const refusal = buildInjectedError(api, header.apiVersion, topics === undefined ? body : selected, errorCode(error))
+  const split = topicFields === undefined || api.name.startsWith('Share') ? undefined : splitTopics(request, topicFields)
+  const errorResponse = buildInjectedError(api, header.apiVersion, split === undefined ? body : selectedBody, errorCode(error))
   if (isAcknowledgement) return request.takeHit() ? failAcknowledgements(request, error) : null
-  if (fault.applied === true || isAlwaysApplied(api.name, error)) return failAfterwards(request, refusal, topics)
+  // With some errors, such as a timeout, the request takes effect although it fails.
+  if (fault.applied === true || isAlwaysApplied(api.name, error)) return failAfterwards(request, errorResponse, split)
   if (!request.takeHit()) return null
-  if (topics !== undefined) return passOthers(request, refusal, topics)
+  if (split !== undefined) return passOthers(request, errorResponse, split)
   // WIRE-13: with acks=0 there is no response, so closing the connection is the only way to signal the error.
   if (body['acks'] === 0) throw new ClosedByFault()
-  return applyCause(request, error).then(() => encodeReply(request, refusal))
+  return applyCause(request, error).then(() => encodeReply(request, errorResponse))
 }
 
 interface SplitTopics {
@@ -41,43 +49,56 @@ interface SplitTopics {
   readonly others: Body
   /** Returns the response with only the topic of the fault. */
   select(response: Body): Body
-  merge(response: Body, refusal: Body): Body
+  /** Replaces the topic of the fault in the broker's response with that from the error response. */
+  merge(response: Body, errorResponse: Body): Body
 }
 
 /** Returns undefined if the request has no other topics than that of the fault. */
 function splitTopics(
   { body, matchesTopic }: MatchedRequest,
-  lists: NonNullable<(typeof topicLists)[string]>,
+  topicFields: NonNullable<(typeof topicLists)[string]>,
 ): SplitTopics | undefined {
   const isOther = (part: TopicPart) => !matchesTopic(part)
-  const others = withOnly(body, lists.request, isOther)
-  if (partsOf(others, lists.request).length === 0) return undefined
+  const others = withOnly(body, topicFields.request, isOther)
+  if (partsOf(others, topicFields.request).length === 0) return undefined
   return {
     others,
-    select: response => withOnly(response, [lists.response], matchesTopic),
-    merge: (response, refusal) => ({
+    select: response => withOnly(response, [topicFields.response], matchesTopic),
+    merge: (response, errorResponse) => ({
       ...response,
-      [lists.response]: [...partsOf(response, [lists.response]).filter(isOther), ...partsOf(refusal, [lists.response])],
+      [topicFields.response]: [
+        ...partsOf(response, [topicFields.response]).filter(isOther),
+        ...partsOf(errorResponse, [topicFields.response]),
+      ],
     }),
   }
 }
 
-async function passOthers(request: MatchedRequest, refusal: Body, topics: SplitTopics): Promise<ReplyChunks> {
-  const reply = await request.passOn(reencodeRequest(request, topics.others))
+/** Sends only the other topics to the broker, and adds the error for the topic of the fault to its response. */
+async function passOthers(request: MatchedRequest, errorResponse: Body, split: SplitTopics): Promise<ReplyChunks> {
+  const reply = await request.passOn(reencodeRequest(request, split.others))
   if (reply === undefined) throw new ClosedByFault()
-  return encodeReply(request, topics.merge(decodeReply(request, reply), refusal))
+  return encodeReply(request, split.merge(decodeReply(request, reply), errorResponse))
 }
 
-/** A request that really fails keeps its own error: the injected one would claim an effect that it did not have. */
-async function failAfterwards(request: MatchedRequest, refusal: Body, topics: SplitTopics | undefined): Promise<ReplyChunks> {
+/**
+ * Lets the broker apply the request, and then responds with the error. If the request really fails, it keeps its own error, because the
+ * injected one would imply that it has been applied.
+ */
+async function failAfterwards(
+  request: MatchedRequest,
+  errorResponse: Body,
+  split: SplitTopics | undefined,
+): Promise<ReplyChunks> {
   const reply = await request.passOn(request.frame)
   const response = reply && decodeReply(request, reply)
-  if (response !== undefined && hasError(topics?.select(response) ?? response)) return reply
+  if (response !== undefined && hasError(split?.select(response) ?? response)) return reply
   if (!request.takeHit()) return reply
   if (response === undefined) throw new ClosedByFault()
-  return encodeReply(request, topics?.merge(response, refusal) ?? refusal)
+  return encodeReply(request, split?.merge(response, errorResponse) ?? errorResponse)
 }
 
+/** Whether the message has an error code other than 0, at any depth. */
 const hasError = (part: Body): boolean =>
   Object.entries(part).some(([name, value]) =>
     Array.isArray(value)
@@ -85,6 +106,7 @@ const hasError = (part: Body): boolean =>
       : /errorCode$/i.test(name) && value !== 0,
   )
 
+/** Lets the broker handle the request, and puts the error into its response. */
 async function failRead(request: MatchedRequest, fault: Fault, error: KafkaErrorName): Promise<ReplyChunks> {
   const { api, body, header, matchesTopic } = request
   // Kafka auto-creates a topic while it reports one of these two errors, and with no other.
@@ -95,11 +117,11 @@ async function failRead(request: MatchedRequest, fault: Fault, error: KafkaError
   const reply = await request.passOn(frame)
   if (reply === undefined) return reply
   const response = decodeReply(request, reply)
-  const lists = topicLists[api.name]
-  const parts = [...partsOf(body, lists?.request ?? []), ...partsOf(response, [lists?.response ?? ''])]
+  const topicFields = topicLists[api.name]
+  const parts = [...partsOf(body, topicFields?.request ?? []), ...partsOf(response, [topicFields?.response ?? ''])]
   if (fault.topic !== undefined && !parts.some(matchesTopic)) return reply
-  const failed: unknown = failedReads.get(api)?.(response, { error, version: header.apiVersion, matchesTopic })
-  return failed !== undefined && request.takeHit() ? encodeReply(request, failed) : reply
+  const failedResponse: unknown = failedReads.get(api)?.(response, { error, version: header.apiVersion, matchesTopic })
+  return failedResponse !== undefined && request.takeHit() ? encodeReply(request, failedResponse) : reply
 }
 
 interface ShareTopic {
@@ -107,28 +129,31 @@ interface ShareTopic {
   readonly partitions: readonly { readonly partitionIndex: number; readonly acknowledgementBatches?: readonly unknown[] }[]
 }
 
-/** The request is served without its acknowledgements, so that the epoch of the share session advances. */
+/**
+ * Fails the acknowledgements in a ShareFetch or ShareAcknowledge. The broker still gets the request without them, so that the epoch of the
+ * share session advances. The error is then set on each partition that had acknowledgements.
+ */
 async function failAcknowledgements(request: MatchedRequest, error: KafkaErrorName): Promise<ReplyChunks> {
   const { api, body, matchesTopic } = request
   const topics = body['topics'] as readonly ShareTopic[]
-  const stripped = topics.map(topic =>
+  const topicsWithoutAcks = topics.map(topic =>
     matchesTopic(topic) ? { ...topic, partitions: topic.partitions.map(it => ({ ...it, acknowledgementBatches: [] })) } : topic,
   )
-  const reply = await request.passOn(reencodeRequest(request, { ...body, topics: stripped }))
+  const reply = await request.passOn(reencodeRequest(request, { ...body, topics: topicsWithoutAcks }))
   if (reply === undefined) return reply
   const response = decodeReply(request, reply)
   if (response['errorCode'] !== 0) return reply
-  const served = response['responses'] as readonly ShareTopic[]
+  const servedTopics = response['responses'] as readonly ShareTopic[]
   const failure = { [api.name === 'ShareFetch' ? 'acknowledgeErrorCode' : 'errorCode']: errorCode(error) }
-  const failed = topics.filter(matchesTopic).map(({ topicId, partitions }) => {
-    const results = new Map(served.find(it => it.topicId === topicId)?.partitions.map(it => [it.partitionIndex, it]))
+  const failedTopics = topics.filter(matchesTopic).map(({ topicId, partitions }) => {
+    const results = new Map(servedTopics.find(it => it.topicId === topicId)?.partitions.map(it => [it.partitionIndex, it]))
     for (const { partitionIndex, acknowledgementBatches = [] } of partitions)
       if (acknowledgementBatches.length > 0)
         results.set(partitionIndex, { ...emptySharePartition, partitionIndex, ...results.get(partitionIndex), ...failure })
     return { topicId, partitions: [...results.values()] }
   })
-  const others = served.filter(({ topicId }) => !failed.some(it => it.topicId === topicId))
-  return encodeReply(request, { ...response, responses: [...others, ...failed] })
+  const others = servedTopics.filter(({ topicId }) => !failedTopics.some(it => it.topicId === topicId))
+  return encodeReply(request, { ...response, responses: [...others, ...failedTopics] })
 }
 
 const emptySharePartition = {
@@ -145,17 +170,19 @@ const classicMemberApis = ['JoinGroup', 'SyncGroup', 'Heartbeat', 'LeaveGroup', 
 const transactionCoordinatorApis = ['AddPartitionsToTxn', 'AddOffsetsToTxn', 'EndTxn']
 
 /**
- * Makes true what the error tells the client. Otherwise a member that rejoins under a new id would wait for its old one to time out,
- * and the transaction of a fenced producer would stay open.
+ * Makes the broker's state match the error: removes a member that is told it is unknown, and fences a producer that is told it is fenced.
+ * Otherwise a member that rejoins under a new id would wait for its old one to time out, and the producer's transaction would stay open.
  */
 async function applyCause({ api, body, header, passOn }: MatchedRequest, error: KafkaErrorName): Promise<void> {
-  const send = async (cause: Api, version: number, fields: Body) =>
-    await passOn(joinBytes(encodeRequest(cause, version, header, { ...cause.request.zero, ...fields })).subarray(4))
+  const version = 1
+  const sizeFieldBytes = 4
+  const send = async (cause: Api, fields: Body) =>
+    await passOn(joinBytes(encodeRequest(cause, version, header, { ...cause.request.zero, ...fields })).subarray(sizeFieldBytes))
   if (error === 'UNKNOWN_MEMBER_ID' && classicMemberApis.includes(api.name))
     for (const { memberId } of [body, ...((body['members'] ?? []) as Body[])])
-      if (memberId !== '') await send(leaveGroup as Api, 1, { groupId: body['groupId'], memberId })
+      if (memberId !== '') await send(leaveGroup as Api, { groupId: body['groupId'], memberId })
   if ((error === 'PRODUCER_FENCED' || error === 'INVALID_PRODUCER_EPOCH') && transactionCoordinatorApis.includes(api.name)) {
     const transactionalId = body['transactionalId'] ?? body['v3AndBelowTransactionalId']
-    await send(initProducerId as Api, 1, { transactionalId, transactionTimeoutMs: 60_000 })
+    await send(initProducerId as Api, { transactionalId, transactionTimeoutMs: 60_000 })
   }
 }

@@ -1,3 +1,5 @@
+// Turns the frames of a request and its response into what the request log stores. Only the first few KiB of a frame are kept, and never a
+// password or token.
 import { Reader } from '../../kafka/base/bytes/reader.ts'
 import { unlessMalformed } from '../../kafka/base/bytes/wire-format-error.ts'
 import { errorCode } from '../../kafka/model/kafka-errors.ts'
@@ -51,14 +53,16 @@ function estimateMessageMemory(message: RecordedMessage | null): number {
   return message?.kind === 'fields' ? message.fields.reduce((sum, it) => sum + 100 + 2 * (it.hex?.length ?? 0), 0) : 0
 }
 
-/** Two bytes of text read as at least this version if the second is printable. No API has a version near it. */
-const versionOfText = 0x20
+/** If text is misread as a header, its printable characters give an API version of at least 0x20 (a space). Real versions are lower. */
+const textVersionMin = 0x20
 
 /** Reads the part of the header that all versions share. A password that was sent by mistake must not be parsed as a header. */
 export function tryReadHeader(frame: Uint8Array): RequestHeader | undefined {
-  const header = unlessMalformed(() => readRequestHeader(new Reader(frame), () => undefined))
+  const findNoApi = () => undefined
+  const header = unlessMalformed(() => readRequestHeader(new Reader(frame), findNoApi))
+  // Clients may probe with any version of ApiVersions.
   if (header === undefined || header.apiKey === apiVersions.key) return header
-  return header.apiVersion >= 0 && header.apiVersion < versionOfText ? header : undefined
+  return header.apiVersion >= 0 && header.apiVersion < textVersionMin ? header : undefined
 }
 
 export const tryDecodeBody = (frame: Uint8Array, apis: ReadonlyMap<number, Api>): unknown =>
@@ -76,8 +80,9 @@ export function recordResponse(api: Api, requestedVersion: number, reply: readon
   const version = hasVersion(api, requestedVersion) ? requestedVersion : 0
   const response = body ?? unlessMalformed(() => decodeResponse<unknown>(api, version, start.bytes).body)
   // A rejected ApiVersions request gets a version 0 response (KIP-511).
-  const isRefused = api === apiVersions && (response as { errorCode: number } | undefined)?.errorCode === unsupportedVersion
-  return { message: recordMessage(api, isRefused ? 0 : version, 'response', start), response }
+  const isVersionRejected =
+    api === apiVersions && (response as { errorCode: number } | undefined)?.errorCode === unsupportedVersion
+  return { message: recordMessage(api, isVersionRejected ? 0 : version, 'response', start), response }
 }
 
 const unsupportedVersion = errorCode('UNSUPPORTED_VERSION')
@@ -85,20 +90,22 @@ const unsupportedVersion = errorCode('UNSUPPORTED_VERSION')
 function recordMessage(api: Api, version: number, side: 'request' | 'response', start: FrameStart): RecordedMessage {
   if (!mayHaveSecrets(api)) return { kind: 'bytes', version, bytes: start.bytes, sizeBytes: start.sizeBytes }
   const { fields, end } = decodeFields(api, version, side, start)
-  // The size would reveal the length of a password.
+  // A secret field has the value null. The size of a message that may have one is withheld, because it would reveal the secret's length.
   const hasSecret = end === 'malformed' || fields.some(it => it.value === null)
   return { kind: 'fields', fields, end, sizeBytes: hasSecret ? null : start.sizeBytes }
 }
 
-/** Copies the start of a frame, because frames are borrowed and Produce requests are modified in place. */
+/** Copies the start of a frame, without its first `skippedBytes`. The frame's memory is reused, and Produce requests are modified in it. */
 function copyFrameStart(chunks: readonly Uint8Array[], skippedBytes: number): FrameStart {
   const sizeBytes = chunks.reduce((sum, chunk) => sum + chunk.length, -skippedBytes)
   const bytes = new Uint8Array(Math.min(sizeBytes, recordedBytesMax))
-  let at = -skippedBytes
+  // The position of the current chunk in `bytes`. It is negative while the chunk starts within the skipped bytes.
+  let chunkStart = -skippedBytes
   for (const chunk of chunks) {
-    if (at >= bytes.length) break
-    bytes.set(chunk.subarray(Math.max(0, -at), bytes.length - at), Math.max(0, at))
-    at += chunk.length
+    if (chunkStart >= bytes.length) break
+    const skippedInChunk = Math.max(0, -chunkStart)
+    bytes.set(chunk.subarray(skippedInChunk, bytes.length - chunkStart), chunkStart + skippedInChunk)
+    chunkStart += chunk.length
   }
   return { bytes, sizeBytes }
 }

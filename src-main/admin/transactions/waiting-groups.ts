@@ -18,7 +18,10 @@ interface GroupCommit {
   readonly offset: number
 }
 
-/** Collects the groups' committed offsets in the partitions that open transactions hold back, by partition name. */
+/**
+ * Collects the groups' committed offsets in the partitions that open transactions hold back, by partition name. A holder is the producer
+ * of such a transaction, and its `ends` has the partition with its last stable offset.
+ */
 export function indexCommits(
   groups: readonly SampledGroup[],
   holders: readonly Holder[],
@@ -35,8 +38,8 @@ export function indexCommits(
 }
 
 /**
- * The groups that have read everything before an open transaction. Some clients commit the offset after their last record, and
- * leave out the markers and aborted records that follow it.
+ * Returns the groups that have consumed everything before an open transaction. Their committed offset may be below the last stable offset,
+ * because some clients commit the offset after their last record, and leave out the markers and aborted records that follow it.
  */
 export async function findWaitingGroups(
   client: KafkaClient,

@@ -6,25 +6,31 @@ import type { AnyHandler, CallContext, Dispatcher, DispatcherOptions, Handlers }
 import { parseInput } from './parse-input.ts'
 import { isObject } from '../../shared/json/is-object.ts'
 
-/** Checks each request against the contract (name, transport, input, permission to write), and then runs its handler. */
+/**
+ * The contract declares each operation of the app's API, as a call with one result or a stream of items. The dispatcher checks each request
+ * against it (name, transport, input, permission to write), and then runs its handler.
+ */
 export function createDispatcher(options: DispatcherOptions): Dispatcher {
-  async function prepare(kind: Operation['kind'], requested: string, rawInput: unknown) {
-    const operation = await findOperation(requested, kind, options.transport)
-    const name = requested as keyof Handlers
+  /** Runs the checks, and returns a function that runs the handler. */
+  async function prepare(kind: Operation['kind'], requestedName: string, rawInput: unknown) {
+    const operation = await findOperation(requestedName, kind, options.transport)
+    const name = requestedName as keyof Handlers
     const input = parseInput(operation.input, rawInput)
     const connection = findWriteTarget(operation, input)
+    // `guardWrite` throws if the write is not allowed, and otherwise returns a wrapper for the handler.
     const wrap = connection === null ? undefined : await options.guardWrite?.({ name, kind, input, connection })
     const handler = (await options.loadHandlers(name))[name] as AnyHandler | undefined
     if (handler === undefined) throw refused(`this process does not support ${name}`)
     return (context: CallContext) => (wrap?.(handler) ?? handler)(input, context)
   }
-  const hold = (input: unknown) =>
+  /** Marks the input's connection, if any, as being in use until the returned function is called. */
+  const holdConnection = (input: unknown) =>
     isObject(input) && typeof input.connection === 'string' ? options.holdConnection?.(input.connection) : undefined
   return {
     async call(name, input, context) {
       const run = await prepare('call', name, input)
       if (context.signal.aborted) throw cancelled(context.signal)
-      const release = hold(input)
+      const release = holdConnection(input)
       try {
         return await run(context)
       } finally {
@@ -33,7 +39,7 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
     },
     async *stream(name, input, context) {
       const run = await prepare('stream', name, input)
-      const release = hold(input)
+      const release = holdConnection(input)
       try {
         if (!context.signal.aborted) yield* run(context) as AsyncIterable<unknown>
       } finally {
@@ -45,7 +51,10 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
 
 const loadContract = once(async () => (await import('../../contract/contract.ts')).contract)
 
-/** Most tests need only the calls of the test cluster, and building the schemas of all others takes longer than a reset. */
+/**
+ * Finds a call of the test cluster without loading the whole contract. Most users' tests need only those calls, and building the schemas
+ * of all the others takes longer than resetting the cluster.
+ */
 async function lookUp(name: string): Promise<Operation | undefined> {
   const operations: Readonly<Record<string, Operation>> = Object.hasOwn(testClusterCalls, name)
     ? testClusterCalls

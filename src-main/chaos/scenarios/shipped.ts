@@ -1,3 +1,6 @@
+// The built-in chaos scenarios, as YAML (see docs/reference/scenarios.md). Each one produces input (`feed`), injects `faults` while the
+// user's application is running, and checks the result (`expect`). `patience` is the timeout for missing records. `catches` lists the
+// bugs that a scenario finds, and `correct` describes an application that passes.
 /** Brokers that notice failures sooner than Kafka's defaults, which keeps each scenario short. */
 const quickBrokers = `brokers: 3
 properties:
@@ -11,12 +14,13 @@ topics:
 
 const application = 'The application consumes orders in the group billing, and produces to payments.'
 const twoInSync = 'configs: { min.insync.replicas: 2 }'
+/** Expects that no offset of orders is committed before the record's output is in payments. */
 const noEarlyCommit = '{ never: committed-early, from: orders, to: payments, group: billing }'
 
 /**
- * For scenarios in which a broker leaves the cluster. A client can finish the work that it had in flight, and only then stall on that
- * broker: for its request timeout of 30 s, or in librdkafka's `send_offsets_to_transaction` until idle connections have been closed,
- * sometimes more than once.
+ * Scenarios in which a broker leaves the cluster need a long timeout, because even a correct client can stall on that broker after it has
+ * finished its in-flight work. It may wait for its request timeout of 30 s. librdkafka's `send_offsets_to_transaction` may also block
+ * until idle connections have been closed, sometimes more than once.
  */
 const failoverTimeout = 'patience: 40s'
 
@@ -61,7 +65,8 @@ correct: >
   finished, and everything that arrived while it was down.
 `
 
-// A fast application is idle most of the time, so most stops wait until it has a batch. Any single one can still miss.
+// A stop only finds a bug if the application has unfinished work, but a fast application is idle most of the time. So there are several
+// stops, and most of them wait (`when`) until the application is fetching or producing.
 const gracefulStop = `title: A graceful stop
 guarantee: at-least-once
 about: >
@@ -233,7 +238,8 @@ correct: >
   only after the output of every earlier record has been acknowledged.
 `
 
-// A request that is already waiting for the follower is not rejected. The injected error reaches applications that wait for each one.
+// The leader returns NOT_ENOUGH_REPLICAS only for new requests, not for one that is already waiting for the follower. An application that
+// sends one request at a time might never get that error, so the second fault injects it.
 const slowFollower = `title: A slow follower, until acks=all fails
 guarantee: at-least-once
 about: >
@@ -263,7 +269,8 @@ correct: >
   consumes no more than it can buffer.
 `
 
-// A commit can stall for the whole split, so the split begins with a produce request. It spares broker 1, the usual controller.
+// The split begins when the application produces. If it began during a commit, the application could be blocked for the whole split, and
+// produce nothing. Broker 1 is not the one that is cut off, because it is usually the controller.
 const networkSplit = `title: A network partition
 guarantee: at-least-once
 about: >
@@ -353,7 +360,7 @@ correct: >
   It sets isolation.level=read_committed, which is not the default of the Java consumer.
 `
 
-// The open transaction comes last, because the recovery time is measured from the last fault.
+// The kill that leaves a transaction open comes last, because the recovery time is measured from the last fault.
 const crashInTransaction = `title: Crashes around the end of a transaction
 guarantee: exactly-once
 about: >
@@ -426,7 +433,10 @@ correct: >
   the commit. After an abort it seeks back to its committed offsets.
 `
 
-/** By name, in the order of `scenario all`. Scripts rely on the names. */
+/**
+ * The YAML of each scenario by name, in the order in which `scenario all` runs them. Scripts rely on the names. `baseline` compares the
+ * application's output with that of a run without faults.
+ */
 export const shippedScenarios: ReadonlyMap<string, string> = new Map(
   Object.entries({
     'rolling-restart': rollingRestart,

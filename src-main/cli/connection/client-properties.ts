@@ -27,23 +27,24 @@ type Properties = ReadonlyMap<string, string>
 
 /** Converts Kafka's producer properties. Throws for invalid values and Java classes. */
 export function producerProperties(given: Properties, io: CommandIo): ReadProperties<ProducerProperties> {
-  const known = knownProperties(given, Object.keys(producerRules()), io)
+  const known = pickKnownProperties(given, Object.keys(producerRules()), io)
   const partitioner = known.get('partitioner.class')
   const properties: Shareable<ProducerProperties> = {
     ...Object.fromEntries([...known].filter(([name]) => name !== 'partitioner.class')),
-    ...(partitioner === undefined ? {} : { 'partitioner.class': partitionerOf(partitioner) }),
+    ...(partitioner === undefined ? {} : { 'partitioner.class': findPartitioner(partitioner) }),
   }
-  return { properties, options: optionsOf(readProducerProperties(properties), known) }
+  return { properties, options: toClientOptions(readProducerProperties(properties), known) }
 }
 
 /** Converts Kafka's consumer properties. Throws for invalid values. */
 export function consumerProperties(given: Properties, io: CommandIo): ReadProperties<ConsumerProperties> {
-  const known = knownProperties(given, Object.keys(consumerRules()), io)
+  const known = pickKnownProperties(given, Object.keys(consumerRules()), io)
   const properties: Shareable<ConsumerProperties> = Object.fromEntries(known)
-  return { properties, options: optionsOf(readConsumerProperties(properties), known) }
+  return { properties, options: toClientOptions(readConsumerProperties(properties), known) }
 }
 
-function optionsOf(values: Parameters<typeof connectionOptionsOf>[0], given: Properties): Partial<ClientOptions> {
+/** Derives the options of the shared client from the parsed properties. `client.id` is passed on only if the user has set it. */
+function toClientOptions(values: Parameters<typeof connectionOptionsOf>[0], given: Properties): Partial<ClientOptions> {
   const clientId = given.get('client.id')
   return { ...connectionOptionsOf(values), ...(clientId === undefined ? {} : { clientId }) }
 }
@@ -51,8 +52,8 @@ function optionsOf(values: Parameters<typeof connectionOptionsOf>[0], given: Pro
 /** Serializer properties are ignored, because the commands convert keys and values themselves. */
 const serializerProperty = /^(key|value)\.(de)?serializer$/
 
-/** Like Kafka, warns about unknown property names and continues. */
-function knownProperties(given: Properties, names: readonly string[], io: CommandIo): Properties {
+/** Returns the properties that are in `names`, without those that configure the connection. Like Kafka, only warns about unknown ones. */
+function pickKnownProperties(given: Properties, names: readonly string[], io: CommandIo): Properties {
   const forConnecting = connectionProperties(given)
   const known = new Map<string, string>()
   for (const [name, value] of given) {
@@ -70,7 +71,7 @@ function knownProperties(given: Properties, names: readonly string[], io: Comman
   return known
 }
 
-function partitionerOf(className: string) {
+function findPartitioner(className: string) {
   if (className === '') return null
   if (/(^|\.)RoundRobinPartitioner$/.test(className)) return partitioners.roundRobin()
   throw new UsageFailure(`partitioner.class: ${className} is a Java class: only RoundRobinPartitioner is supported`)

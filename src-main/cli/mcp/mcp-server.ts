@@ -1,3 +1,5 @@
+// `brokerbench mcp`: a Model Context Protocol server, through which AI agents can inspect a cluster. This file also has the basic read-only
+// tools. A tool returns summary fields (`about`), a list that may be truncated (`rows`), and the name of that list in the JSON (`rowsAre`).
 import { z } from 'zod'
 import { McpServer, type ServerContext } from '@modelcontextprotocol/server'
 import { serveStdio } from '@modelcontextprotocol/server/stdio'
@@ -25,8 +27,10 @@ import { fetchSubjectNames } from '../../connections/registry/paged-list.ts'
 
 export interface McpOptions {
   connect(): Promise<KafkaClient>
+  /** Connects to the Brokerbench app that is running the cluster. Rejects unless it is a local cluster. */
   running(connect: () => Promise<KafkaClient>): ReturnType<ToolContext['running']>
   readonly allowsWrites: boolean
+  /** Whether tools may leave their work to the running app. */
   readonly usesRunningApp: boolean
   readonly registry: ToolContext['registry']
   readonly decoders: CommandDecoders
@@ -40,11 +44,11 @@ const instructions =
   'Long answers are cut, and say what they leave out: ask for less then.'
 
 /**
- * Serves requests until the client closes standard input or the signal aborts. Clients choose the revision of the protocol: that of
- * 2026-07-28, or an earlier one, which begins with `initialize`.
+ * Serves requests until the client closes standard input or the signal aborts. A client may use the MCP revision 2026-07-28, or an earlier
+ * one, in which a session begins with an `initialize` request.
  */
 export async function serveTools(options: McpOptions): Promise<void> {
-  const context = toolContext(options)
+  const context = createToolContext(options)
   const ended = new Promise<void>(resolve => {
     process.stdin.once('end', resolve)
     options.signal.addEventListener('abort', () => resolve(), { once: true })
@@ -59,7 +63,7 @@ export async function serveTools(options: McpOptions): Promise<void> {
 }
 
 /** Connects to the cluster at the first request, and again after a failure. */
-function toolContext({ connect, running, usesRunningApp, registry, decoders, signal }: McpOptions): ToolContext {
+function createToolContext({ connect, running, usesRunningApp, registry, decoders, signal }: McpOptions): ToolContext {
   let connecting: Promise<KafkaClient> | undefined
   const client = (): Promise<KafkaClient> => {
     connecting ??= connect()
@@ -79,17 +83,20 @@ function toolContext({ connect, running, usesRunningApp, registry, decoders, sig
 function registerTool(server: McpServer, tool: Tool, context: ToolContext): void {
   const { name, description, input, effect } = tool
   const annotations = { readOnlyHint: effect === 'reads', destructiveHint: effect === 'replaces', openWorldHint: false }
-  const handleCall = async (given: Record<string, unknown>, { mcpReq }: ServerContext) => {
+  const handleCall = async (args: Record<string, unknown>, { mcpReq }: ServerContext) => {
     // Stop the work if the client cancels the call.
     const signal = AbortSignal.any([context.signal, mcpReq.signal])
     try {
-      return { content: [{ type: 'text' as const, text: formatToolResult(await tool.run(given, { ...context, signal })) }] }
+      return { content: [{ type: 'text' as const, text: formatToolResult(await tool.run(args, { ...context, signal })) }] }
     } catch (error) {
       return { isError: true, content: [{ type: 'text' as const, text: error instanceof Error ? error.message : String(error) }] }
     }
   }
   server.registerTool(name, { description, inputSchema: z.object(input), annotations }, handleCall)
 }
+
+/** As in a Metadata request, null means all topics. */
+const allTopics = null
 
 const topic = z.string().describe('name of the topic')
 
@@ -100,7 +107,7 @@ const clusterHealth = tool({
   effect: 'reads',
   async run(_, context) {
     const client = await context.client()
-    const [{ clusterId, brokers }, { topics }] = await Promise.all([describeCluster(client), client.refresh(null)])
+    const [{ clusterId, brokers }, { topics }] = await Promise.all([describeCluster(client), client.refresh(allTopics)])
     const quorum = await describeQuorum(client).catch(() => undefined)
     const partitions = [...topics.values()].flatMap(it => it.partitions.map(one => ({ topic: it.name, ...one })))
     const troubled = partitions.filter(it => it.leaderId < 0 || it.isr.length < it.replicas.length)
@@ -128,7 +135,7 @@ const listTopics = tool({
   input: { pattern: z.string().optional().describe('a regular expression for whole names') },
   effect: 'reads',
   async run({ pattern }, context) {
-    const { topics } = await (await context.client()).refresh(null)
+    const { topics } = await (await context.client()).refresh(allTopics)
     const matches = pattern === undefined ? () => true : topicMatcher(pattern)
     const found = [...topics.values()].filter(it => matches(it.name)).sort((a, b) => (a.name < b.name ? -1 : 1))
     const rows = found.map(it => ({
@@ -146,15 +153,15 @@ const describeTopic = tool({
   description: 'Offsets, leaders and replicas of the partitions of a topic, and the settings that it does not have by default.',
   input: { topic },
   effect: 'reads',
-  async run(given, context) {
+  async run(args, context) {
     const client = await context.client()
-    const found = await requireTopic(client, given.topic)
-    const [described] = await describeConfigs(client, [{ type: 'topic', name: given.topic }])
+    const found = await requireTopic(client, args.topic)
+    const [topicConfigs] = await describeConfigs(client, [{ type: 'topic', name: args.topic }])
     const ranges = await offsetRanges(
       client,
-      found.partitions.map(it => ({ topic: given.topic, partition: it.partition })),
+      found.partitions.map(it => ({ topic: args.topic, partition: it.partition })),
     )
-    const configs = (described?.configs ?? []).filter(it => it.source !== 'default').map(it => [it.name, it.value])
+    const configs = (topicConfigs?.configs ?? []).filter(it => it.source !== 'default').map(it => [it.name, it.value])
     const rows = found.partitions.map((it, index) => ({
       partition: it.partition,
       leader: it.leaderId,
@@ -163,7 +170,7 @@ const describeTopic = tool({
       firstOffset: ranges[index]?.startOffset,
       endOffset: ranges[index]?.endOffset,
     }))
-    return { about: { topic: given.topic, configs: Object.fromEntries(configs) }, rows, rowsAre: 'partitions' }
+    return { about: { topic: args.topic, configs: Object.fromEntries(configs) }, rows, rowsAre: 'partitions' }
   },
 })
 
@@ -185,26 +192,27 @@ const groupLag = tool({
     'How far a group is behind in each partition, who reads it, and why it may be behind. lagKind says whether the total is exact, a lower bound (at-least) or unknown.',
   input: { group: z.string().describe('name of the group') },
   effect: 'reads',
-  async run(given, context) {
+  async run(args, context) {
     const client = await context.client()
-    const group = await describeGroup(client, given.group)
+    const group = await describeGroup(client, args.group)
     const offsets = await fetchLags(client, group)
     const lag = sumPartitionLags(offsets)
     const diagnoses = new GroupDiagnoses(client, await context.running().catch(() => undefined))
     const about = {
-      group: given.group,
+      group: args.group,
       state: group.state,
       members: group.members.length,
       lag: knownRecords(lag),
       lagKind: lag.kind,
-      reason: formatVerdict(await diagnoses.waitForVerdict(given.group, context.signal)),
+      reason: formatVerdict(await diagnoses.waitForVerdict(args.group, context.signal)),
     }
-    const rows = offsets.map(({ topic: name, partition, committed, end, lag: behind, removed, member }) => ({
+    const rows = offsets.map(({ topic: name, partition, committed, end, lag: partitionLag, removed, member }) => ({
       topic: name,
       partition,
       committed,
       end,
-      lag: behind,
+      lag: partitionLag,
+      // `removed` counts the records that were deleted before the group consumed them.
       ...(removed === 0 ? {} : { removedUnread: removed }),
       member: member?.memberId ?? null,
       clientId: member?.clientId ?? null,
@@ -220,9 +228,9 @@ const listFindings = tool({
   input: { recent: z.boolean().optional().describe('only what is wrong now, instead of everything since the start') },
   effect: 'reads',
   async run({ recent }, context) {
-    const cluster = await context.running()
-    const findings = await cluster.call(recent === true ? 'findings.recent' : 'findings.all', { connection: 'local' })
-    const coverage = await cluster.call('findings.coverage', { connection: 'local' }).catch(() => null)
+    const app = await context.running()
+    const findings = await app.call(recent === true ? 'findings.recent' : 'findings.all', { connection: 'local' })
+    const coverage = await app.call('findings.coverage', { connection: 'local' }).catch(() => null)
     return { about: { coverage }, rows: findings.map(toPublicFinding), rowsAre: 'findings' }
   },
 })
@@ -237,8 +245,8 @@ const readSchema = tool({
       throw new CommandFailure('no schema registry is named: start brokerbench mcp with --registry URL')
     const registry = registryClient(context.registry)
     if (subject === undefined) {
-      const { items, cut } = await fetchSubjectNames(registry)
-      return { ...(cut === null ? {} : { about: { subjectsNotListed: cut } }), rows: items, rowsAre: 'subjects' }
+      const { items, cut: truncation } = await fetchSubjectNames(registry)
+      return { ...(truncation === null ? {} : { about: { subjectsNotListed: truncation } }), rows: items, rowsAre: 'subjects' }
     }
     return {
       about: JSON.parse(await registry.request(`/subjects/${encodeURIComponent(subject)}/versions/latest`)) as Record<

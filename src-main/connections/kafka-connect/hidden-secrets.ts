@@ -1,3 +1,4 @@
+// Keeps the secrets in a connector's config, such as database passwords, from reaching the UI, where they are shown as `[hidden]`.
 import { badInput } from '../../base/failures.ts'
 import { hiddenSecret, isSecret, secretsInside } from '../../shared/connector-secrets.ts'
 import type { ConnectorConfig } from '../../contract/views/connect.ts'
@@ -5,6 +6,7 @@ import type { ConnectorConfig } from '../../contract/views/connect.ts'
 /** Shorter secrets are not replaced: they would match by chance, garble the text, and could be guessed from the gaps. */
 const secretCharsMin = 3
 
+/** `passwordNames` are the settings that the connector's plugin declares as passwords. */
 export const withHiddenSecrets = (config: ConnectorConfig, passwordNames: ReadonlySet<string>): ConnectorConfig =>
   Object.fromEntries(
     Object.entries(config).map(([name, value]) => [name, isSecret(name, value, passwordNames) ? hiddenSecret : value]),
@@ -14,19 +16,23 @@ export const withHiddenSecrets = (config: ConnectorConfig, passwordNames: Readon
  * Restores the secrets that were hidden from the UI. Throws BAD_INPUT if one is not stored, rather than saving `[hidden]` as a password.
  */
 export function withSecrets(config: ConnectorConfig, stored: ConnectorConfig): ConnectorConfig {
-  const valueOf = (name: string): string => {
+  const getStoredSecret = (name: string): string => {
     if (Object.hasOwn(stored, name)) return stored[name] as string
     throw badInput(`${name} is ${hiddenSecret}, but this connector has no such secret`, 'Enter its value.')
   }
-  return Object.fromEntries(Object.entries(config).map(([name, value]) => [name, value === hiddenSecret ? valueOf(name) : value]))
+  return Object.fromEntries(
+    Object.entries(config).map(([name, value]) => [name, value === hiddenSecret ? getStoredSecret(name) : value]),
+  )
 }
 
 /** Returns a function that removes the secrets of these settings from errors and stack traces, which often quote them. */
 export function createRedactor(config: ConnectorConfig, passwordNames: ReadonlySet<string>): (text: string) => string {
   const secrets = Object.entries(config)
     .filter(([name, value]) => isSecret(name, value, passwordNames))
+    // A value may also contain a secret, as a JDBC URL contains a password.
     .flatMap(([, value]) => [value, ...secretsInside(value)])
     .filter(secret => secret.length >= secretCharsMin)
+    // Longest first, because one secret may contain another.
     .sort((a, b) => b.length - a.length)
-  return text => secrets.reduce((before, secret) => before.replaceAll(secret, hiddenSecret), text)
+  return text => secrets.reduce((redacted, secret) => redacted.replaceAll(secret, hiddenSecret), text)
 }

@@ -5,9 +5,11 @@ import { type ConnectionDraft, createDraft, isPropertyOrVariable, type Setting }
 import { describeSetting, type KnownSetting } from './setting-names.ts'
 
 /**
- * Returns the settings without both sides of each conflict, and appends a message for each conflict to `problems`.
- * `followsJavaRules` is true for Java's own property names in the file of `--command-config`. As in Kafka's tools, these are always
- * kept. They silently replace any setting in another spelling that conflicts with them.
+ * Removes both sides of each conflict, and appends a message about it to `problems`. A `KnownSetting` is a setting whose name was
+ * recognized, together with the function (`apply`) that writes its value into a draft of the connection.
+ *
+ * Java properties in a `--command-config` file are an exception, and `followsJavaRules` identifies them. As in Kafka's tools, they are
+ * always kept, and any other setting that conflicts with them is dropped silently.
  */
 export function removeConflicts(
   settings: readonly KnownSetting[],

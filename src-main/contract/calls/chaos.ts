@@ -1,3 +1,5 @@
+// Declares the app's API for chaos testing. A `call` returns one response, and a `stream` yields items until it ends or is cancelled.
+// `writes` marks an operation that changes a cluster, which a read-only connection rejects. `transports` defaults to the UI only.
 import { z } from 'zod'
 import type { ApiErrorsView, FaultPreview, FaultView } from '../views/faults.ts'
 import { call, onConnection, stream, noInput } from './common.ts'
@@ -5,9 +7,10 @@ import type { ProxyView } from '../views/proxy.ts'
 import type { ScenarioPlan, ScenarioProblem, ScenarioRunView, ShippedScenarioView } from '../views/scenarios.ts'
 
 const text = z.string().max(100_000)
+/** The name of a built-in scenario, or the text of a scenario file. */
 const scenarioSource = z.union([z.object({ name: z.string().min(1).max(100) }), z.object({ text })])
 
-/** Scenarios run on the local cluster, with whatever applications are connected, one at a time. */
+/** A scenario is a timeline of faults, with expectations. One at a time runs on the local cluster, against the connected applications. */
 export const scenariosCalls = {
   'scenarios.list': call<readonly ShippedScenarioView[]>()(noInput, { writes: false }),
   /** Returns the problems in the text, which are none for a valid scenario. */
@@ -22,7 +25,7 @@ export const scenariosCalls = {
   'scenarios.watch': stream<ScenarioRunView | null>()(noInput, { writes: false }),
 } as const
 
-/** Local proxies in front of other clusters. */
+/** A proxy runs locally in front of a remote cluster, so that faults can be injected into its clients' traffic. */
 export const proxyCalls = {
   /** Resolves when the proxy is listening. Does nothing if it is already running. */
   'proxy.start': call<ProxyView>()(onConnection, { writes: false }),
@@ -34,13 +37,16 @@ export const proxyCalls = {
 
 const withFault = onConnection.extend({ fault: z.record(z.string(), z.unknown()) })
 
-/** The faults of a proxy leave the cluster behind it unchanged, so they are allowed on read-only connections. */
-const unlessOnProxy = ({ connection }: { readonly connection: string }) => (connection === 'local' ? connection : null)
+/**
+ * Returns the connection that a fault writes to, or null for none. On any connection but the local one, a fault only affects the proxy,
+ * so it is allowed even if the connection is read-only.
+ */
+const findWrittenConnection = ({ connection }: { readonly connection: string }) => (connection === 'local' ? connection : null)
 
 /** Faults of the local cluster, or of a connection's proxy. */
 export const faultsCalls = {
   /** Resolves when the fault is active. The cluster or the proxy validates its fields. */
-  'faults.add': call<FaultView>()(withFault, { writes: unlessOnProxy, transports: ['ui', 'cli', 'library', 'http'] }),
+  'faults.add': call<FaultView>()(withFault, { writes: findWrittenConnection, transports: ['ui', 'cli', 'library', 'http'] }),
   /** A dry run of `faults.add`, which rejects invalid fields in the same way. */
   'faults.describe': call<FaultPreview>()(withFault, { writes: false }),
   /** Active and recently ended faults, oldest first. */
@@ -49,10 +55,11 @@ export const faultsCalls = {
   'faults.watch': stream<readonly FaultView[]>()(onConnection, { writes: false, transports: ['ui', 'http'] }),
   /** Ends a fault. If it stopped a broker, this resolves when the broker is running again. */
   'faults.remove': call<null>()(onConnection.extend({ id: z.number().int() }), {
-    writes: unlessOnProxy,
+    writes: findWrittenConnection,
     transports: ['ui', 'cli', 'library', 'http'],
   }),
   /** Ends all faults. */
-  'faults.clear': call<null>()(onConnection, { writes: unlessOnProxy, transports: ['ui', 'cli', 'library', 'http'] }),
+  'faults.clear': call<null>()(onConnection, { writes: findWrittenConnection, transports: ['ui', 'cli', 'library', 'http'] }),
+  /** The Kafka APIs that a fault can target, each with the errors that can be injected. */
   'faults.errors': call<readonly ApiErrorsView[]>()(onConnection, { writes: false }),
 } as const

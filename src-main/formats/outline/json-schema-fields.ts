@@ -1,3 +1,5 @@
+// Builds the outline of a JSON Schema for the UI: a tree of its properties, each with its type, default and description. It works on the
+// parsed JSON of the schema, in which each node has its position in the text (`from` and `to`).
 import type { SchemaField } from '../../contract/views/registry.ts'
 import { itemsOf, type JsonTreeNode, memberOf, textOf } from '../json/json-tree.ts'
 
@@ -6,10 +8,12 @@ const depthMax = 8
 const referencedCharsMax = 1_000_000
 
 interface OutlineContext {
+  /** The text of the schema. */
   readonly schema: string
   readonly depth: number
   /** The path of the enclosing property. */
   readonly path: string
+  /** Follows a `$ref`. Returns any other node unchanged. */
   readonly resolve: (node: JsonTreeNode) => JsonTreeNode
 }
 
@@ -22,60 +26,63 @@ export function jsonSchemaFields(tree: JsonTreeNode, schema: string): SchemaFiel
     return target
   }
   const name = textOf(memberOf(tree, 'title')) ?? 'Schema'
-  return fieldOf({ name, value: tree, from: tree.from, to: tree.to }, false, { schema, depth: 0, path: '', resolve })
+  const isOptional = false
+  return toField({ name, value: tree, from: tree.from, to: tree.to }, isOptional, { schema, depth: 0, path: '', resolve })
 }
 
 type Property = Pick<SchemaField, 'name' | 'from' | 'to'> & { readonly value: JsonTreeNode }
 
-function fieldOf({ name, value: own, from, to }: Property, isOptional: boolean, context: OutlineContext): SchemaField {
-  const node = context.resolve(own)
-  const fallback = memberOf(own, 'default') ?? memberOf(node, 'default')
-  const written = (part: JsonTreeNode) => context.schema.slice(part.from, part.to)
+/** A default or description next to a `$ref` takes precedence over that of the referenced schema. */
+function toField({ name, value: declared, from, to }: Property, isOptional: boolean, context: OutlineContext): SchemaField {
+  const node = context.resolve(declared)
+  const defaultValue = memberOf(declared, 'default') ?? memberOf(node, 'default')
+  const getSourceText = (part: JsonTreeNode) => context.schema.slice(part.from, part.to)
   return {
     name,
     path: context.path,
     number: null,
     from,
     to,
-    type: [typeText(node, context), isOptional ? 'optional' : ''].filter(Boolean).join(', '),
-    fallback: fallback === undefined ? null : written(fallback),
-    doc: textOf(memberOf(own, 'description')) ?? textOf(memberOf(node, 'description')) ?? '',
-    values: itemsOf(memberOf(node, 'enum')).map(value => textOf(value) ?? written(value)),
-    fields: context.depth >= depthMax ? [] : propertiesOf(node, { ...context, depth: context.depth + 1 }),
+    type: [formatType(node, context), isOptional ? 'optional' : ''].filter(Boolean).join(', '),
+    fallback: defaultValue === undefined ? null : getSourceText(defaultValue),
+    doc: textOf(memberOf(declared, 'description')) ?? textOf(memberOf(node, 'description')) ?? '',
+    values: itemsOf(memberOf(node, 'enum')).map(value => textOf(value) ?? getSourceText(value)),
+    fields: context.depth >= depthMax ? [] : listProperties(node, { ...context, depth: context.depth + 1 }),
   }
 }
 
 /** The schema's own properties, those of its array items, and those of the schemas in `allOf`, `anyOf` and `oneOf`. */
-function propertiesOf(node: JsonTreeNode, context: OutlineContext): readonly SchemaField[] {
+function listProperties(node: JsonTreeNode, context: OutlineContext): readonly SchemaField[] {
   const required = new Set(itemsOf(memberOf(node, 'required')).map(textOf))
   const properties = memberOf(node, 'properties')
-  const own = properties?.kind === 'object' ? properties.members : []
+  const ownProperties = properties?.kind === 'object' ? properties.members : []
   const pathOf = (name: string) => (context.path === '' ? name : `${context.path}.${name}`)
-  const inner = [memberOf(node, 'items'), ...combined(node)].filter(it => it?.kind === 'object')
+  const subschemas = [memberOf(node, 'items'), ...listCombinedSchemas(node)].filter(it => it?.kind === 'object')
   return [
-    ...own.map(member => fieldOf(member, !required.has(member.name), { ...context, path: pathOf(member.name) })),
+    ...ownProperties.map(member => toField(member, !required.has(member.name), { ...context, path: pathOf(member.name) })),
     ...(context.depth >= depthMax
       ? []
-      : inner.flatMap(it => propertiesOf(context.resolve(it as JsonTreeNode), { ...context, depth: context.depth + 1 }))),
+      : subschemas.flatMap(it => listProperties(context.resolve(it as JsonTreeNode), { ...context, depth: context.depth + 1 }))),
   ]
 }
 
-const combined = (node: JsonTreeNode): readonly JsonTreeNode[] =>
+const listCombinedSchemas = (node: JsonTreeNode): readonly JsonTreeNode[] =>
   ['allOf', 'anyOf', 'oneOf'].flatMap(name => itemsOf(memberOf(node, name)))
 
-function typeText(node: JsonTreeNode, context: OutlineContext): string {
+/** Such as `string (uuid)` or `array of integer or null`. Without a `type`, it lists the types of the combined schemas. */
+function formatType(node: JsonTreeNode, context: OutlineContext): string {
   if (context.depth > depthMax) return ''
   const type = memberOf(node, 'type')
   const names = type?.kind === 'array' ? type.items.map(textOf) : [textOf(type)]
   const format = textOf(memberOf(node, 'format'))
   const items = memberOf(node, 'items')
-  const inner = items === undefined ? '' : typeText(context.resolve(items), { ...context, depth: context.depth + 1 })
-  const own = names
+  const itemType = items === undefined ? '' : formatType(context.resolve(items), { ...context, depth: context.depth + 1 })
+  const declaredType = names
     .filter(name => name !== undefined)
-    .map(name => (name === 'array' && inner !== '' ? `array of ${inner}` : name))
+    .map(name => (name === 'array' && itemType !== '' ? `array of ${itemType}` : name))
     .join(' or ')
-  if (own !== '') return format === undefined ? own : `${own} (${format})`
-  const choices = combined(node).map(it => typeText(context.resolve(it), { ...context, depth: context.depth + 1 }))
+  if (declaredType !== '') return format === undefined ? declaredType : `${declaredType} (${format})`
+  const choices = listCombinedSchemas(node).map(it => formatType(context.resolve(it), { ...context, depth: context.depth + 1 }))
   return [...new Set(choices.filter(choice => choice !== ''))].join(' or ')
 }
 
@@ -86,12 +93,12 @@ export function resolveRef(node: JsonTreeNode, root: JsonTreeNode): JsonTreeNode
   const found = reference
     .slice(2)
     .split('/')
-    .reduce<JsonTreeNode | undefined>((at, part) => memberOf(at, nameOf(part)), root)
+    .reduce<JsonTreeNode | undefined>((parent, part) => memberOf(parent, unescapePointerPart(part)), root)
   return found ?? node
 }
 
-/** Unescapes a part of a JSON pointer. */
-function nameOf(part: string): string {
+/** In a JSON pointer, `~1` stands for a slash and `~0` for a tilde. */
+function unescapePointerPart(part: string): string {
   try {
     return decodeURIComponent(part).replaceAll('~1', '/').replaceAll('~0', '~')
   } catch {

@@ -1,7 +1,7 @@
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { kafkaSource } from './kafka-source.ts'
 
-/** A broker returns the first batch whatever its size. */
+/** A small fetch is enough, because a broker returns the first batch whatever its size. */
 const readBytes = 2_048
 const readsMax = 5
 /** Several transaction markers may precede the next record. */

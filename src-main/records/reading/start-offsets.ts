@@ -1,3 +1,7 @@
+// Resolves where the user wants to start reading (oldest, newest, an offset or a time) to an offset in each partition, and finds the
+// offsets that a time range covers. Timestamps need not ascend with offsets, so a record of the range may come after the first record
+// beyond it. To find such "late" records, a margin of further offsets is read. The rest of the partition after that margin is its
+// "remainder". A "note" is a message for the user, such as "no records in this time range".
 import {
   type IsolationLevel,
   listOffsets,
@@ -19,13 +23,15 @@ import { findEndOffsets, type HeldOffsets } from './end-offsets.ts'
 type Start = ParsedOf<'records.open'>['start']
 
 export interface StartOffsets {
+  /** The start and end offset of each partition, narrowed to the time range. */
   readonly partitions: readonly SessionPartition[]
+  /** The offset at which reading starts, in the order of `partitions`. */
   readonly anchor: Cut
   readonly firstDirection: 'forward' | 'backward'
   readonly note: string | null
   /** Set if reading stops before the end of a partition, so that late records of the time range may be missed. */
   readonly cutNote: string | null
-  /** What open transactions are holding back. */
+  /** The offsets between the last stable offset and the high watermark, which open transactions are holding back. */
   readonly held: readonly HeldOffsets[]
   /** For each partition that has one, the offset of the first record after the time range. */
   readonly timeEnds: ReadonlyMap<number, number>
@@ -63,53 +69,54 @@ export async function resolveStart(client: KafkaClient, request: StartOffsetsReq
   const untilMs = request.untilMs ?? null
   if (untilMs !== null && start.kind === 'time' && start.timestampMs >= untilMs)
     throw badInput('the end of the time range is before its start')
-  const { starts, ends, held, found, until } = await lookUpBounds(client, request, lookUp)
+  const { starts, ends, held, atStartTime, atEndTime } = await lookUpBounds(client, request, lookUp)
+  // These lists are in the order of the partitions. A lookup by time returns the offset -1 if no record is at or after that time.
   const [first] = starts
   if (first !== undefined && starts.every(response => response.error !== 'NONE'))
     throw new KafkaClientError(first.error, { topic: first.topic, partition: first.partition })
-  const whole = starts.map((response, index) => ({
+  const logBounds = starts.map((response, index) => ({
     partition: response.partition,
     startOffset: Math.max(0, response.offset),
     endOffset: Math.max(0, response.offset, ends[index]?.offset ?? 0),
   }))
-  const late = lateOffsets(whole.length)
+  const lateMargin = lateOffsets(logBounds.length)
   const ranges = new Map(
-    untilMs === null ? [] : whole.map((it, index) => [it.partition, rangeOf(it, start, found[index], until[index], late)]),
+    untilMs === null
+      ? []
+      : logBounds.map((it, index) => [it.partition, toOffsetRange(it, start, atStartTime[index], atEndTime[index], lateMargin)]),
   )
-  const remainders = remaindersOf(whole, ranges)
+  const remainders = listRemainders(logBounds, ranges)
   const unordered = await findUnorderedPartitions(client, request, remainders, lookUp)
   const readToEnd = request.isThorough === true ? unordered : []
   for (const partition of readToEnd)
     ranges.set(partition, { from: ranges.get(partition)?.from ?? 0, to: Number.POSITIVE_INFINITY })
-  const partitions = whole.map(it => narrowed(it, ranges.get(it.partition)))
-  const isEmpty = whole.every(({ startOffset, endOffset }) => startOffset === endOffset)
-  const isNarrowedAway = !isEmpty && partitions.every(({ startOffset, endOffset }) => startOffset === endOffset)
-  const unreadable = failedIn([...starts, ...ends, ...found, ...until])
-  const isAfterAll = start.kind === 'time' && !isEmpty && found.every(response => response.offset < 0)
+  const partitions = logBounds.map(it => narrowToRange(it, ranges.get(it.partition)))
+  const isEmpty = logBounds.every(({ startOffset, endOffset }) => startOffset === endOffset)
+  const isRangeEmpty = !isEmpty && partitions.every(({ startOffset, endOffset }) => startOffset === endOffset)
+  const unreadable = collectErrors([...starts, ...ends, ...atStartTime, ...atEndTime])
+  const startsAfterLastRecord = start.kind === 'time' && !isEmpty && atStartTime.every(response => response.offset < 0)
+  const rangeNote = isRangeEmpty ? emptyRangeNote : (describeUnordered(unordered) ?? offsetNote(start, logBounds))
+  const skippedRemainderNote = readToEnd.length < remainders.length ? describeEarlyStop(lateMargin) : null
   return {
     partitions,
-    anchor: partitions.map((bounds, index) => anchorOf(start, bounds, found[index])),
-    firstDirection: start.kind === 'newest' || (isAfterAll && untilMs === null) ? 'backward' : 'forward',
-    note:
-      unreadableNote(unreadable) ??
-      (isAfterAll
-        ? await nothingAfter(lookUp)
-        : isNarrowedAway
-          ? nothingBetween
-          : (unorderedNote(unordered) ?? offsetNote(start, whole))),
-    cutNote:
-      request.isThorough !== true ? unorderedNote(unordered) : readToEnd.length < remainders.length ? describeCut(late) : null,
+    anchor: partitions.map((bounds, index) => chooseStartOffset(start, bounds, atStartTime[index])),
+    firstDirection: start.kind === 'newest' || (startsAfterLastRecord && untilMs === null) ? 'backward' : 'forward',
+    note: unreadableNote(unreadable) ?? (startsAfterLastRecord ? await describeNothingAfter(lookUp) : rangeNote),
+    cutNote: request.isThorough === true ? skippedRemainderNote : describeUnordered(unordered),
     held,
-    timeEnds: new Map(until.filter(it => it.offset >= 0).map(it => [it.partition, it.offset])),
-    recordsAtMost: partitions.reduce((sum, it, index) => {
-      const endAt = until[index]?.offset ?? -1
-      const endOffset = endAt < 0 ? it.endOffset : Math.min(it.endOffset, endAt)
-      return sum + Math.max(0, endOffset - it.startOffset)
-    }, 0),
+    timeEnds: new Map(atEndTime.filter(it => it.offset >= 0).map(it => [it.partition, it.offset])),
+    recordsAtMost: countOffsetsInRange(partitions, atEndTime),
     unreadable,
     ranges,
   }
 }
+
+const countOffsetsInRange = (partitions: readonly SessionPartition[], atEndTime: readonly OffsetAnswer[]): number =>
+  partitions.reduce((sum, bounds, index) => {
+    const offsetAtEndTime = atEndTime[index]?.offset ?? -1
+    const endOffset = offsetAtEndTime < 0 ? bounds.endOffset : Math.min(bounds.endOffset, offsetAtEndTime)
+    return sum + Math.max(0, endOffset - bounds.startOffset)
+  }, 0)
 
 type LookUp = (at: OffsetSpec, partitions?: readonly number[], isolation?: IsolationLevel) => Promise<readonly OffsetAnswer[]>
 
@@ -129,33 +136,34 @@ async function lookUpBounds(client: KafkaClient, request: StartOffsetsRequest, l
     }),
     lookUpTimes(),
   ])
-  const [found, until] = wasRepeated ? await lookUpTimes() : times
-  return { starts, ends, held, found, until }
+  // If the end offsets were polled while a transaction was open, the lookups by time may be outdated.
+  const [atStartTime, atEndTime] = wasRepeated ? await lookUpTimes() : times
+  return { starts, ends, held, atStartTime, atEndTime }
 }
 
-const describeCut = (late: number): string =>
-  `reading ended ${count(late)} offsets after the time range; later records may have earlier times`
+const describeEarlyStop = (lateMargin: number): string =>
+  `reading ended ${formatCount(lateMargin)} offsets after the time range; later records may have earlier times`
 
-const nothingBetween = 'no records in this time range'
+const emptyRangeNote = 'no records in this time range'
 
-/** Returns the offsets of a time range: from the first record at or after its start, to `late` offsets beyond its end. */
-function rangeOf(
+/** Returns the offsets of a time range: from the first record at or after its start, to `lateMargin` offsets beyond its end. */
+function toOffsetRange(
   bounds: SessionPartition,
   start: Start,
-  found: OffsetAnswer | undefined,
-  until: OffsetAnswer | undefined,
-  late: number,
+  atStartTime: OffsetAnswer | undefined,
+  atEndTime: OffsetAnswer | undefined,
+  lateMargin: number,
 ): SourceRange {
-  const isTimed = start.kind === 'time'
-  const isOpen = until === undefined || until.offset < 0
-  const to = isOpen ? Number.POSITIVE_INFINITY : Math.max(until.offset, bounds.startOffset) + late
-  const from = isTimed ? (found === undefined || found.offset < 0 ? bounds.endOffset : found.offset) : 0
+  const isOpenEnded = atEndTime === undefined || atEndTime.offset < 0
+  const to = isOpenEnded ? Number.POSITIVE_INFINITY : Math.max(atEndTime.offset, bounds.startOffset) + lateMargin
+  const offsetAtStartTime = atStartTime === undefined || atStartTime.offset < 0 ? bounds.endOffset : atStartTime.offset
+  const from = start.kind === 'time' ? offsetAtStartTime : 0
   return { from: Math.min(from, to), to }
 }
 
 /** Returns the offsets of each partition that follow its range. */
-const remaindersOf = (whole: readonly SessionPartition[], ranges: ReadonlyMap<number, SourceRange>): PartitionPart[] =>
-  whole
+const listRemainders = (logBounds: readonly SessionPartition[], ranges: ReadonlyMap<number, SourceRange>): PartitionPart[] =>
+  logBounds
     .map(({ partition, endOffset: end }) => ({ partition, start: ranges.get(partition)?.to ?? end, end }))
     .filter(({ start, end }) => start < end)
 
@@ -163,7 +171,7 @@ const remainderSamples = 6
 
 /**
  * Finds the partitions whose remainder may contain records of the time range: either their maximum timestamp is far from their end, or a
- * sampled record is too old for its offset. A thorough caller simply reads a short remainder instead of guessing.
+ * sampled record is late. If the caller is thorough and the remainders are short, all are returned, so that they are read without guessing.
  */
 async function findUnorderedPartitions(
   client: KafkaClient,
@@ -171,47 +179,50 @@ async function findUnorderedPartitions(
   remainders: readonly PartitionPart[],
   lookUp: LookUp,
 ): Promise<number[]> {
-  const offsets = remainders.reduce((sum, { start, end }) => sum + end - start, 0)
-  if (offsets === 0 || (isThorough === true && offsets <= lateOffsetsOfAll)) return remainders.map(({ partition }) => partition)
+  const remainderOffsetCount = remainders.reduce((sum, { start, end }) => sum + end - start, 0)
+  if (remainderOffsetCount === 0 || (isThorough === true && remainderOffsetCount <= lateOffsetsOfAll))
+    return remainders.map(({ partition }) => partition)
   const [newest, sampled] = await Promise.all([
     lookUp('maxTimestamp').catch(() => []),
     sampleTimestamps(client, topic, remainders, { samples: remainderSamples, signal }),
   ])
-  const newestAt = new Map(newest.filter(it => it.offset >= 0).map(it => [it.partition, it.offset]))
-  const isUnordered = ({ partition, end }: PartitionPart) =>
-    (newestAt.get(partition) ?? end) + lateOffsets(partitions.length) < end ||
-    sampled.get(partition)?.some(({ timestampMs }) => timestampMs < (untilMs ?? 0)) === true
+  const maxTimestampOffsets = new Map(newest.filter(it => it.offset >= 0).map(it => [it.partition, it.offset]))
+  const isUnordered = ({ partition, end }: PartitionPart) => {
+    const isMaxTimestampFarFromEnd = (maxTimestampOffsets.get(partition) ?? end) + lateOffsets(partitions.length) < end
+    const hasLateSample = sampled.get(partition)?.some(({ timestampMs }) => timestampMs < (untilMs ?? 0)) === true
+    return isMaxTimestampFarFromEnd || hasLateSample
+  }
   return remainders.filter(isUnordered).map(({ partition }) => partition)
 }
 
-const unorderedNote = (partitions: readonly number[]): string | null =>
+const describeUnordered = (partitions: readonly number[]): string | null =>
   partitions.length === 0
     ? null
     : `the timestamps of ${formatPartitions(partitions)} are out of order, so later records in this time range may be missing`
 
-function narrowed(bounds: SessionPartition, range: SourceRange | undefined): SessionPartition {
+function narrowToRange(bounds: SessionPartition, range: SourceRange | undefined): SessionPartition {
   if (range === undefined) return bounds
   const endOffset = Math.min(bounds.endOffset, range.to)
   return { ...bounds, startOffset: Math.min(Math.max(bounds.startOffset, range.from), endOffset), endOffset }
 }
 
-function anchorOf(start: Start, bounds: SessionPartition, found: OffsetAnswer | undefined): number {
-  const within = (offset: number) => Math.min(Math.max(offset, bounds.startOffset), bounds.endOffset)
+function chooseStartOffset(start: Start, bounds: SessionPartition, atStartTime: OffsetAnswer | undefined): number {
+  const clamp = (offset: number) => Math.min(Math.max(offset, bounds.startOffset), bounds.endOffset)
   switch (start.kind) {
     case 'newest':
       return bounds.endOffset
     case 'oldest':
       return bounds.startOffset
     case 'offset':
-      return within(start.offset)
+      return clamp(start.offset)
     case 'offsets':
-      return within(start.offsets.find(it => it.partition === bounds.partition)?.offset ?? bounds.startOffset)
+      return clamp(start.offsets.find(it => it.partition === bounds.partition)?.offset ?? bounds.startOffset)
     case 'time':
-      return found === undefined || found.offset < 0 ? bounds.endOffset : within(found.offset)
+      return atStartTime === undefined || atStartTime.offset < 0 ? bounds.endOffset : clamp(atStartTime.offset)
   }
 }
 
-const failedIn = (responses: readonly OffsetAnswer[]): Map<number, ClientErrorCode> =>
+const collectErrors = (responses: readonly OffsetAnswer[]): Map<number, ClientErrorCode> =>
   new Map(responses.filter(response => response.error !== 'NONE').map(response => [response.partition, response.error]))
 
 export function unreadableNote(unreadable: ReadonlyMap<number, ClientErrorCode>): string | null {
@@ -226,11 +237,11 @@ export function unreadableNote(unreadable: ReadonlyMap<number, ClientErrorCode>)
 }
 
 /** Brokers before Kafka 3.0 can't report the maximum timestamp, in which case the note omits it. */
-async function nothingAfter(lookUp: LookUp): Promise<string> {
+async function describeNothingAfter(lookUp: LookUp): Promise<string> {
   const last = await lookUp('maxTimestamp').catch(() => [])
   const lastMs = Math.max(-1, ...last.map(response => response.timestampMs))
-  const known = lastMs < 0 ? '' : `; the last record is from ${new Date(lastMs).toISOString()}`
-  return `no records at or after this time${known}`
+  const lastRecordText = lastMs < 0 ? '' : `; the last record is from ${new Date(lastMs).toISOString()}`
+  return `no records at or after this time${lastRecordText}`
 }
 
 /** Returns the requested partitions without duplicates, or all for null. Throws BAD_INPUT for a partition that doesn't exist. */
@@ -256,9 +267,9 @@ export function offsetNote(start: Start, partitions: readonly SessionPartition[]
   const before = requested.filter(it => it.offset < it.startOffset)
   const texts = [
     describeOutOfRange(beyond, 'past the end', it =>
-      it.startOffset === it.endOffset ? 'is empty' : `ends at ${count(it.endOffset - 1)}`,
+      it.startOffset === it.endOffset ? 'is empty' : `ends at ${formatCount(it.endOffset - 1)}`,
     ),
-    describeOutOfRange(before, 'before the start', it => `starts at ${count(it.startOffset)}`),
+    describeOutOfRange(before, 'before the start', it => `starts at ${formatCount(it.startOffset)}`),
   ]
   return texts.filter(text => text !== undefined).join('; ') || null
 }
@@ -276,10 +287,10 @@ function describeOutOfRange(outside: readonly OutOfRange[], where: string, why: 
   const [first] = outside
   if (first === undefined) return undefined
   const isSame = outside.every(it => it.offset === first.offset)
-  const what = isSame ? `offset ${count(first.offset)} is` : 'the requested offsets are'
+  const what = isSame ? `offset ${formatCount(first.offset)} is` : 'the requested offsets are'
   const named = outside.slice(0, namedMax).map(it => `partition ${it.partition} ${why(it)}`)
-  const more = outside.length > namedMax ? [`and ${count(outside.length - namedMax)} more`] : []
+  const more = outside.length > namedMax ? [`and ${formatCount(outside.length - namedMax)} more`] : []
   return `${what} ${where}: ${[...named, ...more].join(', ')}`
 }
 
-const count = (value: number): string => value.toLocaleString('en-US')
+const formatCount = (value: number): string => value.toLocaleString('en-US')

@@ -1,3 +1,5 @@
+// Handles the Schema Registry requests that change tags. A tag is a label such as `PII` on a field or record, which data contract rules
+// can refer to. Tags are written into the schema's text, so changing them creates a new version.
 import {
   checkRules,
   mergeRules,
@@ -14,44 +16,52 @@ import { isPositive, type StoredVersion } from '../storage/records.ts'
 import type { RegistryView } from '../storage/registry-state.ts'
 import { parseSchemaTags, findTags, withTags } from './schema-tags.ts'
 
+/** The JSON body of an HTTP request. */
 type Body = Readonly<Record<string, unknown>>
 
 /** Applies a registration's tag options: tags to add and remove, and whether to inherit the latest version's tags. */
-export function withRequestedTags(state: RegistryView, subject: string, given: SchemaRequest, body: Body): SchemaRequest {
+export function withRequestedTags(state: RegistryView, subject: string, request: SchemaRequest, body: Body): SchemaRequest {
   const added = parseSchemaTags(body, 'schemaTagsToAdd')
   const removed = parseSchemaTags(body, 'schemaTagsToRemove')
   const previous = findLatestVersion(state, subject)?.content
-  const inherited = body['propagateSchemaTags'] === true && previous?.type === given.type ? findTags(previous) : []
+  const inherited = body['propagateSchemaTags'] === true && previous?.type === request.type ? findTags(previous) : []
   const isChanged = added.length + removed.length > 0
-  if (!isChanged && (inherited.length === 0 || given.schema.trim() === '')) return given
-  const own = withTags(parseSchemaRequest(state, subject, given).content, added, removed)
-  const schema = withTags({ type: given.type, schema: own }, inherited, [])
-  // The version number in the metadata forces a new version, even if an earlier one had the same text.
-  return { ...given, schema, version: given.version ?? (isChanged ? -1 : undefined) }
+  const canInherit = inherited.length > 0 && request.schema.trim() !== ''
+  if (!isChanged && !canInherit) return request
+  const retaggedText = withTags(parseSchemaRequest(state, subject, request).content, added, removed)
+  const noTagsToRemove = [] as const
+  const schema = withTags({ type: request.type, schema: retaggedText }, inherited, noTagsToRemove)
+  // The version -1 means the next one. Requesting it forces a new version, even if an earlier one had the same text.
+  return { ...request, schema, version: request.version ?? (isChanged ? -1 : undefined) }
 }
 
 /** Builds the version that `POST …/tags` requests: an earlier one with different tags, metadata or rules. */
 export function retagVersion(state: RegistryView, subject: string, { content }: StoredVersion, body: Body): SchemaRequest {
   const { type, references } = content
   const version = isPositive(body['newVersion']) ? body['newVersion'] : undefined
-  const own = parseSchemaRequest(state, subject, content).content
-  const schema = withTags(own, parseSchemaTags(body, 'tagsToAdd'), parseSchemaTags(body, 'tagsToRemove'))
+  const parsedContent = parseSchemaRequest(state, subject, content).content
+  const schema = withTags(parsedContent, parseSchemaTags(body, 'tagsToAdd'), parseSchemaTags(body, 'tagsToRemove'))
+  // The metadata property `confluent:version` is 0 if no version was requested.
   const metadata = withMetadataVersion(parseMetadata(body['metadata']) ?? parseMetadata(content.metadata), version ?? 0)
-  const before = version === undefined ? findLatestVersion(state, subject) : state.version(subject, version - 1)
-  const rules = requestedRules(parseRuleSet(before?.content.ruleSet), body)
+  const previousVersion = version === undefined ? findLatestVersion(state, subject) : state.version(subject, version - 1)
+  const rules = applyRuleChanges(parseRuleSet(previousVersion?.content.ruleSet), body)
   return { type, schema, references, metadata, version, ...(rules === undefined ? {} : { ruleSet: rules }) }
 }
 
-function requestedRules(before: RuleSet | undefined, body: Body): RuleSet | undefined {
-  const whole = parseRuleSet(body['ruleSet'])
-  const merged = parseRuleSet(body['rulesToMerge'])
-  const names = body['rulesToRemove']
-  checkRules(whole)
-  checkRules(merged)
-  if (merged === undefined && !Array.isArray(names)) return whole
-  if (whole !== undefined)
+/** The request either gives a complete `ruleSet`, or changes the previous rules with `rulesToMerge` and `rulesToRemove`. */
+function applyRuleChanges(previousRules: RuleSet | undefined, body: Body): RuleSet | undefined {
+  const replacement = parseRuleSet(body['ruleSet'])
+  const rulesToMerge = parseRuleSet(body['rulesToMerge'])
+  const namesToRemove = body['rulesToRemove']
+  checkRules(replacement)
+  checkRules(rulesToMerge)
+  if (rulesToMerge === undefined && !Array.isArray(namesToRemove)) return replacement
+  if (replacement !== undefined)
     throw new RegistryError(registryCodes.invalidRules, 'ruleSet should be omitted if specifying rulesToMerge or rulesToRemove')
-  const all = mergeRules(before, merged)
-  const isKept = ({ name }: { readonly name?: string }): boolean => !Array.isArray(names) || !names.includes(name)
-  return all && parseRuleSet({ ...all, ...Object.fromEntries(rulePhases.map(phase => [phase, all[phase]?.filter(isKept)])) })
+  const mergedRules = mergeRules(previousRules, rulesToMerge)
+  const isKept = ({ name }: { readonly name?: string }): boolean => !Array.isArray(namesToRemove) || !namesToRemove.includes(name)
+  if (mergedRules === undefined) return undefined
+  // A rule set has one list for each phase, such as `domainRules`.
+  const keptRules = Object.fromEntries(rulePhases.map(phase => [phase, mergedRules[phase]?.filter(isKept)]))
+  return parseRuleSet({ ...mergedRules, ...keptRules })
 }

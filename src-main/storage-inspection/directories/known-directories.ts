@@ -1,3 +1,5 @@
+// Finds the Kafka files on this machine that belong to a connection. Two connections have any: that of the app's own local cluster, and
+// the "opened" one, which shows a directory that the user has opened (`open`). A log root is one log directory found in it.
 import { join } from 'node:path'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import { brokerDirectory, membersOf } from '../../local-cluster/cluster-shape.ts'
@@ -7,8 +9,8 @@ import type { OpenTarget } from '../../connections/open-target.ts'
 import { metadataLogName, newestLogOf, newestMetadataLogIn } from '../../log-files/metadata/find-metadata-log.ts'
 
 /**
- * Finds the metadata log on this machine, either of the local brokers or in an opened directory. If there are several copies,
- * takes the newest.
+ * Returns a function that finds the directory of a connection's KRaft metadata log. If several brokers have a copy, it takes the
+ * newest one.
  */
 export function metadataDirectory(
   cluster: ClusterHost | undefined,
@@ -31,11 +33,11 @@ export interface KnownDirectory {
   readonly path: string
   /** Whether a local broker is writing to it. */
   readonly isLive: boolean
-  /** Set if only this one folder of the log directory was opened. */
+  /** If the user has opened a single folder of the log directory, such as `orders-0`, this is its name. */
   readonly only?: string | undefined
 }
 
-/** The log directories of a connection on this machine: those of the local brokers, or an opened one. Undefined if there are none. */
+/** Returns a function that lists the log directories of a connection, or returns undefined if it has none on this machine. */
 export function knownDirectories(
   cluster: ClusterHost | undefined,
   open: OpenTarget | undefined,

@@ -1,3 +1,5 @@
+// Scans Kafka log directories on this machine again and again, for the UI. An entry is one file or folder directly inside of a log
+// directory, such as `orders-0` or `meta.properties`. Each entry is reported with its size and with any obvious damage.
 import { setTimeout as pause } from 'node:timers/promises'
 import { readFileSync, readdirSync, statSync, statfsSync, closeSync, openSync, readSync } from 'node:fs'
 import { join } from 'node:path'
@@ -23,8 +25,8 @@ import {
   parsePartitionDirectoryName,
 } from '../../../broker-core/kafka/model/file-names.ts'
 
-const quorumFolder = '__cluster_metadata-0'
-/** Checkpoints are written as `.tmp` files first. */
+const metadataLogFolder = '__cluster_metadata-0'
+/** The files that a broker keeps directly in a log directory. Checkpoints are written as `.tmp` files first. */
 const brokerFile = /^(meta\.properties|\.lock|\.kafka_cleanshutdown|bootstrap\.checkpoint|[a-z-]+-checkpoint)(\.tmp)?$/
 const kindsBySuffix = { '-future': 'moving', '-delete': 'deleted', '-stray': 'stray' } as const
 
@@ -32,7 +34,7 @@ const kindsBySuffix = { '-future': 'moving', '-delete': 'deleted', '-stray': 'st
 export function classifyEntry(name: string, isFolder: boolean): Pick<DirectoryEntry, 'kind' | 'topic' | 'partition'> {
   const other = (kind: EntryKind) => ({ kind, topic: null, partition: null })
   if (!isFolder) return other(brokerFile.test(name) ? 'broker' : 'unknown')
-  if (name === quorumFolder) return other('quorum')
+  if (name === metadataLogFolder) return other('quorum')
   const parsed = parsePartitionDirectoryName(name)
   if (parsed === undefined) return other('unknown')
   const { topic, partition, suffix } = parsed
@@ -44,32 +46,33 @@ export function classifyEntry(name: string, isFolder: boolean): Pick<DirectoryEn
  * partition.
  */
 export async function* watchDirectories(
-  known: () => readonly KnownDirectory[],
+  listDirectories: () => readonly KnownDirectory[],
   { nowMs, signal }: { readonly nowMs: () => number; readonly signal: AbortSignal },
 ): AsyncGenerator<DirectoriesItem> {
+  // Collects the entries that have changed since they were last yielded. `isDue` says when it is time to yield a partial result.
   const changes = new Changes<DirectoryEntry>()
   const yieldToEventLoop = createYielder(signal)
-  for (let isComplete = false; ; isComplete = true) {
+  for (let hasScannedOnce = false; ; hasScannedOnce = true) {
     const startedMs = performance.now()
-    const infos = flagOtherClusters(known().map(readDirectoryInfo))
+    const infos = flagOtherClusters(listDirectories().map(readDirectoryInfo))
     const readCounts = infos.map(() => 0)
-    const item = (isAll: boolean, gone: readonly string[] = []): DirectoriesItem => ({
+    const takeUpdate = ({ isComplete = hasScannedOnce, gone = [] }: Partial<DirectoriesItem> = {}): DirectoriesItem => ({
       asOfMs: nowMs(),
       entries: changes.take(),
       gone,
-      isComplete: isAll,
+      isComplete,
       directories: infos.map(({ view }, index) => ({ ...view, readCount: readCounts[index] ?? 0 })),
     })
-    yield item(isComplete)
+    yield takeUpdate()
     for (const [directory, { view, entries }] of infos.entries())
-      for (const named of entries) {
-        const entry = readEntry(view.path, directory, named)
+      for (const namedEntry of entries) {
+        const entry = readEntry(view.path, directory, namedEntry)
         if (entry !== undefined) changes.add(entryKey(entry), entry)
         readCounts[directory] = (readCounts[directory] ?? 0) + 1
         await yieldToEventLoop()
-        if (changes.isDue()) yield item(isComplete)
+        if (changes.isDue()) yield takeUpdate()
       }
-    yield item(true, changes.gone())
+    yield takeUpdate({ isComplete: true, gone: changes.gone() })
     await pause(pauseAfterMs(performance.now() - startedMs), undefined, { signal })
   }
 }
@@ -81,28 +84,26 @@ interface DirectoryInfo {
   readonly entries: readonly NamedEntry[]
 }
 
-/** Reads a log directory's `meta.properties` and lists its entries. */
+/** Reads a log directory's `meta.properties` and lists its entries. `only` names a single folder that was opened instead of all of them. */
 function readDirectoryInfo({ path, isLive, only }: KnownDirectory): DirectoryInfo {
-  const entries = entriesIn(path, only)
+  const entries = listEntries(path, only)
   const properties = readTextIfPresent(join(path, 'meta.properties'))
   const meta = parseMetaProperties(properties ?? '')
-  const isClean = entries?.some(({ name }) => name === '.kafka_cleanshutdown') === true
-  const problems: DirectoryProblem[] =
-    entries === undefined
-      ? ['unreadable']
-      : only !== undefined
-        ? []
-        : [
-            ...(properties === undefined ? ['no-meta-properties' as const] : []),
-            ...(isLive || isClean ? [] : ['unclean' as const]),
-          ]
+  const hasCleanShutdownMarker = entries?.some(({ name }) => name === '.kafka_cleanshutdown') === true
+  const problems: DirectoryProblem[] = []
+  if (entries === undefined) problems.push('unreadable')
+  else if (only === undefined) {
+    if (properties === undefined) problems.push('no-meta-properties')
+    // The directory of a running broker has no clean shutdown marker.
+    if (!isLive && !hasCleanShutdownMarker) problems.push('unclean')
+  }
   return {
     entries: entries ?? [],
     view: {
       path,
       problems,
       entryCount: entries?.length ?? 0,
-      disk: diskOf(path),
+      disk: readDiskSpace(path),
       brokerId: meta.nodeId ?? null,
       clusterId: meta.clusterId ?? null,
     },
@@ -111,15 +112,15 @@ function readDirectoryInfo({ path, isLive, only }: KnownDirectory): DirectoryInf
 
 /** Flags directories that belong to a different cluster than the first one. */
 function flagOtherClusters(directories: readonly DirectoryInfo[]): DirectoryInfo[] {
-  const own = directories.find(({ view }) => view.clusterId !== null)?.view.clusterId
+  const firstClusterId = directories.find(({ view }) => view.clusterId !== null)?.view.clusterId
   return directories.map(({ view, entries }) =>
-    view.clusterId === null || view.clusterId === own
+    view.clusterId === null || view.clusterId === firstClusterId
       ? { view, entries }
       : { view: { ...view, problems: [...view.problems, 'other-cluster' as const] }, entries },
   )
 }
 
-function entriesIn(path: string, only: string | undefined): NamedEntry[] | undefined {
+function listEntries(path: string, only: string | undefined): NamedEntry[] | undefined {
   if (only !== undefined) return [{ name: only, isFolder: true }]
   try {
     return readdirSync(path, { withFileTypes: true }).map(entry => ({ name: entry.name, isFolder: isFolder(path, entry) }))
@@ -128,7 +129,7 @@ function entriesIn(path: string, only: string | undefined): NamedEntry[] | undef
   }
 }
 
-function diskOf(path: string): LogDirectoryView['disk'] {
+function readDiskSpace(path: string): LogDirectoryView['disk'] {
   try {
     const { bsize, blocks, bavail } = statfsSync(path)
     return { id: statSync(path).dev, freeBytes: bavail * bsize, totalBytes: blocks * bsize }
@@ -142,16 +143,17 @@ interface NamedEntry {
   readonly isFolder: boolean
 }
 
-const nothing = { sizeBytes: 0, logBytes: 0, segmentCount: 0, leftoverBytes: 0, problems: [] }
+const emptyContent = { sizeBytes: 0, logBytes: 0, segmentCount: 0, leftoverBytes: 0, problems: [] }
 
 /**
- * The sizes of an entry, and damage that can be seen without reading its files. Undefined if it was deleted in the meantime.
+ * Returns the sizes of an entry, and any damage that can be seen without reading whole files. Undefined if it was deleted in the meantime.
+ * `directory` is the index of its log directory.
  */
 function readEntry(root: string, directory: number, { name, isFolder }: NamedEntry): DirectoryEntry | undefined {
   const path = join(root, name)
   const base = { directory, name, ...classifyEntry(name, isFolder) }
   try {
-    const content = isFolder ? folderContent(path, base.kind) : fileContent(path, name)
+    const content = isFolder ? inspectFolder(path, base.kind) : inspectFile(path, name)
     // A folder like `backup-2024` has the name of a partition, but nothing that a broker writes.
     const isForeign = isFolder && base.topic !== null && content.segmentCount === 0 && content.problems.includes('unknown-files')
     return isForeign
@@ -160,15 +162,15 @@ function readEntry(root: string, directory: number, { name, isFolder }: NamedEnt
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException
     if (code === undefined) throw error
-    return code === 'ENOENT' ? undefined : { ...base, ...nothing, problems: ['unreadable'] }
+    return code === 'ENOENT' ? undefined : { ...base, ...emptyContent, problems: ['unreadable'] }
   }
 }
 
 type Content = Omit<DirectoryEntry, 'directory' | 'name' | 'kind' | 'topic' | 'partition'>
 
-function fileContent(path: string, name: string): Content {
+function inspectFile(path: string, name: string): Content {
   const isDamaged = name.endsWith('-offset-checkpoint') && !isCheckpoint(readFileSync(path, 'utf8'))
-  return { ...nothing, sizeBytes: statSync(path).size, problems: isDamaged ? ['damaged-checkpoint'] : [] }
+  return { ...emptyContent, sizeBytes: statSync(path).size, problems: isDamaged ? ['damaged-checkpoint'] : [] }
 }
 
 function isCheckpoint(text: string): boolean {
@@ -185,19 +187,21 @@ const otherFiles: readonly string[] = ['leader-epoch-checkpoint', 'partition.met
 
 /** Whether a broker writes files of this name beside its segments. */
 function isExpected(name: string): boolean {
-  const finished = name.replace(/\.(tmp|deleted)$/, '')
-  return otherFiles.includes(finished) || parseCheckpointFileName(finished) !== undefined
+  const finalName = name.replace(/\.(tmp|deleted)$/, '')
+  return otherFiles.includes(finalName) || parseCheckpointFileName(finalName) !== undefined
 }
 
-const entryBytes: Readonly<Record<string, number>> = { '.index': 8, '.timeindex': 12, '.txnindex': 34 }
+/** The size of an intact index file is a multiple of these. */
+const indexEntryBytes: Readonly<Record<string, number>> = { '.index': 8, '.timeindex': 12, '.txnindex': 34 }
 
-function folderContent(path: string, kind: DirectoryEntry['kind']): Content {
+/** Adds up the sizes of a partition's files, and checks them. Leftovers are segment files with a suffix such as `.deleted` or `.swap`. */
+function inspectFolder(path: string, kind: DirectoryEntry['kind']): Content {
   let sizeBytes = 0
   let logBytes = 0
   let leftoverBytes = 0
   const problems = new Set<EntryProblem>()
   const logs: { readonly name: string; readonly offset: number; readonly size: number }[] = []
-  const indexed = new Set<number>()
+  const indexedOffsets = new Set<number>()
   for (const name of readdirSync(path)) {
     const stats = statSync(join(path, name), { throwIfNoEntry: false })
     if (stats === undefined) continue
@@ -212,19 +216,20 @@ function folderContent(path: string, kind: DirectoryEntry['kind']): Content {
       logBytes += bytes
       logs.push({ name, offset: parsed.offset, size: stats.size })
     } else {
-      if (parsed.kind === '.index') indexed.add(parsed.offset)
-      if (stats.size % (entryBytes[parsed.kind] ?? 1) !== 0) problems.add('damaged-index')
+      if (parsed.kind === '.index') indexedOffsets.add(parsed.offset)
+      if (stats.size % (indexEntryBytes[parsed.kind] ?? 1) !== 0) problems.add('damaged-index')
     }
   }
   logs.sort((a, b) => a.offset - b.offset)
   if (logs.length === 0 && kind !== 'deleted') problems.add('no-segments')
   // The metadata log has no indexes, and that of the newest segment may not have been written yet.
-  if (kind === 'partition' && logs.slice(0, -1).some(({ offset }) => !indexed.has(offset))) problems.add('missing-index')
+  if (kind === 'partition' && logs.slice(0, -1).some(({ offset }) => !indexedOffsets.has(offset))) problems.add('missing-index')
   const newest = logs.findLast(({ size }) => size > 0)
   if (newest !== undefined && !beginsWithBatch(join(path, newest.name), newest.offset)) problems.add('not-batches')
   return { sizeBytes, logBytes, leftoverBytes, segmentCount: logs.length, problems: [...problems] }
 }
 
+/** A batch starts with its base offset (8 bytes), length (4), leader epoch (4) and magic byte. */
 const checkedBytes = 17
 const newestMagic = 2
 
@@ -235,7 +240,10 @@ function beginsWithBatch(path: string, baseOffset: number): boolean {
     const bytes = new Uint8Array(checkedBytes)
     const count = readSync(file, bytes, 0, checkedBytes, 0)
     if (bytes.every(byte => byte === 0)) return true
-    return count === checkedBytes && getInt64(bytes, 0) >= baseOffset && getInt32(bytes, 8) > 0 && (bytes[16] ?? 0) <= newestMagic
+    const batchBaseOffset = getInt64(bytes, 0)
+    const batchLength = getInt32(bytes, 8)
+    const magic = bytes[16] ?? 0
+    return count === checkedBytes && batchBaseOffset >= baseOffset && batchLength > 0 && magic <= newestMagic
   } finally {
     closeSync(file)
   }

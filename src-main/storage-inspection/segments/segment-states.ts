@@ -1,3 +1,5 @@
+// Works out the state of each segment of a partition from its files: deletable (retention is due to delete it), active, compacted, or
+// sealed (rolled, and none of the others).
 import { countToDelete, type SegmentSummary } from '../../../broker-core/broker/storage/retention.ts'
 import type { PartitionCheckpoints, SegmentState } from '../../contract/views/storage.ts'
 import { batchSpans, newestMsOf } from '../../log-files/batch-spans.ts'
@@ -6,6 +8,7 @@ import { newestTimeMs, type StoredSegment } from './stored-segments.ts'
 
 /** Topic settings that decide when segments are deleted. */
 export interface RetentionSettings {
+  /** Whether `cleanup.policy` includes `delete`. */
   readonly deletesByPolicy: boolean
   readonly retentionMs: number
   readonly retentionBytes: number
@@ -16,52 +19,54 @@ const agesReadMax = 1_000
 
 export interface SegmentStates {
   readonly states: readonly SegmentState[]
+  /** When the oldest segment that is not deletable yet will exceed `retention.ms`. Null if it never will. */
   readonly nextDeletionMs: number | null
 }
 
 /** Applies the broker's own retention rule to the files on disk. Without `settings`, none is due because of its age or size. */
 export function computeSegmentStates(
   segments: readonly StoredSegment[],
-  { logStart, highWatermark, cleaned }: PartitionCheckpoints,
+  { logStart, highWatermark, cleaned: cleanerOffset }: PartitionCheckpoints,
   { settings, nowMs }: { readonly settings: RetentionSettings | undefined; readonly nowMs: number },
 ): SegmentStates {
-  const ages = agesOf(segments, nowMs)
+  const summaries = summarizeSegments(segments, nowMs)
   const limits = {
     ...(settings ?? { deletesByPolicy: false, retentionMs: -1, retentionBytes: -1 }),
     logStartOffset: logStart ?? 0,
     highWatermark: highWatermark ?? Number.POSITIVE_INFINITY,
     nowMs,
   }
-  const due = countToDelete(ages, limits)
+  const deletableCount = countToDelete(summaries, limits)
   const states = segments.map(({ nextOffset }, index): SegmentState => {
-    if (index < due) return 'deletable'
+    if (index < deletableCount) return 'deletable'
+    // `nextOffset` is the base offset of the following segment.
     if (nextOffset === undefined) return 'active'
-    return nextOffset <= (cleaned ?? 0) ? 'compacted' : 'sealed'
+    return nextOffset <= (cleanerOffset ?? 0) ? 'compacted' : 'sealed'
   })
-  const next = ages[due]
-  const isTimed = limits.deletesByPolicy && limits.retentionMs >= 0 && next !== undefined && next.sizeBytes > 0
-  return { states, nextDeletionMs: isTimed ? next.newestMs + limits.retentionMs : null }
+  const oldestKept = summaries[deletableCount]
+  const willExpire = limits.deletesByPolicy && limits.retentionMs >= 0 && oldestKept !== undefined && oldestKept.sizeBytes > 0
+  return { states, nextDeletionMs: willExpire ? oldestKept.newestMs + limits.retentionMs : null }
 }
 
 /** Timestamps and the log end are read lazily. The retention rule usually only needs those of the first segment. */
-function agesOf(segments: readonly StoredSegment[], nowMs: number): SegmentSummary[] {
+function summarizeSegments(segments: readonly StoredSegment[], nowMs: number): SegmentSummary[] {
   let readCount = 0
   const read = (segment: StoredSegment): Newest => {
     if (readCount >= agesReadMax) return { timestampMs: nowMs, endOffset: Number.POSITIVE_INFINITY }
     readCount += 1
     return newestIfReadable(segment)
   }
-  return segments.map(segment => new SegmentAge(segment, read))
+  return segments.map(segment => new LazySegmentSummary(segment, read))
 }
 
 /** A class, because there can be tens of thousands, and object literals with getters take ten times as long to create. */
-class SegmentAge implements SegmentSummary {
+class LazySegmentSummary implements SegmentSummary {
   readonly baseOffset: number
   readonly sizeBytes: number
   readonly isActive: boolean
   readonly #segment: StoredSegment
   readonly #read: (segment: StoredSegment) => Newest
-  #known: Newest | undefined
+  #cachedNewest: Newest | undefined
 
   constructor(segment: StoredSegment, read: (segment: StoredSegment) => Newest) {
     this.baseOffset = segment.baseOffset
@@ -80,20 +85,21 @@ class SegmentAge implements SegmentSummary {
   }
 
   #newest(): Newest {
-    this.#known ??= this.#read(this.#segment)
-    return this.#known
+    this.#cachedNewest ??= this.#read(this.#segment)
+    return this.#cachedNewest
   }
 }
 
+/** The largest timestamp of a segment, and its end offset. */
 interface Newest {
   readonly timestampMs: number
   readonly endOffset: number
 }
 
-/** One unreadable file must not hide the others. Its records may be as new as the file. */
+/** Never throws, so that one unreadable segment doesn't hide the others. For such a segment, the file's modification time is used. */
 export function newestIfReadable(segment: StoredSegment): Newest {
   try {
-    return newestOf(segment)
+    return readNewest(segment)
   } catch {
     return { timestampMs: segment.modifiedMs, endOffset: segment.nextOffset ?? segment.baseOffset }
   }
@@ -101,17 +107,19 @@ export function newestIfReadable(segment: StoredSegment): Newest {
 
 /**
  * The time index of a sealed segment ends with its largest timestamp. The active segment has more batches after its last index
- * entry, so their headers are read.
+ * entry, so their headers are read. The same is done if the time index has no timestamp.
  */
-function newestOf(segment: StoredSegment): Newest {
+function readNewest(segment: StoredSegment): Newest {
   let timestampMs = newestTimeMs(segment) ?? -1
   let endOffset = segment.nextOffset ?? segment.baseOffset
   if (segment.nextOffset === undefined || timestampMs < 0) {
     const index = offsetEntries(segment)
-    for (const span of batchSpans(segment, index.count === 0 ? 0 : index.at(index.count - 1).position)) {
-      if (span.header === undefined && span.old === undefined) continue
-      timestampMs = Math.max(timestampMs, newestMsOf(span))
-      endOffset = Math.max(endOffset, span.lastOffset + 1)
+    const lastIndexedPosition = index.count === 0 ? 0 : index.at(index.count - 1).position
+    for (const batch of batchSpans(segment, lastIndexedPosition)) {
+      // Damaged bytes have neither a batch header nor messages in an old format.
+      if (batch.header === undefined && batch.old === undefined) continue
+      timestampMs = Math.max(timestampMs, newestMsOf(batch))
+      endOffset = Math.max(endOffset, batch.lastOffset + 1)
     }
   }
   return { timestampMs: timestampMs >= 0 ? timestampMs : segment.modifiedMs, endOffset }

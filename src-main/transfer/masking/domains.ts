@@ -46,6 +46,7 @@ export class Domains {
     for (const [name, nodes] of domains) this.#byName.set(name, this.#createDomain(name, nodes))
   }
 
+  /** Returns the field's domain, and caches it on the node. A `FieldNode` is one field of a topic, such as `value.customer.id`. */
   get(node: FieldNode): Domain {
     if (node.domain !== undefined) return node.domain
     const name = findDomainName(node, this.joins)
@@ -98,7 +99,7 @@ function findJoins(surveys: readonly TopicSurvey[]): FoundJoins {
   return { fields, foundJoins: mergeJoinedFields(fields, [...maskedRepeatedPairs, ...joined]), possiblyJoined }
 }
 
-/** Whether a rule names exactly this field, and not one that contains it. */
+/** Whether one of the user's masking rules names exactly this field, and not one that contains it. */
 const isNamedExactlyByRule = ({ rule, path }: FieldNode): boolean =>
   rule !== undefined && normalizeName(rule.field) === normalizeName(path)
 

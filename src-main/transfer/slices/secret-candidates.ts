@@ -1,24 +1,33 @@
+// A quick first pass for the warning that a slice (an extract of a cluster) contains secrets. It finds candidates: positions in the
+// bytes that look like the start of a secret, which the caller then checks. A block is the uncompressed records of one batch.
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 
 /**
- * Returns the positions at which each block may have a secret. `ends` are the ends of the blocks in `bytes`. Its source text also runs in
- * a thread, so it must not use anything else from this file.
+ * Returns the candidates of each block, as positions in `bytes`. `ends` has the end position of each block. The source text of this
+ * function also runs in a worker thread, so it must not use anything else from this file.
  */
 function findCandidates(bytes: Uint8Array, ends: readonly number[]): number[][] {
-  const pattern =
-    /(?:passw(?:or)?d|passphrase|pwd|secret|token|(?:api|access|private)[._-]?key)\\*["']?\s?[=:]|:\/\/[^\s/@:"]{0,100}:[^\s"/]{1,200}@|PRIVATE KEY|(?:Bearer|Basic) \w/gi
+  const secretName = /(?:passw(?:or)?d|passphrase|pwd|secret|token|(?:api|access|private)[._-]?key)/.source
+  // What follows the name in `password=`, `"password":` or `\"password\":`.
+  const assignment = /\\*["']?\s?[=:]/.source
+  // As in `://user:password@`.
+  const urlCredentials = /:\/\/[^\s/@:"]{0,100}:[^\s"/]{1,200}@/.source
+  const authorizationHeader = /(?:Bearer|Basic) \w/.source
+  const pattern = new RegExp(`${secretName}${assignment}|${urlCredentials}|PRIVATE KEY|${authorizationHeader}`, 'gi')
   const perBlockMax = 200
   return ends.map((end, block) => {
     const start = ends[block - 1] ?? 0
     const positions: number[] = []
-    for (const { index } of Buffer.from(bytes.buffer).toString('latin1', start, end).matchAll(pattern))
-      if (positions.push(start + index) === perBlockMax) break
+    for (const { index } of Buffer.from(bytes.buffer).toString('latin1', start, end).matchAll(pattern)) {
+      positions.push(start + index)
+      if (positions.length === perBlockMax) break
+    }
     return positions
   })
 }
 
-const program = `import { parentPort } from 'node:worker_threads'
+const workerSource = `import { parentPort } from 'node:worker_threads'
 parentPort.on('message', ({ bytes, ends }) =>
   parentPort.postMessage({ bytes, candidates: (${String(findCandidates)})(bytes, ends) }, [bytes.buffer]))`
 
@@ -27,12 +36,12 @@ const threadAfterBytes = 8_000_000
 
 /** Searches blocks of records for text that may be a secret. In a large slice, it does so on another core. */
 export class CandidateSearch {
-  /** The blocks of the last search, one after the other. The thread borrows this memory: copying into shared memory is slower. */
+  /** The blocks of the last search, concatenated. The buffer is transferred to the thread and back, which is faster than shared memory. */
   bytes = Buffer.from(new ArrayBuffer(0))
   #searchedBytes = 0
   #thread: Worker | undefined
 
-  /** Copies the blocks before it returns. Searches must not overlap. */
+  /** The returned positions refer to `bytes`, into which the blocks are copied synchronously. Only one search may run at a time. */
   async search(blocks: readonly Uint8Array[]): Promise<{ ends: number[]; candidates: number[][] }> {
     let sizeBytes = 0
     const ends = blocks.map(block => (sizeBytes += block.length))
@@ -40,7 +49,7 @@ export class CandidateSearch {
     for (const [index, block] of blocks.entries()) this.bytes.set(block, ends[index - 1] ?? 0)
     this.#searchedBytes += sizeBytes
     if (this.#searchedBytes < threadAfterBytes) return { ends, candidates: findCandidates(this.bytes, ends) }
-    this.#thread ??= new Worker(new URL(`data:text/javascript,${encodeURIComponent(program)}`), { execArgv: [] })
+    this.#thread ??= new Worker(new URL(`data:text/javascript,${encodeURIComponent(workerSource)}`), { execArgv: [] })
     this.#thread.postMessage({ bytes: this.bytes, ends }, [this.bytes.buffer])
     const [{ bytes, candidates }] = (await once(this.#thread, 'message')) as [
       { bytes: Uint8Array<ArrayBuffer>; candidates: number[][] },

@@ -1,9 +1,12 @@
+// The parts of a diagram that shows how records flow from left to right: boxes for applications and topics, and arrows between them.
 import { useId, type CSSProperties, type ReactNode } from 'react'
 import styles from './flow.module.css'
 
 export interface FlowArrow {
   readonly key: string
+  /** Whether the arrow shows producing or consuming. Each kind has its own style and arrowhead. */
   readonly does: 'writes' | 'reads'
+  /** SVG path data. */
   readonly path: string
   readonly isDashed: boolean
   readonly isFaded: boolean
@@ -45,12 +48,14 @@ interface FlowBoxProps {
   readonly name: string
   /** The tooltip and the start of the accessible name. */
   readonly fullName: string
+  /** Shown in grey after the name. */
   readonly note: string
   /** Describes the box's arrows for screen readers. */
   readonly description: string
   readonly style: CSSProperties
   readonly isTopic: boolean
   readonly isFaded?: boolean
+  /** The box stands for several collapsed ones. */
   readonly isFolded?: boolean
   readonly isSelected?: boolean | undefined
   readonly tone?: 'warn' | 'bad' | undefined
@@ -63,7 +68,6 @@ interface FlowBoxProps {
   readonly children?: ReactNode
 }
 
-/** A box in a drawing of how records flow from left to right. */
 export function FlowBox(props: FlowBoxProps) {
   const { name, fullName, note, onOpen, onActivate } = props
   const activate = () => onActivate(true)
@@ -104,13 +108,15 @@ export function FlowBox(props: FlowBoxProps) {
 const untruncatedLengthMax = 16
 const endLength = 7
 
-/** Long names often differ only at the end, so they are truncated in the middle. */
+/** Long names often differ only at the end, so they are truncated in the middle: only the first part (`cut`) gets an ellipsis. */
 function Name({ name }: { readonly name: string }) {
-  const at = name.length > untruncatedLengthMax && /^[ -~]+$/.test(name) ? name.length - endLength : name.length
+  // Splitting other text could tear a character apart.
+  const isPrintableAscii = /^[ -~]+$/.test(name)
+  const splitAt = name.length > untruncatedLengthMax && isPrintableAscii ? name.length - endLength : name.length
   return (
     <>
-      <span className="cut">{name.slice(0, at)}</span>
-      {name.slice(at)}
+      <span className="cut">{name.slice(0, splitAt)}</span>
+      {name.slice(splitAt)}
     </>
   )
 }

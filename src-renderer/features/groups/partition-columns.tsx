@@ -1,3 +1,4 @@
+// The rows and columns of the table that shows a group's lag per partition.
 import type { GroupDiagnosis } from '../../../src-main/contract/views/findings.ts'
 import type { GroupDetail, GroupPartition, LagHistory } from '../../../src-main/contract/views/groups.ts'
 import type { ChartPoint } from '../../charts/series.ts'
@@ -16,13 +17,16 @@ const words = texts.partitions
 
 export interface PartitionRow extends GroupPartition {
   readonly member: string | null
+  /** How fast the lag is growing, in records; negative if it is shrinking. */
   readonly growthPerSecond: number | null
   readonly secondsToCatchUp: number | null
   readonly isKeepingUp: boolean
   readonly hasConsumer: boolean
+  /** The partition is stalled or blocked, or the group has a problem or risk but no such partition. */
   readonly hasProblem: boolean
   /** Set if the diagnosis found the partition stalled or blocked. */
   readonly tone: Tone | undefined
+  /** 0 if the partition is stalled or blocked, and otherwise unknown. */
   readonly committedPerSecond: number | null
   /** The lag over the last five minutes. Computed lazily, because only visible rows need it. */
   readonly recent: () => readonly ChartPoint[]
@@ -40,29 +44,30 @@ export const buildPartitionRows = (
   diagnosis?: GroupDiagnosis,
 ): readonly PartitionRow[] => {
   const { partitions, members, summary } = detail
-  const { recentOf, recentPeak } = recentLags(history)
+  const { recentOf, recentPeak } = readRecentLags(history)
   const tone = alarmTone(diagnosis?.findings[0])
+  // `standing` lists the stalled partitions, and `held` those that are blocked by an open transaction.
   const stopped = new Set([...(diagnosis?.standing ?? []), ...(diagnosis?.held ?? [])].map(partitionName))
   const keepingUp = new Set(diagnosis?.keepingUp)
-  // A partition's lag also falls with each commit of a group that will never catch up.
+  // A time to catch up is shown only if the whole group's lag is shrinking. One partition's lag falls with every commit anyway.
   const isShrinking = diagnosis?.trend === 'shrinking'
-  // An offset past the end counts as lag.
+  // A committed offset past the end gives a negative lag, which is sorted by its size.
   const sortLagOf = (it: GroupPartition) => (keepingUp.has(partitionName(it)) ? 0 : Math.abs(it.lag ?? 0))
   return partitions
     .toSorted((a, b) => sortLagOf(b) - sortLagOf(a))
     .map(it => {
-      const readers = consumerNames(detail, it)
+      const consumers = consumerNames(detail, it)
       const growthPerSecond = growth.get(`${it.topic}/${it.partition}`) ?? null
       const isStopped = stopped.has(partitionName(it))
       return {
         ...it,
-        member: readers.length === 0 ? null : readers.join(', '),
+        member: consumers.length === 0 ? null : consumers.join(', '),
         growthPerSecond,
         committedPerSecond: isStopped ? 0 : null,
         hasProblem: isStopped || (tone !== undefined && stopped.size === 0),
         tone: isStopped ? tone : undefined,
         // A group without members may still have consumers that commit.
-        hasConsumer: readers.length > 0 || (members.length === 0 && hasConsumers(summary)),
+        hasConsumer: consumers.length > 0 || (members.length === 0 && hasConsumers(summary)),
         secondsToCatchUp: isShrinking ? secondsToCatchUp(toLag(it.lag), growthPerSecond) : null,
         isKeepingUp: keepingUp.has(partitionName(it)),
         recent: () => recentOf(it),
@@ -71,14 +76,21 @@ export const buildPartitionRows = (
     })
 }
 
-function recentLags(history: LagHistory | null) {
+/** The lowest value for the top of the sparklines, so that a tiny lag does not look like a spike. */
+const recentPeakMin = 10
+
+function readRecentLags(history: LagHistory | null) {
+  // There is one sample per second. Its `lags` are in the order of `history.partitions`.
   const samples = history?.samples.slice(-recentMs / 1_000) ?? []
-  const indexes = new Map(history?.partitions.map((it, at) => [partitionName(it), at]))
+  const indexes = new Map(history?.partitions.map((it, index) => [partitionName(it), index]))
   return {
-    recentPeak: samples.reduce((most, { lags }) => lags.reduce<number>((high, lag) => Math.max(high, lag ?? 0), most), 10),
+    recentPeak: samples.reduce(
+      (peak, { lags }) => lags.reduce<number>((max, lag) => Math.max(max, lag ?? 0), peak),
+      recentPeakMin,
+    ),
     recentOf(partition: GroupPartition): readonly ChartPoint[] {
-      const at = indexes.get(partitionName(partition))
-      return at === undefined ? [] : samples.map(({ atMs, lags }) => ({ atMs, value: lags[at] ?? null }))
+      const index = indexes.get(partitionName(partition))
+      return index === undefined ? [] : samples.map(({ atMs, lags }) => ({ atMs, value: lags[index] ?? null }))
     },
   }
 }
@@ -93,6 +105,7 @@ const offsetColumn = (id: 'committed' | 'endOffset' | 'startOffset', title: stri
   render: row => formatCount(row[id]),
 })
 
+/** A narrow table drops the columns that have `spare`, lowest number first. `value` is used for sorting, and `render` for display. */
 export const partitionLagColumns: readonly Column<PartitionRow>[] = [
   {
     id: 'partition',
@@ -140,21 +153,21 @@ export const partitionLagColumns: readonly Column<PartitionRow>[] = [
     spare: 2,
     widthPx: 110,
     align: 'end',
-    value: ({ lag, secondsToCatchUp, growthPerSecond }) =>
-      lag === 0 ? 0 : (secondsToCatchUp ?? (growthPerSecond === null ? null : Number.MAX_SAFE_INTEGER)),
+    value: ({ lag, secondsToCatchUp, growthPerSecond }) => {
+      if (lag === 0) return 0
+      // A partition that has a known trend but is not catching up sorts as the slowest.
+      return secondsToCatchUp ?? (growthPerSecond === null ? null : Number.MAX_SAFE_INTEGER)
+    },
     render: row => (row.lag === 0 ? '—' : formatCatchUp({ ...row, lag: toLag(row.lag), isPastEnd: (row.lag ?? 0) < 0 })),
     hint: words.catchUpHint,
   },
 ]
 
 /** A share group has no committed offsets, and several members may consume one partition. */
-export const sharePartitionColumns = partitionLagColumns.map(column =>
-  column.id === 'committed'
-    ? { ...column, title: words.startOffset, hint: words.startOffsetHint }
-    : column.id === 'member'
-      ? { ...column, title: words.members }
-      : column,
-)
+export const sharePartitionColumns = partitionLagColumns.map(column => {
+  if (column.id === 'committed') return { ...column, title: words.startOffset, hint: words.startOffsetHint }
+  return column.id === 'member' ? { ...column, title: words.members } : column
+})
 
 /** Shows the number of records between the committed offset and the end of the partition. */
 export const LagCount = ({ lag, tone }: { readonly lag: number | null; readonly tone?: Tone | undefined }) =>

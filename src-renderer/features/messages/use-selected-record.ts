@@ -13,7 +13,10 @@ import type { RowSource } from './reading/use-row-source.ts'
 /** Shows a record in the inspector. Null closes the inspector. */
 export type OnInspect = (record: { readonly partition: number; readonly offset: number } | null) => void
 
-/** Holds the selected row, and selects the record that a link or the restored tab names. */
+/**
+ * Holds the selected row, and selects the record that a link or the restored tab names. `source` has the rows and what they are read from.
+ * The selection is cleared when its `context` (the topic, start, decoders and so on) changes.
+ */
 export function useSelection(onInspect: OnInspect, initialState: TabState, source: RowSource) {
   const { context, reading, pager, loadedRows } = source
   const [selected, setSelected] = useState<RecordRow | null>(null)
@@ -22,13 +25,14 @@ export function useSelection(onInspect: OnInspect, initialState: TabState, sourc
     onInspect(row)
   }
   useEffect(() => setSelected(null), [context])
-  // The record of a link opens even if it is not among the first rows.
+  // The inspector opens for the record of a link at once, even if that record is not among the first rows.
   const inspect = useLatestValue(onInspect)
   useEffect(() => {
     if (initialState.isInspecting && initialState.selected !== null) inspect.current(initialState.selected)
   }, [initialState, inspect])
   // When reading starts at a record, that record is selected and inspected.
-  useFirstSelection(reading.choice.kind === 'record' ? reading.choice.record : null, pager.window.rows, select)
+  const startRecord = reading.choice.kind === 'record' ? reading.choice.record : null
+  useFirstSelection(startRecord, pager.window.rows, select)
   // The restored selection only applies if exactly that record is loaded, and nothing else has been selected.
   useFirstSelection(initialState.selected, loadedRows, row => {
     if (row.offset === initialState.selected?.offset) setSelected(previous => previous ?? row)

@@ -10,12 +10,14 @@ import { texts } from './texts.ts'
 
 interface StateProps {
   readonly state: MetadataState
+  /** The search text. `state` has already been filtered by it. */
   readonly find: string
   readonly onFind: (text: string) => void
+  /** Shows the history of one item. An item's subject is its identifier, such as `topic orders` or `broker 2`. */
   readonly onSubject: (subject: string) => void
 }
 
-/** Shows the metadata at the slider's offset as a tree. */
+/** Shows the cluster's state at one offset of the KRaft metadata log, as a tree with a section for brokers, one for topics, and so on. */
 export function StateTree(props: StateProps) {
   const { state } = props
   return (
@@ -41,14 +43,16 @@ export function StateTree(props: StateProps) {
 
 type BranchProps = Pick<StateProps, 'find' | 'onSubject'> & {
   readonly section: MetadataSection
+  /** The subjects of the items that the last applied record changed. */
   readonly changed: readonly string[]
 }
 
 const initiallyExpanded: readonly MetadataSection['kind'][] = ['brokers', 'topics']
 
 function Branch({ section, changed, find, onSubject }: BranchProps) {
+  // `count` includes all items of this kind, `found` only those that match the search, and `items` has only the first matches.
   const { kind, count, items, found = count } = section
-  const hidden = found - items.length
+  const hiddenCount = found - items.length
   const isOpen = initiallyExpanded.includes(kind) || find !== '' || items.some(it => changed.includes(it.subject))
   return (
     <details open={isOpen} className={styles.section}>
@@ -59,7 +63,7 @@ function Branch({ section, changed, find, onSubject }: BranchProps) {
       {items.map(item => (
         <Item key={item.subject} item={item} isChanged={changed.includes(item.subject)} onSubject={onSubject} />
       ))}
-      {hidden > 0 && <p className="faint">{texts.state.more(hidden, find !== '')}</p>}
+      {hiddenCount > 0 && <p className="faint">{texts.state.more(hiddenCount, find !== '')}</p>}
     </details>
   )
 }

@@ -1,3 +1,5 @@
+// Tracks the getting-started checklist of the Overview page. It has three steps: start the sample shop, a demo application with its own
+// topics (`demo`), open the messages of one of those topics (`look`), and connect a client of your own (`connect`).
 import { useEffect, useRef } from 'react'
 import type { SampleShopView, SampleShopState } from '../../../src-main/contract/views/cluster.ts'
 import { useTopics } from '../../bridge/use-topics.ts'
@@ -46,14 +48,14 @@ interface FirstStepsInput {
 
 /** A step counts as done while its result exists, so deleting the sample shop reopens that step. */
 export function computeFirstSteps({ memory, topics, shop, hasOtherClients }: FirstStepsInput): FirstSteps {
-  const own = topics.filter(topic => !topic.internal && !memory.demo.includes(topic.name))
+  const ownTopics = topics.filter(topic => !topic.internal && !memory.demo.includes(topic.name))
   const done = {
     demo: shop === 'running' || topics.some(topic => memory.demo.includes(topic.name)),
     look: memory.hasLooked,
     connect: memory.hasConnected === true || hasOtherClients,
   }
   const next = (['demo', 'look', 'connect'] as const).find(step => !done[step])
-  const hasOwnData = own.some(topic => (topic.records ?? 0) > 0)
+  const hasOwnData = ownTopics.some(topic => (topic.records ?? 0) > 0)
   return { done, next, isShown: !memory.isHidden && !done.connect && !hasOwnData }
 }
 
@@ -72,10 +74,10 @@ export function useFirstSteps(connection: string, shop?: SampleShopView): FirstS
   const topics = useTopics(connection)
   const hasOtherClients = useLocalCluster(({ local }) => local?.hasOtherClients === true)
   if (!isLoaded || topics?.isWhole !== true) return undefined
-  // The shop's topics exist shortly before the shop is reported as running.
-  const known = shop === undefined || shop.state === 'absent' ? memory : { ...memory, demo: shop.topics }
+  // The shop's topics exist shortly before it is reported as running. They must not count as the user's own data meanwhile.
+  const memoryWithShop = shop === undefined || shop.state === 'absent' ? memory : { ...memory, demo: shop.topics }
   return {
-    ...computeFirstSteps({ memory: known, topics: topics.topics, shop: shop?.state, hasOtherClients }),
+    ...computeFirstSteps({ memory: memoryWithShop, topics: topics.topics, shop: shop?.state, hasOtherClients }),
     memory,
     hide: () => setMemory({ ...memory, isHidden: true }),
     remember: patch => setMemory({ ...memory, ...patch }),

@@ -1,3 +1,5 @@
+// The columns of the table of Schema Registry subjects. The list of subjects has only names. The type, versions, schema id and
+// compatibility level of a subject are its "summary", which is loaded when its row becomes visible, and is undefined until then.
 import { PageLink } from '../../navigation/page-link.tsx'
 import { formatCount } from '../../../src-main/shared/text/numbers.ts'
 import type { Column } from '../../widgets/table/column.ts'
@@ -11,6 +13,7 @@ const titles = words.columns
 /** Whether a column's values need extra requests. Sorting by such a column loads every row's summary. */
 export const isSummaryColumn = (column: string): boolean => ['type', 'versions', 'id', 'level'].includes(column)
 
+/** The table's filter ignores these columns (`isUnfiltered`), because their values are not loaded for all rows. */
 const summaryColumns: readonly Column<SubjectRow>[] = [
   {
     id: 'type',
@@ -46,6 +49,7 @@ const summaryColumns: readonly Column<SubjectRow>[] = [
     widthPx: 140,
     isUnfiltered: true,
     value: ({ level }) => (level === null ? null : formatCompatibility(level)),
+    // `summary.level` is null if the subject has no level of its own. `level` is then the registry's default.
     render: ({ summary, level }) =>
       level === null ? (
         ''
@@ -106,6 +110,7 @@ function SubjectName({ connection, row: { subject, isDeleted }, loader }: Subjec
   )
 }
 
+/** Shows a warning instead of its text if the summary could not be loaded. */
 const SummaryCell = ({ row, children }: { readonly row: SubjectRow; readonly children: string }) =>
   row.problem === undefined ? (
     children

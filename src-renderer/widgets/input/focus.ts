@@ -1,12 +1,12 @@
-const activePage = () => document.querySelector<HTMLElement>('main > [role=tabpanel]:not([hidden])')
+const findActivePage = () => document.querySelector<HTMLElement>('main > [role=tabpanel]:not([hidden])')
 
 /** Returns the focus to the element that opened a dialog, or else to the active page. If something else has taken it, it stays there. */
 export function returnFocus(opener: Element | null): void {
   if (document.activeElement === document.body && opener instanceof HTMLElement) opener.focus({ preventScroll: true })
-  if (document.activeElement === document.body) activePage()?.focus({ preventScroll: true })
+  if (document.activeElement === document.body) findActivePage()?.focus({ preventScroll: true })
 }
 
-/** What counts as a page's main control, best first. */
+/** The selectors for a page's main control, best first: a text field, a table, a button. */
 const mainControls = [
   'input:is([type=text], [type=search], :not([type])):enabled, textarea[role=combobox]',
   '[role=grid]',
@@ -20,18 +20,19 @@ const loadingMaxMs = 5_000
  */
 export function focusMainControl(region?: string): void {
   const deadlineMs = performance.now() + loadingMaxMs
-  const advance = (page: HTMLElement) => {
+  // Tries again in every frame, for as long as the page itself has the focus.
+  const tryToFocusControl = (page: HTMLElement) => {
     if (document.activeElement !== page || performance.now() > deadlineMs) return
     const scope = region === undefined ? page : page.querySelector(`[aria-label="${region}"]`)
     if (scope !== null && scope.querySelector('[data-loading]') === null) findMainControl(scope)?.focus()
-    requestAnimationFrame(() => advance(page))
+    requestAnimationFrame(() => tryToFocusControl(page))
   }
   // A page that was just opened is rendered by the next frame.
   requestAnimationFrame(() => {
-    const page = activePage()
+    const page = findActivePage()
     if (page === null || document.activeElement?.closest('[role=dialog], [role=menu]')) return
     page.focus({ preventScroll: true })
-    advance(page)
+    tryToFocusControl(page)
   })
 }
 

@@ -1,3 +1,6 @@
+// The controller's handling of partition reassignments. Each `decide…` function changes nothing itself: it returns the response, and
+// the records to append to the metadata log. While [1, 2] is being reassigned to [2, 3], the partition has the replicas [2, 3, 1], of
+// which 3 is in `addingReplicas` and 1 is in `removingReplicas`.
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { alterPartitionReassignments } from '../../../kafka/protocol/messages/45-alter-partition-reassignments.ts'
 import type { listPartitionReassignments } from '../../../kafka/protocol/messages/46-list-partition-reassignments.ts'
@@ -30,6 +33,7 @@ export function decideReassignments(state: ControllerState, request: Request): C
 
 type RequestedPartition = Request['topics'][number]['partitions'][number]
 
+/** Returns the record that changes the partition, an error (`Refusal`), or undefined if nothing changes. Null replicas mean cancel. */
 function reassignOne(
   state: ControllerState,
   name: string,
@@ -41,84 +45,87 @@ function reassignOne(
   const partition = topic.partitions[requested.partitionIndex]
   if (partition === undefined)
     return refusal('UNKNOWN_TOPIC_OR_PARTITION', `Unable to find partition ${name}:${requested.partitionIndex}.`)
-  const wanted =
+  const change =
     requested.replicas === null
-      ? cancelled(state, topic, partition)
-      : started(state, partition, requested.replicas, mayChangeFactor)
-  return isRefusal(wanted) ? wanted : changeRecordFor(partition, changeContext(state, topic), wanted)
+      ? planCancellation(state, topic, partition)
+      : planStart(state, partition, requested.replicas, mayChangeFactor)
+  return isRefusal(change) ? change : changeRecordFor(partition, changeContext(state, topic), change)
 }
 
 const isReassigning = (partition: PartitionImage): boolean =>
   partition.addingReplicas.length > 0 || partition.removingReplicas.length > 0
 
 /** The replicas before the reassignment that is in progress. */
-const originalReplicas = (partition: PartitionImage): number[] =>
+const listOriginalReplicas = (partition: PartitionImage): number[] =>
   partition.replicas.filter(replica => !partition.addingReplicas.includes(replica))
 
 /**
- * The replicas that have everything that was acknowledged: those in sync, otherwise the eligible ones, otherwise the last known
- * leader.
+ * Returns the replicas that have all acknowledged records: the ISR, or else the eligible leader replicas, or else the last known leader.
  */
-function holdersOf({ isr, eligibleLeaderReplicas, lastKnownElr }: PartitionImage): readonly number[] {
+function findCompleteReplicas({ isr, eligibleLeaderReplicas, lastKnownElr }: PartitionImage): readonly number[] {
   return [isr, eligibleLeaderReplicas, lastKnownElr].find(list => list.length > 0) ?? []
 }
 
 /**
- * LEAD-09: the target first, then the replicas to remove. Replicas that only an earlier target included are removed at once
- * (LEAD-10), unless no other replica has the data; then they are removed with the others at the end.
+ * Starts a reassignment to `target` (LEAD-09). If it replaces one that is in progress, the replicas that only the earlier one was adding
+ * are dropped at once (LEAD-10). But if only those replicas have all the data, they stay until the new reassignment is complete.
  */
-function started(
+function planStart(
   state: ControllerState,
   partition: PartitionImage,
   target: readonly number[],
   mayChangeFactor: boolean,
 ): WantedChange | Refusal {
-  const problem = manualAssignmentProblem(state.image, target, undefined)
+  const requiredReplicaCount = undefined
+  const problem = manualAssignmentProblem(state.image, target, requiredReplicaCount)
   if (problem !== undefined) return refusal('INVALID_REPLICA_ASSIGNMENT', problem)
-  const original = originalReplicas(partition)
+  const original = listOriginalReplicas(partition)
   if (!mayChangeFactor && target.length !== original.length) {
     return refusal(
       'INVALID_REPLICATION_FACTOR',
       `The replication factor is changed from ${original.length} to ${target.length}, which the request does not allow.`,
     )
   }
-  const isKept = (replica: number): boolean => original.includes(replica) || target.includes(replica)
-  const holders = holdersOf(partition)
-  const onlyHolders = holders.some(isKept) ? [] : holders.filter(replica => partition.replicas.includes(replica))
-  const removingReplicas = [...original, ...onlyHolders].filter(replica => !target.includes(replica))
+  const isOriginalOrTarget = (replica: number): boolean => original.includes(replica) || target.includes(replica)
+  const completeReplicas = findCompleteReplicas(partition)
+  const keptForTheirData = completeReplicas.some(isOriginalOrTarget)
+    ? []
+    : completeReplicas.filter(replica => partition.replicas.includes(replica))
+  const removingReplicas = [...original, ...keptForTheirData].filter(replica => !target.includes(replica))
   const replicas = [...target, ...removingReplicas]
   return {
     replicas,
     addingReplicas: target.filter(replica => !original.includes(replica)),
     removingReplicas,
     isr: partition.isr.filter(replica => replicas.includes(replica)),
-    directories: directoriesOf(state, partition, replicas),
+    directories: assignDirectories(state, partition, replicas),
   }
 }
 
-function directoriesOf(state: ControllerState, partition: PartitionImage, replicas: readonly number[]): readonly string[] {
+/** Returns the log directory of each replica. An existing replica keeps its directory. */
+function assignDirectories(state: ControllerState, partition: PartitionImage, replicas: readonly number[]): readonly string[] {
   return replicas.map(
     replica => partition.directories[partition.replicas.indexOf(replica)] ?? directoryFor(state.image.brokers.get(replica)),
   )
 }
 
-/** LEAD-10. */
-function cancelled(state: ControllerState, topic: TopicImage, partition: PartitionImage): WantedChange | Refusal {
+/** Cancels a reassignment by going back to the original replicas (LEAD-10). */
+function planCancellation(state: ControllerState, topic: TopicImage, partition: PartitionImage): WantedChange | Refusal {
   if (!isReassigning(partition)) return refusal('NO_REASSIGNMENT_IN_PROGRESS')
-  const replicas = originalReplicas(partition)
+  const replicas = listOriginalReplicas(partition)
   const isr = partition.isr.filter(replica => replicas.includes(replica))
-  const holders = holdersOf(partition)
-  const isLoss = holders.length > 0 && !holders.some(replica => replicas.includes(replica))
-  if (isLoss && !allowsUncleanElection(state.image, state.defaults, topic.name)) {
+  const completeReplicas = findCompleteReplicas(partition)
+  const wouldLoseData = completeReplicas.length > 0 && !completeReplicas.some(replica => replicas.includes(replica))
+  if (wouldLoseData && !allowsUncleanElection(state.image, state.defaults, topic.name)) {
     return refusal(
       'INVALID_REPLICA_ASSIGNMENT',
       `Unable to revert partition assignment for ${topic.name}:${partition.partition} because it would require an unclean leader election.`,
     )
   }
-  return { replicas, addingReplicas: [], removingReplicas: [], isr, directories: directoriesOf(state, partition, replicas) }
+  return { replicas, addingReplicas: [], removingReplicas: [], isr, directories: assignDirectories(state, partition, replicas) }
 }
 
-/** ListPartitionReassignments (46), LEAD-11: only those in progress. */
+/** ListPartitionReassignments (46), LEAD-11: lists the reassignments that are in progress. Null topics mean all topics. */
 export function decideListReassignments(
   state: ControllerState,
   request: RequestOf<typeof listPartitionReassignments>,

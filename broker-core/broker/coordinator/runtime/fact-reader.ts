@@ -1,3 +1,5 @@
+// Reads a coordinator's log, such as a partition of `__consumer_offsets`, so that the coordinator can rebuild its state. A fact is one
+// change of that state. It is stored either as a record, such as a committed offset, or as the marker that ends a transaction.
 import type { Compression } from '../../../kafka/env/codec.ts'
 import {
   batchHeaderBytes,
@@ -17,7 +19,7 @@ interface ReadFact {
   readonly timestampMs: number
 }
 
-/** The facts in whole batches, in log order. Ignores null keys and control records other than COMMIT and ABORT (DISK-03). */
+/** Yields the facts of the complete batches in `bytes`. Skips null keys, and control records other than COMMIT and ABORT (DISK-03). */
 export function* factsIn(bytes: Uint8Array, compression: Compression): Generator<ReadFact> {
   for (const batch of batchesIn(bytes)) {
     if (batchRecordCount(batch, 0) === 0 || batch.length < batchHeaderBytes) continue
@@ -32,7 +34,7 @@ export function* factsIn(bytes: Uint8Array, compression: Compression): Generator
         const committed = type === controlTypes.commit
         yield { persisted: { kind: 'marker', producer, coordinatorEpoch: coordinatorEpochOf(value), committed }, timestampMs }
       } else if (key !== null) {
-        // Copied, because views would keep the whole chunk of the log in memory for as long as the state lives.
+        // The key and value are copied. Otherwise the coordinator's state would keep all of `bytes` in memory.
         const record = { kind: 'record', key: key.slice(), value: value?.slice() ?? null } as const
         yield { persisted: producer === undefined ? record : { ...record, producer }, timestampMs }
       }

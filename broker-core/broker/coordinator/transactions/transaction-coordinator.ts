@@ -1,3 +1,7 @@
+// The transaction coordinator of one broker. It has a shard for each partition of `__transaction_state` that the broker leads, and each
+// shard runs the transaction state machine. This file turns requests into commands for those shards.
+// `shards.ask(transactionalId, createCommand, toErrorResponse)` resolves with the response to a command, which is matched by the command's
+// `ticket`. If the shard cannot run it, for example with NOT_COORDINATOR, `toErrorResponse` builds the response from the error.
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { CoordinatorPorts, PartitionLeadership, ProducerIdBlocks } from '../ports.ts'
 import type { Ticket } from '../runtime/machine.ts'
@@ -43,18 +47,20 @@ export interface ProducerIdReply extends ProducerIdAndEpoch {
   readonly error: KafkaErrorName
 }
 
-type Requested<Command> = Omit<Command, 'kind' | 'ticket' | 'freshProducerId'>
+/** The fields of a command that come from the client's request. */
+type RequestFields<Command> = Omit<Command, 'kind' | 'ticket' | 'freshProducerId'>
 
 /** The transactional ids whose partition of `__transaction_state` this broker leads. All others get NOT_COORDINATOR. */
 export interface TransactionCoordinator {
+  /** Is told when this broker gains or loses the leadership of such a partition. */
   readonly leadership: PartitionLeadership
-  /** INT-02; undefined while the topic does not exist. */
+  /** The partition of `__transaction_state` that stores this id (INT-02). Undefined while the topic does not exist. */
   partitionOf(transactionalId: string): number | undefined
   initProducerId(request: InitProducerIdRequest): Promise<ProducerIdReply>
-  addPartitions(request: Requested<AddPartitionsCommand>): Promise<KafkaErrorName>
+  addPartitions(request: RequestFields<AddPartitionsCommand>): Promise<KafkaErrorName>
   /** One error for all partitions, or one for each in order (TXN-20). */
-  verifyPartitions(request: Requested<VerifyCommand>): Promise<KafkaErrorName | readonly KafkaErrorName[]>
-  endTransaction(request: Requested<EndCommand>): Promise<ProducerIdReply>
+  verifyPartitions(request: RequestFields<VerifyCommand>): Promise<KafkaErrorName | readonly KafkaErrorName[]>
+  endTransaction(request: RequestFields<EndCommand>): Promise<ProducerIdReply>
   /** Undefined for an unknown transactional id. */
   describeTransaction(transactionalId: string): Promise<DescribedTransaction | KafkaErrorName | undefined>
   /** Includes an error when a partition led here is still loading. */
@@ -73,8 +79,9 @@ export function startTransactionCoordinator(
   ports: CoordinatorPorts,
   settings: TransactionSettings = defaultTransactionSettings,
 ): TransactionCoordinator {
+  // The wrapper logs the changes of transactions.
   const machine = watchedMachine(transactionMachine(settings), transactionWatch(ports.logger))
-  const delivery = new MarkerDelivery(ports)
+  const markerDelivery = new MarkerDelivery(ports)
   const partitionOf = (transactionalId: string): number | undefined => {
     const topic = ports.metadata.topic('__transaction_state')
     return topic && partitionFor(transactionalId, topic.partitionCount)
@@ -83,9 +90,11 @@ export function startTransactionCoordinator(
     machine: () => machine,
     ports,
     partitionOf,
+    // Called once a PrepareCommit or PrepareAbort is replicated. Writes the markers to the partitions, and then completes the transaction.
     perform({ transaction: prepared }, shard) {
-      delivery.send(prepared, shard.leaderEpoch, async () => {
-        const error = await shard.ask<KafkaErrorName>(ticket => ({ kind: 'complete', ticket, prepared }), same)
+      markerDelivery.send(prepared, shard.leaderEpoch, async () => {
+        const error = await shard.ask<KafkaErrorName>(ticket => ({ kind: 'complete', ticket, prepared }), returnError)
+        // Returning false causes a retry. After NOT_COORDINATOR, the new coordinator completes the transaction.
         return error === 'NONE' || error === 'NOT_COORDINATOR'
       })
     },
@@ -95,24 +104,26 @@ export function startTransactionCoordinator(
       elected: log => shards.elected(log),
       resigned(partition, leaderEpoch) {
         shards.resigned(partition, leaderEpoch)
-        if (shards.shard(partition) === undefined) delivery.stop(transactionalId => partitionOf(transactionalId) === partition)
+        if (shards.shard(partition) === undefined)
+          markerDelivery.stop(transactionalId => partitionOf(transactionalId) === partition)
       },
     },
     partitionOf,
-    ...transactionRequests(shards, delivery, producerIds(ports.producerIds), settings),
-    ...transactionQueries(shards),
+    ...createRequestHandlers(shards, markerDelivery, createProducerIds(ports.producerIds), settings),
+    ...createQueryHandlers(shards),
     close() {
-      delivery.close()
+      markerDelivery.close()
       shards.close()
     },
   }
 }
 
-const same = (error: KafkaErrorName): KafkaErrorName => error
+/** The `toErrorResponse` for a request whose response is just an error name. */
+const returnError = (error: KafkaErrorName): KafkaErrorName => error
 
-function transactionRequests(
+function createRequestHandlers(
   shards: TransactionShards,
-  delivery: MarkerDelivery,
+  markerDelivery: MarkerDelivery,
   ids: ProducerIds,
   settings: TransactionSettings,
 ) {
@@ -125,63 +136,66 @@ function transactionRequests(
       refusedInit,
     )
   }
-  const end = (request: Requested<EndCommand>, freshProducerId?: number): Promise<EndReply> =>
+  const end = (request: RequestFields<EndCommand>, freshProducerId?: number): Promise<EndReply> =>
     shards.ask(
       request.transactionalId,
       (ticket: Ticket<EndReply>) => ({ ...request, kind: 'end', ticket, freshProducerId }),
       refusedEnd,
     )
-  const add = (request: Requested<AddPartitionsCommand>): Promise<KafkaErrorName> =>
+  const add = (request: RequestFields<AddPartitionsCommand>): Promise<KafkaErrorName> =>
     shards.ask(
       request.transactionalId,
       (ticket: Ticket<KafkaErrorName>) => ({ ...request, kind: 'add-partitions', ticket }),
-      same,
+      returnError,
     )
   return {
     async initProducerId(request: InitProducerIdRequest): Promise<ProducerIdReply> {
       const { transactionalId } = request
-      const refusal = initRefusal(request, settings)
-      if (refusal !== undefined) return refusedInit(refusal)
-      if (transactionalId === null) return idempotentProducer(ids)
+      const validationError = findInitError(request, settings)
+      if (validationError !== undefined) return refusedInit(validationError)
+      if (transactionalId === null) return initIdempotentProducer(ids)
       const reply = await withFreshId(ids, freshId => init(transactionalId, request, freshId))
       if (reply.error !== 'CONCURRENT_TRANSACTIONS') return reply
-      await delivery.settled(transactionalId, concurrentWaitMs)
+      await markerDelivery.settled(transactionalId, concurrentWaitMs)
       return withFreshId(ids, freshId => init(transactionalId, request, freshId))
     },
-    async addPartitions(request: Requested<AddPartitionsCommand>): Promise<KafkaErrorName> {
+    async addPartitions(request: RequestFields<AddPartitionsCommand>): Promise<KafkaErrorName> {
       if (request.transactionalId === '') return 'INVALID_REQUEST'
       const error = await add(request)
       if (error !== 'CONCURRENT_TRANSACTIONS') return error
-      await delivery.settled(request.transactionalId, concurrentWaitMs)
+      await markerDelivery.settled(request.transactionalId, concurrentWaitMs)
       return add(request)
     },
-    verifyPartitions: (request: Requested<VerifyCommand>): Promise<KafkaErrorName | readonly KafkaErrorName[]> =>
+    verifyPartitions: (request: RequestFields<VerifyCommand>): Promise<KafkaErrorName | readonly KafkaErrorName[]> =>
       shards.ask(
         request.transactionalId,
         (ticket: Ticket<KafkaErrorName | readonly KafkaErrorName[]>) => ({ ...request, kind: 'verify', ticket }),
-        same,
+        returnError,
       ),
-    async endTransaction(request: Requested<EndCommand>): Promise<ProducerIdReply> {
+    async endTransaction(request: RequestFields<EndCommand>): Promise<ProducerIdReply> {
       if (request.transactionalId === '') return refusedEnd('INVALID_REQUEST')
       return withFreshId(ids, freshId => end(request, freshId))
     },
   }
 }
 
-function transactionQueries(shards: TransactionShards) {
+function createQueryHandlers(shards: TransactionShards) {
   return {
     describeTransaction: (transactionalId: string): Promise<DescribedTransaction | KafkaErrorName | undefined> =>
       shards.query<DescribedTransaction | KafkaErrorName | undefined>(
         transactionalId,
         state => describeTransactionIn(state, transactionalId),
-        same,
+        returnError,
       ),
     async listTransactions(filters: TransactionFilters) {
       const lists = await Promise.all(
         shards
           .all()
           .map(shard =>
-            shard.query<TransactionListing[] | KafkaErrorName>((state, nowMs) => listTransactionsIn(state, filters, nowMs), same),
+            shard.query<TransactionListing[] | KafkaErrorName>(
+              (state, nowMs) => listTransactionsIn(state, filters, nowMs),
+              returnError,
+            ),
           ),
       )
       const isLoading = lists.includes('COORDINATOR_LOAD_IN_PROGRESS')
@@ -191,31 +205,33 @@ function transactionQueries(shards: TransactionShards) {
   }
 }
 
-/** Runs the command, and again with a new producer id if the decision needs one. */
+/** The state machine cannot allocate producer ids. If it responds that it needs one, the command is run again with a new id. */
 async function withFreshId(
   ids: ProducerIds,
-  ask: (freshProducerId?: number) => Promise<InitReply | EndReply>,
+  runCommand: (freshProducerId?: number) => Promise<InitReply | EndReply>,
 ): Promise<ProducerIdReply> {
-  let reply = await ask()
+  let reply = await runCommand()
   if (reply.needsProducerId === true) {
     const freshId = await ids.next()
     if (typeof freshId === 'string') return refusedInit(freshId)
-    reply = await ask(freshId)
+    reply = await runCommand(freshId)
   }
   const { error, producerId, producerEpoch } = reply
   return { error, producerId, producerEpoch }
 }
 
-async function idempotentProducer(ids: ProducerIds): Promise<ProducerIdReply> {
+async function initIdempotentProducer(ids: ProducerIds): Promise<ProducerIdReply> {
   const producerId = await ids.next()
   return typeof producerId === 'string' ? refusedInit(producerId) : { error: 'NONE', producerId, producerEpoch: 0 }
 }
 
-/** TXN-01 */
-function initRefusal(request: InitProducerIdRequest, settings: TransactionSettings): KafkaErrorName | undefined {
+/** Validates an InitProducerId request (TXN-01), and returns the error, if any. */
+function findInitError(request: InitProducerIdRequest, settings: TransactionSettings): KafkaErrorName | undefined {
   const { transactionalId, transactionTimeoutMs, producerId, producerEpoch } = request
   if (transactionalId === '') return 'INVALID_REQUEST'
-  if (producerId < 0 !== producerEpoch < 0) return 'INVALID_REQUEST'
+  const hasProducerId = producerId >= 0
+  const hasProducerEpoch = producerEpoch >= 0
+  if (hasProducerId !== hasProducerEpoch) return 'INVALID_REQUEST'
   if (transactionalId === null) return undefined
   if (transactionTimeoutMs <= 0 || transactionTimeoutMs > settings.timeoutMsMax) return 'INVALID_TRANSACTION_TIMEOUT'
   return undefined
@@ -226,29 +242,27 @@ interface ProducerIds {
   next(): Promise<number | KafkaErrorName>
 }
 
-/**
- * IDEM-01: takes ids from blocks of the controller. There is one request for the next block at a time, and everyone waits for it.
- */
-function producerIds(blocks: ProducerIdBlocks): ProducerIds {
+/** Hands out ids from blocks that the controller allocates (IDEM-01). When a block is used up, all callers wait for one shared request. */
+function createProducerIds(blocks: ProducerIdBlocks): ProducerIds {
   let nextId = 0
-  let left = 0
-  let asking: Promise<boolean> | undefined
+  let remainingIds = 0
+  let pendingRefill: Promise<boolean> | undefined
   const refill = async (): Promise<boolean> => {
     try {
       const block = await blocks.allocate()
       nextId = block.firstProducerId
-      left = block.length
+      remainingIds = block.length
       return true
     } catch {
       // The port logs the reason. Clients learn that the coordinator is loading, and try again.
       return false
     } finally {
-      asking = undefined
+      pendingRefill = undefined
     }
   }
   const take = (): number | undefined => {
-    if (left === 0) return undefined
-    left--
+    if (remainingIds === 0) return undefined
+    remainingIds--
     return nextId++
   }
   return {
@@ -256,8 +270,8 @@ function producerIds(blocks: ProducerIdBlocks): ProducerIds {
       for (;;) {
         const producerId = take()
         if (producerId !== undefined) return producerId
-        asking ??= refill()
-        if (!(await asking)) return 'COORDINATOR_LOAD_IN_PROGRESS'
+        pendingRefill ??= refill()
+        if (!(await pendingRefill)) return 'COORDINATOR_LOAD_IN_PROGRESS'
       }
     },
   }

@@ -1,3 +1,5 @@
+// Turns the options of the `acls` command (like `kafka-acls`) into resources and ACLs. For example, `--topic orders --producer
+// --allow-principal User:alice` results in three ACLs, which allow Write, Describe and Create on that topic.
 import {
   aclOperation,
   aclPattern,
@@ -15,10 +17,13 @@ import {
 import type { AclBinding, Resource, ResourceAcls } from '../../../../broker-core/client/admin/acls.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 
-/** `DescribeConfigs` and `describe_configs` mean the same. */
+/**
+ * Returns the protocol code of `input`, which is its index in `names`. The code 0 means unknown, and is rejected. Case and underscores
+ * are ignored, so `DescribeConfigs` and `describe_configs` mean the same.
+ */
 function parseEnumOption(names: readonly string[], input: string, option: string): number {
-  const bare = (word: string) => word.replaceAll('_', '').trim().toLowerCase()
-  const code = names.findIndex(name => bare(name) === bare(input))
+  const normalize = (word: string) => word.replaceAll('_', '').trim().toLowerCase()
+  const code = names.findIndex(name => normalize(name) === normalize(input))
   if (code < 1) throw new UsageFailure(`--${option} ${input}: must be one of ${names.slice(1).join(', ')}`)
   return code
 }
@@ -58,20 +63,21 @@ export interface AclChoice {
 
 const clusterResource: Resource = { type: aclResource.cluster, name: clusterName, pattern: aclPattern.literal }
 
-export const patternOf = (given: AclChoice): number =>
-  parseEnumOption(patternNames, given['resource-pattern-type'] ?? 'literal', 'resource-pattern-type')
+export const patternOf = (options: AclChoice): number =>
+  parseEnumOption(patternNames, options['resource-pattern-type'] ?? 'literal', 'resource-pattern-type')
 
-export function selectResources(given: AclChoice): readonly Resource[] {
-  const pattern = patternOf(given)
-  const named = (type: number, names: readonly string[]) =>
+export function selectResources(options: AclChoice): readonly Resource[] {
+  const pattern = patternOf(options)
+  const toResources = (type: number, names: readonly string[]) =>
     [...new Set(names.map(name => name.trim()))].map(name => ({ type, name, pattern }))
+  const includesCluster = pattern === aclPattern.literal && (options.cluster || options.idempotent)
   return [
-    ...named(aclResource.topic, given.topic),
-    ...(pattern === aclPattern.literal && (given.cluster || given.idempotent) ? [clusterResource] : []),
-    ...named(aclResource.group, given.group),
-    ...named(aclResource.transactionalId, given['transactional-id']),
-    ...named(aclResource.delegationToken, given['delegation-token']),
-    ...named(aclResource.user, given['user-principal']),
+    ...toResources(aclResource.topic, options.topic),
+    ...(includesCluster ? [clusterResource] : []),
+    ...toResources(aclResource.group, options.group),
+    ...toResources(aclResource.transactionalId, options['transactional-id']),
+    ...toResources(aclResource.delegationToken, options['delegation-token']),
+    ...toResources(aclResource.user, options['user-principal']),
   ]
 }
 
@@ -79,17 +85,17 @@ export function selectResources(given: AclChoice): readonly Resource[] {
  * The ACLs that `--add` creates and `--remove` deletes. Without a principal the lists are empty, which means all ACLs of the
  * resource when removing. Throws a UsageFailure for operations that do not fit their resource.
  */
-export function buildAcls(given: AclChoice): readonly ResourceAcls[] {
-  const resources = selectResources(given)
+export function buildAcls(options: AclChoice): readonly ResourceAcls[] {
+  const resources = selectResources(options)
   if (resources.length === 0)
     throw new UsageFailure(
       'You must provide at least one resource: --topic <topic> or --cluster or --group <group> or --delegation-token <Delegation Token ID>',
     )
-  const chosen = resources
-    .map(resource => ({ resource, operations: operationsFor(resource, given) }))
+  const resourcesWithOperations = resources
+    .map(resource => ({ resource, operations: chooseOperations(resource, options) }))
     .filter(({ operations }) => operations.length > 0)
-  return chosen.map(({ resource, operations }) => {
-    const acls = combinations(resource, [...new Set(operations)], given)
+  return resourcesWithOperations.map(({ resource, operations }) => {
+    const acls = combineIntoAcls(resource, [...new Set(operations)], options)
     for (const { operation } of acls) requireValidOperation(resource, operation)
     return { resource, acls }
   })
@@ -105,26 +111,26 @@ const consumerOperations: Readonly<Record<number, readonly number[]>> = {
   [aclResource.group]: [aclOperation.read],
 }
 
-function operationsFor({ type }: Resource, given: AclChoice): readonly number[] {
-  if (!given.producer && !given.consumer)
-    return (given.operation.length === 0 ? ['All'] : given.operation).map(name =>
+function chooseOperations({ type }: Resource, options: AclChoice): readonly number[] {
+  if (!options.producer && !options.consumer)
+    return (options.operation.length === 0 ? ['All'] : options.operation).map(name =>
       parseEnumOption(operationNames, name, 'operation'),
     )
-  const isIdempotentCluster = given.producer && given.idempotent && type === clusterResource.type
+  const needsIdempotentWrite = options.producer && options.idempotent && type === clusterResource.type
   return [
-    ...(given.producer ? (producerOperations[type] ?? []) : []),
-    ...(given.consumer ? (consumerOperations[type] ?? []) : []),
-    ...(isIdempotentCluster ? [aclOperation.idempotentWrite] : []),
+    ...(options.producer ? (producerOperations[type] ?? []) : []),
+    ...(options.consumer ? (consumerOperations[type] ?? []) : []),
+    ...(needsIdempotentWrite ? [aclOperation.idempotentWrite] : []),
   ]
 }
 
 /** One ACL for each combination of principal, host and operation. */
-function combinations(resource: Resource, operations: readonly number[], given: AclChoice): readonly AclBinding[] {
-  const sides = [
-    { permission: aclPermission.allow, principals: given['allow-principal'], hosts: given['allow-host'] },
-    { permission: aclPermission.deny, principals: given['deny-principal'], hosts: given['deny-host'] },
+function combineIntoAcls(resource: Resource, operations: readonly number[], options: AclChoice): readonly AclBinding[] {
+  const aclGroups = [
+    { permission: aclPermission.allow, principals: options['allow-principal'], hosts: options['allow-host'] },
+    { permission: aclPermission.deny, principals: options['deny-principal'], hosts: options['deny-host'] },
   ]
-  return sides.flatMap(({ permission, principals, hosts }) =>
+  return aclGroups.flatMap(({ permission, principals, hosts }) =>
     principals.flatMap(principal =>
       (hosts.length === 0 ? ['*'] : hosts).flatMap(host =>
         operations.map(operation => ({

@@ -27,37 +27,41 @@ export const verifiableShareConsumer = command({
   },
   examples: ['--topic jobs --group-id checkers --offset-reset-strategy earliest --max-messages 100'],
   async run(context) {
-    const { given, io } = context
-    const { topic, 'group-id': groupId, 'max-messages': requested = -1 } = given
+    const { given: options, io } = context
+    const { topic, 'group-id': groupId, 'max-messages': maxMessages = -1 } = options
     if (topic === undefined || groupId === undefined) throw new UsageFailure('arguments --topic and --group-id are required')
-    const mode = given['acknowledgement-mode']?.toLowerCase() ?? 'auto'
+    const mode = options['acknowledgement-mode']?.toLowerCase() ?? 'auto'
     if (!['auto', 'sync', 'async'].includes(mode))
       throw new UsageFailure(`--acknowledgement-mode ${mode}: write auto, sync or async`)
-    const pattern = patternOf(given['ack-pattern'] ?? '', mode)
-    const { client, join } = await connectToShare(context, { topic, groupId }, commandProperties(io, given['command-config'], []))
+    const pattern = parseAckPattern(options['ack-pattern'] ?? '', mode)
+    const inlineProperties: string[] = []
+    const properties = commandProperties(io, options['command-config'], inlineProperties)
+    const { client, join } = await connectToShare(context, { topic, groupId }, properties)
     // Acknowledgement results arrive between polls, so all lines are buffered to keep their order.
     const lines: string[] = []
-    const emit = (name: string, more: object = {}) =>
-      void lines.push(`${JSON.stringify({ timestamp: Date.now(), name, ...more })}\n`)
+    const emit = (name: string, fields: object = {}) =>
+      void lines.push(`${JSON.stringify({ timestamp: Date.now(), name, ...fields })}\n`)
     const flush = () => io.write(lines.splice(0).join(''))
     emit('startup_complete')
-    const strategy = given['offset-reset-strategy']?.toLowerCase() ?? ''
-    if (strategy !== '') emit('offset_reset_strategy_set', { offsetResetStrategy: await setStart(client, groupId, strategy) })
-    let acknowledged = 0
+    const strategy = options['offset-reset-strategy']?.toLowerCase() ?? ''
+    if (strategy !== '')
+      emit('offset_reset_strategy_set', { offsetResetStrategy: await setOffsetResetStrategy(client, groupId, strategy) })
+    let acknowledgedCount = 0
+    // Joins the share group. The callback receives the broker's responses to acknowledgements.
     const consumer = join(results => {
-      for (const event of results.map(acknowledgedEvent).filter(it => it.count > 0)) {
-        emit('offsets_acknowledged', given['ack-pattern'] === undefined ? { ...event, ackTypeCounts: undefined } : event)
-        if (event.success) acknowledged += event.count
+      for (const event of results.map(toAcknowledgedEvent).filter(it => it.count > 0)) {
+        emit('offsets_acknowledged', options['ack-pattern'] === undefined ? { ...event, ackTypeCounts: undefined } : event)
+        if (event.success) acknowledgedCount += event.count
       }
     })
-    const isDone = (): boolean => io.signal.aborted || (requested >= 0 && acknowledged >= requested)
+    const isDone = (): boolean => io.signal.aborted || (maxMessages >= 0 && acknowledgedCount >= maxMessages)
     try {
       while (!isDone()) {
         await flush()
         const polled = await consumer.poll(pollMs, io.signal)
         if (polled.length === 0) continue
-        if (given.verbose) for (const record of recordEvents(polled)) emit('record_data', record)
-        emit('records_consumed', consumedEvent(polled))
+        if (options.verbose) for (const record of toRecordEvents(polled)) emit('record_data', record)
+        emit('records_consumed', toConsumedEvent(polled))
         await flush()
         await acknowledge(consumer, polled, pattern)
         if (mode === 'sync') await consumer.commit()
@@ -71,7 +75,7 @@ export const verifiableShareConsumer = command({
   },
 })
 
-function patternOf(input: string, mode: string): readonly AcknowledgeType[] {
+function parseAckPattern(input: string, mode: string): readonly AcknowledgeType[] {
   if (input.trim() === '') return ['accept']
   if (mode === 'auto') throw new UsageFailure("--ack-pattern requires --acknowledgement-mode to be 'sync' or 'async', not 'auto'")
   const pattern = input.split(',').map(word => {
@@ -83,30 +87,36 @@ function patternOf(input: string, mode: string): readonly AcknowledgeType[] {
   return pattern
 }
 
-/** A record that is renewed then gets the next type of the pattern. */
+/** Acknowledges each record with the type that its offset selects from the pattern. After `renew`, it repeats that with the next type. */
 async function acknowledge(consumer: ShareReader, polled: readonly SharedRecords[], pattern: readonly AcknowledgeType[]) {
-  let open = polled.flatMap(shared => shared.records.map(record => ({ shared, record })))
-  for (let step = 0; open.length > 0; step++) {
+  let pending = polled.flatMap(partitionRecords => partitionRecords.records.map(record => ({ partitionRecords, record })))
+  for (let step = 0; pending.length > 0; step++) {
     const typeAt = (offset: number) => pattern[(offset + step) % pattern.length] ?? 'accept'
-    for (const { shared, record } of open) shared.acknowledge(record, typeAt(record.offset))
-    open = open.filter(it => typeAt(it.record.offset) === 'renew')
-    if (open.length > 0) await consumer.commit()
+    for (const { partitionRecords, record } of pending) partitionRecords.acknowledge(record, typeAt(record.offset))
+    pending = pending.filter(it => typeAt(it.record.offset) === 'renew')
+    if (pending.length > 0) await consumer.commit()
   }
 }
 
-async function setStart(client: KafkaClient, name: string, value: string): Promise<string> {
+async function setOffsetResetStrategy(client: KafkaClient, name: string, value: string): Promise<string> {
   expectDone(await alterConfigs(client, { type: 'group', name }, [{ name: 'share.auto.offset.reset', operation: 'set', value }]))
   return value
 }
 
-const textOf = (bytes: Uint8Array | null): string | null => bytes && Buffer.from(bytes).toString()
+const decodeText = (bytes: Uint8Array | null): string | null => bytes && Buffer.from(bytes).toString()
 
-const recordEvents = (polled: readonly SharedRecords[]): readonly object[] =>
+const toRecordEvents = (polled: readonly SharedRecords[]): readonly object[] =>
   polled
     .flatMap(it => it.records)
-    .map(({ key, value, topic, partition, offset }) => ({ key: textOf(key), value: textOf(value), topic, partition, offset }))
+    .map(({ key, value, topic, partition, offset }) => ({
+      key: decodeText(key),
+      value: decodeText(value),
+      topic,
+      partition,
+      offset,
+    }))
 
-function consumedEvent(polled: readonly SharedRecords[]): object {
+function toConsumedEvent(polled: readonly SharedRecords[]): object {
   const partitions = polled.map(({ records }) => ({
     topic: records[0]?.topic,
     partition: records[0]?.partition,
@@ -116,11 +126,14 @@ function consumedEvent(polled: readonly SharedRecords[]): object {
   return { count: partitions.reduce((sum, it) => sum + it.count, 0), partitions }
 }
 
-function acknowledgedEvent({ topic, partition, acknowledgements, error }: AcknowledgementResult) {
+function toAcknowledgedEvent({ topic, partition, acknowledgements, error }: AcknowledgementResult) {
   const acknowledged = acknowledgements
     .filter(it => it.type !== 'gap')
     .flatMap(({ firstOffset, lastOffset, type }) =>
-      Array.from({ length: lastOffset - firstOffset + 1 }, (_, at) => ({ offset: firstOffset + at, type: type.toUpperCase() })),
+      Array.from({ length: lastOffset - firstOffset + 1 }, (_, index) => ({
+        offset: firstOffset + index,
+        type: type.toUpperCase(),
+      })),
     )
   const ackTypeCounts: Record<string, number> = {}
   for (const { type } of acknowledged) ackTypeCounts[type] = (ackTypeCounts[type] ?? 0) + 1

@@ -21,18 +21,24 @@ export function splitScript(text: string): SplitScript {
   return { commands: splitter.readCommands(topLevel), warnings: splitter.warnings }
 }
 
+/** The prompts `$ `, `> `, `>> `, `More? `, `C:\dir>` and `PS C:\dir>`. */
 const prompt = /[ \t]*(?:(?:\$|>>?|More\?) |(?:PS )?[A-Z]:\\[^>\n]*>)/y
 const spaces = /[^\S\n]+/y
 const comment = /#[^\n]*/y
 /** A line that begins with an option or a quote continues the command, since backslashes get lost in chats. */
 const continuingLine = /\s{0,200}(?:>>? +)?[-'"]/y
+/** `<your password>` or `{{password}}`. */
 const placeholder = /<[A-Za-z][\w.:-]*(?: [A-Za-z][\w.:-]*){0,5}>|\{\{[^{}\n]*\}\}/y
+/** An operator such as `>`, `>>`, `<`, `<<`, `&>` or `>&`, with the spaces after it. */
 const redirection = /(?:&>>?|<<<|<<-?|<[>&]?|>[>&|]?)[ \t]*/y
+/** The `2` in `2> errors.log`. */
 const fileDescriptor = /\d{1,3}(?=[<>])/y
+/** `$(`, `<(` or `>(`. */
 const substitutionStart = /[$<>]\(/y
 /** `$NAME` or `${NAME}`. `$ConnectionString` is excluded, because it is the literal user name for Event Hubs. */
 const variable = /\$(?!ConnectionString\b)(?:\{(?<braced>(?:[^{}\n]|\{[^{}\n]*\})*)\}|(?<name>\w+|[$@*#?!-]))/y
 const backticks = /`[^`]*`/y
+/** Bash's `$'…'`, which has backslash escapes as in C. */
 const ansiCQuoted = /\$'(?<content>(?:[^'\\]|\\[\s\S])*)'/y
 /** An operator as in `a;b`, which is more likely a password without quotes than two commands. */
 const operatorInsideWord = /(?<=[^\s'"])[;&](?=[^\s;&>])/y
@@ -42,10 +48,13 @@ const unknownValue = '$(…)'
 const topLevel = 0
 const depthMax = 16
 
-/** A recursive-descent scanner. Its `skip` and `take` methods advance only if they find their text, and return whether or what they found. */
+/**
+ * A recursive-descent scanner. Its `skip` and `take` methods advance only if they find their text, and return whether or what they found.
+ */
 class ScriptSplitter {
   readonly warnings: string[] = []
   readonly #text: string
+  /** The quoting rules and separators of the shell that the text seems to be for, such as Bash or PowerShell. */
   readonly #dialect: ShellDialect
   readonly #findLine: (offset: number) => number
   #offset = 0

@@ -1,3 +1,6 @@
+// Decodes Avro's binary encoding to JSON text. Each type of a schema gets a reader: a function that reads one value from a cursor and
+// returns its JSON. If the cursor has a visitor, each nested value is read through the visitor, which can observe or replace it.
+// `cursor.text.claim(n)` counts n characters against a limit, and throws if a few bytes would decode to an enormous text.
 import { withNameAt, type SpanTree, SpanRecorder } from '../spans/span-tree.ts'
 import { AvroCursor, type AvroReader, type AvroVisitor } from './avro-cursor.ts'
 import {
@@ -14,23 +17,26 @@ import { createBranchNaming } from './avro-union.ts'
 import { DecodeError, prependStep, describeDecodeError, SchemaMismatch } from '../decoder.ts'
 import { shortestFloat32, numberText } from '../value-text.ts'
 
+/** A step is the field, array index or map key that leads to a value from its parent. The root and a union's branch have none. */
+const noStep = undefined
+
 /** Returns compact JSON. `convert` may replace the JSON of each value, innermost first. Throws DecodeError. */
 export function readAvro(type: AvroType, bytes: Uint8Array, convert?: (type: AvroType, text: string) => string): string {
   const cursor = new AvroCursor(bytes)
   if (convert !== undefined)
     cursor.visitor = {
-      value(inner, read) {
+      value(valueType, read) {
         const text = read(cursor)
-        const converted = convert(inner, text)
+        const converted = convert(valueType, text)
         cursor.text.claim(Math.max(0, converted.length - text.length))
         return converted
       },
     }
   try {
     const read = avroReader(type)
-    const text = cursor.visitor?.value(type, read, undefined, 0) ?? read(cursor)
-    const left = bytes.length - cursor.at
-    if (left > 0) throw new DecodeError(left === 1 ? 'one byte is left over' : `${left} bytes are left over`)
+    const text = cursor.visitor?.value(type, read, noStep, 0) ?? read(cursor)
+    const unreadBytes = bytes.length - cursor.at
+    if (unreadBytes > 0) throw new DecodeError(unreadBytes === 1 ? 'one byte is left over' : `${unreadBytes} bytes are left over`)
     return text
   } catch (error) {
     throw new SchemaMismatch('Avro', describeDecodeError(error as Error), Math.max(0, bytes.length - cursor.at))
@@ -40,7 +46,7 @@ export function readAvro(type: AvroType, bytes: Uint8Array, convert?: (type: Avr
 /** Passes the next value, and then each value inside of it, to the visitor. Throws DecodeError. */
 export function visitAvro(type: AvroType, cursor: AvroCursor, visitor: AvroVisitor): void {
   cursor.visitor = visitor
-  visitor.value(type, avroReader(type), undefined, cursor.at)
+  visitor.value(type, avroReader(type), noStep, cursor.at)
 }
 
 const readers = new WeakMap<AvroType, AvroReader>()
@@ -73,6 +79,7 @@ function newReader(type: AvroType): AvroReader {
 
 type ScalarType = Exclude<AvroType, AvroRecord | AvroUnion | AvroArray | AvroMap | AvroEnum>
 
+/** `cursor.skip` returns the position of the skipped bytes. `logical.show` formats a value of a logical type, such as a date. */
 function scalarReader(type: ScalarType): AvroReader {
   switch (type.kind) {
     case 'null':
@@ -97,9 +104,9 @@ function scalarReader(type: ScalarType): AvroReader {
     case 'bytes':
     case 'fixed': {
       const { logical } = type
-      const begin = type.kind === 'bytes' ? (it: AvroCursor) => it.sized() : (it: AvroCursor) => it.skip(type.sizeBytes)
+      const skipValue = type.kind === 'bytes' ? (it: AvroCursor) => it.sized() : (it: AvroCursor) => it.skip(type.sizeBytes)
       return cursor => {
-        const from = begin(cursor)
+        const from = skipValue(cursor)
         return logical?.show(cursor.bytes.subarray(from, cursor.at)) ?? `"0x${cursor.bytes.toString('hex', from, cursor.at)}"`
       }
     }
@@ -118,17 +125,18 @@ function enumReader({ symbols }: AvroEnum): AvroReader {
 function recordReader(type: AvroRecord): AvroReader {
   const { fields } = type
   const prefixes = fields.map(({ name }, index) => `${index === 0 ? '{' : ','}${JSON.stringify(name)}:`)
-  const chars = prefixes.reduce((sum, prefix) => sum + prefix.length, 2)
+  const fixedChars = prefixes.reduce((sum, prefix) => sum + prefix.length, 2)
+  // The cursor remembers the key of an object that has only one, because it could be mistaken for a union value (see `unionReader`).
   const onlyKey = fields.length === 1 ? fields[0]?.name : undefined
-  const reads: AvroReader[] = []
+  const childReaders: AvroReader[] = []
   const reader: AvroReader = cursor => {
     cursor.enter()
-    cursor.text.claim(chars)
+    cursor.text.claim(fixedChars)
     let text = ''
     let index = 0
     try {
-      for (; index < reads.length; index += 1) {
-        const read = reads[index] as AvroReader
+      for (; index < childReaders.length; index += 1) {
+        const read = childReaders[index] as AvroReader
         const field = fields[index] as AvroField
         text += (prefixes[index] as string) + (cursor.visitor?.value(field.type, read, field, cursor.at) ?? read(cursor))
       }
@@ -142,10 +150,11 @@ function recordReader(type: AvroRecord): AvroReader {
   }
   // Cached before the readers of its fields are created, because a record may be recursive.
   readers.set(type, reader)
-  reads.push(...fields.map(field => avroReader(field.type)))
+  childReaders.push(...fields.map(field => avroReader(field.type)))
   return reader
 }
 
+/** Avro writes arrays and maps in blocks. `cursor.block()` returns the number of elements in the next block, or 0 at the end. */
 function arrayReader({ items }: AvroArray): AvroReader {
   const read = avroReader(items)
   return cursor => {
@@ -188,18 +197,19 @@ function mapReader({ values }: AvroMap): AvroReader {
   }
 }
 
+/** A value is wrapped in the name of its branch, as in `{"long": 5}`, only if the bare value would be ambiguous. */
 function unionReader(type: AvroUnion): AvroReader {
   const { branches } = type
-  const shown = createBranchNaming(type)
+  const naming = createBranchNaming(type)
   const prefixes = branches.map(branch => `{${JSON.stringify(branchName(branch))}:`)
-  const reads = branches.map(avroReader)
+  const childReaders = branches.map(avroReader)
   return cursor => {
     const index = cursor.index(branches.length, 'branch')
     const branch = branches[index] as AvroType
-    const read = reads[index] as AvroReader
-    const text = cursor.visitor?.value(branch, read, undefined, cursor.at) ?? read(cursor)
+    const read = childReaders[index] as AvroReader
+    const text = cursor.visitor?.value(branch, read, noStep, cursor.at) ?? read(cursor)
     // A visitor that only rewrites bytes returns no text.
-    if (text === '' || !shown.isNamed(index, text, cursor.onlyKey)) return text
+    if (text === '' || !naming.isNamed(index, text, cursor.onlyKey)) return text
     cursor.visitor?.namedBranch?.(branchName(branch))
     const prefix = prefixes[index] as string
     cursor.text.claim(prefix.length + 1)
@@ -207,7 +217,10 @@ function unionReader(type: AvroUnion): AvroReader {
   }
 }
 
-/** Locates the next value, and moves the cursor past it. Avro data has no field names, so a field's span is that of its value. */
+/**
+ * Returns the span (the byte range) of the next value, with those of its nested values as a tree, and moves the cursor past it. Avro data
+ * has no field names, so a field's span is that of its value.
+ */
 export function nextAvroSpan(root: AvroType, cursor: AvroCursor): SpanTree {
   const spans = new SpanRecorder()
   let isBranchNamed = false
@@ -215,10 +228,13 @@ export function nextAvroSpan(root: AvroType, cursor: AvroCursor): SpanTree {
     value(type, read, step, from) {
       spans.begin(cursor.at)
       const text = read(cursor)
+      // `spans.last` is the span that ended last. For a union, that is the span of its branch.
       const branch = spans.last
       spans.end(cursor.at)
+      // A bare union value is shown as its branch, so it takes the branch's span, extended back to include the branch index.
       if (type.kind === 'union' && !isBranchNamed) spans.last = withNameAt(spans.last.from, branch)
       isBranchNamed = false
+      // Attaches the span to its parent, as an array element or as an object member.
       if (typeof step === 'number') spans.element()
       else if (step !== undefined) spans.member(typeof step === 'string' ? step : step.name, from)
       return text

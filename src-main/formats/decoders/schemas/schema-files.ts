@@ -1,3 +1,5 @@
+// Reads a folder of schema files, with which records can be decoded without a registry. `classifyFiles` sorts the files by schema language,
+// and `readAvroFiles` parses the Avro ones. An Avro file has one schema, a list of types, or an Avro protocol.
 import { isObject } from '../../../shared/json/is-object.ts'
 import { parseSchemaJson, parseAvroType, type AvroNames } from '../avro/avro-schema.ts'
 import { readAvro } from '../avro/avro.ts'
@@ -8,7 +10,7 @@ export interface AvroFileSchema {
   readonly file: SchemaFile
   /** Undefined when the type has no name, and is identified by its file. */
   readonly name: string | undefined
-  /** True for the schema of the topic that the file is named after. */
+  /** A file may define several types. The main one is used for the topic that the file is named after. */
   readonly isMain: boolean
   readonly type: AvroType
   /** The type to fall back to if a value does not match `type`. */
@@ -24,12 +26,13 @@ export function readAvroFiles(files: readonly ParsedFile[], reportProblem: Repor
   for (;;) {
     const failed: { readonly entry: ParsedFile; readonly error: unknown }[] = []
     for (const entry of waiting) {
-      const known = new Map(names)
+      // Parsing adds the file's types to the map that it is given. It gets a copy, so that a failed attempt leaves nothing behind.
+      const namesWithFile = new Map(names)
       try {
-        const schemas = schemasIn(entry, known)
+        const schemas = parseAvroFile(entry, namesWithFile)
         found.push(...schemas)
         // A type with a file of its own takes precedence over the same type inside another one.
-        for (const [name, type] of known) if (!names.has(name)) names.set(name, type)
+        for (const [name, type] of namesWithFile) if (!names.has(name)) names.set(name, type)
         for (const { type } of schemas) if ('name' in type) names.set(type.name, type)
       } catch (error) {
         failed.push({ entry, error })
@@ -43,10 +46,11 @@ export function readAvroFiles(files: readonly ParsedFile[], reportProblem: Repor
   }
 }
 
-/** Throws DecodeError. */
-function schemasIn({ file, value }: ParsedFile, names: AvroNames): AvroFileSchema[] {
-  if (Array.isArray(value)) return unionSchemas(file, parseAvroType(value, names))
+/** Parses one Avro file, and adds its named types to `names`. Throws DecodeError. */
+function parseAvroFile({ file, value }: ParsedFile, names: AvroNames): AvroFileSchema[] {
+  if (Array.isArray(value)) return listUnionSchemas(file, parseAvroType(value, names))
   const protocol = value as { readonly protocol?: unknown; readonly namespace?: unknown; readonly types?: unknown } | null
+  // Anything but a protocol, as in `{"protocol": "Shop", "types": […]}`, is a single schema.
   if (typeof protocol !== 'object' || protocol === null || typeof protocol.protocol !== 'string') {
     const type = parseAvroType(value, names)
     return [{ file, name: avroName(type), isMain: true, type }]
@@ -57,8 +61,11 @@ function schemasIn({ file, value }: ParsedFile, names: AvroNames): AvroFileSchem
   return types.map((type, index) => ({ file, name: avroName(type), isMain: index === types.length - 1, type }))
 }
 
-/** A list of types is either a union of all types of a topic, or several types of which the last one uses the others. */
-function unionSchemas(file: SchemaFile, union: AvroType): AvroFileSchema[] {
+/**
+ * A list of types is ambiguous. It is either a union of all types of a topic, or several types of which the last one uses the others. So
+ * the union is the main schema, and the last named type is its fallback.
+ */
+function listUnionSchemas(file: SchemaFile, union: AvroType): AvroFileSchema[] {
   const branches = union.kind === 'union' ? union.branches : []
   const named = branches.filter(branch => avroName(branch) !== undefined)
   const last = named.at(-1)
@@ -68,7 +75,7 @@ function unionSchemas(file: SchemaFile, union: AvroType): AvroFileSchema[] {
   ]
 }
 
-/** Finds the type of the value. Throws DecodeError. */
+/** Returns the schema's type, or its fallback if it has one and the bytes cannot be decoded with the type. */
 export function detectType({ type, otherwise }: AvroFileSchema, bytes: Uint8Array): AvroType {
   if (otherwise === undefined) return type
   try {
@@ -104,39 +111,39 @@ export interface ClassifiedFiles {
 type ReportProblem = (file: string, error: unknown) => void
 
 export function classifyFiles(files: readonly SchemaFile[], reportProblem: ReportProblem): ClassifiedFiles {
-  const sorted = { avro: [] as ParsedFile[], protobuf: [] as SchemaFile[], json: [] as SchemaFile[] }
+  const byLanguage = { avro: [] as ParsedFile[], protobuf: [] as SchemaFile[], json: [] as SchemaFile[] }
   for (const file of files) {
     try {
-      const found = languageOf(file)
-      if (found.language === 'avro') sorted.avro.push(found)
-      else sorted[found.language].push(found.file)
+      const found = classifyFile(file)
+      if (found.language === 'avro') byLanguage.avro.push(found)
+      else byLanguage[found.language].push(found.file)
     } catch (error) {
       reportProblem(file.path, error)
     }
   }
-  return sorted
+  return byLanguage
 }
 
 type Classified =
   | (ParsedFile & { readonly language: 'avro' })
   | { readonly language: 'protobuf' | 'json'; readonly file: SchemaFile }
 
-/** Throws SyntaxError. */
-function languageOf(file: SchemaFile): Classified {
+/** A file may also be a saved response of a registry, from which the schema is then extracted. Throws SyntaxError. */
+function classifyFile(file: SchemaFile): Classified {
   if (/\.proto$/i.test(file.path)) return { language: 'protobuf', file }
   const value = parseSchemaJson(file.text)
   const response = asRegistryResponse(value)
   if (response === undefined) {
     return /\.json$/i.test(file.path) && !isAvro(value) ? { language: 'json', file } : { language: 'avro', file, value }
   }
-  const inner = {
+  const extractedFile = {
     path: file.path,
     text: response.schema,
     ...(response.subject === undefined ? {} : { subject: response.subject }),
   }
-  if (response.schemaType === 'PROTOBUF') return { language: 'protobuf', file: inner }
-  if (response.schemaType === 'JSON') return { language: 'json', file: inner }
-  return { language: 'avro', file: inner, value: parseSchemaJson(inner.text) }
+  if (response.schemaType === 'PROTOBUF') return { language: 'protobuf', file: extractedFile }
+  if (response.schemaType === 'JSON') return { language: 'json', file: extractedFile }
+  return { language: 'avro', file: extractedFile, value: parseSchemaJson(extractedFile.text) }
 }
 
 interface RegistryResponse {
@@ -151,7 +158,7 @@ const asRegistryResponse = (value: unknown): RegistryResponse | undefined =>
     ? (value as unknown as RegistryResponse)
     : undefined
 
-/** JSON files may also contain JSON Schema. */
+/** Tells an Avro schema from a JSON Schema, since a `.json` file may contain either. */
 const isAvro = (value: unknown): boolean => {
   if (Array.isArray(value)) return value.some(isAvro)
   if (!isObject(value)) return false

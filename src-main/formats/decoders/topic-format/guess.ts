@@ -1,3 +1,5 @@
+// Types and helpers for guessing a topic's format from a sample of its records. One value is often not enough: eight bytes could be a
+// long, a double or a short text. A sample of the topic can settle that.
 import type { DecoderName } from '../../../contract/decoders.ts'
 import type { LogRecord } from '../../log-record.ts'
 import type { Decoder } from '../decoder.ts'
@@ -6,9 +8,9 @@ export type RecordToDecode = Pick<LogRecord, 'key' | 'value' | 'headers'> & { re
 
 /** A key or value of a topic's sample. */
 export interface SampledValue {
-  /** Of a long value, only an excerpt. */
+  /** The value, or only an excerpt if it is long. */
   readonly bytes: Buffer
-  /** What the value would be taken for on its own. */
+  /** The format that is detected from this value alone. */
   readonly format: DecoderName
   /** Whether it could be text in another encoding than UTF-8. */
   readonly isEncodedText: boolean
@@ -18,11 +20,12 @@ export interface SampledValue {
 
 /** What a sample says about values that don't describe themselves. */
 export interface Guess {
-  /** Recognises the values that it applies to. Without one, they are detected one by one. */
+  /** The guessed decoder, for the values that its `recognise` accepts. Without one, the format of each value is detected separately. */
   readonly decoder?: Decoder
   readonly ambiguity?: Ambiguity
 }
 
+/** The sample fits several formats. `current` is the one that is used, and `others` are the alternatives. */
 export interface Ambiguity {
   readonly current: DecoderName
   readonly others: readonly DecoderName[]
@@ -31,6 +34,7 @@ export interface Ambiguity {
 }
 
 const textFormats: ReadonlySet<DecoderName> = new Set(['json', 'xml', 'text'])
+/** Formats that can be recognised by marks in their bytes, such as a magic number or type tags. */
 const taggedFormats: ReadonlySet<DecoderName> = new Set(['avro', 'bson', 'cbor', 'msgpack', 'utf-16le', 'utf-16be'])
 
 export const isTextName = (format: DecoderName): boolean => textFormats.has(format)
@@ -44,17 +48,31 @@ export const nearlyAll = 0.9
 export const convincingCount = 6
 
 /** Returns why a complete value looks like the decoder's format, or undefined if it doesn't. */
-export const recogniseWhole = (decoder: Decoder, bytes: Uint8Array): string | undefined => decoder.recognise(bytes, true)
+export const recogniseWhole = (decoder: Decoder, bytes: Uint8Array): string | undefined => {
+  const isWhole = true
+  return decoder.recognise(bytes, isWhole)
+}
 
+/** Returns the fraction of the items that pass the test. */
 export const measureShare = <T>(items: readonly T[], test: (item: T) => boolean): number =>
   items.filter(test).length / Math.max(1, items.length)
 
 export const countRecords = (values: readonly SampledValue[]): number => values.reduce((sum, { count }) => sum + count, 0)
 
-/** A leading zero byte is a schema id or a small integer, both of which occur beside other formats. */
+/**
+ * Whether the value is evidence that the topic has a binary format. A value that starts with a zero byte is not, because it is probably a
+ * schema id or a small integer, and those also occur in topics of other formats.
+ */
 export const isOtherBinary = ({ bytes, format, isEncodedText }: SampledValue): boolean =>
   bytes[0] !== 0 && !isEncodedText && !isTextName(format)
 
-/** JSON and XML are text whatever else the topic contains. */
-export const isMarkup = (bytes: Uint8Array): boolean =>
-  /^\s*(?:(?:\[\s*)?\{\s*"|\[\s*"|<[?\w]{2})/.test(String.fromCharCode(...bytes.subarray(0, 16)))
+/** Matches `{"`, `[{"` and `["`, with optional white space. */
+const jsonStart = /^\s*(?:(?:\[\s*)?\{\s*"|\[\s*")/
+/** Matches the start of `<?xml` or `<order`. */
+const xmlStart = /^\s*<[?\w]{2}/
+
+/** Whether the bytes start like JSON or XML. Such a value counts as text, whatever else the topic contains. */
+export const isMarkup = (bytes: Uint8Array): boolean => {
+  const start = String.fromCharCode(...bytes.subarray(0, 16))
+  return jsonStart.test(start) || xmlStart.test(start)
+}

@@ -1,5 +1,6 @@
 // Finds problems of the cluster as a whole: outages, a lost quorum, lost records, failed connectors. Each is returned as a draft
 // of a finding, with a headline (`sentence`), `evidence` and a fix (`cure`). `local` is null unless it is Brokerbench's own cluster.
+// `harm` records the observation that makes a finding a problem, rather than only a risk or a hint.
 import { checkAccess } from './access.ts'
 import { type ClusterState, type LocalState } from './cluster-state.ts'
 import { findLostRecords } from './lost-records.ts'

@@ -45,6 +45,7 @@ export function judgeTrend(group: CurrentLag, totals: readonly LagTotal[], clues
   // A lag that is only a lower bound has no trend, because the missing partitions may have the opposite one.
   if (group.lag.kind !== 'exact') return unknownTrend
   if (group.lag.records === 0) return { trend: 'caught-up', trendPerSecond: 0 }
+  // The points are the samples with an exact lag, each with its change since the previous one.
   const points = toLagPoints(totals)
   if (clues.isKeepingUp === true || isAwaitingCommit(group)) return judgeNormalLag(points)
 
@@ -94,6 +95,7 @@ function compareRates({ consumeRate = null, produceRate = null }: TrendClues): L
 export function mayBeCatchingUp(totals: readonly LagTotal[], consumeRate: number, produceRate: number): boolean {
   if (isWorkingOffBurst(totals, consumeRate, produceRate)) return true
   if (!isClearlyFaster(consumeRate, produceRate)) return false
+  // The lag changes by the produce rate minus the consume rate, so its lowest possible change gives the highest consume rate.
   const highestPossibleConsumeRate = produceRate - findLowestPossibleChange(toLagPoints(totals))
   return isClearlyFaster(highestPossibleConsumeRate, produceRate)
 }
@@ -114,7 +116,7 @@ type TotalsSource = Pick<GroupLagTracker, 'jumps' | 'latest' | 'listTotals'>
 /** Returns the totals since the group's offsets were last reset, because a reset would pass for a commit or a burst. */
 export function listTrendTotals(tracker: TotalsSource | undefined): readonly LagTotal[] {
   const totals = tracker?.listTotals() ?? []
-  // The offsets also jump when records are deleted, but that is no reset.
+  // A jump is a change of the offsets that was not consumption. It counts as a reset unless it was caused by deleting records.
   const lastReset = tracker?.jumps.findLast(it => it.cause !== 'deletion')
   const resetMs = lastReset?.toMs
   if (resetMs === undefined) return totals

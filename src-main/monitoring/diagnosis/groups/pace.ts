@@ -1,5 +1,5 @@
-// Chooses the verdict (the page's headline) for a group without findings, such as "The group is catching up." A list of rules is
-// tried in order, and the first that applies wins.
+// Chooses the verdict (the page's headline) for a group without findings (diagnosed problems), such as "The group is catching up."
+// A list of rules is tried in order, and the first that applies wins.
 // Two of these states become findings if they last: a group that stays behind, and a streams group that is never ready. Their
 // checks are at the end of the file.
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
@@ -123,8 +123,8 @@ function judgeRebalancing({ detail, partitions }: GroupContext): Verdict | undef
 function judgeUnassigned(context: GroupContext): Verdict | undefined {
   // Unlike the finding, the verdict doesn't require that the records have waited for a while.
   const waitedMinMs = 0
-  const [draft] = checkUnassigned(context, waitedMinMs)
-  return draft && plainVerdict('info', draft.sentence, draft.evidence)
+  const [finding] = checkUnassigned(context, waitedMinMs)
+  return finding && plainVerdict('info', finding.sentence, finding.evidence)
 }
 
 function judgeStandaloneConsumer(context: GroupContext): Verdict | undefined {
@@ -136,8 +136,8 @@ function judgeStandaloneConsumer(context: GroupContext): Verdict | undefined {
       'A client is consuming without joining the group.',
       asSentence(formatWaiting(partitions, 'awaiting its next commit')),
     )
-  const rest = `A client commits ${formatRecordRate(consumeRate)} without joining, and ${formatWaiting(partitions)}.`
-  return plainVerdict('info', 'The group has no members, but its offsets are advancing.', rest)
+  const details = `A client commits ${formatRecordRate(consumeRate)} without joining, and ${formatWaiting(partitions)}.`
+  return plainVerdict('info', 'The group has no members, but its offsets are advancing.', details)
 }
 
 /** Mentions a pause in commits that is longer than usual, but too short for a finding. */
@@ -182,7 +182,7 @@ function judgeCatchingUp(context: ContextWithTrend): Verdict | undefined {
   )
 }
 
-/** Only reports a group that has been lagging for a while, since every group lags after a burst. */
+/** Returns the draft of a finding if the group has been lagging for a while. A brief lag is normal after a burst. */
 export function checkLag(context: ContextWithTrend): Draft[] {
   const { nowMs, partitions } = context
   const backlogSinceMs = partitions.reduce((first, it) => Math.min(first, it.progress?.backlogSinceMs ?? nowMs), nowMs)

@@ -8,13 +8,13 @@ import type { TopicUsage } from './topic-usage.ts'
 export interface PartRules {
   /** The latest version of the topic's subject, if it has rules. Every key or value must have been written under them. */
   readonly subjectSchema?: RegisteredSchema | undefined
-  /** A recent record's schema with rules, from another subject. Its rules forbid data that has no schema. */
+  /** A schema with rules that a recent record uses, from another subject. If there is one, data without a schema must not be produced. */
   readonly recentSchema?: RegisteredSchema | undefined
   /** Why the rules are unknown, although the topic's records use the registry. */
   readonly lookupProblem?: string | undefined
 }
 
-/** Never rejects. Without a registry, it reads nothing. */
+/** `usage` looks up the topic's subjects and its recent records. Never rejects, and reads nothing if there is no registry. */
 export async function readRules(usage: TopicUsage, part: 'key' | 'value'): Promise<PartRules> {
   if (usage.target.registry === null) return {}
   const [{ name: subjectName, latest, problem: subjectProblem }, { framings, usesRegistry }] = await Promise.all([
@@ -37,6 +37,7 @@ export async function readRules(usage: TopicUsage, part: 'key' | 'value'): Promi
 async function loadUsedSchemas(schemas: Schemas | undefined, framings: readonly Framing[]) {
   const schemaKeys = framings.map(it => it.schema)
   await schemas?.load(schemaKeys)
+  // Each result is a schema, an object with the `problem` of a failed lookup, 'missing', or undefined.
   const results = schemaKeys.map(key => schemas?.get(key))
   const [schemaProblem] = results.flatMap(result => (typeof result === 'object' && !isSchema(result) ? result.problem : []))
   return { usedSchemas: results.filter(isSchema), schemaProblem }

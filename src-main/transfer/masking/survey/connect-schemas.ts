@@ -1,4 +1,5 @@
-// Converts the schema in the envelope of Kafka Connect's `JsonConverter` to the `JsonType` that guides the masking of its payload.
+// Kafka Connect's `JsonConverter` writes records as `{"schema": …, "payload": …}`. This file converts that schema to a `JsonType`, which
+// tells the masking code which fields the payload has and what their types are, so that the masked values still fit the schema.
 import { connectTimeUnits } from '../pseudonyms/dates.ts'
 import type { Constraint } from './field-node.ts'
 import type { JsonType } from './json-schemas.ts'
@@ -17,8 +18,8 @@ interface ConnectSchema {
 const connectKeywords = new Set('type optional name version doc parameters default field fields items keys values'.split(' '))
 const connectTypes = /^(?:int(?:8|16|32|64)|float(?:32|64)?|double|boolean|string|bytes|array|map|struct)$/
 /**
- * Marks an 8-bit or 16-bit integer. Masking may add digits to a short key, which such a type could not hold, but it never does so in
- * a field that has a constraint. Nothing needs to be checked: otherwise, a pseudonym fits every integer type that its original fits.
+ * The constraint for 8-bit and 16-bit integers. It accepts everything, because only its presence matters: masking may add digits to a short
+ * key, which could overflow these types, but it never does so in a field with a constraint. Any other masked integer fits its type.
  */
 export const smallInteger: Constraint = { accepts: () => true, generate: () => undefined }
 const connectDepthMax = 100

@@ -2,7 +2,8 @@
 // For `{"items": [7], "visits": {"ada": 3}}`, the node `value` has the members `value.items` and `value.visits`. One node stands for
 // all elements of the array (`value.items[]`), one for all values of the map (`value.visits.*`), and one for all its keys.
 // Plain JSON, which has no schema, doesn't say whether a property name is a field name or a map key, which is masked as data.
-// Unless a schema, a rule or the user has reviewed a name, `decideNames` guesses that after the survey.
+// A name is "reviewed" if a schema declares it, a masking rule mentions it or the user has confirmed it. For any other name,
+// `decideNames` guesses after the survey which of the two it is.
 import { detachString } from '../detach-string.ts'
 import type { Splices } from '../formats/splices.ts'
 import type { Domain, LeafType } from '../pseudonyms/domain.ts'
@@ -32,8 +33,8 @@ export interface FieldVisitor {
    */
   visitEnumOrBoolean(node: FieldNode, text: string, first: string): boolean
   /**
-   * The fast path for a value in ASCII without quotes, backslashes and controls. Returns true if it has done all that `visitValue` would do,
-   * without decoding the value, and has put any replacement into `splices`.
+   * The fast path for a value in ASCII without quotes, backslashes and controls. Returns true if it has done all that `visitValue` would
+   * do, without decoding the value, and has added any replacement to `splices`, the list of edits to the record's bytes.
    */
   visitAscii?(node: FieldNode, bytes: Buffer, from: number, to: number, type: AsciiType, splices: Splices): boolean
   /** Called for bytes that stay unchanged because they cannot be decoded. */
@@ -101,7 +102,9 @@ export class FieldTree {
     this.defaultMasking = defaultMasking
     this.confirmedNames = confirmedNames
     const pendingRules = rules.flatMap(startMatching)
-    this.root = new FieldNode(this, '', pendingRules, undefined)
+    const rootPath = ''
+    const noRule = undefined
+    this.root = new FieldNode(this, rootPath, pendingRules, noRule)
   }
 
   listNodes(): FieldNode[] {
@@ -132,7 +135,7 @@ export interface FieldTally {
   kept: number
   /** The statistics of the kept values, which show whether they look private. */
   readonly stats: SurveyedFieldStats
-  /** The cached pseudonyms of the field's domain. Undefined if each value of the field has to be examined before it is replaced. */
+  /** The cached pseudonyms (masked values) for this field. Undefined if each of its values has to be examined before it is replaced. */
   readonly fastPathPseudonyms: DomainPseudonyms | undefined
 }
 
@@ -143,7 +146,7 @@ export class FieldNode {
   readonly tree: FieldTree
   /** As a rule names it: `value.items[].note`, or `value.visits.*` for the values of a map. */
   readonly path: string
-  /** The innermost rule for this field or one that contains it. */
+  /** The innermost rule for this field or one that contains it. A rule either masks its field, or keeps it unchanged (`isKept`). */
   readonly rule: FieldRule | undefined
   /** Whether a rule masks a field inside of this one. */
   readonly hasMaskRuleInside: boolean
@@ -277,6 +280,7 @@ export class FieldNode {
     return member
   }
 
+  /** Adds to the number of objects that had this map key. */
   countMapKey(name: string, objects: number): void {
     const count = this.mapKeyCounts.get(name)
     if (count !== undefined) this.mapKeyCounts.set(name, count + objects)
@@ -296,6 +300,7 @@ export class FieldNode {
   /** Returns the node for the keys of this map. */
   mapKey(): FieldNode {
     if (this.unnamedChildren.mapKey === undefined) {
+      // A key has no fields inside, so no rules are pending for it.
       this.unnamedChildren.mapKey = new FieldNode(this.tree, this.path, [], this.rule)
       this.unnamedChildren.mapKey.isMapKey = true
     }

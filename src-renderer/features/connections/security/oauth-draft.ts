@@ -1,3 +1,4 @@
+// The OAUTHBEARER part of the connection dialog: its form state (the draft), its validation, and its conversion to and from saved settings.
 import {
   type AssertionSettings,
   defaultAssertionSettings,
@@ -9,16 +10,17 @@ import { dialogTexts } from '../dialog/dialog-texts.ts'
 import type { SecretDraft } from '../dialog/secret-draft.ts'
 import { oauthTexts } from './oauth-texts.ts'
 
+/** How a token is obtained: from an endpoint with client credentials, by running a command, or by a method such as `refresh-token`. */
 export type TokenSource = 'endpoint' | 'command' | OauthMethod
 
 /** The raw input for OAUTHBEARER, except the client id and its secret. */
 export interface OauthDraft {
   readonly tokenFrom: TokenSource
-  /** The token source of the saved connection. Its stored secret means something else to any other source. */
+  /** The token source of the saved connection. The stored secret is only valid for that source: a password is no refresh token. */
   readonly savedTokenFrom: TokenSource | null
-  /** The cloud CLI that the user has agreed to run. Pasting never sets this. */
+  /** The cloud CLI that the user has agreed to run. Only the user can set this, never a pasted configuration. */
   readonly allowedCommand: TokenSource | null
-  /** The local files that the user has agreed to send. Pasting never sets this. */
+  /** The local files that the user has agreed to send. Only the user can set this, never a pasted configuration. */
   readonly allowedFiles: readonly string[]
   readonly tokenUrl: string
   readonly urlencodesHeader: boolean
@@ -29,8 +31,10 @@ export interface OauthDraft {
   /** The trusted certificates for the token endpoint. */
   readonly tokenCaPem: string
   readonly command: string
+  /** A file to read the secret from, as an alternative to `oauthSecret`. */
   readonly oauthFile: string
   readonly oauthUser: string
+  /** The token, password or key that the source needs. Empty text keeps the stored secret, and `isForgotten` deletes it. */
   readonly oauthSecret: SecretDraft
   readonly assertion: AssertionSettings
 }
@@ -65,16 +69,19 @@ export const usesOauthSecret = (source: TokenSource): boolean =>
 export const usesScope = (source: TokenSource): boolean => usesEndpoint(source) && source !== 'managed-identity'
 const usesFile = (source: TokenSource): boolean => usesOauthSecret(source) && source !== 'password'
 
+const trimToNull = (text: string): string | null => text.trim() || null
+
+/** Leaves out the values that the chosen source doesn't use. */
 export function buildOauthSettings(draft: OauthDraft): OauthSettings {
   const { tokenFrom: source } = draft
-  const forEndpoint = (text: string) => (usesEndpoint(source) ? text.trim() || null : null)
-  const audience = usesScope(source) ? draft.tokenAudience.trim() || null : null
-  const file = usesFile(source) ? draft.oauthFile.trim() || null : null
+  const forEndpoint = (text: string) => (usesEndpoint(source) ? trimToNull(text) : null)
+  const audience = usesScope(source) ? trimToNull(draft.tokenAudience) : null
+  const file = usesFile(source) ? trimToNull(draft.oauthFile) : null
   return {
     tokenUrl: forEndpoint(draft.tokenUrl),
-    scope: usesScope(source) ? draft.scope.trim() || null : null,
+    scope: usesScope(source) ? trimToNull(draft.scope) : null,
     caPem: forEndpoint(draft.tokenCaPem),
-    command: source === 'command' ? draft.command.trim() || null : null,
+    command: source === 'command' ? trimToNull(draft.command) : null,
     extensions: Object.fromEntries(parseExtensions(draft.extensions)),
     ...(source === 'endpoint' || source === 'command' ? {} : { method: source }),
     ...(audience === null ? {} : { audience }),
@@ -101,14 +108,16 @@ export function validateOauth(draft: OauthDraft, isSecretStored: boolean): Oauth
   const { tokenFrom: source, oauthSecret } = draft
   const words = dialogTexts.signIn
   const problems: OauthProblems = {}
-  const url = source === 'endpoint' ? /^(https?|file):\/\/[^\s#]+$/ : /^https?:\/\/[^\s#]+$/
+  const urlPattern = source === 'endpoint' ? /^(https?|file):\/\/[^\s#]+$/ : /^https?:\/\/[^\s#]+$/
   if (source === 'command' && draft.command.trim() === '') problems.command = words.commandMissing
-  if (usesEndpoint(source) && !url.test(draft.tokenUrl.trim())) problems.tokenUrl = words.endpointError
+  if (usesEndpoint(source) && !urlPattern.test(draft.tokenUrl.trim())) problems.tokenUrl = words.endpointError
   if (isCloudCli(source) && draft.allowedCommand !== source) problems.allowedCommand = oauthTexts.confirmFirst
   if (!areFilesAllowed(draft)) problems.allowedFiles = oauthTexts.confirmFilesFirst
   if (source === 'password' && draft.oauthUser.trim() === '') problems.oauthUser = words.required(words.user)
-  const hasSecret = oauthSecret.text !== '' || (isSecretStored && !oauthSecret.isForgotten && draft.savedTokenFrom === source)
-  if (usesOauthSecret(source) && !hasSecret && !(usesFile(source) && draft.oauthFile.trim() !== ''))
+  const keepsStoredSecret = isSecretStored && !oauthSecret.isForgotten && draft.savedTokenFrom === source
+  const hasSecretFile = usesFile(source) && draft.oauthFile.trim() !== ''
+  const hasSecret = oauthSecret.text !== '' || keepsStoredSecret || hasSecretFile
+  if (usesOauthSecret(source) && !hasSecret)
     problems.oauthSecret = usesFile(source) ? oauthTexts.secretOrFile : words.required(words.password)
   if (parseExtensions(draft.extensions).some(([name, value]) => !/^[A-Za-z]+$/.test(name) || value === ''))
     problems.extensions = words.extensionsError

@@ -1,3 +1,4 @@
+// Loads the search history of the Messages view from the preferences, and migrates the searches that earlier releases stored there.
 import { useMemo } from 'react'
 import { tryParseJson } from '../../../../src-main/shared/json/try-parse-json.ts'
 import { bridge } from '../../../bridge/bridge.ts'
@@ -5,30 +6,32 @@ import { saveUiState, usePreferences } from '../../../preferences/preferences.ts
 import { isStringList, useRemembered } from '../../../preferences/use-remembered.ts'
 import { isSearchHistory, migrateSearches } from './search-history.ts'
 
-/** The searches of earlier releases. This key is never written, so that those releases still work. */
-const releasedKey = 'scan.filters'
-/** The names of those that are in the file by now, so that a deleted one does not come back. */
+/** The preference in which earlier releases stored their searches. It is never written, so that those releases still work. */
+const legacyKey = 'scan.filters'
+/** The preference that lists the names of the searches that have been migrated. Without it, a deleted search would be copied again. */
 const copiedKey = 'scan.searches.copied'
 
+/** Until a history has been stored, that of the earlier releases is used. */
 export function useSearchHistory() {
-  const released = usePreferences(state => state.preferences.window[releasedKey])
-  const migrated = useMemo(() => migrateSearches(tryParseJson(released ?? '')).history, [released])
+  const legacyJson = usePreferences(state => state.preferences.window[legacyKey])
+  const migrated = useMemo(() => migrateSearches(tryParseJson(legacyJson ?? '')).history, [legacyJson])
   return useRemembered('scan.history', migrated, isSearchHistory)
 }
 
-/** Copies the saved searches of earlier releases to the default file. One that fails is retried at the next start. */
+/** Copies the saved searches of earlier releases to the default file of saved views. One that fails is retried at the next start. */
 export async function copyReleasedSearches(): Promise<void> {
   const { window } = usePreferences.getState().preferences
   const stored = tryParseJson(window[copiedKey] ?? '')
-  const copied = isStringList(stored) ? stored : []
-  for (const search of migrateSearches(tryParseJson(window[releasedKey] ?? '')).saved) {
-    if (copied.includes(search.name)) continue
+  const copiedNames = isStringList(stored) ? stored : []
+  for (const search of migrateSearches(tryParseJson(window[legacyKey] ?? '')).saved) {
+    if (copiedNames.includes(search.name)) continue
     try {
+      // `before: null` adds a search, instead of replacing one.
       await bridge.call('saved.changeSearch', { before: null, after: search, inDefaultFile: true })
-      copied.push(search.name)
-      saveUiState(copiedKey, JSON.stringify(copied))
+      copiedNames.push(search.name)
+      saveUiState(copiedKey, JSON.stringify(copiedNames))
     } catch {
-      // The menu reports a file that cannot be used.
+      // The error is ignored here, because the menu of saved searches already reports a file that cannot be used.
     }
   }
 }

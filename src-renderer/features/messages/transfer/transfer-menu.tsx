@@ -14,7 +14,9 @@ import { FileExport, type ExportRequest } from './file-export.tsx'
 import type { ShownTable } from './table-layout.tsx'
 import styles from './transfer.module.css'
 
+/** `context` is what the message list is reading, `scanFilter` is its current search or null, and `selected` are its selected rows. */
 interface TransferMenuProps extends Required<CopyOrigin> {
+  /** The list's columns and sort order, which an export can adopt. */
   readonly table: ShownTable
 }
 
@@ -56,7 +58,7 @@ interface ExportDialogProps extends CopyOrigin {
 /** Asks which messages to export. */
 function ExportDialog({ context, scanFilter, table, onClose }: ExportDialogProps) {
   const [scope, setScope] = useState<ListScope>(findListScope({ context, scanFilter }))
-  const request = { ...exportRange(context, scope), filter: scope === 'search-matches' ? scanFilter : null }
+  const request = { ...chooseExportRange(context, scope), filter: scope === 'search-matches' ? scanFilter : null }
   const zone = useTimeZone()
   const renderChoice = (value: ListScope, text: string) => (
     <label className={styles.choice}>
@@ -77,9 +79,10 @@ function ExportDialog({ context, scanFilter, table, onClose }: ExportDialogProps
 }
 
 /**
- * Returns the range to export. A list that starts at the newest record pages back through all older ones, so its export starts at the oldest.
+ * Returns the range to export. A list that starts at the newest record pages back through all older ones, so its export starts at the
+ * oldest.
  */
-function exportRange({ partitions, start, untilMs, ...reading }: ReadContext, scope: ListScope): ExportRequest {
+function chooseExportRange({ partitions, start, untilMs, ...reading }: ReadContext, scope: ListScope): ExportRequest {
   if (scope === 'whole-topic') return { ...reading, partitions: null, start: { kind: 'oldest' }, untilMs: null }
   return {
     ...reading,

@@ -36,8 +36,10 @@ export function TopicsPage({ connection }: { readonly connection: string }) {
   const topicList = useTopics(connection)
   // Lags are only requested once the whole topic list has arrived.
   const lags = useListChanges('topics.watchLags', topicList?.isWhole === true ? { connection } : null, it => it.topic)
+  // The action whose dialog is open. For 'create', `like` is an existing topic to copy the settings from, if any.
   const [action, setAction] = useState<TopicAction | null>(null)
   const closeDialog = () => setAction(null)
+  // Lets the command palette and the sidebar open the dialog.
   usePageAction({ kind: 'topics', connection }, 'create-topic', () => setAction({ kind: 'create', like: null }))
   const isActive = useIsActiveTab()
   useEffect(() => {
@@ -116,7 +118,7 @@ function TopicsTable({ connection, topics, lags, onAction }: TopicsTableProps) {
     selectedRows.length > 1 && selectedNames.has(row.topic.name)
       ? multipleTopicActions(selectedRows, readOnlyReason, onAction)
       : [
-          ...viewEntries(connection, row.topic.name, readOnlyReason),
+          ...buildNavigationEntries(connection, row.topic.name, readOnlyReason),
           ...markActions(connection, row.topic.name, topicMarks.favourites.has(row.topic.name), onAction),
           ...topicActions(row, readOnlyReason, onAction),
         ]
@@ -181,7 +183,7 @@ function useColumns(
   rows: readonly TopicRow[],
   lags: TopicsTableProps['lags'],
 ) {
-  // Round to two significant digits, so that new records don't re-render every row.
+  // The size bars are scaled to the largest topic. Its size is rounded to two digits, so that new records don't re-render every row.
   const largestBytes = Number(rows.reduce((max, row) => Math.max(max, row.topic.sizeBytes ?? 0), 0).toPrecision(2))
   const clients = useObservedClients(connection, clientsRefreshMs)
   // A large cluster is polled a part at a time, so its table also shows the age of each row.
@@ -234,7 +236,7 @@ function SelectionTools({ selectedRows, readOnlyReason, onAction, onClear }: Sel
   )
 }
 
-function viewEntries(connection: string, topic: string, readOnlyReason: string | undefined): MenuEntry[] {
+function buildNavigationEntries(connection: string, topic: string, readOnlyReason: string | undefined): MenuEntry[] {
   const open = (view: 'messages' | 'partitions' | 'consumers' | 'config') => () =>
     openPage({ kind: 'topic', connection, topic, view })
   return [

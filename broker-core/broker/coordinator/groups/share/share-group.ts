@@ -1,3 +1,5 @@
+// The state of a share group (KIP-932) in the group coordinator, and how it changes. A "fact" is one change, which is stored as a record in
+// `__consumer_offsets`, and replayed when a coordinator loads the group. "Soft state" is kept only in memory.
 import { noTarget, type TargetAssignment } from '../common/members.ts'
 import { withEntry } from '../common/with-entry.ts'
 
@@ -8,7 +10,7 @@ export interface ShareSubscription {
   readonly subscribedTopics: readonly string[]
 }
 
-/** Nothing has to be revoked first, so a member reaches its target in one step (SH-01). */
+/** A member's current assignment and epoch. Nothing has to be revoked first, so it reaches its target assignment in one step (SH-01). */
 export interface ShareProgress {
   readonly epoch: number
   /** Also accepted, in case the response with the new epoch was lost. */
@@ -20,29 +22,34 @@ export interface ShareMember extends ShareSubscription, ShareProgress {
   readonly memberId: string
 }
 
-/** By topic id. */
+/** The name and some partitions of each topic, by topic id. */
 export type NamedPartitions = ReadonlyMap<string, { readonly name: string; readonly partitions: ReadonlySet<number> }>
 
-/** SH-10: what the share coordinators store for the group. Each change is noted here before they are asked for it. */
+/**
+ * The partitions for which the share coordinators store this group's state (Kafka's ShareGroupStatePartitionMetadata). A partition is
+ * listed as initializing or deleting before the request is sent to its coordinator (SH-10).
+ */
 export interface StateLedger {
   readonly initializing: NamedPartitions
   readonly initialized: NamedPartitions
-  /** Names by topic id. */
+  /** Topic names by topic id. */
   readonly deleting: ReadonlyMap<string, string>
 }
 
-/** A share group (KIP-932) as an immutable value. */
+/** A share group as an immutable value. */
 export interface ShareGroup {
   readonly type: 'share'
   readonly groupId: string
-  /** Also the state epoch of the share partitions that are initialized in it. */
+  /** The group epoch. Share partitions that are initialized during this epoch get it as their state epoch. */
   readonly epoch: number
   /** Hash of the partitions that could be assigned in this epoch. */
   readonly metadataHash: bigint
+  /** The group epoch for which the target assignment was computed, and when that happened. */
   readonly targetEpoch: number
   readonly targetSinceMs: number
   /** In order of joining. */
   readonly members: ReadonlyMap<string, ShareMember>
+  /** The target assignment of each member, by member id. */
   readonly targets: ReadonlyMap<string, TargetAssignment>
   readonly ledger: StateLedger
   /** Soft state: since when the group has been waiting for the share coordinators. */
@@ -63,7 +70,7 @@ export type ShareFact = { readonly groupId: string } & (
 
 export const isShareFact = (fact: { readonly kind: string }): fact is ShareFact => fact.kind.startsWith('share-')
 
-/** Kafka does not store it: a group that only has offsets consists of its ledger. */
+/** The default epoch. Kafka writes no record for it, so a group that only has offsets is stored as nothing but its ledger. */
 const firstEpoch = 1
 const emptyLedger: StateLedger = { initializing: new Map(), initialized: new Map(), deleting: new Map() }
 const noProgress: ShareProgress = { epoch: 0, previousEpoch: -1, assigned: noTarget }
@@ -85,39 +92,41 @@ export const emptyShareGroup = (groupId: string): ShareGroup => ({
 export const shareGroupState = (group: ShareGroup): 'Empty' | 'Stable' => (group.members.size === 0 ? 'Empty' : 'Stable')
 
 /**
- * The group after a fact; undefined when it does not exist. It must never fail, because compaction may leave records in any
- * order, and tombstones of missing ones.
+ * Returns the group after applying a fact, or undefined if it does not exist then. This must never fail: after compaction, records may
+ * come in any order, and a tombstone may refer to something that is missing. A tombstone never creates a group.
  */
-export function evolveShareGroup(present: ShareGroup | undefined, fact: ShareFact): ShareGroup | undefined {
-  const group = present ?? emptyShareGroup(fact.groupId)
+export function evolveShareGroup(existing: ShareGroup | undefined, fact: ShareFact): ShareGroup | undefined {
+  const group = existing ?? emptyShareGroup(fact.groupId)
   switch (fact.kind) {
     case 'share-epoch':
       return fact.epoch === undefined ? undefined : { ...group, epoch: fact.epoch, metadataHash: fact.metadataHash }
     case 'share-target-epoch':
-      return (fact.epoch ?? present) === undefined
-        ? undefined
-        : { ...group, targetEpoch: fact.epoch ?? firstEpoch, targetSinceMs: fact.timestampMs }
+      if (fact.epoch === undefined && existing === undefined) return undefined
+      return { ...group, targetEpoch: fact.epoch ?? firstEpoch, targetSinceMs: fact.timestampMs }
     case 'share-target':
-      return (fact.target ?? present) && { ...group, targets: withEntry(group.targets, fact.memberId, fact.target) }
+      if (fact.target === undefined && existing === undefined) return undefined
+      return { ...group, targets: withEntry(group.targets, fact.memberId, fact.target) }
     case 'share-ledger':
-      return (fact.ledger ?? present) && { ...group, ledger: fact.ledger ?? emptyLedger }
+      if (fact.ledger === undefined && existing === undefined) return undefined
+      return { ...group, ledger: fact.ledger ?? emptyLedger }
     case 'share-waiting':
-      return present && { ...present, stateWorkSinceMs: fact.sinceMs }
+      return existing && { ...existing, stateWorkSinceMs: fact.sinceMs }
     case 'share-member':
       if (fact.subscription !== undefined) return withMember(group, fact.memberId, fact.subscription)
-      return present && { ...present, members: withEntry(present.members, fact.memberId, undefined) }
+      return existing && { ...existing, members: withEntry(existing.members, fact.memberId, undefined) }
     case 'share-current':
-      if (fact.progress === undefined && !group.members.has(fact.memberId)) return present
+      if (fact.progress === undefined && !group.members.has(fact.memberId)) return existing
       return withMember(group, fact.memberId, fact.progress ?? noProgress)
   }
 }
 
+/** A member's subscription and its assignment are separate records, and either may come first. The missing one gets defaults. */
 function withMember(group: ShareGroup, memberId: string, part: ShareSubscription | ShareProgress): ShareGroup {
   const member = { ...unknownSubscription, ...noProgress, ...group.members.get(memberId), ...part, memberId }
   return { ...group, members: withEntry(group.members, memberId, member) }
 }
 
-/** In the order that Kafka requires when it loads them. */
+/** Removes a member. The tombstones are in the order that Kafka requires when it loads them. */
 export const shareMemberTombstones = (groupId: string, memberId: string): ShareFact[] => [
   { kind: 'share-current', groupId, memberId, progress: undefined },
   { kind: 'share-target', groupId, memberId, target: undefined },

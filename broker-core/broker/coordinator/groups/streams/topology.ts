@@ -1,3 +1,6 @@
+// Resolves the topology of a streams group (KIP-1071). The application declares its subtopologies and their topics, and the coordinator
+// works out how many partitions each internal topic needs, and how many tasks there are. A repartition topic that is declared with
+// `partitions: 0` leaves its partition count to the coordinator.
 import type { RecordValueOf } from '../../../../kafka/protocol/persisted/coordinator-record.ts'
 import type { streamsGroupTopologyRecord } from '../../../../kafka/protocol/persisted/group/streams-group.ts'
 import { listInputTopics, type streamsStatus } from '../../../../kafka/protocol/streams-group-parts.ts'
@@ -6,11 +9,11 @@ export type Topology = RecordValueOf<typeof streamsGroupTopologyRecord>
 export type Subtopology = Topology['subtopologies'][number]
 export type InternalTopic = Subtopology['stateChangelogTopics'][number]
 
-/** Limits of our own. The tasks of one member must fit into a record, and resolving takes up to quadratic time. */
+/** Kafka has no such limits. We need them because a member's tasks must fit into one record, and resolving can take quadratic time. */
 export const subtopologiesMax = 5_000
 export const tasksMax = 100_000
 
-/** Why a topology cannot run. `INVALID` is an error for the heartbeat, the others are a status that may pass. */
+/** Why a topology cannot run. `INVALID` fails the heartbeat. The others are only reported as a status, and may be temporary. */
 interface TopologyProblem {
   readonly status: keyof typeof streamsStatus | 'INVALID'
   readonly detail: string
@@ -27,7 +30,8 @@ export interface ResolvedTopology {
   readonly missingTopics: readonly InternalTopic[]
 }
 
-type PartitionCount = (topic: string) => number | undefined
+/** Returns the partition count of a topic in the cluster, or undefined if the topic does not exist. */
+type PartitionCountLookup = (topic: string) => number | undefined
 
 const nameOf = ({ name }: InternalTopic): string => name
 
@@ -44,7 +48,9 @@ export function findConsumingSubtopology(topology: Topology | undefined, topic: 
   return consumers.get(topic)
 }
 
-/** Streams numbers subtopologies from the sources downstream, so 10 comes after 9. */
+/**
+ * Sorts upstream subtopologies first, which is how Kafka Streams numbers them. The ids are strings, so their lengths are compared first.
+ */
 export const sortSubtopologies = ({ subtopologies }: Topology): Subtopology[] =>
   subtopologies.toSorted(({ subtopologyId: a }, { subtopologyId: b }) => a.length - b.length || (a < b ? -1 : 1))
 
@@ -58,95 +64,107 @@ export function summarize(items: Iterable<string>): string {
 }
 
 /** STR-03: derives the partition counts of internal topics and the number of tasks from the topics that exist. */
-export function resolveTopology(topology: Topology, existing: PartitionCount): ResolvedTopology {
+export function resolveTopology(topology: Topology, findExistingCount: PartitionCountLookup): ResolvedTopology {
   const declared = sortSubtopologies(topology)
   const sources = new Set(declared.flatMap(it => it.sourceTopics))
-  const missingSources = [...sources].filter(name => existing(name) === undefined).sort()
-  if (missingSources.length > 0)
-    return unresolved('MISSING_SOURCE_TOPICS', `Missing source topics: ${summarize(missingSources)}.`)
-  const counts = deriveRepartitionCounts(declared, existing)
-  const underived = declared.flatMap(it => it.repartitionSourceTopics.map(nameOf)).filter(name => !counts.has(name))
-  if (underived.length > 0)
-    return unresolved('INVALID', `No source topic leads to the repartition topics ${summarize(underived)}.`)
-  const countOf = (name: string): number => existing(name) ?? counts.get(name) ?? 0
+  const missingSources = [...sources].filter(name => findExistingCount(name) === undefined).sort()
+  if (missingSources.length > 0) return failWith('MISSING_SOURCE_TOPICS', `Missing source topics: ${summarize(missingSources)}.`)
+  const repartitionCounts = deriveRepartitionCounts(declared, findExistingCount)
+  const underived = declared.flatMap(it => it.repartitionSourceTopics.map(nameOf)).filter(name => !repartitionCounts.has(name))
+  if (underived.length > 0) return failWith('INVALID', `No source topic leads to the repartition topics ${summarize(underived)}.`)
+  const countOf = (name: string): number => findExistingCount(name) ?? repartitionCounts.get(name) ?? 0
   for (const subtopology of declared) {
-    const mismatch = copartition(subtopology, counts, countOf)
-    if (mismatch !== undefined) return unresolved('INCORRECTLY_PARTITIONED_TOPICS', mismatch)
+    const mismatch = enforceCopartitioning(subtopology, repartitionCounts, countOf)
+    if (mismatch !== undefined) return failWith('INCORRECTLY_PARTITIONED_TOPICS', mismatch)
   }
   const subtopologies = declared.map((subtopology): ResolvedSubtopology => {
-    const taskCount = largest(listInputTopics(subtopology).map(countOf))
+    const taskCount = findMax(listInputTopics(subtopology).map(countOf))
     return {
       ...subtopology,
       taskCount,
-      repartitionSourceTopics: subtopology.repartitionSourceTopics.map(it => ({ ...it, partitions: counts.get(it.name) ?? 0 })),
+      repartitionSourceTopics: subtopology.repartitionSourceTopics.map(it => ({
+        ...it,
+        partitions: repartitionCounts.get(it.name) ?? 0,
+      })),
       stateChangelogTopics: subtopology.stateChangelogTopics.map(it => ({ ...it, partitions: taskCount })),
     }
   })
-  return checkInternalTopics(subtopologies, existing)
+  return checkInternalTopics(subtopologies, findExistingCount)
 }
 
-function unresolved(status: TopologyProblem['status'], detail: string): ResolvedTopology {
+function failWith(status: TopologyProblem['status'], detail: string): ResolvedTopology {
   return { subtopologies: new Map(), problem: { status, detail }, missingTopics: [] }
 }
 
-const largest = (counts: readonly number[]): number => counts.reduce((a, b) => Math.max(a, b), 0)
+const findMax = (counts: readonly number[]): number => counts.reduce((a, b) => Math.max(a, b), 0)
 
 /**
- * A repartition topic without a count of its own gets the largest one among the inputs of its producer. Foreign-key joins form
- * cycles, so only the inputs whose counts are already known are used.
+ * Returns the partition count of each repartition topic. Unless it is declared, it is the largest count among the inputs of the
+ * subtopology that produces to the topic. Foreign-key joins form cycles, so only the inputs whose counts are already known are used.
  */
-function deriveRepartitionCounts(subtopologies: readonly Subtopology[], existing: PartitionCount): Map<string, number> {
+function deriveRepartitionCounts(
+  subtopologies: readonly Subtopology[],
+  findExistingCount: PartitionCountLookup,
+): Map<string, number> {
   const fixed = subtopologies.flatMap(it => it.repartitionSourceTopics).filter(it => it.partitions > 0)
-  const counts = new Map(fixed.map(it => [it.name, it.partitions]))
+  const repartitionCounts = new Map(fixed.map(it => [it.name, it.partitions]))
   let waiting = subtopologies
   for (;;) {
     const stillWaiting: Subtopology[] = []
     for (const subtopology of waiting) {
       const count = Math.max(
-        largest(subtopology.sourceTopics.map(name => existing(name) ?? 0)),
-        largest(subtopology.repartitionSourceTopics.map(({ name }) => counts.get(name) ?? 0)),
+        findMax(subtopology.sourceTopics.map(name => findExistingCount(name) ?? 0)),
+        findMax(subtopology.repartitionSourceTopics.map(({ name }) => repartitionCounts.get(name) ?? 0)),
       )
       if (count === 0) stillWaiting.push(subtopology)
-      else for (const name of subtopology.repartitionSinkTopics) counts.set(name, counts.get(name) ?? count)
+      else for (const name of subtopology.repartitionSinkTopics) repartitionCounts.set(name, repartitionCounts.get(name) ?? count)
     }
-    if (stillWaiting.length === waiting.length) return counts
+    if (stillWaiting.length === waiting.length) return repartitionCounts
     waiting = stillWaiting
   }
 }
 
-/** Gives the repartition topics of each join the partition count of its other inputs. Returns why that is impossible. */
-function copartition(
+/**
+ * Updates `repartitionCounts`, so that the repartition topics of each join get the partition count of the join's other inputs. Returns an
+ * error message if the inputs whose counts are fixed disagree.
+ */
+function enforceCopartitioning(
   subtopology: Subtopology,
-  counts: Map<string, number>,
+  repartitionCounts: Map<string, number>,
   countOf: (name: string) => number,
 ): string | undefined {
   for (const group of subtopology.copartitionGroups) {
-    const repartitioned = group.repartitionSourceTopics.flatMap(at => subtopology.repartitionSourceTopics[at] ?? [])
-    const sources = group.sourceTopics.flatMap(at => subtopology.sourceTopics[at] ?? [])
+    // A copartition group lists the topics of one join, as indexes into the subtopology's lists of topics.
+    const repartitioned = group.repartitionSourceTopics.flatMap(index => subtopology.repartitionSourceTopics[index] ?? [])
+    const sources = group.sourceTopics.flatMap(index => subtopology.sourceTopics[index] ?? [])
     const fixed = [...sources, ...repartitioned.filter(it => it.partitions > 0).map(nameOf)]
     if (new Set(fixed.map(countOf)).size > 1) {
       const shown = fixed.sort().map(name => `${name} has ${countOf(name)}`)
       return `Joined topics need the same number of partitions, but ${summarize(shown)}.`
     }
-    const count = largest((fixed.length > 0 ? fixed : repartitioned.map(nameOf)).map(countOf))
-    for (const { name, partitions } of repartitioned) counts.set(name, partitions || count)
+    const count = findMax((fixed.length > 0 ? fixed : repartitioned.map(nameOf)).map(countOf))
+    for (const { name, partitions } of repartitioned) repartitionCounts.set(name, partitions || count)
   }
   return undefined
 }
 
-function checkInternalTopics(subtopologies: readonly ResolvedSubtopology[], existing: PartitionCount): ResolvedTopology {
+/** The last step of resolving: checks the number of tasks, and that each internal topic exists with the right partition count. */
+function checkInternalTopics(
+  subtopologies: readonly ResolvedSubtopology[],
+  findExistingCount: PartitionCountLookup,
+): ResolvedTopology {
   const taskCount = subtopologies.reduce((sum, it) => sum + it.taskCount, 0)
-  if (taskCount > tasksMax) return unresolved('INVALID', `The topology has ${taskCount} tasks, and the limit is ${tasksMax}.`)
+  if (taskCount > tasksMax) return failWith('INVALID', `The topology has ${taskCount} tasks, and the limit is ${tasksMax}.`)
   const internal = subtopologies.flatMap(it => [...it.repartitionSourceTopics, ...it.stateChangelogTopics])
-  const wrong = internal.find(({ name, partitions }) => (existing(name) ?? partitions) !== partitions)
-  if (wrong !== undefined) {
-    const detail = `The internal topic ${wrong.name} has ${existing(wrong.name)} partitions, but needs ${wrong.partitions}.`
-    return unresolved('INCORRECTLY_PARTITIONED_TOPICS', detail)
+  const mismatched = internal.find(({ name, partitions }) => (findExistingCount(name) ?? partitions) !== partitions)
+  if (mismatched !== undefined) {
+    const detail = `The internal topic ${mismatched.name} has ${findExistingCount(mismatched.name)} partitions, but needs ${mismatched.partitions}.`
+    return failWith('INCORRECTLY_PARTITIONED_TOPICS', detail)
   }
-  const missing = new Map(internal.filter(it => existing(it.name) === undefined).map(it => [it.name, it]))
+  const missing = new Map(internal.filter(it => findExistingCount(it.name) === undefined).map(it => [it.name, it]))
   if (missing.size > 0) {
     const detail = `Missing internal topics: ${summarize(missing.keys())}.`
-    return { ...unresolved('MISSING_INTERNAL_TOPICS', detail), missingTopics: [...missing.values()] }
+    return { ...failWith('MISSING_INTERNAL_TOPICS', detail), missingTopics: [...missing.values()] }
   }
   return { subtopologies: new Map(subtopologies.map(it => [it.subtopologyId, it])), problem: undefined, missingTopics: [] }
 }
