@@ -3,12 +3,12 @@ import { createClient } from './connect-cluster.ts'
 import type { KafkaClient } from './kafka-client.ts'
 
 /**
- * What a producer or consumer connects with: an environment, in which it opens its own connections, or a client whose connections
- * it shares. It never closes a client that it was given.
+ * A producer or consumer is created with one of these. Given an environment (network, clock and so on), it creates its own client. Given
+ * an existing client, it shares that client's connections, and never closes it.
  */
 export type ClientSource = ClientEnv | KafkaClient
 
-/** The properties of a producer or consumer that may share a client: it then needs no address. */
+/** Makes `bootstrap.servers` optional in the properties of a producer or consumer, because a shared client already has an address. */
 export type Shareable<P> = Omit<P, 'bootstrap.servers'> & { readonly 'bootstrap.servers'?: string }
 
 export interface UsedClient {
@@ -18,7 +18,8 @@ export interface UsedClient {
 }
 
 export function clientFrom(source: ClientSource, options: () => ClientOptions): UsedClient {
-  if ('send' in source) return { client: source, close: async () => {} }
+  const isExistingClient = 'send' in source
+  if (isExistingClient) return { client: source, close: async () => {} }
   const client = createClient(options(), source)
   return { client, close: () => client.close() }
 }

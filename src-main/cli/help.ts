@@ -17,6 +17,9 @@ import type { Option } from './shell/options.ts'
 /** Whether the CLI is running from the npm package or from the desktop app. */
 type Program = 'package' | 'desktop'
 
+/** The width of the usage column in the overview, so that the summaries line up across its sections. */
+const usageWidth = 31
+
 /** Returns a command's usage, examples and flags, for the help and for completion. Undefined if there is no such command. */
 export async function describeCommand(name: string): Promise<OwnCommand | undefined> {
   const load = Object.hasOwn(commands, name) ? commands[name] : undefined
@@ -43,6 +46,7 @@ function toDescription(name: string, command: Command): OwnCommand {
 
 function toFlag({ letter, takes, placeholder, help, group }: Option<unknown>): Flag {
   if (takes === 'nothing') return { letter, help, group }
+  // Brackets mark a value that is optional.
   return { letter, help, group, value: takes === 'value' ? placeholder : `[${placeholder}]` }
 }
 
@@ -75,6 +79,3 @@ export function formatAppHelp(program: Program): string {
     'brokerbench help manual [TOPIC] opens the manual, at a page or a finding if you name one.\n',
   ].join('\n')
 }
-
-/** Aligns the summaries of all tasks. */
-const usageWidth = 31

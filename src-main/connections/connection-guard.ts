@@ -13,7 +13,7 @@ export interface ConnectionGuardPorts {
   readonly isInOperation?: () => boolean
 }
 
-/** These only maintain a group membership or a transaction. The requests that change data are in the log. */
+/** These requests are not logged, because they only maintain a group membership or a transaction, and change no data. */
 const unloggedApis: ReadonlySet<string> = new Set([
   'Heartbeat',
   'SyncGroup',
@@ -26,6 +26,8 @@ const unloggedApis: ReadonlySet<string> = new Set([
 const repeatPauseMs = 60_000
 const rememberedWritesMax = 10_000
 const namedResourcesMax = 10
+/** Stands in for the resource of a write that names none. */
+const noResource = ''
 
 /** Rejects the writes of a read-only connection, and adds those of any other connection to the audit log. */
 export function createConnectionGuard({ getConnection, log, nowMs, isInOperation }: ConnectionGuardPorts): WriteGuard {
@@ -37,6 +39,7 @@ export function createConnectionGuard({ getConnection, log, nowMs, isInOperation
       if (readOnly) throw readOnlyError(name)
       if (isInOperation?.() === true || unloggedApis.has(write.operation)) return undefined
       const atMs = nowMs()
+      // The client calls this function when the write has ended, with its error if it failed.
       return error => {
         const resources = write.listResources()
         // A member's first JoinGroup always gets this error, and is then sent again.
@@ -57,20 +60,24 @@ export function createConnectionGuard({ getConnection, log, nowMs, isInOperation
   }
 }
 
-/** The names are of different kinds, such as a topic and its configs, so they do not form a sentence. */
+/** Lists the first names and counts the rest. The last name gets no "and", because the kinds are mixed: a topic, then its configs. */
 function formatResources(names: readonly string[]): string {
   const more = names.length - namedResourcesMax
   return names.slice(0, namedResourcesMax).join(', ') + (more > 0 ? ` and ${formatCount(more)} more` : '')
 }
 
+/**
+ * Returns a function that records a write and tells whether it is a repeat: within `repeatPauseMs`, the same operation was already sent
+ * to each of its resources, with the same outcome.
+ */
 function createRepeatDetector(nowMs: () => number) {
-  const sentAtMs = new Map<string, number>()
+  const lastSentAtMs = new Map<string, number>()
   return ({ operation }: Write, resources: readonly string[], error: WriteError | undefined): boolean => {
     let isRepeated = true
-    for (const resource of resources.length === 0 ? [''] : resources) {
+    for (const resource of resources.length === 0 ? [noResource] : resources) {
       const key = JSON.stringify([operation, resource, error?.kafkaError])
-      if (nowMs() - (sentAtMs.get(key) ?? Number.NEGATIVE_INFINITY) >= repeatPauseMs) isRepeated = false
-      setNewest(sentAtMs, key, nowMs(), rememberedWritesMax)
+      if (nowMs() - (lastSentAtMs.get(key) ?? Number.NEGATIVE_INFINITY) >= repeatPauseMs) isRepeated = false
+      setNewest(lastSentAtMs, key, nowMs(), rememberedWritesMax)
     }
     return isRepeated
   }

@@ -16,6 +16,7 @@ import { usedMemory } from './used-memory.ts'
 export const openDesktop = (options: Omit<AppOptions, 'door' | 'runtime' | 'secrets'>): Promise<RunningApp> =>
   openApp({
     ...options,
+    // `door` says whether the UI runs in the desktop app or in a browser.
     door: 'desktop',
     runtime: `Node ${process.versions.node} · Electron ${process.versions['electron']}`,
     registryPorts: registryPorts(join(dataDirectoryOf(options), 'settings.json')),
@@ -25,7 +26,8 @@ export const openDesktop = (options: Omit<AppOptions, 'door' | 'runtime' | 'secr
     memoryBytes: usedMemory(() => app.getAppMetrics(), Date.now),
   })
 
-const file = z.object({ version: z.literal(1), sealed: z.record(z.string().max(64), z.string().max(1_000_000)) })
+/** `sealed` maps each connection's id to its encrypted secret, in base64. */
+const secretsFileSchema = z.object({ version: z.literal(1), sealed: z.record(z.string().max(64), z.string().max(1_000_000)) })
 
 /**
  * Passwords in a file, encrypted with the system's keychain. Without a keychain, they are only kept in memory. Chromium's
@@ -33,30 +35,31 @@ const file = z.object({ version: z.literal(1), sealed: z.record(z.string().max(6
  */
 function keychainSecrets(path: string, onProblem: (problem: string) => void): SecretStore {
   if (!isRealKeychain()) return sessionSecrets()
-  const shared = sharedValue({
+  // Other instances of the app use the same file, so `sharedValue` reads it again before every write.
+  const secretsFile = sharedValue({
     folder: dirname(path),
-    read: () => readJsonFile(path, file, { version: 1, sealed: {} }, onProblem),
+    read: () => readJsonFile(path, secretsFileSchema, { version: 1, sealed: {} }, onProblem),
     write: value => writeJsonFile(path, value),
     onUnsaved: error => onProblem(`the password could not be saved: ${error.message}`),
   })
   return {
     kind: 'keychain',
-    refresh: shared.refresh,
+    refresh: secretsFile.refresh,
     read(connection) {
-      const text = shared.value.sealed[connection]
-      if (text === undefined) return undefined
+      const encrypted = secretsFile.value.sealed[connection]
+      if (encrypted === undefined) return undefined
       try {
-        return safeStorage.decryptString(Buffer.from(text, 'base64'))
+        return safeStorage.decryptString(Buffer.from(encrypted, 'base64'))
       } catch {
         onProblem('a password could not be read from the system keychain: enter it again')
         return undefined
       }
     },
     write(connection, secret) {
-      const text = secret === undefined ? undefined : safeStorage.encryptString(secret).toString('base64')
-      shared.change(({ sealed: { [connection]: _old, ...others } }) => ({
+      const encrypted = secret === undefined ? undefined : safeStorage.encryptString(secret).toString('base64')
+      secretsFile.change(({ sealed: { [connection]: _old, ...others } }) => ({
         version: 1,
-        sealed: text === undefined ? others : { ...others, [connection]: text },
+        sealed: encrypted === undefined ? others : { ...others, [connection]: encrypted },
       }))
     },
   }
@@ -69,9 +72,10 @@ function isRealKeychain(): boolean {
 
 /** Starts worker processes as Electron utility processes, because the packaged app cannot run as plain Node. */
 const startUtilityWorker: StartWorker = entryPath => {
+  // A process does not inherit a thread's environment data, so the folder of the compiled code is passed as a variable.
   const env = { ...process.env, BROKERBENCH_COMPILED_FOLDER: String(getEnvironmentData('compiledFolder')) }
   const child = utilityProcess.fork(entryPath, [], { serviceName: 'Brokerbench records', stdio: 'ignore', env })
-  const gone = new Promise<string>(resolve => {
+  const exitReason = new Promise<string>(resolve => {
     child.once('exit', code => resolve(`it exited unexpectedly (status ${code})`))
   })
   return {
@@ -80,13 +84,13 @@ const startUtilityWorker: StartWorker = entryPath => {
       child.on('message', listener)
       return () => child.off('message', listener)
     },
-    onGone: listener => whenGone(gone, listener),
+    onGone: listener => whenGone(exitReason, listener),
     async end() {
       // A process that is still starting cannot be killed yet.
       if (!child.kill()) child.once('spawn', () => child.kill())
-      await gone
+      await exitReason
     },
-    // Nothing to do: Electron exits even if processes are running.
+    // `hold` sets whether a worker keeps the app from exiting. Electron exits regardless, so there is nothing to do.
     hold: () => undefined,
   }
 }

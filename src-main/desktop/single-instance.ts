@@ -19,32 +19,34 @@ export interface SecondInstanceRequest {
 }
 
 /**
- * Returns true if no other instance of this user has claimed `what` (a data directory, or a folder that is open); this instance
- * claims it then. Otherwise `secondStart` is sent to the other instance. Electron keeps its lock in the profile folder, which all
- * instances share, so each claim gets its own folder for this one call. The folder must be on this machine: on a network drive, a
- * lock that another machine left behind would stay forever.
+ * Tries to lock a resource, such as a data directory, for this instance. If another instance of this user holds the lock, that instance
+ * receives `requestForOther`, and the result is false.
+ *
+ * Electron has only one lock, in its `userData` folder. To get a lock per resource, `userData` briefly points to a folder that is named
+ * after the resource. That folder must be local: on a network drive, a lock that another machine left behind would stay forever.
  */
-function acquireInstanceLock(what: string, secondStart: SecondInstanceRequest): boolean {
+function acquireInstanceLock(resource: string, requestForOther: SecondInstanceRequest): boolean {
   const profile = app.getPath('userData')
-  const name = createHash('sha256').update(`${profile}\0${what}`).digest('hex').slice(0, 16)
-  const folder = lockFolder(name)
-  // Continue without this lock: the data directory has its own.
+  const name = createHash('sha256').update(`${profile}\0${resource}`).digest('hex').slice(0, 16)
+  const folder = createLockFolder(name)
+  // Without a folder, continue unlocked. The data directory is still protected by a lock of its own.
   if (folder === undefined) return true
   app.setPath('userData', folder)
   try {
-    return app.requestSingleInstanceLock({ ...secondStart })
+    return app.requestSingleInstanceLock({ ...requestForOther })
   } finally {
     app.setPath('userData', profile)
   }
 }
 
 /** Undefined if the folder cannot be created or belongs to another user. */
-function lockFolder(name: string): string | undefined {
+function createLockFolder(name: string): string | undefined {
   const { uid } = userInfo()
-  const own = process.env['XDG_RUNTIME_DIR'] ?? join(tmpdir(), `brokerbench-${uid}`)
-  const folder = join(own, 'brokerbench', name)
+  const runtimeFolder = process.env['XDG_RUNTIME_DIR'] ?? join(tmpdir(), `brokerbench-${uid}`)
+  const folder = join(runtimeFolder, 'brokerbench', name)
   try {
     mkdirSync(folder, { recursive: true, mode: 0o700 })
+    // Windows has no user ids, and reports -1.
     return uid === -1 || statSync(folder).uid === uid ? folder : undefined
   } catch {
     return undefined
@@ -64,23 +66,26 @@ export interface SecondInstanceRequests {
 }
 
 /**
- * Allows one instance per data directory. That instance also shows other clusters, so a start with `--open` gets its own instance
- * only if none is running. A log directory always gets its own instance, because it is read without a cluster.
+ * Decides whether this launch becomes an instance of the app, or hands its request to a running one.
+ * - There is one instance per data directory, which runs the local cluster.
+ * - `--open HOST:PORT` is handed to that instance if it is running, and otherwise starts one that shows only other clusters.
+ * - `--open` with a log directory gets one instance per log directory, because that is read without a cluster.
  */
 export function claimInstance(
   options: Pick<AppOptions, 'dataDirectory' | 'open'>,
   { open, connection, args }: WindowRequest,
   isEnding: () => boolean,
 ): Claim {
-  const data = dataDirectoryOf(options)
-  const secondStart = { open: open ?? null, connection: connection ?? null, options: args }
+  const dataDirectory = dataDirectoryOf(options)
+  const requestForOther = { open: open ?? null, connection: connection ?? null, options: args }
   const secondInstances = collectSecondInstanceRequests(isEnding)
   if (options.open?.kind === 'directory')
-    return { isFirst: acquireInstanceLock(`folder ${resolve(options.open.path)}`, secondStart), secondInstances }
-  const isFirstForCluster = acquireInstanceLock(`cluster ${data}`, secondStart)
+    return { isFirst: acquireInstanceLock(`folder ${resolve(options.open.path)}`, requestForOther), secondInstances }
+  const isFirstForCluster = acquireInstanceLock(`cluster ${dataDirectory}`, requestForOther)
   if (!isFirstForCluster || options.open === undefined) return { isFirst: isFirstForCluster, secondInstances }
+  // This instance will not run the local cluster, so it leaves that lock to a later launch.
   app.releaseSingleInstanceLock()
-  return { isFirst: acquireInstanceLock(`other clusters ${data}`, secondStart), secondInstances }
+  return { isFirst: acquireInstanceLock(`other clusters ${dataDirectory}`, requestForOther), secondInstances }
 }
 
 function collectSecondInstanceRequests(isEnding: () => boolean): SecondInstanceRequests {

@@ -1,3 +1,9 @@
+// Reads and writes the user's settings and saved connections ("profiles"), so that older and newer releases can share the same files.
+// An older release renames `settings.json` to `settings.json.bad` and starts with defaults if it cannot parse one of its connections,
+// and it drops the fields that it does not know. So there are two files:
+//
+//   settings.json         the settings, and the connections that even the first release can read
+//   newer-settings.json   all other connections, and a copy of `registryPort` in case an older release drops it
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
@@ -23,14 +29,15 @@ const profile = z.object({
 export type ConnectionProfile = z.output<typeof profile> & { readonly route?: TunnelOptions | null | undefined }
 
 /**
- * Connections with a tunnel or mappings use format 2. An older release would drop an unknown field and then send the password directly to
- * the address. It cannot parse this shape, so it hides the connection and preserves it.
+ * Format 2 is for connections with a `route`, that is, a tunnel or address mappings. In the plain format above, an older release would
+ * drop that field and send the password directly to the broker's address. So format 2 nests the fields under `connection`: an older release
+ * cannot parse that, and hides the connection but preserves it.
  */
 const tunneledProfile = z
   .object({ id: profile.shape.id, version: z.literal(2), connection: profile.omit({ id: true }).extend({ route }) })
   .transform(({ id, connection }): ConnectionProfile => ({ id, ...connection }))
 
-/** Formats 3 and 4 do the same for login settings, without which a release that reads the format before would log in differently. */
+/** Formats 3 and 4 likewise hide a connection from the releases that would ignore some of its OAuth or Kerberos settings. */
 const loginProfile = z
   .object({
     id: profile.shape.id,
@@ -41,13 +48,14 @@ const loginProfile = z
 
 const storedProfile = z.union([loginProfile, tunneledProfile, profile])
 
-function asStored({ id, route: settings, ...others }: ConnectionProfile): object {
+/** Converts a connection to the oldest format that supports all its settings. */
+function toStoredProfile({ id, route: tunnel, ...others }: ConnectionProfile): object {
   const { oauth, kerberos } = others.security ?? {}
-  const connection = settings ? { ...others, route: settings } : others
+  const connection = tunnel ? { ...others, route: tunnel } : others
   if (others.registry?.oauth || oauth?.urlencodesHeader || kerberos?.prefersTicketCache || kerberos?.resolvesAliases)
     return { id, version: 4, connection }
   if (oauth?.method !== undefined || oauth?.audience !== undefined) return { id, version: 3, connection }
-  return settings ? { id, version: 2, connection } : { id, ...others }
+  return tunnel ? { id, version: 2, connection } : { id, ...others }
 }
 
 const mainShape = {
@@ -91,23 +99,20 @@ const initialMain: MainFile = {
 }
 const initialNewer: NewerFile = { version: 1, registryPort: null, profiles: [] }
 
-/**
- * Released versions rename `settings.json` and start with defaults if they cannot parse one of its connections, and they drop unknown
- * fields. So it contains only what every release can read, and this second file contains the rest.
- */
+/** Here and below, `path` is that of `settings.json`. */
 export const newerSettingsPath = (path: string): string => join(dirname(path), 'newer-settings.json')
 
 export function readSettingsFiles(path: string, onProblem: (problem: string) => void): SettingsContent {
   const { registryPort: port, profiles, ...main } = readJsonFile(path, mainFile, initialMain, onProblem)
   const newer = readJsonFile(newerSettingsPath(path), newerFile, initialNewer, onProblem)
-  // After a crash between the two writes, a connection is in both files.
-  const all = new Map([...profiles, ...newer.profiles].map(it => [idOf(it), it]))
-  return { ...main, registryPort: port === undefined ? newer.registryPort : port, ...parseProfiles([...all.values()]) }
+  // After a crash between the two writes, a connection may be in both files. The one in the newer file wins.
+  const profilesById = new Map([...profiles, ...newer.profiles].map(it => [getProfileId(it), it]))
+  return { ...main, registryPort: port === undefined ? newer.registryPort : port, ...parseProfiles([...profilesById.values()]) }
 }
 
 /**
- * True if an older release has dropped a field from `settings.json`. The settings should then be rewritten, because another older release
- * might know the field and would assume its default.
+ * True if an older release has dropped `registryPort` from `settings.json`. The settings should then be rewritten, because another older
+ * release might know the field and would assume its default.
  */
 export function lacksFields(path: string): boolean {
   const port = readJsonFile(path, mainFile, initialMain, () => undefined).registryPort
@@ -117,15 +122,16 @@ export function lacksFields(path: string): boolean {
 }
 
 export function writeSettingsFiles(path: string, { profiles, unreadable, ...main }: SettingsContent): void {
-  const stored = profiles.map(asStored)
+  const stored = profiles.map(toStoredProfile)
   const newer = { registryPort: main.registryPort, profiles: [...stored.filter(it => !isReadByFirstRelease(it)), ...unreadable] }
   const before = readJsonFile(newerSettingsPath(path), newerFile, initialNewer, () => undefined)
   const next = { ...before, ...newer }
-  if (!isDeepStrictEqual(asWritten(before), asWritten(next))) writeJsonFile(newerSettingsPath(path), next)
+  if (!isDeepStrictEqual(roundTripJson(before), roundTripJson(next))) writeJsonFile(newerSettingsPath(path), next)
   writeJsonFile(path, { ...main, profiles: stored.filter(isReadByFirstRelease) })
 }
 
-const asWritten = (value: unknown): unknown => JSON.parse(JSON.stringify(value))
+/** Returns the value as it would be read back from a file, that is, without its undefined fields. */
+const roundTripJson = (value: unknown): unknown => JSON.parse(JSON.stringify(value))
 
 /** Parses the saved connections from the content of either settings file. Throws if it is invalid. */
 export const savedProfiles = (text: string): readonly ConnectionProfile[] =>
@@ -139,31 +145,31 @@ function parseProfiles(profiles: readonly unknown[]): Pick<SettingsContent, 'pro
   }
 }
 
-const idOf = (raw: unknown): unknown => (typeof raw === 'object' && raw !== null && 'id' in raw ? raw.id : raw)
+const getProfileId = (raw: unknown): unknown => (typeof raw === 'object' && raw !== null && 'id' in raw ? raw.id : raw)
 
 /**
- * Merges in `settings.json.bad`, if an older release renamed a file that this one can read. Later changes take precedence. Undefined if
- * there is no such file.
+ * Recovers the settings from `settings.json.bad`, if an older release renamed a file that this one can read, and returns undefined
+ * otherwise. What the user has changed since then takes precedence: the current settings that differ from their initial values.
  */
 export function mergeRenamedSettings(path: string, current: SettingsContent): SettingsContent | undefined {
   const renamed = readRenamedSettings(`${path}.bad`)
   if (renamed === undefined) return undefined
   const { profiles, ...main } = renamed
-  const known = new Set([...current.profiles, ...current.unreadable].map(idOf))
-  const more = parseProfiles(profiles.filter(it => !known.has(idOf(it))))
-  const changed = Object.entries(current).filter(([key, value]) => !isDeepStrictEqual(value, initialOf(key)))
+  const knownIds = new Set([...current.profiles, ...current.unreadable].map(getProfileId))
+  const recovered = parseProfiles(profiles.filter(it => !knownIds.has(getProfileId(it))))
+  const changedSettings = Object.entries(current).filter(([key, value]) => !isDeepStrictEqual(value, getInitialValue(key)))
   return {
     ...current,
     ...main,
-    ...Object.fromEntries(changed),
+    ...Object.fromEntries(changedSettings),
     registryPort: current.registryPort ?? main.registryPort ?? null,
     window: { ...main.window, ...current.window },
-    profiles: [...current.profiles, ...more.profiles],
-    unreadable: [...current.unreadable, ...more.unreadable],
+    profiles: [...current.profiles, ...recovered.profiles],
+    unreadable: [...current.unreadable, ...recovered.unreadable],
   }
 }
 
-const initialOf = (key: string): unknown => (initialMain as Record<string, unknown>)[key]
+const getInitialValue = (key: string): unknown => (initialMain as Record<string, unknown>)[key]
 
 /** Call this when the restored settings are saved, so that a connection that is deleted later does not come back. */
 export const markRestored = (path: string): void => renamePathSync(`${path}.bad`, `${path}.restored`)
@@ -204,6 +210,6 @@ function isReadByFirstRelease(connection: unknown): boolean {
   return success && isDeepStrictEqual(withoutDefaults(data), withoutDefaults(connection))
 }
 
-/** All later fields are optional, and mean the same when they are missing, null or true. */
+/** Removes every null and true. For all fields added since the first release, these values mean the same as a missing field. */
 const withoutDefaults = (value: unknown): unknown =>
   JSON.parse(JSON.stringify(value, (_key, part: unknown) => (part === null || part === true ? undefined : part)))

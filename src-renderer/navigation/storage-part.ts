@@ -11,25 +11,25 @@ export interface StoragePart {
   readonly record?: number
 }
 
-const names = ['partition', 'broker', 'segment', 'batch', 'record'] as const
+const levels = ['partition', 'broker', 'segment', 'batch', 'record'] as const
 
 /** Returns URL segments such as `partition/3/segment/88000`. */
 export const storagePartToPath = (part: StoragePart): string[] =>
-  names.flatMap(name => (part[name] === undefined ? [] : [name, String(part[name])]))
+  levels.flatMap(name => (part[name] === undefined ? [] : [name, String(part[name])]))
 
-/** Stops at the first URL segment that it cannot parse. Returns undefined if no partition was found. */
+/** Parses pairs of a name and a number, in the order of `levels`, up to the first invalid pair. Returns undefined without a partition. */
 export function storagePartFromPath(path: readonly string[]): StoragePart | undefined {
-  const found: { -readonly [N in keyof StoragePart]?: number } = {}
-  let next = 0
+  const values: { -readonly [N in keyof StoragePart]?: number } = {}
+  let firstAllowedIndex = 0
   for (let at = 0; at < path.length; at += 2) {
-    const name = names.find((known, index) => known === path[at] && index >= next)
+    const name = levels.find((known, index) => known === path[at] && index >= firstAllowedIndex)
     const text = path[at + 1] ?? ''
-    // A record needs its batch, and a batch its segment.
-    const isInside = name === 'batch' ? found.segment !== undefined : name !== 'record' || found.batch !== undefined
-    if (name === undefined || !isInside || !/^\d{1,15}$/.test(text)) break
-    found[name] = Number(text)
-    next = names.indexOf(name) + 1
+    const lacksSegment = name === 'batch' && values.segment === undefined
+    const lacksBatch = name === 'record' && values.batch === undefined
+    if (name === undefined || lacksSegment || lacksBatch || !/^\d{1,15}$/.test(text)) break
+    values[name] = Number(text)
+    firstAllowedIndex = levels.indexOf(name) + 1
   }
-  const { partition, ...rest } = found
+  const { partition, ...rest } = values
   return partition === undefined ? undefined : { partition, ...rest }
 }

@@ -1,3 +1,5 @@
+// Lays out one track of the timeline. `trackMarks` merges events that would overlap into marks, `markBoxes` converts the marks to pixels
+// and labels them, and `boxAt` finds the mark under the pointer. A mark is either a bar, for a long event, or a point.
 import type { TimelineEvent, ShownKind } from '../../src-main/contract/views/timeline.ts'
 import type { TimeRange } from '../charts/series.ts'
 
@@ -40,29 +42,29 @@ type GrowingMark = { -readonly [Field in keyof TrackMark]: TrackMark[Field] } & 
  */
 export function trackMarks(items: readonly AxisItem[], msPerPx: number): readonly TrackMark[] {
   const marks: GrowingMark[] = []
-  let moment: GrowingMark | undefined
-  let bar: GrowingMark | undefined
+  let lastPoint: GrowingMark | undefined
+  let lastBar: GrowingMark | undefined
   for (const item of items) {
     const isBar = item.endMs - item.atMs >= barMinPx * msPerPx
-    const before = isBar ? bar : moment
-    if (before !== undefined && overlaps(before, item, markPx * msPerPx)) {
-      addTo(before, item)
+    const previous = isBar ? lastBar : lastPoint
+    if (previous !== undefined && overlaps(previous, item, markPx * msPerPx)) {
+      mergeInto(previous, item)
       continue
     }
     const { kind, atMs, endMs, level, count } = item
     const mark: GrowingMark = { items: [item], kind, atMs, endMs, isBar, level, count }
     marks.push(mark)
-    if (isBar) bar = mark
-    else moment = mark
+    if (isBar) lastBar = mark
+    else lastPoint = mark
   }
   return marks
 }
 
-/** Bars overlap only if both of their ends do. Otherwise, one of them is visible beside the other. */
+/** Points overlap if they start within `widthMs` of each other. Bars must also end that close, or else one would stick out. */
 const overlaps = (mark: TrackMark, { atMs, endMs }: AxisItem, widthMs: number): boolean =>
   atMs - mark.atMs < widthMs && (!mark.isBar || endMs === mark.endMs || Math.abs(endMs - mark.endMs) < widthMs)
 
-function addTo(mark: GrowingMark, item: AxisItem): void {
+function mergeInto(mark: GrowingMark, item: AxisItem): void {
   mark.items.push(item)
   mark.endMs = Math.max(mark.endMs, item.endMs)
   mark.count += item.count
@@ -116,58 +118,79 @@ export function markBoxes(marks: readonly TrackMark[], scale: TrackScale, labels
   for (const mark of marks) {
     const start = xOfTime(mark.atMs, scale)
     if (start > scale.widthPx + markPx) break
-    const end = mark.isBar ? xOfTime(Math.min(mark.endMs, Math.max(scale.nowMs, mark.atMs)), scale) : start + markPx / 2
+    // A bar does not extend into the future.
+    const barEndMs = Math.min(mark.endMs, Math.max(scale.nowMs, mark.atMs))
+    const end = mark.isBar ? xOfTime(barEndMs, scale) : start + markPx / 2
     if (end < -markPx) continue
     const sinceMs = mark.items[0]?.event?.sinceMs ?? null
     const sinceX = sinceMs === null || mark.isBar ? null : xOfTime(sinceMs, scale)
     if (mark.isBar) boxes.push({ mark, sinceX, x: start, widthPx: Math.max(2, Math.min(end, scale.widthPx) - start) })
     else boxes.push({ mark, sinceX, x: start - markPx / 2, widthPx: markPx })
   }
-  return withLabels(boxes, scale.widthPx, labels)
+  return addLabels(boxes, scale.widthPx, labels)
 }
 
-type BareBox = Omit<MarkBox, 'label'>
+type UnlabelledBox = Omit<MarkBox, 'label'>
 
-/**
- * Assigns labels from left to right to the marks that have room for one. The label of a problem may cover routine
- * marks.
- */
-function withLabels(boxes: readonly BareBox[], widthPx: number, tools: LabelTools): MarkBox[] {
+/** A mark with the level warning or error is a problem. All others are routine. */
+const isProblem = ({ mark }: UnlabelledBox): boolean => mark.level !== 'info'
+
+/** Labels the marks that have room, from left to right. The label of a problem may cover routine marks, and displaces their labels. */
+function addLabels(boxes: readonly UnlabelledBox[], widthPx: number, tools: LabelTools): MarkBox[] {
   const problems = boxes.filter(isProblem)
-  let takenPx = 0
-  let problemsPx = 0
   let problemsSeen = 0
-  const labelled = boxes.map((box, at): MarkBox => {
+  // The right edge of the marks and labels so far: of all of them, and of only the problems.
+  let occupiedUntilPx = 0
+  let problemsUntilPx = 0
+  const labelRoutine = (box: UnlabelledBox, nextBox: UnlabelledBox | undefined) => {
+    const isCoveredByProblem = !box.mark.isBar && box.x < problemsUntilPx
+    return isCoveredByProblem ? null : placeLabel(box, occupiedUntilPx, (nextBox?.x ?? widthPx) - gapPx, tools)
+  }
+  const labelProblem = (box: UnlabelledBox, nextProblem: UnlabelledBox | undefined) => {
+    const freeToPx = (nextProblem?.x ?? widthPx) - gapPx
+    // If a bar is too short for its label, the label goes beside it, as for a point.
+    return (
+      placeLabel(box, problemsUntilPx, freeToPx, tools) ??
+      placeLabel({ ...box, mark: { ...box.mark, isBar: false } }, problemsUntilPx, freeToPx, tools)
+    )
+  }
+  const labelledBoxes = boxes.map((box, index): MarkBox => {
     if (isProblem(box)) problemsSeen += 1
-    const next = isProblem(box) ? problems[problemsSeen] : boxes[at + 1]
-    const isCovered = !isProblem(box) && !box.mark.isBar && box.x < problemsPx
-    const room = [isProblem(box) ? problemsPx : takenPx, (next?.x ?? widthPx) - gapPx] as const
-    const own = isCovered ? null : labelOf(box, ...room, tools)
-    // If a problem's bar is too short for its label, put the label beside it.
-    const label = own ?? (isProblem(box) ? labelOf({ ...box, mark: { ...box.mark, isBar: false } }, ...room, tools) : null)
+    const label = isProblem(box) ? labelProblem(box, problems[problemsSeen]) : labelRoutine(box, boxes[index + 1])
     const endPx = Math.max(box.x + box.widthPx, label === null ? 0 : label.x + label.widthPx + gapPx)
-    takenPx = Math.max(takenPx, endPx)
-    if (isProblem(box)) problemsPx = Math.max(problemsPx, endPx)
+    occupiedUntilPx = Math.max(occupiedUntilPx, endPx)
+    if (isProblem(box)) problemsUntilPx = Math.max(problemsUntilPx, endPx)
     return { ...box, label }
   })
-  const important = labelled.flatMap(box => (isProblem(box) ? (box.label ?? []) : []))
-  const isInTheWay = ({ x, widthPx: ownPx }: MarkLabel) => important.some(it => it.x < x + ownPx && x < it.x + it.widthPx)
-  return labelled.map(box => (!isProblem(box) && box.label !== null && isInTheWay(box.label) ? { ...box, label: null } : box))
+  return removeDisplacedLabels(labelledBoxes)
 }
 
-const isProblem = ({ mark }: BareBox): boolean => mark.level !== 'info'
+/** Removes the labels of routine marks that overlap the label of a problem. */
+function removeDisplacedLabels(boxes: readonly MarkBox[]): MarkBox[] {
+  const problemLabels = boxes.flatMap(box => (isProblem(box) ? (box.label ?? []) : []))
+  const isDisplaced = ({ x, widthPx }: MarkLabel) => problemLabels.some(it => it.x < x + widthPx && x < it.x + it.widthPx)
+  return boxes.map(box => (!isProblem(box) && box.label !== null && isDisplaced(box.label) ? { ...box, label: null } : box))
+}
 
-/** Positions a label inside its bar or to the right of its mark, or to the left if only there it fits in full. */
-function labelOf({ mark, x, widthPx }: BareBox, takenPx: number, nextPx: number, tools: LabelTools): MarkLabel | null {
-  const right = (mark.isBar ? Math.max(x, takenPx) : x + widthPx) + gapPx
-  const roomRight = (mark.isBar ? Math.min(nextPx, x + widthPx - gapPx) : nextPx) - right
-  const roomLeft = mark.isBar ? 0 : x - gapPx - takenPx
+/**
+ * Places a label in the free space between `freeFromPx` and `freeToPx`. A bar has its label inside. A point has it on the right, or on the
+ * left if it fits only there. A label that fits nowhere is cut off, or left out if too little of it would remain.
+ */
+function placeLabel(
+  { mark, x, widthPx }: UnlabelledBox,
+  freeFromPx: number,
+  freeToPx: number,
+  tools: LabelTools,
+): MarkLabel | null {
+  const rightLabelX = (mark.isBar ? Math.max(x, freeFromPx) : x + widthPx) + gapPx
+  const roomRight = (mark.isBar ? Math.min(freeToPx, x + widthPx - gapPx) : freeToPx) - rightLabelX
+  const roomLeft = mark.isBar ? 0 : x - gapPx - freeFromPx
   if (Math.max(roomRight, roomLeft) < roomMinPx) return null
   const text = tools.textOf(mark)
   const textPx = tools.widthOf(text)
-  if (textPx <= roomRight || (textPx > roomLeft && roomRight >= labelMinPx))
-    return { x: right, widthPx: Math.min(textPx, roomRight), text, textPx }
-  return textPx <= roomLeft ? { x: x - gapPx - textPx, widthPx: textPx, text, textPx } : null
+  if (textPx <= roomRight) return { x: rightLabelX, widthPx: textPx, text, textPx }
+  if (textPx <= roomLeft) return { x: x - gapPx - textPx, widthPx: textPx, text, textPx }
+  return roomRight >= labelMinPx ? { x: rightLabelX, widthPx: roomRight, text, textPx } : null
 }
 
 /** How far the pointer may be from a mark. */
@@ -176,12 +199,12 @@ const reachPx = 4
 /** Hit-tests a position: returns the nearest point mark within reach, else the mark whose label is there, else the shortest bar. */
 export function boxAt(boxes: readonly MarkBox[], x: number): MarkBox | undefined {
   const distance = (box: MarkBox) => Math.abs(x - box.x - box.widthPx / 2)
-  const moments = boxes.filter(box => !box.mark.isBar && distance(box) <= markPx / 2 + reachPx)
-  if (moments.length > 0) return leastBy(moments, distance)
+  const nearbyPoints = boxes.filter(box => !box.mark.isBar && distance(box) <= markPx / 2 + reachPx)
+  if (nearbyPoints.length > 0) return findMinBy(nearbyPoints, distance)
   const labelled = boxes.find(({ label }) => label !== null && x >= label.x && x <= label.x + label.widthPx)
   const bars = boxes.filter(({ mark, x: from, widthPx }) => mark.isBar && x >= from - reachPx && x <= from + widthPx + reachPx)
-  return labelled ?? leastBy(bars, ({ widthPx }) => widthPx)
+  return labelled ?? findMinBy(bars, ({ widthPx }) => widthPx)
 }
 
-const leastBy = (boxes: readonly MarkBox[], rank: (box: MarkBox) => number): MarkBox | undefined =>
+const findMinBy = (boxes: readonly MarkBox[], rank: (box: MarkBox) => number): MarkBox | undefined =>
   boxes.reduce<MarkBox | undefined>((best, next) => (best === undefined || rank(next) < rank(best) ? next : best), undefined)

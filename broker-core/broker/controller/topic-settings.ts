@@ -7,30 +7,34 @@ import { configKey, type MetadataImage } from './image.ts'
 export const minInsyncReplicasConfig = 'min.insync.replicas'
 
 type Defaults = Pick<ControllerDefaults, 'staticConfigs'>
-const none: ReadonlyMap<string, string> = new Map()
+const noConfigs: ReadonlyMap<string, string> = new Map()
 
-/** What was set for a topic, a broker or another resource while the cluster runs. */
+/** Returns the dynamic configs of a resource, such as a topic or a broker. `type` is one of `resourceTypes`. */
 export const dynamicConfigs = (image: MetadataImage, type: number, name: string): ReadonlyMap<string, string> =>
-  image.configs.get(configKey(type, name)) ?? none
+  image.configs.get(configKey(type, name)) ?? noConfigs
 
-/** META-08: the value that applies to a topic with the settings `own`, on brokers that have none of their own. */
+/**
+ * Returns the effective value of a topic config, with its source (META-08). The topic's override comes first, then the cluster-wide
+ * dynamic default, the static config and the built-in default. The dynamic configs of individual brokers are ignored.
+ */
 export function clusterWideConfig(
   image: MetadataImage,
   { staticConfigs }: Defaults,
-  own: ReadonlyMap<string, string> | undefined,
+  topicOverrides: ReadonlyMap<string, string> | undefined,
   definition: TopicConfigDefinition,
 ): ConfigLayer {
+  // The broker resource with an empty name holds the defaults for all brokers.
   const sources = { cluster: dynamicConfigs(image, resourceTypes.broker, ''), given: staticConfigs }
-  return layersOfTopicConfig(sources, own, definition)[0]
+  return layersOfTopicConfig(sources, topicOverrides, definition)[0]
 }
 
-function valueOfTopic(image: MetadataImage, defaults: Defaults, topicName: string, name: string): string {
-  const own = dynamicConfigs(image, resourceTypes.topic, topicName)
-  return clusterWideConfig(image, defaults, own, topicConfig(name) as TopicConfigDefinition).value
+function getEffectiveValue(image: MetadataImage, defaults: Defaults, topicName: string, name: string): string {
+  const topicOverrides = dynamicConfigs(image, resourceTypes.topic, topicName)
+  return clusterWideConfig(image, defaults, topicOverrides, topicConfig(name) as TopicConfigDefinition).value
 }
 
 export const minInsyncReplicasOf = (image: MetadataImage, defaults: Defaults, topicName: string): number =>
-  Number(valueOfTopic(image, defaults, topicName, minInsyncReplicasConfig))
+  Number(getEffectiveValue(image, defaults, topicName, minInsyncReplicasConfig))
 
 export const allowsUncleanElection = (image: MetadataImage, defaults: Defaults, topicName: string): boolean =>
-  valueOfTopic(image, defaults, topicName, 'unclean.leader.election.enable').trim().toLowerCase() === 'true'
+  getEffectiveValue(image, defaults, topicName, 'unclean.leader.election.enable').trim().toLowerCase() === 'true'

@@ -32,6 +32,7 @@ interface ReplicaMovesOptions {
   directoryIdInMetadata(topicId: string, partition: number): string | undefined
   /** Reports a replica's directory to the controller. */
   directoryChosen(choice: DirectoryChoice): void
+  /** Reports an unexpected error, which stops the broker. */
   bug(error: unknown): void
 }
 
@@ -159,6 +160,7 @@ export class ReplicaMoves {
     move.isFutureLogOpen = true
   }
 
+  /** Cancels a move that cannot or should not finish, logs that, and corrects what the controller was told. */
   #abort(replica: Partition): void {
     const move = this.#moves.get(replica)
     if (move === undefined) return
@@ -267,6 +269,7 @@ export class ReplicaMoves {
 
   #reportTarget(move: Move): void {
     const { topic, topicId, partition } = move.replica
+    // Start syncing the future log now, so that the swap has little to wait for.
     if (move.reportedMs === undefined) move.target.flushFutureAhead(topic, partition)
     move.reportedMs = this.#options.clock.monotonicMs()
     this.#options.directoryChosen({ topicId, partition, directoryId: move.target.directoryId })

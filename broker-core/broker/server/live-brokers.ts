@@ -1,7 +1,7 @@
 import { hasDirectory } from '../controller/broker-directories.ts'
 import type { BrokerRegistration, MetadataImage, PartitionImage } from '../controller/image.ts'
 
-/** REPL-20: registered and not fenced. */
+/** A broker is alive if it is registered and not fenced (REPL-20). */
 export function isAlive(image: MetadataImage, brokerId: number): boolean {
   return image.brokers.get(brokerId)?.fenced === false
 }
@@ -10,15 +10,18 @@ export function* liveBrokers(image: MetadataImage): Iterable<BrokerRegistration>
   for (const broker of image.brokers.values()) if (!broker.fenced) yield broker
 }
 
-/** Replicas that are unavailable at the moment (META-03), because their broker or their directory (KIP-858) is. */
+/** Returns the replicas whose broker is not alive, or whose log directory is offline (META-03, KIP-858). */
 export const offlineReplicas = (image: MetadataImage, partition: PartitionImage): number[] =>
   partition.replicas.filter((brokerId, index) => {
     const broker = image.brokers.get(brokerId)
     return broker?.fenced !== false || !hasDirectory(broker, partition.directories[index])
   })
 
-/** META-02: any live broker, for clients that send admin requests to "the controller"; -1 when none is known. */
-export function anyLiveBroker(image: MetadataImage, fraction: number): number {
+/**
+ * Picks a live broker at random, or returns -1 if there is none. Metadata names it as the controller, so that clients send their admin
+ * requests to it (META-02). `randomFraction` is at least 0 and less than 1.
+ */
+export function anyLiveBroker(image: MetadataImage, randomFraction: number): number {
   const ids = [...liveBrokers(image)].map(broker => broker.brokerId)
-  return ids[Math.floor(fraction * ids.length)] ?? -1
+  return ids[Math.floor(randomFraction * ids.length)] ?? -1
 }

@@ -6,12 +6,15 @@ export interface EpochStart {
 }
 
 /**
- * The start offset of each leader epoch (KIP-101, KIP-279); both columns ascend. It is stored in `leader-epoch-checkpoint`, which
- * the owner writes when something changed below the log end.
+ * The start offset of each leader epoch of a partition (KIP-101, KIP-279). Both the epochs and the offsets ascend. The log that owns this
+ * cache stores it in the file `leader-epoch-checkpoint`.
  */
 export class EpochCache {
   #entries: EpochStart[]
-  /** From this offset on, the file differs from the entries. An epoch without records need not be in it, since loading drops those. */
+  /**
+   * The offset from which the file is outdated: Infinity if it is up to date, and -1 if all of it is outdated. The log rewrites the file
+   * and resets this field once it is below the log end. An epoch without records need not be in the file, since loading drops it anyway.
+   */
   changedFromOffset = Number.POSITIVE_INFINITY
 
   constructor(entries: readonly EpochStart[] = []) {
@@ -25,26 +28,30 @@ export class EpochCache {
     return this.#entries[this.#entries.length - 1]?.epoch
   }
 
-  /** REPL-11. A known epoch keeps its start. Entries that contradict the new one are removed, as in Kafka. */
+  /** Records where an epoch starts (REPL-11). The latest epoch keeps its start. As in Kafka, contradicting entries are removed. */
   assign(epoch: number, startOffset: number): void {
     assert(epoch >= 0 && startOffset >= 0, 'epochs and offsets are not negative')
     const last = this.#entries[this.#entries.length - 1]
     if (last !== undefined && last.epoch === epoch) return
+    // An older epoch cannot start after a newer one.
     if (last !== undefined && last.epoch > epoch && last.startOffset < startOffset) return
     this.#keepOnly(entry => entry.epoch < epoch && entry.startOffset < startOffset)
     this.#entries.push({ epoch, startOffset })
     this.changedFromOffset = Math.min(this.changedFromOffset, startOffset)
   }
 
-  /** REPL-12. */
+  /**
+   * Serves OffsetForLeaderEpoch (REPL-12): returns the largest known epoch up to the requested one, and the offset at which it ends.
+   * Both are -1 if the requested epoch is negative or newer than all known ones.
+   */
   endOffsetOf(epoch: number, logEndOffset: number): { epoch: number; endOffset: number } {
     const latest = this.latestEpoch
     const first = this.#entries[0]
     if (epoch < 0 || latest === undefined || first === undefined || epoch > latest) return { epoch: -1, endOffset: -1 }
     if (epoch === latest) return { epoch, endOffset: logEndOffset }
     if (epoch < first.epoch) return { epoch, endOffset: first.startOffset }
-    const next = this.#entries.findIndex(entry => entry.epoch > epoch)
-    return { epoch: this.#entries[next - 1]!.epoch, endOffset: this.#entries[next]!.startOffset }
+    const nextIndex = this.#entries.findIndex(entry => entry.epoch > epoch)
+    return { epoch: this.#entries[nextIndex - 1]!.epoch, endOffset: this.#entries[nextIndex]!.startOffset }
   }
 
   epochOf(offset: number): number | undefined {
@@ -65,7 +72,7 @@ export class EpochCache {
     this.#entries = this.#entries.filter(isKept)
   }
 
-  /** DISK-34: of the epochs that start at or below the log start, keeps only the newest, with the log start as its start. */
+  /** DISK-34: of the epochs that start at or below the log start offset, keeps only the newest, which then starts at that offset. */
   truncateFromStart(logStartOffset: number): void {
     const below = this.#entries.filter(entry => entry.startOffset <= logStartOffset)
     const newest = below[below.length - 1]

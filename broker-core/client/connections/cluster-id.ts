@@ -4,28 +4,28 @@ import { describeCluster } from '../../kafka/protocol/messages/60-describe-clust
 import { ConnectionLost } from '../../kafka/wire/connection-errors.ts'
 import type { OutboundConnection } from '../../kafka/wire/outbound-connection.ts'
 
-/** KIP-78. */
-const clusterIdSince = 2
-/** KIP-919. */
-const controllerEndpoints = 2
+/** Metadata responses have had a cluster id since KIP-78. */
+const firstMetadataVersionWithClusterId = 2
+/** The `endpointType` with which DescribeCluster v1 and later addresses a controller (KIP-919). */
+const controllerEndpointType = 2
 
 /**
- * Asks the peer which cluster it belongs to. Null if the cluster has no id, or the peer cannot tell it. Metadata without topics is
- * the request for this, because it needs no permission and old brokers know it too.
+ * Returns the id of the cluster that the connected node belongs to, or null if the node does not report one. It sends a Metadata request
+ * without topics, which needs no permission and which old brokers support too.
  */
 export async function clusterIdOf(connection: OutboundConnection): Promise<string | null> {
   const version = connection.negotiatedVersion(metadata)
-  if (version === undefined) return await controllersClusterId(connection)
-  if (version < clusterIdSince) return null
+  if (version === undefined) return await requestIdFromController(connection)
+  if (version < firstMetadataVersionWithClusterId) return null
   const reply = await connection.call(metadata, version, { ...metadata.request.zero, topics: [] })
   if (reply.errorCode !== 0) throw new ConnectionLost(`Metadata: ${errorName(reply.errorCode)}`)
   return reply.clusterId || null
 }
 
-/** The listener of a controller does not offer Metadata, but it does create and delete topics. */
-async function controllersClusterId(connection: OutboundConnection): Promise<string | null> {
+/** A controller's listener does not support Metadata. Its cluster must still be identified, because it can create and delete topics. */
+async function requestIdFromController(connection: OutboundConnection): Promise<string | null> {
   const version = connection.negotiatedVersion(describeCluster) ?? 0
   if (version < 1) return null
-  const request = { ...describeCluster.request.zero, endpointType: controllerEndpoints }
+  const request = { ...describeCluster.request.zero, endpointType: controllerEndpointType }
   return (await connection.call(describeCluster, version, request)).clusterId || null
 }

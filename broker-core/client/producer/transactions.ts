@@ -14,6 +14,7 @@ import {
   type TransactionOwner,
 } from './transaction-requests.ts'
 
+/** `ready` is between transactions. A `failed` transaction can only be aborted, and a `fenced` producer cannot be used any more. */
 type State = 'ready' | 'open' | 'failed' | 'ending' | 'fenced'
 
 const transitions: Readonly<Record<State, readonly State[]>> = {
@@ -35,6 +36,7 @@ export interface TransactionSender {
 /** Runs one transaction after another: tracks its partitions and offsets, and ends it. */
 export class Transactions<Sender extends TransactionSender> {
   readonly sender: Sender
+  /** The hooks through which the sender keeps its records within the transaction. */
   readonly rules: SendRules
   readonly #client: KafkaClient
   readonly #transactionalId: string
@@ -56,9 +58,9 @@ export class Transactions<Sender extends TransactionSender> {
     this.#transactionalId = transactionalId
     this.#identity = identity
     this.rules = {
-      // A transaction with missing records can only be aborted.
+      // Sending must not continue with new sequence numbers after a failed batch: a transaction with missing records can only be aborted.
       mayRenumber: false,
-      findReasonNotToSend: () => (this.#state === 'open' ? undefined : this.#refusal()),
+      findReasonNotToSend: () => (this.#state === 'open' ? undefined : this.#createStateError()),
       prepare: partitions => this.#addPartitions(partitions),
       failed: error => this.#fail(error),
     }
@@ -66,36 +68,36 @@ export class Transactions<Sender extends TransactionSender> {
   }
 
   begin(): void {
-    if (this.#state !== 'ready') throw this.#refusal()
-    this.#move('open')
+    if (this.#state !== 'ready') throw this.#createStateError()
+    this.#transitionTo('open')
     this.#failure = undefined
   }
 
   async sendOffsets(offsets: TransactionOffsets): Promise<void> {
-    if (this.#state !== 'open') throw this.#refusal()
+    if (this.#state !== 'open') throw this.#createStateError()
     this.#hasOffsets = true
-    await this.#orFail(async () => addOffsets(this.#client, await this.#owner(), offsets))
+    await this.#runOrFail(async () => addOffsets(this.#client, await this.#getOwner(), offsets))
   }
 
   async commit(): Promise<void> {
-    if (this.#state !== 'open') throw this.#refusal()
+    if (this.#state !== 'open') throw this.#createStateError()
     await this.sender.flush()
     const failure = this.#failure
     if (failure !== undefined) throw failure
-    this.#move('ending')
-    await this.#orFail(() => this.#end(true))
-    this.#finish()
+    this.#transitionTo('ending')
+    await this.#runOrFail(() => this.#end('commit'))
+    this.#resetForNext()
   }
 
   async abort(): Promise<void> {
-    if (this.#state !== 'open' && this.#state !== 'failed') throw this.#refusal()
-    this.#move('ending')
+    if (this.#state !== 'open' && this.#state !== 'failed') throw this.#createStateError()
+    this.#transitionTo('ending')
     this.sender.dropWaiting(
       new KafkaClientError('CANCELLED', transactionContext(this.#transactionalId), 'the transaction was aborted'),
     )
     await this.sender.flush()
-    await this.#orFail(() => this.#end(false))
-    this.#finish()
+    await this.#runOrFail(() => this.#end('abort'))
+    this.#resetForNext()
   }
 
   /** Aborts an open transaction and ignores errors. */
@@ -103,41 +105,46 @@ export class Transactions<Sender extends TransactionSender> {
     if (this.#state === 'open' || this.#state === 'failed') await this.abort().catch(() => undefined)
   }
 
-  async #owner(): Promise<TransactionOwner> {
+  async #getOwner(): Promise<TransactionOwner> {
     const { producerId, producerEpoch } = await this.#identity.get()
     const transactionVersion = this.#identity.transactionVersion()
     return { producerId, producerEpoch, transactionalId: this.#transactionalId, transactionVersion }
   }
 
-  async #end(committed: boolean): Promise<void> {
-    // Before version 2, the producer needs a new identity after a batch has failed, and requesting it aborts the transaction.
-    const wasRenewed = !this.#identity.isRequested()
-    const owner = await this.#owner()
-    if (wasRenewed || (this.#partitions.size === 0 && !this.#hasOffsets)) return
-    const next = await endTransaction(this.#client, owner, committed)
-    if (owner.transactionVersion > 1) this.#identity.replace(next)
+  async #end(outcome: 'commit' | 'abort'): Promise<void> {
+    // With transaction version 1, a failed batch makes the producer discard its id and epoch. `#getOwner` then requests new ones, which
+    // aborts the transaction on the broker, so EndTxn is not needed.
+    const needsNewIdentity = !this.#identity.isRequested()
+    const owner = await this.#getOwner()
+    const isEmpty = this.#partitions.size === 0 && !this.#hasOffsets
+    if (needsNewIdentity || isEmpty) return
+    const nextIdentity = await endTransaction(this.#client, owner, outcome === 'commit')
+    // With transaction version 2 (KIP-890), the broker bumps the epoch at the end of every transaction.
+    if (owner.transactionVersion > 1) this.#identity.replace(nextIdentity)
   }
 
   #addPartitions(partitions: readonly TopicPartition[]): Promise<void> {
     const next = this.#adding.then(async () => {
       const added = partitions.filter(it => !this.#partitions.has(partitionName(it.topic, it.partition)))
       if (added.length === 0) return
-      const plain = added.map(({ topic, partition }) => ({ topic, partition }))
-      const owner = await this.#owner()
-      if (owner.transactionVersion === 1) await addPartitionsToTransaction(this.#client, owner, plain)
-      for (const { topic, partition } of plain) this.#partitions.add(partitionName(topic, partition))
+      const newPartitions = added.map(({ topic, partition }) => ({ topic, partition }))
+      const owner = await this.#getOwner()
+      // With transaction version 2, the Produce request adds the partition implicitly.
+      if (owner.transactionVersion === 1) await addPartitionsToTransaction(this.#client, owner, newPartitions)
+      for (const { topic, partition } of newPartitions) this.#partitions.add(partitionName(topic, partition))
     })
     this.#adding = next.catch(() => undefined)
     return next
   }
 
-  #finish(): void {
+  #resetForNext(): void {
     this.#partitions.clear()
     this.#hasOffsets = false
-    this.#move('ready')
+    this.#transitionTo('ready')
   }
 
-  async #orFail(act: () => Promise<void>): Promise<void> {
+  /** Marks the transaction as failed if `act` throws a Kafka error, and rethrows. */
+  async #runOrFail(act: () => Promise<void>): Promise<void> {
     try {
       await act()
     } catch (error) {
@@ -148,24 +155,24 @@ export class Transactions<Sender extends TransactionSender> {
 
   #fail(error: KafkaClientError): void {
     this.#failure ??= error
-    if (endsProducer(error)) this.#move('fenced')
-    else if (this.#state === 'open' || this.#state === 'ending') this.#move('failed')
+    if (endsProducer(error)) this.#transitionTo('fenced')
+    else if (this.#state === 'open' || this.#state === 'ending') this.#transitionTo('failed')
   }
 
-  #refusal(): KafkaClientError {
+  #createStateError(): KafkaClientError {
     const context = transactionContext(this.#transactionalId)
     if (this.#state === 'fenced') return this.#failure ?? new KafkaClientError('PRODUCER_FENCED', context)
-    return new KafkaClientError('INVALID_TXN_STATE', context, refusals[this.#state], this.#failure)
+    return new KafkaClientError('INVALID_TXN_STATE', context, stateDescriptions[this.#state], this.#failure)
   }
 
-  #move(to: State): void {
+  #transitionTo(to: State): void {
     if (this.#state === to) return
     assert(transitions[this.#state].includes(to), `transaction ${this.#state} to ${to}`)
     this.#state = to
   }
 }
 
-const refusals: Readonly<Record<Exclude<State, 'fenced'>, string>> = {
+const stateDescriptions: Readonly<Record<Exclude<State, 'fenced'>, string>> = {
   ready: 'no transaction is open',
   open: 'a transaction is open',
   failed: 'the transaction failed and can only be aborted',

@@ -1,7 +1,8 @@
 import { type Endpoint, type Listener, type Network, NetworkError, type Socket } from '../../kafka/env/network.ts'
-import { anyBroker, brokersMax } from './upstream.ts'
+import { anyBroker as bootstrapNodeId, brokersMax } from './upstream.ts'
 
 const loopback = '127.0.0.1'
+const portChosenBySystem = 0
 /** After this many consecutive ports were in use, the system chooses one. */
 const portsTriedMax = 100
 
@@ -11,7 +12,9 @@ interface PortOptions {
   readonly port: number
   /** Local ports that belong to the cluster. If the proxy took the port of a broker that is down, it would connect to itself. */
   taken(): readonly (number | undefined)[]
+  /** Called for each client that connects to the port of a node. */
   accepted(socket: Socket, nodeId: number): void
+  /** Called each time `open` has finished. */
   opened(): void
 }
 
@@ -63,15 +66,16 @@ export class LocalPorts {
     if (this.#isClosed) throw new Error('the proxy has ended')
     if (this.#listeners.size > brokersMax) throw new Error(`the cluster has named more than ${brokersMax} brokers`)
     const listen = (port: number) => network.listen({ host: loopback, port }, socket => this.#options.accepted(socket, nodeId))
-    if (nodeId === anyBroker || firstPort === 0) return await listen(firstPort)
+    if (nodeId === bootstrapNodeId || firstPort === portChosenBySystem) return await listen(firstPort)
     for (let tried = 0; tried < portsTriedMax && this.#lastPort < 65_535; tried += 1) {
       const port = ++this.#lastPort
       if (this.#options.taken().includes(port)) continue
+      // A network error usually means that the port is in use, so the next one is tried.
       const listener = await listen(port).catch((error: unknown) => {
         if (!(error instanceof NetworkError)) throw error
       })
       if (listener !== undefined) return listener
     }
-    return await listen(0)
+    return await listen(portChosenBySystem)
   }
 }

@@ -1,3 +1,4 @@
+// Handles the calls that inject faults into a cluster, such as errors in responses, delays, or a paused broker.
 import { errorsOfApi } from '../../../broker-core/traffic/faults/api-errors.ts'
 import { clientApiNames, validateFault } from '../../../broker-core/traffic/faults/validate-fault.ts'
 import { type Faults, type FaultStatus, joinWarnings } from '../../../broker-core/traffic/faults/fault-list.ts'
@@ -21,8 +22,8 @@ export function faultHandlers(findFaults: (connection: string) => Promise<Faults
     return faults
   }
   return {
-    'faults.add': async ({ connection, fault }) => viewOf(await (await getFaults(connection)).add(fault).catch(asBadInput)),
-    'faults.list': async ({ connection }) => (await getFaults(connection)).list().map(viewOf),
+    'faults.add': async ({ connection, fault }) => toFaultView(await (await getFaults(connection)).add(fault).catch(asBadInput)),
+    'faults.list': async ({ connection }) => (await getFaults(connection)).list().map(toFaultView),
     async *'faults.watch'({ connection }, { signal }) {
       yield* watchFaults(await getFaults(connection), signal)
     },
@@ -35,6 +36,7 @@ export function faultHandlers(findFaults: (connection: string) => Promise<Faults
       return null
     },
     'faults.describe': async ({ connection, fault }) => await previewFault(fault, await findFaults(connection)).catch(asBadInput),
+    // Lists the errors that a fault can inject for each API, and whether it can be limited to a topic.
     'faults.errors': async () =>
       clientApiNames()
         .filter(api => !api.startsWith('Sasl'))
@@ -42,7 +44,7 @@ export function faultHandlers(findFaults: (connection: string) => Promise<Faults
   }
 }
 
-const viewOf = (status: FaultStatus): FaultView => ({ ...status, fault: { ...status.fault } })
+const toFaultView = (status: FaultStatus): FaultView => ({ ...status, fault: { ...status.fault } })
 
 async function previewFault(given: unknown, faults: Faults | undefined): Promise<FaultPreview> {
   const { fault, warning } = validateFault(given)
@@ -59,16 +61,18 @@ export function asBadInput(error: unknown): never {
   throw error instanceof FaultRefused ? badInput(error.message) : error
 }
 
+/** Yields the list at once and after each change. While a fault is active, it also yields regularly, to update its hits and time left. */
 async function* watchFaults(faults: Faults, signal: AbortSignal): AsyncGenerator<readonly FaultView[], void> {
-  const changes = watched(undefined)
-  const stopWatching = faults.watch(() => changes.set(undefined))
+  // This holds no value. Each `set` only wakes the loop below.
+  const refreshTrigger = watched(undefined)
+  const stopWatching = faults.watch(() => refreshTrigger.set(undefined))
   let timer: NodeJS.Timeout | undefined
   try {
-    for await (const _ of changes.read(signal)) {
+    for await (const _ of refreshTrigger.read(signal)) {
       const list = faults.list()
       clearTimeout(timer)
-      if (list.some(({ ended }) => ended === null)) timer = setTimeout(() => changes.set(undefined), refreshMs)
-      yield list.map(viewOf)
+      if (list.some(({ ended }) => ended === null)) timer = setTimeout(() => refreshTrigger.set(undefined), refreshMs)
+      yield list.map(toFaultView)
     }
   } finally {
     clearTimeout(timer)

@@ -1,3 +1,5 @@
+// Serves the calls and streams of one UI window over a message port. A `call` gets one response, and `open` starts a stream of items.
+// Streams have flow control: the window grants credits, each item costs one, and a stream without credits waits.
 import { setMaxListeners } from 'node:events'
 import { z } from 'zod'
 import { FailureError, type Failure } from '../../contract/failure.ts'
@@ -30,14 +32,14 @@ interface RunningRequest {
 const creditsMax = 10_000
 const id = z.number().int().min(0).max(Number.MAX_SAFE_INTEGER)
 const request = { id, name: z.string().max(100), input: z.unknown().optional() }
-const toMain = z.discriminatedUnion('kind', [
+const incomingMessage = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('call'), ...request }),
   z.object({ kind: z.literal('open'), ...request, credits: z.number().int().min(0).max(creditsMax) }),
   z.object({ kind: z.literal('credit'), id, count: z.number().int().min(1).max(creditsMax) }),
   z.object({ kind: z.literal('cancel'), id }),
 ])
 
-const tooMany: Failure = {
+const tooManyCallsFailure: Failure = {
   code: 'REFUSED',
   message: `too many calls at once: the limit is ${concurrentRequestsMax}`,
   retriable: true,
@@ -55,7 +57,7 @@ export function servePort(port: Port<unknown, ToWindow>, options: PortOptions): 
     close()
   })
   port.onMessage(raw => {
-    const message = toMain.safeParse(raw)
+    const message = incomingMessage.safeParse(raw)
     if (message.success) return handleMessage(message.data as ToMain, session)
     options.report(message.error, 'message from the window')
     port.close()
@@ -69,7 +71,7 @@ function handleMessage(message: ToMain, session: Session): void {
   if (message.kind === 'cancel') running?.abort.abort()
   else if (message.kind === 'credit') grantCredits(running, message.count)
   else if (running !== undefined) fail({ code: 'BAD_INPUT', message: `the id ${message.id} is already in use by another call` })
-  else if (session.running.size >= concurrentRequestsMax) fail(tooMany)
+  else if (session.running.size >= concurrentRequestsMax) fail(tooManyCallsFailure)
   else void runRequest(message, session)
 }
 
@@ -137,6 +139,7 @@ function grantCredits(running: RunningRequest | undefined, count: number): void 
 
 let lastCallerId = 0
 
+/** The caller identifies this port to the handlers, and lets them clean up when it closes. */
 function createCaller(): { caller: Caller; close: () => void } {
   const listeners = new Set<() => void>()
   let isClosed = false

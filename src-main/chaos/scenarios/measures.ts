@@ -1,3 +1,4 @@
+// Measures the produce rate, the consume rate and the lag during a chaos scenario, for its chart and for the verdicts on its expectations.
 import { setTimeout as pause } from 'node:timers/promises'
 import { committedOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
 import { listGroups } from '../../../broker-core/client/admin/groups.ts'
@@ -11,93 +12,107 @@ import type { Offsets } from './verdicts/run-evidence.ts'
 import type { ScenarioLag } from './verdicts/verdict.ts'
 
 const samplesMax = 600
-const everyMs = 500
+const pollIntervalMs = 500
 const requestTimeoutMs = 1_000
 /** If the scenario names no group, the chart adds up at most this many. */
 const groupsMax = 20
-/** An older measurement is shown as unknown. */
-const freshMs = 2_500
+/** A lag that was measured longer ago than this is shown as unknown. */
+const lagAgeMaxMs = 2_500
 
-interface Parts {
+interface MeasureSources {
   readonly tools: RunTools
   readonly client: KafkaClient
+  /** The brokers' record of the run's requests. It counts produced and consumed records, but stops recording when it overflows. */
   readonly journal: Journal
+  /** The offset of each partition at the start of the run. */
   readonly starts: Offsets
+  /** The groups that the scenario names. */
   readonly groups: readonly string[]
 }
 
-interface Figure {
+interface LagMeasurement {
   readonly atMs: number
   readonly value: number
 }
 
-/** Measures rates and lags until the tools are aborted. Lag has its own loop, since a fault may block it. */
+/** Measures from its construction until `tools.signal` aborts. The lag has its own loop, because a fault may block its requests. */
 export class Measures {
   samples: readonly ScenarioSample[] = []
-  /** These lists are bounded by the length of the run. */
+  /** Every lag measurement of each group that the scenario names. Only the length of the run limits these lists. */
   readonly lags = new Map<string, ScenarioLag[]>()
-  readonly #parts: Parts
-  #lag: Figure | undefined
+  readonly #sources: MeasureSources
+  #latestLag: LagMeasurement | undefined
   /** The highest total lag since the last sample, so that the chart shows the same peak as the verdicts. */
-  #peak = 0
-  #counts: { readonly atMs: number; readonly produced: number; readonly consumed: number }
-  #sampleEveryMs = everyMs
+  #peakLag = 0
+  #lastCounts: { readonly atMs: number; readonly produced: number; readonly consumed: number }
+  #sampleEveryMs = pollIntervalMs
 
-  constructor(parts: Parts, startMs: number) {
-    this.#parts = parts
-    this.#counts = { atMs: startMs, produced: parts.journal.produced, consumed: parts.journal.consumed }
-    for (const step of [() => this.#measureLag(), async () => this.#sample(startMs)]) void this.#repeat(step)
+  constructor(sources: MeasureSources, startMs: number) {
+    this.#sources = sources
+    this.#lastCounts = { atMs: startMs, produced: sources.journal.produced, consumed: sources.journal.consumed }
+    void this.#repeat(() => this.#measureTotalLag())
+    void this.#repeat(async () => this.#addSample(startMs))
   }
 
   async #repeat(step: () => Promise<void>): Promise<void> {
-    while (!this.#parts.tools.signal.aborted) {
+    while (!this.#sources.tools.signal.aborted) {
       await step().catch(() => undefined)
-      await pause(everyMs, undefined, { signal: this.#parts.tools.signal }).catch(() => undefined)
+      await pause(pollIntervalMs, undefined, { signal: this.#sources.tools.signal }).catch(() => undefined)
     }
   }
 
-  /** At the limit, drops every other sample and halves the sampling rate. */
-  #sample(startMs: number): void {
-    const { produced, consumed, hasOverflowed } = this.#parts.journal
+  /** Adds a sample to the chart if one is due. At `samplesMax`, it drops every other sample and halves the sampling rate. */
+  #addSample(startMs: number): void {
+    const { produced, consumed, hasOverflowed } = this.#sources.journal
     const atMs = Date.now()
-    const before = this.#counts
-    if (atMs - before.atMs < this.#sampleEveryMs * 0.9) return
-    const rateOf = (count: number) => (hasOverflowed ? null : Math.round((count * 1_000) / (atMs - before.atMs)))
-    const lag = this.#lag !== undefined && atMs - this.#lag.atMs < freshMs ? Math.max(this.#peak, this.#lag.value) : null
-    this.#counts = { atMs, produced, consumed }
-    this.#peak = 0
+    const previousCounts = this.#lastCounts
+    // The 10% tolerance keeps a timer that fires slightly early from skipping a sample.
+    if (atMs - previousCounts.atMs < this.#sampleEveryMs * 0.9) return
+    const toPerSecond = (count: number) => (hasOverflowed ? null : Math.round((count * 1_000) / (atMs - previousCounts.atMs)))
+    const latestLag = this.#latestLag
+    const isLagRecent = latestLag !== undefined && atMs - latestLag.atMs < lagAgeMaxMs
+    const lag = isLagRecent ? Math.max(this.#peakLag, latestLag.value) : null
+    this.#lastCounts = { atMs, produced, consumed }
+    this.#peakLag = 0
     if (this.samples.length === samplesMax) {
       this.samples = this.samples.filter((_, index) => index % 2 === 0)
       this.#sampleEveryMs *= 2
     }
-    const rates = { writtenPerSecond: rateOf(produced - before.produced), readPerSecond: rateOf(consumed - before.consumed) }
+    const rates = {
+      writtenPerSecond: toPerSecond(produced - previousCounts.produced),
+      readPerSecond: toPerSecond(consumed - previousCounts.consumed),
+    }
     this.samples = [...this.samples, { atMs: atMs - startMs, ...rates, lag }]
   }
 
-  async #measureLag(): Promise<void> {
-    const { client, groups: named } = this.#parts
-    const listed = async () =>
+  async #measureTotalLag(): Promise<void> {
+    const { client, groups: namedGroups } = this.#sources
+    const listFirstGroups = async () =>
       (await listGroups(client, { timeoutMs: requestTimeoutMs })).groups.slice(0, groupsMax).map(it => it.groupId)
-    const lags = await Promise.allSettled((named.length > 0 ? named : await listed()).map(group => this.#lagOf(group)))
-    const known = lags.flatMap(it => (it.status === 'fulfilled' ? (it.value ?? []) : []))
-    if (known.length === 0 || lags.some(it => it.status === 'rejected')) return
-    this.#lag = { atMs: Date.now(), value: known.reduce((sum, lag) => sum + lag, 0) }
-    this.#peak = Math.max(this.#peak, this.#lag.value)
+    const lags = await Promise.allSettled(
+      (namedGroups.length > 0 ? namedGroups : await listFirstGroups()).map(group => this.#measureGroupLag(group)),
+    )
+    const knownLags = lags.flatMap(it => (it.status === 'fulfilled' ? (it.value ?? []) : []))
+    // If a group could not be measured, the total would be too low, so this round is discarded.
+    if (knownLags.length === 0 || lags.some(it => it.status === 'rejected')) return
+    this.#latestLag = { atMs: Date.now(), value: knownLags.reduce((sum, lag) => sum + lag, 0) }
+    this.#peakLag = Math.max(this.#peakLag, this.#latestLag.value)
   }
 
   /** Undefined if the group has committed nothing. A partition without a commit counts from the start of the run. */
-  async #lagOf(group: string): Promise<number | undefined> {
-    const { client, starts, groups } = this.#parts
-    const limit = { timeoutMs: requestTimeoutMs }
-    const commits = (await committedOffsets(client, group, limit)).filter(it => it.offset >= 0)
+  async #measureGroupLag(group: string): Promise<number | undefined> {
+    const { client, starts, groups } = this.#sources
+    const requestOptions = { timeoutMs: requestTimeoutMs }
+    const commits = (await committedOffsets(client, group, requestOptions)).filter(it => it.offset >= 0)
     const atMs = Date.now()
     if (commits.length === 0) return undefined
-    const topics = await Promise.all([...new Set(commits.map(it => it.topic))].map(topic => client.topic(topic, limit)))
+    const topics = await Promise.all([...new Set(commits.map(it => it.topic))].map(topic => client.topic(topic, requestOptions)))
     const partitions = topics.flatMap(it => it.partitions.map(({ partition }) => ({ topic: it.name, partition })))
     const ends = await readEndOffsets(client, partitions, requestTimeoutMs)
     if (ends.size < partitions.length) throw new Error('a leader does not respond')
     const committed = new Map(commits.map(it => [partitionName(it.topic, it.partition), it.offset]))
-    const lag = [...ends].reduce((sum, [name, end]) => sum + Math.max(0, end - (committed.get(name) ?? starts.get(name) ?? 0)), 0)
+    const findPosition = (name: string) => committed.get(name) ?? starts.get(name) ?? 0
+    const lag = [...ends].reduce((sum, [name, end]) => sum + Math.max(0, end - findPosition(name)), 0)
     if (groups.includes(group)) this.lags.set(group, [...(this.lags.get(group) ?? []), { atMs, lag }])
     return lag
   }

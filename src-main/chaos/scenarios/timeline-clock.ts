@@ -1,14 +1,18 @@
 import { setTimeout as pause } from 'node:timers/promises'
 
-/** The position in a scenario's timeline. It stands still while the run is waiting for something. */
+/**
+ * A chaos scenario schedules its faults on a timeline, in milliseconds from the start. This clock tells the run's position on it. The
+ * position follows real time, except that it stands still while the run is waiting for something (`stopDuring`).
+ */
 export class TimelineClock {
   readonly startMs = Date.now()
-  /** Set once the timeline has reached its length and every fault has ended. */
+  /** The scenario's runner sets this once the timeline has reached its length and every fault has ended. */
   areFaultsOver = false
+  /** The runner sets this once the timeline is over, including the final wait for the application, or has failed. */
   hasEnded = false
   readonly #signal: AbortSignal
   #waitedMs = 0
-  #stoppedAtMs: number | undefined
+  #stoppedPositionMs: number | undefined
 
   constructor(signal: AbortSignal) {
     this.#signal = signal
@@ -20,27 +24,28 @@ export class TimelineClock {
   }
 
   get positionMs(): number {
-    return this.#stoppedAtMs ?? this.elapsedMs - this.#waitedMs
+    return this.#stoppedPositionMs ?? this.elapsedMs - this.#waitedMs
   }
 
   get isWaiting(): boolean {
-    return this.#stoppedAtMs !== undefined
+    return this.#stoppedPositionMs !== undefined
   }
 
+  /** Sleeps until the clock has reached this position. */
   async reach(positionMs: number): Promise<void> {
     this.#signal.throwIfAborted()
     while (this.positionMs < positionMs) await pause(positionMs - this.positionMs, undefined, { signal: this.#signal })
   }
 
-  /** Calls must not overlap. */
+  /** Stops the clock until `work` has finished. Calls must not overlap. */
   async stopDuring(work: () => Promise<void>): Promise<void> {
     const { positionMs } = this
-    this.#stoppedAtMs = positionMs
+    this.#stoppedPositionMs = positionMs
     try {
       await work()
     } finally {
       this.#waitedMs = this.elapsedMs - positionMs
-      this.#stoppedAtMs = undefined
+      this.#stoppedPositionMs = undefined
     }
   }
 }

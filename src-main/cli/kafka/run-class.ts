@@ -2,8 +2,8 @@ import { command } from '../shell/command.ts'
 import { CommandFailure } from '../shell/failure.ts'
 import { runCommand } from '../run-command.ts'
 
-/** Kafka's commands by simple class name, because the classes have moved between packages. */
-const classes: Readonly<Record<string, string>> = {
+/** The command that replaces each Java class. The keys have no package, because Kafka has moved classes between packages. */
+const commandsByClass: Readonly<Record<string, string>> = {
   Kafka: 'server-start',
   StorageTool: 'storage',
   TopicCommand: 'topics',
@@ -42,6 +42,17 @@ const classes: Readonly<Record<string, string>> = {
   ConnectDistributed: 'connect-distributed',
 }
 
+/** The options of kafka-run-class.sh that concern only the JVM. They come before the class name. */
+const jvmOption = /^-(daemon|loggc|name|X.*|D.*)$/
+
+/** Returns the arguments from the class name on. */
+function skipJvmOptions(words: readonly string[]): readonly string[] {
+  const firstOther = words.findIndex(word => !jvmOption.test(word))
+  if (firstOther < 0) return []
+  const isValueOfNameOption = words[firstOther - 1] === '-name'
+  return words.slice(isValueOfNameOption ? firstOther + 1 : firstOther)
+}
+
 export const runClass = command({
   summary: "Runs the command that corresponds to one of Kafka's Java classes.",
   options: {},
@@ -49,17 +60,16 @@ export const runClass = command({
   takesRawArguments: true,
   examples: ['org.apache.kafka.tools.GetOffsetShell --bootstrap-server localhost:9092 --topic orders'],
   async run({ io, words }) {
-    // Options of Kafka's script that concern the JVM only.
-    const at = words.findIndex(word => !/^-(daemon|loggc|name|X.*|D.*)$/.test(word))
-    const [className = '', ...others] = at < 0 ? [] : words.slice(words[at - 1] === '-name' ? at + 1 : at)
+    const [className = '', ...classArguments] = skipJvmOptions(words)
+    // Removes the package, and the `$` that ends the name of a Scala object.
     const shortName = className.replace(/^.*\./, '').replace(/\$$/, '')
-    const name = Object.hasOwn(classes, shortName) ? classes[shortName] : undefined
+    const name = Object.hasOwn(commandsByClass, shortName) ? commandsByClass[shortName] : undefined
     if (name === undefined)
       throw new CommandFailure(
         className === ''
           ? 'name a class'
-          : `${className} is a Java class without an equivalent command. Supported classes: ${Object.keys(classes).join(', ')}`,
+          : `${className} is a Java class without an equivalent command. Supported classes: ${Object.keys(commandsByClass).join(', ')}`,
       )
-    return runCommand([name, ...others], io)
+    return runCommand([name, ...classArguments], io)
   },
 })

@@ -32,6 +32,7 @@ interface ClassifiedSettings {
   readonly unknownSettings: readonly Setting[]
   /** The settings with generic names that are next to both a Kafka address and another host. */
   readonly ambiguousSettings: ReadonlySet<KnownSetting>
+  /** Where Kafka's settings are in the pasted text, usually at its addresses. A location is a setting's prefix and section. */
   readonly kafkaLocations: readonly SettingLocation[]
   /** True for a command's properties file. Kafka's tools ignore prefixed names there, so none is reported as misplaced. */
   readonly isJavaFile: boolean
@@ -63,7 +64,7 @@ function isMisplacedLogin(knownSetting: KnownSetting, appliedNames: readonly str
   return isLogin && isKafkaSetting(knownSetting) && !setting.isContainer && !appliedNames.includes(knownName)
 }
 
-/** Classifies a user, password or mechanism by its position relative to the address. Returns undefined for other names and other services. */
+/** Classifies a user, password or mechanism by its position relative to the address. Returns undefined for other names or services. */
 function classifyNearbyLogin(setting: Setting, kafkaLocations: readonly SettingLocation[]): UnusedSetting | undefined {
   const isUnset = ['', 'null'].includes(setting.value.trim())
   if (isUnset || findLoginPart(setting.name) === undefined) return undefined
@@ -78,7 +79,7 @@ function classifyNearbyLogin(setting: Setting, kafkaLocations: readonly SettingL
   return isNested ? { setting, reason: 'nested in address prefix' } : undefined
 }
 
-/** Words that name or group the parts of a login, and list indexes. They do not name a service. */
+/** Matches list indexes, and words that name a part of a login instead of a service, such as `user`, `saslpassword`, `pwd` or `file`. */
 const loginWord =
   /^(?:\d*|(?:sasl|scram|plain)?(?:user(?:name)?|pass(?:word|wd)?|pwd?|secret|mech(?:anisms?)?)?|login|jaas|config|name|id|file|path|env)$/
 

@@ -6,25 +6,26 @@ import { latestSchema } from './registry-schemas.ts'
 import { HttpError } from '../http/http-error.ts'
 
 interface TopicRecords {
+  /** `prepare` loads the schemas that records refer to, and `whole` decodes a key or value. */
   readonly decoding: Pick<Decoding, 'prepare' | 'whole'>
-  /** Newest first. */
+  /** Fetches the topic's last records, newest first. */
   readonly newest: () => Promise<readonly LogRecord[]>
 }
 
 /**
- * Finds the schemas of a topic: the subjects named after it, as producers usually name them, otherwise the schemas of its newest
- * records.
+ * Finds the key and value schemas of a topic. These are the latest versions of the subjects `<topic>-key` and `<topic>-value`. If such a
+ * subject does not exist, the schema comes from the newest record that has one.
  */
 export async function topicSchemas(
   registry: HttpAddress,
   topic: string,
-  { decoding, newest }: TopicRecords,
+  { decoding, newest: fetchNewestRecords }: TopicRecords,
 ): Promise<TopicSchemas> {
-  const [key, value] = await Promise.all(['key', 'value'].map(part => newestVersion(registry, `${topic}-${part}`)))
+  const [key, value] = await Promise.all(['key', 'value'].map(part => fetchLatestVersion(registry, `${topic}-${part}`)))
   if (key !== undefined && value !== undefined) return { key, value }
-  const records = await newest()
+  const records = await fetchNewestRecords()
   await decoding.prepare(records)
-  const used = (part: 'key' | 'value'): SubjectVersion | null => {
+  const findSchemaInRecords = (part: 'key' | 'value'): SubjectVersion | null => {
     for (const record of records) {
       const bytes = record[part]
       const schema = bytes === null ? undefined : decoding.whole(part, bytes, record).schema
@@ -32,11 +33,11 @@ export async function topicSchemas(
     }
     return null
   }
-  return { key: key ?? used('key'), value: value ?? used('value') }
+  return { key: key ?? findSchemaInRecords('key'), value: value ?? findSchemaInRecords('value') }
 }
 
 /** Undefined if there is no such subject. */
-async function newestVersion(registry: HttpAddress, subject: string): Promise<SubjectVersion | undefined> {
+async function fetchLatestVersion(registry: HttpAddress, subject: string): Promise<SubjectVersion | undefined> {
   try {
     return (await latestSchema(registry, subject)).registeredAs
   } catch (error) {

@@ -6,53 +6,59 @@ import { type ClientTunnel, tunneledNetwork } from './client-tunnel.ts'
 import { openTunnel, type OpenTunnel } from './open-tunnel.ts'
 import type { Connections } from '../connections.ts'
 
-/** The tunnel and address mappings of each connection, cached until their settings or secrets change. */
+/** The route of each connection, that is, its tunnel and address mappings. It is cached until its settings or secrets change. */
 export interface ConnectionTunnels {
   /** Undefined if the connection has neither a tunnel nor mappings. Throws NOT_FOUND. */
   of(connection: string): ClientTunnel | undefined
   /** Returns a network whose sockets use the settings that are saved when they connect. */
   network(connection: string): Network
-  /** Call it when the user has saved or removed a connection. Closes its tunnel if that is outdated, and otherwise allows another login. */
+  /** Call this when the user has saved or removed a connection. It closes an outdated tunnel, and lets a failed one try again. */
   refresh(connection: string): void
   close(): void
 }
 
 export function connectionTunnels(connections: Connections): ConnectionTunnels {
-  const opened = new Map<string, { readonly tunnel: OpenTunnel; readonly inputs: unknown }>()
+  const cache = new Map<string, { readonly tunnel: OpenTunnel; readonly inputs: unknown }>()
   let isClosed = false
-  const inputs = (id: string) => {
+  /** Lists everything that a tunnel depends on, to detect changes. Only a kubectl tunnel depends on the bootstrap addresses. */
+  const listInputs = (id: string) => {
     const { route: settings, bootstrap } = connections.list.value.find(it => it.id === id) ?? {}
     const secrets = connections.secrets(id)
     return [settings, settings?.tunnel?.kind === 'kubectl' && bootstrap, ...tunnelSecretNames.map(name => secrets[name])]
   }
   const closeOutdated = (id: string) => {
-    const known = opened.get(id)
-    if (known === undefined || isDeepStrictEqual(known.inputs, inputs(id))) return
-    known.tunnel.close()
-    opened.delete(id)
+    const cached = cache.get(id)
+    if (cached === undefined || isDeepStrictEqual(cached.inputs, listInputs(id))) return
+    cached.tunnel.close()
+    cache.delete(id)
   }
-  const of = (id: string) => {
+  const getOrOpen = (id: string) => {
     closeOutdated(id)
     const { route: settings, bootstrap } = connections.get(id)
     if (!settings) return undefined
-    const known = opened.get(id) ?? { tunnel: openTunnel(settings, connections.secrets(id), { bootstrap }), inputs: inputs(id) }
-    opened.set(id, known)
-    if (isClosed) known.tunnel.close()
-    return known.tunnel.forClients
+    const cached = cache.get(id) ?? {
+      tunnel: openTunnel(settings, connections.secrets(id), { bootstrap }),
+      inputs: listInputs(id),
+    }
+    cache.set(id, cached)
+    // After `close`, callers still get a tunnel, but a closed one.
+    if (isClosed) cached.tunnel.close()
+    return cached.tunnel.forClients
   }
   return {
-    of,
+    of: getOrOpen,
     network: id => ({
-      listen: (...given) => nodeNetwork.listen(...given),
-      connect: async (...given) => await tunneledNetwork(of(id)).connect(...given),
+      listen: (...args) => nodeNetwork.listen(...args),
+      connect: async (...args) => await tunneledNetwork(getOrOpen(id)).connect(...args),
     }),
     refresh(id) {
       closeOutdated(id)
-      opened.get(id)?.tunnel.tunnel?.retry()
+      // The inner `tunnel` is the transport itself, such as SSH. It is undefined if the connection has only address mappings.
+      cache.get(id)?.tunnel.tunnel?.retry()
     },
     close() {
       isClosed = true
-      for (const { tunnel } of opened.values()) tunnel.close()
+      for (const { tunnel } of cache.values()) tunnel.close()
     },
   }
 }

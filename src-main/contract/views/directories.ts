@@ -1,4 +1,7 @@
-/** The log directories on this machine, as scanned so far. Later items contain only the entries that changed. */
+/**
+ * One item of the stream that scans the log directories on this machine. An entry is a folder or file directly in a log directory. Each
+ * item contains only the entries that are new or have changed since the previous item.
+ */
 export interface DirectoriesItem {
   readonly asOfMs: number
   /** Always the full list. */
@@ -16,6 +19,7 @@ export interface LogDirectoryView {
   readonly brokerId: number | null
   readonly clusterId: string | null
   readonly entryCount: number
+  /** How many of the entries the scan has read so far. */
   readonly readCount: number
   /** The disk that contains the directory. Several directories can share one. */
   readonly disk: { readonly id: number; readonly freeBytes: number; readonly totalBytes: number } | null
@@ -23,14 +27,18 @@ export interface LogDirectoryView {
 }
 
 /**
- * `unclean`: the broker is running, or was not stopped cleanly. `other-cluster`: the directory belongs to another cluster than the first one.
+ * - `other-cluster`: the directory belongs to a different cluster than the first directory.
+ * - `unclean`: the broker is running, or was not stopped cleanly.
  */
 export type DirectoryProblem = 'unreadable' | 'no-meta-properties' | 'other-cluster' | 'unclean'
 
 /**
- * `moving`: the copy of a replica that is being moved to this directory. `deleted`: a deleted replica whose files are removed soon. `stray`: a
- * replica that the cluster did not assign to this broker. `quorum`: the metadata log. `broker`: a file of the broker itself. `unknown`: nothing
- * that brokers write.
+ * - `moving`: the future copy of a replica that is being moved to this directory.
+ * - `deleted`: a deleted replica whose files will soon be removed.
+ * - `stray`: a replica that the cluster did not assign to this broker.
+ * - `quorum`: the metadata log.
+ * - `broker`: a file of the broker itself, such as a checkpoint.
+ * - `unknown`: something that brokers do not write.
  */
 export type EntryKind = 'partition' | 'moving' | 'deleted' | 'stray' | 'quorum' | 'broker' | 'unknown'
 
@@ -42,16 +50,17 @@ export interface DirectoryEntry {
   readonly kind: EntryKind
   readonly topic: string | null
   readonly partition: number | null
-  /** All of its files. */
+  /** The size of all its files. */
   readonly sizeBytes: number
-  /** Only records: the `.log` files that are in use. */
+  /** The size of the `.log` files that are in use. */
   readonly logBytes: number
   readonly segmentCount: number
-  /** Files that brokers remove soon: `.deleted`, `.cleaned` and `.swap`. */
+  /** The size of the files that brokers will soon remove: `.deleted`, `.cleaned` and `.swap`. */
   readonly leftoverBytes: number
   readonly problems: readonly EntryProblem[]
 }
 
+/** `not-batches` means that the newest segment does not start with a record batch. */
 export type EntryProblem =
   | 'unreadable'
   | 'no-segments'

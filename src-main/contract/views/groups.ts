@@ -16,7 +16,7 @@ export interface GroupSummary {
   readonly coordinatorId: number | null
   readonly topics: readonly string[]
   readonly lag: Lag
-  /** @deprecated Does not tell a lower bound from an exact lag. */
+  /** @deprecated Use `lag`, which also says whether the number is exact or only a lower bound. */
   readonly totalLag: number | null
   /** The number of partitions of its topics that have records but no committed offset. Absent if there are none. */
   readonly uncommittedPartitions?: number
@@ -51,7 +51,7 @@ export interface PastEnd {
 }
 
 export interface ListedGroup extends GroupSummary {
-  /** The trend that the group's diagnosis reports. It is steadier than `lagGrowthPerSecond`, which covers only a few seconds. */
+  /** The trend of the lag according to the group's diagnosis. It is steadier than `lagGrowthPerSecond`, a short-term rate. */
   readonly trend: LagTrend
   /** The rate of that trend, in records per second. In a listed group, `secondsToCatchUp` also follows the diagnosis. */
   readonly trendPerSecond: number | null
@@ -64,7 +64,7 @@ export interface ListedGroup extends GroupSummary {
 export interface GroupList {
   readonly asOfMs: number
   readonly groups: readonly ListedGroup[]
-  /** The sampler's total of all groups. */
+  /** The total lag of all groups. */
   readonly lag: Lag
   /** What could not be read, as text. */
   readonly missing: readonly string[]
@@ -95,7 +95,7 @@ export interface GroupListPart extends Omit<GroupList, 'groups'> {
   readonly isWhole: boolean
 }
 
-/** The records of a topic that a consumer without committed offsets has not fetched yet. It may have processed fewer than it has fetched. */
+/** The records of a topic that a consumer without committed offsets has not fetched yet. Its processing may be further behind. */
 export interface FetchLag {
   /** The group id if it is known, otherwise the client id. */
   readonly name: string
@@ -162,7 +162,7 @@ export interface GroupSetting {
 export interface LagSample {
   readonly atMs: number
   readonly lag: Lag
-  /** @deprecated Does not tell a lower bound from an exact lag. */
+  /** @deprecated Use `lag`, which also says whether the number is exact or only a lower bound. */
   readonly totalLag: number | null
   readonly lagMs: number | null
   readonly committedPerSecond: number | null
@@ -196,14 +196,15 @@ export interface GroupLagLine {
   readonly lags: readonly (number | null)[]
   /** The indexes of the `lags` that are lower bounds. A `Lag` for each point would triple the size of the response. */
   readonly lowerBounds: readonly number[]
-  /** The age of the oldest unread record; null if unknown. */
+  /** The age of the oldest unread record in milliseconds; null if unknown. */
   readonly ages: readonly (number | null)[]
   /** Set on the last line of a list if further groups were left out. None of them has a higher lag. */
   readonly hasMoreGroups?: true
 }
 
 /**
- * A period in which a partition had lag but its committed offset did not advance, for at least 10 s and twice the group's usual commit interval.
+ * A period in which a partition had lag but its committed offset did not advance. It lasts at least 10 s, and at least twice the group's
+ * usual commit interval.
  */
 export interface Stall {
   readonly group: string

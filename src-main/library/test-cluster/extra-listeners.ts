@@ -6,21 +6,25 @@ export interface ExtraListener {
   readonly advertised: string
 }
 
-/** Adds listeners to a cluster of one broker. Its loopback listener stays, for `reset()` and the other calls. */
+/**
+ * Wraps the runner of a single-broker cluster, so that it adds these listeners to the broker's properties. The broker keeps its loopback
+ * listener, which the test cluster's own methods such as `reset()` use.
+ */
 export function withExtraListeners(threads: BrokerThreads, listeners: readonly ExtraListener[]): BrokerThreads {
   if (listeners.length === 0) return threads
-  const nameOf = (index: number) => `CLIENT_${index + 1}`
-  // With these first, a clash with a randomly chosen port shows as a port in use, and the start is retried with another one.
-  const prepend = (address: keyof ExtraListener, own: string | undefined) =>
-    [...listeners.map((listener, index) => `${nameOf(index)}://${listener[address]}`), own].join(',')
-  const names = ['PLAINTEXT', 'CONTROLLER', ...listeners.map((_, index) => nameOf(index))]
-  const extend = (properties: ReadonlyMap<string, string>) =>
+  const nameListener = (index: number) => `CLIENT_${index + 1}`
+  // The extra listeners come first, so they are bound first. If a randomly chosen port of the broker equals one of theirs, it is then
+  // reported as a port in use, and the start is retried with another random port.
+  const prependListeners = (address: keyof ExtraListener, existingListeners: string | undefined) =>
+    [...listeners.map((listener, index) => `${nameListener(index)}://${listener[address]}`), existingListeners].join(',')
+  const names = ['PLAINTEXT', 'CONTROLLER', ...listeners.map((_, index) => nameListener(index))]
+  const addListenerProperties = (properties: ReadonlyMap<string, string>) =>
     new Map([
       ...properties,
-      ['listeners', prepend('bound', properties.get('listeners'))],
-      ['advertised.listeners', prepend('advertised', properties.get('advertised.listeners'))],
+      ['listeners', prependListeners('bound', properties.get('listeners'))],
+      ['advertised.listeners', prependListeners('advertised', properties.get('advertised.listeners'))],
       ['listener.security.protocol.map', names.map(name => `${name}:PLAINTEXT`).join(',')],
       ['inter.broker.listener.name', 'PLAINTEXT'],
     ])
-  return { ...threads, run: (properties, ...callbacks) => threads.run(extend(properties), ...callbacks) }
+  return { ...threads, run: (properties, ...callbacks) => threads.run(addListenerProperties(properties), ...callbacks) }
 }

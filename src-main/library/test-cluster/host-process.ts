@@ -10,15 +10,18 @@ export interface HostProcess {
 }
 
 /**
- * A thread inherits Node's options, and two of them are harmful there: with `--input-type` Node refuses to run a file, and a setup file
- * given with `--import` would start another cluster in every thread. The rest cannot be passed on explicitly, because Node rejects V8 and
- * process-wide options for threads. So in these cases the thread gets no options at all.
+ * Returns the options for the cluster's worker threads. By default a thread inherits Node's options, but two of them are harmful there:
+ * - With `--input-type`, Node refuses to run a file.
+ * - A setup file given with `--import` would start another cluster in every thread.
+ * In these cases the thread inherits no options at all. Passing on just the others would fail, because Node rejects V8 and process-wide
+ * options for a thread.
  */
 export function threadOptions({ execArgv, env }: HostProcess): Pick<WorkerOptions, 'execArgv' | 'env'> {
-  const inputType = /(^|[\s"])--input[-_]type/
-  const { NODE_OPTIONS: options = '', ...others } = env
-  if (inputType.test(options)) return { execArgv: [], env: others }
-  return execArgv.some(argument => inputType.test(argument) || /^--import(=|$)/.test(argument)) ? { execArgv: [] } : {}
+  const inputTypeOption = /(^|[\s"])--input[-_]type/
+  const { NODE_OPTIONS: nodeOptions = '', ...otherVariables } = env
+  if (inputTypeOption.test(nodeOptions)) return { execArgv: [], env: otherVariables }
+  const hasHarmfulOption = execArgv.some(argument => inputTypeOption.test(argument) || /^--import(=|$)/.test(argument))
+  return hasHarmfulOption ? { execArgv: [] } : {}
 }
 
 /**
@@ -30,6 +33,6 @@ export function isTestRun({ argv, execArgv, env, moduleLoadList = [] }: HostProc
   if (typeof describe === 'function' && typeof it === 'function') return true
   if (execArgv.includes('--test') || moduleLoadList.includes('NativeModule test')) return true
   if ('__vitest_worker__' in globals) return true
-  const isRunner = /[\\/](node_modules|\.bin)[\\/]@?(jest|vitest)/.test(argv[1] ?? '')
-  return isRunner && (env['JEST_WORKER_ID'] ?? env['VITEST']) !== undefined
+  const isMainScriptJestOrVitest = /[\\/](node_modules|\.bin)[\\/]@?(jest|vitest)/.test(argv[1] ?? '')
+  return isMainScriptJestOrVitest && (env['JEST_WORKER_ID'] ?? env['VITEST']) !== undefined
 }

@@ -8,7 +8,7 @@ import type { RecordPosition } from '../../contract/views/test-cluster.ts'
 
 type Request = ParsedOf<'testCluster.produce'>
 
-/** Sizes are left to the limits of the topic. */
+/** The size limits are generous, so that the topic's own limit decides whether a record is too large. */
 const producerProperties = {
   'linger.ms': 0,
   'max.request.size': 2 ** 26,
@@ -18,14 +18,16 @@ const producerProperties = {
   'delivery.timeout.ms': 30_000,
 }
 
-/** Creates a missing topic if the cluster would do that for any producer. */
+/** Produces a test's records and returns their positions. `autoCreates` is the cluster's auto.create.topics.enable. */
 export async function produceRecords(client: KafkaClient, request: Request, autoCreates: boolean): Promise<RecordPosition[]> {
   const { topic } = request
   const records = request.records.map((record, index) => toProducerRecord(request, record, `records.${index}`))
-  const count = await countPartitions(client, topic, autoCreates)
-  const misplaced = request.records.find(({ partition = -1 }) => partition >= count)
-  if (misplaced !== undefined)
-    throw badInput(`${topic} has ${plural(count, 'partition')}, so there is no partition ${misplaced.partition}`)
+  const partitionCount = await countPartitions(client, topic, autoCreates)
+  const recordWithBadPartition = request.records.find(({ partition = -1 }) => partition >= partitionCount)
+  if (recordWithBadPartition !== undefined)
+    throw badInput(
+      `${topic} has ${plural(partitionCount, 'partition')}, so there is no partition ${recordWithBadPartition.partition}`,
+    )
   // A producer that outlived the call would carry its sequence numbers into the topics of the next test.
   const producer = new KafkaProducer(producerProperties, client, {}, { stopsAtFailure: true })
   try {
@@ -36,6 +38,7 @@ export async function produceRecords(client: KafkaClient, request: Request, auto
   }
 }
 
+/** Creates the topic first if it is missing and `autoCreates` is set. */
 async function countPartitions(client: KafkaClient, topic: string, autoCreates: boolean): Promise<number> {
   const [metadata] = await describeTopics(client, [topic])
   if (metadata !== undefined) return metadata.partitions.length
@@ -46,11 +49,12 @@ async function countPartitions(client: KafkaClient, topic: string, autoCreates: 
   return created.partitions
 }
 
+/** `path` locates the record in the request, for error messages. */
 function toProducerRecord({ topic, encoding }: Request, record: Request['records'][number], path: string) {
   const decode = (text: string | null, field: string): Buffer | null => {
     if (text === null) return null
     const bytes = Buffer.from(text, encoding)
-    // Node skips invalid characters instead of failing.
+    // Node skips invalid base64 characters instead of failing, so encode the bytes again and compare.
     if (encoding === 'base64' && bytes.toString('base64') !== text)
       throw badInput(`${path}.${field}: not standard base64 with padding`)
     return bytes

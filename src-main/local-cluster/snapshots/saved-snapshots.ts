@@ -1,3 +1,5 @@
+// A snapshot is a copy of the local cluster's data that the user can restore later. Each has a folder `snapshots/<id>` in the data
+// directory, with the brokers' files in `brokers/` and a description in `snapshot.json`.
 import { randomBytes } from 'node:crypto'
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
@@ -11,53 +13,60 @@ import { clusterFile } from '../data/data-directory.ts'
 
 /** Increase this when older releases would misread a snapshot. */
 export const snapshotFormat = 1
-const descriptionName = 'snapshot.json'
+const descriptionFileName = 'snapshot.json'
 
 /** Every format has these fields, so that a snapshot from a newer release can still be listed and removed. */
-const heading = z.object({ version: z.number(), name: z.string(), savedAtMs: z.number(), bytes: z.number() })
-const description = heading.extend({
+const commonFields = z.object({ version: z.number(), name: z.string(), savedAtMs: z.number(), bytes: z.number() })
+const descriptionSchema = commonFields.extend({
   isAutomatic: z.boolean(),
   /** The part of `cluster.json` that a restore brings back. */
   cluster: clusterFile.pick({ clusterId: true, brokers: true, voterDirectoryIds: true, added: true, properties: true }),
 })
-export type SnapshotDescription = z.output<typeof description>
+export type SnapshotDescription = z.output<typeof descriptionSchema>
 
 export interface SavedSnapshot {
   readonly folder: string
   readonly view: SnapshotView
-  /** Undefined if the view has a problem. */
+  /** Undefined if this release cannot read the snapshot. `view.problem` then says why. */
   readonly description: SnapshotDescription | undefined
 }
 
 export const snapshotsFolderOf = (dataDirectory: string): string => join(dataDirectory, 'snapshots')
 
-/** One level deeper than any release of `brokerbench open` searches, which would otherwise mix these brokers with the current ones. */
+/**
+ * The brokers' files are in a subfolder, which is one level deeper than any release of `brokerbench open` searches for log directories.
+ * Otherwise that command would mix a snapshot's brokers with the current ones.
+ */
 export const brokersFolderOf = (snapshot: string): string => join(snapshot, 'brokers')
 
 /** Folder names are random, never derived from user input. Folders with other names are unfinished or being removed. */
 export const newSnapshotId = (): string => randomBytes(8).toString('hex')
-const idPattern = /^[0-9a-f]{16}$/
+const snapshotIdPattern = /^[0-9a-f]{16}$/
 
-/** Newest first. */
+/** Lists the snapshots, newest first. */
 export function savedSnapshots(dataDirectory: string): SavedSnapshot[] {
   const root = snapshotsFolderOf(dataDirectory)
-  const ids = existsSync(root) ? readdirSync(root).filter(id => idPattern.test(id)) : []
-  return ids.map(id => savedIn(join(root, id), id)).sort((a, b) => b.view.savedAtMs - a.view.savedAtMs)
+  const ids = existsSync(root) ? readdirSync(root).filter(id => snapshotIdPattern.test(id)) : []
+  return ids.map(id => readSnapshot(join(root, id), id)).sort((a, b) => b.view.savedAtMs - a.view.savedAtMs)
 }
 
-function savedIn(folder: string, id: string): SavedSnapshot {
-  const content = tryReadJson(join(folder, descriptionName))
-  const { version, ...known } = heading.safeParse(content).data ?? { version: 0, name: id, savedAtMs: 0, bytes: 0 }
-  const whole = version === snapshotFormat ? description.safeParse(content).data : undefined
-  const cause =
+function readSnapshot(folder: string, id: string): SavedSnapshot {
+  const content = tryReadJson(join(folder, descriptionFileName))
+  const { version, ...summary } = commonFields.safeParse(content).data ?? { version: 0, name: id, savedAtMs: 0, bytes: 0 }
+  const description = version === snapshotFormat ? descriptionSchema.safeParse(content).data : undefined
+  const whyUnreadable =
     version > snapshotFormat
       ? 'It was saved by a newer version of Brokerbench.'
-      : `Its description ${join(folder, descriptionName)} is missing or damaged.`
-  const view = { ...known, isAutomatic: whole?.isAutomatic ?? false, problem: whole === undefined ? cause : null }
-  return { folder, view, description: whole }
+      : `Its description ${join(folder, descriptionFileName)} is missing or damaged.`
+  const view = {
+    ...summary,
+    isAutomatic: description?.isAutomatic ?? false,
+    problem: description === undefined ? whyUnreadable : null,
+  }
+  return { folder, view, description }
 }
 
-/** Throws FailureError. */
+/** Throws FailureError if no snapshot has this name. */
 export function findSnapshot(dataDirectory: string, name: string): SavedSnapshot {
   const found = savedSnapshots(dataDirectory).find(({ view }) => view.name === name.trim())
   if (found === undefined) throw notFound(`there is no snapshot “${name}”`)
@@ -65,16 +74,16 @@ export function findSnapshot(dataDirectory: string, name: string): SavedSnapshot
 }
 
 /** Throws FailureError for a snapshot that this release cannot read. */
-export function descriptionOf({ description: known, view }: SavedSnapshot): SnapshotDescription {
-  if (known === undefined) throw refused(`the snapshot “${view.name}” cannot be used. ${view.problem}`)
-  return known
+export function descriptionOf({ description, view }: SavedSnapshot): SnapshotDescription {
+  if (description === undefined) throw refused(`the snapshot “${view.name}” cannot be used. ${view.problem}`)
+  return description
 }
 
 export async function writeDescription(folder: string, content: SnapshotDescription): Promise<void> {
-  await writeJsonFileAsync(join(folder, descriptionName), content)
+  await writeJsonFileAsync(join(folder, descriptionFileName), content)
 }
 
-/** Throws FailureError. */
+/** Returns the trimmed name. Throws FailureError if it is empty, too long, or contains a control character (`\p{Cc}`). */
 export function validateSnapshotName(given: unknown): string {
   const name = typeof given === 'string' ? given.trim() : ''
   if (name === '' || name.length > snapshotNameMax || /\p{Cc}/u.test(name))

@@ -1,3 +1,5 @@
+// The diagnosis reports findings at three levels: hint, risk and problem. To avoid false alarms, a check may report a problem only if it
+// has a `Harm` to show for it. This file defines what counts as harm.
 import type { ClientError } from '../../../broker-core/traffic/client-errors.ts'
 import type { Repeat } from '../../../broker-core/traffic/positions.ts'
 import type { Counts } from '../../../broker-core/traffic/tally.ts'
@@ -8,7 +10,10 @@ const persistentMs = 30_000
 /** spring-kafka delivers a record 10 times by default, however long each attempt takes. Prefetching can add a delivery or two. */
 const defaultDeliveriesMax = 12
 
-/** The brokers' counters whose every occurrence is harm: records duplicated, wrongly delivered or skipped, and members evicted. */
+/**
+ * The brokers' counters for which any count above 0 is harm: duplicated records, aborted records that were delivered, skipped records
+ * (`jumps`), and members that were evicted for polling too late (`latePolls`) or for missing heartbeats (`silences`).
+ */
 type HarmCounter = 'duplicates' | 'aborted' | 'jumps' | 'latePolls' | 'silences'
 
 /** What the cluster can report about its own state. */
@@ -21,11 +26,11 @@ type ReportedState =
   | 'records-unreachable'
 
 /**
- * Harm that the brokers observed. A finding is a problem only if its draft holds one, and the constructor is private, so a check has to
- * present its observation to one of the methods below. Each returns undefined if the observation shows no harm.
+ * Proof that the brokers have observed actual harm. The constructor is private, so a check can obtain one only by passing its observation
+ * to a `from…` method. Each of them returns undefined if the observation shows no harm.
  */
 export class Harm {
-  /** Private, so that no object literal is assignable to this class. */
+  /** Names what was observed. As a private field, it also keeps object literals from being assignable to this class. */
   readonly #source: string
 
   private constructor(source: string) {

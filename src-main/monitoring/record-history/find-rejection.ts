@@ -1,4 +1,6 @@
-// A search by key does not find a record that the broker rejected. This file checks whether the newest record with that key was such a one.
+// A search by key cannot find a record that the broker rejected. This file checks whether the newest record with that key was rejected.
+// In the evidence, `matches` is the result of the search, `row` is the newest record that it found, and `observed` has the requests that
+// the brokers have seen.
 import type { RejectedBatch } from '../../../broker-core/traffic/record-history/rejections.ts'
 import type { RecordEvidence } from './record-evidence.ts'
 
@@ -11,6 +13,7 @@ export function findRejection(
 ): RejectedBatch | undefined {
   const { key, row, matches, observed, logStarts = [] } = evidence
   if (key === null || matches === null) return undefined
+  // A gap is a part of the topic that was not searched. Stopping at the limit of matches only leaves out older records.
   const maySearchHaveMissedNewer = matches.coverage.gaps.some(it => it.reason !== 'limit')
   if (maySearchHaveMissedNewer) return undefined
   const newestInLogMs = row?.timestampMs ?? -Infinity
@@ -18,7 +21,8 @@ export function findRejection(
   const isNewer = (batch: RejectedBatch) => (batch.keys.get(key) ?? -Infinity) > newestInLogMs
   const rejection = listRejections(observed).findLast(isNewer)
   if (rejection === undefined) return undefined
-  // A retry may have succeeded and been deleted since. Records are deleted oldest first, so an older one in the partition rules that out.
+  // The producer may have retried successfully, and retention may have deleted that record since. Retention deletes the oldest records
+  // first, so this is ruled out if the partition still has a record from before the rejection.
   const hasOlderMatchInPartition = rejection.partition === row?.partition
   if (hasOlderMatchInPartition) return rejection
   // `logStarts` lists the partitions from which records were deleted, and is null if that is unknown.
@@ -29,6 +33,6 @@ export function findRejection(
   return beginsWithOlderRecord ? rejection : undefined
 }
 
-/** Oldest first. */
+/** Lists the batches that any broker has rejected, oldest first. */
 export const listRejections = ({ brokers }: RecordEvidence['observed']): RejectedBatch[] =>
   brokers.flatMap(it => it.rejections).sort((one, other) => one.atMs - other.atMs)

@@ -1,4 +1,5 @@
 // Decides which diagnoses of a query's terms are shown to the user as hints, and words them.
+// A term is one word or condition of the query, such as `status:paid`. The search "watches" each term, that is, notes what it matches.
 // A term that is probably a mistake always gets a hint. Any other term gets one only if it explains why the result is empty.
 import type { QueryFix, QueryHint } from '../../contract/views/search.ts'
 import { diagnoseCombination } from './diagnose-combination.ts'
@@ -46,7 +47,7 @@ function listAllHints(query: WatchedQuery, terms: readonly DiagnosedTerm[], outc
 
 /** Names the terms that rule out every record, although nothing seems to be wrong with them. */
 function explainEmptyResult(query: WatchedQuery, terms: readonly DiagnosedTerm[], outcome: ScanOutcome): QueryHint[] {
-  // The other terms may have ruled out a rare match before this one was applied.
+  // If the counts come from a sample, a term may have a rare match that was not seen, because other terms ruled that record out first.
   const caveats = outcome.areCountsExact ? [] : ['To be sure, search for this term alone.']
   return terms
     .filter(term => rulesOutAll(term) && !isSelfEvident(term, query))
@@ -62,7 +63,7 @@ const rulesOutAll = ({ isNegated, watched }: DiagnosedTerm): boolean => (isNegat
 /** A word without characters that could have been meant as syntax. */
 const plainWord = /^[\p{L}\p{N}][\p{L}\p{N} _.:@/-]*$/u
 
-/** An empty result already says that the only word, pattern or `is:poison` was not found. */
+/** A query that is just one word, pattern or flag such as `is:poison` needs no hint: the empty result already says it was not found. */
 function isSelfEvident({ term, isNegated }: DiagnosedTerm, { terms, settings }: WatchedQuery): boolean {
   if (terms.length !== 1 || isNegated || settings.caseSensitive) return false
   return term.kind === 'word' ? plainWord.test(term.word) : term.kind !== 'condition'

@@ -50,10 +50,13 @@ export function anyScreen(optionalScreens: readonly (Screen | undefined)[]): Scr
   return screens.length === 1 ? screens[0] : { kind: 'any', screens }
 }
 
-/** Printable ASCII without `"`, `/` and `\`, which JSON writers may escape. A number or `length` may refer to an array instead. */
+/**
+ * Matches the member names that are certain to appear unchanged in the bytes: printable ASCII, except for `"`, `/` and `\`, which JSON
+ * writers may escape. Numbers and `length` are excluded too, because they may refer to an array instead of a member.
+ */
 const verbatimName = /^(?!\d+$|length$)[ !#-.0-[\]-~]+$/
 
-/** Returns the screen for records in which some value of the field passes. */
+/** Returns a screen for the records in which some value of the field satisfies `passes`, or undefined if no screen is possible. */
 export function fieldScreen(
   field: RecordField,
   passes: MemberScreen['passes'],

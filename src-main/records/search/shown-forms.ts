@@ -35,6 +35,7 @@ const removeByteOrderMark = (jsonString: string): string =>
 /** Matches a JSON string whose content starts with a quote, a brace or a bracket. */
 const holdsJson = /^"(?:\\"|[{[])/
 
+/** Returns the string, plus the shorter form that a user would type if its content is itself JSON. */
 function withTypedForms(jsonString: string): readonly string[] {
   const content = holdsJson.test(jsonString) ? parseString(jsonString) : undefined
   if (content === undefined) return [jsonString]

@@ -1,4 +1,5 @@
-// The interface between the sampler and a cluster, with the types of its results. `kafka-probe.ts` implements it.
+// The sampler polls a cluster for its topics, groups and offsets. A probe is its interface to that cluster, and this file also has the
+// types of the results. `kafka-probe.ts` implements it.
 import type { ClusterMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 
@@ -32,12 +33,12 @@ export interface Probe extends OffsetProbe {
   describeGroup(group: ProbedGroup, signal: AbortSignal): Promise<DescribedGroup | undefined>
   /** The same offset requests on separate connections, so that large responses do not delay what is on screen. */
   readonly inBackground: OffsetProbe
-  /** The traffic so far. It grows while a large response is arriving. */
+  /** The number of bytes transferred so far. It also grows while a large response is arriving. */
   transferredBytes(): number
 }
 
 export interface OffsetProbe {
-  /** The results are in the order of the groups. */
+  /** Returns the committed offsets of each group, in the order of the groups. */
   committed(groups: readonly ProbedGroup[], signal: AbortSignal): Promise<readonly CommittedResult[]>
   /** Returns high watermarks in the order of the partitions, with NaN for those without a response. */
   ends(partitions: readonly TopicPartition[], signal: AbortSignal): Promise<readonly number[]>

@@ -43,7 +43,8 @@ export const countReplicas = oncePer((topics: ClusterMetadata['topics']): Replic
     let isTopicUnderReplicated = false
     for (const partition of topic.partitions) {
       addToBrokers(brokers, partition)
-      // An opened log directory has only one broker's partitions. Those of other brokers are not counted as offline.
+      // The app can serve one broker's log directory as if it were a cluster. The partitions that are stored on other brokers are
+      // "elsewhere", and are not counted as offline.
       if (isElsewhere(partition)) continue
       const { leaderId, replicas, isr } = partition
       if (isr.length < replicas.length) {
@@ -58,6 +59,7 @@ export const countReplicas = oncePer((topics: ClusterMetadata['topics']): Replic
   return { ...counts, brokers, underReplicatedTopics }
 })
 
+/** Increments the counts in `brokers` for each replica of the partition. */
 function addToBrokers(brokers: Map<number, BrokerCounts>, { leaderId, replicas, isr }: PartitionMetadata): void {
   for (const brokerId of replicas) {
     let counts = brokers.get(brokerId)

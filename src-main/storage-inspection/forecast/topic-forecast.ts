@@ -11,42 +11,50 @@ import { groupOffsetsByPartition, loadTopicSettings, type ForecastSources } from
 import { type ForecastGroupOffset, type ReplicaLog, storedReplica } from './stored-replica.ts'
 import { toLogConfig, applyProposedChange } from './topic-settings.ts'
 
+/** `groups` are the groups that lose unconsumed records. `laterRecords` have expired too, but share a segment with newer records. */
 type PartitionDeletion = Pick<DeletionForecast, 'records' | 'bytes' | 'groups'> & Pick<TopicDeletion, 'laterRecords'>
 
-/** What one retention check would delete under some settings, for each partition. */
-type Deletions = (config: LogConfig) => Promise<readonly PartitionDeletion[]>
+const noDeletion: PartitionDeletion = { records: 0, laterRecords: 0, bytes: 0, groups: [] }
 
-/** Predicts what retention deletes in a topic, from the files if they are on this machine, otherwise from what the brokers report. */
+/** Predicts what one retention check would delete in each partition under the given settings. */
+type DeletionPredictor = (config: LogConfig) => Promise<readonly PartitionDeletion[]>
+
+/**
+ * Predicts what the next retention check deletes in a topic: under its current settings (`now`), and under those that the request proposes
+ * (`tried`). It uses the segment files if they are on this machine, and otherwise estimates from the offsets and sizes that brokers report.
+ */
 export async function forecastTopic(
   request: ParsedOf<'storage.topicForecast'>,
   sources: ForecastSources,
 ): Promise<TopicForecast> {
   const { client, nowMs, signal } = sources
-  const [{ settings, hasBroker }, { partitions }, readers] = await Promise.all([
+  const [{ settings, hasBroker }, { partitions }, groupOffsets] = await Promise.all([
     loadTopicSettings(request.topic, sources),
     fetchTopicDetail(client, request.topic, { nowMs, signal }),
     groupOffsetsByPartition(sources, request.topic),
   ])
-  const tried = applyProposedChange(settings, request)
-  const topic: Topic = { name: request.topic, partitions, readers, hasBroker }
-  const logs = await storedLogs(topic, sources)
-  const deletions = logs === undefined ? deletionsByOffsets(topic, sources) : deletionsByFiles(logs, topic, sources)
+  const proposedSettings = applyProposedChange(settings, request)
+  const topic: Topic = { name: request.topic, partitions, readers: groupOffsets, hasBroker }
+  const logs = await loadStoredLogs(topic, sources)
+  const predictDeletions = logs === undefined ? predictFromOffsets(topic, sources) : predictFromFiles(logs, topic, sources)
   return {
     asOfMs: nowMs(),
     basis: logs === undefined ? 'offsets' : 'files',
-    now: inTotal(await deletions(toLogConfig(settings))),
-    tried: tried === undefined ? null : inTotal(await deletions(toLogConfig(tried))),
+    now: sumDeletions(await predictDeletions(toLogConfig(settings))),
+    tried: proposedSettings === undefined ? null : sumDeletions(await predictDeletions(toLogConfig(proposedSettings))),
   }
 }
 
 interface Topic {
   readonly name: string
   readonly partitions: readonly PartitionView[]
+  /** The committed offsets of the groups, by partition. */
   readonly readers: ReadonlyMap<number, readonly ForecastGroupOffset[]>
+  /** False if only the files are available, without a broker that serves the topic. */
   readonly hasBroker: boolean
 }
 
-function inTotal(partitions: readonly PartitionDeletion[]): TopicDeletion {
+function sumDeletions(partitions: readonly PartitionDeletion[]): TopicDeletion {
   const total = (field: 'records' | 'bytes' | 'laterRecords') => partitions.reduce((sum, partition) => sum + partition[field], 0)
   return {
     partitions: partitions.filter(({ records }) => records > 0).length,
@@ -57,8 +65,8 @@ function inTotal(partitions: readonly PartitionDeletion[]): TopicDeletion {
   }
 }
 
-/** Undefined if a partition has no replica on this machine. */
-async function storedLogs(
+/** Loads one replica of each partition from disk, preferably the leader. Returns undefined if a partition has none on this machine. */
+async function loadStoredLogs(
   { name, partitions, hasBroker }: Topic,
   { files, times }: ForecastSources,
 ): Promise<ReplicaLog[] | undefined> {
@@ -78,27 +86,27 @@ async function storedLogs(
   return logs
 }
 
-const deletionsByFiles =
-  (logs: readonly ReplicaLog[], topic: Topic, sources: ForecastSources): Deletions =>
+const predictFromFiles =
+  (logs: readonly ReplicaLog[], topic: Topic, sources: ForecastSources): DeletionPredictor =>
   async config => {
-    const young = await firstYoungOffsets(topic, config, sources)
+    const firstUnexpiredOffsets = await fetchFirstUnexpiredOffsets(topic, config, sources)
     return topic.partitions.map(({ partition }, index) => {
       const state = { config, readers: topic.readers.get(partition) ?? [], nowMs: sources.nowMs() }
       const deletion = forecastDeletion(logs[index] as ReplicaLog, state)
-      return { ...deletion, laterRecords: Math.max(0, (young.get(partition) ?? 0) - deletion.logStart) }
+      return { ...deletion, laterRecords: Math.max(0, (firstUnexpiredOffsets.get(partition) ?? 0) - deletion.logStart) }
     })
   }
 
 /** Assumes that the records of a partition all have the same size, and that brokers could delete single records. */
-const deletionsByOffsets =
-  (topic: Topic, sources: ForecastSources): Deletions =>
+const predictFromOffsets =
+  (topic: Topic, sources: ForecastSources): DeletionPredictor =>
   async config => {
-    const young = await firstYoungOffsets(topic, config, sources)
+    const firstUnexpiredOffsets = await fetchFirstUnexpiredOffsets(topic, config, sources)
     return topic.partitions.map(partition => {
       const { startOffset, endOffset, sizeBytes } = partition
-      if (startOffset === null || endOffset === null) return nothing
-      const bySize = config.delete ? firstWithin(partition, config.retentionBytes) : 0
-      const logStart = Math.max(startOffset, young.get(partition.partition) ?? 0, bySize)
+      if (startOffset === null || endOffset === null) return noDeletion
+      const startBySize = config.delete ? estimateStartBySize(partition, config.retentionBytes) : 0
+      const logStart = Math.max(startOffset, firstUnexpiredOffsets.get(partition.partition) ?? 0, startBySize)
       const records = logStart - startOffset
       return {
         records,
@@ -109,28 +117,27 @@ const deletionsByOffsets =
     })
   }
 
-const nothing: PartitionDeletion = { records: 0, laterRecords: 0, bytes: 0, groups: [] }
-
 /** The first offset of each partition that is not older than retention.ms. Empty if time-based retention is off. */
-async function firstYoungOffsets(
+async function fetchFirstUnexpiredOffsets(
   { name, partitions }: Topic,
-  { delete: isDeleted, retentionMs }: LogConfig,
+  { delete: hasDeletePolicy, retentionMs }: LogConfig,
   { client, nowMs, signal }: ForecastSources,
 ): Promise<ReadonlyMap<number, number>> {
-  if (!isDeleted || retentionMs < 0) return new Map()
+  if (!hasDeletePolicy || retentionMs < 0) return new Map()
   const at = { timestampMs: Math.max(0, nowMs() - retentionMs) }
   const queries = partitions.map(({ partition }) => ({ topic: name, partition, at }))
   const results = await listOffsets(client, queries, { signal })
   return new Map(
     results.flatMap(({ partition, offset, error }, index) => {
+      // A negative offset means that all records have expired.
       const end = partitions[index]?.endOffset ?? 0
       return error === 'NONE' ? [[partition, offset < 0 ? end : offset] as const] : []
     }),
   )
 }
 
-/** Estimates the first offset that remains if the partition is limited to `bytesMax`. */
-function firstWithin({ startOffset, endOffset, sizeBytes }: PartitionView, bytesMax: number): number {
+/** Estimates the first offset that remains if the partition is limited to `bytesMax`. Returns 0 if the limit deletes nothing. */
+function estimateStartBySize({ startOffset, endOffset, sizeBytes }: PartitionView, bytesMax: number): number {
   if (startOffset === null || endOffset === null || sizeBytes === null || bytesMax < 0 || sizeBytes <= bytesMax) return 0
   return startOffset + Math.round(((endOffset - startOffset) * (sizeBytes - bytesMax)) / sizeBytes)
 }

@@ -10,6 +10,7 @@ import { describeCause } from './describe-cause.ts'
 import { type DeadLetter, parseDeadLetter } from './error-headers.ts'
 import { toleratedClockSkewMs, findOriginal, hasSameKeyAndValue } from './originals.ts'
 
+/** Matches names with a word such as dlq, dlt, dead-letter or errors, set off by a dot, hyphen or underscore. */
 const deadLetterTopicPattern = /(^|[-._])(dl[qt]|dead[-._]?letters?|errors?)($|[-._])/i
 const topicsMax = 8
 const copiesMax = 20
@@ -66,6 +67,7 @@ async function searchTopic(source: DeadLetterReader, origin: Origin, copies: Dea
     }
   })
   await selection.read(selection.ranges.map(readRange), onChunk)
+  // `unreadable` names the partitions that could not be read.
   return { isComplete: selection.unreadable === null }
 }
 

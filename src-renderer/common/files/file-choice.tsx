@@ -16,41 +16,42 @@ interface FileChoiceProps {
   readonly children: ReactNode
 }
 
-/** Accepts a file from the system's file picker or by drag and drop. */
+/** Accepts a file from the file picker or by drag and drop, uploads it to the host that runs Brokerbench, and reports its path there. */
 export function FileChoice({ onPath, children }: FileChoiceProps) {
-  const [share, setShare] = useState<number | null>(null)
-  const [isOver, setOver] = useState(false)
+  /** From 0 to 1, or null while no upload is running. */
+  const [uploadProgress, setUploadProgress] = useState<number | null>(null)
+  const [isDraggedOver, setDraggedOver] = useState(false)
   const [failure, setFailure] = useState<Failure | undefined>()
-  const take = async (file: File | undefined) => {
+  const upload = async (file: File | undefined) => {
     if (file === undefined) return
     setFailure(undefined)
     try {
-      onPath(await uploadFile(file, setShare))
+      onPath(await uploadFile(file, setUploadProgress))
     } catch (error) {
       setFailure(failureOf(error))
     } finally {
-      setShare(null)
+      setUploadProgress(null)
     }
   }
   return (
     <div
       className={styles.drop}
-      data-over={isOver}
+      data-over={isDraggedOver}
       onDragOver={event => {
         event.preventDefault()
-        setOver(true)
+        setDraggedOver(true)
       }}
-      onDragLeave={() => setOver(false)}
+      onDragLeave={() => setDraggedOver(false)}
       onDrop={event => {
         event.preventDefault()
-        setOver(false)
-        void take(event.dataTransfer.files[0])
+        setDraggedOver(false)
+        void upload(event.dataTransfer.files[0])
       }}
     >
       <div className={styles.dropRow}>
-        <FileButton label={words.choose} disabled={share !== null} onFile={file => void take(file)}>
+        <FileButton label={words.choose} disabled={uploadProgress !== null} onFile={file => void upload(file)}>
           <FolderOpen aria-hidden />
-          {share === null ? words.choose : words.taking(share)}
+          {uploadProgress === null ? words.choose : words.taking(uploadProgress)}
         </FileButton>
         <span className="muted">{words.drop}</span>
       </div>

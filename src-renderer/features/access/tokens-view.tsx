@@ -22,20 +22,20 @@ import { texts, tokenTexts as words } from './texts.ts'
 import { refreshMs, reloadTwice, type AccessCluster } from './use-access.ts'
 
 function buildColumns(timeZone: string): readonly Column<TokenView>[] {
-  const time = (id: 'expiresMs' | 'endsMs', title: string): Column<TokenView> => ({
+  const timeColumn = (id: 'expiresMs' | 'endsMs', title: string): Column<TokenView> => ({
     id,
     title,
     widthPx: 135,
     value: it => it[id],
-    render: it => formatTime(it[id], timeZone).slice(0, 16),
+    render: it => formatTime(it[id], timeZone).slice(0, 'YYYY-MM-DD hh:mm'.length),
   })
   return [
     { id: 'id', title: words.id, widthPx: 190, grows: true, mono: true, value: it => it.tokenId },
     { id: 'owner', title: words.owner, widthPx: 110, mono: true, value: it => it.owner },
     { id: 'requester', title: words.requester, widthPx: 140, mono: true, hiddenAtFirst: true, value: it => it.requester },
     { id: 'renewers', title: words.renewers, widthPx: 100, grows: true, mono: true, value: it => it.renewers.join(', ') },
-    time('expiresMs', words.expires),
-    time('endsMs', words.renewableUntil),
+    timeColumn('expiresMs', words.expires),
+    timeColumn('endsMs', words.renewableUntil),
   ]
 }
 
@@ -43,30 +43,32 @@ type OpenDialog = { readonly kind: 'add' } | { readonly kind: 'renew' | 'remove'
 
 /** Lists delegation tokens. Their secrets are only ever copied to the clipboard, never displayed. */
 export function TokensPanel({ cluster }: { readonly cluster: AccessCluster }) {
+  // `server` holds the connection options for the CLI commands that the dialogs show. `readOnly` is the reason if changes are disabled.
   const { connection, readOnly, signedInServer: server } = cluster
   const state = useCall('access.tokens', { connection }, { refreshMs })
-  const [open, setOpen] = useState<OpenDialog | null>(null)
-  usePageAction({ kind: 'access', connection }, 'add-token', () => setOpen({ kind: 'add' }))
-  const onClose = () => setOpen(null)
+  const [openDialog, setOpenDialog] = useState<OpenDialog | null>(null)
+  usePageAction({ kind: 'access', connection }, 'add-token', () => setOpenDialog({ kind: 'add' }))
+  const onClose = () => setOpenDialog(null)
   const copy = useAction(async (tokenId: string) => {
     const { hmac } = await bridge.call('access.tokenSecret', { connection, tokenId })
     await copyText(tokenJaasConfig(tokenId, hmac), words.copied)
   })
-  const announce = async (title: string, created?: string) => {
+  const reloadAndNotify = async (title: string, createdTokenId?: string) => {
+    // The second reload follows a moment later, because the change may not have reached every broker yet.
     await reloadTwice(state.reload)
-    const action = created === undefined ? {} : { action: { label: words.copy, run: () => void copy.run(created) } }
+    const action = createdTokenId === undefined ? {} : { action: { label: words.copy, run: () => void copy.run(createdTokenId) } }
     toast({ level: 'info', title, detail: '', ...action })
   }
   const remove = async ({ tokenId }: TokenView) => {
     await bridge.call('access.expireToken', { connection, tokenId })
-    await announce(words.removed)
+    await reloadAndNotify(words.removed)
   }
   const renew = async ({ tokenId }: TokenView, periodMs: number | null) => {
     await bridge.call('access.renewToken', { connection, tokenId, periodMs })
-    await announce(words.renewed)
+    await reloadAndNotify(words.renewed)
   }
-  const table = (tokens: readonly TokenView[]) => (
-    <TokenTable tokens={tokens} readOnly={readOnly} onOpen={setOpen} onCopy={copy.run} />
+  const renderTable = (tokens: readonly TokenView[]) => (
+    <TokenTable tokens={tokens} readOnly={readOnly} onOpen={setOpenDialog} onCopy={copy.run} />
   )
   return (
     <>
@@ -78,34 +80,34 @@ export function TokensPanel({ cluster }: { readonly cluster: AccessCluster }) {
       <Loaded state={state}>
         {view =>
           view.kind === 'listed' ? (
-            table(view.tokens)
+            renderTable(view.tokens)
           ) : (
             <EmptyState title={words.missing}>{view.unsupported ?? words.missingReasons[view.kind]}</EmptyState>
           )
         }
       </Loaded>
-      {open?.kind === 'add' && (
-        <AddDialog cluster={cluster} onClose={onClose} onDone={tokenId => announce(words.created, tokenId)} />
+      {openDialog?.kind === 'add' && (
+        <AddDialog cluster={cluster} onClose={onClose} onDone={tokenId => reloadAndNotify(words.created, tokenId)} />
       )}
-      {open?.kind === 'renew' && (
+      {openDialog?.kind === 'renew' && (
         <PeriodDialog
           title={words.renewTitle}
           action={words.renewAction}
           label={words.period}
           onClose={onClose}
           command={periodMs => renewTokenCommand(periodMs, server)}
-          run={periodMs => renew(open.token, periodMs)}
+          run={periodMs => renew(openDialog.token, periodMs)}
         />
       )}
-      {open?.kind === 'remove' && (
+      {openDialog?.kind === 'remove' && (
         <ConfirmDialog
           title={words.removeTitle}
           isOpen
           onClose={onClose}
           action={words.removeAction}
-          run={() => remove(open.token)}
+          run={() => remove(openDialog.token)}
         >
-          <p>{words.removeHint(open.token.tokenId, open.token.owner)}</p>
+          <p>{words.removeHint(openDialog.token.tokenId, openDialog.token.owner)}</p>
           <CommandPreview commands={[expireTokenCommand(server)]} />
         </ConfirmDialog>
       )}
@@ -116,7 +118,7 @@ export function TokensPanel({ cluster }: { readonly cluster: AccessCluster }) {
 interface TableProps {
   readonly tokens: readonly TokenView[]
   readonly readOnly: string | undefined
-  readonly onOpen: (open: OpenDialog) => void
+  readonly onOpen: (openDialog: OpenDialog) => void
   readonly onCopy: (tokenId: string) => Promise<void>
 }
 
@@ -187,29 +189,31 @@ interface PeriodProps {
   readonly title: string
   readonly action: string
   readonly label: string
-  /** A null period uses the broker's default. */
+  /** Builds the equivalent Kafka CLI command, which the dialog shows. A null period uses the broker's default. */
   readonly command: (periodMs: number | null) => string
   readonly run: (periodMs: number | null) => Promise<void>
   readonly onClose: () => void
   readonly children?: ReactNode
 }
 
+/** Asks for a duration: the lifetime of a new token, or the period by which one is renewed. */
 function PeriodDialog({ action, children, command, label, onClose, run, title }: PeriodProps) {
   const [typed, setTyped] = useState('')
   const period = parseDurationMs(typed)
+  // Null stands for an empty field, and undefined for text that is not a duration.
   const periodMs = typed.trim() === '' ? null : period.value
   const isInvalid = periodMs === undefined || (periodMs !== null && periodMs < 1)
-  const start = useAction(() => run(periodMs ?? null).then(onClose))
+  const submit = useAction(() => run(periodMs ?? null).then(onClose))
   return (
     <Dialog
       title={title}
       onClose={onClose}
       isOpen
       widthPx={620}
-      onSubmit={() => !isInvalid && void start.run()}
-      note={start.failure !== undefined && <FailureText failure={start.failure} />}
+      onSubmit={() => !isInvalid && void submit.run()}
+      note={submit.failure !== undefined && <FailureText failure={submit.failure} />}
       actions={
-        <Button tone="primary" submits disabled={isInvalid || start.isRunning}>
+        <Button tone="primary" submits disabled={isInvalid || submit.isRunning}>
           {action}
         </Button>
       }

@@ -32,6 +32,7 @@ interface ConnectorDialogProps {
   readonly connection: string
   /** The connector to edit, or null to create one. */
   readonly connector: string | null
+  /** Settings to fill in when the dialog opens. They override the stored ones. */
   readonly preset: ConnectorConfig | undefined
   readonly onSaved: () => Promise<unknown>
   readonly onClose: () => void
@@ -51,10 +52,12 @@ export function ConnectorDialog(props: ConnectorDialogProps) {
 
 type EditorProps = ConnectorDialogProps & { readonly stored: ConnectorConfig }
 
+/** Holds the state of the editor, in which the config is edited either in a form or as text. */
 function useEditing({ connection, connector, preset, stored, onSaved, onClose }: EditorProps) {
   const [config, setConfig] = useState<ConnectorConfig>({ ...stored, ...preset })
   /** The config as text, or null while the form is shown. */
   const [text, setText] = useState<string | null>(null)
+  /** Kafka Connect's `initial_state` for a new connector, such as STOPPED. It can only be entered in the text. */
   const [initialState, setInitialState] = useState<InitialState | undefined>()
   const [wasSubmitted, setSubmitted] = useState(false)
   const validator = useConfigValidation()
@@ -67,29 +70,34 @@ function useEditing({ connection, connector, preset, stored, onSaved, onClose }:
   }
   const problem = findLocalError(text, config, connector)
   const isValidated = validator.checked === JSON.stringify(request)
-  const check = () => config['connector.class'] && !isValidated && void validator.run(request)
+  const validateIfChanged = () => {
+    if (config['connector.class'] && !isValidated) void validator.run(request)
+  }
   // Revalidate when the plugin changes, because the worker's response defines the form's fields.
-  const latest = useLatestValue(check)
+  const latestValidate = useLatestValue(validateIfChanged)
   const plugin = text === null ? config['connector.class'] : undefined
-  useEffect(() => void (plugin && latest.current()), [plugin, latest])
-  const saving = useAction(async (saves: boolean) => {
+  useEffect(() => void (plugin && latestValidate.current()), [plugin, latestValidate])
+  const saving = useAction(async (goal: 'validate' | 'save') => {
     setSubmitted(true)
-    if (problem !== undefined || !(await validator.run(request)) || !saves) return
+    const isValid = problem === undefined && (await validator.run(request))
+    if (!isValid || goal === 'validate') return
     await bridge.call('connect.save', { ...request, initialState })
     onClose()
     if (connector === null) openPage({ kind: 'connector', connection, connector: name, view: 'tasks' })
     await onSaved()
   })
-  const type = (typed: string) => {
+  const editText = (typed: string) => {
     setText(typed)
-    const read = parseConnectorConfig(typed)
-    if ('problem' in read) return
-    setConfig(connector === null ? read.config : { name: connector, ...read.config })
-    setInitialState(connector === null ? read.initialState : undefined)
+    const parsed = parseConnectorConfig(typed)
+    if ('problem' in parsed) return
+    setConfig(connector === null ? parsed.config : { name: connector, ...parsed.config })
+    setInitialState(connector === null ? parsed.initialState : undefined)
   }
-  const asText = () => (initialState === undefined ? formatConnectorConfig(config) : formatNewConnector(config, initialState))
-  const show = (mode: 'form' | 'text') => {
-    if (mode === 'text') setText(text ?? (Object.keys(config).length === 0 ? '' : asText()))
+  const formatAsText = () =>
+    initialState === undefined ? formatConnectorConfig(config) : formatNewConnector(config, initialState)
+  const switchMode = (mode: 'form' | 'text') => {
+    if (mode === 'text') setText(text ?? (Object.keys(config).length === 0 ? '' : formatAsText()))
+    // Text that cannot be parsed stays on screen, and its error is shown.
     else if (text !== null && 'problem' in parseConnectorConfig(text)) setSubmitted(true)
     else setText(null)
   }
@@ -98,12 +106,12 @@ function useEditing({ connection, connector, preset, stored, onSaved, onClose }:
     config,
     setConfig,
     text,
-    type,
-    show,
+    type: editText,
+    show: switchMode,
     wasSubmitted,
     validator,
     isValidated,
-    check,
+    check: validateIfChanged,
     problem,
     saving,
     changed,
@@ -115,9 +123,9 @@ type Editing = ReturnType<typeof useEditing>
 
 /** Returns the first error that can be detected without calling the worker. */
 function findLocalError(text: string | null, config: ConnectorConfig, connector: string | null): string | undefined {
-  const read = parseConnectorConfig(text ?? '')
-  if ('problem' in read) return read.problem
-  if (connector !== null && read.initialState !== undefined) return words.stateOfNew
+  const parsed = parseConnectorConfig(text ?? '')
+  if ('problem' in parsed) return parsed.problem
+  if (connector !== null && parsed.initialState !== undefined) return words.stateOfNew
   const { name = '', 'connector.class': plugin } = config
   if (!plugin) return words.pluginMissing
   if (connector === null) return name.trim() === '' ? words.nameMissing : undefined
@@ -134,11 +142,11 @@ function Editor(props: EditorProps) {
       isOpen
       onClose={onClose}
       widthPx={820}
-      onSubmit={() => void saving.run(true)}
+      onSubmit={() => void saving.run('save')}
       note={<ValidationStatus {...editing} />}
       actions={
         <>
-          <Button onClick={() => void saving.run(false)}>{words.check}</Button>
+          <Button onClick={() => void saving.run('validate')}>{words.check}</Button>
           <Button onClick={onClose}>{common.cancel}</Button>
           <Button tone="primary" submits>
             {connector === null ? words.create : words.save}
@@ -173,9 +181,17 @@ function Editor(props: EditorProps) {
 const initialSearchFor = (preset: ConnectorConfig): string =>
   ['errors.', 'key.converter', 'value.converter'].find(start => Object.keys(preset).some(name => name.startsWith(start))) ?? ''
 
-const TextMode = ({ text, type, validator, isValidated }: Editing) => (
+const TextMode = ({ text, type: editText, validator, isValidated }: Editing) => (
   <>
-    <TextArea label={words.text} hideLabel hint={words.textHint} className="mono" rows={16} value={text ?? ''} onChange={type} />
+    <TextArea
+      label={words.text}
+      hideLabel
+      hint={words.textHint}
+      className="mono"
+      rows={16}
+      value={text ?? ''}
+      onChange={editText}
+    />
     {isValidated && (
       <ul className="bad">
         {validator.fields

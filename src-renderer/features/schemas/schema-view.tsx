@@ -13,12 +13,12 @@ export function FieldsView({ schema }: { readonly schema: OutlinedVersion }) {
     () => (selected === undefined ? undefined : { from: selected.from, to: selected.to, isRevealed: true }),
     [selected],
   )
-  const text = <CodeView label={texts.subject.text} text={schema.text} language={schemaLanguage(schema)} marked={marked} />
-  if (schema.fields.length === 0) return text
+  const schemaText = <CodeView label={texts.subject.text} text={schema.text} language={schemaLanguage(schema)} marked={marked} />
+  if (schema.fields.length === 0) return schemaText
   return (
     <div className={styles.split} data-with-text={selected !== undefined}>
       <FieldTree fields={schema.fields} selected={selected} onSelect={setSelected} />
-      {selected !== undefined && text}
+      {selected !== undefined && schemaText}
     </div>
   )
 }
@@ -36,26 +36,27 @@ function FieldTree({ fields, selected, onSelect }: FieldTreeProps) {
   const [collapsed, setCollapsed] = useState<ReadonlySet<SchemaField>>(new Set())
   const { lines, hidden } = useMemo(() => flattenFields(fields, collapsed), [fields, collapsed])
   const id = useId()
-  const at = Math.max(
+  const focusedIndex = Math.max(
     0,
     lines.findIndex(({ field }) => field === selected),
   )
-  const toggle = (field: SchemaField, isCollapsed: boolean) => {
+  const setFieldCollapsed = (field: SchemaField, isCollapsed: boolean) => {
     const next = new Set(collapsed)
     if (isCollapsed) next.add(field)
     else next.delete(field)
     setCollapsed(next)
   }
   const onKeyDown = (event: KeyboardEvent<HTMLElement>) => {
-    const current = lines[at]
-    const step = { ArrowDown: selected === undefined ? 0 : 1, ArrowUp: -1, Home: -at, End: lines.length }[event.key]
+    const current = lines[focusedIndex]
+    // The first ArrowDown selects the first line instead of moving past it.
+    const step = { ArrowDown: selected === undefined ? 0 : 1, ArrowUp: -1, Home: -focusedIndex, End: lines.length }[event.key]
     if (step !== undefined) {
-      const next = Math.max(0, Math.min(lines.length - 1, at + step))
+      const next = Math.max(0, Math.min(lines.length - 1, focusedIndex + step))
       const line = lines[next]
       if (line !== undefined) onSelect(line.field)
       event.currentTarget.children[next]?.scrollIntoView({ block: 'nearest' })
     } else if (current !== undefined && (event.key === 'ArrowLeft' || event.key === 'ArrowRight'))
-      toggle(current.field, event.key === 'ArrowLeft')
+      setFieldCollapsed(current.field, event.key === 'ArrowLeft')
     else return
     event.preventDefault()
   }
@@ -63,7 +64,7 @@ function FieldTree({ fields, selected, onSelect }: FieldTreeProps) {
     <div
       role="tree"
       aria-label={texts.fields.label}
-      aria-activedescendant={selected === undefined ? undefined : `${id}-${at}`}
+      aria-activedescendant={selected === undefined ? undefined : `${id}-${focusedIndex}`}
       tabIndex={0}
       className={styles.tree}
       onKeyDown={onKeyDown}
@@ -77,10 +78,10 @@ function FieldTree({ fields, selected, onSelect }: FieldTreeProps) {
           aria-level={level}
           aria-selected={field === selected}
           {...(field.fields.length === 0 ? {} : { 'aria-expanded': !collapsed.has(field) })}
-          data-focused={index === at}
+          data-focused={index === focusedIndex}
           className={styles.field}
           onClick={() => onSelect(field)}
-          onDoubleClick={() => toggle(field, !collapsed.has(field))}
+          onDoubleClick={() => setFieldCollapsed(field, !collapsed.has(field))}
         >
           <FieldCells field={field} level={level} />
         </div>
@@ -90,9 +91,10 @@ function FieldTree({ fields, selected, onSelect }: FieldTreeProps) {
   )
 }
 
-function FieldCells({ field: { name, type, number, fallback, doc, values }, level }: FieldLine) {
-  const value = number === null && fallback === null ? '' : `= ${number ?? fallback}`
-  const about = [doc, texts.fields.values(values)].filter(Boolean).join(' · ')
+function FieldCells({ field: { name, type, number, fallback: defaultValue, doc, values: enumSymbols }, level }: FieldLine) {
+  // A Protobuf field shows its number, and any other field its default value.
+  const value = number === null && defaultValue === null ? '' : `= ${number ?? defaultValue}`
+  const description = [doc, texts.fields.values(enumSymbols)].filter(Boolean).join(' · ')
   return (
     <>
       <span className="mono cut" style={{ paddingLeft: 10 + (level - 1) * indentPx }} title={name}>
@@ -104,8 +106,8 @@ function FieldCells({ field: { name, type, number, fallback, doc, values }, leve
       <span className="mono cut muted" title={value}>
         {value}
       </span>
-      <span className="cut muted" title={about}>
-        {about}
+      <span className="cut muted" title={description}>
+        {description}
       </span>
     </>
   )
@@ -119,7 +121,7 @@ interface FieldLine {
   readonly level: number
 }
 
-/** Flattens the tree into lines, skipping the children of collapsed fields. */
+/** Flattens the tree into lines, skipping the children of collapsed fields. Lines beyond `linesMax` are only counted. */
 function flattenFields(
   fields: readonly SchemaField[],
   collapsed: ReadonlySet<SchemaField>,

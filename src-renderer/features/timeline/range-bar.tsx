@@ -8,15 +8,16 @@ import { texts } from './texts.ts'
 import styles from './timeline.module.css'
 
 const words = texts.range
-const spans = Object.keys(words.last) as (keyof typeof words.last)[]
+/** The lengths of the preset periods in milliseconds, as strings: '300000' is the last 5 minutes. */
+const presetSpans = Object.keys(words.last) as (keyof typeof words.last)[]
 const options = [
-  ...spans.map(value => ({ value, label: words.last[value], hint: words.lastHint(words.last[value]) })),
+  ...presetSpans.map(value => ({ value, label: words.last[value], hint: words.lastHint(words.last[value]) })),
   { value: 'all', label: words.all, hint: words.allHint },
 ]
 const zoomStep = 1.5
-const panShare = 0.2
+const panFraction = 0.2
 /** A range matches a preset, such as the last hour, if its length differs by less than this fraction. */
-const sameShare = 0.01
+const presetTolerance = 0.01
 
 /** Toggles whether the axis follows the present. */
 function LiveButton({ view }: { readonly view: AxisView }) {
@@ -35,20 +36,23 @@ function LiveButton({ view }: { readonly view: AxisView }) {
   )
 }
 
-/** Preset periods and zoom buttons. W, A, S and D zoom and pan, as in other tools with a time axis. */
+/**
+ * The timeline's preset periods and zoom buttons. W, A, S and D zoom and pan, as in other tools with a time axis. `isPast` means that the
+ * timeline gets no new events, as for an opened log directory, so there is no Live button.
+ */
 export function RangeBar({ view, isPast }: { readonly view: AxisView; readonly isPast: boolean }) {
   const isAll = useStore(view.store, state => state.isAll)
-  const span = useStore(view.store, ({ isLive, range }) => {
+  const activePreset = useStore(view.store, ({ isLive, range }) => {
     const spanMs = range.toMs - range.fromMs
-    return isLive && !isAll ? spans.find(one => Math.abs(spanMs / Number(one) - 1) < sameShare) : undefined
+    return isLive && !isAll ? presetSpans.find(preset => Math.abs(spanMs / Number(preset) - 1) < presetTolerance) : undefined
   })
   const zoomIn = () => view.zoom(1 / zoomStep)
   const zoomOut = () => view.zoom(zoomStep)
   useScreenKeys([
     { key: 'w', label: words.zoomIn, run: zoomIn },
     { key: 's', label: words.zoomOut, run: zoomOut },
-    { key: 'a', label: words.earlier, run: () => view.pan(-panShare) },
-    { key: 'd', label: words.later, run: () => view.pan(panShare) },
+    { key: 'a', label: words.earlier, run: () => view.pan(-panFraction) },
+    { key: 'd', label: words.later, run: () => view.pan(panFraction) },
     { key: '+', label: words.zoomIn, run: zoomIn },
     { key: '-', label: words.zoomOut, run: zoomOut },
   ])
@@ -56,7 +60,7 @@ export function RangeBar({ view, isPast }: { readonly view: AxisView; readonly i
     <div className={styles.ranges}>
       <Segmented
         label={words.name}
-        value={isAll ? 'all' : span}
+        value={isAll ? 'all' : activePreset}
         options={options}
         onChange={next => (next === 'all' ? view.showAll() : view.showLast(Number(next)))}
       />

@@ -2,26 +2,26 @@
 const POOLED_BYTES_MIN = 4 * 1024
 const POOLED_BYTES_MAX = 16 * 1024 * 1024
 
-/** At this limit, buffers that come back are dropped. */
+/** The most memory that the pool keeps in unused buffers. A returned buffer that would exceed this is dropped. */
 const SPARE_BYTES_MAX = 16 * 1024 * 1024
 
 /**
- * Large buffers that are used again and again. A new one is filled with zeros page by page, and V8 answers a stream of them with full
- * garbage collections. A buffer that nobody gives back is collected like any other.
+ * Reuses large buffers, because allocating them is slow: each is filled with zeros, and many allocations make V8 run full garbage
+ * collections. Sizes are rounded up to a power of two. A buffer that is never given back is collected like any other.
  */
 export class BufferPool {
-  /** By the power of two that is their size. */
+  /** The unused buffers by size class: `#spare[n]` holds those of 2 ** n bytes. */
   readonly #spare: ArrayBuffer[][] = []
   readonly #lent = new WeakSet<ArrayBufferLike>()
   #spareBytes = 0
 
-  /** The bytes may be those of an earlier user: overwrite all that you pass on. */
+  /** The buffer is not cleared and may contain old data, so overwrite every byte that you pass on. */
   take(sizeBytes: number): Uint8Array {
     if (sizeBytes < POOLED_BYTES_MIN || sizeBytes > POOLED_BYTES_MAX) return new Uint8Array(sizeBytes)
-    const power = powerOf(sizeBytes)
-    const spare = this.#spare[power]?.pop()
+    const sizeClass = ceilLog2(sizeBytes)
+    const spare = this.#spare[sizeClass]?.pop()
     this.#spareBytes -= spare?.byteLength ?? 0
-    const buffer = spare ?? new ArrayBuffer(2 ** power)
+    const buffer = spare ?? new ArrayBuffer(2 ** sizeClass)
     this.#lent.add(buffer)
     return new Uint8Array(buffer, 0, sizeBytes)
   }
@@ -32,8 +32,8 @@ export class BufferPool {
     const buffer = bytes.buffer as ArrayBuffer
     if (this.#spareBytes + buffer.byteLength > SPARE_BYTES_MAX) return
     this.#spareBytes += buffer.byteLength
-    ;(this.#spare[powerOf(buffer.byteLength)] ??= []).push(buffer)
+    ;(this.#spare[ceilLog2(buffer.byteLength)] ??= []).push(buffer)
   }
 }
 
-const powerOf = (sizeBytes: number): number => 32 - Math.clz32(sizeBytes - 1)
+const ceilLog2 = (sizeBytes: number): number => 32 - Math.clz32(sizeBytes - 1)

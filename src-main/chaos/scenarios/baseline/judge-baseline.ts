@@ -1,5 +1,7 @@
 // Decides when a fault-free run is over. No application says that it has finished, so this goes by its commits and its idle time.
 // For example, a consumer has finished once it has committed all its input, has produced a result, and has then been idle for 2 s.
+// In the evidence of the run, `history` has the clients' requests, `result` is the application's output so far, and `endMs` is when the
+// input ended. That output becomes the baseline with which runs with faults are compared.
 import type { ExpectationOf } from '../scenario.ts'
 import { type RequestHistory, isFromApplication } from '../verdicts/run-evidence.ts'
 import { type Evidence, inconclusive, passed, type ScenarioVerdict, waiting } from '../verdicts/verdict.ts'

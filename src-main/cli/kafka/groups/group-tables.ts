@@ -1,3 +1,4 @@
+// The parts that the commands `share-groups` and `streams-groups` share: their options, listing and deleting groups, and text tables.
 import { deleteGroups, type GroupType, listGroups } from '../../../../broker-core/client/admin/groups.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { row, widthOf } from '../../shell/columns.ts'
@@ -5,7 +6,6 @@ import type { CommandContext } from '../../shell/command.ts'
 import { UsageFailure, permissionNotes } from '../../shell/failure.ts'
 import { flag, optionalText, texts, integer } from '../../shell/options.ts'
 
-/** The options that `share-groups` and `streams-groups` have in common. */
 export const groupOptions = {
   list: flag('list the groups'),
   describe: flag('show offsets and lag, members, or the state of groups'),
@@ -27,9 +27,10 @@ export const listGroupsOfType = async (client: KafkaClient, type: GroupType) =>
   (await listGroups(client)).groups.filter(it => it.type === type)
 
 export async function printGroups(type: GroupType, { given, io, connect }: Context): Promise<void> {
-  const requested = (given.state ?? '').toLowerCase().match(/\w+/g)
+  // Null if --state is missing or has no value. All groups are then listed.
+  const requestedStates = (given.state ?? '').toLowerCase().match(/\w+/g)
   const all = (await listGroupsOfType(await connect(), type)).map(({ groupId: group, state }) => ({ group, state }))
-  const found = all.filter(it => requested?.includes(it.state.toLowerCase()) ?? true)
+  const found = all.filter(it => requestedStates?.includes(it.state.toLowerCase()) ?? true)
   if (given.json) return io.write(`${JSON.stringify(found, null, 2)}\n`)
   if (given.state === undefined) return io.write(found.map(it => `${it.group}\n`).join(''))
   const widths = [widthOf(found.map(it => it.group))]
@@ -46,7 +47,7 @@ export async function selectGroupsOfType(
 
 export const quoted = (names: readonly string[]): string => names.map(name => `'${name}'`).join(', ')
 
-/** Kafka's tools for share groups and streams groups word their messages differently. */
+/** Kafka's two tools word their messages differently: `other` rejects a group of another type, and `end` closes the last sentence. */
 const deletionWords = {
   share: { other: 'is not a share group', end: '' },
   streams: { other: 'does not exist or is not a streams group', end: '.' },
@@ -56,27 +57,29 @@ const deletionWords = {
 export async function deleteGroupsOfType(
   client: KafkaClient,
   type: keyof typeof deletionWords,
-  named: readonly string[],
+  requestedIds: readonly string[],
   io: Context['io'],
 ): Promise<readonly string[]> {
-  const known = (await listGroupsOfType(client, type)).map(it => it.groupId)
-  const { other, end } = deletionWords[type]
+  const idsOfType = (await listGroupsOfType(client, type)).map(it => it.groupId)
+  const { other: wrongTypeText, end: fullStop } = deletionWords[type]
   // Only groups of the right type are sent, because the request would delete a group of any type.
   const outcomes = await deleteGroups(
     client,
-    named.filter(it => known.includes(it)),
+    requestedIds.filter(it => idsOfType.includes(it)),
   )
-  const others = named.filter(it => !known.includes(it)).map(groupId => ({ groupId, message: `Group '${groupId}' ${other}.` }))
-  const failed = [...others, ...outcomes.filter(it => it.error !== 'NONE')]
-  const done = outcomes.flatMap(it => (it.error === 'NONE' ? [it.groupId] : []))
-  if (failed.length === 0) await io.write(`Deletion of requested ${type} groups (${quoted(done)}) was successful.\n`)
+  const wrongTypeFailures = requestedIds
+    .filter(it => !idsOfType.includes(it))
+    .map(groupId => ({ groupId, message: `Group '${groupId}' ${wrongTypeText}.` }))
+  const failed = [...wrongTypeFailures, ...outcomes.filter(it => it.error !== 'NONE')]
+  const deletedIds = outcomes.flatMap(it => (it.error === 'NONE' ? [it.groupId] : []))
+  if (failed.length === 0) await io.write(`Deletion of requested ${type} groups (${quoted(deletedIds)}) was successful.\n`)
   else io.printError(`Error: Deletion of some ${type} groups failed:`)
   for (const { groupId, message } of failed) io.printError(`* Group '${groupId}' could not be deleted due to: ${message}`)
   for (const { error, groupId } of outcomes)
     for (const note of permissionNotes(error, { api: 'DeleteGroups', group: groupId })) io.printError(note)
-  if (failed.length > 0 && done.length > 0)
-    await io.write(`These ${type} groups were deleted successfully: ${quoted(done)}${end}\n`)
-  return done
+  if (failed.length > 0 && deletedIds.length > 0)
+    await io.write(`These ${type} groups were deleted successfully: ${quoted(deletedIds)}${fullStop}\n`)
+  return deletedIds
 }
 
 /** Returns the view that `--describe` should print. */
@@ -85,7 +88,8 @@ export function selectView(given: Context['given']): 'members' | 'state' | 'offs
     throw new UsageFailure('Option [describe] takes one of these options: [all-groups], [group]')
   if ([given.members, given.offsets, given.state !== undefined].filter(Boolean).length > 1)
     throw new UsageFailure('Option [describe] takes at most one of these options: [members], [offsets], [state]')
-  return given.members ? 'members' : given.state === undefined ? 'offsets' : 'state'
+  if (given.members) return 'members'
+  return given.state === undefined ? 'offsets' : 'state'
 }
 
 export interface TextColumn {
@@ -95,7 +99,7 @@ export interface TextColumn {
   readonly isVerboseOnly?: boolean
 }
 
-/** Each row has a cell for every column, including those that only `--verbose` shows. */
+/** Formats a text table. Each row has a cell for every column, including those that only `--verbose` shows. */
 export function table(
   columns: readonly TextColumn[],
   rows: readonly (readonly (string | number)[])[],

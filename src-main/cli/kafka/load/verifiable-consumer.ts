@@ -27,48 +27,57 @@ export const verifiableConsumer = command({
   examples: ['--topic orders --group-id checkers --max-messages 100'],
   async run(context) {
     const { given, io } = context
-    const { topic, 'group-id': groupId, 'max-messages': requested = -1 } = given
+    const { topic, 'group-id': groupId, 'max-messages': maxMessages = -1 } = given
     if (topic === undefined || groupId === undefined) throw new UsageFailure('arguments --topic and --group-id are required')
-    const all = new Map(commandProperties(io, given['command-config'] ?? given['consumer.config'], []))
-    const set = (name: string, value: string | number | undefined) => value !== undefined && all.set(name, String(value))
-    set('group.id', groupId)
-    set('group.protocol', given['group-protocol'])
-    set('group.remote.assignor', given['group-remote-assignor'])
-    set('group.instance.id', given['group-instance-id'])
-    set('session.timeout.ms', given['session-timeout'])
-    set('auto.offset.reset', given['reset-policy'] ?? 'earliest')
-    set('partition.assignment.strategy', given['assignment-strategy'])
-    const { properties, options } = consumerProperties(all, io)
-    const client = await context.connect({ topics: [topic], properties: connectionProperties(all), options })
-    const print = (name: string, more: object = {}) => io.write(`${JSON.stringify({ timestamp: Date.now(), name, ...more })}\n`)
-    await print('startup_complete')
-    let count = 0
-    const take = async (batches: PolledBatches): Promise<Walked> => {
-      const lines: object[] = []
+    const configFile = given['command-config'] ?? given['consumer.config']
+    const allProperties = new Map(commandProperties(io, configFile, []))
+    const setProperty = (name: string, value: string | number | undefined) =>
+      value !== undefined && allProperties.set(name, String(value))
+    setProperty('group.id', groupId)
+    setProperty('group.protocol', given['group-protocol'])
+    setProperty('group.remote.assignor', given['group-remote-assignor'])
+    setProperty('group.instance.id', given['group-instance-id'])
+    setProperty('session.timeout.ms', given['session-timeout'])
+    setProperty('auto.offset.reset', given['reset-policy'] ?? 'earliest')
+    setProperty('partition.assignment.strategy', given['assignment-strategy'])
+    const { properties, options } = consumerProperties(allProperties, io)
+    const client = await context.connect({ topics: [topic], properties: connectionProperties(allProperties), options })
+    const printEvent = (name: string, fields: object = {}) =>
+      io.write(`${JSON.stringify({ timestamp: Date.now(), name, ...fields })}\n`)
+    await printEvent('startup_complete')
+    let consumedCount = 0
+    /** Prints the events for one partition's polled batches. The result says how far it got, and whether to continue. */
+    const printBatches = async (batches: PolledBatches): Promise<Walked> => {
+      const recordEvents: object[] = []
       const offsets: number[] = []
-      const walked = walkRecords(batches, { compression: client.env.compression, isolation: 'read_uncommitted' }, record => {
+      const progress = walkRecords(batches, { compression: client.env.compression, isolation: 'read_uncommitted' }, record => {
         offsets.push(record.offset)
         const { key, value, partition, offset } = record
-        if (given.verbose) lines.push({ topic, partition, offset, key: key && String(key), value: value && String(value) })
-        return ++count !== requested
+        if (given.verbose) recordEvents.push({ topic, partition, offset, key: key && String(key), value: value && String(value) })
+        consumedCount += 1
+        // Returning false stops the consumer. The default of -1 is never reached.
+        return consumedCount !== maxMessages
       })
       const minOffset = offsets[0]
       const maxOffset = offsets.at(-1)
-      if (maxOffset === undefined) return walked
-      for (const line of lines) await print('record_data', line)
+      if (maxOffset === undefined) return progress
+      for (const recordEvent of recordEvents) await printEvent('record_data', recordEvent)
       const partitions = [{ topic, partition: batches.partition, count: offsets.length, minOffset, maxOffset }]
-      await print('records_consumed', { count: offsets.length, partitions })
-      return walked
+      await printEvent('records_consumed', { count: offsets.length, partitions })
+      return progress
     }
     const consumer = new KafkaConsumer(properties, client)
-    let committed: readonly object[] = []
-    consumer.observe(event => event.type === 'committed' && (committed = event.offsets))
-    consumer.subscribe(topic, {
-      onPartitionsAssigned: partitions => print('partitions_assigned', { partitions }),
-      onPartitionsRevoked: partitions => print('partitions_revoked', { partitions }),
+    let lastCommittedOffsets: readonly object[] = []
+    consumer.observe(event => {
+      if (event.type === 'committed') lastCommittedOffsets = event.offsets
     })
-    await follow(consumer, io.signal, take, given['close-timeout'] ?? 30_000)
-    await print('offsets_committed', { success: true, offsets: committed })
-    await print('shutdown_complete')
+    consumer.subscribe(topic, {
+      onPartitionsAssigned: partitions => printEvent('partitions_assigned', { partitions }),
+      onPartitionsRevoked: partitions => printEvent('partitions_revoked', { partitions }),
+    })
+    // Polls until Ctrl-C or --max-messages, and then commits and closes the consumer.
+    await follow(consumer, io.signal, printBatches, given['close-timeout'] ?? 30_000)
+    await printEvent('offsets_committed', { success: true, offsets: lastCommittedOffsets })
+    await printEvent('shutdown_complete')
   },
 })

@@ -1,5 +1,5 @@
-// Sets up the key and value decoders for CLI commands and MCP. A decoder *choice* is a name such as `auto`, `json`, `custom:NAME` (the user's
-// own file) or `schema:NAME` (a local schema), or a chain of steps such as `base64>gunzip>json`.
+// Sets up the key and value decoders for CLI commands and MCP. A decoder *choice* is a name such as `auto`, `json`, `custom:NAME` (the
+// user's own file) or `schema:NAME` (a local schema), or a chain of steps such as `base64>gunzip>json`.
 import { join, resolve } from 'node:path'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { glue as glueSettings } from '../../../contract/calls/registry.ts'
@@ -31,7 +31,8 @@ export const schemaOptions = inGroup('decoding', {
 type SchemaOptionValues = { readonly [Name in keyof typeof schemaOptions]?: string | undefined }
 
 /**
- * Matches the path of a JavaScript file or an Avro schema at the end of a decoder choice, such as `./order.avsc` in `base64>./order.avsc`.
+ * Matches the last step of a decoder choice if it is the path of a JavaScript, TypeScript or Avro schema file, such as `./order.avsc` in
+ * `base64>./order.avsc`. A step that starts with `custom:` or `schema:` is a name, not a path.
  */
 export const decoderFilePattern = /(?<=^|>)(?!custom:|schema:)[^>]+\.(?:[cm]?[jt]s|avsc)$/i
 
@@ -70,11 +71,11 @@ export function commandDecoders(
 ): CommandDecoders {
   const schemas = registry === null ? undefined : registrySchemas(registry)
   const glue = openGlueSchemas(given)
-  const getDecoderAt = customDecoders()
+  const getDecoderByPath = customDecoders()
   let commandLineFiles: readonly CustomDecoderFile[] = []
   const listFiles = () => [...commandLineFiles, ...readDecoderFilesOfUi(io)]
   const customChoices = () => [...new Set(listFiles().map(({ name }) => `custom:${name}`))]
-  const findCustomDecoder = (name: string) => createDecoderLookup(listFiles(), getDecoderAt)(name)
+  const findCustomDecoder = (name: string) => createDecoderLookup(listFiles(), getDecoderByPath)(name)
   const checkChoice = (choice = 'auto'): ChosenDecoder => {
     const schemaChoices = localSchemas?.schemas.map(({ name }) => `schema:${name}`) ?? []
     assertValidChoice(choice, ['auto', ...decodersInMenu, ...customChoices(), ...schemaChoices])
@@ -87,7 +88,7 @@ export function commandDecoders(
     customChoices,
     addFile(typedPath) {
       const path = resolve(typedPath)
-      loadOrFail(() => getDecoderAt(path).load())
+      loadOrFail(() => getDecoderByPath(path).load())
       commandLineFiles = withDecoderFile(commandLineFiles, path)
       return `custom:${commandLineFiles.find(file => file.path === path)?.name}`
     },

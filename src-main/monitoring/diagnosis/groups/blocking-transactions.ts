@@ -11,8 +11,9 @@ import { checkpointPauseMs } from '../../../admin/transactions/blocking.ts'
 const unknownProducerId = -1
 
 /**
- * Returns the partitions in which an open transaction is blocking the group. If its producer is unknown, so is its age, and it
- * counts as blocking once the group has gone without a commit for longer than a job usually takes between checkpoints.
+ * Returns the partitions in which an open transaction is blocking the group. If the producer is unknown, the transaction's age is unknown
+ * too. It then counts as blocking once the group has not committed for `checkpointPauseMs`, the time for which a healthy stream processing
+ * job may keep a transaction open between two checkpoints.
  */
 export function findBlockedPartitions({ partitions, nowMs, progress }: GroupContext): PartitionState[] {
   return partitions.filter(partition => {
@@ -23,6 +24,7 @@ export function findBlockedPartitions({ partitions, nowMs, progress }: GroupCont
   })
 }
 
+/** Returns at most one draft of a finding. The diagnosis merges the drafts of all groups that have the same `sharedCause`. */
 export function checkTransactions(context: GroupContext): Draft[] {
   const partitions = findBlockedPartitions(context)
   const transaction = partitions[0]?.openTransaction
@@ -38,6 +40,7 @@ export function checkTransactions(context: GroupContext): Draft[] {
       id: 'held-by-transaction',
       sharedCause: `${transaction.producerId} ${transaction.topic}`,
       role: 'cause',
+      // Only a hanging transaction (KIP-664), which will never end, counts as harm. That makes the finding a problem instead of a risk.
       harm: Harm.fromState('records-unreachable', transaction.isHanging ? [transaction] : []),
       harmless: 'This is harmless if the transaction is meant to take that long.',
       topics: distinct(partitions.map(it => it.topic)),
@@ -49,6 +52,7 @@ export function checkTransactions(context: GroupContext): Draft[] {
 }
 
 function nameProducer({ transactionalId, idOfProducer, producerId }: HeldPartition): string {
+  // `idOfProducer` is the transactional id that the producer had, if no coordinator knows the transaction any more.
   const name = transactionalId ?? idOfProducer
   return name ?? (producerId >= 0 ? `producer ${producerId}` : 'its producer')
 }

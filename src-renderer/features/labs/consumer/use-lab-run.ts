@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'react'
-import type { InputOf } from '../../../../src-main/contract/contract.ts'
+import type { InputOf, ItemOf } from '../../../../src-main/contract/contract.ts'
 import { useIsActiveTab } from '../../../bridge/active.ts'
 import { useLatestValue } from '../../../bridge/use-latest-value.ts'
 import { useStream } from '../../../bridge/use-stream.ts'
@@ -8,8 +8,12 @@ import { texts } from './texts.ts'
 
 export type ConsumerLabInput = InputOf<'labs.consumer'>
 
-/** The run ends once its tab has been hidden this long. Otherwise the stream would soon close, and later silently start a new run. */
+/**
+ * A run lasts as long as its stream. The stream is closed 3 s after the user has switched to another tab of the app, and reopening it
+ * would silently start a new run. So the run is ended explicitly a little earlier.
+ */
 const tabHiddenMs = 2_500
+/** The run also ends once the whole window has been hidden this long. */
 const windowHiddenMs = 60_000
 
 export interface LabRun {
@@ -21,17 +25,14 @@ export interface LabRun {
   start(settings: ConsumerLabInput): void
 }
 
-/** Manages the lab's current run, which ends if the page stays hidden for too long. */
-export function useLabRun(first: ConsumerLabInput): LabRun {
-  const [settings, setSettings] = useState(first)
+/** Manages the consumer lab's current run, which ends if the page stays hidden for too long. */
+export function useLabRun(initialSettings: ConsumerLabInput): LabRun {
+  const [settings, setSettings] = useState(initialSettings)
   const [ended, setEnded] = useState<string | null>(null)
   const [history, setHistory] = useState<RunHistory>()
-  const { failure } = useStream(
-    'labs.consumer',
-    ended === null ? settings : null,
-    item => setHistory(before => appendItem(before, item)),
-    () => setHistory(undefined),
-  )
+  const onItem = (item: ItemOf<'labs.consumer'>) => setHistory(before => appendItem(before, item))
+  const onStreamStart = () => setHistory(undefined)
+  const { failure } = useStream('labs.consumer', ended === null ? settings : null, onItem, onStreamStart)
   useEffect(() => {
     if (failure !== undefined && failure.retriable !== true) setEnded(texts.ended.by(failure.message))
   }, [failure])
@@ -48,17 +49,17 @@ export function useLabRun(first: ConsumerLabInput): LabRun {
 }
 
 function useWhenHidden(onHidden: () => void): void {
-  const latest = useLatestValue(onHidden)
-  const isActive = useIsActiveTab()
-  const [isShown, setShown] = useState(() => document.visibilityState === 'visible')
+  const latestOnHidden = useLatestValue(onHidden)
+  const isActiveTab = useIsActiveTab()
+  const [isWindowVisible, setWindowVisible] = useState(() => document.visibilityState === 'visible')
   useEffect(() => {
-    const checkVisibility = () => setShown(document.visibilityState === 'visible')
+    const checkVisibility = () => setWindowVisible(document.visibilityState === 'visible')
     document.addEventListener('visibilitychange', checkVisibility)
     return () => document.removeEventListener('visibilitychange', checkVisibility)
   }, [])
   useEffect(() => {
-    if (isActive && isShown) return undefined
-    const timer = setTimeout(() => latest.current(), isActive ? windowHiddenMs : tabHiddenMs)
+    if (isActiveTab && isWindowVisible) return undefined
+    const timer = setTimeout(() => latestOnHidden.current(), isActiveTab ? windowHiddenMs : tabHiddenMs)
     return () => clearTimeout(timer)
-  }, [isActive, isShown, latest])
+  }, [isActiveTab, isWindowVisible, latestOnHidden])
 }

@@ -14,12 +14,16 @@ interface OutcomesProps {
   readonly series: readonly number[]
   /** The step of the latest run whose picture is shown. */
   readonly step: number
+  /** While this is true, the outcome of the latest run is not shown yet. */
   readonly isBusy: boolean
-  /** Undefined until the first run has been played back. */
+  /** Undefined until the first run has been played back. Until then, only the first variant is listed. */
   readonly onRun: ((variant: number) => void) | undefined
 }
 
-/** A table of the experiment's variants, each with what its latest run has observed. */
+/**
+ * An experiment runs the same steps in several variants, which differ in a setting. This table has a row for each variant, with a picture
+ * of the state that its run has reached, and the run's outcome.
+ */
 export function Outcomes({ experiment, runs, series, step, isBusy, onRun }: OutcomesProps) {
   const variants = onRun === undefined ? experiment.variants.slice(0, 1) : experiment.variants
   return (
@@ -37,7 +41,8 @@ export function Outcomes({ experiment, runs, series, step, isBusy, onRun }: Outc
         {variants.map(({ title, setting }, variant) => {
           const run = runs.find(it => it.variant === variant)
           const isLatest = run !== undefined && run === runs.at(-1)
-          const shown = run?.steps.slice(0, isLatest ? step + 1 : undefined).findLast(it => it.picture !== undefined)
+          const playedSteps = isLatest ? run.steps.slice(0, step + 1) : run?.steps
+          const shownStep = playedSteps?.findLast(it => it.picture !== undefined)
           const action = run === undefined ? texts.run : texts.again
           const outcome = isLatest && isBusy ? undefined : run?.outcome
           return (
@@ -59,7 +64,7 @@ export function Outcomes({ experiment, runs, series, step, isBusy, onRun }: Outc
                 {run === undefined ? (
                   <p className="muted">{setting}</p>
                 ) : (
-                  <PictureView picture={shown?.picture ?? []} connection={shown?.connection} />
+                  <PictureView picture={shownStep?.picture ?? []} connection={shownStep?.connection} />
                 )}
               </td>
               <td>{outcome?.text ?? <span className="muted">{describeState(run, series.includes(variant))}</span>}</td>

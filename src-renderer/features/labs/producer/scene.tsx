@@ -1,3 +1,6 @@
+// The producer lab's drawing. Records pass four round stations (application, interceptor, serializer, partitioner), then a lane, which is
+// one partition's queue of batches in the accumulator, and then travel in requests to the brokers. The SVG shows the state from the
+// latest `item` of the lab's stream, and `FlightsCanvas` animates the moving records on top of the paths.
 import { Binary, Braces, Split, Tag } from 'lucide-react'
 import { useEffect, useMemo, useState } from 'react'
 import type { ProducerLabItem, ProducerLane } from '../../../../src-main/contract/views/lab-producer.ts'
@@ -29,15 +32,17 @@ export function Scene({
 }) {
   const stage = spotlight?.stage
   const inFlightMax = useRunState(state => state.settings.inFlightMax)
+  // Each stage shows its numbers with a delay, so that they change when the animated records arrive there.
   const lanes = useDelayed(item?.lanes, lanesDelayMs)
   const requests = useDelayed(item?.brokers, requestsDelayMs)
-  const written = useDelayed(item?.lanes, brokersDelayMs)
+  const lanesAtBrokers = useDelayed(item?.lanes, brokersDelayMs)
+  // The leaders are joined into a string, so that the layout is computed again only when one of them changes.
   const leaders = (item?.lanes ?? defaultLanes).map(it => it.leader).join(' ')
   const layout = useMemo(
     () => layoutScene(leaders.split(' ').map((leader, partition) => ({ partition, leader: Number(leader) }))),
     [leaders],
   )
-  const own = layout.lanes.find(it => it.partition === spotlight?.partition)
+  const followedLane = layout.lanes.find(it => it.partition === spotlight?.partition)
   const viewBox = `0 0 ${sceneWidth} ${layout.height}`
   return (
     <div className={styles.scene} style={{ aspectRatio: `${sceneWidth} / ${layout.height}` }}>
@@ -49,18 +54,22 @@ export function Scene({
         <Titles stage={stage} />
         <Stations layout={layout} stage={stage} />
         {layout.lanes.map(({ partition, y }) => (
-          <g key={partition} className={classOf('accumulator', stage, partition === own?.partition)}>
+          <g key={partition} className={getDimmingClass('accumulator', stage, partition === followedLane?.partition)}>
             <Lane lane={lanes?.[partition]} partition={partition} y={y} />
           </g>
         ))}
         {layout.brokers.map(({ brokerId, y }) => (
-          <g key={brokerId} className={classOf('sender', stage, brokerId === own?.brokerId)}>
+          <g key={brokerId} className={getDimmingClass('sender', stage, brokerId === followedLane?.brokerId)}>
             <Requests brokerId={brokerId} inFlight={requests?.find(it => it.brokerId === brokerId)?.inFlight ?? []} y={y} />
           </g>
         ))}
         {layout.brokers.map(broker => (
-          <g key={broker.brokerId} className={classOf('broker', stage, broker.brokerId === own?.brokerId)}>
-            <Broker broker={broker} partitions={layout.lanes.filter(it => it.brokerId === broker.brokerId)} lanes={written} />
+          <g key={broker.brokerId} className={getDimmingClass('broker', stage, broker.brokerId === followedLane?.brokerId)}>
+            <Broker
+              broker={broker}
+              partitions={layout.lanes.filter(it => it.brokerId === broker.brokerId)}
+              lanes={lanesAtBrokers}
+            />
           </g>
         ))}
       </svg>
@@ -78,11 +87,11 @@ function useDelayed<T>(value: T, delayMs: number): T {
   return shown
 }
 
-/** Dims every stage but the spotlighted one. `isOwn` says whether the followed record passes through this part of the stage. */
-const classOf = (own: StageName, stage: StageName | undefined, isOwn = true): string | undefined =>
-  stage === undefined || (stage === own && isOwn) ? undefined : styles.dimmed
+/** Dims every stage but the spotlighted one. `isOnRecordPath` says whether the followed record passes through this part of the stage. */
+const getDimmingClass = (stage: StageName, spotlightStage: StageName | undefined, isOnRecordPath = true): string | undefined =>
+  spotlightStage === undefined || (spotlightStage === stage && isOnRecordPath) ? undefined : styles.dimmed
 
-const titleAt: Record<StageName, readonly [x: number, anchor: 'start' | 'middle']> = {
+const titlePositions: Record<StageName, readonly [x: number, anchor: 'start' | 'middle']> = {
   program: [columns.program, 'middle'],
   interceptor: [columns.interceptor, 'middle'],
   serializer: [columns.serializer, 'middle'],
@@ -94,9 +103,9 @@ const titleAt: Record<StageName, readonly [x: number, anchor: 'start' | 'middle'
 
 const Titles = ({ stage }: { readonly stage: StageName | undefined }) =>
   stageNames.map(name => {
-    const [x, anchor] = titleAt[name]
+    const [x, anchor] = titlePositions[name]
     return (
-      <g key={name} className={classOf(name, stage)} textAnchor={anchor}>
+      <g key={name} className={getDimmingClass(name, stage)} textAnchor={anchor}>
         <text x={x} y={22} className={styles.stageTitle}>
           {texts.stages[name][0]}
         </text>
@@ -108,12 +117,12 @@ const Titles = ({ stage }: { readonly stage: StageName | undefined }) =>
   })
 
 const stationRadius = 26
-const betweenStations = columns.interceptor - columns.program
+const stationSpacing = columns.interceptor - columns.program
 
 const Paths = ({ layout }: { readonly layout: SceneLayout }) => (
   <>
     {[columns.interceptor, columns.serializer, columns.partitioner].map(x => (
-      <path key={x} d={`M${x - betweenStations + stationRadius},${layout.y} H${x - stationRadius}`} />
+      <path key={x} d={`M${x - stationSpacing + stationRadius},${layout.y} H${x - stationRadius}`} />
     ))}
     {layout.lanes.map(({ partition, brokerId, y }) => {
       const broker = layout.brokers.find(it => it.brokerId === brokerId)
@@ -142,7 +151,7 @@ const iconSize = 24
 
 const Stations = ({ layout, stage }: { readonly layout: SceneLayout; readonly stage: StageName | undefined }) =>
   stations.map(([name, Icon]) => (
-    <g key={name} className={classOf(name, stage)}>
+    <g key={name} className={getDimmingClass(name, stage)}>
       <circle cx={columns[name]} cy={layout.y} r={stationRadius} className={styles.station} />
       <g transform={name === 'partitioner' ? `rotate(90 ${columns[name]} ${layout.y})` : undefined}>
         <Icon x={columns[name] - iconSize / 2} y={layout.y - iconSize / 2} size={iconSize} strokeWidth={1.6} aria-hidden />
@@ -151,9 +160,10 @@ const Stations = ({ layout, stage }: { readonly layout: SceneLayout; readonly st
   ))
 
 const batchHeight = 26
-const waitingShown = 4
-const betweenWaiting = 11
+const waitingBatchesMax = 4
+const waitingSpacing = 11
 
+/** Draws a partition's open batch with its fill level, followed by the full batches that are waiting to be sent. */
 function Lane({
   lane,
   partition,
@@ -186,10 +196,10 @@ function Lane({
       <text x={columns.batchEnd - 8} y={y + 5} className={styles.laneText}>
         {texts.laneFill(fill)}
       </text>
-      {Array.from({ length: Math.min(waiting, waitingShown) }, (_, index) => (
+      {Array.from({ length: Math.min(waiting, waitingBatchesMax) }, (_, index) => (
         <rect
           key={`${index}`}
-          x={columns.batchEnd + 6 + index * betweenWaiting}
+          x={columns.batchEnd + 6 + index * waitingSpacing}
           y={y - batchHeight / 2}
           width={8}
           height={batchHeight}
@@ -198,9 +208,9 @@ function Lane({
           className={styles.waiting}
         />
       ))}
-      {waiting > waitingShown && (
-        <text x={columns.batchEnd + 9 + waitingShown * betweenWaiting} y={y + 5} className={styles.more}>
-          {texts.more(waiting - waitingShown)}
+      {waiting > waitingBatchesMax && (
+        <text x={columns.batchEnd + 9 + waitingBatchesMax * waitingSpacing} y={y + 5} className={styles.more}>
+          {texts.more(waiting - waitingBatchesMax)}
         </text>
       )}
     </g>
@@ -208,18 +218,18 @@ function Lane({
 }
 
 const cellSize = 13
-const betweenCells = 17
+const cellSpacing = 17
 
-/** Draws one cell per in-flight request slot. The busier a slot is, the brighter its cell. */
+/** Draws one cell per in-flight request slot. `inFlight` has the fraction of time that each slot was busy, which sets its brightness. */
 function Requests(props: { readonly brokerId: number; readonly inFlight: readonly number[]; readonly y: number }) {
   const { brokerId, inFlight: busy, y } = props
-  const cells = useRunState(state => state.settings.inFlightMax)
-  const from = columns.sender - ((cells - 1) * betweenCells + cellSize) / 2
+  const cellCount = useRunState(state => state.settings.inFlightMax)
+  const from = columns.sender - ((cellCount - 1) * cellSpacing + cellSize) / 2
   const count = busy.reduce((sum, share) => sum + share, 0)
   return (
     <g role="img" aria-label={texts.inFlight(brokerId, count)}>
-      {Array.from({ length: cells }, (_, index) => {
-        const bounds = { x: from + index * betweenCells, y: y - cellSize / 2, width: cellSize, height: cellSize, rx: 3 }
+      {Array.from({ length: cellCount }, (_, index) => {
+        const bounds = { x: from + index * cellSpacing, y: y - cellSize / 2, width: cellSize, height: cellSize, rx: 3 }
         return (
           <g key={`${index}`}>
             <rect {...bounds} className={styles.cell} />

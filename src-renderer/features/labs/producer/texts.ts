@@ -9,7 +9,13 @@ import {
   pluralRate,
 } from '../../../../src-main/shared/text/numbers.ts'
 
-/** UI text for the producer lab. A `Basis` comment cites the sources for the text below it: see `test/tidy/basis.test.ts`. */
+/** What happened to the followed record at a stage that it has reached. */
+type Reached<Stage extends keyof FollowedRecord> = NonNullable<FollowedRecord[Stage]>
+
+/**
+ * UI text for the producer lab, which animates how records pass through a producer and lets the user follow one of them stage by stage.
+ * A pair of strings is a title and its explanation. A `Basis` comment cites the sources for the text below it.
+ */
 export const texts = {
   title: 'Producer lab',
   answers: 'What happens to a record between send() and the broker?',
@@ -48,6 +54,7 @@ export const texts = {
     broker: ['Brokers', 'records in each partition'],
   },
   perSecond: formatRate,
+  /** A lane is the accumulator's queue of batches for one partition. */
   laneFill: (fill: number) => `${Math.round(fill * 100)}%`,
   laneTitle: (partition: number, fill: number, records: number, waiting: number) =>
     `Partition ${partition}: batch ${Math.round(fill * 100)}% full with ${plural(records, 'record')}, ${waiting} waiting`,
@@ -88,15 +95,16 @@ export const texts = {
     none: '–',
   },
 
+  /** The panel that follows one record. `steps` has its text for each stage, where `representation` shows the record's data. */
   following: {
     label: 'One record',
     back: 'Back',
     next: 'Next',
     another: 'Follow another',
     close: 'Back to the controls',
-    took: (ms: number) => shortTime(ms),
+    took: (ms: number) => formatStageTime(ms),
     waiting: 'in progress',
-    total: (ms: number) => `${shortTime(ms)} in total`,
+    total: (ms: number) => `${formatStageTime(ms)} in total`,
   },
   // Basis: INT-04, PROD-07, PROD-09, KIP-480, KIP-794, KafkaProducer, ProducerInterceptor, BuiltInPartitioner, RecordAccumulator
   steps: {
@@ -113,7 +121,9 @@ export const texts = {
     serializer: ({ key, value }: Reached<'serialized'>) => ({
       title: 'Serializers convert it to bytes',
       text: 'Brokers store only bytes. Here the key becomes UTF-8 text and the value JSON.',
-      representation: [key === null ? 'key    null' : `key    ${bytesText(key)}`, `value  ${bytesText(value)}`].join('\n'),
+      representation: [key === null ? 'key    null' : `key    ${formatHexBytes(key)}`, `value  ${formatHexBytes(value)}`].join(
+        '\n',
+      ),
     }),
     partitioner: ({ partition, partitions, because, hash }: Reached<'placed'>, key: string | null) => ({
       title: `The partitioner picks partition ${partition}`,
@@ -206,11 +216,9 @@ export const texts = {
 export const formatLabLatency = (ms: number): string => (ms < 10 ? `${ms.toFixed(1)} ms` : formatDuration(ms))
 
 /** Times below 1 ms are shown in microseconds, because a stage can be that fast. */
-const shortTime = (ms: number): string => (ms < 1 ? `${Math.max(1, Math.round(ms * 1_000))} µs` : formatLabLatency(ms))
+const formatStageTime = (ms: number): string => (ms < 1 ? `${Math.max(1, Math.round(ms * 1_000))} µs` : formatLabLatency(ms))
 
-type Reached<Stage extends keyof FollowedRecord> = NonNullable<FollowedRecord[Stage]>
-
-const bytesText = ({ length, hex }: { readonly length: number; readonly hex: string }): string => {
+const formatHexBytes = ({ length, hex }: { readonly length: number; readonly hex: string }): string => {
   const pairs = hex.match(/../g) ?? []
   return `${pairs.join(' ')}${length > pairs.length ? ' …' : ''}  (${plural(length, 'byte')})`
 }

@@ -1,3 +1,7 @@
+// Chooses the columns of the message table, and keeps them stable while rows are loaded. The steps are: summarize the rows seen so
+// far in a profile, use it to fit the columns to the available width, and apply the user's own widths and choices.
+// A field has a column if the user has stored it, or temporarily if the submitted query names it. Until the user stores any, the
+// first fields of the JSON value get columns automatically.
 import { useContext, useMemo, useState } from 'react'
 import { appendColumnPaths } from '../../../../src-main/shared/fields/column-path.ts'
 import type { RecordField } from '../../../../src-main/shared/fields/record-field.ts'
@@ -21,14 +25,7 @@ import type { RowFormats } from './row-formats.ts'
 import { isAllToday } from './shown-rows.ts'
 import { useNamedColumns } from './use-named-columns.ts'
 
-/**
- * Chooses the columns of the message table, and keeps them stable while rows are loaded. The steps are: summarize the rows seen so
- * far in a profile, use it to fit the columns to the available width, and apply the user's own widths and choices.
- * A field has a column if the user has stored it, or temporarily if the submitted query names it. Until the user stores any, the
- * first fields of the JSON value get columns automatically.
- */
-
-const noLayout: ColumnLayout = { widths: {}, hidden: batchColumns }
+const defaultLayout: ColumnLayout = { widths: {}, hidden: batchColumns }
 const scrollbarPx = 12
 /** How often to check whether the rows are still from today. */
 const dateCheckIntervalMs = 60_000
@@ -43,7 +40,7 @@ export interface ColumnsInput {
   readonly context: Pick<ReadContext, 'topic' | 'keyDecoder' | 'valueDecoder'>
   readonly rows: readonly RecordRow[]
   readonly formats: RowFormats
-  /** The stored columns. */
+  /** The paths of the fields that the user has stored as columns for this topic. */
   readonly fields: readonly string[]
   readonly setFields: (fields: string[]) => void
   /** The text in the query box. */
@@ -95,6 +92,7 @@ function useFittedTable(input: ColumnsInput, rowFields: readonly string[]): Fitt
   const requiredIds = useSameContent([...useNamedColumns(input.query), input.sortedBy])
   const timeZone = useTimeZone()
   const nowMs = useNow(dateCheckIntervalMs)
+  // The time column leaves out the date while all rows are from today.
   const isShortTime = useMemo(() => isAllToday(profile.rows, nowMs, zoneOffsetMs(nowMs, timeZone)), [profile, nowMs, timeZone])
   const order = orderText(session, { isLive })
   const roomPx = useContext(ListWidth) - scrollbarPx
@@ -144,7 +142,7 @@ function useColumnChoice(input: ColumnsInput, { fitted, allColumns, roomPx }: Fi
 }
 
 function useSavedLayout(topic: string): ColumnLayout {
-  const [layout] = useRemembered(`columns.${layoutKey(topic)}`, noLayout, isColumnLayout)
+  const [layout] = useRemembered(`columns.${layoutKey(topic)}`, defaultLayout, isColumnLayout)
   return layout
 }
 
@@ -169,6 +167,7 @@ const droppableColumns = ['size', 'headers', 'offset', 'partition']
 /** Marks a column as one that a narrow list may drop, unless the query names it or the rows are sorted by it. */
 function markDroppable(column: Column<RecordRow>, requiredIds: readonly string[]): Column<RecordRow> {
   const rank = droppableColumns.indexOf(column.id)
+  // The table drops the columns that have a `spare` number, lowest first.
   return rank < 0 || requiredIds.includes(column.id) ? column : { ...column, spare: rank }
 }
 

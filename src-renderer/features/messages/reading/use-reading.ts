@@ -6,6 +6,7 @@ import { resolveRange, type StartChoice } from '../toolbar/start-choice.ts'
 import type { ReadContext } from './read-context.ts'
 import type { TabState } from './tab-state.ts'
 
+/** `choice` is where reading starts, and `showControl` includes control records such as transaction markers. */
 export type ReadingChoices = Pick<TabState, 'choice' | 'partitions' | 'isolation' | 'showControl'>
 
 export interface MessageReading extends ReadingChoices {
@@ -40,6 +41,7 @@ export function useReading(
   const change = useCallback<MessageReading['change']>(
     choices => {
       const changedAtMs = Date.now()
+      // A scan is a search of the topic. Its results belong to the old choices.
       clearScan(scanKey(connection, topic))
       setState(previous => ({ ...previous, ...choices, restartCount: previous.restartCount + 1, changedAtMs }))
     },

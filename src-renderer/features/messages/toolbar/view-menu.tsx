@@ -21,6 +21,7 @@ const words = texts.view
 export type ColumnsInView = Pick<MessageColumns, 'all' | 'choice' | 'automaticFields'>
 
 interface ViewMenuProps {
+  /** The current choices (`context`), and `change` to replace some of them and read again. */
   readonly reading: MessageReading
   /** How the loaded rows were decoded. */
   readonly formats: RowFormats
@@ -32,7 +33,10 @@ const isolations = [
   { value: 'read-uncommitted', label: words.uncommitted },
 ] as const
 
-/** Which partitions, records and columns are shown, and how they are decoded. Memoized, because rows change often. */
+/**
+ * The View menu of the Messages page chooses which partitions, records and columns are shown, and how they are decoded. Chips beside its
+ * button name the settings that differ from the defaults. It is memoized, because the rows change often.
+ */
 export const ViewMenu = memo(function ViewMenu({ reading, formats, columns }: ViewMenuProps) {
   const { context, change } = reading
   const chips = listChips(reading)
@@ -95,24 +99,26 @@ const Labelled = ({ label, children }: { readonly label: string; readonly childr
   </div>
 )
 
-/** The most partitions that can be ticked in a list. Any can be typed. */
-const partitionsListed = 200
+/** The menu has checkboxes for at most this many partitions. Higher ones can still be typed. */
+const listedPartitionsMax = 200
 
+/** Chooses the partitions, by typing a list such as `0, 3, 10-20` or by ticking them. An empty list means all partitions. */
 function Partitions({ reading: { context, change } }: Pick<ViewMenuProps, 'reading'>) {
   const { connection, topic, partitions } = context
-  const count = useCall('topics.detail', { connection, topic }).data?.partitionCount
-  const [text, setText] = useState<string | null>(null)
-  const typed = text === null || count === undefined ? null : parsePartitionList(text, count)
-  const choose = (list: string) => {
-    const parsed = parsePartitionList(list, count ?? 0)
+  const partitionCount = useCall('topics.detail', { connection, topic }).data?.partitionCount
+  /** Null unless the user is editing the list. */
+  const [typedText, setTypedText] = useState<string | null>(null)
+  const parsedText = typedText === null || partitionCount === undefined ? null : parsePartitionList(typedText, partitionCount)
+  const applyList = (list: string) => {
+    const parsed = parsePartitionList(list, partitionCount ?? 0)
     if ('problem' in parsed) return
-    setText(null)
+    setTypedText(null)
     change(parsed)
   }
   const toggle = (partition: number, isOn: boolean) =>
-    choose([...(partitions ?? []).filter(one => one !== partition), ...(isOn ? [partition] : [])].join())
+    applyList([...(partitions ?? []).filter(one => one !== partition), ...(isOn ? [partition] : [])].join())
   const entries = Array.from(
-    { length: Math.min(count ?? 0, partitionsListed) },
+    { length: Math.min(partitionCount ?? 0, listedPartitionsMax) },
     (_, partition): MenuEntry => ({
       kind: 'check',
       label: words.partition(partition),
@@ -125,13 +131,13 @@ function Partitions({ reading: { context, change } }: Pick<ViewMenuProps, 'readi
       <TextField
         label={words.partitions}
         placeholder={words.partitionsPlaceholder}
-        value={text ?? partitionList(partitions ?? [])}
-        error={typed !== null && 'problem' in typed ? typed.problem : undefined}
-        onChange={setText}
-        onKeyDown={event => event.key === 'Enter' && text !== null && choose(text)}
-        onBlur={() => text !== null && choose(text)}
+        value={typedText ?? partitionList(partitions ?? [])}
+        error={parsedText !== null && 'problem' in parsedText ? parsedText.problem : undefined}
+        onChange={setTypedText}
+        onKeyDown={event => event.key === 'Enter' && typedText !== null && applyList(typedText)}
+        onBlur={() => typedText !== null && applyList(typedText)}
       />
-      <Menu entries={[{ label: words.allPartitions, run: () => choose('') }, { kind: 'separator' }, ...entries]} align="end">
+      <Menu entries={[{ label: words.allPartitions, run: () => applyList('') }, { kind: 'separator' }, ...entries]} align="end">
         <IconButton label={words.choosePartitions} tone="plain">
           <ListChecks aria-hidden />
         </IconButton>
@@ -140,6 +146,7 @@ function Partitions({ reading: { context, change } }: Pick<ViewMenuProps, 'readi
   )
 }
 
+/** Chooses the decoder for keys or for values. */
 function PartDecoder({
   part,
   reading,

@@ -11,11 +11,13 @@ const hints = words.encodingHints
 
 interface ChoicesProps {
   readonly format: ImportFormat
+  /** `preview.reading` holds the parse options in effect: the user's choices, completed by what was detected in the file. */
   readonly preview: ImportPreview
-  /** Changes only the given choices. */
+  /** Changes only the given options. An option that is set to null is detected from the file again. */
   readonly onChange: (choices: Partial<ImportParseOptions>) => void
 }
 
+/** Which field of the file becomes the key, value, headers, partition and timestamp of a record. */
 type Fields = NonNullable<ImportParseOptions['fields']>
 
 /** Chooses how the file is read, and which of its fields become which part of a record. */
@@ -28,7 +30,7 @@ export function ImportChoices(props: ChoicesProps) {
         )}
         {props.format !== 'csv' && <EncodingSelect encoding={props.preview.reading.encoding} onChange={props.onChange} />}
       </div>
-      {props.format === 'csv' && <TableChoices {...props} />}
+      {props.format === 'csv' && <CsvChoices {...props} />}
       <RowOptions {...props} />
     </div>
   )
@@ -81,7 +83,7 @@ export const EncodingSelect = (props: {
   </Labelled>
 )
 
-function TableChoices({ preview: { reading }, onChange }: ChoicesProps) {
+function CsvChoices({ preview: { reading }, onChange }: ChoicesProps) {
   return (
     <div className={styles.choiceRow}>
       <EncodingSelect encoding={reading.encoding} onChange={onChange} />
@@ -110,14 +112,15 @@ function TableChoices({ preview: { reading }, onChange }: ChoicesProps) {
   )
 }
 
-/** Select values must not be empty, and a field can have any name, so field names are prefixed to keep them apart from these two. */
+// Besides a field of the file, the user can choose nothing, or the whole row or object. The option values of fields have a prefix, so that
+// a field called "none" or "whole" is not mistaken for these two.
 const none = 'none'
 const whole = 'whole'
-const named = (name: string): `field ${string}` => `field ${name}`
-const nameIn = (value: string): string => value.slice('field '.length)
+const toOptionValue = (name: string): `field ${string}` => `field ${name}`
+const toFieldName = (value: string): string => value.slice('field '.length)
 
 function FieldChoices({ format, preview: { names }, onChange, fields }: ChoicesProps & { readonly fields: Fields }) {
-  const options = names.filter(name => name !== '').map(name => ({ value: named(name), label: name }))
+  const options = names.filter(name => name !== '').map(name => ({ value: toOptionValue(name), label: name }))
   const wholeOption = { value: whole, label: format === 'csv' ? words.wholeRow : words.wholeObject, hint: words.wholeHint }
   const noneOption = { value: none, label: words.none, hint: words.noneHint }
   const { value } = fields
@@ -132,10 +135,10 @@ function FieldChoices({ format, preview: { names }, onChange, fields }: ChoicesP
       <Labelled label={words.parts.value}>
         <Select
           label={words.parts.value}
-          value={typeof value === 'string' ? value : named(value.field)}
+          value={typeof value === 'string' ? value : toOptionValue(value.field)}
           options={[wholeOption, ...options, noneOption]}
           onChange={next =>
-            onChange({ fields: { ...fields, value: next === whole || next === none ? next : { field: nameIn(next) } } })
+            onChange({ fields: { ...fields, value: next === whole || next === none ? next : { field: toFieldName(next) } } })
           }
         />
       </Labelled>
@@ -159,22 +162,23 @@ interface PartSelectProps {
   readonly onChange: (name: string | null) => void
 }
 
+/** Chooses the field of the file for one part of the record, such as its key. */
 function PartSelect({ label, options, chosen, onChange }: PartSelectProps) {
   // Shows none if the file does not have the chosen field.
-  const value = options.find(option => chosen !== null && option.value === named(chosen))?.value ?? none
+  const value = options.find(option => chosen !== null && option.value === toOptionValue(chosen))?.value ?? none
   return (
     <Labelled label={label}>
       <Select
         label={label}
         value={value}
         options={[{ value: none, label: words.none }, ...options]}
-        onChange={next => onChange(next === none ? null : nameIn(next))}
+        onChange={next => onChange(next === none ? null : toFieldName(next))}
       />
     </Labelled>
   )
 }
 
-/** Options for rows whose meaning cannot be detected from the file. */
+/** Asks what cannot be detected: whether to skip a last row that looks like a total, and to remove the apostrophe from `'=1+1`. */
 function RowOptions({ preview: { totalRowLine, apostropheLine, reading }, onChange }: ChoicesProps) {
   return (
     <>

@@ -21,7 +21,8 @@ export interface ConfigColumnOptions {
   readonly fixed: (row: ConfigRow) => string | undefined
 }
 
-export const configColumns = ({ edit, fixed }: ConfigColumnOptions): readonly Column<ConfigRow>[] => [
+/** The columns of a topic's config table. A narrow table drops the columns that have a `spare` number, lowest first. */
+export const configColumns = ({ edit, fixed: getDisabledReason }: ConfigColumnOptions): readonly Column<ConfigRow>[] => [
   {
     id: 'name',
     title: words.columns.name,
@@ -36,8 +37,8 @@ export const configColumns = ({ edit, fixed }: ConfigColumnOptions): readonly Co
     widthPx: 200,
     value: ({ entry }) => rawText(entry, entry.value),
     render: row => (
-      <EditableValue label={words.editNamed(row.entry.name)} onEdit={() => edit(row)} disabledReason={fixed(row)}>
-        {valueCell(row)}
+      <EditableValue label={words.editNamed(row.entry.name)} onEdit={() => edit(row)} disabledReason={getDisabledReason(row)}>
+        {renderValue(row)}
       </EditableValue>
     ),
   },
@@ -78,13 +79,17 @@ export const formatConfigValue = (entry: ConfigEntryView, value: string | null):
 
 const rawText = (entry: ConfigEntryView, value: string | null): string => (entry.sensitive ? hiddenValue : rawValue(value))
 
-function valueCell({ entry, change }: ConfigRow) {
-  const now = formatConfigValue(entry, entry.value)
+/** Shows the current value, followed by the new one if a change is pending. */
+function renderValue({ entry, change }: ConfigRow) {
+  const currentValue = formatConfigValue(entry, entry.value)
   if (change !== undefined)
     return (
       <span>
-        <span className={styles.old}>{now}</span> <b className="warn">{formatConfigValue(entry, change ?? entry.inherited)}</b>
+        <span className={styles.old}>{currentValue}</span>{' '}
+        <b className="warn">{formatConfigValue(entry, change ?? entry.inherited)}</b>
       </span>
     )
-  return <span className={classes(entry.source === 'topic' && styles.override, entry.value === null && 'faint')}>{now}</span>
+  return (
+    <span className={classes(entry.source === 'topic' && styles.override, entry.value === null && 'faint')}>{currentValue}</span>
+  )
 }

@@ -23,10 +23,14 @@ import { ConfigField } from './config-field.tsx'
 import { plainSetting } from '../../../common/configs/typed-setting.ts'
 import styles from '../topics.module.css'
 
+const words = configTexts.config
+
+const refreshMs = 5_000
+
 interface EditConfigProps {
   readonly entry: ConfigEntryView
   readonly rule: ConfigRule
-  /** The pending change, if there is one. */
+  /** The pending change: a new value, null for a reset to the inherited value, or undefined if there is none. */
   readonly change: string | null | undefined
   readonly onClose: () => void
   /** Adds a pending change. `thenReview` opens the review dialog afterward. */
@@ -37,13 +41,13 @@ interface EditConfigProps {
 function EditConfigDialog({ entry, rule, change, onClose, onChange }: EditConfigProps) {
   const [value, setValue] = useState(change ?? entry.value ?? '')
   const error = configError(rule, value)
-  const note = (thenReview: boolean) => error === undefined && onChange(plainSetting(rule.name, value), thenReview)
+  const submit = (thenReview: boolean) => error === undefined && onChange(plainSetting(rule.name, value), thenReview)
   return (
     <Dialog
       title={words.editTitle(entry.name)}
       isOpen
       onClose={onClose}
-      onSubmit={() => note(true)}
+      onSubmit={() => submit(true)}
       note={
         entry.source === 'topic' && (
           <Button onClick={() => onChange(null, true)}>{words.resetTo(formatConfigValue(entry, entry.inherited))}</Button>
@@ -51,7 +55,7 @@ function EditConfigDialog({ entry, rule, change, onClose, onChange }: EditConfig
       }
       actions={
         <>
-          <Button disabled={error !== undefined} onClick={() => note(false)}>
+          <Button disabled={error !== undefined} onClick={() => submit(false)}>
             {words.changeMore}
           </Button>
           <Button tone="primary" submits disabled={error !== undefined}>
@@ -81,19 +85,16 @@ function EditConfigDialog({ entry, rule, change, onClose, onChange }: EditConfig
   )
 }
 
-const words = configTexts.config
-
-const refreshMs = 5_000
-
 /** Lists a topic's config, overrides first. Changes are collected and applied together. */
 export function ConfigView({ connection, topic }: { readonly connection: string; readonly topic: string }) {
   const state = useCall('topics.config', { connection, topic }, { refreshMs })
   const definitions = useCall('topics.configDefinitions', { connection }).data
   const readOnly = useReadOnlyReason(connection)
   const [changes, setChanges] = useState<ConfigChanges>({})
-  const [editing, setEditing] = useState<string | null>(null)
+  const [editedName, setEditedName] = useState<string | null>(null)
   const [isReviewing, setReviewing] = useState(false)
   useEffect(() => {
+    // Another page may have prepared changes for this topic. They open in the review dialog.
     const draft = takeConfigDraft(connection, topic)
     if (draft === undefined) return
     setChanges(before => ({ ...before, ...draft }))
@@ -101,43 +102,43 @@ export function ConfigView({ connection, topic }: { readonly connection: string;
   }, [connection, topic])
   const entries = state.data
   const rows = useMemo(() => entries?.map(entry => ({ entry, change: changes[entry.name] })) ?? [], [entries, changes])
-  const lines = useMemo(() => listChanges(entries ?? [], changes), [entries, changes])
-  const edited = entries?.find(entry => entry.name === editing)
-  const note = (name: string, change: string | null) => setChanges(before => ({ ...before, [name]: change }))
+  const effectiveChanges = useMemo(() => listChanges(entries ?? [], changes), [entries, changes])
+  const editedEntry = entries?.find(entry => entry.name === editedName)
+  const addPendingChange = (name: string, change: string | null) => setChanges(before => ({ ...before, [name]: change }))
   const edit = ({ entry }: ConfigRow) => {
     const reason = readOnly ?? (entry.readOnly ? words.notEditable : undefined)
-    if (reason === undefined) setEditing(entry.name)
+    if (reason === undefined) setEditedName(entry.name)
     else toast({ level: 'info', title: words.notNow, detail: reason })
   }
   return (
     <Page label={words.title}>
-      {lines.length > 0 && (
-        <PendingBanner count={lines.length} onReview={() => setReviewing(true)} onDiscard={() => setChanges({})} />
+      {effectiveChanges.length > 0 && (
+        <PendingBanner count={effectiveChanges.length} onReview={() => setReviewing(true)} onDiscard={() => setChanges({})} />
       )}
       <Loaded state={state} lines={14}>
-        {() => <ConfigTable rows={rows} readOnly={readOnly} onEdit={edit} onReset={name => note(name, null)} />}
+        {() => <ConfigTable rows={rows} readOnly={readOnly} onEdit={edit} onReset={name => addPendingChange(name, null)} />}
       </Loaded>
-      {edited !== undefined && (
+      {editedEntry !== undefined && (
         <EditConfigDialog
-          entry={edited}
-          rule={ruleOf(edited, definitions)}
-          change={changes[edited.name]}
-          onClose={() => setEditing(null)}
+          entry={editedEntry}
+          rule={ruleOf(editedEntry, definitions)}
+          change={changes[editedEntry.name]}
+          onClose={() => setEditedName(null)}
           onChange={(change, thenReview) => {
-            note(edited.name, change)
-            setEditing(null)
+            addPendingChange(editedEntry.name, change)
+            setEditedName(null)
             setReviewing(thenReview)
           }}
         />
       )}
-      {isReviewing && lines.length > 0 && (
+      {isReviewing && effectiveChanges.length > 0 && (
         <ReviewConfigDialog
           connection={connection}
           topic={topic}
           entries={entries ?? []}
-          lines={lines}
+          lines={effectiveChanges}
           onClose={() => setReviewing(false)}
-          onDiscard={name => setChanges(({ [name]: _left, ...others }) => others)}
+          onDiscard={name => setChanges(({ [name]: _discarded, ...others }) => others)}
           onApplied={() => {
             setReviewing(false)
             setChanges({})
@@ -169,34 +170,35 @@ function PendingBanner(props: { readonly count: number; readonly onReview: () =>
 
 interface ConfigTableProps {
   readonly rows: readonly ConfigRow[]
+  /** Why the connection allows no changes, if it is read-only. */
   readonly readOnly: string | undefined
   readonly onEdit: (row: ConfigRow) => void
   readonly onReset: (name: string) => void
 }
 
 function ConfigTable({ rows, readOnly, onEdit, onReset }: ConfigTableProps) {
-  const [onlySet, setOnlySet] = useState(false)
-  const setCount = rows.filter(({ entry }) => entry.source === 'topic').length
+  const [showsOnlyOverrides, setShowsOnlyOverrides] = useState(false)
+  const overrideCount = rows.filter(({ entry }) => entry.source === 'topic').length
   const shown = useMemo(
-    () => (onlySet ? rows.filter(row => row.entry.source === 'topic' || row.change !== undefined) : rows),
-    [rows, onlySet],
+    () => (showsOnlyOverrides ? rows.filter(row => row.entry.source === 'topic' || row.change !== undefined) : rows),
+    [rows, showsOnlyOverrides],
   )
-  const latest = useLatestValue(onEdit)
+  const latestOnEdit = useLatestValue(onEdit)
   const columns = useMemo(
     () =>
       configColumns({
-        edit: row => latest.current(row),
+        edit: row => latestOnEdit.current(row),
         fixed: row => readOnly ?? (row.entry.readOnly ? words.notEditable : undefined),
       }),
-    [latest, readOnly],
+    [latestOnEdit, readOnly],
   )
   const menu = (row: ConfigRow): MenuEntry[] => {
     const { name, value, source } = row.entry
-    const fixed = row.entry.readOnly ? words.notEditable : undefined
-    const inherited = source === 'topic' ? undefined : words.alreadyInherited
+    const notEditableReason = row.entry.readOnly ? words.notEditable : undefined
+    const nothingToResetReason = source === 'topic' ? undefined : words.alreadyInherited
     return [
-      { label: texts.edit, hint: 'Enter', disabledReason: readOnly ?? fixed, run: () => onEdit(row) },
-      { label: words.reset, disabledReason: readOnly ?? fixed ?? inherited, run: () => onReset(name) },
+      { label: texts.edit, hint: 'Enter', disabledReason: readOnly ?? notEditableReason, run: () => onEdit(row) },
+      { label: words.reset, disabledReason: readOnly ?? notEditableReason ?? nothingToResetReason, run: () => onReset(name) },
       { kind: 'separator' },
       { label: words.copy, run: () => void copyText(`${name}=${value ?? ''}`) },
     ]
@@ -215,7 +217,7 @@ function ConfigTable({ rows, readOnly, onEdit, onReset }: ConfigTableProps) {
           {words.noneSet}
         </p>
       }
-      tools={<Checkbox label={words.onlySet(setCount)} checked={onlySet} onChange={setOnlySet} />}
+      tools={<Checkbox label={words.onlySet(overrideCount)} checked={showsOnlyOverrides} onChange={setShowsOnlyOverrides} />}
     />
   )
 }

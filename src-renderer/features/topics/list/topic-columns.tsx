@@ -1,3 +1,4 @@
+// The columns of the topic list. When the table is too narrow, it drops the columns that have a `spare` number, lowest first.
 import type { CSSProperties } from 'react'
 import type { TopicRates, GroupLagOnTopic, TopicSummary } from '../../../../src-main/contract/views/topics.ts'
 import { Sparkline } from '../../../charts/sparkline.tsx'
@@ -19,10 +20,6 @@ import { findOldestMs, namedGroupsMax, type TopicRow } from './topic-rows.ts'
 import { updatedColumn } from './updated-column.tsx'
 import { type ObservedClients, ClientLinks, producersColumn } from '../topic-clients.tsx'
 
-/**
- * The columns of the topic list. When the table is too narrow, it drops the columns that have a `spare` number, lowest first.
- */
-
 const listTexts = texts.list
 const titles = listTexts.columns
 
@@ -32,12 +29,13 @@ export interface TopicColumnOptions {
   readonly largestBytes: number
   /** The user's favourite topics and notes. */
   readonly marks: Marks
+  /** The recent produce rates: a list of times (`atMs`), and for each topic its rate at each of them. */
   readonly rates: TopicRates | undefined
   /** Whether groups may be hidden from this user. */
   readonly mayBeRestricted: boolean
   /** The producers, and the consumers without a group. Only the local cluster reports them. */
   readonly clients: ObservedClients | undefined
-  /** The time of the last poll. Only set in a large cluster, whose rows show the age of their figures. */
+  /** The time of the last poll. Only set in a large cluster, whose topics are polled in turns, so that each row shows its age. */
   readonly sampledAtMs: number | undefined
 }
 

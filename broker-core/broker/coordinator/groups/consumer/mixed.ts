@@ -1,7 +1,10 @@
 // Serves members that use the classic protocol (JoinGroup, SyncGroup, Heartbeat, LeaveGroup) in a KIP-848 consumer group, as
 // happens during a rolling migration. JoinGroup acts like a full ConsumerGroupHeartbeat, the generation id is the member epoch,
 // and the coordinator assigns the partitions instead of a group leader. Changes are recorded in a *draft*, a working copy of the
-// group, and returned as a *decision*: records to write, timers and the response. See CG-11 in docs/rules.
+// group, and returned as a *decision*: records to write, timers and the response. A *ticket* identifies the request that is waiting for
+// that response, and `answer` is a decision that only responds. See CG-11 in docs/rules.
+// A member is `unrevoked` while it must still give up partitions, and `unreleased` while it waits for those of other members. Its field
+// `classic` is null if it uses the consumer protocol.
 
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
 import { consumerProtocolType } from '../../../../kafka/protocol/embedded/consumer-protocol.ts'
@@ -22,7 +25,7 @@ import { fence } from './leave.ts'
 import { refreshEpoch, updateTarget } from './target.ts'
 
 /** From this version of JoinGroup on, a dynamic member first gets its id, and then joins again with it (KIP-394). */
-const memberIdRequiredSince = 4
+const memberIdRequiredSinceVersion = 4
 
 /** JoinGroup: adds or updates the member, reconciles its assignment, and responds at once. */
 export function decideMixedJoin(group: ConsumerGroup, command: JoinCommand, nowMs: number, context: GroupContext): GroupDecision {
@@ -34,7 +37,7 @@ export function decideMixedJoin(group: ConsumerGroup, command: JoinCommand, nowM
   if (subscription === undefined) return answer(ticket, joinRefusal('INCONSISTENT_GROUP_PROTOCOL', command.memberId))
   const needsMemberId = command.memberId === ''
   const memberId = needsMemberId ? `${groupInstanceId ?? caller.clientId}-${command.freshId}` : command.memberId
-  if (needsMemberId && groupInstanceId === null && caller.apiVersion >= memberIdRequiredSince) {
+  if (needsMemberId && groupInstanceId === null && caller.apiVersion >= memberIdRequiredSinceVersion) {
     return answer(ticket, joinRefusal('MEMBER_ID_REQUIRED', memberId))
   }
   const draft = new ConsumerDraft(group, command.groupId)
@@ -58,7 +61,7 @@ export function decideMixedJoin(group: ConsumerGroup, command: JoinCommand, nowM
   return draft.decision()
 }
 
-/** A successful response that names no leader, so that no member computes an assignment. */
+/** A success has the shape of a refusal with the error NONE. It names no leader, so that no member computes an assignment. */
 const createJoinReply = (memberId: string) => joinRefusal('NONE', memberId)
 
 function validateJoin(group: ConsumerGroup, command: JoinCommand, { settings }: GroupContext): KafkaErrorName | undefined {

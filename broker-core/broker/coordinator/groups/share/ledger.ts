@@ -1,32 +1,35 @@
+// A share group needs a state in the share coordinator for each partition that it consumes. The group's ledger tracks which of these states
+// are being initialized, are initialized, or are being deleted, like Kafka's ShareGroupStatePartitionMetadata record. A ledger is
+// immutable: the `with…` functions return a changed copy, or the same ledger if nothing changes.
 import type { CoordinatorTopic } from '../../ports.ts'
 import type { GroupContext } from '../common/context.ts'
 import type { TargetAssignment } from '../common/members.ts'
 import type { NamedPartition } from './commands.ts'
 import type { NamedPartitions, ShareGroup, StateLedger } from './share-group.ts'
 
-type Topics = GroupContext['metadata']
+type TopicMetadata = GroupContext['metadata']
 
-const holds = (topics: NamedPartitions, { topicId, partition }: NamedPartition): boolean =>
+const contains = (topics: NamedPartitions, { topicId, partition }: NamedPartition): boolean =>
   topics.get(topicId)?.partitions.has(partition) === true
 
 export const partitionsOfTopic = ({ topicId, name, partitionCount }: CoordinatorTopic): NamedPartition[] =>
   Array.from({ length: partitionCount }, (_, partition) => ({ topicId, name, partition }))
 
-/** Leaves out topics that were deleted. */
-export const existingPartitions = (topics: NamedPartitions, metadata: Topics): NamedPartition[] =>
+/** Flattens the map into a list of partitions, leaving out the topics that were deleted. */
+export const existingPartitions = (topics: NamedPartitions, metadata: TopicMetadata): NamedPartition[] =>
   [...topics]
     .filter(([topicId]) => metadata.topicById(topicId) !== undefined)
     .flatMap(([topicId, { name, partitions }]) => [...partitions].map(partition => ({ topicId, name, partition })))
 
-function subscribedTopics(group: ShareGroup, metadata: Topics): CoordinatorTopic[] {
+function findSubscribedTopics(group: ShareGroup, metadata: TopicMetadata): CoordinatorTopic[] {
   const names = new Set([...group.members.values()].flatMap(member => member.subscribedTopics))
   return [...names].toSorted().flatMap(name => metadata.topic(name) ?? [])
 }
 
 /** SH-10: the partitions of subscribed topics that have a state. */
-export function assignablePartitions(group: ShareGroup, metadata: Topics): TargetAssignment {
+export function assignablePartitions(group: ShareGroup, metadata: TopicMetadata): TargetAssignment {
   const assignable = new Map<string, ReadonlySet<number>>()
-  for (const { topicId } of subscribedTopics(group, metadata)) {
+  for (const { topicId } of findSubscribedTopics(group, metadata)) {
     const partitions = group.ledger.initialized.get(topicId)?.partitions
     if (partitions !== undefined) assignable.set(topicId, partitions)
   }
@@ -34,31 +37,34 @@ export function assignablePartitions(group: ShareGroup, metadata: Topics): Targe
 }
 
 /** The partitions of subscribed topics that have no state yet. */
-export function uninitializedPartitions(group: ShareGroup, metadata: Topics): NamedPartition[] {
+export function uninitializedPartitions(group: ShareGroup, metadata: TopicMetadata): NamedPartition[] {
   const { initialized } = group.ledger
-  return subscribedTopics(group, metadata)
+  return findSubscribedTopics(group, metadata)
     .filter(({ topicId, partitionCount }) => initialized.get(topicId)?.partitions.size !== partitionCount)
     .flatMap(partitionsOfTopic)
-    .filter(partition => !holds(initialized, partition))
+    .filter(partition => !contains(initialized, partition))
 }
 
 /** Whether the share coordinators still have to do something for the group. */
-export const hasPendingStateWork = (group: ShareGroup, metadata: Topics): boolean =>
+export const hasPendingStateWork = (group: ShareGroup, metadata: TopicMetadata): boolean =>
   group.ledger.deleting.size > 0 ||
   existingPartitions(group.ledger.initializing, metadata).length > 0 ||
   uninitializedPartitions(group, metadata).length > 0
 
-/** Partitions that have a state stay initialized: if the change is interrupted, they must not start anew without an offset. */
+/**
+ * Marks the partitions as initializing, except those that are already initialized. If such a partition were marked and the change were
+ * interrupted, it would be initialized again and lose its offset.
+ */
 export function withInitializing(ledger: StateLedger, partitions: readonly NamedPartition[]): StateLedger {
-  const added = partitions.filter(it => !holds(ledger.initialized, it) && !holds(ledger.initializing, it))
-  return added.length === 0 ? ledger : { ...ledger, initializing: edited(ledger.initializing, added, 'add') }
+  const added = partitions.filter(it => !contains(ledger.initialized, it) && !contains(ledger.initializing, it))
+  return added.length === 0 ? ledger : { ...ledger, initializing: editPartitions(ledger.initializing, added, 'add') }
 }
 
 export function withInitialized(ledger: StateLedger, partitions: readonly NamedPartition[]): StateLedger {
-  const moved = partitions.filter(it => holds(ledger.initializing, it))
+  const moved = partitions.filter(it => contains(ledger.initializing, it))
   if (moved.length === 0) return ledger
-  const initializing = edited(ledger.initializing, moved, 'delete')
-  return { ...ledger, initializing, initialized: edited(ledger.initialized, moved, 'add') }
+  const initializing = editPartitions(ledger.initializing, moved, 'delete')
+  return { ...ledger, initializing, initialized: editPartitions(ledger.initialized, moved, 'add') }
 }
 
 export function withDeleting(ledger: StateLedger, topicIds: readonly string[]): StateLedger {
@@ -74,13 +80,18 @@ export const topicIdsIn = ({ initializing, initialized, deleting }: StateLedger)
   ...new Set([...initializing.keys(), ...initialized.keys(), ...deleting.keys()]),
 ]
 
-export function withoutTopics(ledger: StateLedger, isMeant: (topicId: string) => boolean): StateLedger {
-  if (!topicIdsIn(ledger).some(isMeant)) return ledger
-  const others = <Value>(topics: ReadonlyMap<string, Value>) => new Map([...topics].filter(([topicId]) => !isMeant(topicId)))
-  return { initializing: others(ledger.initializing), initialized: others(ledger.initialized), deleting: others(ledger.deleting) }
+export function withoutTopics(ledger: StateLedger, shouldRemove: (topicId: string) => boolean): StateLedger {
+  if (!topicIdsIn(ledger).some(shouldRemove)) return ledger
+  const keepOthers = <Value>(topics: ReadonlyMap<string, Value>) =>
+    new Map([...topics].filter(([topicId]) => !shouldRemove(topicId)))
+  return {
+    initializing: keepOthers(ledger.initializing),
+    initialized: keepOthers(ledger.initialized),
+    deleting: keepOthers(ledger.deleting),
+  }
 }
 
-function edited(topics: NamedPartitions, changes: readonly NamedPartition[], edit: 'add' | 'delete'): NamedPartitions {
+function editPartitions(topics: NamedPartitions, changes: readonly NamedPartition[], edit: 'add' | 'delete'): NamedPartitions {
   const next = new Map([...topics].map(([topicId, { name, partitions }]) => [topicId, { name, partitions: new Set(partitions) }]))
   for (const { topicId, name, partition } of changes) {
     const topic = next.get(topicId) ?? { name, partitions: new Set() }
