@@ -57,7 +57,7 @@ export interface TrafficQueries {
   activity(scope: Scope): ClientActivity
   /** Returns the client that produced a record, if it is known. */
   author(record: RecordCoordinates): Author | null
-  /** What has happened to one record; without a query, to all. */
+  /** Returns who produced, fetched and committed one record, or all records if `query` is null. */
   history(query: HistoryQuery | null): TrafficHistory
   /** Reading full tables at once would block a broker for a third of a second, so they are read in this many pages. */
   pageCount(): number
@@ -66,7 +66,8 @@ export interface TrafficQueries {
   /** Clears the activity, when a test cluster is reset. */
   forget(): void
   /**
-   * Returns the requests since this watcher's last poll, for the clients with these keys or for all. Recording continues while it polls.
+   * A watcher is a view that lists individual requests, and requests are recorded only while a watcher keeps polling. Returns those since
+   * its last poll, from the clients with these keys, or from all clients if `keys` is null.
    */
   recorded(watcherId: number, keys: readonly string[] | null): RecordedRequests
   endRecording(watcherId: number): void
@@ -147,7 +148,7 @@ export class Traffic implements TrafficQueries {
         this.#observers.set(observer.api.key, [...(this.#observers.get(observer.api.key) ?? []), observer])
   }
 
-  /** Call this for every request. If it returns an exchange, `answered` must be called with it. */
+  /** Call this for every request. It returns an exchange, the request with its client, if `answered` must be called for it later. */
   requested(frame: Uint8Array, decoded: DecodedRequest, peer: Peer): Exchange | undefined {
     const { apiVersion: version, clientId, correlationId } = decoded.header
     const connection = this.#findOrAddConnection(peer, clientId)
@@ -190,6 +191,7 @@ export class Traffic implements TrafficQueries {
     if (closesConnection) return
     let sizeBytes = 0
     for (const chunk of reply ?? []) sizeBytes += chunk.length
+    // Gives the recording the decoded response too, so that it need not decode a large reply again.
     this.recording.encoded(reply, response, sizeBytes)
     client.tallies.bytesOut.add(nowMs, sizeBytes)
     for (const observer of this.#listObservers(api)) observer.answered?.(exchange, response, nowMs)
@@ -310,7 +312,7 @@ export class Traffic implements TrafficQueries {
     this.recording.end(watcherId)
   }
 
-  /** Returns each disconnected member once. Coordinators know only sessions, which outlive a killed application by up to a minute. */
+  /** Returns each member that disconnected without leaving its group, once. A coordinator notices that only at the session timeout. */
   takeLostMembers(): LostMember[] {
     return this.#members.takeDisconnected()
   }
@@ -367,6 +369,7 @@ export class Traffic implements TrafficQueries {
 
 const noObservers: readonly ApiObserver[] = []
 
+/** Stores the client library from ApiVersions on the connection, unless its client has already been identified. */
 function recordSoftware(connection: Connection, request: unknown, clientId: string | null): void {
   if (connection.client !== undefined) return
   const { clientSoftwareName: name, clientSoftwareVersion: version } = request as RequestOf<typeof apiVersions>

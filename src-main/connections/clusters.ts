@@ -1,3 +1,7 @@
+// Creates and closes the app's Kafka clients. A *connection* is a configured cluster address, and is passed around as its id.
+// Each connection is *pinned* to the cluster id that it saw first. If its address later leads to another cluster, that is a *mismatch*, and
+// its clients stop until the user retries or accepts the new cluster. A cluster is *replaced* when the connection starts to lead to
+// different data: after such an acceptance, a reset, or the restore of a snapshot.
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import type { ClientEnv } from '../../broker-core/client/client-options.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
@@ -15,27 +19,28 @@ type CloseListener = (connection: string, replaced: ClusterReplaced | undefined)
 
 /** One Kafka client per connection, created on the first request and then cached. */
 export interface Clusters {
-  /** Throws NOT_FOUND. */
+  /** Throws NOT_FOUND for an unknown connection. */
   client(connection: string): KafkaClient
   /**
-   * A signal for work that keeps changing the cluster. It aborts when the connection is removed or becomes read-only. Also throws
-   * READ_ONLY.
+   * Returns a signal for work that keeps changing the cluster. It aborts when the connection is removed or becomes read-only.
+   * Throws READ_ONLY if it is read-only already.
    */
   whileWritable(connection: string): AbortSignal
   /** A separate client with its own client id. The caller has to close it. */
   ownClient(connection: string, clientId: string): KafkaClient
+  /** How long brokers are throttling the clients of each connection. */
   readonly quotaWaits: QuotaWaits
   /** Whether any of these clients has used this client id. */
   isOwnClientId(clientId: string): boolean
   /** Calls the listener before a client is closed because its connection was removed or changed, or its cluster was replaced. */
   onClosed(listener: CloseListener): void
-  /** Passes the event to those listeners, and aborts the signal of `untilReplaced`. */
+  /** Reports that the cluster was replaced: aborts the signal of `untilReplaced`, calls the `onClosed` listeners and closes the client. */
   replace(connection: string, event: ClusterReplaced): Promise<void>
   /** A signal for long-running work. When the cluster is replaced, it aborts with an error for the user. */
   untilReplaced(connection: string): AbortSignal
   /**
-   * Moves a connection to the cluster that the user has confirmed. Running work stays on the previous one, and fails. Confirming the
-   * pinned cluster is a `retry`.
+   * Pins a connection to the cluster that the user has confirmed. Work that is running on the previous cluster fails.
+   * If that cluster is already the pinned one, this does the same as `retry`.
    */
   accept(connection: string, clusterId: ClusterId): Promise<void>
   /** Lets a connection log in again after it has reached another cluster. Only the user may cause this. */
@@ -49,10 +54,10 @@ export interface Clusters {
   close(): Promise<void>
 }
 
-const accepted: ClusterReplaced = { cause: 'accepted', summary: 'a new cluster was accepted', started: Promise.resolve() }
-const retried: ClusterReplaced = { ...accepted, summary: 'the connection was retried after reaching another cluster' }
+const acceptedEvent: ClusterReplaced = { cause: 'accepted', summary: 'a new cluster was accepted', started: Promise.resolve() }
+const retriedEvent: ClusterReplaced = { ...acceptedEvent, summary: 'the connection was retried after reaching another cluster' }
 
-function replacementSignals() {
+function createReplacementSignals() {
   const controllers = new Map<string, AbortController>()
   return {
     signal(connection: string): AbortSignal {
@@ -68,9 +73,9 @@ function replacementSignals() {
 }
 
 async function closeAll(clients: Map<string, KafkaClient>): Promise<void> {
-  const all = [...clients.values()]
+  const openClients = [...clients.values()]
   clients.clear()
-  await Promise.all(all.map(closeQuietly))
+  await Promise.all(openClients.map(closeQuietly))
 }
 
 export function openClusters(
@@ -83,7 +88,7 @@ export function openClusters(
   const clients = new Map<string, KafkaClient>()
   const clientIds = new Set<string>()
   const listeners = new Set<CloseListener>()
-  const replacements = replacementSignals()
+  const replacements = createReplacementSignals()
   const quotaWaits = new QuotaWaits()
   const closeClient = async (id: string, replaced?: ClusterReplaced) => {
     const client = clients.get(id)
@@ -94,21 +99,23 @@ export function openClusters(
     await closeQuietly(client)
   }
   const retry = async (id: string) => {
-    if (pins.clearMismatches(id)) await closeClient(id, retried)
+    const hadMismatch = pins.clearMismatches(id)
+    if (hadMismatch) await closeClient(id, retriedEvent)
   }
   const newClient = (id: string, clientId: string): KafkaClient => {
     const { kind, bootstrap } = connections.get(id)
-    // Errors in a log directory are permanent, so there is no point in retrying.
+    // A `directory` connection reads a broker's log files. Its errors are permanent, so there is no point in retrying.
     const retries = kind !== 'directory'
     const onThrottle = (throttleTimeMs: number) => quotaWaits.add(id, throttleTimeMs)
     const writeGuard = getWriteGuard(id)
     const options = { bootstrap: bootstrap.join(','), clientId, retries, onThrottle, writeGuard, pin: pins.of(id) }
-    const security = () => securityOptions(securityOf(id))
+    const readSecurity = () => securityOptions(securityOf(id))
     clientIds.add(clientId)
-    // Clients of the local cluster survive when its plain listener starts or stops requiring SASL: only their credentials change.
-    return createClient({ ...options, ...(id === localConnection ? { sasl: () => security().sasl } : security()) }, envOf(id))
+    // The local cluster can start or stop requiring SASL while its clients live on, so they get a function for the current credentials.
+    const authentication = id === localConnection ? { sasl: () => readSecurity().sasl } : readSecurity()
+    return createClient({ ...options, ...authentication }, envOf(id))
   }
-  const clientOf = (id: string): KafkaClient => {
+  const getOrCreateClient = (id: string): KafkaClient => {
     const known = clients.get(id)
     if (known !== undefined) return known
     const client = newClient(id, 'brokerbench')
@@ -117,8 +124,9 @@ export function openClusters(
   }
   return {
     client(id) {
+      // Throws if the connection does not exist, even if its client is still cached.
       connections.get(id)
-      return clientOf(id)
+      return getOrCreateClient(id)
     },
     whileWritable: connections.whileWritable,
     ownClient: newClient,
@@ -127,10 +135,13 @@ export function openClusters(
     onClosed: listener => void listeners.add(listener),
     replace: closeClient,
     untilReplaced: replacements.signal,
-    accept: async (id, clusterId) => await (pins.accept(id, clusterId) ? closeClient(id, accepted) : retry(id)),
+    async accept(id, clusterId) {
+      const hasPinChanged = pins.accept(id, clusterId)
+      await (hasPinChanged ? closeClient(id, acceptedEvent) : retry(id))
+    },
     retry,
     adoptAccepted() {
-      for (const id of pins.adoptStored()) void closeClient(id, accepted)
+      for (const id of pins.adoptStored()) void closeClient(id, acceptedEvent)
     },
     remove(id) {
       pins.remove(id)

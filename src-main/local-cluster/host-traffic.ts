@@ -1,3 +1,6 @@
+// Collects what the brokers of a local cluster, or the ports of a proxy, have observed of their clients. Each broker keeps its own tables
+// of client activity (who produces, consumes and commits what) and of record history (who produced and fetched which offsets).
+// These tables are lost when a broker ends, so they are saved just before it is stopped or killed. A "run" is one life of a broker.
 import { setImmediate } from 'node:timers/promises'
 import type { InFlightQuestion, PartitionInFlight } from '../../broker-core/kafka/model/records-in-flight.ts'
 import { recentMs, type Scope } from '../../broker-core/traffic/tally.ts'
@@ -21,12 +24,13 @@ export interface ObservedHistory {
   readonly brokers: readonly BrokerHistory[]
   /** Nothing that happened after this time is missing. Null if a broker did not respond. */
   readonly sinceMs: number | null
-  /** False if a broker has ended, which may have been the only one to see a member. */
+  /** False if a group member may be missing: a broker has evicted members from its table, or has ended and taken its table with it. */
   readonly knowsAllMembers: boolean
 }
 
 /** The client activity of all brokers of a cluster. */
 export interface HostTraffic {
+  /** The errors that applications have received from the local schema registry. */
   readonly registry: RegistryErrorTracker
   /**
    * Includes the activity of brokers that were stopped or killed, but not of brokers that crashed. With thousands of rows, the result is
@@ -35,18 +39,19 @@ export interface HostTraffic {
   activity(scope: Scope): Promise<ClientActivity>
   /** Clears the cache, so that the next `activity` call queries the brokers. */
   expire(): void
+  /** Clears all activity and history, both in the running brokers and from earlier runs. */
   forget(): Promise<void>
   /** Queries the running brokers, and returns the results by broker id. A broker that does not respond in time is left out. */
   query<Name extends keyof TrafficQueries>(query: TrafficQuery<Name>): Promise<ReadonlyMap<number, TrafficResult<Name>>>
   /** `replicas` are the brokers that may have served the record. One that runs elsewhere counts as not responding. */
   history(query: HistoryQuery, replicas: readonly number[]): Promise<ObservedHistory>
-  /** Returns the share partitions of the running brokers. A broker that does not respond in time is left out. */
+  /** Returns the in-flight records of share groups, by share partition. A broker that does not respond in time is left out. */
   inFlight(query: InFlightQuestion): Promise<readonly PartitionInFlight[]>
 }
 
 const queryTimeoutMs = 5_000
-/** The UI polls every second, and one hanging broker must not delay the partitions of the others. */
-const inFlightTimeoutMs = 1_500
+/** For `history` and `inFlight`. The UI polls every second, and one hanging broker must not delay the results of the others. */
+const pollTimeoutMs = 1_500
 /** For the last query before a broker is stopped. A hanging broker must still stop promptly. */
 const finalQueryTimeoutMs = 1_000
 // Limits on the saved activity of stopped brokers. The oldest run is dropped first, and the newest is always kept.
@@ -55,11 +60,14 @@ const pastRowsMax = 50_000
 const pastHistoryRowsMax = 100_000
 /** Each row costs about 10 µs in its broker and as much in this thread, so larger results are cached for longer. */
 const cachePerRowMs = 0.3
-const rowsAtOnce = 2_000
+/** A result whose cache duration would be shorter than this is not reused at all. */
 const cacheMinMs = 500
 const cacheMaxMs = 10_000
+/** With fewer rows than this, activities are merged without yielding to the event loop. */
+const singleStepRowsMax = 2_000
 
 type TrafficSource = Pick<BrokerHandle, 'queryTraffic' | 'recordsInFlight'>
+/** The saved activity of a stopped broker, for both scopes: `recent` (the last 15 to 30 seconds) and `all`. */
 type PastRun = Readonly<Record<Scope, ClientActivity>> & { readonly handle: TrafficSource }
 
 /** Wraps `run`, so that the activity of each broker is saved before the broker is stopped or killed. */
@@ -80,7 +88,9 @@ export class BrokersTraffic implements HostTraffic {
   #pastHistories: readonly BrokerHistory[] = []
   /** The brokers that have not ended yet, including those that are stopping. */
   readonly #alive = new Set<TrafficSource>()
+  /** The ids of all brokers that have ever run here. */
   readonly #knownIds = new Set<number>()
+  /** When a broker last ended. Null if none has. */
   #lastEndMs: number | null = null
   /** Resolves when the activity of all stopping brokers has been saved. */
   #saving: Promise<unknown> = Promise.resolve()
@@ -95,11 +105,13 @@ export class BrokersTraffic implements HostTraffic {
     this.#knownIds.add(brokerId)
   }
 
+  /** Adds a running broker. Returns a handle whose `stop` and `kill` first save its activity and history. */
   track(brokerId: number, handle: BrokerHandle): BrokerHandle {
-    const remove = () => this.#running.get(brokerId) === handle && this.#running.delete(brokerId)
+    // Returns false if this run was already removed, or a later run has taken its place.
+    const removeFromRunning = () => this.#running.get(brokerId) === handle && this.#running.delete(brokerId)
     const save = async () => {
-      if (!remove()) return
-      const saved = Promise.all([this.#save(handle), this.#saveHistory(brokerId, handle)])
+      if (!removeFromRunning()) return
+      const saved = Promise.all([this.#saveActivity(handle), this.#saveHistory(brokerId, handle)])
       this.#saving = Promise.all([this.#saving, saved]).then(() => undefined)
       await saved
     }
@@ -107,11 +119,11 @@ export class BrokersTraffic implements HostTraffic {
     this.#alive.add(handle)
     this.#knownIds.add(brokerId)
     void handle.ended.then(() => {
-      remove()
+      removeFromRunning()
       this.#alive.delete(handle)
       this.#lastEndMs = this.#nowMs()
     })
-    return { ...handle, stop: (...how) => save().then(() => handle.stop(...how)), kill: () => save().then(() => handle.kill()) }
+    return { ...handle, stop: (...args) => save().then(() => handle.stop(...args)), kill: () => save().then(() => handle.kill()) }
   }
 
   readonly query: HostTraffic['query'] = async query => {
@@ -127,29 +139,31 @@ export class BrokersTraffic implements HostTraffic {
     const sources = [...this.#running.values()]
     const startMs = performance.now()
     const results = await Promise.all(sources.map(source => fetchActivity(source, scope, queryTimeoutMs)))
-    // A broker that is still starting responds at once, and has no activity yet.
+    // A result is also missing if its broker is still starting, but that broker responds at once. Only the elapsed time shows a timeout.
     const hasTimedOut = performance.now() - startMs >= queryTimeoutMs - 100
     await this.#saving
     const responded = new Set(sources.filter((_, index) => results[index] !== undefined))
+    // A broker that responded and was stopped meanwhile is also among the past runs, and must not be counted twice.
     const past = this.#pastRuns.filter(it => !responded.has(it.handle)).map(it => it[scope])
     const inScope = past.filter(it => scope === 'all' || this.#nowMs() - it.asOfMs < recentMs)
     const merged = await mergeInSteps([...inScope, ...results.flatMap(it => it ?? [])], this.#nowMs())
-    const silent = [...this.#running.values()].filter(it => hasTimedOut && sources.includes(it) && !responded.has(it))
-    const activity = { ...merged, forgotten: merged.forgotten + silent.length }
+    const timedOutSources = [...this.#running.values()].filter(it => hasTimedOut && sources.includes(it) && !responded.has(it))
+    // `forgotten` counts what the activity lacks: evicted rows, plus 1 for each broker that could not be read.
+    const activity = { ...merged, forgotten: merged.forgotten + timedOutSources.length }
     this.#cache.set(scope, activity)
     return activity
   }
 
   async history(query: HistoryQuery, replicas: readonly number[]): Promise<ObservedHistory> {
-    // Read first, so that a broker that stops meanwhile is not counted twice.
+    // The saved histories are read first, so that a broker that stops meanwhile is not counted twice.
     const past = this.#pastHistories.map(it => ({ ...selectHistory(it, query), brokerId: it.brokerId }))
     const sources = [...this.#running.values()]
     const ids = [...this.#running.keys()]
-    const isStopping = [...this.#alive].some(it => !sources.includes(it))
+    const hasStoppingBroker = [...this.#alive].some(it => !sources.includes(it))
     const request = { name: 'history', args: [query] } satisfies TrafficQuery
-    const results = await Promise.all(sources.map(it => querySource<'history'>(it, request, inFlightTimeoutMs)))
+    const results = await Promise.all(sources.map(it => querySource<'history'>(it, request, pollTimeoutMs)))
     const current = results.flatMap((it, index) => (it === undefined ? [] : { ...it, brokerId: ids[index]! }))
-    const isComplete = !isStopping && current.length === sources.length && replicas.every(id => this.#knownIds.has(id))
+    const isComplete = !hasStoppingBroker && current.length === sources.length && replicas.every(id => this.#knownIds.has(id))
     return {
       brokers: [...past, ...current],
       sinceMs: isComplete ? Math.max(this.#lastEndMs ?? 0, ...current.map(it => it.sinceMs)) : null,
@@ -159,11 +173,12 @@ export class BrokersTraffic implements HostTraffic {
 
   async inFlight(query: InFlightQuestion): Promise<readonly PartitionInFlight[]> {
     const results = await Promise.all(
-      [...this.#running.values()].map(it => resultWithin(nodeTimers, inFlightTimeoutMs, it.recordsInFlight(query))),
+      [...this.#running.values()].map(it => resultWithin(nodeTimers, pollTimeoutMs, it.recordsInFlight(query))),
     )
-    // A former leader may not know yet that it was replaced. The start offset never decreases, so the higher one wins.
-    const all = results.flatMap(it => it ?? []).sort((one, other) => one.startOffset - other.startOffset)
-    return [...new Map(all.map(it => [`${it.topic} ${it.partition} ${it.groupId}`, it])).values()]
+    // Two brokers report the same share partition if its former leader doesn't know yet that it was replaced. The start offset never
+    // decreases, so the report with the higher one is newer. It is sorted last, and so overwrites the other in the map.
+    const reports = results.flatMap(it => it ?? []).sort((one, other) => one.startOffset - other.startOffset)
+    return [...new Map(reports.map(it => [`${it.topic} ${it.partition} ${it.groupId}`, it])).values()]
   }
 
   expire(): void {
@@ -178,7 +193,7 @@ export class BrokersTraffic implements HostTraffic {
     this.expire()
   }
 
-  async #save(handle: BrokerHandle): Promise<void> {
+  async #saveActivity(handle: BrokerHandle): Promise<void> {
     const scopes = ['all', 'recent'] as const
     const [all, recent] = await Promise.all(scopes.map(scope => fetchActivity(handle, scope, finalQueryTimeoutMs)))
     if (all === undefined || recent === undefined) return
@@ -188,11 +203,12 @@ export class BrokersTraffic implements HostTraffic {
   }
 
   async #saveHistory(brokerId: number, handle: BrokerHandle): Promise<void> {
+    // A null query returns the history of all records.
     const history = await querySource<'history'>(handle, { name: 'history', args: [null] }, finalQueryTimeoutMs)
     if (history === undefined) return
-    const all = [...this.#pastHistories, { ...history, brokerId }].slice(-pastRunsMax)
-    while (all.length > 1 && all.reduce((sum, it) => sum + countRows(it), 0) > pastHistoryRowsMax) all.shift()
-    this.#pastHistories = all
+    const histories = [...this.#pastHistories, { ...history, brokerId }].slice(-pastRunsMax)
+    while (histories.length > 1 && histories.reduce((sum, it) => sum + countRows(it), 0) > pastHistoryRowsMax) histories.shift()
+    this.#pastHistories = histories
   }
 }
 
@@ -218,20 +234,21 @@ async function fetchActivity(source: TrafficSource, scope: Scope, timeoutMs: num
 }
 
 /** Large tables are merged one at a time, so that the main thread is never blocked for long. */
-async function mergeInSteps(all: readonly ClientActivity[], nowMs: number): Promise<ClientActivity> {
-  if (all.reduce((sum, it) => sum + countRows(it), 0) < rowsAtOnce) return mergeActivity(all, nowMs)
+async function mergeInSteps(activities: readonly ClientActivity[], nowMs: number): Promise<ClientActivity> {
+  if (activities.reduce((sum, it) => sum + countRows(it), 0) < singleStepRowsMax) return mergeActivity(activities, nowMs)
   const empty = mergeActivity([], nowMs)
   const tables = Object.keys(empty).filter(name => Array.isArray(empty[name as keyof ClientActivity])) as (keyof ClientActivity)[]
-  const noRows = Object.fromEntries(tables.map(name => [name, []]))
-  const mergeOnly = (name: keyof ClientActivity) =>
+  const emptyTables = Object.fromEntries(tables.map(name => [name, []]))
+  const mergeOneTable = (name: keyof ClientActivity) =>
     mergeActivity(
-      all.map(it => ({ ...it, ...noRows, [name]: it[name] })),
+      activities.map(it => ({ ...it, ...emptyTables, [name]: it[name] })),
       nowMs,
     )
-  const merged = mergeOnly('asOfMs')
+  // `asOfMs` is not a table, so this first step merges only the other fields, and leaves all tables empty.
+  const merged = mergeOneTable('asOfMs')
   for (const name of tables) {
     await setImmediate()
-    Object.assign(merged, { [name]: mergeOnly(name)[name] })
+    Object.assign(merged, { [name]: mergeOneTable(name)[name] })
   }
   return merged
 }
@@ -239,7 +256,10 @@ async function mergeInSteps(all: readonly ClientActivity[], nowMs: number): Prom
 const querySource = <Name extends keyof TrafficQueries>(source: TrafficSource, query: TrafficQuery<Name>, timeoutMs: number) =>
   resultWithin(nodeTimers, timeoutMs, source.queryTraffic(query as TrafficQuery) as Promise<TrafficResult<Name> | undefined>)
 
-/** Connections close with their broker. Group members are not marked as disconnected, because they did not cause this. */
+/**
+ * Marks the clients in a saved activity as disconnected, because connections close with their broker. The table of group members is left
+ * as it is, because a disconnected member would suggest that its application has ended.
+ */
 const markDisconnected = (activity: ClientActivity): ClientActivity => ({
   ...activity,
   clients: activity.clients.map(it => ({ ...it, connections: 0 })),

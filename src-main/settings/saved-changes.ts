@@ -1,5 +1,6 @@
 // Adds, changes or deletes one entry in the YAML file of saved records and views. People also edit and commit that file, so the parsed
 // document is edited in place, which keeps comments and quoting. The result is parsed again to verify that nothing else has changed.
+// The file has three lists: `records` to produce, `views` (ways to show a topic), and `searches` (views that consist only of a query).
 import { isDeepStrictEqual } from 'node:util'
 import { type Document, isMap, isScalar, isSeq, type Node, visit, type YAMLMap, YAMLSeq } from 'yaml'
 import { badInput, refused } from '../base/failures.ts'
@@ -54,7 +55,10 @@ function changeView(text: string, before: SavedView | null, after: SavedView | n
 /** Rejects a view that would make the file invalid. */
 function assertReadable(view: SavedView): void {
   try {
-    readView(new YamlFields({ ...formatView(view), caseSensitive: view.caseSensitive }, [], 'A view'), view.name)
+    // The view is formatted as a YAML entry and read back, with the same validation as when the file is loaded.
+    const entry = { ...formatView(view), caseSensitive: view.caseSensitive }
+    const pathInFile: string[] = []
+    readView(new YamlFields(entry, pathInFile, 'A view'), view.name)
   } catch (error) {
     throw badInput(messageOf(error))
   }
@@ -66,6 +70,7 @@ function changeEntry(text: string, list: keyof Lists, before: YamlEntry | null, 
   const parsed = parseAsText(text)
   const lists = formatAll(readLists(parsed))
   const entries = lists[list]
+  // Adding an entry that the file already has changes nothing.
   const addsNothing = after === null || entries.some(entry => isDeepStrictEqual(entry, after))
   if (before === null && addsNothing) return text
   const index = before === null ? entries.length : findUnchangedEntry(entries, before)

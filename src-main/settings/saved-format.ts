@@ -61,6 +61,8 @@ export function parseSaved(text: string): SavedEntries {
 export function readLists({ document, problem, findLine }: ParsedFile): Lists {
   if (problem !== undefined) throw badInput(`line ${problem.line}: ${problem.message}`)
   try {
+    // `YamlFields` reads and validates a mapping. `refuse` throws an error for a field, `whole` reads an integer in a range, and `only`
+    // rejects all other keys. The second argument is the mapping's path in the file, from which an error gets its line number.
     const file = new YamlFields(document.toJS({ reviver: convertScalar }), [], 'The file')
     if (!file.has('format')) file.refuse('format', `A file of saved records and views begins with "format: 1".`)
     const format = file.whole('format', oldestFormat, formatNumberMax)
@@ -101,7 +103,7 @@ function findEntryWarnings({ document, warnings, findLine }: ParsedFile, list: k
   return phraseWarning === undefined ? yamlWarnings : [...yamlWarnings, { line: findLine(queryPath), message: phraseWarning }]
 }
 
-/** Warns of `query: "disk full"`. Plain words need no quotes in YAML, so the quotes were probably meant to make a phrase. */
+/** Warns of `query: "disk full"`. The quotes were probably meant to search for a phrase, but YAML removes them. */
 function findPhraseWarning(query: unknown): string | undefined {
   if (!isScalar<string>(query) || query.type !== 'QUOTE_DOUBLE') return undefined
   const isSeveralWords = /^[\p{L}\p{N}]+( [\p{L}\p{N}]+)+$/u.test(query.value)

@@ -18,6 +18,7 @@ export const chartSpans = [
 type ChartSpanId = (typeof chartSpans)[number]['id']
 const isSpan = (value: unknown): value is ChartSpanId => chartSpans.some(span => span.id === value)
 
+/** Holds a zoom from `presetZoom` until the page that it is meant for has applied it. */
 const usePresetZoom = create<{ readonly page: string | null; readonly zoom: TimeRange | null }>(() => ({
   page: null,
   zoom: null,
@@ -36,7 +37,7 @@ export interface ShownRange {
 
 /** The time range of a page's charts. The span is shared by all pages, but the zoom is per page. `page` is the key for `presetZoom`. */
 export function useShownRange(page?: string): ShownRange {
-  const [span, remember] = useRemembered<ChartSpanId>('lag.range', '15m', isSpan)
+  const [span, storeSpan] = useRemembered<ChartSpanId>('lag.range', '15m', isSpan)
   const [zoom, setZoom] = useState<TimeRange | null>(null)
   const preset = usePresetZoom(state => (state.page === page ? state.zoom : null))
   useEffect(() => {
@@ -46,7 +47,7 @@ export function useShownRange(page?: string): ShownRange {
   }, [preset])
   const setSpan = (next: ChartSpanId) => {
     setZoom(null)
-    remember(next)
+    storeSpan(next)
   }
   return { spanMs: chartSpans.find(({ id }) => id === span)?.ms ?? hourMs, setSpan, zoom, setZoom }
 }

@@ -3,9 +3,9 @@ import type { CancelTimer, Clock, Timers } from '../../kafka/env/clock.ts'
 interface SteppedWorkOptions {
   readonly clock: Clock
   readonly timers: Timers
-  /** How long it may keep the thread before others get a turn. */
+  /** How long steps may run before the event loop gets a turn. */
   readonly timeSliceMs: number
-  /** Receives an error of a step. Nothing is done afterwards. */
+  /** Called if a step throws. All work has been stopped by then. */
   bug(error: unknown): void
 }
 
@@ -15,37 +15,37 @@ interface Job {
 }
 
 /**
- * Does work in small steps, in the given order. It starts at once and yields the thread after each stretch, so that thousands of
- * steps delay no heartbeat. The queue is as long as the work that is not done yet.
+ * Runs jobs one after another. A job is an iterator, and each call of its `next` does one small step. Work starts at once, and yields to
+ * the event loop after each time slice, so that thousands of steps don't delay heartbeats.
  */
 export class SteppedWork {
   readonly #options: SteppedWorkOptions
   #jobs: Job[] = []
-  #isScheduled = false
+  #isRunningOrScheduled = false
   #isStopped = false
-  #cancel: CancelTimer = () => {}
+  #cancelNextSlice: CancelTimer = () => {}
 
   constructor(options: SteppedWorkOptions) {
     this.#options = options
   }
 
-  /** Resolves after the last step, or never if the work is stopped before. Small work is done when this returns. */
+  /** Resolves after the last step, or never if `stop` comes first. If no other job is waiting, a short job finishes before this returns. */
   add(steps: Iterator<void>): Promise<void> {
     const isDone = new Promise<void>(resolve => this.#jobs.push({ steps, done: resolve }))
-    if (!this.#isScheduled) this.#stretch()
+    if (!this.#isRunningOrScheduled) this.#runTimeSlice()
     return isDone
   }
 
   stop(): void {
     this.#isStopped = true
     this.#jobs = []
-    this.#cancel()
+    this.#cancelNextSlice()
   }
 
-  #stretch(): void {
+  #runTimeSlice(): void {
     const { clock, timeSliceMs, timers } = this.#options
-    // Also set while it runs, because a step may add work.
-    this.#isScheduled = true
+    // This is set before the steps run, because a step may call `add`, which must not start a nested slice.
+    this.#isRunningOrScheduled = true
     const untilMs = clock.monotonicMs() + timeSliceMs
     try {
       for (let job = this.#jobs[0]; job !== undefined && !this.#isStopped; job = this.#jobs[0]) {
@@ -53,11 +53,13 @@ export class SteppedWork {
           this.#jobs.shift()
           job.done()
         }
-        if (clock.monotonicMs() < untilMs || this.#jobs.length === 0) continue
-        this.#cancel = timers.soon(() => this.#stretch())
-        return
+        const isTimeUp = clock.monotonicMs() >= untilMs
+        if (isTimeUp && this.#jobs.length > 0) {
+          this.#cancelNextSlice = timers.soon(() => this.#runTimeSlice())
+          return
+        }
       }
-      this.#isScheduled = false
+      this.#isRunningOrScheduled = false
     } catch (error) {
       this.stop()
       this.#options.bug(error)

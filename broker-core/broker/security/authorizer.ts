@@ -1,5 +1,5 @@
 // Checks requests against the ACLs, like Kafka's StandardAuthorizer. It also records which permissions each user has needed or was
-// denied, so that the app can suggest ACLs. Ids such as SEC-10 refer to docs/rules.
+// denied, so that the app can suggest ACLs. For a user in *learning mode*, everything is allowed and recorded.
 
 import { aclResource, operationName, operationsOn, resourceTypeName } from '../../kafka/model/acls.ts'
 import { standardAuthorizer } from '../../kafka/model/broker-configs/restricted.ts'

@@ -33,7 +33,7 @@ export interface TlsProperties {
   readonly 'ssl.key.location'?: string
   /** librdkafka's name for `ssl.keystore.key`. */
   readonly 'ssl.key.pem'?: string
-  /** An empty text, or `none`, disables the check of the host name. */
+  /** An empty string, or `none`, disables host name verification. */
   readonly 'ssl.endpoint.identification.algorithm'?: 'https' | '' | 'none'
 }
 
@@ -48,45 +48,55 @@ export const invalidConfig = (text: string, cause?: unknown): KafkaClientError =
   new KafkaClientError('INVALID_CONFIG', {}, text, cause)
 
 /**
- * Reads the files at once, and throws INVALID_CONFIG if one is missing. The returned function opens them, which may need code that
- * is loaded only then; it rejects with INVALID_CONFIG for a wrong password or content.
+ * Reads the files at once, and throws INVALID_CONFIG if one is missing. The returned function decrypts and parses them on its first call.
+ * It is asynchronous because it may have to load a parser, and rejects with INVALID_CONFIG for a wrong password or invalid content.
  */
-export function tlsOf(given: TlsProperties): () => Promise<TlsOptions> {
-  const trust = sourceOf(given, ['ssl.truststore.certificates', 'ssl.ca.pem', 'ssl.truststore.location', 'ssl.ca.location'])
-  const store = sourceOf(given, ['ssl.keystore.location'])
+export function tlsOf(properties: TlsProperties): () => Promise<TlsOptions> {
+  const trustStore = readFirstSource(properties, [
+    'ssl.truststore.certificates',
+    'ssl.ca.pem',
+    'ssl.truststore.location',
+    'ssl.ca.location',
+  ])
+  const keyStore = readFirstSource(properties, ['ssl.keystore.location'])
   const certificate =
-    sourceOf(given, ['ssl.keystore.certificate.chain', 'ssl.certificate.pem', 'ssl.certificate.location']) ?? store
-  const key = sourceOf(given, ['ssl.keystore.key', 'ssl.key.pem', 'ssl.key.location']) ?? store
-  const takesAnyName = ['', 'none'].includes(given['ssl.endpoint.identification.algorithm'] ?? 'https')
-  const open = async (): Promise<TlsOptions> => ({
-    ...(trust === undefined ? {} : { caPem: certificatesIn(trust, await opened(trust, given['ssl.truststore.password'])) }),
-    ...(await identityOf(certificate, key, given)),
-    ...(takesAnyName ? { takesAnyName } : {}),
+    readFirstSource(properties, ['ssl.keystore.certificate.chain', 'ssl.certificate.pem', 'ssl.certificate.location']) ?? keyStore
+  const key = readFirstSource(properties, ['ssl.keystore.key', 'ssl.key.pem', 'ssl.key.location']) ?? keyStore
+  const skipsHostNameCheck = ['', 'none'].includes(properties['ssl.endpoint.identification.algorithm'] ?? 'https')
+  const loadOptions = async (): Promise<TlsOptions> => ({
+    ...(trustStore === undefined
+      ? {}
+      : { caPem: joinCertificates(trustStore, await parseStore(trustStore, properties['ssl.truststore.password'])) }),
+    ...(await loadClientIdentity(certificate, key, properties)),
+    ...(skipsHostNameCheck ? { takesAnyName: true } : {}),
   })
   let options: Promise<TlsOptions> | undefined
-  return () => (options ??= open())
+  return () => (options ??= loadOptions())
 }
 
-/** The first of these properties that has a value. */
-function sourceOf(given: TlsProperties, names: readonly (keyof TlsProperties)[]): Source | undefined {
-  const name = names.find(it => given[it])
+/** Reads the first of these properties that has a value. A `.location` property names a file, and any other has the content itself. */
+function readFirstSource(properties: TlsProperties, names: readonly (keyof TlsProperties)[]): Source | undefined {
+  const name = names.find(it => properties[it])
   if (name === undefined) return undefined
-  const value = given[name] ?? ''
+  const value = properties[name] ?? ''
   if (!name.endsWith('.location')) return { label: name, bytes: Buffer.from(value) }
   return { label: `${name} (${value})`, bytes: fileNamed(value, name) }
 }
 
-/** Throws INVALID_CONFIG. `what` says who has named the file. */
-export function fileNamed(path: string, what: string): Buffer {
+/** Reads a file, or throws INVALID_CONFIG. `origin` is the setting that names the file, for the error message. */
+export function fileNamed(path: string, origin: string): Buffer {
   try {
     return readFileSync(path)
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException
-    throw invalidConfig(`${what}: ${code === 'ENOENT' ? `there is no file ${path}` : `cannot read ${path}: ${message}`}.`, error)
+    throw invalidConfig(
+      `${origin}: ${code === 'ENOENT' ? `there is no file ${path}` : `cannot read ${path}: ${message}`}.`,
+      error,
+    )
   }
 }
 
-async function opened({ label, bytes }: Source, password?: string, keyPassword?: string): Promise<StoreContents> {
+async function parseStore({ label, bytes }: Source, password?: string, keyPassword?: string): Promise<StoreContents> {
   try {
     return await nodeKeyStores.read(bytes, password ?? null, keyPassword)
   } catch (error) {
@@ -95,19 +105,24 @@ async function opened({ label, bytes }: Source, password?: string, keyPassword?:
   }
 }
 
-function certificatesIn({ label }: Source, { chain, trusted }: StoreContents): string {
+function joinCertificates({ label }: Source, { chain, trusted }: StoreContents): string {
   if (chain.length + trusted.length === 0) throw invalidConfig(`${label}: it contains no certificate.`)
   return [...chain, ...trusted].join('')
 }
 
-async function identityOf(certificate: Source | undefined, key: Source | undefined, given: TlsProperties): Promise<TlsOptions> {
+async function loadClientIdentity(
+  certificate: Source | undefined,
+  key: Source | undefined,
+  properties: TlsProperties,
+): Promise<TlsOptions> {
   if (certificate === undefined && key === undefined) return {}
   if (certificate === undefined || key === undefined)
     throw invalidConfig(`${(certificate ?? key)?.label}: a client needs both its certificate and its private key.`)
-  const open = (source: Source) => opened(source, given['ssl.keystore.password'], given['ssl.key.password'])
-  const withKey = await open(key)
-  if (withKey.keyPem === null) throw invalidConfig(`${key.label}: it contains no private key.`)
-  const withCertificate = certificate === key ? withKey : await open(certificate)
-  const certificatePem = withCertificate.chain.join('') || certificatesIn(certificate, withCertificate)
-  return { certificatePem, keyPem: withKey.keyPem }
+  const open = (source: Source) => parseStore(source, properties['ssl.keystore.password'], properties['ssl.key.password'])
+  const keyContents = await open(key)
+  if (keyContents.keyPem === null) throw invalidConfig(`${key.label}: it contains no private key.`)
+  const certificateContents = certificate === key ? keyContents : await open(certificate)
+  // `chain` is the key's certificate with its issuers. It is empty in a file without a key, whose certificates are then all used.
+  const certificatePem = certificateContents.chain.join('') || joinCertificates(certificate, certificateContents)
+  return { certificatePem, keyPem: keyContents.keyPem }
 }

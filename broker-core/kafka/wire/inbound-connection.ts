@@ -1,16 +1,19 @@
+// The server side of one client connection. Received bytes are split into frames, each of which is one request. Frames wait in a queue
+// until the response pipeline lets them start. The pipeline runs each request, and sends the responses in the order of the requests.
 import { Fifo } from '../base/fifo.ts'
 import type { Env } from '../env/env.ts'
 import { type Socket, speaksHttp } from '../env/network.ts'
 import { createFrameSplitter, frameBytesMaxDefault, speaksTls } from './frame-splitter.ts'
-import { frameMemory, giveBackFrame, giveBackReply, isProduce } from './inbound-memory.ts'
+import { frameMemory, giveBackFrame as recycleFrame, giveBackReply as recycleReply, isProduce } from './inbound-memory.ts'
 import { createReplySlots, type ReplyChunks } from './reply-slots.ts'
 
 /** How long a peer may take to read its last responses after we decided to close. */
 const lingerMs = 10_000
 
 interface IdleWatch {
+  /** Restarts the idle time. */
   active(): void
-  /** Limits the time that is left after the decision to close. */
+  /** Replaces the idle timeout with `lingerMs`, once the broker has decided to close the connection. */
   linger(): void
   stop(): void
 }
@@ -45,16 +48,16 @@ function createIdleWatch(
 export interface InboundOptions {
   /** Name of the listener that accepted the connection. */
   readonly listener: string
-  /** The host that responses give for all brokers, if it is not the advertised one. */
+  /** If set, responses name this host for all brokers, instead of their advertised ones. */
   readonly hostAlias?: string | undefined
   /** Unique within the broker. */
   readonly connectionId: number
   /**
-   * Takes a frame without its size and returns the response, immediately if possible. An error or rejection closes the
-   * connection. The frame of a Produce request is only lent until its response exists.
+   * Takes a frame without its size prefix and returns the response, immediately if possible. An error or rejection closes the
+   * connection. The memory of a Produce frame is reused as soon as its response exists, so no view on it may be kept.
    */
   dispatch(frame: Uint8Array, connection: InboundConnection): ReplyChunks | Promise<ReplyChunks>
-  /** Pipelined Produce requests in progress at a time. Default 64. */
+  /** How many pipelined Produce requests may be in progress at a time. Default 64. */
   readonly inFlightMax?: number
   /** Default 100 MiB (`socket.request.max.bytes`, WIRE-01). */
   readonly frameBytesMax?: number
@@ -63,11 +66,11 @@ export interface InboundOptions {
    * Default 10 minutes.
    */
   readonly idleMs?: number
-  /** Undefined where nobody signs in. Otherwise the connection is closed when its client has not signed in after so long. */
+  /** The connection is closed if its client has not authenticated within this time. Undefined if no authentication is required. */
   readonly signInMs?: number | undefined
-  /** The user by the client's certificate; default `User:ANONYMOUS`. */
+  /** The principal from the client's certificate. Default `User:ANONYMOUS`. */
   readonly principal?: string | undefined
-  /** The client speaks TLS or HTTP, or did not sign in in time. `isSilent`: it has sent nothing at all. */
+  /** Called if the client unexpectedly uses TLS or HTTP, or does not authenticate in time. `isSilent` means that it has sent nothing. */
   refused?(reason: string, isSilent: boolean): void
   /** Called once when the connection has ended. */
   closed?(connection: InboundConnection): void
@@ -83,17 +86,17 @@ export interface InboundConnection {
   readonly remoteAddress: string
   /** `User:ANONYMOUS` without authentication. */
   readonly principal: string
-  /** Whether the client signed in with a delegation token. */
+  /** Whether the client has authenticated with a delegation token. */
   readonly isByToken: boolean
   /** See `Socket.isInternal`. False before the first request. */
   readonly isInternal?: boolean
-  /** From now on the client is this user. */
+  /** Call this after authentication. It sets the principal, and cancels the authentication timeout. */
   signedIn(principal: string, isByToken: boolean): void
   /** Closes the connection after the responses to all requests so far. */
   finish(reason: string): void
   /** True after the peer has disconnected, so that waiting requests may stop early. */
   isClosed(): boolean
-  /** Calls the listener when the connection ends, or at once if it has. Listeners stay until then. */
+  /** Calls the listener when the connection ends, or at once if it has already ended. A listener cannot be removed. */
   whenClosed(listener: (end: ConnectionEnd) => void): void
   counts(): ConnectionCounts
   /** Closes the connection now; responses in progress are dropped. Safe to call again. */
@@ -118,9 +121,8 @@ type InboundEnv = Pick<Env, 'clock' | 'timers' | 'logger'>
  * Responses leave in request order (WIRE-07). One request is in progress at a time, except that a Produce may start while earlier
  * ones wait for replication. Later requests wait.
  *
- * Reading pauses when about 64 KiB of requests wait, or when the peer does not read its responses. A connection therefore holds no
- * more than that, one read, and one response beyond the socket's high water mark. Below the limit reading continues, because only
- * then a disconnect is noticed.
+ * No request starts while the peer is not reading its responses, and reading pauses when about 64 KiB of requests are waiting. This
+ * bounds the memory of a connection. Below that limit, reading continues, because a paused socket would not notice a disconnect.
  *
  * The connection ends after an invalid frame (WIRE-01), an error of `dispatch`, or `idleMs` without a complete request. Responses
  * to earlier requests are sent first.
@@ -131,67 +133,68 @@ export function serveSocket(socket: Socket, options: InboundOptions, env: Inboun
   const waiting = createWaitingFrames()
   let isWritable = true
 
-  const reading = createReading(socket)
-  const slots = createReplySlots({
+  const reading = createReadControl(socket)
+  const pipeline = createReplySlots({
     inFlightMax: options.inFlightMax ?? 64,
     run: frame => options.dispatch(frame, connection),
-    answered: giveBackFrame,
+    answered: recycleFrame,
     send(chunks) {
       idle.active()
       for (const chunk of chunks) counts.bytesOut += chunk.length
-      isWritable = socket.write(chunks, giveBackReply)
+      isWritable = socket.write(chunks, recycleReply)
     },
-    progressed: startWaiting,
+    progressed: startWaitingFrames,
     failed: closeAfterReplies,
   })
-  const idle = createIdleWatch(options.idleMs ?? idleMsDefault, env, slots.isIdle, () => connection.closeFor({ by: 'idle' }))
-  const endSignIn = limitSignIn(socket, options, counts, env)
-  const finish = (reason: string) => slots.endAfterReplies(new Error(reason))
-  const connection = describe(socket, options, counts, { signedIn: endSignIn, finish })
+  const idle = createIdleWatch(options.idleMs ?? idleMsDefault, env, pipeline.isIdle, () => connection.closeFor({ by: 'idle' }))
+  const cancelAuthTimeout = startAuthTimeout(socket, options, counts, env)
+  const finish = (reason: string) => pipeline.endAfterReplies(new Error(reason))
+  const connection = createConnection(socket, options, counts, { signedIn: cancelAuthTimeout, finish })
 
-  function take(bytes: Uint8Array): void {
+  function receive(bytes: Uint8Array): void {
     counts.bytesIn += bytes.length
-    if (slots.isEnding()) return
-    let refusal: { readonly error: unknown } | undefined
+    if (pipeline.isEnding()) return
+    let invalidFrame: { readonly error: unknown } | undefined
     try {
       splitter.push(bytes, waiting.add)
     } catch (error) {
-      refusal = { error }
+      invalidFrame = { error }
     }
-    startWaiting()
-    if (refusal !== undefined) slots.endAfterReplies(refusal.error)
+    startWaitingFrames()
+    if (invalidFrame !== undefined) pipeline.endAfterReplies(invalidFrame.error)
   }
-  function startWaiting(): void {
-    slots.hold()
+  function startWaitingFrames(): void {
+    // Responses between `hold` and `release` are sent in one write.
+    pipeline.hold()
     for (let frame = waiting.first(); frame !== undefined; frame = waiting.first()) {
-      if (!isWritable || connection.isClosed() || !slots.mayStart(isProduce(frame))) break
+      if (!isWritable || connection.isClosed() || !pipeline.mayStart(isProduce(frame))) break
       waiting.dropFirst()
       counts.requests++
       idle.active()
-      slots.start(frame, isProduce(frame))
+      pipeline.start(frame, isProduce(frame))
     }
-    slots.release()
+    pipeline.release()
     if (!connection.isClosed()) reading.keep(waiting.sizeBytes() <= readAheadBytesMax)
   }
   function closeAfterReplies(error: unknown): void {
     if (connection.isClosed()) return
-    logClosing(textOf(error), socket, options, env)
+    logClosing(toMessage(error), socket, options, env)
     waiting.clear()
-    connection.endFor(textOf(error))
+    connection.endFor(toMessage(error))
     idle.linger()
   }
 
   socket.setHandlers({
     borrowsBytes: true,
-    data: take,
+    data: receive,
     drained() {
       isWritable = true
-      startWaiting()
+      startWaitingFrames()
     },
     closed() {
       connection.markClosed()
       idle.stop()
-      endSignIn()
+      cancelAuthTimeout()
       waiting.clear()
       options.closed?.(connection)
     },
@@ -199,8 +202,8 @@ export function serveSocket(socket: Socket, options: InboundOptions, env: Inboun
   return connection
 }
 
-/** Closes the connection of a client that does not sign in. The returned function ends the limit. */
-function limitSignIn(socket: Socket, options: InboundOptions, counts: ConnectionCounts, env: InboundEnv): () => void {
+/** Closes the connection unless its client authenticates in time. The returned function cancels the timeout. */
+function startAuthTimeout(socket: Socket, options: InboundOptions, counts: ConnectionCounts, env: InboundEnv): () => void {
   const { signInMs } = options
   if (signInMs === undefined) return () => {}
   return env.timers.after(signInMs, () => {
@@ -247,8 +250,8 @@ function createWaitingFrames(): WaitingFrames {
   }
 }
 
-/** Pauses and resumes the socket only on a change. */
-function createReading(socket: Socket): { keep(isWanted: boolean): void } {
+/** `keep(true)` keeps reading from the socket, and `keep(false)` pauses it. Nothing happens if it is in that state already. */
+function createReadControl(socket: Socket): { keep(isWanted: boolean): void } {
   let isPaused = false
   return {
     keep(isWanted) {
@@ -260,23 +263,31 @@ function createReading(socket: Socket): { keep(isWanted: boolean): void } {
   }
 }
 
-interface Effects {
+interface ConnectionCallbacks {
   signedIn(): void
   finish(reason: string): void
 }
 
-interface OwnConnection extends InboundConnection {
-  /** Ends it after what was written. The first cause is the one that is told. */
+/** A connection, with the methods that only this file uses. */
+interface ManagedConnection extends InboundConnection {
+  /** Closes the connection after everything written so far has been sent. Listeners get only the first reason to close. */
   endFor(reason: string): void
+  /** Closes the connection at once. */
   closeFor(cause: ConnectionEnd): void
+  /** Call this when the socket has closed. It notifies the listeners. */
   markClosed(): void
 }
 
-function describe(socket: Socket, options: InboundOptions, counts: ConnectionCounts, effects: Effects): OwnConnection {
+function createConnection(
+  socket: Socket,
+  options: InboundOptions,
+  counts: ConnectionCounts,
+  callbacks: ConnectionCallbacks,
+): ManagedConnection {
   let isClosed = false
   let end: ConnectionEnd | undefined
   const listeners: ((end: ConnectionEnd) => void)[] = []
-  const tellEnd = () => {
+  const notifyListeners = () => {
     for (const listener of listeners.splice(0)) listener(end ?? { by: 'client' })
   }
   const closeFor = (cause: ConnectionEnd) => {
@@ -302,9 +313,9 @@ function describe(socket: Socket, options: InboundOptions, counts: ConnectionCou
     signedIn(user, withToken) {
       principal = user
       isByToken = withToken
-      effects.signedIn()
+      callbacks.signedIn()
     },
-    finish: effects.finish,
+    finish: callbacks.finish,
     isClosed: () => isClosed,
     counts: () => counts,
     close: () => closeFor({ by: 'broker', reason: 'the listener has closed it' }),
@@ -315,13 +326,13 @@ function describe(socket: Socket, options: InboundOptions, counts: ConnectionCou
     },
     whenClosed(listener) {
       listeners.push(listener)
-      if (isClosed) tellEnd()
+      if (isClosed) notifyListeners()
     },
     markClosed() {
       isClosed = true
-      tellEnd()
+      notifyListeners()
     },
   }
 }
 
-const textOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
+const toMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error))

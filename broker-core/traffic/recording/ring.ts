@@ -4,6 +4,7 @@ export class Ring<Item> {
   readonly #countMax: number
   readonly #bytesMax: number
   #sizeBytes = 0
+  /** The number of items that have been dropped so far. */
   dropped = 0
 
   constructor(countMax: number, bytesMax: number) {
@@ -15,12 +16,13 @@ export class Ring<Item> {
   add(id: number, item: Item, sizeBytes: number): void {
     this.#items.set(id, { item, sizeBytes })
     this.#sizeBytes += sizeBytes
-    if (this.#fits()) return
-    for (const [oldest, entry] of this.#items) {
-      this.#items.delete(oldest)
+    if (this.#isWithinLimits()) return
+    // A map iterates in insertion order.
+    for (const [oldestId, entry] of this.#items) {
+      this.#items.delete(oldestId)
       this.#sizeBytes -= entry.sizeBytes
       this.dropped += 1
-      if (this.#fits()) return
+      if (this.#isWithinLimits()) return
     }
   }
 
@@ -33,7 +35,7 @@ export class Ring<Item> {
     return [...this.#items.values()].map(({ item }) => item)
   }
 
-  #fits(): boolean {
+  #isWithinLimits(): boolean {
     return this.#items.size <= this.#countMax && this.#sizeBytes <= this.#bytesMax
   }
 }

@@ -1,3 +1,5 @@
+// Summarizes a recorded request and its response in one line, such as `3 records to orders-0` or `group billing, generation 7`.
+// The common APIs each have a function in `describers`. For all others, the line names the groups, topics or users in the request.
 import { errorName, type KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 import type { Api, Records, RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
 import { produce } from '../../kafka/protocol/messages/00-produce.ts'
@@ -23,6 +25,7 @@ import { truncateText } from '../activity-table.ts'
 
 /** A request and its response in one line. */
 export interface Summary {
+  /** What the request is about, such as `3 records to orders-0`. Empty if that is unknown. */
   readonly about: string
   /** The first error in the response, including partition-level errors. */
   readonly error: KafkaErrorName | null
@@ -30,42 +33,53 @@ export interface Summary {
   readonly routine: 'heartbeat' | 'empty-fetch' | 'expected-error' | null
 }
 
-/** `response` is undefined if there was none. Reads only names and numbers, never a field that may be a secret. */
+/**
+ * `request` is undefined if it was not decoded, and `response` if there was none. `names` resolves topic ids.
+ * Reads only names and numbers, never a field that may be a secret.
+ */
 export function summarizeRequest(api: Api, request: unknown, response: unknown, names: TopicNames): Summary {
-  const about = request === undefined ? '' : (describers.get(api.key) ?? namesIn)(request as never, response as never, names)
-  const code = firstErrorIn(response)
+  const describe = describers.get(api.key) ?? describeSubject
+  const about = request === undefined ? '' : describe(request as never, response as never, names)
+  const code = findFirstErrorCode(response)
   const error = code === 0 ? null : errorName(code)
-  if (error !== null) return { about: truncateText(about), error, routine: isExpected(api, error) ? 'expected-error' : null }
-  return { about: truncateText(about), error, routine: response === undefined ? null : idleKind(api, request, response) }
+  if (error !== null) return { about: truncateText(about), error, routine: isExpectedError(api, error) ? 'expected-error' : null }
+  return { about: truncateText(about), error, routine: response === undefined ? null : classifyRoutine(api, request, response) }
 }
 
-const isExpected = (api: Api, error: KafkaErrorName): boolean =>
+/** These errors are a normal part of joining a group and of negotiating API versions. */
+const isExpectedError = (api: Api, error: KafkaErrorName): boolean =>
   error === 'MEMBER_ID_REQUIRED' || error === 'REBALANCE_IN_PROGRESS' || (error === 'UNSUPPORTED_VERSION' && api === apiVersions)
 
-function idleKind(api: Api, request: unknown, response: unknown): Summary['routine'] {
+/** Classifies a successful request. Returns null if it is not routine. */
+function classifyRoutine(api: Api, request: unknown, response: unknown): Summary['routine'] {
   if (api === heartbeat) return 'heartbeat'
   if (api === fetch)
     return (response as ResponseOf<typeof fetch>).responses.some(it => it.partitions.some(hasRecords)) ? null : 'empty-fetch'
-  const seen = readHeartbeat(api, request, response)
-  if (seen === undefined) return null
+  // In consumer, share and streams groups, a heartbeat is routine unless the member joins or leaves, or either side reports a change.
+  const groupHeartbeat = readHeartbeat(api, request, response)
+  if (groupHeartbeat === undefined) return null
   const { memberEpoch, topicPartitions, activeTasks } = request as Readonly<Record<string, unknown>>
   const { activeTasks: assignedTasks } = response as Readonly<Record<string, unknown>>
-  const news = seen.topics ?? seen.assigned ?? seen.statuses?.[0] ?? topicPartitions ?? activeTasks ?? assignedTasks
-  return Number(memberEpoch) > 0 && !news ? 'heartbeat' : null
+  const { topics, assigned, statuses } = groupHeartbeat
+  const reportedChange = topics ?? assigned ?? statuses?.[0] ?? topicPartitions ?? activeTasks ?? assignedTasks
+  const isJoinedMember = Number(memberEpoch) > 0
+  return isJoinedMember && !reportedChange ? 'heartbeat' : null
 }
 
 const hasRecords = ({ records }: { readonly records: Records | null }): boolean => (records?.sizeBytes ?? 0) > 0
 
-function firstErrorIn(value: unknown): number {
+/** Searches a response and everything nested in it. Returns 0 if it has no error. */
+function findFirstErrorCode(value: unknown): number {
   if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return 0
   const { errorCode, partitionErrorCode } = value as { readonly errorCode?: number; readonly partitionErrorCode?: number }
   let code = errorCode || partitionErrorCode || 0
-  for (const part of Array.isArray(value) ? value : Object.values(value)) code ||= firstErrorIn(part)
+  for (const part of Array.isArray(value) ? value : Object.values(value)) code ||= findFirstErrorCode(part)
   return code
 }
 
 type Describer<A> = (request: RequestOf<A>, response: ResponseOf<A> | undefined, names: TopicNames) => string
-const of = <A extends Api>(api: A, describe: Describer<A>) =>
+/** Creates an entry of `describers`. It checks the function against the types of the API, which the map cannot keep. */
+const forApi = <A extends Api>(api: A, describe: Describer<A>) =>
   [api.key, describe as (request: never, response: never, names: TopicNames) => string] as const
 
 /** A single partition is shown with its name and `detail`. Several are shown as a count. */
@@ -75,112 +89,125 @@ interface PartitionLabel {
   readonly detail?: string
 }
 
-const grouped = (count: number): string => String(count).replace(/\B(?=(\d{3})+$)/g, ',')
-const counted = (count: number, noun: string): string => `${grouped(count)} ${noun}${count === 1 ? '' : 's'}`
-const nameOf = (name: string | null, id: string, names: TopicNames): string =>
+/** Inserts thousands separators: `6,280`. */
+const formatNumber = (count: number): string => String(count).replace(/\B(?=(\d{3})+$)/g, ',')
+const formatCount = (count: number, noun: string): string => `${formatNumber(count)} ${noun}${count === 1 ? '' : 's'}`
+const formatTopic = (name: string | null, id: string, names: TopicNames): string =>
   resolveTopicName(name ?? '', id, names) ?? `topic id ${id}`
-const listed = (all: readonly string[], noun: string): string =>
-  all.length > 3 ? counted(all.length, noun) : all.map(truncateText).join(', ')
+const listOrCount = (names: readonly string[], noun: string): string =>
+  names.length > 3 ? formatCount(names.length, noun) : names.map(truncateText).join(', ')
 
 function describePartitions(labels: readonly PartitionLabel[]): string {
   const [first] = labels
   if (first === undefined) return 'no partitions'
   if (labels.length === 1) return `${first.topic}-${first.partition}${first.detail ?? ''}`
-  return `${counted(labels.length, 'partition')} of ${listed([...new Set(labels.map(it => it.topic))], 'topic')}`
+  return `${formatCount(labels.length, 'partition')} of ${listOrCount([...new Set(labels.map(it => it.topic))], 'topic')}`
 }
 
-const produced: Describer<typeof produce> = ({ acks, topicData }, _, names) => {
+/** Returns 0 if the batch header is incomplete, or has an older message format. */
+function countRecordsOfFirstBatch(records: Records | null): number {
+  const batch = records?.chunks[0]
+  if (batch === undefined || batch.length < batchHeaderBytes) return 0
+  return batchMagic(batch, 0) === currentMagic ? Math.max(0, batchRecordCount(batch, 0)) : 0
+}
+
+const describeProduce: Describer<typeof produce> = ({ acks, topicData }, _, names) => {
   const labels = topicData.flatMap(({ name, topicId, partitionData }) =>
-    partitionData.map(({ index, records }) => ({ topic: nameOf(name, topicId, names), partition: index, records })),
+    partitionData.map(({ index, records }) => ({ topic: formatTopic(name, topicId, names), partition: index, records })),
   )
-  let count = 0
-  for (const batch of labels.map(it => it.records?.chunks[0]))
-    if (batch !== undefined && batch.length >= batchHeaderBytes && batchMagic(batch, 0) === currentMagic)
-      count += Math.max(0, batchRecordCount(batch, 0))
-  return `${counted(count, 'record')} to ${describePartitions(labels)}${acks === 0 ? ', acks=0' : ''}`
+  const count = labels.reduce((sum, { records }) => sum + countRecordsOfFirstBatch(records), 0)
+  return `${formatCount(count, 'record')} to ${describePartitions(labels)}${acks === 0 ? ', acks=0' : ''}`
 }
 
 /** Within a fetch session, the request lists only changed partitions, so the response is more informative. */
-const fetched: Describer<typeof fetch> = ({ topics }, response, names) => {
-  const answered = (response?.responses ?? []).flatMap(({ topic, topicId, partitions }) =>
+const describeFetch: Describer<typeof fetch> = ({ topics }, response, names) => {
+  const withRecordsOrError = (response?.responses ?? []).flatMap(({ topic, topicId, partitions }) =>
     partitions
       .filter(it => hasRecords(it) || it.errorCode !== 0)
-      .map(it => ({ topic: nameOf(topic, topicId, names), partition: it.partitionIndex })),
+      .map(it => ({ topic: formatTopic(topic, topicId, names), partition: it.partitionIndex })),
   )
   const requested = topics.flatMap(({ topic, topicId, partitions }) =>
     partitions.map(({ partition, fetchOffset }) => ({
-      topic: nameOf(topic, topicId, names),
+      topic: formatTopic(topic, topicId, names),
       partition,
-      detail: ` from ${grouped(fetchOffset)}`,
+      detail: ` from ${formatNumber(fetchOffset)}`,
     })),
   )
-  const [only] = answered
-  if (only === undefined)
-    return response === undefined
-      ? describePartitions(requested)
-      : `nothing new${requested.length === 0 ? '' : ` in ${describePartitions(requested)}`}`
-  if (answered.length > 1) return describePartitions(answered)
-  return describePartitions([requested.find(it => it.topic === only.topic && it.partition === only.partition) ?? only])
+  if (response === undefined) return describePartitions(requested)
+  const [first] = withRecordsOrError
+  if (first === undefined) return requested.length === 0 ? 'nothing new' : `nothing new in ${describePartitions(requested)}`
+  if (withRecordsOrError.length > 1) return describePartitions(withRecordsOrError)
+  const labelWithFetchOffset = requested.find(it => it.topic === first.topic && it.partition === first.partition)
+  return describePartitions([labelWithFetchOffset ?? first])
 }
 
+/** A member joins with epoch 0, and leaves with a negative one. `assigned` is undefined if the response has no new assignment. */
 function describeHeartbeat(groupId: string, memberEpoch: number, assigned: number | undefined, noun: string): string {
   if (memberEpoch <= 0) return `${memberEpoch === 0 ? 'joins' : 'leaves'} group ${groupId}`
-  return `group ${groupId}${assigned === undefined ? '' : `, is assigned ${counted(assigned, noun)}`}`
+  return `group ${groupId}${assigned === undefined ? '' : `, is assigned ${formatCount(assigned, noun)}`}`
 }
 
-const timeNames: Readonly<Record<number, string>> = { [-1]: 'end of ', [-2]: 'start of ' }
+/** In ListOffsets, the timestamp -1 requests the latest offset, and -2 the earliest. */
+const specialTimestampPrefixes: Readonly<Record<number, string>> = { [-1]: 'end of ', [-2]: 'start of ' }
+/** In FindCoordinator, the key type of a transactional id. */
+const transactionKeyType = 1
 
 const describers = new Map([
-  of(produce, produced),
-  of(fetch, fetched),
-  of(listOffsets, ({ topics }) => {
+  forApi(produce, describeProduce),
+  forApi(fetch, describeFetch),
+  forApi(listOffsets, ({ topics }) => {
     const labels = topics.flatMap(({ name, partitions }) =>
       partitions.map(({ partitionIndex, timestamp }) => ({ topic: name, partition: partitionIndex, timestamp })),
     )
-    const time = labels[0]?.timestamp ?? 0
-    return `${(labels.every(it => it.timestamp === time) && timeNames[time]) || 'offsets in '}${describePartitions(labels)}`
+    const firstTimestamp = labels[0]?.timestamp ?? 0
+    const haveSameTimestamp = labels.every(it => it.timestamp === firstTimestamp)
+    const prefix = haveSameTimestamp ? specialTimestampPrefixes[firstTimestamp] : undefined
+    return `${prefix ?? 'offsets in '}${describePartitions(labels)}`
   }),
-  of(metadata, ({ topics }, response, names) => {
+  forApi(metadata, ({ topics }, response, names) => {
     // In version 0, an empty list requests all topics.
     if (topics === null || (topics.length === 0 && (response?.topics.length ?? 0) > 0)) return 'all topics'
-    const requested = topics.map(it => nameOf(it.name, it.topicId, names))
-    return listed(requested, 'topic') || 'brokers only'
+    const requested = topics.map(it => formatTopic(it.name, it.topicId, names))
+    return listOrCount(requested, 'topic') || 'brokers only'
   }),
-  of(offsetCommit, ({ topics }, _, names) =>
+  forApi(offsetCommit, ({ topics }, _, names) =>
     describePartitions(
       topics.flatMap(({ name, topicId, partitions }) =>
         partitions.map(it => ({
-          topic: nameOf(name, topicId, names),
+          topic: formatTopic(name, topicId, names),
           partition: it.partitionIndex,
-          detail: ` @ ${grouped(it.committedOffset)}`,
+          detail: ` @ ${formatNumber(it.committedOffset)}`,
         })),
       ),
     ),
   ),
-  of(findCoordinator, ({ key, keyType, coordinatorKeys }) => {
+  forApi(findCoordinator, ({ key, keyType, coordinatorKeys }) => {
     const keys = coordinatorKeys.length === 0 ? [key] : coordinatorKeys
-    return named(keys, keyType === 1 ? 'transactional id' : 'group')
+    return formatNames(keys, keyType === transactionKeyType ? 'transactional id' : 'group')
   }),
-  of(joinGroup, ({ groupId }, response) =>
+  forApi(joinGroup, ({ groupId }, response) =>
     response?.errorCode === 0 ? `group ${groupId}, generation ${response.generationId}` : `group ${groupId}`,
   ),
-  of(consumerGroupHeartbeat, ({ groupId, memberEpoch }, response) => {
+  forApi(consumerGroupHeartbeat, ({ groupId, memberEpoch }, response) => {
     const assigned = response?.assignment?.topicPartitions.reduce((sum, it) => sum + it.partitions.length, 0)
     return describeHeartbeat(groupId, memberEpoch, assigned, 'partition')
   }),
-  of(streamsGroupHeartbeat, ({ groupId, memberEpoch }, response) => {
+  forApi(streamsGroupHeartbeat, ({ groupId, memberEpoch }, response) => {
     const assigned = response?.activeTasks?.reduce((sum, it) => sum + it.partitions.length, 0)
     const statuses = Object.entries(streamsStatus).filter(([, code]) => response?.status?.some(it => it.statusCode === code))
     return [describeHeartbeat(groupId, memberEpoch, assigned, 'active task'), ...statuses.map(([name]) => name)].join(', ')
   }),
-  of(apiVersions, it => `${it.clientSoftwareName} ${it.clientSoftwareVersion}`.trim() || 'what the broker supports'),
-  of(saslHandshake, ({ mechanism }) => `sign-in with ${mechanism}`),
-  of(saslAuthenticate, () => 'sign-in'),
-  of(initProducerId, ({ transactionalId }) => (transactionalId ? `transactional id ${transactionalId}` : 'idempotent producer')),
-  of(endTxn, ({ transactionalId, committed }) => `${committed ? 'commit' : 'abort'} of ${transactionalId}`),
+  forApi(apiVersions, it => `${it.clientSoftwareName} ${it.clientSoftwareVersion}`.trim() || 'what the broker supports'),
+  forApi(saslHandshake, ({ mechanism }) => `sign-in with ${mechanism}`),
+  forApi(saslAuthenticate, () => 'sign-in'),
+  forApi(initProducerId, ({ transactionalId }) =>
+    transactionalId ? `transactional id ${transactionalId}` : 'idempotent producer',
+  ),
+  forApi(endTxn, ({ transactionalId, committed }) => `${committed ? 'commit' : 'abort'} of ${transactionalId}`),
 ])
 
-const named = (all: readonly string[], noun: string): string => (all.length === 1 ? `${noun} ${all[0]}` : listed(all, noun))
+const formatNames = (names: readonly string[], noun: string): string =>
+  names.length === 1 ? `${noun} ${names[0]}` : listOrCount(names, noun)
 
 /** The fields that identify the subject of a request in all other APIs, by kind of subject. */
 const namingFields: readonly (readonly [noun: string, fields: readonly string[]])[] = [
@@ -191,15 +218,15 @@ const namingFields: readonly (readonly [noun: string, fields: readonly string[]]
   ['user', ['users', 'upsertions', 'deletions']],
 ]
 
-function namesIn(request: Readonly<Record<string, unknown>>): string {
+function describeSubject(request: Readonly<Record<string, unknown>>): string {
   for (const [noun, fields] of namingFields) {
-    const all = fields.flatMap(field => request[field] ?? []).flatMap(item => nameIn(item) || [])
-    if (all.length > 0) return named(all, noun)
+    const names = fields.flatMap(field => request[field] ?? []).flatMap(item => findItemName(item) || [])
+    if (names.length > 0) return formatNames(names, noun)
   }
   return ''
 }
 
-function nameIn(item: unknown): string | undefined {
+function findItemName(item: unknown): string | undefined {
   if (typeof item === 'string') return item
   const { groupId, name, resourceName, topic, topicName, transactionalId } = item as Readonly<Record<string, string | undefined>>
   return name ?? topic ?? topicName ?? groupId ?? transactionalId ?? resourceName

@@ -2,19 +2,19 @@ import { readdir, stat, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { DataDirectorySize } from '../../contract/views/local-cluster.ts'
 
-/** The partitions of snapshots are the deepest directories. Deeper ones are not ours. */
+/** The app creates no directories below this depth, which is that of a partition in a snapshot. Deeper ones are not counted. */
 const depthMax = 5
 
-/** The disk space that each broker of the local cluster uses. Ignores files that are deleted in the meantime. */
+/** Measures the disk space that each broker of the local cluster uses. Ignores files that are deleted in the meantime. */
 export async function measureDataDirectory(path: string, signal: AbortSignal): Promise<DataDirectorySize> {
   const entries = await readdir(path, { withFileTypes: true }).catch(() => [])
   const brokers: { brokerId: number; bytes: number }[] = []
   let otherBytes = 0
   const walk = { signal, counted: new Set<bigint>() }
-  // Brokers sort first, so files that they share with snapshots count towards the brokers.
+  // Snapshots share files with the brokers through hard links. `broker-N` sorts first, so such files count towards the brokers.
   for (const entry of entries.sort((a, b) => a.name.localeCompare(b.name))) {
     signal.throwIfAborted()
-    const bytes = await sizeOf(join(path, entry.name), depthMax, walk)
+    const bytes = await measureBytes(join(path, entry.name), depthMax, walk)
     const brokerId = /^broker-(\d+)$/.exec(entry.name)?.[1]
     if (brokerId === undefined) otherBytes += bytes
     else brokers.push({ brokerId: Number(brokerId), bytes })
@@ -27,8 +27,8 @@ export async function measureDataDirectory(path: string, signal: AbortSignal): P
 const blockBytes = 512
 
 /**
- * The space that a file really takes on the disk. Index files are created at full length but are almost empty. Windows does not
- * report blocks.
+ * The space that a file really takes on the disk. That is far less than the size for index files, which are preallocated as sparse
+ * files. Windows does not report blocks, so the size is used there.
  */
 export const diskBytesOf = ({ blocks, size }: { readonly blocks: number; readonly size: number }): number =>
   process.platform === 'win32' ? size : Math.min(size, blocks * blockBytes)
@@ -39,15 +39,15 @@ interface Walk {
   readonly counted: Set<bigint>
 }
 
-async function sizeOf(path: string, depth: number, walk: Walk): Promise<number> {
+async function measureBytes(path: string, remainingDepth: number, walk: Walk): Promise<number> {
   walk.signal.throwIfAborted()
-  const found = await stat(path, { bigint: true }).catch(() => undefined)
-  if (found === undefined || walk.counted.has(found.ino)) return 0
-  if (found.isFile() && found.nlink > 1) walk.counted.add(found.ino)
-  if (!found.isDirectory()) return diskBytesOf({ blocks: Number(found.blocks), size: Number(found.size) })
-  if (depth === 0) return 0
+  const stats = await stat(path, { bigint: true }).catch(() => undefined)
+  if (stats === undefined || walk.counted.has(stats.ino)) return 0
+  if (stats.isFile() && stats.nlink > 1) walk.counted.add(stats.ino)
+  if (!stats.isDirectory()) return diskBytesOf({ blocks: Number(stats.blocks), size: Number(stats.size) })
+  if (remainingDepth === 0) return 0
   const names = await readdir(path).catch(() => [])
   let bytes = 0
-  for (const name of names) bytes += await sizeOf(join(path, name), depth - 1, walk)
+  for (const name of names) bytes += await measureBytes(join(path, name), remainingDepth - 1, walk)
   return bytes
 }

@@ -114,6 +114,7 @@ function summarizeDiskUsage(directories: readonly SampledLogDirectory[]): DiskUs
   if (first === undefined) return { logBytes: null, volumeTotalBytes: null, volumeFreeBytes: null }
   const sum = (getBytes: (directory: SampledLogDirectory) => number) =>
     directories.reduce((total, directory) => total + getBytes(directory), 0)
+  // Brokers report -1 for a volume size that they don't know.
   const nullIfUnknown = (bytes: number) => (bytes < 0 ? null : bytes)
   return {
     logBytes: directories.some(it => it.logBytes === null) ? null : sum(directory => directory.logBytes ?? 0),

@@ -1,3 +1,5 @@
+// The MCP tools with which an AI agent can change a cluster. A tool's `effect` says whether it only adds data, or also replaces some.
+// Its result has summary fields in `about`, and may have a list in `rows`, which the response names after `rowsAre`.
 import { z } from 'zod'
 import { alterGroupOffsets, committedOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
 import { createTopics } from '../../../broker-core/client/admin/topics.ts'
@@ -21,6 +23,7 @@ const produce = tool({
   async run({ topic, key = null, value, partition }, context) {
     const client = await context.client()
     const record = { topic, key: key === null ? null : Buffer.from(key), value: value === null ? null : Buffer.from(value) }
+    // `admit` throws if the record would bypass the data rules of the topic's schema. Lesser doubts become warnings.
     const check = await WriteCheck.open({ client, topic, registry: context.registry ?? null })
     await check.admit({ ...record, headers: [] })
     const warnings = (await check.findWarnings([{ ...record, headers: [] }])).map(it => it.text)
@@ -78,6 +81,7 @@ const resetOffsets = tool({
     const committed = await committedOffsets(client, group, { partitions: topicPartitions })
     const planned = await planOffsets(client, { group, topicPartitions, target, committed })
     const plan = planned.map(({ partition, offset }) => {
+      // As in Kafka, -1 means that the group has no committed offset.
       const before = committed.find(it => it.partition === partition)?.offset ?? -1
       return { topic, partition, before, offset }
     })

@@ -7,14 +7,15 @@ import { formatReady } from './ready-line.ts'
 import { watchParent } from './watch-parent.ts'
 
 /**
- * `serve --ephemeral`: runs the cluster of `startCluster` as a process, for tests in other languages. It ends with a signal, with its
- * parent, or with the call `testCluster.stop`.
+ * `serve --ephemeral`: runs a test cluster as a process of its own, for tests that cannot use the JavaScript library. The process
+ * exits on a signal, when its parent exits, or on the API call `testCluster.stop`.
  */
 export function serveTestCluster(mainFolder: string, args: readonly string[]): Promise<void> {
   return runTestCluster(mainFolder, exit => {
     const { hasRegistry, readyJson, ...options } = parseServeOptions(args)
     watchParent(exit, process.stdin)
-    // Ctrl+C reaches the whole process group, and a JVM cannot start a child in another one. Its shutdown hooks still need the brokers.
+    // A parent JVM sets this variable, because its shutdown hooks still need the brokers after Ctrl+C. That signal reaches the whole
+    // process group, and a JVM cannot start its child in another group.
     if (process.env['BROKERBENCH_IGNORE_SIGINT'] === '1') process.removeAllListeners('SIGINT').on('SIGINT', () => undefined)
     return {
       options: { ...options, hasRegistry: hasRegistry || undefined },
@@ -26,28 +27,34 @@ export function serveTestCluster(mainFolder: string, args: readonly string[]): P
 
 interface Launch {
   readonly options: TestClusterOptions
+  /** Returns the text for standard output that tells the parent that the cluster is ready, and how to reach it. */
   formatReady(cluster: TestCluster, httpApi: HttpApi): string
 }
 
-/** Makes a test cluster the job of this process. If `prepare` or the start fails, it prints the reason and exits with status 1 or 2. */
+/**
+ * Starts a test cluster, and stops it when the process ends. If `prepare` or the start fails, it prints the reason and exits with
+ * status 1, or 2 for a usage error.
+ */
 export async function runTestCluster(mainFolder: string, prepare: (exit: () => void) => Launch): Promise<void> {
-  const abandoned = new AbortController()
+  const startupAbort = new AbortController()
   let starting: Promise<TestCluster> | undefined
-  const ending = endWith(async () => {
-    abandoned.abort()
-    await (await starting?.catch(() => undefined))?.stop()
+  // The callback runs before the process exits, whether on a signal or through `shutdown.end`.
+  const shutdown = endWith(async () => {
+    startupAbort.abort()
+    const startedCluster = await starting?.catch(() => undefined)
+    await startedCluster?.stop()
   })
-  const exit = () => ending.end(0)
+  const exit = () => shutdown.end(0)
   try {
     const launch = prepare(exit)
-    starting = startTestCluster(launch.options, { mainFolder, signal: abandoned.signal, exit })
+    starting = startTestCluster(launch.options, { mainFolder, signal: startupAbort.signal, exit })
     const cluster = await starting
     const httpApi = await cluster.app.httpApi()
     if (httpApi === undefined) throw new Error(`the HTTP API cannot listen on port ${launch.options.httpApi?.port ?? 0}`)
-    if (!ending.isEnding) process.stdout.write(launch.formatReady(cluster, httpApi))
+    if (!shutdown.isEnding) process.stdout.write(launch.formatReady(cluster, httpApi))
   } catch (error) {
     // Being stopped during the start is not an error.
-    if (!ending.isEnding) printError(messageOf(error))
-    ending.end(error instanceof UsageFailure ? 2 : 1)
+    if (!shutdown.isEnding) printError(messageOf(error))
+    shutdown.end(error instanceof UsageFailure ? 2 : 1)
   }
 }

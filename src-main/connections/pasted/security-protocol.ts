@@ -1,5 +1,6 @@
 // Derives the security protocol where a pasted text names none, and makes sure that a login is never unencrypted by accident.
 // Some clients have on/off switches instead of a protocol. For example, `ssl: true` and a user name result in the protocol `sasl-tls`.
+// The `draft` collects the settings that were parsed from the text. The functions here change it in place, and add warnings and problems.
 import type { ConnectionDraft, Setting } from './connection-draft.ts'
 import { describeSetting, lookUpSetting } from './setting-names.ts'
 import { applyTlsSwitch } from './tls-settings.ts'
@@ -25,7 +26,7 @@ function warnOfOverruledSwitch(draft: ConnectionDraft, hints: readonly Setting[]
 const isPlaintextChosen = ({ security: { protocol }, tlsSwitch }: ConnectionDraft): boolean =>
   protocol === undefined ? tlsSwitch === 'off' : protocol.endsWith('plaintext')
 
-/** With SASL switched on and no decision about TLS, `inferProtocol` would choose plaintext. A problem prevents that. */
+/** With SASL switched on and no decision about TLS, `inferProtocol` chooses plaintext, unless a problem was added to the draft. */
 function reportMissingSwitch(draft: ConnectionDraft, hints: readonly Setting[]): void {
   const { security, tlsSwitch, saslSwitch, problems } = draft
   const isTlsUndecided = security.protocol === undefined && tlsSwitch === undefined
@@ -40,8 +41,8 @@ const hasTlsSettings = ({ security, trustStore, caFile }: ConnectionDraft): bool
   [security.caPem, security.certificatePem, security.verify, trustStore.path, caFile.path].some(it => it !== undefined)
 
 /**
- * Derives the protocol from the TLS and SASL switches that some clients have. A properties file must name the protocol, otherwise
- * its credentials have no effect.
+ * Sets the protocol from the TLS and SASL switches, unless the text names one. Credentials with neither a protocol nor a switch are
+ * reported as a problem, because Kafka's clients would ignore them.
  */
 export function inferProtocol(draft: ConnectionDraft): void {
   const { security, problems } = draft

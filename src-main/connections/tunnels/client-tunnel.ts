@@ -5,8 +5,9 @@ import { dialRelay, type RelayAddress } from './relay.ts'
 
 /** What a client needs to use its connection's tunnel and mappings. Plain data, so that it can be sent to worker processes. */
 export interface ClientTunnel {
+  /** These translate the addresses that brokers advertise to addresses that this computer can reach. */
   readonly mappings: readonly AddressMapping[]
-  /** Null without a tunnel. */
+  /** The local socket through which all clients of the connection share its tunnel, such as SSH. Null without a tunnel. */
   readonly relay: RelayAddress | null
 }
 

@@ -1,3 +1,5 @@
+// The settings of a connection's schema registry, and the calls with which the UI reads and changes its schemas.
+// `call<Result>()(input, …)` declares a request. A *draft* is a schema that the user is editing, and an *outline* lists a schema's fields.
 import { z } from 'zod'
 import type {
   OutlinedVersion,
@@ -15,16 +17,16 @@ import type {
 import { inBackground, call, onConnection, topicName } from './common.ts'
 import { pem } from './authentication.ts'
 
-const cloudId = z.string().regex(/^[!-~]{1,1000}$/, 'must be an id such as lsrc-1 or pool-2, without spaces')
+const confluentCloudId = z.string().regex(/^[!-~]{1,1000}$/, 'must be an id such as lsrc-1 or pool-2, without spaces')
 
-/** A schema registry with the API of Confluent or Apicurio. Secrets are in `secrets`. */
+/** A schema registry with the API of Confluent or Apicurio. Its passwords and tokens are stored separately. */
 export const registry = z.object({
   /** One or several addresses, separated by commas. If one does not respond, the next one is used. */
   url: z
     .string()
     .max(2_000)
     .regex(/^https?:\/\/[^\s/?#@]+(\/[^\s?#]*)?$/, 'must look like http://host:port/path, without user name or query'),
-  /** Null authenticates with a token, if one is stored. */
+  /** The user for basic authentication. If it is null, a stored token is used, if there is one. */
   username: z.string().min(1).max(1_000).nullable().default(null),
   /** Requests tokens with client credentials. Takes precedence over a user and a stored token. */
   oauth: z
@@ -38,10 +40,11 @@ export const registry = z.object({
     })
     .optional(),
   /** Sent with a token to Confluent Cloud: the ids of the registry and of an identity pool. */
-  logicalCluster: cloudId.optional(),
-  identityPool: cloudId.optional(),
+  logicalCluster: confluentCloudId.optional(),
+  identityPool: confluentCloudId.optional(),
   /** Trusted certificate authorities, in addition to the system's. */
   caPem: pem.nullable().optional(),
+  /** The client certificate, for mutual TLS. */
   certificatePem: pem.nullable().optional(),
   /** False accepts any certificate. Default: true. */
   verify: z.boolean().optional(),
@@ -61,7 +64,7 @@ export const registry = z.object({
 /** The schema registry of AWS Glue. */
 export const glue = z.object({
   region: z.string().regex(/^[a-z0-9-]{1,50}$/, 'must look like eu-west-1'),
-  /** `brokers` uses the keys with which the connection authenticates by AWS_MSK_IAM. */
+  /** Where the AWS keys come from. `brokers` reuses those with which the connection authenticates to its brokers by AWS_MSK_IAM. */
   credentials: z.enum(['profile', 'environment', 'brokers', 'default']).default('profile'),
   /** A profile in `~/.aws`. Null means AWS_PROFILE, or `default`. */
   profile: z.string().min(1).max(200).nullable().default(null),
@@ -85,11 +88,11 @@ const subjectInfo = onConnection.extend({ subjects: z.array(subject).min(1).max(
 const onSubject = onConnection.extend({ subject })
 const onVersion = onSubject.extend({ version })
 
-/** Larger than any registry accepts, because Confluent’s API defines no limit. */
+/** Confluent’s API defines no size limit, so this one is higher than that of any registry. */
 const schemaText = z.string().min(1).max(2_000_000)
-const typedText = { type: z.enum(['AVRO', 'JSON', 'PROTOBUF']), schema: schemaText }
-const given = onSubject.extend({
-  ...typedText,
+const schemaWithType = { type: z.enum(['AVRO', 'JSON', 'PROTOBUF']), schema: schemaText }
+const draftForSubject = onSubject.extend({
+  ...schemaWithType,
   references: z
     .array(z.object({ name: z.string().max(10_000), subject, version }))
     .max(1_000)
@@ -98,20 +101,20 @@ const given = onSubject.extend({
 
 const onVersions = onSubject.extend({ versions: z.array(version).min(1).max(10) })
 const outlineSchema = onConnection.extend({
-  ...typedText,
-  /** True formats the text for reading first. */
+  ...schemaWithType,
+  /** If true, the text is pretty-printed first, and the outline refers to that text. */
   isFormatted: z.boolean().default(false),
 })
 const addField = onConnection.extend({
-  ...typedText,
+  ...schemaWithType,
   field: z.object({
     name: z.string().regex(/^[A-Za-z_]\w{0,199}$/, 'must be letters, digits and underscores, and not begin with a digit'),
     type: z.enum(['text', 'integer', 'number', 'boolean']),
   }),
 })
-const judgeSchema = given
-const registerSchema = given
-const fitRecords = given.extend({
+const judgeSchema = draftForSubject
+const registerSchema = draftForSubject
+const fitRecords = draftForSubject.extend({
   topic: topicName,
   /** Null checks the keys and values that were written with a schema of the subject. */
   part: z.enum(['key', 'value']).nullable().default(null),
@@ -123,7 +126,10 @@ const findUses = onSubject.extend({
   topics: z.array(topicName).max(200),
   inBackground,
 })
-/** A null level resets a subject to the level of the registry, and the registry to its default. */
+/**
+ * Sets the compatibility level of a subject, or of the whole registry if `subject` is null. A null `level` resets a subject to the level
+ * of the registry, and the registry to its default.
+ */
 const setLevel = onConnection.extend({
   subject: subject.nullable(),
   level: z

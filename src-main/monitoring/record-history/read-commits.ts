@@ -1,4 +1,6 @@
-// Reads the committed offsets of one partition, for every group that consumes its topic. `group-survey.ts` finds those groups.
+// Reads the committed offsets of one partition, so that a record's history can show which groups have consumed the record.
+// Kafka cannot list the groups that consume a topic, so every group has to be queried. A *survey* holds the list of groups and what these
+// queries have found. In a large cluster it is reused for a while. The *sampler* polls groups in the background, and saves some queries.
 import { readOffsetsOfGroups } from '../../../broker-core/client/admin/offsets-of-groups.ts'
 import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
@@ -43,27 +45,31 @@ const responseTimeoutMs = 2_000
 const offsetsDeadlineMs = 4_000
 const endOffsetTimeoutMs = 1_000
 
-/** Reads the committed offsets now, because the last sample may be older than the record. Adds what is missing to `notes`. */
-export async function readCommits(given: CommitSources, at: TopicPartition, notes: string[]): Promise<PartitionCommits> {
-  const sources = { ...given, client: withResponseTimeout(given.client) }
+/** Reads the committed offsets now, because the last sample may be older than the record. Appends warnings about gaps to `notes`. */
+export async function readCommits(
+  originalSources: CommitSources,
+  topicPartition: TopicPartition,
+  notes: string[],
+): Promise<PartitionCommits> {
+  const sources = { ...originalSources, client: withResponseTimeout(originalSources.client) }
   const { client, signal, sampler } = sources
   const { clock } = client.env
 
-  const reusedSurvey = sampler && findReusableSurvey(sampler, at, clock.monotonicMs())
-  const survey = reusedSurvey ?? (await startSurvey(client, sampler, at, { signal, timeoutMs: responseTimeoutMs }))
+  const reusedSurvey = sampler && findReusableSurvey(sampler, topicPartition, clock.monotonicMs())
+  const survey = reusedSurvey ?? (await startSurvey(client, sampler, topicPartition, { signal, timeoutMs: responseTimeoutMs }))
   if (sampler !== undefined) {
     reusedSurvey?.updateGroups(sampler)
-    survey.addSampledConsumers(sampler, at.topic)
+    survey.addSampledConsumers(sampler, topicPartition.topic)
   }
 
-  const offsets = await readOffsets(sources, survey, at)
-  const [end] = await listOffsets(client, [{ ...at, at: 'latest' }], { signal, timeoutMs: endOffsetTimeoutMs })
+  const offsets = await readOffsets(sources, survey, topicPartition)
+  const [end] = await listOffsets(client, [{ ...topicPartition, at: 'latest' }], { signal, timeoutMs: endOffsetTimeoutMs })
   signal.throwIfAborted()
 
-  notes.push(...describeGaps(survey, sampler, at.topic))
+  notes.push(...describeGaps(survey, sampler, topicPartition.topic))
   if (reusedSurvey !== undefined) {
     const age = formatDuration(clock.monotonicMs() - survey.startedMs)
-    notes.push(`A group that began to consume ${at.topic} in the last ${age} may be missing.`)
+    notes.push(`A group that began to consume ${topicPartition.topic} in the last ${age} may be missing.`)
   }
   return {
     offsets,
@@ -76,25 +82,26 @@ export async function readCommits(given: CommitSources, at: TopicPartition, note
 
 function hasSampledAllGroups(sampler: ClusterSampler | undefined): boolean {
   const sample = sampler?.now.value
-  return sample !== undefined && sample.asOfMs > 0 && (sample.progress?.unreadGroups ?? 0) === 0
+  const hasBeenPolled = sample !== undefined && sample.asOfMs > 0
+  return hasBeenPolled && (sample.progress?.unreadGroups ?? 0) === 0
 }
 
 /** Queries the groups that consume the topic or may do so, and records the results in the survey. */
 async function readOffsets(
   { client, signal, sampler }: CommitSources,
   survey: GroupSurvey,
-  at: TopicPartition,
+  topicPartition: TopicPartition,
 ): Promise<PartitionCommits['offsets']> {
   const groups = survey.listGroupsToQuery()
-  const partitions = client.cluster().topics.get(at.topic)?.partitions ?? []
-  const wholeTopic = partitions.map(({ partition }) => ({ topic: at.topic, partition }))
+  const partitions = client.cluster().topics.get(topicPartition.topic)?.partitions ?? []
+  const wholeTopic = partitions.map(({ partition }) => ({ topic: topicPartition.topic, partition }))
   // A group also consumes the topic if it has offsets only in its other partitions. Unless the sampler already knows every group's
   // topics, finding such groups takes a query for all partitions.
   const needsWholeTopic = survey.hasUncheckedGroups && partitions.length > 1 && !hasSampledAllGroups(sampler)
   const isAffordable = groups.length * partitions.length <= wholeTopicOffsetsMax
   if (needsWholeTopic && !isAffordable) survey.mayLackOtherPartitions = true
   const results = await readOffsetsOfGroups(client, groups, {
-    partitions: needsWholeTopic && isAffordable ? wholeTopic : [at],
+    partitions: needsWholeTopic && isAffordable ? wholeTopic : [topicPartition],
     signal: abortAfter(client.env.timers, offsetsDeadlineMs, signal),
     timeoutMs: responseTimeoutMs,
   })
@@ -105,8 +112,8 @@ async function readOffsets(
       survey.recordFailure(groupId, result)
       continue
     }
-    const commitsInTopic = result.filter(it => it.topic === at.topic)
-    offsets.set(groupId, commitsInTopic.find(it => it.partition === at.partition)?.offset ?? null)
+    const commitsInTopic = result.filter(it => it.topic === topicPartition.topic)
+    offsets.set(groupId, commitsInTopic.find(it => it.partition === topicPartition.partition)?.offset ?? null)
     survey.recordResponse(groupId, { hasOffsetsInTopic: commitsInTopic.length > 0 })
   }
   return offsets

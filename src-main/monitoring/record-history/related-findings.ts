@@ -1,4 +1,5 @@
-// Selects the findings of the doctor, the app's diagnosis of the cluster, that belong in a record's history.
+// Selects the findings to show in a record's history. A finding is one result of the diagnosis, such as "billing is stuck on orders-0".
+// It lists the topics and groups that it concerns, and may also name single records, by partition and offset.
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import type { Finding, PartitionPosition } from '../../contract/views/findings.ts'
 
@@ -8,20 +9,20 @@ export const isSamePartition = (one: TopicPartition, other: TopicPartition): boo
 export const listNamedRecords = ({ about }: Finding): readonly PartitionPosition[] =>
   'records' in about ? (about.records ?? []) : []
 
-export const namesRecord = (finding: Finding, at: PartitionPosition): boolean =>
-  listNamedRecords(finding).some(it => isSamePartition(it, at) && it.offset === at.offset)
+export const namesRecord = (finding: Finding, record: PartitionPosition): boolean =>
+  listNamedRecords(finding).some(it => isSamePartition(it, record) && it.offset === record.offset)
 
-/** Hints are left out. A finding about groups that names no topic, such as a rejected join, may concern any topic. */
+/** Hints, the lowest level, are left out. A finding about groups but no topic, such as a rejected join, may concern any topic. */
 const mayConcern = ({ level, topics, groups }: Finding, topic: string): boolean =>
   level !== 'hint' && (topics.length === 0 ? groups.length > 0 : topics.includes(topic))
 
 export const selectTopicFindings = (findings: readonly Finding[], topic: string): Finding[] =>
   findings.filter(it => mayConcern(it, topic))
 
-/** Leaves out the findings about records in other partitions. */
-export function selectGroupFindings(findings: readonly Finding[], group: string, at: TopicPartition): Finding[] {
-  return selectTopicFindings(findings, at.topic).filter(finding => {
+/** Returns the findings about this group and topic, except those that name only records of other partitions. */
+export function selectGroupFindings(findings: readonly Finding[], group: string, topicPartition: TopicPartition): Finding[] {
+  return selectTopicFindings(findings, topicPartition.topic).filter(finding => {
     const records = listNamedRecords(finding)
-    return finding.groups.includes(group) && (records.length === 0 || records.some(it => isSamePartition(it, at)))
+    return finding.groups.includes(group) && (records.length === 0 || records.some(it => isSamePartition(it, topicPartition)))
   })
 }

@@ -5,7 +5,7 @@ import { newEvent, type ReportedEvent, settingChange } from './reported-event.ts
 import { describeConfigs, type ConfigResource, type DescribedConfigs } from '../../../broker-core/client/admin/configs.ts'
 import type { ClusterMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 
-/** The number of topics whose configs are read per poll, which transfers about 4.5 kB/s. If there are more, they take turns. */
+/** Each poll reads the configs of at most this many topics, which limits the traffic to about 4.5 kB/s. Further topics take turns. */
 export const topicsPerConfigPoll = 100
 
 /** Dynamically set configs, by name. Sensitive ones have a null value. */
@@ -31,10 +31,10 @@ export function createConfigPoll(
     for (const key of lastSettings.keys()) if (!existingKeys.has(key)) lastSettings.delete(key)
     const topicsToRequest = takeNextTopics(topics)
     const resources: ConfigResource[] = [brokerDefaults, ...topicsToRequest.map(({ name }) => ({ type: 'topic' as const, name }))]
-    const described = await describeConfigs(client, resources, { signal, timeoutMs: 5_000, synonyms: false })
+    const results = await describeConfigs(client, resources, { signal, timeoutMs: 5_000, synonyms: false })
     // Brokers list denied resources last, so results are matched by name.
     const keyByTopic = new Map(topicsToRequest.map(({ name, key }) => [name, key]))
-    return described.flatMap(result => {
+    return results.flatMap(result => {
       const { resource, error } = result
       if (error !== 'NONE') return []
       const key = resource.type === 'broker' ? brokerDefaultsKey : (keyByTopic.get(resource.name) ?? '')
@@ -68,6 +68,7 @@ function createTopicRotation(): (topics: readonly KeyedTopic[]) => KeyedTopic[] 
 const toSettings = ({ configs }: DescribedConfigs): Settings =>
   new Map(configs.filter(it => dynamicSources.has(it.source)).map(it => [it.name, it.isSensitive ? null : it.value]))
 
+/** A change happened between the previous read (`sinceMs`) and this one (`atMs`). */
 interface Times {
   readonly sinceMs: number
   readonly atMs: number
@@ -83,6 +84,7 @@ function reportChanges({ type, name }: ConfigResource, before: Settings, after: 
       const value = after.has(config) ? (after.get(config) ?? '') : null
       const text = `${subject}: ${settingChange(config, before.get(config) ?? undefined, value)}`
       const event = newEvent('configuration', text, { ...times, topic: type === 'topic' ? name : null })
+      // `similar` lets the timeline combine many changes of one topic into a single event.
       return { event, similar: { key: `config ${subject}`, text: count => `${subject}: ${plural(count, 'setting')} changed` } }
     })
 }

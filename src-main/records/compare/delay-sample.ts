@@ -1,17 +1,18 @@
 const samplesMax = 1_000_000
 
 /**
- * Measures how long records took from the first topic to the second. To bound the memory, only every nth record is measured.
- * Records are identified by their entry in the `LinkTable`, which is a number from 1 up.
+ * When two topics are compared, this measures how long records took from the source topic to the target topic. The caller numbers the
+ * source records from 1 up, and passes that number as `entry`. To bound the memory, only every nth entry is measured.
  */
 export class DelaySample {
+  /** An entry is measured if it is a multiple of this. */
   readonly #interval: number
-  /** Holds the timestamp in the first topic, until `noteTargetTime` replaces it with the delay. NaN if a record has no timestamp. */
+  /** Holds the timestamp in the source topic, until `noteTargetTime` replaces it with the delay. NaN if a record has no timestamp. */
   readonly #timesMs: Float64Array
 
-  constructor(tableSize: number, expectedEntries: number) {
+  constructor(entryCapacity: number, expectedEntries: number) {
     this.#interval = Math.ceil(Math.max(1, expectedEntries) / samplesMax)
-    this.#timesMs = new Float64Array(Math.ceil(tableSize / this.#interval))
+    this.#timesMs = new Float64Array(Math.ceil(entryCapacity / this.#interval))
   }
 
   noteSourceTime(entry: number, timestampMs: number): void {
@@ -27,6 +28,7 @@ export class DelaySample {
 
   /** Returns the delays of the included entries in ascending order. It overwrites the sample, so it can be called only once. */
   takeSorted(lastEntry: number, isIncluded: (entry: number) => boolean): Float64Array {
+    // The included delays are moved to the front of the same array.
     let count = 0
     for (let entry = this.#interval; entry <= lastEntry; entry += this.#interval) {
       const delayMs = this.#timesMs[entry / this.#interval]!

@@ -2,11 +2,12 @@ import type { IsolationLevel, OffsetAnswer } from '../../../broker-core/client/a
 import { shortTransactionMs } from './partition-gaps.ts'
 
 export interface EndLookup {
+  /** Calls ListOffsets for the latest offset: the last stable offset with read_committed, and otherwise the high watermark. */
   readonly lookUp: (partitions: readonly number[], isolation: IsolationLevel) => Promise<readonly OffsetAnswer[]>
   readonly pause: (ms: number) => Promise<void>
 }
 
-/** The offsets from the last stable offset of a partition to its high watermark. */
+/** The offsets that an open transaction hides from read_committed consumers: from the last stable offset to the high watermark. */
 export interface HeldOffsets {
   readonly partition: number
   readonly from: number
@@ -14,11 +15,11 @@ export interface HeldOffsets {
 }
 
 export interface EndOffsets {
-  /** In the order of the partitions. */
+  /** The end offset or error of each partition, in the order in which they were requested. */
   readonly ends: readonly OffsetAnswer[]
-  /** What open transactions are holding back. */
+  /** Has an entry for each partition in which a transaction is still open after the wait. */
   readonly held: readonly HeldOffsets[]
-  /** Whether the ends were looked up repeatedly. Other lookups that ran beside the first one may then be outdated. */
+  /** Whether the ends were looked up repeatedly. Offsets that the caller fetched concurrently may then be older than the ends. */
   readonly wasRepeated: boolean
 }
 
@@ -30,15 +31,16 @@ export async function findEndOffsets(
   isolation: IsolationLevel,
   { lookUp, pause }: EndLookup,
 ): Promise<EndOffsets> {
-  const [first, highWatermarks] = await Promise.all([
+  const [initialEnds, highWatermarks] = await Promise.all([
     lookUp(partitions, isolation),
     isolation === 'read_committed' ? lookUp(partitions, 'read_uncommitted') : [],
   ])
-  // Without its high watermark, nobody can tell whether a partition's records are complete.
+  // If the lookup of a high watermark has failed, its error replaces the end, because an open transaction could then go unnoticed.
   const ends = new Map(
-    first.map((end, index) => {
+    initialEnds.map((end, index) => {
       const highWatermark = highWatermarks[index]
-      return [end.partition, highWatermark === undefined || highWatermark.error === 'NONE' ? end : highWatermark]
+      const hasFailed = highWatermark !== undefined && highWatermark.error !== 'NONE'
+      return [end.partition, hasFailed ? highWatermark : end]
     }),
   )
   const findHeld = (): HeldOffsets[] =>
@@ -51,11 +53,11 @@ export async function findEndOffsets(
   // The first repetition doesn't wait, because the two lookups also differ if a record was produced between them.
   for (let waitedMs = 0; held.length > 0 && waitedMs <= shortTransactionMs; waitedMs += pollIntervalMs) {
     if (waitedMs > 0) await pause(pollIntervalMs)
-    const waiting = held.map(it => it.partition)
-    const later = await lookUp(waiting, isolation)
-    for (const end of later) if (end.error === 'NONE') ends.set(end.partition, end)
+    const heldPartitions = held.map(it => it.partition)
+    const newEnds = await lookUp(heldPartitions, isolation)
+    for (const end of newEnds) if (end.error === 'NONE') ends.set(end.partition, end)
     held = findHeld()
-    if (later.some(end => end.error !== 'NONE')) break
+    if (newEnds.some(end => end.error !== 'NONE')) break
   }
   return { ends: [...ends.values()], held, wasRepeated }
 }

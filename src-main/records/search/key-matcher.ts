@@ -26,7 +26,8 @@ export function compileKeyMatcher(texts: readonly string[], decoding: Decoding, 
     .filter(text => text !== '')
     .map(text => createBytesTest(Buffer.from(text), { ignoresCase: !caseSensitive }))
   const bytesTests = [...textTests, ...encodings.map(bytes => createBytesTest(bytes, { ignoresCase: false }))]
-  // An encoding with a zero byte needs no screen of its own, because a binary key without a schema passes every screen for text.
+  // A `needle` screen passes the records that contain certain bytes. An encoding with a zero byte needs none, because such a key counts
+  // as binary, and a binary key without a schema passes every screen for text anyway.
   const encodingScreens = encodings
     .filter(bytes => !bytes.includes(0))
     .map((bytes): Screen => ({ kind: 'needle', bytes, caseSensitive: true, decodedParts: [] }))
@@ -39,7 +40,7 @@ export function compileKeyMatcher(texts: readonly string[], decoding: Decoding, 
     }
     return false
   }
-  // A `needle` screen looks for certain bytes. It also passes a key with a schema if `matchesKey` accepts it.
+  // With `matchesKey`, a `needle` screen also passes a key that has a schema, if that function accepts it.
   const widenForSchemaKeys: KeyMatcher['widen'] = screen =>
     screen?.kind === 'needle' ? { ...screen, matchesKey: matches } : screen
   return { matches, widen: screen => anyScreen([widenForSchemaKeys(screen), ...encodingScreens]), widenForSchemaKeys }
@@ -74,6 +75,7 @@ const createBytesTest = (bytes: Uint8Array, { ignoresCase }: { readonly ignoresC
  * key has some interpretation that would pass them.
  */
 export function listNamedValues(test: ValueTest): readonly string[] {
+  // `any` is an OR, and `none` a negation. A `match` is split at its wildcards, so one with a single piece is an exact value.
   if (test.kind === 'any') return test.tests.flatMap(listNamedValues)
   if (test.kind === 'none') return listNamedValues(test.test)
   if (test.kind === 'match') return test.pieces.length === 1 ? test.pieces : []

@@ -15,48 +15,54 @@ export interface PropertyLine {
 /** Like `parseJavaProperties`, with the line of each property. */
 export function parsePropertyLines(text: string): Map<string, PropertyLine> {
   const properties = new Map<string, PropertyLine>()
-  for (const { content, line } of logicalLines(text)) {
+  for (const { content, line } of readLogicalLines(text)) {
     const { name, value } = splitLine(content)
-    properties.set(unescaped(name), { value: unescaped(value), line })
+    properties.set(decodeEscapes(name), { value: decodeEscapes(value), line })
   }
   return properties
 }
 
+/** One property, with its continuation lines joined. `line` is the number of its first line. */
 interface LogicalLine {
   readonly content: string
   readonly line: number
 }
 
-function logicalLines(text: string): LogicalLine[] {
+const byteOrderMark = /^\uFEFF/
+
+function readLogicalLines(text: string): LogicalLine[] {
   const lines: LogicalLine[] = []
-  let open: LogicalLine | undefined
-  for (const [index, natural] of text
-    .replace(/^\uFEFF/, '')
-    .split(/\r\n|\n|\r/)
-    .entries()) {
-    const trimmed = natural.replace(/^[ \t\f]+/, '')
-    if (open === undefined && (trimmed === '' || /^[#!]/.test(trimmed))) continue
+  let unfinished: LogicalLine | undefined
+  const physicalLines = text.replace(byteOrderMark, '').split(/\r\n|\n|\r/)
+  for (const [index, physicalLine] of physicalLines.entries()) {
+    const trimmed = physicalLine.replace(/^[ \t\f]+/, '')
+    const isBlankOrComment = trimmed === '' || /^[#!]/.test(trimmed)
+    if (unfinished === undefined && isBlankOrComment) continue
+    // A line is continued if it ends with an odd number of backslashes. Each pair is an escaped backslash.
     const isContinued = /(^|[^\\])(\\\\)*\\$/.test(trimmed)
-    const content: string = (open?.content ?? '') + (isContinued ? trimmed.slice(0, -1) : trimmed)
-    const whole: LogicalLine = { content, line: open?.line ?? index + 1 }
-    if (!isContinued) lines.push(whole)
-    open = isContinued ? whole : undefined
+    const content: string = (unfinished?.content ?? '') + (isContinued ? trimmed.slice(0, -1) : trimmed)
+    const joined: LogicalLine = { content, line: unfinished?.line ?? index + 1 }
+    if (!isContinued) lines.push(joined)
+    unfinished = isContinued ? joined : undefined
   }
-  if (open !== undefined) lines.push(open)
+  if (unfinished !== undefined) lines.push(unfinished)
   return lines
 }
 
 function splitLine(line: string): { name: string; value: string } {
-  let at = 0
-  while (at < line.length && !/[=: \t\f]/.test(line[at] as string)) at += line[at] === '\\' ? 2 : 1
-  const name = line.slice(0, at)
-  const value = line.slice(at).replace(/^[ \t\f]*[=:]?[ \t\f]*/, '')
+  let nameEnd = 0
+  // The name ends at the first separator that is not escaped with a backslash.
+  while (nameEnd < line.length && !/[=: \t\f]/.test(line[nameEnd] as string)) nameEnd += line[nameEnd] === '\\' ? 2 : 1
+  const name = line.slice(0, nameEnd)
+  // The value begins after an optional `=` or `:`, and the white space around it.
+  const value = line.slice(nameEnd).replace(/^[ \t\f]*[=:]?[ \t\f]*/, '')
   return { name, value }
 }
 
 const escapes: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f: '\f' }
 
-const unescaped = (text: string): string =>
+/** A backslash is followed either by `u` and four hex digits, or by one character. Unless that is in `escapes`, it stands for itself. */
+const decodeEscapes = (text: string): string =>
   text.replace(/\\(?:u([0-9A-Fa-f]{4})|(.))/gs, (_all, hex: string | undefined, character: string | undefined) =>
     hex === undefined ? (escapes[character as string] ?? (character as string)) : String.fromCharCode(Number.parseInt(hex, 16)),
   )

@@ -10,23 +10,27 @@ const reasons: Readonly<Record<string, string>> = {
 }
 
 /** Says which file could not be read, and why. Other errors are returned unchanged. */
-function fileFailure(error: unknown): unknown {
+function toFileFailure(error: unknown): unknown {
   const { code, path } = error as NodeJS.ErrnoException
-  if (!(error instanceof Error) || code === undefined || !/^E[A-Z]+$/.test(code)) return error
+  const isSystemError = error instanceof Error && code !== undefined && /^E[A-Z]+$/.test(code)
+  if (!isSystemError) return error
   const file = path ?? 'a log file'
   return code === 'ENOENT'
     ? notFound(`${file} is no longer on the disk`)
     : refused(`${file} cannot be read: ${reasons[code] ?? code}`)
 }
 
-/** Translates the file errors of handlers that read files while brokers write, rename and delete them. Streams are returned unchanged. */
+/**
+ * Wraps handlers that read log files, so that they reject with a message for the user instead of a system error. Such errors are expected,
+ * because brokers rename and delete these files at any time. A result that is not a promise, such as a stream, is returned unchanged.
+ */
 export function withFileFailures<H extends object>(handlers: H): H {
-  const guarded = Object.entries(handlers).map(([name, handler]: [string, (...input: unknown[]) => unknown]) => [
+  const wrappedEntries = Object.entries(handlers).map(([name, handler]: [string, (...input: unknown[]) => unknown]) => [
     name,
     (...input: unknown[]): unknown => {
       const result = handler(...input)
-      return result instanceof Promise ? result.catch((error: unknown) => Promise.reject(fileFailure(error))) : result
+      return result instanceof Promise ? result.catch((error: unknown) => Promise.reject(toFileFailure(error))) : result
     },
   ])
-  return Object.fromEntries(guarded) as H
+  return Object.fromEntries(wrappedEntries) as H
 }

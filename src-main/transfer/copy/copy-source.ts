@@ -69,6 +69,7 @@ export interface Round {
   readonly ranges: readonly OffsetRange[]
   /** The number of offsets, since the last round, that were deleted before they could be read. */
   readonly expired: number
+  /** One entry for each partition that has been read from so far. */
   readonly lastRead: readonly LastReadOffset[]
 }
 
@@ -112,6 +113,7 @@ class RoundReader {
     this.#context = context
     this.#reader = new TopicReader(context.source.client, { ...toSelection(context), topicId: sourceId ?? undefined })
     this.#onRound = onRound
+    // A copy passes on the raw bytes, so the search need not prepare the keys or values of its matches for decoding.
     this.#search = createSearch(toSelection(context), { ...context, client: context.source.client }, [])
     this.#nextOffsets = new Map(ranges.map(it => [it, it.fromOffset]))
   }
@@ -144,7 +146,8 @@ class RoundReader {
     if (!this.#hasStopped) await this.#endRound()
     const failure = this.#search.failure()
     if (failure !== null) throw badInput(failure)
-    // Only the filter's own gaps become notes, because a copy already counts damaged and deleted records in its progress.
+    // A gap describes records that could not be read or checked. Only those of the filter become notes, because a copy already counts
+    // damaged and deleted records in its progress.
     const gaps = this.#search.filter.gaps().map(gap => toSentence(gap.message))
     const hasReadEverything = !this.#hasStopped
     const { explanation: fullExplanation } = this.#search.explain(hasReadEverything)
@@ -160,6 +163,7 @@ class RoundReader {
     await this.#skipTo(range, chunk.from)
     this.#updateLastRead(chunk)
     const matches: SourceRecord[] = []
+    // The search reports each match to `found`, and calls `flush` whenever those so far should be processed.
     const isChunkRead = await this.#search.read(chunk, {
       found: record => matches.push({ partition: chunk.partition, record }),
       flush: () => this.#addToRound(range, matches.splice(0)),
@@ -192,8 +196,8 @@ class RoundReader {
   }
 
   /**
-   * Advances a range over offsets that a fetch has skipped. Those outside the log's current bounds count as expired. Those within are only
-   * gaps, as compaction leaves them.
+   * Advances a range over offsets that a fetch has skipped. Those outside the log's current bounds count as expired. Those within the
+   * bounds don't, because they are only holes, such as compaction leaves.
    */
   async #skipTo(range: OffsetRange, to: number): Promise<void> {
     const from = this.#nextOffsets.get(range) ?? to

@@ -10,13 +10,15 @@ import { usesLogAppendTime } from './copy-target.ts'
 
 const rowsShown = 20
 
-/** Shows what a copy would do, without doing it. */
+/** Shows what a copy would do, without doing it. It checks only the first records, unless `readsAll` is set. */
 export async function previewCopy(context: CopyContext, readsAll = false): Promise<CopyPreview> {
   const check = await checkCopy(context, { readsAll })
   const { sourceRanges, target, keepsPartitions, counts, schemas, warnings, problem } = check
   const failure = problem === undefined ? undefined : toFailure(problem)
+  // Expected problems are shown in the preview. An internal error is thrown instead.
   if (failure?.code === 'BUG') throw problem
-  // A copy that stops with an error skips nothing, so the preview does not list skipped records then.
+  // A record that the target would reject stops the copy, unless the user has chosen to skip such records (`skipsRefused`).
+  // A copy that stops skips nothing, so the preview then has no warnings about skipped records.
   const wouldStopAtRejectedRecord = counts.rejected > 0 && !context.request.skipsRefused
   const leftOut = wouldStopAtRejectedRecord ? [] : counts.leftOut
   const shownRecords = counts.firstRecords.slice(0, rowsShown)
@@ -47,11 +49,13 @@ function toPreviewRow(
   const preview = (part: 'key' | 'value' | 'header', bytes: Uint8Array | null) => bytes && decoding.preview(part, bytes, record)
   // The partition cannot be predicted without a key, or if a new schema id may change the key's hash.
   const partitionByKey = key === null || schemas.changesKeys() ? null : partitionOfKey(key, target.partitionCount)
+  const keepsTimestamp = request.keepTimestamp && !usesLogAppendTime(target) && hasTimestamp(record)
   return {
     sourcePartition: partition,
+    // The row type is shared with file imports. For a copy, `line` is the source offset.
     line: offset,
     partition: keepsPartitions ? partition : partitionByKey,
-    timestampMs: request.keepTimestamp && !usesLogAppendTime(target) && hasTimestamp(record) ? timestampMs : null,
+    timestampMs: keepsTimestamp ? timestampMs : null,
     key: preview('key', key),
     value: preview('value', value),
     headers: headers.map(header => ({ name: header.name, value: preview('header', header.value) })),

@@ -43,8 +43,8 @@ export async function* withOriginals<T extends DeadLetterRecord>(
 }
 
 /**
- * In a recreated topic, the candidate is newer than the dead-letter record, whereas a real original is older. Equal bytes cannot always be
- * required instead, because Spring serializes the value again.
+ * A candidate is the original if it is older than the dead-letter record, or has the same key and value. In a recreated topic, it would be
+ * newer. Equal bytes alone are too strict a test, because Spring serializes the value again.
  */
 function isOriginal(candidate: LogRecord, deadLetter: DeadLetterRecord): boolean {
   // A share group copies the key and value exactly, if it copies them at all.

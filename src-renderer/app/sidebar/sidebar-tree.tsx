@@ -1,5 +1,6 @@
 // The navigation tree in the sidebar. `Tree` loads the names and keeps the state, `treeItems` turns them into a flat list of rows,
-// and `TreeList` renders that list and handles the keyboard.
+// and `TreeList` renders that list and handles the keyboard. A row is a fixed `entry` that links to a page, a section's `heading`, a
+// `topic`, a `group`, a Kafka Streams `application` with its topics nested below it, or the `internal-switch` for internal topics.
 import { memo, useCallback, useDeferredValue, useEffect, useMemo, useRef, useState, type KeyboardEvent } from 'react'
 import { formatCount } from '../../../src-main/shared/text/numbers.ts'
 import { useConnection } from '../../common/cluster/connections.ts'
@@ -23,7 +24,7 @@ import styles from './tree.module.css'
 import { texts } from '../texts.ts'
 import { ChevronDown, ChevronRight, Plus, Search, Star, StickyNote } from 'lucide-react'
 import { focusMainControl } from '../../widgets/input/focus.ts'
-import { toggledMark } from '../../widgets/table/row-marks.ts'
+import { toggledMark as toggleInSet } from '../../widgets/table/row-marks.ts'
 
 /** The fixed entries, topics and groups of the current connection, favourites first. Internal topics are hidden by default. */
 export function SideTree() {
@@ -51,6 +52,7 @@ function Tree({ connection }: { readonly connection: string }) {
   const [expandedApplications, setExpandedApplications] = useState<ReadonlySet<string>>(new Set())
   const connectionKind = useConnection(connection)?.kind ?? 'foreign'
   const route = useActiveRoute()
+  // The key of the row whose page is open.
   const currentKey = route && findItemKey(route)
   const items = useMemo(
     () =>
@@ -87,7 +89,7 @@ function Tree({ connection }: { readonly connection: string }) {
     )
   const activateItem = (item: TreeItem) => {
     if (item.kind === 'internal-switch') setShowInternal(!showInternal)
-    else if (item.kind === 'application') setExpandedApplications(toggledMark(expandedApplications, item.key))
+    else if (item.kind === 'application') setExpandedApplications(toggleInSet(expandedApplications, item.key))
     else previewPage(item.route)
   }
   return (
@@ -116,6 +118,7 @@ interface TreeListProps {
 
 function TreeList({ connection, items, currentKey, onActivate, onFold, onFavourite }: TreeListProps) {
   const tree = useRef<HTMLDivElement>(null)
+  // Reports which rows are scrolled into view, because a large cluster is polled starting with those.
   useVisibleItems(connection, tree, items)
   const findNameParts = useNamePartsLookup(items)
   const isCurrentListed = items.some(item => item.key === currentKey)

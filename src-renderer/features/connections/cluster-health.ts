@@ -1,3 +1,5 @@
+// Builds the health column of the table of connections, and the one-sentence summary of all clusters. In that `Sentence`, `main` is the
+// statement and `rest` adds details.
 import type { Failure } from '../../../src-main/contract/failure.ts'
 import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
 import type { ClusterFigures, ConnectionHealth } from '../../../src-main/contract/views/cluster.ts'
@@ -10,6 +12,7 @@ const words = texts.health
 
 export interface ClusterRow {
   readonly view: ConnectionView
+  /** The numbers of brokers and topics, with a short status (`brief`). Null if they are not known. */
   readonly figures: ClusterFigures | null
   /** Why the cluster is not responding. */
   readonly failure: Failure | null
@@ -18,7 +21,7 @@ export interface ClusterRow {
   readonly text: string
 }
 
-/** `local` is passed only for the local cluster. */
+/** `health` is undefined until the first check has finished. `local` is passed only for the local cluster. */
 export function buildClusterRow(
   view: ConnectionView,
   health: ConnectionHealth | undefined,
@@ -35,32 +38,39 @@ export function buildClusterRow(
 }
 
 /** Strips the leading address from an error message, because the table shows it in a separate column. */
-const withoutAddress = (message: string): string => message.replace(/^\S+:\d+:? /, '').replace(/^./, first => first.toUpperCase())
+function withoutAddress(message: string): string {
+  const leadingHostAndPort = /^\S+:\d+:? /
+  return message.replace(leadingHostAndPort, '').replace(/^./, first => first.toUpperCase())
+}
 
 /** Returns the cluster that most needs attention. */
 export const findWorstCluster = (rows: readonly ClusterRow[]): ClusterRow | undefined =>
   rows.find(({ tone }) => tone === 'bad') ?? rows.find(({ tone }) => tone === 'warn')
 
+/** Describes the worst problem, or else how many clusters are healthy. */
 export const summarizeHealth = (rows: readonly ClusterRow[]): Sentence | undefined =>
   firstCause({ describeProblems, describeHealthy }, rows)
 
 function describeProblems(rows: readonly ClusterRow[]): Sentence | undefined {
   const worst = findWorstCluster(rows)
   if (worst === undefined) return undefined
-  const others = words.others(rows.filter(({ tone }) => tone === 'bad' || tone === 'warn').length - 1)
+  const problemCount = rows.filter(({ tone }) => tone === 'bad' || tone === 'warn').length
+  const othersText = words.others(problemCount - 1)
   const { view, failure, text } = worst
   const tone = worst.tone === 'bad' ? 'bad' : 'warn'
-  if (failure === null) return { tone, main: words.needsLook(view.name), rest: `${text}.${others}` }
+  if (failure === null) return { tone, main: words.needsLook(view.name), rest: `${text}.${othersText}` }
   const isAuthFailure = failure.kafkaError === 'SASL_AUTHENTICATION_FAILED'
-  return { tone, main: (isAuthFailure ? words.refuses : words.unreachable)(view.name), rest: others.trim() }
+  return { tone, main: (isAuthFailure ? words.refuses : words.unreachable)(view.name), rest: othersText.trim() }
 }
 
 function describeHealthy(rows: readonly ClusterRow[]): Sentence | undefined {
-  const good = rows.filter(({ tone }) => tone === 'good')
-  const waiting = rows.filter(({ text }) => text === words.asking).length
-  if (good.length === 0)
-    return rows.length === 0 ? undefined : { tone: 'muted', main: waiting > 0 ? words.askingAll : words.noneRuns, rest: '' }
-  const main = good.length === 1 ? words.oneAnswers(good[0]?.view.name ?? '') : words.allAnswer(good.length)
-  const inSync = good.some(({ figures }) => figures?.brief.seesNothing) ? '' : words.allInSync
-  return { tone: 'good', main, rest: waiting > 0 ? words.waiting(waiting) : inSync }
+  if (rows.length === 0) return undefined
+  const healthyRows = rows.filter(({ tone }) => tone === 'good')
+  // `words.asking` is the text of a row whose first check is still running.
+  const pendingCount = rows.filter(({ text }) => text === words.asking).length
+  if (healthyRows.length === 0) return { tone: 'muted', main: pendingCount > 0 ? words.askingAll : words.noneRuns, rest: '' }
+  const main = healthyRows.length === 1 ? words.oneAnswers(healthyRows[0]?.view.name ?? '') : words.allAnswer(healthyRows.length)
+  // If a cluster shows this user no topics (`seesNothing`), its replicas cannot be claimed to be in sync.
+  const inSyncText = healthyRows.some(({ figures }) => figures?.brief.seesNothing) ? '' : words.allInSync
+  return { tone: 'good', main, rest: pendingCount > 0 ? words.waiting(pendingCount) : inSyncText }
 }

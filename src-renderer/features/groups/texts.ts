@@ -4,6 +4,7 @@ import { formatLag, type Lag } from '../../../src-main/contract/lag.ts'
 
 /** UI text for the group pages, in display order. */
 export const texts = {
+  /** The list of all groups. */
   groups: {
     page: 'Groups',
     rowNoun: 'group',
@@ -65,6 +66,7 @@ export const texts = {
     notCommitted: 'no commits',
   },
 
+  /** The header of one group's page. */
   group: {
     views: 'Group views',
     lag: 'Lag',
@@ -84,14 +86,15 @@ export const texts = {
 
   /** For a group with so many partitions that each refresh loads only some of them. */
   abridged: {
-    listed: (listed: number, all: number, age: string) =>
-      `Read ${age} ago. Only the ${formatCount(listed)} partitions with the highest lag are listed; the totals cover all ${formatCount(all)}.`,
+    listed: (listedCount: number, totalCount: number, age: string) =>
+      `Read ${age} ago. Only the ${formatCount(listedCount)} partitions with the highest lag are listed; the totals cover all ${formatCount(totalCount)}.`,
     whole: (partitions: number, age: string) => `All ${plural(partitions, 'partition')}, read ${age} ago.`,
     unread: 'Not read yet',
     unreadHint: 'The group’s offsets are being read. With tens of thousands of partitions, this can take a few minutes.',
     noMembers: 'The members have not been read yet',
   },
 
+  /** The page that compares the lag of all groups. */
   lagPage: {
     page: 'Lag of all groups',
     title: 'Lag',
@@ -143,6 +146,7 @@ export const texts = {
       'A consumer that starts there follows its auto.offset.reset setting: latest skips the existing records, earliest consumes everything again, none stops with an error. Reset the offsets to choose where it starts.',
   },
 
+  /** The Lag view of one group. */
   lag: {
     records: 'Lag',
     countUnit: 'lag',
@@ -158,8 +162,8 @@ export const texts = {
     noHistory: (reason: string) => `Saved history is missing: ${reason}`,
     downsampled: 'This period shows the highest lag of each interval.',
     sparsePartitions: 'Partitions were stored less often than the total, so their lines can miss peaks.',
-    omitted: (listed: number, all: number) =>
-      `The chart offers the ${formatCount(listed)} partitions with the highest lag. The total covers all ${formatCount(all)}.`,
+    omitted: (listedCount: number, totalCount: number) =>
+      `The chart offers the ${formatCount(listedCount)} partitions with the highest lag. The total covers all ${formatCount(totalCount)}.`,
     countChart: 'Lag by partition, in records',
     timeChart: 'Age of the oldest unconsumed record',
     unit: 'Chart unit',
@@ -233,6 +237,7 @@ export const texts = {
     seen: 'Last seen',
     seenHint: 'Heartbeats are visible only on the local cluster',
     noneAssigned: 'none: more members than partitions, or a rebalance is in progress',
+    // `noneShared` and `noneSharedHint` are for share groups.
     noneShared: 'none yet',
     noneSharedHint: 'No members are connected. The group keeps its start offsets until it is deleted.',
     more: (count: number) => `and ${formatCount(count)} more`,

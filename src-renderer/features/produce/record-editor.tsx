@@ -10,6 +10,7 @@ import { texts } from './texts.ts'
 interface RecordEditorProps {
   readonly connection: string
   readonly topic: string
+  /** The initial content of the fields. */
   readonly draft: ProduceDraft
   /** Called with null while the record is invalid. */
   readonly onChange: (record: Pick<ReturnType<typeof recordInput>, 'key' | 'value' | 'headers'> | null) => void
@@ -22,8 +23,10 @@ export function RecordEditor({ connection, topic, draft, onChange }: RecordEdito
   const [form, setForm] = useState(() => applyDraft(emptyProduceForm, draft))
   useEffect(() => {
     const { key, value, headers } = recordInput(form)
-    onChange((partProblem(form.key) ?? partProblem(form.value)) === undefined ? { key, value, headers } : null)
+    const isValid = (partProblem(form.key) ?? partProblem(form.value)) === undefined
+    onChange(isValid ? { key, value, headers } : null)
   }, [form, onChange])
+  // A "part" is the key or the value of the record. Both inputs take the same props.
   const buildPartProps = (name: 'key' | 'value') => ({
     connection,
     topic,

@@ -1,3 +1,4 @@
+// The columns of the table that lists the requests that clients have sent to the brokers.
 import type { RecordedRequestView } from '../../../src-main/contract/views/requests.ts'
 import { formatBytes, formatDuration } from '../../../src-main/shared/text/numbers.ts'
 import type { Column } from '../../widgets/table/column.ts'
@@ -13,13 +14,15 @@ export function formatLatency(ms: number): string {
   return ms < 100 ? `${ms.toFixed(1)} ms` : formatDuration(Math.round(ms))
 }
 
-const failureOf = ({ closedFor, error }: RecordedRequestView): string | null =>
-  error ?? (closedFor === null ? null : texts.requests.closed)
-const sizeOf = ({ requestBytes, responseBytes }: RecordedRequestView): number | null =>
+/** Returns the error, or a note if the broker closed the connection instead of responding. */
+const describeFailure = ({ closedFor: closeReason, error }: RecordedRequestView): string | null =>
+  error ?? (closeReason === null ? null : texts.requests.closed)
+const sumBytes = ({ requestBytes, responseBytes }: RecordedRequestView): number | null =>
   requestBytes === null || responseBytes === null ? null : requestBytes + responseBytes
 
-function About({ request }: { readonly request: RecordedRequestView }) {
-  const failure = failureOf(request)
+/** Shows the request's one-line summary, and its failure. An error that is `routine`, as during a rebalance, is not highlighted. */
+function RequestSummary({ request }: { readonly request: RecordedRequestView }) {
+  const failure = describeFailure(request)
   if (failure === null) return request.about
   return (
     <span className={styles.about} data-failed={request.routine === null}>
@@ -28,13 +31,16 @@ function About({ request }: { readonly request: RecordedRequestView }) {
   )
 }
 
-/** The bar has a logarithmic scale and is full at one second. */
+/**
+ * Shows the latency with a bar, which has a logarithmic scale and is full at one second. Its first part is the time that the broker
+ * worked (`workMs`), and the second the time that it then waited, for example for new records.
+ */
 function Latency({ request: { api, tookMs, workMs } }: { readonly request: RecordedRequestView }) {
-  const share = Math.min(1, Math.log10(1 + tookMs * 10) / 4)
+  const barFraction = Math.min(1, Math.log10(1 + tookMs * 10) / 4)
   return (
     <span className={styles.took}>
       <span aria-hidden>
-        <span style={{ width: `${share * 100}%` }}>
+        <span style={{ width: `${barFraction * 100}%` }}>
           <i style={{ flexGrow: workMs * 1_000 }} />
           {tookMs > workMs && (
             <i
@@ -49,9 +55,10 @@ function Latency({ request: { api, tookMs, workMs } }: { readonly request: Recor
   )
 }
 
+/** A narrow table drops the columns that have a `spare` number, lowest first. */
 export function requestColumns(timeZone: string, showsClientColumn: boolean): Column<RecordedRequestView>[] {
-  const number = { mono: true, align: 'end', isUnfiltered: true } as const
-  const client = {
+  const numberColumn = { mono: true, align: 'end', isUnfiltered: true } as const
+  const clientColumn = {
     id: 'client',
     title: titles.client,
     widthPx: 140,
@@ -61,7 +68,7 @@ export function requestColumns(timeZone: string, showsClientColumn: boolean): Co
   }
   return [
     { ...timeColumn<RecordedRequestView>(timeZone), widthPx: 124, isUnfiltered: true },
-    ...(showsClientColumn ? [client] : []),
+    ...(showsClientColumn ? [clientColumn] : []),
     { id: 'api', title: titles.api, widthPx: 130, mono: true, value: it => it.api },
     {
       id: 'about',
@@ -69,21 +76,21 @@ export function requestColumns(timeZone: string, showsClientColumn: boolean): Co
       widthPx: 190,
       grows: true,
       mono: true,
-      value: it => `${it.about} ${failureOf(it) ?? ''}`.trim(),
-      render: it => <About request={it} />,
+      value: it => `${it.about} ${describeFailure(it) ?? ''}`.trim(),
+      render: it => <RequestSummary request={it} />,
     },
     {
-      ...number,
+      ...numberColumn,
       id: 'size',
       title: titles.size,
       hint: texts.requests.sizeHint,
       widthPx: 80,
       spare: 0,
-      value: sizeOf,
-      render: it => formatBytes(sizeOf(it)),
+      value: sumBytes,
+      render: it => formatBytes(sumBytes(it)),
     },
     {
-      ...number,
+      ...numberColumn,
       id: 'took',
       title: titles.took,
       widthPx: 132,

@@ -44,30 +44,31 @@ export function SchemasSection({ hasCluster }: { readonly hasCluster: boolean })
     <SettingsSection title={words.title}>
       <SettingRow name={words.folderTitle} note={words.note} />
       <FolderField key={folderView?.folder ?? ''} folder={folderView?.folder ?? null} />
-      {folderView !== undefined && folderView.problems.length > 0 && <Problems problems={folderView.problems} />}
-      {folderView !== undefined && folderView.folder !== null && <Schemas schemas={folderView.schemas} />}
-      {hasCluster && <Registry />}
+      {folderView !== undefined && folderView.problems.length > 0 && <FolderProblems problems={folderView.problems} />}
+      {folderView !== undefined && folderView.folder !== null && <SchemaTable schemas={folderView.schemas} />}
+      {hasCluster && <RegistrySettings />}
     </SettingsSection>
   )
 }
 
-function Registry() {
+/** Shows the address of the local schema registry, or that it is off. The desktop app can also set its port. */
+function RegistrySettings() {
   const url = useConnections(({ connections }) => connections.find(({ kind }) => kind === 'local')?.registry?.url)
-  const saved = usePreferences(state => state.preferences.registryPort) ?? null
+  const savedPort = usePreferences(state => state.preferences.registryPort) ?? null
   const offNote = isDesktop() ? texts.registry.off : texts.registry.offInBrowser
   return (
     <>
       <SettingRow name={texts.registry.title} note={url === undefined ? offNote : texts.registry.forClients(url)} />
-      {isDesktop() && <PortForm key={formatRegistryPort(saved)} saved={saved} />}
+      {isDesktop() && <PortForm key={formatRegistryPort(savedPort)} saved={savedPort} />}
     </>
   )
 }
 
 /** Sets the port of the local schema registry, which takes effect at the next start. */
-function PortForm({ saved }: { readonly saved: Port }) {
-  const [text, setText] = useState(formatRegistryPort(saved))
+function PortForm({ saved: savedPort }: { readonly saved: Port }) {
+  const [text, setText] = useState(formatRegistryPort(savedPort))
   const port = parseRegistryPort(text)
-  const isUnchanged = formatRegistryPort(saved) === text.trim()
+  const isUnchanged = formatRegistryPort(savedPort) === text.trim()
   const error = port === undefined ? texts.registry.wrong : undefined
   return (
     <form
@@ -94,6 +95,7 @@ function PortForm({ saved }: { readonly saved: Port }) {
   )
 }
 
+/** Sets the folder whose schema files are used to decode records. */
 function FolderField({ folder }: { readonly folder: string | null }) {
   const [text, setText] = useState(folder ?? '')
   const enteredFolder = text.trim() === '' ? null : text.trim()
@@ -134,7 +136,7 @@ function FolderField({ folder }: { readonly folder: string | null }) {
 }
 
 /** Lists the schema files that could not be read. The others remain usable. */
-const Problems = ({ problems }: Pick<SchemaFolderView, 'problems'>) => (
+const FolderProblems = ({ problems }: Pick<SchemaFolderView, 'problems'>) => (
   <Banner tone="warn">
     {problems.slice(0, problemsShownMax).map(({ file, message }) => (
       <span key={`${file} ${message}`} className={styles.problem}>
@@ -145,7 +147,7 @@ const Problems = ({ problems }: Pick<SchemaFolderView, 'problems'>) => (
   </Banner>
 )
 
-function Schemas({ schemas }: { readonly schemas: readonly LocalSchema[] }) {
+function SchemaTable({ schemas }: { readonly schemas: readonly LocalSchema[] }) {
   return (
     <div className={styles.list}>
       <DataTable

@@ -1,3 +1,4 @@
+// Form fields for the dialogs about slices. A slice is an excerpt of another cluster, imported into the local one or saved as a file.
 import { X } from 'lucide-react'
 import type { ReactNode } from 'react'
 import { Checkbox, TextField } from '../../widgets/controls/fields.tsx'
@@ -30,19 +31,21 @@ const Tag = ({ label, hint, children }: Omit<SearchOption, 'value'> & { readonly
 )
 
 interface TagsProps {
+  /** The values of the selected options. */
   readonly chosen: readonly string[]
   readonly options: readonly SearchOption[]
+  /** The label of the dropdown that adds an option. */
   readonly add: string
   readonly onChange: (chosen: readonly string[]) => void
 }
 
 /** A multi-select that shows the selected options as removable tags. */
-export function Tags({ chosen, options, add, onChange }: TagsProps) {
-  const [shown, moreButton] = usePaged(chosen)
+export function Tags({ chosen, options, add: addLabel, onChange }: TagsProps) {
+  const [visibleValues, moreButton] = usePaged(chosen)
   const chosenValues = new Set(chosen)
   return (
     <>
-      {shown.map(value => {
+      {visibleValues.map(value => {
         const option = options.find(it => it.value === value) ?? { label: value }
         return (
           <Tag key={value} {...option}>
@@ -59,8 +62,8 @@ export function Tags({ chosen, options, add, onChange }: TagsProps) {
       {moreButton}
       {options.some(it => !chosenValues.has(it.value)) && (
         <SearchSelect
-          label={add}
-          shown={`+ ${add}`}
+          label={addLabel}
+          shown={`+ ${addLabel}`}
           value=""
           isPlain
           isWide
@@ -75,6 +78,7 @@ export function Tags({ chosen, options, add, onChange }: TagsProps) {
   )
 }
 
+/** The path of the file to save to, and whether it may be overwritten. */
 export const FileFields = ({ file, onChange }: { readonly file: FileTarget; readonly onChange: (file: FileTarget) => void }) => (
   <div className={styles.column}>
     <TextField
@@ -89,10 +93,12 @@ export const FileFields = ({ file, onChange }: { readonly file: FileTarget; read
 )
 
 interface LocalNamesProps {
+  /** The local name of each topic, by its name in the source cluster. */
   readonly names: Readonly<Record<string, string>>
   readonly onChange: (topic: string, name: string) => void
 }
 
+/** Lets the user rename the topics whose names are already taken in the local cluster. */
 export const LocalNames = ({ names, onChange }: LocalNamesProps) =>
   Object.keys(names).length > 0 && (
     <div className={styles.column}>

@@ -1,3 +1,5 @@
+// Loads the record batches that the storage map shows. The map draws a partition's segments side by side, as one strip of bytes.
+// `items[i]` has the start and size of `segments[i]` in that strip, and `view` is the range of bytes that the user has zoomed in on.
 import { useEffect, useState } from 'react'
 import type { BatchWindow } from '../../../src-main/contract/views/storage.ts'
 import { bridge } from '../../bridge/bridge.ts'
@@ -13,8 +15,9 @@ export interface Replica {
 
 /** A run of consecutive batches in a segment. */
 export interface LoadedBatches {
+  /** The base offset of the segment. */
   readonly segment: number
-  /** The segment's position in the partition. */
+  /** The byte at which the segment starts in the strip. */
   readonly start: number
   readonly window: BatchWindow
 }
@@ -25,13 +28,13 @@ export interface VisibleBatches {
   readonly estimate: number | null
 }
 
-/** As many as a wide screen can show. */
+/** A wide screen cannot show more batches than this. */
 const batchesMax = 1_500
-const perCall = 500
-/** If segments are small, the batch count is estimated after reading this many. */
-const segmentsTried = 3
+const batchesPerCall = 500
+/** Small segments return few batches per call. The estimate is then trusted after this many calls. */
+const callsForEstimate = 3
 
-const nothing: VisibleBatches = { loaded: [], estimate: null }
+const noBatches: VisibleBatches = { loaded: [], estimate: null }
 
 /** Loads the batches in a partition's visible range, unless there are too many. The previous ones stay until the new ones have loaded. */
 export function useBatches(
@@ -39,15 +42,16 @@ export function useBatches(
   { segments, items }: { readonly segments: readonly { readonly baseOffset: number }[]; readonly items: readonly StripItem[] },
   view: StripView,
 ): VisibleBatches {
-  const [batches, setBatches] = useState(nothing)
-  const key = JSON.stringify([replica, view])
+  const [batches, setBatches] = useState(noBatches)
+  // The effect depends on this text instead of the two objects, so that it reruns only when their content changes.
+  const requestJson = JSON.stringify([replica, view])
   useEffect(() => {
     const abort = new AbortController()
-    const [of, part] = JSON.parse(key) as [Replica, StripView]
+    const [requestedReplica, requestedView] = JSON.parse(requestJson) as [Replica, StripView]
     const load = async () => {
       const read = (segment: number, at: number) =>
-        bridge.call('storage.batches', { ...of, segment, at, count: perCall }, abort.signal)
-      const next = await loadVisibleBatches(segments, items, part, read, loaded => {
+        bridge.call('storage.batches', { ...requestedReplica, segment, at, count: batchesPerCall }, abort.signal)
+      const next = await loadVisibleBatches(segments, items, requestedView, read, loaded => {
         // Show partial results only once they exceed what is already on screen.
         if (!abort.signal.aborted)
           setBatches(before => (before.loaded.length < loaded.length ? { loaded, estimate: null } : before))
@@ -57,7 +61,7 @@ export function useBatches(
     // A segment can be deleted while it is being read. The segment list is refreshed soon, which reruns this effect.
     load().catch(() => undefined)
     return () => abort.abort()
-  }, [key, segments, items])
+  }, [requestJson, segments, items])
   return batches
 }
 
@@ -70,31 +74,34 @@ export async function loadVisibleBatches(
   onProgress: (loaded: readonly LoadedBatches[]) => void = () => undefined,
 ): Promise<VisibleBatches> {
   const loaded: LoadedBatches[] = []
-  let count = 0
-  let bytes = 0
+  let loadedBatchCount = 0
+  let loadedBytes = 0
   for (let index = firstInView(items, view); index < items.length; index += 1) {
     const { start, size } = items[index] as StripItem
     const segment = segments[index]?.baseOffset ?? 0
+    // `at` and `end` are positions in the segment's file.
     const end = Math.min(size, view.to - start)
     for (let at = Math.max(0, view.from - start); at < end; ) {
       const window = await read(segment, Math.floor(at))
-      const last = window.batches.at(-1)
-      if (last === undefined) break
+      const lastBatch = window.batches.at(-1)
+      if (lastBatch === undefined) break
       loaded.push({ segment, start, window })
-      count += window.batches.length
-      bytes += last.position + last.sizeBytes - (window.batches[0]?.position ?? 0)
-      const estimate = Math.round((count * (Math.min(view.to, wholeEnd(items)) - view.from)) / Math.max(1, bytes))
-      if (estimate > batchesMax * 2 && (count >= perCall || loaded.length >= segmentsTried)) return { loaded: [], estimate }
-      if (count >= batchesMax) return { loaded, estimate }
+      loadedBatchCount += window.batches.length
+      loadedBytes += lastBatch.position + lastBatch.sizeBytes - (window.batches[0]?.position ?? 0)
+      const visibleBytes = Math.min(view.to, findStripEnd(items)) - view.from
+      const estimate = Math.round((loadedBatchCount * visibleBytes) / Math.max(1, loadedBytes))
+      const isEstimateReliable = loadedBatchCount >= batchesPerCall || loaded.length >= callsForEstimate
+      if (estimate > batchesMax * 2 && isEstimateReliable) return { loaded: [], estimate }
+      if (loadedBatchCount >= batchesMax) return { loaded, estimate }
       onProgress([...loaded])
-      at = last.position + last.sizeBytes
+      at = lastBatch.position + lastBatch.sizeBytes
     }
     if (start + size >= view.to) break
   }
   return { loaded, estimate: null }
 }
 
-const wholeEnd = (items: readonly StripItem[]): number => {
+const findStripEnd = (items: readonly StripItem[]): number => {
   const last = items.at(-1)
   return last === undefined ? 0 : last.start + last.size
 }

@@ -10,14 +10,14 @@ type Request = RequestOf<typeof listOffsets>
 type PartitionRequest = Request['topics'][number]['partitions'][number]
 type PartitionResponse = ResponseOf<typeof listOffsets>['topics'][number]['partitions'][number]
 
-/** Special timestamps, and the first version that knows each (LO-01). */
+// LO-01: these special timestamps request a certain offset instead of a time.
 const latest = -1
 const earliest = -2
 const maxTimestamp = -3
 const earliestLocal = -4
 const latestTiered = -5
 const earliestPendingUpload = -6
-const specialSince: ReadonlyMap<number, number> = new Map([
+const minVersionByTimestamp: ReadonlyMap<number, number> = new Map([
   [latest, 1],
   [earliest, 1],
   [maxTimestamp, 7],
@@ -26,98 +26,116 @@ const specialSince: ReadonlyMap<number, number> = new Map([
   [earliestPendingUpload, 11],
 ])
 
-/** LO-03: older versions have no field for it. */
-const epochSince = 4
-/** A consumer, or the debugging consumer of LO-06. */
+/** LO-03: the first version whose response has the leader epoch. */
+const leaderEpochMinVersion = 4
+/** LO-06: a follower sends its broker id and a consumer -1. A debugging consumer may also read from followers, up to the log end. */
 const debuggingReplicaId = -2
 
-interface Reader {
+interface Caller {
   readonly replicaId: number
   readonly readCommitted: boolean
   readonly version: number
 }
 
-type Found = { readonly offset: number; readonly timestamp: number; readonly leaderEpoch: number }
-const nothing: Found = { offset: -1, timestamp: -1, leaderEpoch: -1 }
+type FoundOffset = { readonly offset: number; readonly timestamp: number; readonly leaderEpoch: number }
+const noOffset: FoundOffset = { offset: -1, timestamp: -1, leaderEpoch: -1 }
 
-/** ListOffsets v1-11: LO-01..06, FETCH-09. */
+/** Handles ListOffsets, versions 1 to 11 (LO-01 to LO-06, FETCH-09). */
 export function listOffsetsHandler(deps: PartitionDirectory): Handler<typeof listOffsets> {
   return handler(listOffsets, (request, context) => {
     const { replicaId, isolationLevel } = request
     const caller = { replicaId, readCommitted: isolationLevel === 1, version: context.apiVersion }
-    const twice = duplicatePartitions(request)
+    const duplicates = findDuplicatePartitions(request)
     const topics = request.topics.map(({ name, partitions }) => ({
       name,
-      partitions: partitions.map(wanted =>
-        twice.has(`${name}:${wanted.partitionIndex}`) ? failed(wanted, 'INVALID_REQUEST') : answer(deps, caller, name, wanted),
+      partitions: partitions.map(requested =>
+        duplicates.has(`${name}:${requested.partitionIndex}`)
+          ? toErrorResponse(requested, 'INVALID_REQUEST')
+          : lookUpPartition(deps, caller, name, requested),
       ),
     }))
     return { throttleTimeMs: 0, topics }
   })
 }
 
-function duplicatePartitions(request: Request): Set<string> {
+function findDuplicatePartitions(request: Request): Set<string> {
   const seen = new Set<string>()
-  const twice = new Set<string>()
+  const duplicates = new Set<string>()
   for (const { name, partitions } of request.topics) {
     for (const { partitionIndex } of partitions) {
       const key = `${name}:${partitionIndex}`
-      if (seen.has(key)) twice.add(key)
+      if (seen.has(key)) duplicates.add(key)
       seen.add(key)
     }
   }
-  return twice
+  return duplicates
 }
 
-function answer(deps: PartitionDirectory, caller: Reader, topic: string, wanted: PartitionRequest): PartitionResponse {
-  const { partitionIndex, currentLeaderEpoch, timestamp } = wanted
-  if (timestamp < 0 && caller.version < (specialSince.get(timestamp) ?? Infinity)) return failed(wanted, 'UNSUPPORTED_VERSION')
+function lookUpPartition(
+  deps: PartitionDirectory,
+  caller: Caller,
+  topic: string,
+  requested: PartitionRequest,
+): PartitionResponse {
+  const { partitionIndex, currentLeaderEpoch, timestamp } = requested
+  const isUnsupportedTimestamp = timestamp < 0 && caller.version < (minVersionByTimestamp.get(timestamp) ?? Infinity)
+  if (isUnsupportedTimestamp) return toErrorResponse(requested, 'UNSUPPORTED_VERSION')
   const replica = findReplica(deps, { topic, topicId: '', partition: partitionIndex, byId: false })
-  if (typeof replica === 'string') return failed(wanted, replica)
-  const refusal = replica.accessRefusal(currentLeaderEpoch, caller.replicaId === debuggingReplicaId)
-  if (refusal !== undefined) return failed(wanted, refusal)
-  const isAboutEnd = timestamp !== earliest && timestamp !== earliestLocal
-  if (caller.replicaId < 0 && isAboutEnd && replica.isCatchingUpHighWatermark) {
-    return failed(wanted, caller.version >= 5 ? 'OFFSET_NOT_AVAILABLE' : 'LEADER_NOT_AVAILABLE')
+  // A string is the name of an error.
+  if (typeof replica === 'string') return toErrorResponse(requested, replica)
+  const mayReadFollower = caller.replicaId === debuggingReplicaId
+  const accessError = replica.accessRefusal(currentLeaderEpoch, mayReadFollower)
+  if (accessError !== undefined) return toErrorResponse(requested, accessError)
+  const dependsOnLogEnd = timestamp !== earliest && timestamp !== earliestLocal
+  const isConsumer = caller.replicaId < 0
+  // LO-04: a new leader's high watermark may still be lower than the one that consumers got from the previous leader.
+  if (isConsumer && dependsOnLogEnd && replica.isCatchingUpHighWatermark) {
+    return toErrorResponse(requested, caller.version >= 5 ? 'OFFSET_NOT_AVAILABLE' : 'LEADER_NOT_AVAILABLE')
   }
   try {
-    const at = find(replica, caller, timestamp)
-    return { partitionIndex, errorCode: 0, ...at, leaderEpoch: caller.version >= epochSince ? at.leaderEpoch : -1 }
+    const found = findOffset(replica, caller, timestamp)
+    return {
+      partitionIndex,
+      errorCode: 0,
+      ...found,
+      leaderEpoch: caller.version >= leaderEpochMinVersion ? found.leaderEpoch : -1,
+    }
   } catch (error) {
     // DISK-39: another program has locked a segment, and the client retries.
-    if (isBusy(error)) return failed(wanted, 'KAFKA_STORAGE_ERROR')
+    if (isBusy(error)) return toErrorResponse(requested, 'KAFKA_STORAGE_ERROR')
     throw error
   }
 }
 
-function find(replica: Partition, caller: Reader, timestamp: number): Found {
+function findOffset(replica: Partition, caller: Caller, timestamp: number): FoundOffset {
   const { log } = replica
-  const below = endFor(replica, caller)
+  const visibleEnd = findVisibleEnd(replica, caller)
   switch (timestamp) {
     case latest:
-      return { offset: below, timestamp: -1, leaderEpoch: log.latestEpoch ?? replica.leaderEpoch }
+      return { offset: visibleEnd, timestamp: -1, leaderEpoch: log.latestEpoch ?? replica.leaderEpoch }
     case earliest:
     case earliestLocal:
       return { offset: log.logStartOffset, timestamp: -1, leaderEpoch: log.epochOfOffset(log.logStartOffset) ?? -1 }
     case maxTimestamp:
-      return found(log.offsetOfMaxTimestamp(below))
+      return toFoundOffset(log.offsetOfMaxTimestamp(visibleEnd))
+    // This broker has no tiered storage.
     case latestTiered:
     case earliestPendingUpload:
-      return nothing
+      return noOffset
     default:
-      return found(log.offsetForTime(timestamp, below))
+      return toFoundOffset(log.offsetForTime(timestamp, visibleEnd))
   }
 }
 
-function endFor(replica: Partition, caller: Reader): number {
+function findVisibleEnd(replica: Partition, caller: Caller): number {
   if (caller.replicaId >= 0 || caller.replicaId === debuggingReplicaId) return replica.log.logEndOffset
   return caller.readCommitted ? replica.log.lastStableOffset : replica.log.highWatermark
 }
 
-function found(at: { offset: number; timestampMs: number; leaderEpoch: number } | undefined): Found {
-  return at === undefined ? nothing : { offset: at.offset, timestamp: at.timestampMs, leaderEpoch: at.leaderEpoch }
+function toFoundOffset(match: { offset: number; timestampMs: number; leaderEpoch: number } | undefined): FoundOffset {
+  return match === undefined ? noOffset : { offset: match.offset, timestamp: match.timestampMs, leaderEpoch: match.leaderEpoch }
 }
 
-function failed(wanted: PartitionRequest, error: KafkaErrorName): PartitionResponse {
-  return { partitionIndex: wanted.partitionIndex, errorCode: errorCode(error), ...nothing }
+function toErrorResponse(requested: PartitionRequest, error: KafkaErrorName): PartitionResponse {
+  return { partitionIndex: requested.partitionIndex, errorCode: errorCode(error), ...noOffset }
 }

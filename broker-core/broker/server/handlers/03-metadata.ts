@@ -15,34 +15,39 @@ type Response = ResponseOf<typeof metadata>
 type TopicResponse = Response['topics'][number]
 
 export interface MetadataDeps {
+  /** The cluster's metadata, as this broker has last applied it from the metadata log. */
   image(): MetadataImage
-  /** [0, 1): chooses the live broker that is named as controller. */
+  /** Returns a random number in [0, 1). As in KRaft, the response names a random live broker as the controller. */
   fraction(): number
   /** `auto.create.topics.enable`. */
   readonly createsTopics: boolean
   /**
-   * Requests topics from the controller with this broker's defaults. Resolves with the result for each name, NONE included. Never
+   * Has the controller create topics with this broker's defaults. Resolves with the result for each name, NONE included. Never
    * rejects.
    */
   createTopics(names: readonly string[]): Promise<ReadonlyMap<string, KafkaErrorName>>
 }
 
-/** Metadata v0-13: META-01..03. Answers from the newest committed image of this broker. */
+/** Handles Metadata, versions 0 to 13 (META-01 to META-03). Missing topics are created if both the broker and the request allow it. */
 export function metadataHandler(deps: MetadataDeps): Handler<typeof metadata> {
   return handler(metadata, (request, context) => {
     const image = deps.image()
-    const topics = wantedTopics(request, context, image)
-    const missing = topics.filter(topic => topic.errorCode === unknownTopic && topic.name !== null).map(topic => topic.name ?? '')
+    const topics = describeRequestedTopics(request, context, image)
+    const missing = topics
+      .filter(topic => topic.errorCode === unknownTopicCode && topic.name !== null)
+      .map(topic => topic.name ?? '')
     const mayCreate = deps.createsTopics && request.allowAutoTopicCreation && missing.length > 0
-    if (!mayCreate) return answer(deps, request, context, image, topics)
+    if (!mayCreate) return buildResponse(deps, request, context, image, topics)
     return deps.createTopics(missing).then(results => {
-      const withCreated = topics.map(topic => (topic.errorCode === unknownTopic ? created(topic, results) : topic))
-      return answer(deps, request, context, deps.image(), withCreated)
+      const updatedTopics = topics.map(topic =>
+        topic.errorCode === unknownTopicCode ? applyCreationResult(topic, results) : topic,
+      )
+      return buildResponse(deps, request, context, deps.image(), updatedTopics)
     })
   })
 }
 
-const unknownTopic = errorCode('UNKNOWN_TOPIC_OR_PARTITION')
+const unknownTopicCode = errorCode('UNKNOWN_TOPIC_OR_PARTITION')
 
 /** As in Kafka, a request that has topic ids asks for those topics only. */
 export function namedTopics({ topics }: Request, { apiVersion }: RequestContext): NonNullable<Request['topics']> {
@@ -50,42 +55,52 @@ export function namedTopics({ topics }: Request, { apiVersion }: RequestContext)
   return withIds.length > 0 ? withIds : (topics ?? [])
 }
 
-function wantedTopics(request: Request, context: RequestContext, image: MetadataImage): TopicResponse[] {
-  const isAll = request.topics === null || (context.apiVersion === 0 && request.topics.length === 0)
+function describeRequestedTopics(request: Request, context: RequestContext, image: MetadataImage): TopicResponse[] {
+  const requestsAllTopics = request.topics === null || (context.apiVersion === 0 && request.topics.length === 0)
   const withOperations = request.includeTopicAuthorizedOperations
-  if (isAll) return [...image.topicsByName.values()].map(topic => described(image, context, topic, withOperations))
+  if (requestsAllTopics)
+    return [...image.topicsByName.values()].map(topic => describeTopic(image, context, topic, withOperations))
   const seen = new Set<string>()
-  const wantedOnce = namedTopics(request, context).filter(({ name, topicId }) => seen.size < seen.add(`${topicId}:${name}`).size)
-  return wantedOnce.map(wanted => {
-    const hasId = wanted.name === null || wanted.topicId !== zeroUuid
-    // v10 and v11 have the field, but ids are only used since v12.
-    if (hasId && context.apiVersion < 12) return refused(wanted.name ?? '', wanted.topicId, 'INVALID_REQUEST')
-    if (hasId || wanted.name === null) {
-      const topic = image.topicsById.get(wanted.topicId)
+  const distinctTopics = namedTopics(request, context).filter(({ name, topicId }) => {
+    const key = `${topicId}:${name}`
+    if (seen.has(key)) return false
+    seen.add(key)
+    return true
+  })
+  return distinctTopics.map(requested => {
+    const isById = requested.name === null || requested.topicId !== zeroUuid
+    // Versions 10 and 11 have a field for the topic id, but lookups by id are only supported from version 12 on.
+    if (isById && context.apiVersion < 12) return toTopicError(requested.name ?? '', requested.topicId, 'INVALID_REQUEST')
+    if (isById || requested.name === null) {
+      const topic = image.topicsById.get(requested.topicId)
       return topic === undefined
-        ? refused(null, wanted.topicId, 'UNKNOWN_TOPIC_ID')
-        : described(image, context, topic, withOperations)
+        ? toTopicError(null, requested.topicId, 'UNKNOWN_TOPIC_ID')
+        : describeTopic(image, context, topic, withOperations)
     }
-    const topic = image.topicsByName.get(wanted.name)
-    if (topic !== undefined) return described(image, context, topic, withOperations)
-    return refused(wanted.name, zeroUuid, isTopicName(wanted.name) ? 'UNKNOWN_TOPIC_OR_PARTITION' : 'INVALID_TOPIC_EXCEPTION')
+    const topic = image.topicsByName.get(requested.name)
+    if (topic !== undefined) return describeTopic(image, context, topic, withOperations)
+    return toTopicError(
+      requested.name,
+      zeroUuid,
+      isTopicName(requested.name) ? 'UNKNOWN_TOPIC_OR_PARTITION' : 'INVALID_TOPIC_EXCEPTION',
+    )
   })
 }
 
-function described(image: MetadataImage, context: RequestContext, topic: TopicImage, withOperations: boolean): TopicResponse {
+function describeTopic(image: MetadataImage, context: RequestContext, topic: TopicImage, withOperations: boolean): TopicResponse {
   return {
     errorCode: 0,
     name: topic.name,
     topicId: topic.topicId,
     isInternal: isInternalTopic(topic.name),
-    partitions: topic.partitions.map(partition => describedPartition(image, context, partition)),
+    partitions: topic.partitions.map(partition => describePartition(image, context, partition)),
     topicAuthorizedOperations: withOperations ? topicOperations : operationsNotRequested,
   }
 }
 
-function describedPartition(image: MetadataImage, context: RequestContext, partition: PartitionImage) {
+function describePartition(image: MetadataImage, context: RequestContext, partition: PartitionImage) {
   return {
-    errorCode: errorCode(leaderError(image, context, partition)),
+    errorCode: errorCode(findLeaderError(image, context, partition)),
     partitionIndex: partition.partition,
     leaderId: partition.leader,
     leaderEpoch: partition.leaderEpoch,
@@ -95,7 +110,7 @@ function describedPartition(image: MetadataImage, context: RequestContext, parti
   }
 }
 
-function leaderError(image: MetadataImage, context: RequestContext, partition: PartitionImage): KafkaErrorName {
+function findLeaderError(image: MetadataImage, context: RequestContext, partition: PartitionImage): KafkaErrorName {
   const leader = image.brokers.get(partition.leader)
   if (partition.leader < 0 || leader === undefined || leader.fenced) return 'LEADER_NOT_AVAILABLE'
   const isReachable = leader.endpoints.some(endpoint => endpoint.listener === context.listener)
@@ -103,7 +118,7 @@ function leaderError(image: MetadataImage, context: RequestContext, partition: P
   return context.apiVersion >= 6 ? 'LISTENER_NOT_FOUND' : 'LEADER_NOT_AVAILABLE'
 }
 
-function refused(name: string | null, topicId: string, error: KafkaErrorName): TopicResponse {
+function toTopicError(name: string | null, topicId: string, error: KafkaErrorName): TopicResponse {
   return {
     errorCode: errorCode(error),
     name,
@@ -115,28 +130,30 @@ function refused(name: string | null, topicId: string, error: KafkaErrorName): T
 }
 
 /**
- * META-01: the client will retry, and then leaders are known. Kafka 4 responds with UNKNOWN_TOPIC_OR_PARTITION instead, on which
- * `subscribe` of kafkajs and `kcat -C` give up. Programs that work with our releases rely on their retry.
+ * META-01: a topic that is being created gets LEADER_NOT_AVAILABLE, so that the client retries. Kafka 4 responds with
+ * UNKNOWN_TOPIC_OR_PARTITION instead, but kafkajs's `subscribe` and `kcat -C` give up on that error, and our users rely on their retry.
+ * A permanent error of the creation is passed on. After any other, the topic is still reported as unknown.
  */
-function created(topic: TopicResponse, results: ReadonlyMap<string, KafkaErrorName>): TopicResponse {
+function applyCreationResult(topic: TopicResponse, results: ReadonlyMap<string, KafkaErrorName>): TopicResponse {
   const result = results.get(topic.name ?? '')
-  const isUnderWay = result === 'NONE' || result === 'TOPIC_ALREADY_EXISTS'
-  const isFinal = result === 'INVALID_REPLICATION_FACTOR' || result === 'INVALID_TOPIC_EXCEPTION' || result === 'POLICY_VIOLATION'
-  if (isUnderWay) return { ...topic, errorCode: errorCode('LEADER_NOT_AVAILABLE') }
-  return isFinal ? { ...topic, errorCode: errorCode(result) } : topic
+  const isBeingCreated = result === 'NONE' || result === 'TOPIC_ALREADY_EXISTS'
+  const isPermanentError =
+    result === 'INVALID_REPLICATION_FACTOR' || result === 'INVALID_TOPIC_EXCEPTION' || result === 'POLICY_VIOLATION'
+  if (isBeingCreated) return { ...topic, errorCode: errorCode('LEADER_NOT_AVAILABLE') }
+  return isPermanentError ? { ...topic, errorCode: errorCode(result) } : topic
 }
 
-function answer(
+function buildResponse(
   deps: MetadataDeps,
   request: Request,
   context: RequestContext,
   image: MetadataImage,
   topics: readonly TopicResponse[],
 ): Response {
-  const live = [...liveBrokers(image)].map(broker => broker.brokerId)
+  const liveBrokerIds = [...liveBrokers(image)].map(broker => broker.brokerId)
   return {
     throttleTimeMs: 0,
-    brokers: nodeEndpoints(image, live, context),
+    brokers: nodeEndpoints(image, liveBrokerIds, context),
     clusterId: image.clusterId,
     controllerId: anyLiveBroker(image, deps.fraction()),
     topics,

@@ -3,50 +3,56 @@ import type { DirectoryFiles } from '../directory/directory-files.ts'
 import { IndexFile } from './index-file.ts'
 
 export const offsetIndexEntryBytes = 8
+// Where the two fields are within an entry.
+const offsetFieldAt = 0
+const positionFieldAt = 4
 
 /**
- * `.index` (docs/rules/files.md): the last offset of some batches, relative to the segment, and the position of these batches.
+ * A segment's `.index` file, which maps offsets to byte positions in its `.log` file. It is sparse: only some batches have an entry.
+ * An entry is two int32s: the batch's last offset, relative to the segment's base offset, and the position at which the batch starts.
  */
 export class OffsetIndex {
   readonly file: IndexFile
   readonly #baseOffset: number
 
-  constructor(files: DirectoryFiles, path: string, baseOffset: number, count: number) {
-    this.file = new IndexFile(files, path, offsetIndexEntryBytes, count)
+  constructor(files: DirectoryFiles, path: string, baseOffset: number, entryCount: number) {
+    this.file = new IndexFile(files, path, offsetIndexEntryBytes, entryCount)
     this.#baseOffset = baseOffset
   }
 
   append(offset: number, position: number): void {
     const { bytes, at } = this.file.add()
     setInt32(bytes, at, offset - this.#baseOffset)
-    setInt32(bytes, at + 4, position)
+    setInt32(bytes, at + positionFieldAt, position)
   }
 
   isFull(indexBytesMax: number): boolean {
     return this.file.count >= Math.floor(indexBytesMax / offsetIndexEntryBytes)
   }
 
-  /** DISK-11: the position of the greatest entry <= `offset`; 0 when there is none. */
+  /** DISK-11: returns the position in the last entry whose offset is at most `offset`, or 0 if there is none. */
   positionBefore(offset: number): number {
-    const count = this.#countUpTo(offset)
-    return count === 0 ? 0 : getInt32(this.file.entry(count - 1), 4)
+    const count = this.#countEntriesUpTo(offset)
+    return count === 0 ? 0 : getInt32(this.file.entry(count - 1), positionFieldAt)
   }
 
   /** The position of the last entry, from which a scan for the end of the segment can begin; 0 when there is none. */
   lastPosition(): number {
-    return this.file.count === 0 ? 0 : getInt32(this.file.entry(this.file.count - 1), 4)
+    return this.file.count === 0 ? 0 : getInt32(this.file.entry(this.file.count - 1), positionFieldAt)
   }
 
   lastOffset(): number {
-    return this.file.count === 0 ? this.#baseOffset : this.#baseOffset + getInt32(this.file.entry(this.file.count - 1), 0)
+    return this.file.count === 0
+      ? this.#baseOffset
+      : this.#baseOffset + getInt32(this.file.entry(this.file.count - 1), offsetFieldAt)
   }
 
   /** Keeps the entries below `offset`. */
   truncateTo(offset: number): void {
-    this.file.truncate(this.#countUpTo(offset - 1))
+    this.file.truncate(this.#countEntriesUpTo(offset - 1))
   }
 
-  #countUpTo(offset: number): number {
+  #countEntriesUpTo(offset: number): number {
     const relative = offset - this.#baseOffset
     return this.file.countWhile((bytes, at) => getInt32(bytes, at) <= relative)
   }

@@ -1,6 +1,7 @@
 // Names the likely bug of an application that has lost, duplicated or reordered an input record in a scenario. It goes by the requests
 // that the brokers saw for that record: its deliveries, the attempts to produce its output, and the commit of its offset. Each request has
 // an `order`, its position among the requests to all brokers. If the requests fit several bugs, all of them are listed.
+// `evidence` is everything recorded in the run. Its `disruptions` are the injected faults and poison records (malformed inputs).
 import { unanswered } from '../../../../broker-core/traffic/journal/journal.ts'
 import type { ApplicationFault } from '../scenario.ts'
 import { diagnoseStall, tracePoison } from './diagnose-stall.ts'
@@ -50,6 +51,7 @@ export function diagnoseInput(
 
 function diagnoseDuplicate(trace: Trace, evidence: Evidence): LikelyBug {
   const { input, deliveries, attempts } = trace
+  // If the input topic has the same record twice, the application has failed to recognize the duplicate.
   const equalInputs = input.log.records.filter(it => it.checksum === input.record.checksum)
   if (equalInputs.length > 1) return likelyBugs.noDeduplication
   const [firstAttempt] = attempts
@@ -66,6 +68,7 @@ function diagnoseDuplicate(trace: Trace, evidence: Evidence): LikelyBug {
     : diagnosePlainRedelivery(trace, precedingFault)
 }
 
+/** Whether the scenario acted on the application itself, for example by stopping or freezing an instance. */
 const isApplicationFault = ({ planned }: Disruption): boolean => planned?.application !== undefined
 
 const findLastApplicationFault = (beforeMs: number, { disruptions }: Evidence): ApplicationFault | undefined =>
@@ -139,7 +142,8 @@ function diagnoseUnsentOutput(
 
   const nextFault = evidence.disruptions.find(it => isApplicationFault(it) && it.untilMs >= commit.atMs)
   if (nextFault === undefined) return listCandidates(likelyBugs.skipped, likelyBugs.ignoredError)
-  // An early commit loses all the work that a fault interrupts. Any other pattern may also be a record that the application skips.
+  // An early commit is the likely cause only if it was the last commit before the fault, and every input up to it is missing.
+  // Otherwise the application may just as well have skipped the record.
   const hasCommittedAgainBeforeFault = partitionCommits.some(it => it.order > commit.order && it.atMs < nextFault.fromMs)
   if (hasCommittedAgainBeforeFault || !isAllMissingUpToCommit(trace.input, commit, missingInputs))
     return listCandidates(likelyBugs.skipped, likelyBugs.earlyCommit)
@@ -160,7 +164,7 @@ function wasInProgressWithPoison(delivery: ClientEvent, commit: ClientEvent, evi
   return delivery.order < poison.commit.order && commit.order > poison.delivery.order
 }
 
-/** Whether the partition has at least as many missing inputs below the committed offset as there are offsets from this input on. */
+/** Whether every input from this one up to the committed offset is missing. It compares only the counts. */
 function isAllMissingUpToCommit(
   { log, record }: LinkedInput,
   commit: ClientEvent,

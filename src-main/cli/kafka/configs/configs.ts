@@ -1,3 +1,5 @@
+// The counterpart of `kafka-configs.sh`. An *entity* is the owner of settings, such as a topic or a user. Users, clients and IP addresses
+// have quotas, for which Kafka has separate APIs. `given` holds the parsed options.
 import { command, type CommandContext } from '../../shell/command.ts'
 import { parseConfigPairs, parseEntities, type Entity } from './config-entities.ts'
 import { UsageFailure } from '../../shell/failure.ts'
@@ -44,31 +46,33 @@ export const configs = command({
   examples: ['--alter --topic orders --add-config retention.ms=86400000'],
   errorPrefix: 'Error while executing config command: ',
   async run(context) {
-    const { given, words } = context
+    const { given, words: rawArguments } = context
     if (given.describe === given.alter) throw new UsageFailure('Command must include exactly one action: --describe, --alter')
-    const entities = parseEntities(words)
+    // The raw arguments are needed, because types and names are paired by their order.
+    const entities = parseEntities(rawArguments)
     const isQuota = entities.some(it => ['users', 'clients', 'ips'].includes(it.type))
     if (given.describe) {
       if (isQuota) await (await import('./configs-quotas.ts')).describeQuotas(context, entities)
       else await (await import('./configs-resources.ts')).describeResources(context, entities[0] as Entity)
       return
     }
-    const changes = changesOf(context)
+    const changes = parseAlterations(context)
     const unnamed = entities.find(it => it.name === undefined)
     if (unnamed !== undefined) throw new UsageFailure(`An entity name must be specified with --alter of ${unnamed.type}`)
     if (isQuota) await (await import('./configs-quotas.ts')).alterQuotas(context, entities, changes)
     else await (await import('./configs-resources.ts')).alterResource(context, entities[0] as Entity, changes)
-    await context.io.write(`Completed updating ${subjectOf(entities[0] as Entity)}.\n`)
+    await context.io.write(`Completed updating ${describeEntity(entities[0] as Entity)}.\n`)
   },
 })
 
-function changesOf({ given, io }: ConfigsContext): ConfigAlterations {
+function parseAlterations({ given, io }: ConfigsContext): ConfigAlterations {
   const { 'add-config': added, 'add-config-file': file, 'delete-config': removed } = given
   if ((added ?? file ?? removed) === undefined)
     throw new UsageFailure('At least one of --add-config, --add-config-file, or --delete-config must be specified with --alter')
   if (added !== undefined && file !== undefined)
     throw new UsageFailure('Only one of --add-config or --add-config-file must be specified')
-  const set = file === undefined ? parseConfigPairs(added ?? '') : [...commandProperties(io, file, [])]
+  const noOverrides: string[] = []
+  const set = file === undefined ? parseConfigPairs(added ?? '') : [...commandProperties(io, file, noOverrides)]
   const remove = (removed ?? '')
     .split(',')
     .map(name => name.trim())
@@ -76,6 +80,6 @@ function changesOf({ given, io }: ConfigsContext): ConfigAlterations {
   return { set, remove }
 }
 
-/** Prints the type in the singular: `topics` becomes `topic`. */
-const subjectOf = ({ type, name }: Entity): string =>
+/** Returns a text such as `config for topic orders`, with the type in the singular. A null name stands for the type's default. */
+const describeEntity = ({ type, name }: Entity): string =>
   name === null ? `default config for ${type} in the cluster` : `config for ${type.slice(0, -1)} ${name}`

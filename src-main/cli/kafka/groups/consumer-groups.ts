@@ -1,3 +1,4 @@
+// The counterpart of `kafka-consumer-groups.sh`, with the same options and output. `given` holds the options from the command line.
 import { deleteGroups, type GroupType, type ListedGroup, listGroups } from '../../../../broker-core/client/admin/groups.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { row, widthOf, capitalized } from '../../shell/columns.ts'
@@ -32,12 +33,12 @@ const options = {
 export type GroupsContext = CommandContext<typeof options>
 
 const actions = {
-  list,
+  list: printGroupList,
   describe: async (context: GroupsContext) => (await import('./groups-describe.ts')).printGroupDescriptions(context),
-  delete: remove,
+  delete: deleteGroupsAndPrint,
   'reset-offsets': async (context: GroupsContext) => (await import('./groups-reset.ts')).resetOffsets(context),
   'delete-offsets': async (context: GroupsContext) => (await import('./groups-reset.ts')).runDeleteOffsets(context),
-  'validate-regex': validate,
+  'validate-regex': validateRegex,
 }
 
 export const consumerGroups = command({
@@ -54,24 +55,28 @@ export const consumerGroups = command({
       given,
       '--list, --describe, --delete, --reset-offsets, --delete-offsets, --validate-regex',
     )
-    if (given.group.length === 0 && !given['all-groups'] && action !== 'list' && action !== 'validate-regex')
+    const needsGroups = action !== 'list' && action !== 'validate-regex'
+    if (needsGroups && given.group.length === 0 && !given['all-groups'])
       throw new UsageFailure(`Option [${action}] takes one of these options: [all-groups], [group]`)
     await actions[action](context)
   },
 })
 
-/** Lists groups of consumers, without classic groups of other protocols, such as Kafka Connect's. `more` adds other types. */
-export async function listConsumerGroups(client: KafkaClient, more: readonly GroupType[] = []): Promise<readonly ListedGroup[]> {
+/** Lists groups of consumers, without classic groups of other protocols, such as Kafka Connect's. `extraTypes` are listed too. */
+export async function listConsumerGroups(
+  client: KafkaClient,
+  extraTypes: readonly GroupType[] = [],
+): Promise<readonly ListedGroup[]> {
   const { groups, silentBrokers } = await listGroups(client)
-  const [silent] = silentBrokers
-  if (silent !== undefined) throw new CommandFailure(`broker ${silent.brokerId} did not list its groups: ${silent.error.detail}`)
-  return groups.filter(
-    it =>
-      it.type === 'consumer' ||
-      more.includes(it.type) ||
-      ((it.type === 'classic' || it.type === 'unknown') && ['', 'consumer'].includes(it.protocolType)),
-  )
+  const [silentBroker] = silentBrokers
+  if (silentBroker !== undefined)
+    throw new CommandFailure(`broker ${silentBroker.brokerId} did not list its groups: ${silentBroker.error.detail}`)
+  return groups.filter(it => it.type === 'consumer' || extraTypes.includes(it.type) || isClassicConsumerGroup(it))
 }
+
+/** Older brokers report no group type. The protocol type is empty for a group that only commits offsets. */
+const isClassicConsumerGroup = ({ type, protocolType }: ListedGroup): boolean =>
+  (type === 'classic' || type === 'unknown') && ['', 'consumer'].includes(protocolType)
 
 /** The groups selected with `--group` or `--all-groups`. */
 export async function selectGroups(client: KafkaClient, { given }: GroupsContext): Promise<readonly string[]> {
@@ -81,18 +86,18 @@ export async function selectGroups(client: KafkaClient, { given }: GroupsContext
 const states = ['Empty', 'Stable', 'PreparingRebalance', 'CompletingRebalance', 'Assigning', 'Reconciling', 'Dead']
 const types = ['Classic', 'Consumer']
 
-async function list(context: GroupsContext): Promise<void> {
+async function printGroupList(context: GroupsContext): Promise<void> {
   const { given, io } = context
   const requestedStates = parseChoices(given.state, states, 'state')
   const requestedTypes = parseChoices(given.type, types, 'type')
   const client = await context.connect()
-  const all = await listConsumerGroups(client)
-  const found = all.filter(
+  const allGroups = await listConsumerGroups(client)
+  const matchingGroups = allGroups.filter(
     it =>
       (requestedStates?.includes(it.state.toLowerCase()) ?? true) && (requestedTypes?.includes(it.type.toLowerCase()) ?? true),
   )
   if (given.json) {
-    const rows = found.map(({ groupId, type, state, coordinatorId }) => ({
+    const rows = matchingGroups.map(({ groupId, type, state, coordinatorId }) => ({
       group: groupId,
       type,
       state,
@@ -104,23 +109,23 @@ async function list(context: GroupsContext): Promise<void> {
     ...(given.type === undefined ? [] : [{ name: 'TYPE', cell: (it: ListedGroup) => capitalized(it.type) }]),
     ...(given.state === undefined ? [] : [{ name: 'STATE', cell: (it: ListedGroup) => it.state }]),
   ]
-  if (columns.length === 0) return io.write(found.map(it => `${it.groupId}\n`).join(''))
-  const widths = [widthOf(found.map(it => it.groupId)) + 10, 20, 20]
+  if (columns.length === 0) return io.write(matchingGroups.map(it => `${it.groupId}\n`).join(''))
+  const widths = [widthOf(matchingGroups.map(it => it.groupId)) + 10, 20, 20]
   const head = row(['GROUP', ...columns.map(it => it.name)], widths)
-  await io.write(head + found.map(it => row([it.groupId, ...columns.map(column => column.cell(it))], widths)).join(''))
+  await io.write(head + matchingGroups.map(it => row([it.groupId, ...columns.map(column => column.cell(it))], widths)).join(''))
 }
 
-/** Returns the words in lower case; undefined means all. */
-function parseChoices(input: string | undefined, known: readonly string[], what: string): readonly string[] | undefined {
+/** Parses a comma-separated list such as `Stable,Empty` into lower-case words. Returns undefined for no list, which selects everything. */
+function parseChoices(input: string | undefined, known: readonly string[], optionName: string): readonly string[] | undefined {
   if (input === undefined || input === '') return undefined
   const words = input.split(',').map(word => word.trim().toLowerCase())
-  const all = known.map(word => word.toLowerCase())
-  if (words.some(word => !all.includes(word)))
-    throw new UsageFailure(`Invalid ${what} list '${input}'. Valid ${what}s are: ${known.join(', ')}`)
+  const validWords = known.map(word => word.toLowerCase())
+  if (words.some(word => !validWords.includes(word)))
+    throw new UsageFailure(`Invalid ${optionName} list '${input}'. Valid ${optionName}s are: ${known.join(', ')}`)
   return words
 }
 
-async function remove(context: GroupsContext): Promise<void> {
+async function deleteGroupsAndPrint(context: GroupsContext): Promise<void> {
   const { io } = context
   const client = await context.connect()
   const outcomes = await deleteGroups(
@@ -128,16 +133,16 @@ async function remove(context: GroupsContext): Promise<void> {
     context.given['all-groups'] ? await selectGroups(client, context) : context.given.group,
   )
   const failed = outcomes.filter(it => it.error !== 'NONE')
-  const done = outcomes.filter(it => it.error === 'NONE').map(it => `'${it.groupId}'`)
-  if (failed.length === 0) return io.write(`Deletion of requested consumer groups (${done.join(', ')}) was successful.\n`)
-  if (done.length > 0) await io.write(`These consumer groups were deleted successfully: ${done.join(', ')}\n`)
+  const deletedNames = outcomes.filter(it => it.error === 'NONE').map(it => `'${it.groupId}'`)
+  if (failed.length === 0) return io.write(`Deletion of requested consumer groups (${deletedNames.join(', ')}) was successful.\n`)
+  if (deletedNames.length > 0) await io.write(`These consumer groups were deleted successfully: ${deletedNames.join(', ')}\n`)
   io.printError('Error: Deletion of some consumer groups failed:')
   for (const { groupId, message } of failed) io.printError(`* Group '${groupId}' could not be deleted due to: ${message}`)
   for (const { error, groupId } of outcomes)
     for (const note of permissionNotes(error, { api: 'DeleteGroups', group: groupId })) io.printError(note)
 }
 
-async function validate({ given, io }: GroupsContext): Promise<void> {
+async function validateRegex({ given, io }: GroupsContext): Promise<void> {
   const pattern = given['validate-regex'] ?? ''
   try {
     RegExp(pattern).test('')

@@ -1,5 +1,6 @@
 // `consumer-groups --reset-offsets` and `--delete-offsets`. The tools for share groups and streams groups reuse parts of both.
 // A reset plans the new offsets of each inactive group, commits them if `--execute` is given, and prints them.
+// `given` holds the options from the command line, and a reset's `target` says where to move: to the earliest offset, a time, and so on.
 import { describeGroup } from '../../../../broker-core/client/admin/describe-group.ts'
 import { alterGroupOffsets, committedOffsets, deleteGroupOffsets } from '../../../../broker-core/client/admin/group-offsets.ts'
 import { KafkaClientError } from '../../../../broker-core/client/client-error.ts'

@@ -1,3 +1,4 @@
+// The counterpart of `kafka-verifiable-producer.sh`, with the same JSON events.
 import { KafkaProducer } from '../../../../broker-core/client/producer/producer.ts'
 import type { RecordMetadata } from '../../../../broker-core/client/producer/producer-types.ts'
 import { producerProperties } from '../../connection/client-properties.ts'
@@ -26,46 +27,51 @@ export const verifiableProducer = command({
       topic,
       throughput = -1,
       'value-prefix': prefix,
-      'repeating-keys': keys,
+      'repeating-keys': keyCount,
       'message-create-time': createTime = -1,
     } = given
     if (topic === undefined) throw new UsageFailure('argument --topic is required')
-    const file = given['command-config'] ?? given['producer.config']
-    const all = new Map(commandProperties(io, file, []))
-    all.set('acks', given.acks ?? '-1')
-    const { properties, options } = producerProperties(all, io)
-    const print = (name: string, more: object = {}) => io.write(`${JSON.stringify({ timestamp: Date.now(), name, ...more })}\n`)
-    const client = await context.connect({ topics: [topic], properties: connectionProperties(all), options })
+    const configFile = given['command-config'] ?? given['producer.config']
+    const noOverrides: string[] = []
+    const config = new Map(commandProperties(io, configFile, noOverrides))
+    config.set('acks', given.acks ?? '-1')
+    const { properties, options } = producerProperties(config, io)
+    const printEvent = (name: string, fields: object = {}) =>
+      io.write(`${JSON.stringify({ timestamp: Date.now(), name, ...fields })}\n`)
+    const client = await context.connect({ topics: [topic], properties: connectionProperties(config), options })
     await ensureTopic(client, topic)
-    await print('startup_complete')
-    const requested = given['max-messages'] ?? -1
-    const count = requested < 0 ? Number.POSITIVE_INFINITY : requested
+    await printEvent('startup_complete')
+    const maxMessages = given['max-messages'] ?? -1
+    const count = maxMessages < 0 ? Number.POSITIVE_INFINITY : maxMessages
     const startedAtMs = performance.now()
     let acked = 0
     const producer = new KafkaProducer(properties, client)
+    // `send` waits only if too many records are in flight. The result of each record arrives in its callback.
     const send = boundedSend(producer)
-    const settled = (about: object, error: Error | undefined, metadata: RecordMetadata | undefined): void => {
+    const reportResult = (recordFields: object, error: Error | undefined, metadata: RecordMetadata | undefined): void => {
       if (metadata !== undefined) acked++
       const printed =
         metadata === undefined
-          ? print('producer_send_error', { ...about, exception: error?.name, message: error?.message })
-          : print('producer_send_success', { ...about, partition: metadata.partition, offset: metadata.offset })
+          ? printEvent('producer_send_error', { ...recordFields, exception: error?.name, message: error?.message })
+          : printEvent('producer_send_success', { ...recordFields, partition: metadata.partition, offset: metadata.offset })
       printed.catch(() => undefined)
     }
-    const pace = pacer(throughput)
+    const throttle = pacer(throughput)
     let sent = 0
     for (; sent < count && !io.signal.aborted; sent++) {
       const value = prefix === undefined ? String(sent) : `${prefix}.${sent}`
-      const key = keys === undefined ? null : String(sent % keys)
-      const time = createTime < 0 ? {} : { timestamp: createTime + sent }
+      const key = keyCount === undefined ? null : String(sent % keyCount)
+      const timestampField = createTime < 0 ? {} : { timestamp: createTime + sent }
       const bytes = { key: key === null ? null : Buffer.from(key), value: Buffer.from(value) }
-      await send({ topic, ...bytes, ...time }, (error, metadata) => settled({ key, value, topic }, error, metadata))
-      await pace(sent + 1, io.signal)
+      await send({ topic, ...bytes, ...timestampField }, (error, metadata) =>
+        reportResult({ key, value, topic }, error, metadata),
+      )
+      await throttle(sent + 1, io.signal)
     }
     await producer.close()
-    await print('shutdown_complete')
-    const avg = (1_000 * acked) / Math.max(1, performance.now() - startedAtMs)
-    await print('tool_data', { sent, acked, target_throughput: throughput, avg_throughput: avg })
+    await printEvent('shutdown_complete')
+    const recordsPerSecond = (1_000 * acked) / Math.max(1, performance.now() - startedAtMs)
+    await printEvent('tool_data', { sent, acked, target_throughput: throughput, avg_throughput: recordsPerSecond })
     if (acked < sent) throw new CommandFailure(`${sent - acked} of ${sent} records were not acknowledged`)
   },
 })

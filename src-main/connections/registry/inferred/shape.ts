@@ -1,4 +1,4 @@
-// Merges sample JSON values into a `InferredShape`: a tree that counts which types occur in each field. Schemas are inferred from it.
+// Merges sample JSON values into an `InferredShape`: a tree that counts which types occur in each field. Schemas are inferred from it.
 // For example, `{"id":1}` and `{"id":null}` give a shape with two objects, whose field `id` has one integer and one null.
 import { type ExactJson, LongNumber } from '../../../formats/json/exact-json.ts'
 
@@ -93,6 +93,7 @@ function addArray(shape: InferredShape, json: readonly ExactJson[], depth: numbe
   }
 }
 
+// Objects count as maps if they have at least this many different names, and the average name occurs in less than this share of them.
 const mapNamesMin = 20
 const mapPresenceMax = 0.2
 

@@ -1,5 +1,6 @@
 // Parses the options of a .proto file, such as `[deprecated = true]`, and their values: strings, numbers, lists and message literals.
-// `tokens.skip(x)` consumes the next token only if it is x, and returns whether it did. Arguments such as 'an option' go into errors.
+// `tokens.skip(x)` consumes the next token only if it is x, and returns whether it did.
+// An argument such as 'an option' names what was expected, for the error message.
 import { parseDottedName, type OptionValue, type ProtoOption } from './proto-document.ts'
 import type { ProtoTokens } from './proto-tokens.ts'
 
@@ -106,6 +107,7 @@ function parseList(tokens: ProtoTokens, depth: number): OptionValue {
 
 const escapes: Readonly<Record<string, string>> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' }
 
+/** A backslash, followed by an octal, hexadecimal or Unicode escape, or by any single character. */
 const escapeSequence = /\\(?:[0-7]{1,3}|[xX][\da-fA-F]{1,2}|u[\da-fA-F]{4}|.)/gs
 
 const unescapeText = (text: string): string => text.replace(escapeSequence, sequence => decodeEscape(sequence.slice(1)))

@@ -35,13 +35,14 @@ export interface CheckedPart {
 interface SchemaReference {
   /** The schema's name in messages to the user, such as `schema 7`. */
   readonly name: string
+  /** The schema itself, `missing`, or the problem that kept it from being fetched. */
   readonly lookup: SchemaLookup
   readonly isCertain: boolean
 }
 
 /**
- * Returns undefined for bytes without a schema id. The record must have been prepared, which fetches its schemas.
- * `cachedDecoder` is the decoder of an earlier part with the same schema id, which is faster.
+ * Returns undefined for bytes without a schema id. It only looks at cached schemas, so the caller must have fetched those of the record.
+ * `cachedDecoder` is the decoder of an earlier part with the same schema id. Passing it makes the check faster.
  */
 export function checkFramedPart(sources: TopicSchemas, checked: CheckedPart, cachedDecoder?: Decoder): FramedPart | undefined {
   const { part, bytes, context } = checked
@@ -53,8 +54,9 @@ export function checkFramedPart(sources: TopicSchemas, checked: CheckedPart, cac
   const [decoder] = findSchemaDecoders(sources, part, bytes, context)
   // If a schema cannot be compiled, its decoder only shows the bytes in hex.
   if (decoder === undefined || decoder.name === 'hex') return { state: 'unavailable', isCertain, problem: `${name} is invalid` }
-  // An id of the topic's own subject is no coincidence, unless the value may be a number.
-  const hasTopicSubject = part === 'value' && lookup.registeredAs?.subject === `${sources.topic}-value` && !hasNumberSize(bytes)
+  // If the id belongs to the subject `<topic>-value`, it is certainly real, unless the value has the size of a long or a UUID.
+  const hasTopicSubject =
+    part === 'value' && lookup.registeredAs?.subject === `${sources.topic}-value` && !hasLongOrUuidSize(bytes)
   const commonFields = { schema: lookup, isCertain: isCertain || hasTopicSubject }
   const problem = checkAgainstSchema(decoder, bytes, cachedDecoder)
   if (problem === undefined) return { ...commonFields, state: 'valid' }
@@ -65,12 +67,12 @@ export function checkFramedPart(sources: TopicSchemas, checked: CheckedPart, cac
 const formatSubjectVersion = ({ registeredAs }: RegisteredSchema): string | undefined =>
   registeredAs && `${registeredAs.subject} version ${registeredAs.version}`
 
-/** Numbers and other binary data may start like a schema id, especially in keys. */
+/** Numbers and other binary data may start like a schema id. So an uncertain id is not trusted in a key, or in a long or a UUID. */
 export const isSchemaIdLikelyReal = ({ isCertain }: FramedPart, { part, bytes }: CheckedPart): boolean =>
-  isCertain || (part === 'value' && !hasNumberSize(bytes))
+  isCertain || (part === 'value' && !hasLongOrUuidSize(bytes))
 
 /** Whether the bytes have the size of a long or a UUID. Those may start with a zero byte, as a schema id does. */
-const hasNumberSize = ({ length }: Uint8Array): boolean => length === 8 || length === 16
+const hasLongOrUuidSize = ({ length }: Uint8Array): boolean => length === 8 || length === 16
 
 const lookupWithoutRegistry = (problem: string): SchemaLookup => ({ problem, isRegistered: false })
 

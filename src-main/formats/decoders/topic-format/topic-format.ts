@@ -42,15 +42,18 @@ export function createTopicFormat(
   }
 }
 
-/** This many values at the start are checked for a decoder to suggest. */
+/** Only this many of the first values are checked for a decoder to suggest. */
 const suggestionChecksMax = 16
-/** This many values at the start are checked for having an unknown format. */
+/** This many of the first values are checked for having an unknown format. */
 const unknownFormatChecksMax = 200
-/** From each batch of records, the sampler gets at most this many values that it doesn't sample, to compare its own with. */
+/** Besides its sample, the sampler gets up to this many other values of each batch of records, to check its guesses against. */
 const comparisonValuesMax = 100
 
 /** Returns the decoder of the schema that a key or value has, if any. */
 type FindSchema = (bytes: Uint8Array, record: RecordToDecode) => Decoder | undefined
+
+/** Tells a decoder that the bytes are a complete value, not just its beginning. */
+const isWholeValue = true
 
 const hasNumberSize = ({ length }: Uint8Array): boolean => length === 2 || length === 4 || length === 8
 
@@ -66,7 +69,10 @@ export class SampledFormat {
   #suggestionCheckCount = 0
   /** The format of the first sampled value that is shown as a number, if any. */
   #numberFormat: DecoderName | undefined
-  /** A binary value of another size than a number. If there is one, the "numbers" may just be short values of the same binary format. */
+  /**
+   * A value in an unknown binary format that does not have the size of a number. If the topic has one, the values that are shown as
+   * numbers may just be short values of that same format.
+   */
   #unknownFormatExample: Uint8Array | undefined
   #unknownFormatCheckCount = 0
 
@@ -92,12 +98,12 @@ export class SampledFormat {
 
   /** Whether one of the guessed decoders recognises this whole value. */
   appliesTo(bytes: Uint8Array): boolean {
-    return this.decoders.length > 0 && this.decoders.some(decoder => decoder.recognise(bytes, true) !== undefined)
+    return this.decoders.length > 0 && this.decoders.some(decoder => decoder.recognise(bytes, isWholeValue) !== undefined)
   }
 
-  /** Adds records to the sample, and updates `decoders` and `hint`. If a guess is uncertain, the caller must follow up with `recheck`. */
+  /** Adds records to the sample, and updates `decoders` and `hint`. If `needsOldestRecords` is true, the caller must call `recheck`. */
   learn(records: readonly RecordToDecode[], findSchema: FindSchema): { readonly needsOldestRecords: boolean } {
-    this.#addRecords(records, findSchema, [])
+    this.#addRecords(records, findSchema)
     return { needsOldestRecords: this.#sampler.listPendingRechecks().length > 0 }
   }
 
@@ -106,7 +112,7 @@ export class SampledFormat {
     this.#addRecords(oldestRecords, findSchema, this.#sampler.startRechecks())
   }
 
-  #addRecords(records: readonly RecordToDecode[], findSchema: FindSchema, categoriesToRecheck: readonly Category[]): void {
+  #addRecords(records: readonly RecordToDecode[], findSchema: FindSchema, categoriesToRecheck: readonly Category[] = []): void {
     const changedCategories = new Set(categoriesToRecheck)
     // Values that are not sampled themselves still show what else the topic contains.
     const comparisonValues: Uint8Array[] = []
@@ -139,7 +145,7 @@ export class SampledFormat {
     if (this.#suggestionCheckCount >= suggestionChecksMax) return
     const schemaDecoder = findSchema(bytes, record)
     const isAvroWithoutSchema =
-      schemaDecoder === undefined && this.#hasAvroContentType(record) && declaredAvro.recognise(bytes, true) !== undefined
+      schemaDecoder === undefined && this.#hasAvroContentType(record) && declaredAvro.recognise(bytes, isWholeValue) !== undefined
     const suggestion = suggestDecoder(this.#part, bytes, schemaDecoder) ?? (isAvroWithoutSchema ? declaredAvroHint : undefined)
     this.#suggestionCheckCount += 1
     if (suggestion !== undefined) this.#suggestions.push(suggestion)
@@ -177,6 +183,7 @@ export class SampledFormat {
   #describeAmbiguity(): FormatHint | undefined {
     const ambiguities = this.#sampler.listAmbiguities()
     if (ambiguities[0] === undefined) return undefined
+    // `current` is the chosen decoder, `others` would fit too, and `unsupported` names a possible format for which there is no decoder.
     const { current, unsupported } = ambiguities[0]
     const choices = [...new Set(ambiguities.flatMap(({ others }) => others))]
     const alternative = unsupported === undefined ? '' : `, but may be ${unsupported}`

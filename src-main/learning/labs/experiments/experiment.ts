@@ -1,3 +1,6 @@
+// An experiment asks a question about Kafka. The user predicts the answer by picking one of its `choices`, and then watches it run on real
+// brokers, in one of its `variants` (sets of settings). A run reports steps, each optionally with a picture of partitions or members,
+// and ends with an outcome that names the correct choice.
 import type { ExperimentItem, ExperimentOutcome, ExperimentStep, ExperimentView, Picture } from '../../../contract/views/labs.ts'
 import { createBoundedQueue } from '../bounded-queue.ts'
 import type { Lab } from '../lab-room.ts'
@@ -16,12 +19,12 @@ export interface Stage extends RunTools {
  * each variant to `test/integration/labs/experiments.test.ts`.
  */
 export interface Experiment<Settings, Outcome> extends Omit<ExperimentView, 'choices' | 'variants'> {
-  /** Texts by id. */
+  /** The text of each possible prediction, by its id. */
   readonly choices: Readonly<Record<string, string>>
   readonly variants: readonly (ExperimentView['variants'][number] & { readonly settings: Settings })[]
   /**
-   * The sources for the texts: rules in `docs/rules`, KIPs, and Apache Kafka classes whose documentation says so. The run itself shows
-   * the rest, and its test asserts the outcome of each variant.
+   * The sources that back the experiment's explanations: rules in `docs/rules`, KIPs, or the documentation of Apache Kafka classes.
+   * What the run itself demonstrates needs no source, because a test asserts the outcome of each variant.
    */
   readonly basis: readonly string[]
   /** Runs the experiment on an empty cluster, which is emptied again before the next run. Resolves with what was measured. */
@@ -33,12 +36,12 @@ export interface Experiment<Settings, Outcome> extends Omit<ExperimentView, 'cho
 export interface RunnableExperiment {
   readonly view: ExperimentView
   readonly basis: readonly string[]
-  /** Undefined if there is no such variant. */
+  /** Returns a function that runs the variant with this index and yields its steps and outcome. Undefined if there is no such variant. */
   lab(variant: number): Lab<ExperimentItem> | undefined
 }
 
-export function experiment<Settings, Outcome>(described: Experiment<Settings, Outcome>): RunnableExperiment {
-  const { run, conclude, choices, variants, basis, ...rest } = described
+export function experiment<Settings, Outcome>(definition: Experiment<Settings, Outcome>): RunnableExperiment {
+  const { run, conclude, choices, variants, basis, ...rest } = definition
   const view = {
     ...rest,
     choices: Object.entries(choices).map(([id, text]) => ({ id, text })),
@@ -50,7 +53,7 @@ export function experiment<Settings, Outcome>(described: Experiment<Settings, Ou
     lab(index) {
       const variant = variants[index]
       if (variant === undefined) return undefined
-      return tools => itemsOf(tools, async stage => conclude(await run(stage, variant.settings)))
+      return tools => streamRun(tools, async stage => conclude(await run(stage, variant.settings)))
     },
   }
 }
@@ -60,15 +63,19 @@ const stepsMax = 500
 /** Time for a cancelled experiment to finish what it was doing. */
 const cancelTimeoutMs = 5_000
 
-async function* itemsOf(
+/** Runs an experiment, and yields its steps as they are reported, followed by its outcome. */
+async function* streamRun(
   tools: RunTools,
   run: (stage: Stage) => Promise<ExperimentOutcome>,
 ): AsyncGenerator<ExperimentItem, void> {
   const items = createBoundedQueue<ExperimentItem>(stepsMax + 1)
-  const { report, reported } = createStepReporter(tools.signal, step => void items.push({ kind: 'step', ...step }, tools.signal))
+  const { report, reported: allStepsEmitted } = createStepReporter(
+    tools.signal,
+    step => void items.push({ kind: 'step', ...step }, tools.signal),
+  )
   const ended = run({ ...tools, report }).then(
     async outcome => {
-      await reported()
+      await allStepsEmitted()
       void items.push({ kind: 'outcome', ...outcome }, tools.signal)
       items.end()
     },
@@ -87,20 +94,20 @@ type TimedStep = ExperimentStep & { readonly atMs: number }
 /** Emits steps in the order in which they were reported, even if a picture takes a while. */
 function createStepReporter(signal: AbortSignal, emit: (step: TimedStep) => void) {
   const startMs = performance.now()
-  let steps = 0
-  let before: Promise<void> = Promise.resolve()
-  const report = (step: ExperimentStep, picture?: () => Promise<Picture>): Promise<void> => {
+  let stepCount = 0
+  let previousStepEmitted: Promise<void> = Promise.resolve()
+  const report = (step: ExperimentStep, readPicture?: () => Promise<Picture>): Promise<void> => {
     const atMs = performance.now() - startMs
     signal.throwIfAborted()
-    steps += 1
-    if (steps > stepsMax) throw new RangeError(`An experiment may report ${stepsMax} steps.`)
-    const drawn = picture?.()
-    const reported = Promise.all([drawn, before]).then(([shown]) =>
-      emit({ atMs, ...step, ...(shown === undefined ? {} : { picture: shown }) }),
+    stepCount += 1
+    if (stepCount > stepsMax) throw new RangeError(`An experiment may report ${stepsMax} steps.`)
+    const pendingPicture = readPicture?.()
+    const emitted = Promise.all([pendingPicture, previousStepEmitted]).then(([picture]) =>
+      emit({ atMs, ...step, ...(picture === undefined ? {} : { picture }) }),
     )
     // Only the caller that reported the step gets the error. Later steps continue.
-    before = reported.catch(() => undefined)
-    return reported
+    previousStepEmitted = emitted.catch(() => undefined)
+    return emitted
   }
-  return { report, reported: () => before }
+  return { report, reported: () => previousStepEmitted }
 }

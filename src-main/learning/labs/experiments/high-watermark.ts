@@ -1,3 +1,5 @@
+// An experiment that shows that consumers read only up to the high watermark. The user predicts the answer to `question`, and `run` then
+// plays it out on real brokers. Each `stage.report` adds a step to the diagram on screen, optionally with a picture of the replicas.
 import { waitFor } from '../../../base/scheduling/wait-for.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
 import { experiment, type Stage } from './experiment.ts'
@@ -16,11 +18,12 @@ import {
 const topic = 'orders'
 const orders: readonly string[] = ['Order 1', 'Order 2', 'Order 3']
 
-interface Ends {
-  /** Orders that a consumer got. */
+interface Measurements {
+  /** The orders that a consumer could read. */
   readonly read: readonly string[]
-  /** Log end of the first leader: `leaderHad` before its failure, `leaderHas` at the end. */
+  /** The log end offset of the first leader, after all orders were produced. */
   readonly leaderHad: number
+  /** The log end offset of the same broker at the end of the run. It is lower if the broker has truncated its log. */
   readonly leaderHas: number
 }
 
@@ -50,14 +53,16 @@ export const highWatermark = experiment({
   why: 'The log end is the offset of the next record, and each replica has its own. The high watermark is the offset up to which all in-sync replicas have the records. Consumers read no further, so a clean leader election never removes what they have read.',
   basis: ['FETCH-01', 'REPL-07', 'REPL-13'],
 
-  async run(stage: Stage, { fails }: { readonly fails: boolean }): Promise<Ends> {
+  async run(stage: Stage, { fails }: { readonly fails: boolean }): Promise<Measurements> {
+    // From now on, followers replicate a large record at once, but small ones only after 10 seconds.
     await slowDownFollowers(stage)
     await stage.admin.createTopics([{ name: topic, numPartitions: 1, replicationFactor: 3 }])
-    const { leader: first, replicas } = await partitionState(stage, topic)
-    const logEnd = replicaEnds(stage, topic)
-    const readable = async () => (await storedRecords(stage, topic)).map(({ key }) => key)
-    const picture = async (leader: number): Promise<Picture> => {
-      const watermark = (await readable()).length
+    const { leader: firstLeader, replicas } = await partitionState(stage, topic)
+    const fetchLogEnd = replicaEnds(stage, topic)
+    const listReadableOrders = async () => (await storedRecords(stage, topic)).map(({ key }) => key)
+    // The picture has a row for each replica, with a tile for each of its records.
+    const drawReplicas = async (leader: number): Promise<Picture> => {
+      const watermark = (await listReadableOrders()).length
       return replicas
         .toSorted((a, b) => a - b)
         .map(id => {
@@ -70,41 +75,47 @@ export const highWatermark = experiment({
     }
 
     await stage.producer({ 'linger.ms': 0 }).send({ topic, key: orders[0] ?? '', value: largeValue })
-    await stage.report({ actor: 'Clients', to: brokerName(first), text: 'Order 1 is replicated to all' }, () => picture(first))
+    await stage.report({ actor: 'Clients', to: brokerName(firstLeader), text: 'Order 1 is replicated to all' }, () =>
+      drawReplicas(firstLeader),
+    )
     const producer = stage.producer({ 'linger.ms': 0, acks: 1, 'enable.idempotence': false })
     for (const key of orders.slice(1)) {
       await producer.send({ topic, key, value: '' })
-      await stage.report({ actor: 'Clients', to: brokerName(first), text: `${key}, on the leader only` }, () => picture(first))
+      await stage.report({ actor: 'Clients', to: brokerName(firstLeader), text: `${key}, on the leader only` }, () =>
+        drawReplicas(firstLeader),
+      )
     }
-    const leaderHad = await logEnd(first)
-    const read = await readable()
-    stage.report({ actor: brokerName(first), to: 'Clients', text: `A consumer gets ${read.length} of ${leaderHad}` })
-    if (fails) await failAndReturn(stage, first, picture, logEnd)
-    return { read, leaderHad, leaderHas: await logEnd(first) }
+    const leaderHad = await fetchLogEnd(firstLeader)
+    const readOrders = await listReadableOrders()
+    stage.report({ actor: brokerName(firstLeader), to: 'Clients', text: `A consumer gets ${readOrders.length} of ${leaderHad}` })
+    if (fails) await killAndRestartLeader(stage, firstLeader, drawReplicas, fetchLogEnd)
+    return { read: readOrders, leaderHad, leaderHas: await fetchLogEnd(firstLeader) }
   },
 
-  conclude({ read, leaderHad, leaderHas }) {
-    const cut = leaderHas < leaderHad ? ` Its log had ${leaderHad} orders before it died, and has ${leaderHas} now.` : ''
-    const text = `The high watermark was ${read.length}, and the leader’s log end ${leaderHad}.${cut}`
-    return { choice: read.length === leaderHad ? 'three' : 'one', text }
+  conclude({ read: readOrders, leaderHad: endBefore, leaderHas: endAfter }) {
+    const truncationText = endAfter < endBefore ? ` Its log had ${endBefore} orders before it died, and has ${endAfter} now.` : ''
+    const text = `The high watermark was ${readOrders.length}, and the leader’s log end ${endBefore}.${truncationText}`
+    return { choice: readOrders.length === endBefore ? 'three' : 'one', text }
   },
 })
 
-async function failAndReturn(
+async function killAndRestartLeader(
   stage: Stage,
-  first: number,
-  picture: (leader: number) => Promise<Picture>,
-  logEnd: (brokerId: number) => Promise<number>,
+  firstLeader: number,
+  drawReplicas: (leader: number) => Promise<Picture>,
+  fetchLogEnd: (brokerId: number) => Promise<number>,
 ): Promise<void> {
-  await killBroker(stage, first, `Broker ${first} dies`)
-  const next = await waitFor(stage, 'a new leader', async () => {
+  await killBroker(stage, firstLeader, `Broker ${firstLeader} dies`)
+  const newLeader = await waitFor(stage, 'a new leader', async () => {
     const { leader } = await partitionState(stage, topic)
-    return leader === first || leader < 0 ? undefined : leader
+    return leader === firstLeader || leader < 0 ? undefined : leader
   })
-  await stage.report({ actor: brokerName(next), text: `Broker ${next} takes over` }, () => picture(next))
-  await restartBroker(stage, first, `Broker ${first} comes back`)
-  const end = await logEnd(next)
-  await waitFor(stage, 'the same log on both', async () => ((await logEnd(first)) === end ? true : undefined))
-  const text = `Broker ${first} truncates its log to match broker ${next}`
-  await stage.report({ actor: brokerName(next), to: brokerName(first), text, tone: 'warn' }, () => picture(next))
+  await stage.report({ actor: brokerName(newLeader), text: `Broker ${newLeader} takes over` }, () => drawReplicas(newLeader))
+  await restartBroker(stage, firstLeader, `Broker ${firstLeader} comes back`)
+  const newLeaderEnd = await fetchLogEnd(newLeader)
+  await waitFor(stage, 'the same log on both', async () => ((await fetchLogEnd(firstLeader)) === newLeaderEnd ? true : undefined))
+  const text = `Broker ${firstLeader} truncates its log to match broker ${newLeader}`
+  await stage.report({ actor: brokerName(newLeader), to: brokerName(firstLeader), text, tone: 'warn' }, () =>
+    drawReplicas(newLeader),
+  )
 }

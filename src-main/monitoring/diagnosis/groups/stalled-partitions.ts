@@ -1,5 +1,6 @@
 // Finds the partitions of a group that are stalled: records are waiting, but the committed offset has not advanced for too long.
 // Example: a member that usually commits every 5 s and has left records waiting for 15 s is stalled on that partition.
+// A `Draft` is a finding that has not been ranked yet. A member's `activity`, its observed fetches and heartbeats, may be unknown.
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import type { PartitionPosition } from '../../../contract/views/findings.ts'
@@ -83,7 +84,7 @@ export function fetchStatus({ nowMs }: GroupContext, { partitions, activity }: M
   return nowMs - lastFetchMs < minStallThresholdMs ? 'active' : 'stopped'
 }
 
-/** Only some libraries send max.poll.interval.ms as their rebalance timeout. */
+/** Returns the member's max.poll.interval.ms, or null if it is unknown. Only some libraries reveal it, as their rebalance timeout. */
 export function findMaxPollIntervalMs({ activity }: MemberContext): number | null {
   const library = activity?.client && identifyLibrary(activity.client)?.library
   const sendsMaxPollInterval =
@@ -96,7 +97,7 @@ interface StuckMember {
   readonly stalled: readonly PartitionState[]
 }
 
-/** The brokers cannot tell a blocked consumer from a paused one, so this is never more than a risk. */
+/** Reports all stuck members in one finding. Its level is only `risk`, because a paused consumer looks just like a blocked one. */
 export function describeStuckMembers(context: GroupContext, stuckMembers: readonly StuckMember[]): Draft[] {
   const [firstStuck] = stuckMembers
   if (firstStuck === undefined) return []

@@ -46,13 +46,13 @@ export function declareAvro(type: AvroType, node: FieldNode, enclosingTypes: Rea
   }
 }
 
-/** A rule also finds a field that was renamed, by its alias. */
+/** Returns the node of a record's field. If a masking rule still uses a former name of the field, it returns the node of that alias. */
 function findFieldNode({ name, aliases }: AvroField, record: FieldNode): FieldNode {
   if (aliases.length === 0 || record.isNamedByRule(name)) return record.member(name)
   return record.member(aliases.find(alias => record.isNamedByRule(alias)) ?? name)
 }
 
-/** Encodes `false`, and the first symbol of an enum. */
+/** A zero byte is the encoding of both `false` and the first symbol of an enum. */
 const falseOrFirstSymbol = Uint8Array.of(0)
 
 class AvroMasker implements AvroVisitor {
@@ -170,11 +170,12 @@ type IntegerType = AvroType & { kind: 'int' | 'long' }
 function findTimeUnit({ logical, attributes }: IntegerType): TimeUnit | undefined {
   if (logical === undefined) return connectTimeUnits.get(attributes['connect.name'])
   const logicalType = String(attributes['logicalType'])
+  // The name of a timestamp type ends with its unit, as in `timestamp-millis` and `local-timestamp-micros`.
   return logicalType === 'date' ? 'days' : (logicalType.replace(/^.*timestamp-/, '') as TimeUnit)
 }
 
 function maskInteger(text: string, type: IntegerType, node: FieldNode): Uint8Array | undefined {
-  // Connect marks its int8 and int16, which Avro lacks.
+  // Avro has no int8 or int16, so Kafka Connect marks them with `connect.type`. `smallInteger` keeps their pseudonyms from growing.
   const isSmallInteger = type.attributes['connect.type'] !== undefined
   const masked = node.visitValue(text, findTimeUnit(type) ?? 'number', isSmallInteger ? smallInteger : undefined)
   if (masked === undefined) return undefined
@@ -190,10 +191,11 @@ type BytesType = AvroType & { kind: 'bytes' | 'fixed' }
 const isDecimal = (type: BytesType, bytes: Buffer): boolean =>
   /^(?:big-)?decimal$/.test(String(type.attributes['logicalType'])) && type.logical?.show(bytes) !== undefined
 
-/** Masked as the text that JSON would have, so that both formats get the same pseudonym. */
+/** Masks a decimal as text, such as `12.50`, so that it gets the same pseudonym as it would in JSON. */
 function maskDecimal(bytes: Buffer, type: BytesType, node: FieldNode): Buffer | undefined {
   const masked = node.visitValue(type.logical?.show(bytes) as string, 'number')
   if (masked === undefined) return undefined
+  // A `big-decimal` stores its own scale. It becomes 0 if the pseudonym cannot be encoded.
   if (type.attributes['logicalType'] === 'big-decimal') return type.logical?.parse(masked) ?? type.logical?.parse(0)
   const precision = BigInt(type.attributes['precision'] as number)
   // The pseudonym must not have more digits than the schema allows.

@@ -1,4 +1,5 @@
-// What decides a pseudonym besides the secret and the value: its type, its domain, and the partition that it must hash to.
+// Masking replaces a value with a pseudonym, which is derived from the value and a secret. This file defines what else the pseudonym
+// depends on: the value's type, its domain, and, for a record key, the partition that it must hash to.
 import type { PseudonymKind } from '../../../contract/views/masking.ts'
 import type { TimeUnit } from './dates.ts'
 import { isHexId } from './hex-ids.ts'
@@ -38,7 +39,7 @@ export const emailDomain: Domain = { name: 'email addresses', kind: 'email', mus
 export const hexIdDomain: Domain = { name: 'hexadecimal ids', kind: 'id', mustBeUnique: true }
 
 const emailCharsMax = 320
-/** Shorter bytes, and numbers such as 12e30, only look like hexadecimal ids. */
+/** Bytes and numbers count as hexadecimal ids only from this length on. Shorter ones, such as the number 12e30, match by chance. */
 const nonTextIdCharsMin = 24
 
 const isEmailAddress = (text: string): boolean =>
@@ -54,7 +55,7 @@ export function findValueDomain(text: string, type: LeafType, fieldDomain: Domai
   return mayBeId && isHexId(text) ? hexIdDomain : fieldDomain
 }
 
-/** A condition that a candidate has to meet in order to become the pseudonym. */
+/** Possible pseudonyms, called candidates, are generated one after another until this filter accepts one. */
 export interface CandidateFilter {
   /** On average, one of this many candidates is accepted: 6 for a key of a topic with 6 partitions, and 1 if any is. */
   readonly expectedTries: number

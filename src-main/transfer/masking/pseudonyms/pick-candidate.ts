@@ -1,7 +1,7 @@
 // Picks a pseudonym from a shape, which is the set of texts that look like the original, such as all three-digit numbers.
 // Candidates are generated in an order that depends on the masking secret, until one is acceptable. For a record key, that means
 // that it hashes to the same partition as the original.
-// Joins with earlier runs depend on the exact results, so no change in this file may alter one.
+// Users join newly masked data with data that they masked earlier, so no change in this file may alter any pseudonym.
 import { digitZero } from '../ascii.ts'
 import { anyPartition, type CandidateFilter, type Domain, type LeafType, type PartitionFilter } from './domain.ts'
 import type { DomainKey } from './keyed.ts'
@@ -23,10 +23,10 @@ export interface Original {
   readonly replaceHexId: (id: string) => string
 }
 
-/** For a value that is not a key, the first candidate is always accepted. */
+/** Whether the filter rejects any candidates. `expectedTries` is the average number of tries: 6 for a key in 6 partitions, else 1. */
 export const mustKeepPartition = ({ expectedTries }: PartitionFilter): boolean => expectedTries > 1
 
-/** Also true for `0.00`, the nil UUID and MySQL's `0000-00-00`. */
+/** Whether the text is zero, as in `0`, `0.00`, the nil UUID or MySQL's `0000-00-00`. The first test only saves running the regex. */
 export const isZero = (text: string): boolean => text.charCodeAt(0) <= digitZero && /^-?0[0.:-]*$/.test(text)
 
 /**
@@ -52,7 +52,7 @@ export function pickFromShape(
 /** After this many times the expected number of tries, it is safe to assume that no candidate is acceptable. */
 export const triesFactor = 40
 
-/** Returns the first candidate that passes the filter and is neither the original nor zero, or else the very first. */
+/** Returns the first candidate that passes the filter and is neither the original nor zero, or the very first if none does. */
 export function findAcceptable(
   nextCandidate: Candidates,
   original: Original,
@@ -67,11 +67,14 @@ export function findAcceptable(
   return first
 }
 
-/** Returns a source of pseudorandom candidates. `alphabets` has the possible characters for each position. */
+/** Returns a function that generates pseudorandom candidates. `alphabets` has the possible characters for each position. */
 export const drawTexts = ({ text, secretKey }: Original, alphabets: readonly string[]): Candidates =>
-  createTextShape(text, alphabets).draw(bytes => secretKey.random(text, bytes))
+  createTextShape(text, alphabets).draw(byteCount => secretKey.random(text, byteCount))
 
-/** Picks a longer pseudonym if the shape is too small to hide a key among the others of its partition. */
+/**
+ * Picks a pseudonym like `pickFromShape`, but appends digits if the shape has so few values that a key could be guessed from its
+ * partition. For example, only about two of the ten one-digit keys hash to each of 6 partitions.
+ */
 export function pickWidenedIfNeeded(original: Original, shape: TextShape, listAlphabets: (text: string) => string[]): string {
   if (!isTooNarrow(shape, original)) return pickFromShape(original, shape)
   const widened = widen(original.text)

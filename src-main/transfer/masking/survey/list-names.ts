@@ -1,12 +1,14 @@
-// Lists the property names of plain JSON for the user to review, grouped by what was decided about them: kept as a field name,
-// kept although it is doubtful, replaced because it looks like data, or replaced because the user has not confirmed it.
+// In JSON without a schema, a property name may itself be personal data, as in `{"ada@example.com": 3}`. So masking decides for each name
+// whether to keep it or to replace it with a pseudonym. This file lists those decisions for the user to review, in four kinds of group:
+// `field` (kept), `doubtful` (kept, but worth a check), `data` (replaced), and `unconfirmed` (replaced until the user confirms it).
+// A `FieldNode` is one position in the JSON, such as `value.customer`, and its members are the properties that were seen there.
 import type { NameGroup } from '../../../contract/views/masking.ts'
 import type { FieldNode } from './field-node.ts'
 
-/** Of names that are data, a few examples are enough. */
+/** A group of the kind `data` shows only this many examples. */
 const dataNamesMax = 20
 
-/** Lists each name in these objects once for each decision. What most needs a review comes first. */
+/** Lists each name at most once as kept and once as replaced. The groups that most need a review come first. */
 export function listNames(objects: readonly FieldNode[]): NameGroup[] {
   // A name is listed only in the first group that is created for it. So a name that is clearly a field in one object is not also
   // listed as doubtful in another.

@@ -1,3 +1,5 @@
+// Imports the schemas of a slice, which is an excerpt of another cluster, into the local schema registry. Records refer to their schema by
+// id, so the ids are kept where possible. Each step is first noted in the journal, so that an interrupted import can be rolled back.
 import { z } from 'zod'
 import type { SlicedSchema } from '../../../contract/slice-contents.ts'
 import { HttpError } from '../../../connections/http/http-error.ts'
@@ -17,51 +19,55 @@ export class SchemaImporter {
   /** Maps original ids that were already in use to their local replacements. */
   readonly newIds = new Map<number, number>()
   readonly #registry: RegistryClient
-  readonly #localSubject: (subject: string) => string
+  readonly #toLocalSubject: (subject: string) => string
   /** Maps each source version to its local subject and version, to rewrite references. */
-  readonly #versions = new Map<string, Version>()
+  readonly #localVersions = new Map<string, Version>()
   readonly #journal: ImportJournal
+  /** The last id that was tried as a replacement. Replacements start above all ids of the slice. */
   #lastSpareId = 0
 
-  constructor(registry: RegistryClient, journal: ImportJournal, localSubject: (subject: string) => string) {
+  constructor(registry: RegistryClient, journal: ImportJournal, toLocalSubject: (subject: string) => string) {
     this.#journal = journal
     this.#registry = registry
-    this.#localSubject = localSubject
+    this.#toLocalSubject = toLocalSubject
   }
 
   async run(schemas: readonly SlicedSchema[], signal: AbortSignal): Promise<void> {
-    this.#lastSpareId = schemas.reduce((most, it) => Math.max(most, it.id), 0)
+    this.#lastSpareId = schemas.reduce((highest, it) => Math.max(highest, it.id), 0)
     for (const schema of schemas) {
-      const references = schema.references.map(it => ({ ...it, ...this.#versions.get(keyOf(it)) }))
+      const references = schema.references.map(it => ({ ...it, ...this.#localVersions.get(toVersionKey(it)) }))
       const body = schemaBody({ ...schema, references })
       // A registry can't store a schema without a subject.
       const versions = schema.versions.length > 0 ? schema.versions : [{ subject: `schema-${schema.id}`, version: 1 }]
       for (const version of versions) {
         signal.throwIfAborted()
-        const requested = { subject: this.#localSubject(version.subject), version: version.version }
-        this.#versions.set(keyOf(version), await this.#importVersion(schema.id, body, requested))
+        const requested = { subject: this.#toLocalSubject(version.subject), version: version.version }
+        this.#localVersions.set(toVersionKey(version), await this.#importVersion(schema.id, body, requested))
       }
     }
   }
 
+  /** Returns the subject and version under which the schema ends up. If the requested version is in use, it takes the next free one. */
   async #importVersion(id: number, body: object, requested: Version): Promise<Version> {
     const { subject } = requested
     const path = subjectPath(subject)
-    const same = await unlessMissing(this.#registry.request(path, { method: 'POST', body }), registeredVersion)
-    if (same?.id === (this.newIds.get(id) ?? id)) return { subject, version: same.version }
-    const taken = (await unlessMissing(this.#registry.request(`${path}/versions?deleted=true`), z.array(z.number()))) ?? []
-    const version = taken.includes(requested.version) ? Math.max(...taken) + 1 : requested.version
-    const localId = await this.#inImportMode(subject, () => this.#register(id, { subject, version }, body, same?.id))
+    // A POST to the subject only looks up whether it already has this schema.
+    const existing = await unlessMissing(this.#registry.request(path, { method: 'POST', body }), registeredVersion)
+    const expectedLocalId = this.newIds.get(id) ?? id
+    if (existing?.id === expectedLocalId) return { subject, version: existing.version }
+    const usedVersions = (await unlessMissing(this.#registry.request(`${path}/versions?deleted=true`), z.array(z.number()))) ?? []
+    const version = usedVersions.includes(requested.version) ? Math.max(...usedVersions) + 1 : requested.version
+    const localId = await this.#inImportMode(subject, () => this.#register(id, { subject, version }, body, existing?.id))
     if (localId !== id) this.newIds.set(id, localId)
-    if (localId === same?.id) return { subject, version: same.version }
+    if (localId === existing?.id) return { subject, version: existing.version }
     return { subject, version }
   }
 
   /**
-   * Returns the local id. If the original id is in use, falls back to the id that the subject already has for this schema, or to a free
-   * one.
+   * Registers the schema and returns its local id. If the original id is in use, it falls back to `existingId`, which the subject already
+   * has for this schema. Without one, it searches for a free id in steps that double each time.
    */
-  async #register(id: number, { subject, version }: Version, body: object, presentId: number | undefined): Promise<number> {
+  async #register(id: number, { subject, version }: Version, body: object, existingId: number | undefined): Promise<number> {
     let candidateId = this.newIds.get(id) ?? id
     for (let step = 1; ; step *= 2)
       try {
@@ -73,31 +79,34 @@ export class SchemaImporter {
         return candidateId
       } catch (error) {
         if (!isIdTaken(error) || this.#lastSpareId + step > idMax) throw error
-        if (presentId !== undefined) return presentId
-        candidateId = this.#lastSpareId += step
+        if (existingId !== undefined) return existingId
+        this.#lastSpareId += step
+        candidateId = this.#lastSpareId
       }
   }
 
   /** A registry accepts explicit ids and versions only in import mode. */
   async #inImportMode<T>(subject: string, register: () => Promise<T>): Promise<T> {
     const path = modePath(subject)
-    const before = (await unlessMissing(this.#registry.request(path), z.object({ mode: z.string() })))?.mode ?? null
-    await this.#journal.add({ kind: 'mode', subject, before })
+    const previousMode = (await unlessMissing(this.#registry.request(path), z.object({ mode: z.string() })))?.mode ?? null
+    await this.#journal.add({ kind: 'mode', subject, before: previousMode })
     await this.#registry.request(`${path}?force=true`, { method: 'PUT', body: { mode: 'IMPORT' } })
     try {
       return await register()
     } finally {
-      await restoreMode(this.#registry, subject, before)
+      await restoreMode(this.#registry, subject, previousMode)
     }
   }
 }
 
 export const modePath = (subject: string): string => `/mode/${encodeURIComponent(subject)}`
 
+/** A null `mode` means that the subject had no mode of its own. */
 export async function restoreMode(registry: RegistryClient, subject: string, mode: string | null): Promise<void> {
   await registry.request(modePath(subject), mode === null ? { method: 'DELETE' } : { method: 'PUT', body: { mode } })
 }
 
+/** Parses the response, or returns undefined if the registry does not have what was requested. */
 export async function unlessMissing<T>(response: Promise<string>, shape: z.ZodType<T>): Promise<T | undefined> {
   try {
     return parseResponse(await response, shape)
@@ -107,7 +116,7 @@ export async function unlessMissing<T>(response: Promise<string>, shape: z.ZodTy
   }
 }
 
-const keyOf = ({ subject, version }: Version): string => `${version} ${subject}`
+const toVersionKey = ({ subject, version }: Version): string => `${version} ${subject}`
 
 const isIdTaken = (error: unknown): boolean =>
   error instanceof HttpError && error.response?.message?.startsWith('Overwrite new schema') === true

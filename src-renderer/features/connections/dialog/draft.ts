@@ -52,7 +52,9 @@ export interface ConnectionDraft extends SaslDraft, AllServicesDraft, TunnelDraf
   readonly caPem: string
   readonly certificatePem: string
   readonly serverName: string
+  /** Whether the broker's certificate is verified at all. */
   readonly verify: boolean
+  /** Whether the host name in that certificate is verified too. */
   readonly verifyName: boolean
   readonly colour: string | null
   readonly readOnly: boolean
@@ -277,12 +279,14 @@ const nameCharsMax = 100
 const chooseName = (draft: ConnectionDraft): string =>
   (draft.name.trim() || (parseAddresses(draft.bootstrap)[0] ?? '')).slice(0, nameCharsMax)
 
+/** The settings of the services beside the brokers: a schema registry, Kafka Connect and AWS Glue. */
 const buildServices = (draft: ConnectionDraft) => ({
   registry: buildServiceSettings('registry', draft),
   connect: buildServiceSettings('connect', draft),
   glue: buildGlueSettings(draft),
 })
 
+/** The input of the call that saves a new connection. In the API, `route` is the tunnel. */
 export const buildAddInput = (draft: ConnectionDraft): InputOf<'connections.add'> => ({
   name: chooseName(draft),
   bootstrap: parseAddresses(draft.bootstrap),
@@ -295,7 +299,7 @@ export const buildAddInput = (draft: ConnectionDraft): InputOf<'connections.add'
   ...buildServices(draft),
 })
 
-/** The local cluster's addresses are fixed. For a log directory, only the name and color can change. */
+/** Includes only what can change for the kind of connection: no address for the local cluster, and only name and color for a directory. */
 export function buildUpdateInput(draft: ConnectionDraft, view: ConnectionView): InputOf<'connections.update'> {
   const secrets = buildSecrets(draft)
   const appearance = { connection: view.id, name: chooseName(draft), colour: draft.colour }
@@ -312,6 +316,7 @@ export function buildUpdateInput(draft: ConnectionDraft, view: ConnectionView): 
   }
 }
 
+/** `connection` is the id of the saved connection that is being edited, or null for a new one. */
 export const buildTestInput = (draft: ConnectionDraft, connection: string | null): InputOf<'connections.test'> => ({
   bootstrap: parseAddresses(draft.bootstrap),
   security: buildSecurity(draft),

@@ -10,13 +10,16 @@ import type { FieldsProps } from './draft.ts'
 
 type Props = Pick<FieldsProps, 'draft' | 'change' | 'problems' | 'storedSecrets'>
 
-/** Collapsed by default, because most connections need neither a tunnel nor address mappings. */
+/**
+ * The part of the connection dialog for brokers that cannot be reached directly: a tunnel, and mappings from advertised addresses to
+ * reachable ones. It is collapsed by default, because most connections need neither.
+ */
 export function TunnelFields(props: Props) {
   const { draft, change, problems } = props
   const [isOpen, setOpen] = useState(false)
-  const isSet = draft.tunnel !== 'none' || draft.mappings !== ''
+  const isConfigured = draft.tunnel !== 'none' || draft.mappings !== ''
   return (
-    <details className={styles.more} open={isOpen || isSet} onToggle={event => setOpen(event.currentTarget.open)}>
+    <details className={styles.more} open={isOpen || isConfigured} onToggle={event => setOpen(event.currentTarget.open)}>
       <summary>{words.open}</summary>
       <div className={styles.group}>
         <div className={styles.choices}>
@@ -40,7 +43,8 @@ export function TunnelFields(props: Props) {
   )
 }
 
-const Secret = ({
+/** A password or passphrase. The UI never gets stored secrets: `storedSecrets.route` only lists the names of those for the tunnel. */
+const TunnelSecretField = ({
   name,
   label,
   draft,
@@ -55,6 +59,7 @@ const Secret = ({
   />
 )
 
+/** For a tunnel through the system's `ssh` command. */
 const OpenSshFields = ({ draft, change, problems }: Props) => (
   <TextField
     label={words.destination}
@@ -67,6 +72,7 @@ const OpenSshFields = ({ draft, change, problems }: Props) => (
   />
 )
 
+/** For a tunnel through the app's own SSH client. */
 const SshFields = (props: Props) => (
   <>
     <SshHostFields hop="server" {...props} />
@@ -81,36 +87,41 @@ const SshFields = (props: Props) => (
   </>
 )
 
+/** The fields of the SSH server or of the optional jump host. A jump host shows only its address field until that is filled in. */
 function SshHostFields({ hop, ...props }: Props & { readonly hop: SshHop }) {
   const host = props.draft[hop]
   const labels = words[hop]
   const change = (patch: Partial<SshHostDraft>) => props.change({ [hop]: { ...host, ...patch } })
-  const field = (name: 'address' | 'username' | 'keyFile') => ({
+  const buildFieldProps = (name: 'address' | 'username' | 'keyFile') => ({
     label: labels[name],
     value: host[name],
     onChange: (text: string) => change({ [name]: text }),
     error: props.problems[`${hop}.${name}`],
   })
-  const isUsed = hop === 'server' || hasJumpHost(props.draft)
+  const isHostUsed = hop === 'server' || hasJumpHost(props.draft)
   return (
     <>
       <div className={styles.triple}>
-        <TextField {...field('address')} mono placeholder={hop === 'jump' ? words.none : 'host:22'} />
-        {isUsed && <TextField {...field('username')} />}
-        {isUsed && (
+        <TextField {...buildFieldProps('address')} mono placeholder={hop === 'jump' ? words.none : 'host:22'} />
+        {isHostUsed && <TextField {...buildFieldProps('username')} />}
+        {isHostUsed && (
           <div className={styles.verify}>
             <Select label={labels.signIn} value={host.signIn} options={words.signIns} onChange={signIn => change({ signIn })} />
           </div>
         )}
       </div>
-      {isUsed && host.signIn !== 'agent' && (
+      {isHostUsed && host.signIn !== 'agent' && (
         <div className={styles.pair}>
-          {host.signIn === 'key' && <TextField {...field('keyFile')} mono placeholder={words.keyFilePlaceholder} />}
-          {host.signIn === 'key' && <Secret name={secretNamesByHop[hop].passphrase} label={labels.passphrase} {...props} />}
-          {host.signIn === 'password' && <Secret name={secretNamesByHop[hop].password} label={labels.password} {...props} />}
+          {host.signIn === 'key' && <TextField {...buildFieldProps('keyFile')} mono placeholder={words.keyFilePlaceholder} />}
+          {host.signIn === 'key' && (
+            <TunnelSecretField name={secretNamesByHop[hop].passphrase} label={labels.passphrase} {...props} />
+          )}
+          {host.signIn === 'password' && (
+            <TunnelSecretField name={secretNamesByHop[hop].password} label={labels.password} {...props} />
+          )}
         </div>
       )}
-      {isUsed && host.fingerprint !== null && (
+      {isHostUsed && host.fingerprint !== null && (
         <p className="muted">
           {words.accepted} <code className="mono">{host.fingerprint}</code>{' '}
           <button type="button" className={styles.forget} onClick={() => change({ fingerprint: null })}>
@@ -140,7 +151,7 @@ function SocksFields(props: Props) {
         onChange={socksUsername => change({ socksUsername })}
         placeholder={words.none}
       />
-      <Secret name="socksPassword" label={words.socks.password} {...props} />
+      <TunnelSecretField name="socksPassword" label={words.socks.password} {...props} />
     </div>
   )
 }

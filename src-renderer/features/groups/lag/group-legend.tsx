@@ -24,7 +24,7 @@ interface GroupLegendProps {
   readonly groups: readonly ListedGroup[]
   /** The groups that still have a line, but no longer exist. */
   readonly deleted: ReadonlySet<string>
-  /** The colors of the groups in the chart. */
+  /** The color of each group whose line is shown. A hidden group has no entry. */
   readonly colours: ReadonlyMap<string, string>
   readonly onToggle: (group: string) => void
   /** The total lag of all groups over time. Undefined for time lags, which cannot be added up, and for a single group. */
@@ -38,8 +38,8 @@ interface GroupLegendProps {
 /** The chart legend: a checkbox and the current lag for the total and for each group. */
 export function GroupLegend(props: GroupLegendProps) {
   const { connection, lines, range, deleted: deletedGroups, colours, total } = props
-  const order = useLegendOrder(lines, range)
-  const deletedLast = (a: LagLine, b: LagLine) => Number(deletedGroups.has(a.group)) - Number(deletedGroups.has(b.group))
+  const orderedGroups = useLegendOrder(lines, range)
+  const compareDeletedLast = (a: LagLine, b: LagLine) => Number(deletedGroups.has(a.group)) - Number(deletedGroups.has(b.group))
   const groupsWithLine = new Set(lines.map(it => it.group))
   const shortIds = shortenGroupIds([...groupsWithLine], idCharsMax)
   const summaries = new Map(props.groups.filter(it => groupsWithLine.has(it.group)).map(it => [it.group, it]))
@@ -64,8 +64,8 @@ export function GroupLegend(props: GroupLegendProps) {
         </LegendEntry>
       )}
       {lines
-        .toSorted((a, b) => deletedLast(a, b) || order.indexOf(a.group) - order.indexOf(b.group))
-        .map(({ group, records }) => {
+        .toSorted((a, b) => compareDeletedLast(a, b) || orderedGroups.indexOf(a.group) - orderedGroups.indexOf(b.group))
+        .map(({ group, records: lagPoints }) => {
           const name = group === '' ? texts.groups.emptyId : group
           const label = <GroupId name={name} short={shortIds.get(name) ?? name} />
           const summary = summaries.get(group)
@@ -79,7 +79,7 @@ export function GroupLegend(props: GroupLegendProps) {
                   {summary === undefined ? unknownText : formatLag(summary.lag)}
                 </GroupTone>
               }
-              points={records}
+              points={lagPoints}
               range={range}
               colour={colours.get(group)}
               onToggle={() => props.onToggle(group)}

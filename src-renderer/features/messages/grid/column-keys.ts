@@ -1,5 +1,7 @@
-/** The keys under which the preferences store a topic's columns, and the ids of the columns that show fields. */
+// The preference keys under which the record grid stores a topic's columns, and the ids of the columns that show fields of the records.
+// Keys are truncated, because a preference key may have at most 200 characters.
 
+/** The key for the fields that the user has added as columns. */
 export const fieldsKey = (connection: string, topic: string): string => `fields.${connection}.${topic}`.slice(0, 200)
 
 /** The column layout is stored under `columns.` followed by this key. */

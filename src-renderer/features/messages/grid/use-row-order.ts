@@ -8,19 +8,22 @@ import { sortMessages } from './sort-messages.ts'
 
 export type RowOrder = ReturnType<typeof useRowOrder>
 
-/** Rows are loaded in the order of time, which the grid draws in either direction. Any other column sorts only the loaded rows. */
+/**
+ * Returns the rows of the record grid and how they are sorted. Rows are loaded in time order, which the grid can draw in either direction.
+ * Sorting by any other column reorders only the rows that are loaded.
+ */
 export function useRowOrder({ rows: loadedRows, context, reading, live }: Messages, columns: readonly Column<RecordRow>[]) {
   // Null until the user chooses an order.
   const { sorting: chosenSorting, setSorting } = reading
   const defaultOrder = { column: 'time', descending: context.start.kind === 'newest' }
   const timeSorting = chosenSorting?.column === 'time' ? chosenSorting : defaultOrder
-  // The rows are sorted by time unless the chosen column is another one that is visible.
+  // `sortColumn` is undefined if the user has chosen Time, no column, or a hidden one. The rows then stay in time order.
   const sortColumn = columns.find(({ id }) => id !== 'time' && id === chosenSorting?.column)
   const columnSorting = sortColumn === undefined ? null : chosenSorting
   const { start } = context
   const rows = useMemo(() => {
     if (sortColumn === undefined || chosenSorting === null) return loadedRows
-    // Rows from before the start are only loaded as context. Once sorted, they would seem to belong to the range.
+    // Scrolling up loads rows from before the start that the user has chosen. They are dropped, because sorting would mix them in.
     const rowsInRange = loadedRows.filter(row => isAfterStart(row, start))
     return sortMessages(rowsInRange, sortColumn, chosenSorting)
   }, [loadedRows, start, sortColumn, chosenSorting])
@@ -30,7 +33,7 @@ export function useRowOrder({ rows: loadedRows, context, reading, live }: Messag
   }
   return {
     rows,
-    // Live rows are in the order of their arrival.
+    // In the live view, rows are in the order of their arrival, so Time is not marked as sorted.
     sorting: columnSorting ?? (live === null ? timeSorting : null),
     isByColumn: columnSorting !== null,
     isNewestFirst: columnSorting === null && timeSorting.descending,

@@ -1,3 +1,4 @@
+// The state of the live view, which shows records as they arrive. Each item of the `records.tail` stream updates a buffer of rows.
 import { useEffect, useRef, useState } from 'react'
 import { useStream } from '../../../bridge/use-stream.ts'
 import type { ReadContext } from '../reading/read-context.ts'
@@ -17,7 +18,9 @@ export interface Live {
 }
 
 interface LiveOptions {
+  /** The fields of the records that have a column of their own. */
   readonly fields: readonly string[]
+  /** Whether each row includes the metadata of its record's batch. */
   readonly batchFacts: boolean
   readonly filter: ScanFilter | null
 }
@@ -25,9 +28,10 @@ interface LiveOptions {
 /** Tails the topic, rendering at most once per frame. A null `context` stops it. */
 export function useLive(context: ReadContext | null, options: LiveOptions): Live {
   const [buffer, setBuffer] = useState(emptyLive)
-  const [paused, setPaused] = useState<LiveBuffer | null>(null)
+  const [bufferAtPause, setBufferAtPause] = useState<LiveBuffer | null>(null)
+  // `next` is the newest buffer, and `frame` the id of the animation frame that will render it, or 0 if none is scheduled.
   const pending = useRef({ next: emptyLive, frame: 0 })
-  const draw = (next: LiveBuffer) => {
+  const scheduleRender = (next: LiveBuffer) => {
     pending.current.next = next
     pending.current.frame ||= requestAnimationFrame(() => {
       pending.current.frame = 0
@@ -53,16 +57,22 @@ export function useLive(context: ReadContext | null, options: LiveOptions): Live
   const { failure } = useStream(
     'records.tail',
     input,
-    item => draw(withTailItem(pending.current.next, item)),
+    item => scheduleRender(withTailItem(pending.current.next, item)),
     () => {
-      setPaused(null)
-      draw(emptyLive)
+      // The stream has been opened or reopened, so the view starts over.
+      setBufferAtPause(null)
+      scheduleRender(emptyLive)
     },
     // Keeps filling the buffer while its tab is hidden, so that no record is missed.
     { whileHidden: true },
   )
-  const current = failure === undefined ? buffer : { ...buffer, problem: failure.message }
-  return { buffer: current, shown: paused ?? buffer, isPaused: paused !== null, setPaused: on => setPaused(on ? buffer : null) }
+  const bufferWithFailure = failure === undefined ? buffer : { ...buffer, problem: failure.message }
+  return {
+    buffer: bufferWithFailure,
+    shown: bufferAtPause ?? buffer,
+    isPaused: bufferAtPause !== null,
+    setPaused: isPaused => setBufferAtPause(isPaused ? buffer : null),
+  }
 }
 
 type TailItem = ItemOf<'records.tail'>
@@ -81,8 +91,11 @@ interface LiveBuffer {
   /** How many records arrived in the latest update, and how many of them are shown, as in `1 of 40 shown`. */
   readonly lastSeen: number
   readonly lastShown: number
+  /** The size of the records that the backend keeps in memory for this view. */
   readonly heldBytes: number
+  /** What the view has missed since it started. */
   readonly coverage: Coverage
+  /** How the filter was interpreted. */
   readonly explanation?: QueryExplanation
   readonly problem: string | null
   readonly isReady: boolean
@@ -101,7 +114,8 @@ export const emptyLive: LiveBuffer = {
   isReady: false,
 }
 
-function settleRows(rows: readonly RecordRow[], settled: readonly SettledRecord[]): readonly RecordRow[] {
+/** Updates the rows whose transaction was still open when they arrived. `settled` lists those whose transaction has ended since. */
+function applyTransactionOutcomes(rows: readonly RecordRow[], settled: readonly SettledRecord[]): readonly RecordRow[] {
   if (settled.length === 0) return rows
   const outcomes = new Map(settled.map(it => [rowKey(it), it.transaction]))
   return rows.map(row => {
@@ -117,10 +131,12 @@ export function withTailItem(buffer: LiveBuffer, item: TailItem): LiveBuffer {
     case 'failure':
       return { ...buffer, problem: item.message }
     case 'rows': {
-      const rows = settleRows(buffer.rows, item.settled).concat(item.rows)
+      const rows = applyTransactionOutcomes(buffer.rows, item.settled).concat(item.rows)
       const excess = Math.max(0, rows.length - liveRowsMax)
       // In place, to avoid a second copy of all rows with every update.
       rows.splice(0, excess)
+      // An earlier problem stays on screen while no records arrive and some partitions could not be read.
+      const isStillFailing = item.seen === 0 && item.coverage.gaps.some(isFailedRead)
       return {
         rows,
         firstIndex: buffer.firstIndex + excess,
@@ -131,7 +147,7 @@ export function withTailItem(buffer: LiveBuffer, item: TailItem): LiveBuffer {
         heldBytes: item.heldBytes,
         coverage: item.coverage,
         explanation: item.explanation,
-        problem: item.seen === 0 && item.coverage.gaps.some(isFailedRead) ? buffer.problem : null,
+        problem: isStillFailing ? buffer.problem : null,
         isReady: true,
       }
     }

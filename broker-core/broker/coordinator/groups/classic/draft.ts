@@ -1,3 +1,5 @@
+// The group coordinator never changes a group directly. Handling a request produces a *decision*: the changes to the group (*facts*),
+// the responses and the timers. A *ticket* identifies a request that is waiting for its response, such as a JoinGroup during a rebalance.
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
 import { type TicketReply, replyTo, type Ticket, type TimerChange } from '../../runtime/machine.ts'
 import type { GroupCommand } from '../commands.ts'
@@ -14,21 +16,22 @@ import {
 } from './classic-group.ts'
 
 /**
- * Prepares a decision on one classic group: the next value of the group, with responses and timers. The group in the state stays as
- * it is; `decision` returns one fact with the next value.
+ * Collects a decision on one classic group. Its methods change a working copy of the group, and `decision` returns that copy as a
+ * single fact.
  */
 export class ClassicDraft {
   readonly nowMs: number
-  readonly #before: ClassicGroup | undefined
+  /** Undefined for a new group, which therefore always counts as changed. */
+  readonly #originalGroup: ClassicGroup | undefined
   #group: ClassicGroup
-  #stored = false
-  #removed = false
+  #shouldWriteToLog = false
+  #isRemoved = false
   readonly #replies: TicketReply[] = []
   readonly #timers: TimerChange<GroupCommand>[] = []
 
   constructor(group: ClassicGroup, nowMs: number, isNew = false) {
     this.#group = group
-    this.#before = isNew ? undefined : group
+    this.#originalGroup = isNew ? undefined : group
     this.nowMs = nowMs
   }
 
@@ -36,44 +39,45 @@ export class ClassicDraft {
     return this.#group
   }
 
-  update(part: Partial<ClassicGroup>): void {
-    this.#group = { ...this.#group, ...part }
+  update(changes: Partial<ClassicGroup>): void {
+    this.#group = { ...this.#group, ...changes }
   }
 
   moveTo(state: ClassicState): void {
     this.#group = movedTo(this.#group, state, this.nowMs)
   }
 
-  /** Marks the next value to be written to the log. */
+  /** Has the group written to the log. Otherwise the changes are only kept in memory. */
   store(): void {
-    this.#stored = true
+    this.#shouldWriteToLog = true
   }
 
-  /** Removes the group from the state, and from the log if it is there. */
-  remove(stored: boolean): void {
-    this.#removed = true
-    this.#stored = stored
+  /** Removes the group. If `isInLog` is true, a tombstone is written too. */
+  remove(isInLog: boolean): void {
+    this.#isRemoved = true
+    this.#shouldWriteToLog = isInLog
   }
 
+  /** Adds or replaces a member. It becomes the leader if the group has none. */
   putMember(member: ClassicMember): void {
     const members = new Map(this.#group.members)
     members.set(member.memberId, member)
-    const part: { -readonly [K in keyof ClassicGroup]?: ClassicGroup[K] } = { members }
+    const changes: { -readonly [K in keyof ClassicGroup]?: ClassicGroup[K] } = { members }
     if (member.groupInstanceId !== null && this.#group.staticMembers.get(member.groupInstanceId) !== member.memberId) {
-      part.staticMembers = new Map(this.#group.staticMembers).set(member.groupInstanceId, member.memberId)
+      changes.staticMembers = new Map(this.#group.staticMembers).set(member.groupInstanceId, member.memberId)
     }
-    part.leaderId = this.#group.leaderId ?? member.memberId
-    this.update(part)
+    changes.leaderId = this.#group.leaderId ?? member.memberId
+    this.update(changes)
   }
 
-  /** Changes all members; their ids must stay. */
+  /** Replaces each member with the result of `change`, which must keep the member's id. */
   mapMembers(change: (member: ClassicMember) => ClassicMember): void {
     const members = new Map<string, ClassicMember>()
     for (const [memberId, member] of this.#group.members) members.set(memberId, change(member))
     this.update({ members })
   }
 
-  /** GRP-08. A waiting request of this member gets `error`. */
+  /** GRP-08: removes a member, and fails its waiting JoinGroup or SyncGroup with `error`. */
   removeMember(memberId: string, error: KafkaErrorName = 'UNKNOWN_MEMBER_ID'): void {
     const member = this.#group.members.get(memberId)
     if (member === undefined) return
@@ -84,12 +88,14 @@ export class ClassicDraft {
     const { groupInstanceId } = member
     const staticMembers = new Map(this.#group.staticMembers)
     if (groupInstanceId !== null && staticMembers.get(groupInstanceId) === memberId) staticMembers.delete(groupInstanceId)
+    // If the leader is removed, the first remaining member takes over.
     const isLeader = this.#group.leaderId === memberId
     const leaderId = isLeader ? (members.keys().next().value ?? null) : this.#group.leaderId
     this.update({ members, staticMembers, leaderId, pendingSync: without(this.#group.pendingSync, memberId) })
     this.cancelSession(memberId)
   }
 
+  /** A pending member has been given its id with MEMBER_ID_REQUIRED, and has not yet joined with it. */
   addPending(memberId: string): void {
     this.update({ pendingMembers: new Set(this.#group.pendingMembers).add(memberId) })
   }
@@ -98,6 +104,7 @@ export class ClassicDraft {
     if (this.#group.pendingMembers.has(memberId)) this.update({ pendingMembers: without(this.#group.pendingMembers, memberId) })
   }
 
+  /** Notes that a member has sent SyncGroup, and cancels the sync timer once all members have. */
   synced(memberId: string): void {
     if (!this.#group.pendingSync.has(memberId)) return
     this.update({ pendingSync: without(this.#group.pendingSync, memberId) })
@@ -128,10 +135,10 @@ export class ClassicDraft {
 
   decision(): GroupDecision {
     const { groupId } = this.#group
-    const isChanged = this.#removed || this.#stored || this.#group !== this.#before
-    const group = this.#removed ? undefined : this.#group
+    const isChanged = this.#isRemoved || this.#shouldWriteToLog || this.#group !== this.#originalGroup
+    const group = this.#isRemoved ? undefined : this.#group
     return {
-      facts: isChanged ? [{ kind: 'classic-group', groupId, group, stored: this.#stored }] : [],
+      facts: isChanged ? [{ kind: 'classic-group', groupId, group, stored: this.#shouldWriteToLog }] : [],
       replies: this.#replies,
       timers: this.#timers,
       effects: [],
@@ -166,8 +173,8 @@ export const syncRefusal = (error: KafkaErrorName): SyncReply => ({
   assignment: noBytes,
 })
 
-/** The response for a member of the present generation (GRP-04). */
-export function joinedReply(group: ClassicGroup, memberId: string, part: Partial<JoinReply> = {}): JoinReply {
+/** The JoinGroup response for a member of the current generation (GRP-04). */
+export function joinedReply(group: ClassicGroup, memberId: string, overrides: Partial<JoinReply> = {}): JoinReply {
   const isLeader = group.leaderId === memberId
   return {
     error: 'NONE',
@@ -178,7 +185,7 @@ export function joinedReply(group: ClassicGroup, memberId: string, part: Partial
     skipAssignment: false,
     memberId,
     members: isLeader ? memberList(group) : [],
-    ...part,
+    ...overrides,
   }
 }
 
@@ -196,9 +203,9 @@ export const syncedReply = (group: ClassicGroup, assignment: Uint8Array): SyncRe
   assignment,
 })
 
-/** The member without its waiting requests. */
-export function withoutTickets(member: ClassicMember, which: 'join' | 'sync'): ClassicMember {
+/** Returns the member without its waiting JoinGroup or without its waiting SyncGroup. The other ticket is kept. */
+export function withoutTickets(member: ClassicMember, phase: 'join' | 'sync'): ClassicMember {
   const { joinTicket, syncTicket, ...rest } = member
-  if (which === 'join') return syncTicket === undefined ? rest : { ...rest, syncTicket }
+  if (phase === 'join') return syncTicket === undefined ? rest : { ...rest, syncTicket }
   return joinTicket === undefined ? rest : { ...rest, joinTicket }
 }

@@ -1,6 +1,6 @@
 // Handles ConsumerGroupHeartbeat (KIP-848). It validates the sender, stores its subscription, updates the group epoch and the target
 // assignment, and moves the member one step towards its target. Nothing is changed directly: the steps work on a draft of the group,
-// and the result lists the records to write, the timers to set and the response. Ids such as CG-01 refer to docs/rules.
+// and the result lists the records to write, the timers to set and the response. A `ticket` identifies the request to respond to.
 
 import { answer } from '../../runtime/machine.ts'
 import { type GroupContext, heartbeatIntervalMs, sessionTimeoutMs } from '../common/context.ts'
@@ -44,13 +44,14 @@ export function decideConsumerHeartbeat(
     return answer(command.ticket, refusedHeartbeat('GROUP_ID_NOT_FOUND'))
   // In version 0, a new member sends no id and gets a generated one.
   const memberId = command.memberId === '' ? command.freshId : command.memberId
-  const refusal = validateMember(group, { ...command, memberId }, context)
-  if (refusal !== undefined) return answer(command.ticket, refusal)
+  const errorReply = validateMember(group, { ...command, memberId }, context)
+  if (errorReply !== undefined) return answer(command.ticket, errorReply)
   const draft = lookup.createDraft()
   const previousMember = group?.members.get(memberId)
   replaceInstance(draft, memberId, command)
   if (command.memberEpoch === joinEpoch && previousMember !== undefined) resetAssignment(draft, previousMember)
   const hasNewSubscription = updateMemberMetadata(draft, memberId, command)
+  // A regex subscription matches only the topics that the sender is authorized to see. The `viewer` knows which those are.
   refreshEpoch(draft, context, nowMs, { hasChangedMembers: hasNewSubscription, viewer: command.viewer ?? seesAllTopics })
   updateTarget(draft, context, nowMs)
   reconcileMember(draft, memberId, command.ownedPartitions, hasNewSubscription)
@@ -219,6 +220,7 @@ function buildReply(
   context: GroupContext,
 ): GroupHeartbeatReply {
   const member = draft.member(memberId)
+  // A client sends all of these fields, although they have not changed, when it may have missed a response.
   const isFullRequest =
     command.rebalanceTimeoutMs >= 0 &&
     (command.subscribedTopicNames !== null || command.subscribedTopicRegex !== null) &&

@@ -1,3 +1,5 @@
+// The group coordinator never changes a group directly. Handling a request produces a *decision*: the changes to the group (*facts*, most
+// of which are written to the log), the responses, the timers, and the calls to make once the facts are committed (*effects*).
 import { replyTo, type Ticket, type TicketReply, type TimerChange } from '../../runtime/machine.ts'
 import type { GroupDecision, ShareCatchUp } from '../common/decision.ts'
 import type { ShareCommand } from './commands.ts'
@@ -6,12 +8,13 @@ import { emptyShareGroup, evolveShareGroup, type ShareFact, type ShareGroup, typ
 const retryDelayMsMin = 500
 const retryDelayMsMax = 5_000
 
-/** Prepares a decision on one share group: its facts so far, and the group after them. */
+/** Collects a decision on one share group. `group` is the group as it will be after the facts emitted so far. */
 export class ShareDraft {
   #group: ShareGroup
   readonly #facts: ShareFact[] = []
   readonly #replies: TicketReply[] = []
   readonly #timers: TimerChange<ShareCommand>[] = []
+  /** The timers that also apply if the log rejects the facts, because the member has still been in contact. */
   readonly #renewals: TimerChange<ShareCommand>[] = []
   readonly #effects: ShareCatchUp[] = []
 
@@ -25,21 +28,23 @@ export class ShareDraft {
 
   emit(fact: ShareFact): void {
     this.#facts.push(fact)
+    // `evolveShareGroup` applies the fact, and returns undefined if no group is left.
     this.#group = evolveShareGroup(this.#group, fact) ?? emptyShareGroup(fact.groupId)
   }
 
   bumpEpoch(metadataHash = this.#group.metadataHash): void {
     const { groupId, epoch, members } = this.#group
     this.emit({ kind: 'share-epoch', groupId, epoch: epoch + 1, metadataHash })
-    // No heartbeat will compute the empty assignment.
+    // The next heartbeat normally computes the target assignment for the new epoch. An empty group gets none, so it is updated here.
     if (members.size === 0) this.emit({ kind: 'share-target-epoch', groupId, epoch: epoch + 1, timestampMs: 0 })
   }
 
+  /** The ledger records which share partitions have state in the share coordinators, or are being initialized or deleted there. */
   putLedger(ledger: StateLedger): void {
     if (ledger !== this.#group.ledger) this.emit({ kind: 'share-ledger', groupId: this.#group.groupId, ledger })
   }
 
-  /** SH-09: restarts a member's session, even if the log rejects the request's records. Undefined cancels the timer. */
+  /** SH-09: restarts a member's session timer, or cancels it if `delayMs` is undefined. */
   sessionTimer(memberId: string, delayMs: number | undefined): void {
     const { groupId } = this.#group
     const key = `share-session\0${groupId}\0${memberId}`
@@ -56,13 +61,13 @@ export class ShareDraft {
     this.sessionTimer(memberId, undefined)
   }
 
-  /** Calls the share coordinators now, and schedules a retry in case that fails. */
+  /** Has the share coordinators initialize or delete the group's share partitions, and schedules a retry in case that fails. */
   startStateWork(nowMs: number): void {
     this.#effects.push({ groupId: this.#group.groupId })
     this.retryLater(nowMs)
   }
 
-  /** The pause grows with the time that the group has been waiting. */
+  /** The delay equals the time that the group has been waiting for the share coordinators so far, within the limits above. */
   retryLater(nowMs: number): void {
     const { groupId, stateWorkSinceMs } = this.#group
     if (stateWorkSinceMs === undefined) this.emit({ kind: 'share-waiting', groupId, sinceMs: nowMs })
@@ -77,6 +82,7 @@ export class ShareDraft {
     this.#timers.push({ key: retryKey(groupId), cancel: true })
   }
 
+  /** `ticket` identifies the request that is waiting for this response. */
   reply<Value>(ticket: Ticket<Value>, value: NoInfer<Value>): void {
     this.#replies.push(replyTo(ticket, value))
   }

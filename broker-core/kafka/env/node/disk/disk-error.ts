@@ -1,12 +1,13 @@
 import { DiskError, type DiskErrorKind } from '../../disk.ts'
 
-const kinds: Readonly<Record<string, DiskErrorKind>> = {
+const kindsBySystemCode: Readonly<Record<string, DiskErrorKind>> = {
   ENOENT: 'not-found',
   ENOTDIR: 'not-found',
   ENOSPC: 'no-space',
   EDQUOT: 'no-space',
   EFBIG: 'no-space',
-  // Windows reports a file in use with any of these three. A missing permission looks the same there, but it lasts.
+  // On Windows, any of these three can mean that another program has the file open. A missing permission has the same codes there,
+  // and differs only in that retrying never helps.
   EBUSY: 'busy',
   EPERM: 'busy',
   EACCES: process.platform === 'win32' ? 'busy' : 'not-permitted',
@@ -17,7 +18,7 @@ const kinds: Readonly<Record<string, DiskErrorKind>> = {
   ENFILE: 'too-many-open',
 }
 
-/** Runs a call of `node:fs` and converts its error to the port's. */
+/** Runs a call of `node:fs` and converts any error that it throws to a DiskError. */
 export function withDiskErrors<T>(path: string, call: () => T): T {
   try {
     return call()
@@ -27,7 +28,11 @@ export function withDiskErrors<T>(path: string, call: () => T): T {
 }
 
 export function diskError(path: string, error: unknown): DiskError {
-  return new DiskError(kinds[systemCodeOf(error) ?? ''] ?? 'io', path, error instanceof Error ? error.message : String(error))
+  return new DiskError(
+    kindsBySystemCode[systemCodeOf(error) ?? ''] ?? 'io',
+    path,
+    error instanceof Error ? error.message : String(error),
+  )
 }
 
 export function systemCodeOf(error: unknown): string | undefined {
