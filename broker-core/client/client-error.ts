@@ -40,7 +40,7 @@ const failureTexts: Readonly<Record<ClientFailure, string>> = {
 
 const retriableFailures: ReadonlySet<ClientErrorCode> = new Set(['CONNECTION_FAILED', 'OVERLOADED', 'TIMED_OUT'])
 
-/** Another producer or member has taken over this identity, or it may not be used. */
+/** After these errors, a producer or consumer cannot continue: it was fenced, denied access or closed, or the broker is incompatible. */
 const fatalCodes: ReadonlySet<ClientErrorCode> = new Set<ClientErrorCode>([
   ...(['PRODUCER_FENCED', 'INVALID_PRODUCER_ID_MAPPING', 'TRANSACTION_COORDINATOR_FENCED'] as const),
   ...(['TRANSACTIONAL_ID_AUTHORIZATION_FAILED', 'FENCED_INSTANCE_ID', 'GROUP_AUTHORIZATION_FAILED'] as const),
@@ -56,30 +56,31 @@ export class KafkaClientError extends Error {
   readonly detail: string
   /** True if another attempt can succeed, perhaps with fresh metadata and another broker. */
   readonly retriable: boolean
-  /** True if the program should give up this producer or consumer: another one has taken its place, or it is not let in. */
+  /** True if the application should close this producer or consumer, for example because it was fenced or is not authorized. */
   readonly fatal: boolean
 
   constructor(code: ClientErrorCode, context: ErrorContext = {}, detail?: string | null, cause?: unknown) {
-    const text = detail || textOf(code, context)
-    super(messageOf(text, context), cause === undefined ? undefined : { cause })
+    const text = detail || findDefaultText(code, context)
+    super(appendContext(text, context), cause === undefined ? undefined : { cause })
     this.code = code
     this.context = context
     this.detail = text
     const isRetriableCode = code in failureTexts ? retriableFailures.has(code) : isRetriable(code as KafkaErrorName)
+    // A failure to get an OAuth token is not the broker's verdict. It is never fatal, and says itself whether it is temporary.
     this.retriable = cause instanceof TokenUnavailable ? cause.isTemporary : isRetriableCode
     this.fatal = fatalCodes.has(code) && !(cause instanceof TokenUnavailable)
   }
 }
 
 /**
- * Whether an operator can remove the cause while the program runs, for example by giving a permission. A consumer reports such an
- * error and asks again.
+ * Whether an operator can fix the cause while the application is running, for example by adding an ACL. A consumer reports such an
+ * error and retries.
  */
 export const isCurable = ({ code }: KafkaClientError): boolean =>
   code.endsWith('_AUTHORIZATION_FAILED') || code === 'SASL_AUTHENTICATION_FAILED' || code === 'INCONSISTENT_CLUSTER_ID'
 
-function textOf(code: ClientErrorCode, { topic, partition }: ErrorContext): string {
-  // Kafka's text also fits a broker that has lost a partition, which is not what is wrong here.
+function findDefaultText(code: ClientErrorCode, { topic, partition }: ErrorContext): string {
+  // Kafka's text, "This server does not host this topic-partition", would mislead if the whole topic is missing.
   if (code === 'UNKNOWN_TOPIC_OR_PARTITION' && topic !== undefined && partition === undefined) return 'There is no such topic.'
   if (code === 'UNSUPPORTED_FOR_MESSAGE_FORMAT')
     return 'The message.format.version of the topic is too old: idempotence and transactions need 0.11, and searching by time needs 0.10.'
@@ -91,12 +92,15 @@ export function withContext(error: KafkaClientError, context: ErrorContext): Kaf
   return new KafkaClientError(error.code, { ...error.context, ...context }, error.detail, error.cause)
 }
 
-/** For a request to a partition's leader. If that broker has left the cluster, fresh metadata will name another one. */
+/**
+ * Converts the error of a request to a partition's leader. If that broker has left the cluster, the error becomes LEADER_NOT_AVAILABLE,
+ * which is retriable, since fresh metadata will name another leader.
+ */
 export function ofLeader(error: KafkaClientError): KafkaClientError {
   return error.code === 'BROKER_NOT_AVAILABLE' ? new KafkaClientError('LEADER_NOT_AVAILABLE', error.context) : error
 }
 
-function messageOf(text: string, context: ErrorContext): string {
+function appendContext(text: string, context: ErrorContext): string {
   const partition = context.partition === undefined ? '' : `-${context.partition}`
   const parts = [
     context.api,
@@ -114,7 +118,7 @@ export function throwOnError(code: number, context: ErrorContext, message?: stri
   if (code !== 0) throw new KafkaClientError(errorName(code), context, message)
 }
 
-/** The result for one item of a request about several. `error` is NONE if it succeeded. */
+/** The result for one item of a batch request, such as one topic of CreateTopics. `error` is NONE if it succeeded. */
 export interface Outcome {
   readonly error: KafkaErrorName
   /** The broker's message, or Kafka's text for the error. Empty for NONE. */

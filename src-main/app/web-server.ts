@@ -6,18 +6,20 @@ import type { RunningApp } from './running-app.ts'
 
 /** The default port of the browser workbench. If it is in use or reserved, any free port is chosen. */
 const defaultUiPort = 9080
+const anyFreePort = 0
 
-/** Serves the app's workbench to browsers. */
+/** Serves the UI to browsers. `mainFolder` has the main process's bundle, and the UI's files are in a folder beside it. */
 export async function openWebServer(requestedPort: number | undefined, mainFolder: string, app: RunningApp): Promise<WebServer> {
   const { startWebServer } = await import('../api/web/web-server.ts')
   const open = (port: number) =>
     startWebServer({
       root: join(mainFolder, '..', 'renderer'),
       port,
+      // Each browser tab gets a message port (not a TCP port), over which it calls the app's API.
       onPort: app.serveUi,
       report: (error, where) => printError(`internal error in ${where}: ${messageOf(error)}`),
     })
-  if (requestedPort === undefined) return (await openOnFirstFreePort([defaultUiPort], open)) ?? (await open(0))
+  if (requestedPort === undefined) return (await openOnFirstFreePort([defaultUiPort], open)) ?? (await open(anyFreePort))
   try {
     return await open(requestedPort)
   } catch (error) {

@@ -1,6 +1,7 @@
-/** Uniform in [0, 1). The same seed gives the same numbers (mulberry32). */
+/** Returns the next random number, uniform in [0, 1). */
 export type NextFraction = () => number
 
+/** Creates a mulberry32 generator. The same seed always gives the same numbers. */
 export function seededRandom(seed: number): NextFraction {
   let state = seed >>> 0
   return () => {

@@ -8,19 +8,22 @@ import { sharedValue } from './shared-value.ts'
 
 const notesMax = 10_000
 
-/** The notes are a list, because a topic may be called `__proto__`. Unknown keys come from later releases, and are preserved. */
-const file = z.looseObject({
+/**
+ * The format of the notes file. The notes are a list, because a topic called `__proto__` could not be a key of an object. Unknown fields
+ * come from later releases, and are preserved.
+ */
+const notesFileSchema = z.looseObject({
   version: z.literal(1),
   notes: z.array(z.looseObject({ cluster: z.string(), topic: z.string(), text: z.string() })),
 })
 
-/** `cluster` is stable across runs, even where the connection id is not. */
+/** Favourites are stored under the connection's id. Notes are stored under `cluster`, which stays the same even if that id changes. */
 interface MarkedCluster {
   readonly connection: string
   readonly cluster: string
 }
 
-/** Favourites and notes. They are keyed by topic name, so they survive when a topic is deleted and recreated. */
+/** A user's marks on topics: favourites and notes. They are keyed by name, so they survive if a topic is recreated. */
 export interface TopicMarkStore {
   read(cluster: MarkedCluster): TopicMarks
   setFavourite(cluster: MarkedCluster, topic: string, isFavourite: boolean): void
@@ -28,40 +31,43 @@ export interface TopicMarkStore {
   setNote(cluster: MarkedCluster, topic: string, text: string): void
 }
 
-/** Favourites stay in the settings, where older releases can show and change them. Notes are in a file that those never touch. */
+/** Notes are stored in the file at `path`. Favourites are stored in the settings instead, where older releases also look for them. */
 export function openTopicMarks(
   path: string,
   settings: Pick<Settings, 'preferences' | 'change'>,
   onProblem: (problem: string) => void,
 ): TopicMarkStore {
-  const shared = sharedValue({
+  // Several processes may share the file, so it is read again before each change.
+  const notesFile = sharedValue({
     folder: dirname(path),
-    read: () => readJsonFile(path, file, { version: 1, notes: [] }, onProblem),
+    read: () => readJsonFile(path, notesFileSchema, { version: 1, notes: [] }, onProblem),
     write: value => writeJsonFile(path, value),
     onUnsaved: error => onProblem(`the note could not be saved: ${error.message}`),
   })
-  const favouritesOf = (connection: string) => namesIn(settings.preferences().window[`favourites.${connection}`])
+  const readFavourites = (connection: string) => parseTopicNames(settings.preferences().window[`favourites.${connection}`])
   return {
     read: ({ connection, cluster }) => ({
-      favourites: favouritesOf(connection),
-      notes: shared.value.notes.filter(note => note.cluster === cluster).map(({ topic, text }) => ({ topic, text })),
+      favourites: readFavourites(connection),
+      notes: notesFile.value.notes.filter(note => note.cluster === cluster).map(({ topic, text }) => ({ topic, text })),
     }),
     setFavourite({ connection }, topic, isFavourite) {
-      const names = [...favouritesOf(connection).filter(name => name !== topic), ...(isFavourite ? [topic] : [])]
+      const names = [...readFavourites(connection).filter(name => name !== topic), ...(isFavourite ? [topic] : [])]
       settings.change({ window: { [`favourites.${connection}`]: JSON.stringify(names) } })
     },
     setNote({ cluster }, topic, text) {
-      shared.change(before => {
-        const others = before.notes.filter(note => note.cluster !== cluster || note.topic !== topic)
-        if (text === '') return { ...before, notes: others }
-        if (others.length >= notesMax) throw refused('there are already 10,000 notes, which is the limit', 'Delete one first.')
-        return { ...before, notes: [...others, { cluster, topic, text }] }
+      notesFile.change(before => {
+        const otherNotes = before.notes.filter(note => note.cluster !== cluster || note.topic !== topic)
+        if (text === '') return { ...before, notes: otherNotes }
+        if (otherNotes.length >= notesMax)
+          throw refused('there are already 10,000 notes, which is the limit', 'Delete one first.')
+        return { ...before, notes: [...otherNotes, { cluster, topic, text }] }
       })
     },
   }
 }
 
-function namesIn(text: string | undefined): string[] {
+/** Parses a JSON array of topic names. Returns an empty list if the text is missing or invalid. */
+function parseTopicNames(text: string | undefined): string[] {
   try {
     return z.array(z.string()).parse(JSON.parse(text ?? '[]'))
   } catch {

@@ -1,3 +1,5 @@
+// Connects the UI to the main process. The desktop app uses a MessagePort. A browser uses a WebSocket, and authenticates with the token
+// from the URL that the server printed at startup.
 import { portGreeting, webSocketProtocol, type ToMain, type ToWindow } from '../../src-main/contract/messages.ts'
 import { decodeMessage, encodeMessage } from '../../src-main/contract/wire-format.ts'
 import { offerToken, takeToken, requestTokenFromOtherTabs } from './token.ts'
@@ -16,7 +18,7 @@ const desktopHost = 'brokerbench.invalid'
 
 export const isDesktop = (): boolean => location.host === desktopHost
 
-/** Call this before the page has loaded, because that is when the preload script posts the port. */
+/** Waits for the MessagePort that Electron's preload script posts once the page has loaded. So this must be called before then. */
 export function desktopPort(listener: PortListener): Promise<MainPort> {
   return new Promise(resolve => {
     const onGreeting = (event: MessageEvent) => {
@@ -39,10 +41,15 @@ function wrapMessagePort(port: MessagePort, listener: PortListener): MainPort {
 /** The server is running, but this browser does not have its token. */
 export class TokenMissing extends Error {}
 
-/** Tries this tab's token, then another tab's: this tab may have been opened from a link, or before the server was restarted. */
+/**
+ * Connects with this tab's token, and if that fails, with one from another tab. This tab has none if it was opened from a link, and an
+ * outdated one if the server has been restarted.
+ */
 export async function browserPort(listener: PortListener): Promise<MainPort> {
-  const port = (await socketPort(takeToken(), listener)) ?? (await socketPort(await requestTokenFromOtherTabs(), listener))
+  const port =
+    (await openSocketPort(takeToken(), listener)) ?? (await openSocketPort(await requestTokenFromOtherTabs(), listener))
   if (port !== undefined) return port
+  // A failed WebSocket gives no reason. An HTTP request shows whether the server is running.
   const response = await fetch(location.pathname, { method: 'HEAD' }).catch(() => undefined)
   throw response?.ok === true
     ? new TokenMissing('this browser does not have the token')
@@ -50,14 +57,16 @@ export async function browserPort(listener: PortListener): Promise<MainPort> {
 }
 
 /** Resolves to undefined if the server is unreachable or rejects the token. */
-async function socketPort(token: string | undefined, listener: PortListener): Promise<MainPort | undefined> {
+async function openSocketPort(token: string | undefined, listener: PortListener): Promise<MainPort | undefined> {
   if (token === undefined || token === '') return undefined
   const address = `${location.protocol === 'https:' ? 'wss' : 'ws'}://${location.host}/bridge`
   const socket = new WebSocket(address, [webSocketProtocol, `token.${token}`])
   socket.binaryType = 'arraybuffer'
   return await new Promise(resolve => {
     socket.addEventListener('open', () => {
-      socket.addEventListener('close', offerToken(token))
+      // The server has accepted the token, so other tabs may have it for as long as this socket is open.
+      const stopOfferingToken = offerToken(token)
+      socket.addEventListener('close', stopOfferingToken)
       socket.addEventListener('close', () => listener.onClose())
       resolve({ send: message => socket.send(encodeMessage(message)), close: () => socket.close() })
     })

@@ -1,3 +1,6 @@
+// Leader election in a KRaft quorum. `Core` is the state of one Raft node. To become the leader, the node goes through these roles:
+// unattached (knows no leader), prospective (runs a pre-vote, KIP-996), candidate (runs the real vote in a new epoch), leader.
+// Each role has one timer (`armRoleTimer`), which is cancelled when the role changes.
 import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
 import type { vote } from '../../kafka/protocol/messages/52-vote.ts'
@@ -6,8 +9,8 @@ import { failureKind } from './ports.ts'
 import { grantsVote, votedOf } from './quorum-state.ts'
 import {
   clusterMismatch,
-  isForAnother,
-  isMeant,
+  isForAnother as isWrongNodeError,
+  isMeant as isAddressedToThisNode,
   replicaKeyOf,
   learnLeader,
   metadataPartition,
@@ -19,12 +22,10 @@ import {
 import { majorityOf, type ReplicaKey, type Voter } from './voter-set.ts'
 
 /** Pause before a voter that did not respond is asked again in the same round. */
-const askAgainMs = 50
+const voteRetryMs = 50
 const firstBackoffMs = 40
 
-/**
- * Waits without a leader, then starts an election. Observers do not stand; they ask other nodes for the leader (following.ts).
- */
+/** Starts an election after `delayMs` without a leader. An observer does not: it asks other nodes for the leader (following.ts). */
 export function enterUnattached(core: Core, delayMs: number): void {
   if (core.canBeCandidate) core.armRoleTimer(delayMs, () => becomeProspective(core))
 }
@@ -34,12 +35,12 @@ export function becomeProspective(core: Core): void {
   core.become({ kind: 'prospective', epoch: role.epoch, voted: votedOf(role, core.self), leaderId: core.leaderId() })
 }
 
-/** Uniform in [T, 2T), so that two nodes seldom start together. */
+/** Returns a random time between one and two election timeouts, so that two nodes seldom start an election together. */
 export function electionTimeoutMs(core: Core): number {
   return core.timeouts.electionTimeoutMs * (1 + core.options.random.fraction())
 }
 
-/** Runs a pre-vote (role prospective) or a vote (role candidate): asks all voters and counts. */
+/** Runs a pre-vote (as prospective) or a vote (as candidate): sends a Vote request to every other voter, and counts the responses. */
 export function runRound(core: Core): void {
   const { roleVersion } = core
   // The log does not change in these roles, and so neither do the voters.
@@ -47,6 +48,7 @@ export function runRound(core: Core): void {
   const granted = new Map<number, ReplicaKey>(core.isVoter ? [[core.nodeId, core.self]] : [])
   const rejected = new Set<number>()
   const majority = majorityOf(voters)
+  // `roleVersion` increases with every role change, so late responses to this round are ignored.
   const isOver = () => core.roleVersion !== roleVersion || core.stopped
   core.armRoleTimer(electionTimeoutMs(core), () => lose(core))
   if (granted.size >= majority) return win(core, [...granted.values()])
@@ -54,54 +56,61 @@ export function runRound(core: Core): void {
   /** Voters that can neither grant nor reject, because their process is gone. */
   const unreachable = new Set<number>()
   const isHopeless = () => voters.size - new Set([...rejected, ...unreachable]).size < majority
-  /** A candidate that can no longer win tries again soon. Two survivors of three often split their votes. */
-  const settle = (): void => {
+  /** Ends the round if its result is certain. A hopeless candidate retries soon, as the two survivors of three often split their votes. */
+  const checkResult = (): void => {
     if (granted.size >= majority) win(core, [...granted.values()])
     else if (core.role.kind === 'prospective' && voters.size - rejected.size < majority) lose(core)
     else if (core.role.kind === 'candidate' && isHopeless()) core.armRoleTimer(backoffMs(core), () => lose(core))
   }
-  const ask = async (voter: Voter): Promise<void> => {
+  const requestVote = async (voter: Voter): Promise<void> => {
     const voterId = voter.id
     while (!isOver()) {
+      // If the request fails, `response` is a string that names the kind of failure.
       const response = await core.options.peers.vote(voterId, voteRequest(core, voter)).catch(failureKind)
       if (isOver()) return
-      // That voter does not know pre-votes, so go straight to the vote until all nodes have the same version.
-      if (response === 'unsupported' && core.role.kind === 'prospective') return win(core, [])
+      // A voter with an older version does not support pre-votes. The pre-vote then counts as won, so that the real vote can begin.
+      if (response === 'unsupported' && core.role.kind === 'prospective') return win(core, /* grantingVoters */ [])
       const verdict = typeof response === 'string' ? 'ask-again' : readVote(core, voterId, response)
       if (verdict === 'moved') return
       if (verdict === 'granted' || verdict === 'rejected') {
         if (verdict === 'granted') granted.set(voterId, voter)
         else rejected.add(voterId)
         unreachable.delete(voterId)
-        return settle()
+        return checkResult()
       }
       if (response === 'disconnected' && !unreachable.has(voterId)) {
         unreachable.add(voterId)
-        settle()
+        checkResult()
       }
       if (isOver()) return
-      await core.pause(askAgainMs)
+      await core.pause(voteRetryMs)
     }
   }
-  for (const voter of core.otherVoters) core.spawn(ask(voter))
+  for (const voter of core.otherVoters) core.spawn(requestVote(voter))
 }
 
+/** `moved`: the response revealed a newer epoch or a leader, and this node has changed its role, which ends the round. */
 type Verdict = 'granted' | 'rejected' | 'moved' | 'ask-again'
 
+/** Interprets a Vote response. Also applies the epoch and the leader that it reports to this node. */
 function readVote(core: Core, voterId: number, response: ResponseOf<typeof vote>): Verdict {
-  const answer = onlyPartition(response.topics)
-  if (isForAnother(response.errorCode) || isForAnother(answer?.errorCode)) core.options.peers.misdirected(voterId)
-  if (response.errorCode !== 0 || answer === undefined) return 'ask-again'
-  learnLeader(core, answer.leaderId, response.nodeEndpoints)
-  if (core.observeEpoch(answer.leaderEpoch, answer.leaderId < 0 ? undefined : answer.leaderId)) return 'moved'
-  if (answer.errorCode !== 0) return 'ask-again'
-  return answer.voteGranted ? 'granted' : 'rejected'
+  const partitionResponse = onlyPartition(response.topics)
+  // If a different node is at the voter's address, the next request tries another of its addresses.
+  if (isWrongNodeError(response.errorCode) || isWrongNodeError(partitionResponse?.errorCode))
+    core.options.peers.misdirected(voterId)
+  if (response.errorCode !== 0 || partitionResponse === undefined) return 'ask-again'
+  learnLeader(core, partitionResponse.leaderId, response.nodeEndpoints)
+  if (core.observeEpoch(partitionResponse.leaderEpoch, partitionResponse.leaderId < 0 ? undefined : partitionResponse.leaderId))
+    return 'moved'
+  if (partitionResponse.errorCode !== 0) return 'ask-again'
+  return partitionResponse.voteGranted ? 'granted' : 'rejected'
 }
 
-function win(core: Core, granting: readonly ReplicaKey[]): void {
+/** Winning the pre-vote makes the node a candidate in the next epoch. Winning the vote makes it the leader. */
+function win(core: Core, grantingVoters: readonly ReplicaKey[]): void {
   const { role } = core
   if (role.kind === 'prospective') core.become({ kind: 'candidate', epoch: role.epoch + 1 })
-  else core.become({ kind: 'leader', epoch: role.epoch, granting })
+  else core.become({ kind: 'leader', epoch: role.epoch, granting: grantingVoters })
 }
 
 /** A prospective node returns to its former role. A candidate tries again, beginning with a pre-vote. */
@@ -117,37 +126,38 @@ function lose(core: Core): void {
   }
 }
 
-/** Random, and doubled with each attempt since a leader was known. */
+/** Returns a random delay before the next election. Its upper bound doubles with each attempt since a leader was last known. */
 function backoffMs(core: Core): number {
   const bound = Math.min(core.timeouts.electionBackoffMaxMs, firstBackoffMs * 2 ** Math.min(core.electionAttempts, 10))
   return bound * (0.5 + core.options.random.fraction() / 2)
 }
 
-/** Vote (52), of both kinds. */
+/** Handles a Vote request, which is either a pre-vote or a real vote. */
 export function answerVote(core: Core, request: RequestOf<typeof vote>): ResponseOf<typeof vote> {
   if (clusterMismatch(core, request.clusterId)) return voteResponse(core, 'INCONSISTENT_CLUSTER_ID', undefined)
   const requested = metadataPartition(request.topics)
   if (requested === undefined) return voteResponse(core, 'INVALID_REQUEST', undefined)
-  const answered = (error: KafkaErrorName, voteGranted = false) =>
+  const respond = (error: KafkaErrorName, voteGranted = false) =>
     voteResponse(core, 'NONE', { ...partitionAnswer(core, error), voteGranted })
-  // Only a pre-vote may come from a node whose log has records of the epoch that it names.
-  const isOfFuture = requested.preVote
+  // A real candidate has just started a new epoch, so its log must end in an earlier one. In a pre-vote, it may end in the same epoch.
+  const isLogEpochTooHigh = requested.preVote
     ? requested.lastOffsetEpoch > requested.replicaEpoch
     : requested.lastOffsetEpoch >= requested.replicaEpoch
-  if (isOfFuture || requested.lastOffset < 0 || requested.lastOffsetEpoch < 0) return answered('INVALID_REQUEST')
-  if (requested.replicaEpoch < core.role.epoch) return answered('FENCED_LEADER_EPOCH')
-  if (requested.replicaId < 0) return answered('INVALID_REQUEST')
+  if (isLogEpochTooHigh || requested.lastOffset < 0 || requested.lastOffsetEpoch < 0) return respond('INVALID_REQUEST')
+  if (requested.replicaEpoch < core.role.epoch) return respond('FENCED_LEADER_EPOCH')
+  if (requested.replicaId < 0) return respond('INVALID_REQUEST')
   core.observeEpoch(requested.replicaEpoch, undefined)
-  if (!isMeant(core, request.voterId, requested.voterDirectoryId)) return answered('INVALID_VOTER_KEY')
-  const question = {
+  if (!isAddressedToThisNode(core, request.voterId, requested.voterDirectoryId)) return respond('INVALID_VOTER_KEY')
+  const candidacy = {
     candidate: replicaKeyOf(requested.replicaId, requested.replicaDirectoryId),
     preVote: requested.preVote,
     lastOffset: { endOffset: requested.lastOffset, epoch: requested.lastOffsetEpoch },
   }
-  // The candidate decides whether this node is a voter: its log may be newer than ours (KIP-853).
-  const voteGranted = !core.isRestoringLog && grantsVote(core.role, question, core.logEnd(), core.hasFetched)
+  // This node votes even if its own log does not list it as a voter, because the candidate's log may be newer (KIP-853).
+  const voteGranted = !core.isRestoringLog && grantsVote(core.role, candidacy, core.logEnd(), core.hasFetched)
+  // The first real vote in an epoch is stored with the role, so that this node cannot vote for anybody else.
   if (voteGranted && !requested.preVote && votedOf(core.role, core.self) === undefined) {
-    core.become({ kind: 'unattached', epoch: requested.replicaEpoch, voted: question.candidate })
+    core.become({ kind: 'unattached', epoch: requested.replicaEpoch, voted: candidacy.candidate })
   }
-  return answered('NONE', voteGranted)
+  return respond('NONE', voteGranted)
 }

@@ -1,10 +1,12 @@
+// Keeps a KRaft controller's own entry in the voter set up to date: its listeners and the KRaft versions that it supports (KIP-853).
+// `Core` is the shared state of one Raft node.
 import type { RequestOf } from '../../kafka/protocol/api.ts'
 import type { updateRaftVoter } from '../../kafka/protocol/messages/82-update-raft-voter.ts'
 import type { Core } from './core.ts'
 import { directoryOnWire } from './replies.ts'
 import { isSameVoter, supportedKRaftVersions, type Voter } from './voter-set.ts'
 
-/** This node as its entry among the voters should be. Undefined without a controller listener: then it can only observe. */
+/** Returns the entry that this node should have in the voter set. Undefined if it has no controller listener, and so cannot be a voter. */
 export function ownVoter(core: Core): Voter | undefined {
   const { listeners } = core.options
   if (listeners === undefined || listeners.length === 0) return undefined
@@ -12,30 +14,32 @@ export function ownVoter(core: Core): Voter | undefined {
 }
 
 /**
- * Sends UpdateRaftVoter (82) from a voter that follows. With kraft.version 0 it sends one per epoch, which the leader remembers
- * for an upgrade. With 1 it sends one when the voters' record is wrong about this node, after a change of address or software.
+ * Sends UpdateRaftVoter to the leader if this node is a voter and a follower, and an update is due.
+ * - With kraft.version 0, the log has no voter set. The node sends one update per epoch, which the leader keeps for a later upgrade.
+ * - With kraft.version 1, it sends one if its entry in the log is outdated, after a change of address or software.
  */
 export function updateOwnVoter(core: Core, leaderId: number): void {
+  // `following` is what this node remembers about its current leader. It is undefined unless the node is a follower.
   const { following } = core
   const nowMs = core.options.clock.monotonicMs()
-  const own = ownVoter(core)
-  if (following === undefined || own === undefined || !core.isVoter || nowMs < following.nextUpdateMs) return
-  const known = core.members.voters.get(core.nodeId)
-  const isRight = core.members.latest.kraftVersion > 0 && known !== undefined && isSameVoter(known, own)
-  if (isRight) return
+  const ownEntry = ownVoter(core)
+  if (following === undefined || ownEntry === undefined || !core.isVoter || nowMs < following.nextUpdateMs) return
+  const storedEntry = core.members.voters.get(core.nodeId)
+  const isUpToDate = core.members.latest.kraftVersion > 0 && storedEntry !== undefined && isSameVoter(storedEntry, ownEntry)
+  if (isUpToDate) return
   following.nextUpdateMs = nowMs + core.timeouts.fetchTimeoutMs
-  core.spawn(sendUpdate(core, leaderId, own))
+  core.spawn(sendUpdate(core, leaderId, ownEntry))
 }
 
 async function sendUpdate(core: Core, leaderId: number, own: Voter): Promise<void> {
   const { following } = core
-  const response = await core.options.peers.updateRaftVoter(leaderId, updateRequest(core, own)).catch(() => undefined)
+  const response = await core.options.peers.updateRaftVoter(leaderId, buildUpdateRequest(core, own)).catch(() => undefined)
   // A leader that is busy or unreachable gets the update again later. With kraft.version 0 one success is enough.
-  const isSettled = response?.errorCode === 0 && core.members.latest.kraftVersion === 0
-  if (following !== undefined && isSettled) following.nextUpdateMs = Number.POSITIVE_INFINITY
+  const needsNoMoreUpdates = response?.errorCode === 0 && core.members.latest.kraftVersion === 0
+  if (following !== undefined && needsNoMoreUpdates) following.nextUpdateMs = Number.POSITIVE_INFINITY
 }
 
-const updateRequest = (core: Core, own: Voter): RequestOf<typeof updateRaftVoter> => ({
+const buildUpdateRequest = (core: Core, own: Voter): RequestOf<typeof updateRaftVoter> => ({
   clusterId: core.options.clusterId,
   currentLeaderEpoch: core.role.epoch,
   voterId: own.id,

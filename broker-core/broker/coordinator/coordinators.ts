@@ -16,13 +16,14 @@ import { defaultTransactionSettings, type TransactionSettings } from './transact
 import { startTransactionCoordinator, type TransactionCoordinator } from './transactions/transaction-coordinator.ts'
 
 /**
- * The coordinators of one broker. `groups.leadership` is for partitions of `__consumer_offsets`, `transactions.leadership` for
- * those of `__transaction_state`, `shareState.leadership` for those of `__share_group_state`.
+ * The coordinators of one broker. Each serves the partitions of its internal topic that this broker leads: `groups` those of
+ * `__consumer_offsets`, `transactions` those of `__transaction_state`, and `shareState` those of `__share_group_state`.
  */
 export interface Coordinators {
   readonly groups: GroupCoordinator
   readonly transactions: TransactionCoordinator
   readonly shareState: ShareCoordinator
+  /** Handles FindCoordinator requests. */
   readonly finder: CoordinatorFinder
   close(): void
 }
@@ -39,7 +40,7 @@ export const defaultCoordinatorSettings: CoordinatorSettings = {
   shareState: defaultShareStateSettings,
 }
 
-/** INT-01 */
+/** Returns the settings with which the three internal topics are created (INT-01). */
 export const coordinatorTopics = ({ groups, shareState, transactions }: CoordinatorSettings): CoordinatorTopics => ({
   group: offsetsTopicPlan({
     partitionCount: groups.offsetsTopicPartitions,
@@ -55,13 +56,14 @@ export const coordinatorTopics = ({ groups, shareState, transactions }: Coordina
   share: shareTopicPlan(shareState),
 })
 
+/** `ports` is what the coordinators need from the rest of the broker, such as its clock, its logger and the cluster metadata. */
 export function startCoordinators(
   ports: CoordinatorPorts,
   settings: CoordinatorSettings = defaultCoordinatorSettings,
 ): Coordinators {
-  const groups = startGroupCoordinator(withTopic(ports, '__consumer_offsets'), settings.groups)
-  const transactions = startTransactionCoordinator(withTopic(ports, '__transaction_state'), settings.transactions)
-  const shareState = startShareCoordinator(withTopic(ports, shareStateTopic), settings.shareState)
+  const groups = startGroupCoordinator(withTopicInLogs(ports, '__consumer_offsets'), settings.groups)
+  const transactions = startTransactionCoordinator(withTopicInLogs(ports, '__transaction_state'), settings.transactions)
+  const shareState = startShareCoordinator(withTopicInLogs(ports, shareStateTopic), settings.shareState)
   const finder = coordinatorFinder(ports, coordinatorTopics(settings))
   return {
     groups,
@@ -76,7 +78,7 @@ export function startCoordinators(
   }
 }
 
-/** Log lines of a coordinator name partitions by number, so each line gets the topic too. */
-function withTopic(ports: CoordinatorPorts, topic: string): CoordinatorPorts {
+/** Adds the topic to every log line, because a coordinator names its partitions only by number. */
+function withTopicInLogs(ports: CoordinatorPorts, topic: string): CoordinatorPorts {
   return { ...ports, logger: { write: (level, event, fields) => ports.logger.write(level, event, { topic, ...fields }) } }
 }

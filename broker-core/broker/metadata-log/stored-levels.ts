@@ -6,28 +6,33 @@ import { bootstrapPathIn } from './bootstrap-file.ts'
 import { decodeMembership } from './raft-control-records.ts'
 import { ignoringDamage, type ReadingEnv, visitFile, visitStoredLog } from './stored-log.ts'
 
-/** META-12: throws NewerLevelError for a log directory of a newer Kafka. It only reads, so it can come before the lock. */
+/**
+ * Throws NewerLevelError if the log directory was written by a newer Kafka, at a feature level that this broker does not support
+ * (META-12). This only reads, so it may be called before the directory is locked.
+ */
 export function refuseNewerDirectory(directory: string, env: ReadingEnv): void {
   refuseNewerLevels(storedLevels(directory, env), directory)
 }
 
 /**
- * The feature levels at the end of the metadata log in a log directory. Before the first start they are those that it was
- * formatted with, if any. Changes nothing. Damage ends the reading: whoever opens the log reports or repairs it.
+ * Returns the level of each feature, such as `metadata.version`, at the end of the directory's metadata log. Before the first start, the
+ * levels come from the bootstrap file that formatting wrote, if there is one. Reading stops silently at damaged data, which is reported
+ * or repaired later, when the log is opened.
  */
 export function storedLevels(directory: string, env: ReadingEnv): ReadonlyMap<string, number> {
   const levels = new Map<string, number>()
-  const note = (batch: Uint8Array) => noteBatch(levels, batch, env)
+  const visitBatch = (batch: Uint8Array) => updateLevels(levels, batch, env)
   ignoringDamage(() => {
-    visitStoredLog(directory, env, note)
+    visitStoredLog(directory, env, visitBatch)
     const bootstrapPath = levels.has(metadataFeature) ? undefined : bootstrapPathIn(directory, env)
-    if (bootstrapPath !== undefined) visitFile(bootstrapPath, 0, env, note)
+    if (bootstrapPath !== undefined) visitFile(bootstrapPath, /* fromOffset */ 0, env, visitBatch)
   })
   return levels
 }
 
-function noteBatch(levels: Map<string, number>, batch: Uint8Array, { compression }: ReadingEnv): void {
-  const isControl = batchIsControl(batch, 0)
+/** Writes the batch's level changes into `levels`. `kraft.version` is set by a control record, and other features by metadata records. */
+function updateLevels(levels: Map<string, number>, batch: Uint8Array, { compression }: ReadingEnv): void {
+  const isControl = batchIsControl(batch, /* position */ 0)
   for (const record of recordsOf(batch, compression)) {
     const change = isControl ? decodeMembership(record) : undefined
     if (change?.kind === 'kraft-version') levels.set(kraftFeature, change.level)

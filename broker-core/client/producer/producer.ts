@@ -29,72 +29,81 @@ import { BlockedRecords } from './blocked-records.ts'
 const waitingBytesMax = 1_073_741_824
 
 export interface ProducerBehaviour {
-  /**
-   * Sends nothing after the first failed batch, so that each partition has the first records that were sent to it, without a gap.
-   */
+  /** Stops sending after the first failed batch, so that no record is written to a partition after an earlier one has failed. */
   readonly stopsAtFailure?: boolean
 }
 
-/** Sends records to a Kafka cluster. It connects when the first record is sent. */
+/**
+ * Sends records to a Kafka cluster. It connects when the first record is sent. As in the Java client, `send` appends a record to a batch
+ * in the accumulator, and the sender transmits the batches. Where Java's `send` would block, because the topic's metadata is missing or
+ * `buffer.memory` is full, the record waits in `#blockedRecords` instead.
+ */
 export class KafkaProducer<K = Uint8Array | string, V = Uint8Array | string> {
   readonly #client: KafkaClient
   readonly #closeClient: UsedClient['close']
-  readonly #values: ProducerValues<K, V>
+  /** The parsed producer properties, with their defaults. */
+  readonly #config: ProducerValues<K, V>
   readonly #events = new Observers<ProducerEvent>()
   readonly #accumulator: Accumulator
+  /** The producer id and epoch. */
   readonly #identity: ProducerIdentity
   readonly #sender: Sender
   readonly #transactions: Transactions<Sender> | undefined
-  readonly #rules: SendRules
-  readonly #blocked: BlockedRecords
-  readonly #sticky: StickyPartitioner
+  /** Hooks that can forbid sending: outside a transaction, or after a failure. */
+  readonly #sendRules: SendRules
+  readonly #blockedRecords: BlockedRecords
+  readonly #stickyPartitioner: StickyPartitioner
   #isClosed = false
 
-  /** @internal */
+  /**
+   * `source` is either an existing client to share, or the environment in which the producer creates its own.
+   * @internal
+   */
   constructor(
     properties: Shareable<ProducerProperties<K, V>>,
     source: ClientSource,
     security: Security = {},
     { stopsAtFailure = false }: ProducerBehaviour = {},
   ) {
-    const values = readProducerProperties(properties)
-    this.#values = values
-    const used = clientFrom(source, () => ({ ...clientOptionsOf(values, security, 'producer'), createsTopics: true }))
-    this.#client = used.client
-    this.#closeClient = used.close
-    const batchSize = values['batch.size']
+    const config = readProducerProperties(properties)
+    this.#config = config
+    const usedClient = clientFrom(source, () => ({ ...clientOptionsOf(config, security, 'producer'), createsTopics: true }))
+    this.#client = usedClient.client
+    this.#closeClient = usedClient.close
+    const batchSize = config['batch.size']
     this.#accumulator = new Accumulator({
       batchSize,
-      bufferMemory: values['buffer.memory'],
-      isIdempotent: values['enable.idempotence'],
+      bufferMemory: config['buffer.memory'],
+      isIdempotent: config['enable.idempotence'],
     })
     this.#identity = new ProducerIdentity(this.#client, {
-      idempotent: values['enable.idempotence'],
-      transactionalId: values['transactional.id'],
-      transactionTimeoutMs: values['transaction.timeout.ms'],
+      idempotent: config['enable.idempotence'],
+      transactionalId: config['transactional.id'],
+      transactionTimeoutMs: config['transaction.timeout.ms'],
     })
-    const isAdaptive = values['partitioner.adaptive.partitioning.enable']
-    this.#sticky = new StickyPartitioner({ batchSize, isAdaptive }, this.#client.env.random)
-    const transactionalId = values['transactional.id']
+    const isAdaptive = config['partitioner.adaptive.partitioning.enable']
+    this.#stickyPartitioner = new StickyPartitioner({ batchSize, isAdaptive }, this.#client.env.random)
+    const transactionalId = config['transactional.id']
     if (transactionalId === null) {
-      this.#rules = stopsAtFailure ? stoppingAtFailure() : noRules
-      this.#sender = this.#createSender(this.#rules)
+      this.#sendRules = stopsAtFailure ? stoppingAtFailure() : noRules
+      this.#sender = this.#createSender(this.#sendRules)
     } else {
       this.#transactions = new Transactions(this.#client, transactionalId, this.#identity, rules => this.#createSender(rules))
-      this.#rules = this.#transactions.rules
+      this.#sendRules = this.#transactions.rules
       this.#sender = this.#transactions.sender
     }
-    this.#blocked = this.#createBlocked()
-    this.#sender.onRelease = () => this.#blocked.retry()
-    this.#sender.needsRoom = () => this.#blocked.isWaitingForMemory()
+    this.#blockedRecords = this.#createBlockedRecords()
+    // Blocked records are retried whenever the sender frees memory. While they wait for memory, the sender ignores `linger.ms`.
+    this.#sender.onRelease = () => this.#blockedRecords.retry()
+    this.#sender.needsRoom = () => this.#blockedRecords.isWaitingForMemory()
   }
 
   #createSender(rules: SendRules): Sender {
-    return new Sender(this.#client, senderSettings(this.#values), this.#accumulator, this.#identity, rules, this.#events)
+    return new Sender(this.#client, senderSettings(this.#config), this.#accumulator, this.#identity, rules, this.#events)
   }
 
-  #createBlocked(): BlockedRecords {
-    const maxBlockMs = this.#values['max.block.ms']
+  #createBlockedRecords(): BlockedRecords {
+    const maxBlockMs = this.#config['max.block.ms']
     return new BlockedRecords(
       { maxBlockMs, bytesMax: waitingBytesMax },
       {
@@ -119,17 +128,18 @@ export class KafkaProducer<K = Uint8Array | string, V = Uint8Array | string> {
     })
   }
 
+  /** Runs the interceptors, serializes the record and enqueues it. */
   #accept(given: RecordToSend<K, V>, callback: DeliveryCallback): void {
-    const refusal = this.#isClosed
+    const sendError = this.#isClosed
       ? new KafkaClientError('CLOSED', {}, 'The producer is closed.')
-      : this.#rules.findReasonNotToSend()
-    if (refusal !== undefined) return callback(refusal, undefined)
+      : this.#sendRules.findReasonNotToSend()
+    if (sendError !== undefined) return callback(sendError, undefined)
     let record: ProducerRecord<K, V>
     let encoded: EncodedRecord
     try {
       record = withHeaderList(given)
-      for (const interceptor of this.#values['interceptor.classes']) record = interceptor.onSend?.(record) ?? record
-      encoded = encodeRecord(record, this.#values, this.#client.env.clock)
+      for (const interceptor of this.#config['interceptor.classes']) record = interceptor.onSend?.(record) ?? record
+      encoded = encodeRecord(record, this.#config, this.#client.env.clock)
     } catch (error) {
       return callback(notSerialized(given.topic, error), undefined)
     }
@@ -137,7 +147,7 @@ export class KafkaProducer<K = Uint8Array | string, V = Uint8Array | string> {
   }
 
   #withInterceptors(callback: DeliveryCallback): DeliveryCallback {
-    const interceptors = this.#values['interceptor.classes']
+    const interceptors = this.#config['interceptor.classes']
     if (interceptors.length === 0) return callback
     return (error, metadata) => {
       for (const interceptor of interceptors) interceptor.onAcknowledgement?.(error, metadata)
@@ -145,16 +155,18 @@ export class KafkaProducer<K = Uint8Array | string, V = Uint8Array | string> {
     }
   }
 
+  /** Appends the record to a batch now if it can, and otherwise adds it to the blocked records. */
   #enqueue(record: ProducerRecord<K, V>, encoded: EncodedRecord, callback: DeliveryCallback): void {
     const bytes = recordBytesMax(encoded)
-    const requestBytesMax = this.#values['max.request.size']
+    const requestBytesMax = this.#config['max.request.size']
     if (bytes > requestBytesMax) {
       const detail = `the record takes ${bytes} bytes, and max.request.size is ${requestBytesMax}`
       return callback(new KafkaClientError('MESSAGE_TOO_LARGE', { topic: record.topic }, detail), undefined)
     }
     const topic = this.#client.cluster().topics.get(record.topic)
-    const isKnown = topic !== undefined && topic.partitions.length > 0
-    if (isKnown && !this.#blocked.isBusy(record.topic) && this.#accumulator.hasRoomFor(bytes)) {
+    const isTopicKnown = topic !== undefined && topic.partitions.length > 0
+    // A record must not overtake blocked records, which is what `isBusy` checks.
+    if (isTopicKnown && !this.#blockedRecords.isBusy(record.topic) && this.#accumulator.hasRoomFor(bytes)) {
       return this.#append(topic, record, encoded, bytes, callback)
     }
     const append = (): void => {
@@ -162,7 +174,7 @@ export class KafkaProducer<K = Uint8Array | string, V = Uint8Array | string> {
       if (found === undefined) callback(new KafkaClientError('UNKNOWN_TOPIC_OR_PARTITION', { topic: record.topic }), undefined)
       else this.#append(found, record, encoded, bytes, callback)
     }
-    this.#blocked.add({ topic: record.topic, bytes, append, fail: error => callback(error, undefined) }, isKnown)
+    this.#blockedRecords.add({ topic: record.topic, bytes, append, fail: error => callback(error, undefined) }, isTopicKnown)
   }
 
   #append(
@@ -172,57 +184,63 @@ export class KafkaProducer<K = Uint8Array | string, V = Uint8Array | string> {
     bytes: number,
     callback: DeliveryCallback,
   ): void {
-    const partition = record.partition ?? this.#choose(topic, record, encoded, bytes)
+    const partition = record.partition ?? this.#choosePartition(topic, record, encoded, bytes)
     if (topic.partitions[partition] === undefined) {
       const detail = `partition ${partition} does not exist: ${topic.name} has ${topic.partitions.length}`
       return callback(new KafkaClientError('UNKNOWN_TOPIC_OR_PARTITION', { topic: topic.name }, detail), undefined)
     }
     const appended = { record: encoded, bytes, callback }
-    const { batch, full, isNew } = this.#accumulator.append(topic.name, partition, appended, this.#client.env.clock)
-    if (full !== undefined) this.#sender.wakeIn(0)
-    else if (isNew) this.#sender.wakeIn(this.#values['linger.ms'])
+    // `fullBatch` is the partition's previous batch, if the record did not fit into it.
+    const {
+      batch,
+      full: fullBatch,
+      isNew: isNewBatch,
+    } = this.#accumulator.append(topic.name, partition, appended, this.#client.env.clock)
+    if (fullBatch !== undefined) this.#sender.wakeIn(0)
+    else if (isNewBatch) this.#sender.wakeIn(this.#config['linger.ms'])
     const { emit } = this.#events
+    // `emit` is undefined while there are no listeners.
     if (emit === undefined) return
-    const about = ({ number, builder }: typeof batch) => ({
+    const describeBatch = ({ number, builder }: typeof batch) => ({
       topic: topic.name,
       partition,
       batch: number,
       records: builder.recordCount,
       bytes: builder.sizeBytes(),
     })
-    if (full !== undefined) emit({ type: 'batchClosed', reason: 'full', ...about(full) })
-    emit({ type: 'recordAppended', ...about(batch) })
+    if (fullBatch !== undefined) emit({ type: 'batchClosed', reason: 'full', ...describeBatch(fullBatch) })
+    emit({ type: 'recordAppended', ...describeBatch(batch) })
   }
 
-  #choose(topic: TopicMetadata, { key, value }: ProducerRecord<K, V>, encoded: EncodedRecord, bytes: number): number {
+  #choosePartition(topic: TopicMetadata, { key, value }: ProducerRecord<K, V>, encoded: EncodedRecord, bytes: number): number {
     const partitionCount = topic.partitions.length
-    const partitioner = this.#values['partitioner.class']
+    const partitioner = this.#config['partitioner.class']
     if (partitioner !== null) {
       const record = { topic: topic.name, key: key ?? null, value, keyBytes: encoded.key, valueBytes: encoded.value }
       return partitioner(record, partitionCount)
     }
-    if (encoded.key !== null && !this.#values['partitioner.ignore.keys']) return partitionOfKey(encoded.key, partitionCount)
-    return this.#sticky.choose(topic, bytes, () =>
+    if (encoded.key !== null && !this.#config['partitioner.ignore.keys']) return partitionOfKey(encoded.key, partitionCount)
+    return this.#stickyPartitioner.choose(topic, bytes, () =>
       this.#accumulator.queueLengths(topic.name, partitionCount, this.#stuckBeforeMs()),
     )
   }
 
-  /** Batches that were opened before this time should have been sent by now. */
+  /** The sticky partitioner avoids a partition that has had a batch waiting since before this time. A timeout of 0 turns that off. */
   #stuckBeforeMs(): number {
-    const timeoutMs = this.#values['partitioner.availability.timeout.ms']
+    const timeoutMs = this.#config['partitioner.availability.timeout.ms']
     if (timeoutMs === 0) return Number.NEGATIVE_INFINITY
-    return this.#client.env.clock.monotonicMs() - this.#values['linger.ms'] - timeoutMs
+    return this.#client.env.clock.monotonicMs() - this.#config['linger.ms'] - timeoutMs
   }
 
   /** Sends all waiting records. Resolves when all of them are acknowledged or have failed. */
   async flush(): Promise<void> {
-    await this.#blocked.emptied()
+    await this.#blockedRecords.emptied()
     await this.#sender.flush()
   }
 
   /** Returns the partitions of a topic. */
   async partitionsFor(topic: string): Promise<readonly { readonly partition: number; readonly leader: number }[]> {
-    const { partitions } = await this.#client.topic(topic, { timeoutMs: this.#values['max.block.ms'] })
+    const { partitions } = await this.#client.topic(topic, { timeoutMs: this.#config['max.block.ms'] })
     return partitions.map(({ partition, leaderId }) => ({ partition, leader: leaderId }))
   }
 
@@ -241,12 +259,12 @@ export class KafkaProducer<K = Uint8Array | string, V = Uint8Array | string> {
    * first transaction.
    */
   async initTransactions(): Promise<void> {
-    this.#transactional()
+    this.#requireTransactions()
     await this.#identity.get()
   }
 
   beginTransaction(): void {
-    this.#transactional().begin()
+    this.#requireTransactions().begin()
   }
 
   /** Commits the offsets of a consumer as part of this transaction. A group without members needs only its `groupId`. */
@@ -256,26 +274,26 @@ export class KafkaProducer<K = Uint8Array | string, V = Uint8Array | string> {
   ): Promise<void> {
     const { groupId, memberId = '', generationId = -1, groupInstanceId = null } = group
     const member = { memberId, generationOrEpoch: generationId, instanceId: groupInstanceId }
-    await this.#transactional().sendOffsets({ groupId, offsets, member })
+    await this.#requireTransactions().sendOffsets({ groupId, offsets, member })
   }
 
   /**
-   * Flushes, then makes the records visible to readers with `isolation.level=read_committed`. After an error, the transaction can
+   * Flushes, then makes the records visible to consumers with `isolation.level=read_committed`. After an error, the transaction can
    * only be aborted.
    */
   async commitTransaction(): Promise<void> {
-    await this.#blocked.emptied()
-    await this.#transactional().commit()
+    await this.#blockedRecords.emptied()
+    await this.#requireTransactions().commit()
   }
 
   async abortTransaction(): Promise<void> {
-    const transactions = this.#transactional()
+    const transactions = this.#requireTransactions()
     // Otherwise, blocked records would become part of the next transaction.
-    this.#blocked.clear(new KafkaClientError('CANCELLED', {}, 'the transaction was aborted'))
+    this.#blockedRecords.clear(new KafkaClientError('CANCELLED', {}, 'the transaction was aborted'))
     await transactions.abort()
   }
 
-  #transactional(): Transactions<Sender> {
+  #requireTransactions(): Transactions<Sender> {
     if (this.#transactions !== undefined) return this.#transactions
     throw new KafkaClientError('INVALID_CONFIG', {}, 'Transactions need the property transactional.id.')
   }

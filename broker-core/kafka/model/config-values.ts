@@ -13,7 +13,7 @@ export const configSource = {
   group: 8,
 } as const
 
-/** Some properties of brokers are in hours or minutes, but topics only use milliseconds. */
+/** Converts the value of a broker property such as `log.retention.hours` to milliseconds, which the matching topic config uses. */
 export function inMilliseconds(property: string, value: string): string {
   const isInHours = property.endsWith('.hours')
   if (!isInHours && !property.endsWith('.minutes')) return value

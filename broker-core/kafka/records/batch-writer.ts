@@ -2,6 +2,11 @@ import type { Compression, CompressionName, Crc32c } from '../env/codec.ts'
 import { batchAttributeBits, batchHeaderBytes, stampCrc, writeBatchHeader } from './batch-header.ts'
 import { varintBytes, writeVarint } from './record-varint.ts'
 
+/** The position of the batch in its array. */
+const batchStart = 0
+/** Each record has one byte of attributes, which Kafka does not use. */
+const recordAttributesBytes = 1
+
 export interface RecordToWrite {
   /** Milliseconds since 1970; -1 means none. */
   readonly timestampMs: number
@@ -13,9 +18,9 @@ export interface RecordToWrite {
 }
 
 export interface BatchToWrite {
-  /** At least one, unless `lastOffsetDelta` and `maxTimestampMs` are given (DISK-04: an empty batch after compaction). */
+  /** May be empty only if `lastOffsetDelta` and `maxTimestampMs` are given, as for a batch that compaction has emptied (DISK-04). */
   readonly records: readonly RecordToWrite[]
-  /** 0 for producers; the leader writes the real one. */
+  /** Producers leave this at 0, because the leader assigns the offsets. */
   readonly baseOffset?: number
   readonly leaderEpoch?: number
   readonly producerId?: number
@@ -27,9 +32,9 @@ export interface BatchToWrite {
   readonly compressionLevel?: number
   /** If given, every record has this time (attribute bit 3). */
   readonly logAppendTimeMs?: number
-  /** KIP-534: attribute bit 6. */
+  /** When compaction may remove the batch's tombstones and markers. It is stored as the base timestamp (KIP-534, attribute bit 6). */
   readonly deleteHorizonMs?: number
-  /** Values that compaction must keep although it removed records. */
+  /** These two are normally computed from the records. Compaction passes the original batch's values, which must not change. */
   readonly lastOffsetDelta?: number
   readonly maxTimestampMs?: number
 }
@@ -39,47 +44,50 @@ export interface BatchCodecs {
   readonly compression: Compression
 }
 
-/** One record batch v2, header and CRC included (docs/rules/files.md). */
+/** Encodes a record batch in format v2, including its header and CRC (docs/rules/files.md). */
 export function encodeBatch(batch: BatchToWrite, codecs: BatchCodecs): Uint8Array {
   const baseTimestamp = batch.deleteHorizonMs ?? batch.records[0]?.timestampMs ?? -1
-  const sized = batch.records.map((record, index) => sizeRecord(record, record.offsetDelta ?? index, baseTimestamp))
-  const recordsBytes = sized.reduce((sum, one) => sum + one.sizeBytes, 0)
+  const sized = batch.records.map((record, index) => measureRecord(record, record.offsetDelta ?? index, baseTimestamp))
+  const recordsBytes = sized.reduce((sum, record) => sum + record.sizeBytes, 0)
   const codec = batch.compression ?? 'none'
-  const whole = new Uint8Array(batchHeaderBytes + recordsBytes)
+  const uncompressed = new Uint8Array(batchHeaderBytes + recordsBytes)
   let at = batchHeaderBytes
-  for (const one of sized) at = writeRecord(whole, at, one)
+  for (const record of sized) at = writeRecord(uncompressed, at, record)
   const bytes =
-    codec === 'none' || recordsBytes === 0 ? whole : withCompressedRecords(whole, codec, batch.compressionLevel, codecs)
-  writeBatchHeader(bytes, 0, {
+    codec === 'none' || recordsBytes === 0
+      ? uncompressed
+      : withCompressedRecords(uncompressed, codec, batch.compressionLevel, codecs)
+  writeBatchHeader(bytes, batchStart, {
     baseOffset: batch.baseOffset ?? 0,
     sizeBytes: bytes.length,
     leaderEpoch: batch.leaderEpoch ?? -1,
-    attributes: attributesOf(batch, codec),
+    attributes: encodeAttributes(batch, codec),
     lastOffsetDelta: batch.lastOffsetDelta ?? sized[sized.length - 1]?.offsetDelta ?? 0,
     baseTimestampMs: baseTimestamp,
-    maxTimestampMs: batch.logAppendTimeMs ?? batch.maxTimestampMs ?? maxTimestampOf(batch.records),
+    maxTimestampMs: batch.logAppendTimeMs ?? batch.maxTimestampMs ?? findMaxTimestamp(batch.records),
     producerId: batch.producerId ?? -1,
     producerEpoch: batch.producerEpoch ?? -1,
     baseSequence: batch.baseSequence ?? -1,
     recordCount: batch.records.length,
   })
-  stampCrc(bytes, 0, codecs.crc32c)
+  stampCrc(bytes, batchStart, codecs.crc32c)
   return bytes
 }
 
+/** Returns a new array with the compressed records, and room for the header before them. */
 function withCompressedRecords(
-  whole: Uint8Array,
+  uncompressed: Uint8Array,
   codec: CompressionName,
   level: number | undefined,
   codecs: BatchCodecs,
 ): Uint8Array {
-  const block = codecs.compression.compress(codec, whole.subarray(batchHeaderBytes), level)
-  const bytes = new Uint8Array(batchHeaderBytes + block.length)
-  bytes.set(block, batchHeaderBytes)
+  const compressed = codecs.compression.compress(codec, uncompressed.subarray(batchHeaderBytes), level)
+  const bytes = new Uint8Array(batchHeaderBytes + compressed.length)
+  bytes.set(compressed, batchHeaderBytes)
   return bytes
 }
 
-const attributesOf = (batch: BatchToWrite, compression: CompressionName): number =>
+const encodeAttributes = (batch: BatchToWrite, compression: CompressionName): number =>
   batchAttributeBits({
     compression,
     logAppendTime: batch.logAppendTimeMs !== undefined,
@@ -88,26 +96,29 @@ const attributesOf = (batch: BatchToWrite, compression: CompressionName): number
     deleteHorizon: batch.deleteHorizonMs !== undefined,
   })
 
-const maxTimestampOf = (records: readonly RecordToWrite[]): number =>
+const findMaxTimestamp = (records: readonly RecordToWrite[]): number =>
   records.reduce((max, record) => Math.max(max, record.timestampMs), -1)
 
+/** A record with its encoded size, which is computed first so that the batch can be allocated at once. */
 interface SizedRecord {
   readonly record: RecordToWrite
   readonly offsetDelta: number
   readonly timestampDelta: number
   readonly headerKeys: readonly Uint8Array[]
+  /** The size without the record's length prefix. */
   readonly bodyBytes: number
+  /** The size with the length prefix. */
   readonly sizeBytes: number
 }
 
 const textEncoder = new TextEncoder()
 
-function sizeRecord(record: RecordToWrite, offsetDelta: number, baseTimestamp: number): SizedRecord {
+function measureRecord(record: RecordToWrite, offsetDelta: number, baseTimestamp: number): SizedRecord {
   const timestampDelta = record.timestampMs - baseTimestamp
   const headers = record.headers ?? []
   const headerKeys = headers.map(header => textEncoder.encode(header.key))
   let bodyBytes =
-    1 +
+    recordAttributesBytes +
     varintBytes(timestampDelta) +
     varintBytes(offsetDelta) +
     blockBytes(record.key) +
@@ -119,12 +130,13 @@ function sizeRecord(record: RecordToWrite, offsetDelta: number, baseTimestamp: n
   return { record, offsetDelta, timestampDelta, headerKeys, bodyBytes, sizeBytes: varintBytes(bodyBytes) + bodyBytes }
 }
 
-/** The size of a key, a value or a part of a header, including its length. */
+/** Returns the encoded size of a block: a key, value, header key or header value, with its varint length prefix. */
 export const blockBytes = (block: Uint8Array | null): number => (block === null ? 1 : varintBytes(block.length) + block.length)
 
 function writeRecord(into: Uint8Array, start: number, sized: SizedRecord): number {
   const { record } = sized
   let at = writeVarint(into, start, sized.bodyBytes)
+  // The unused attributes.
   into[at++] = 0
   at = writeVarint(into, at, sized.timestampDelta)
   at = writeVarint(into, at, sized.offsetDelta)
@@ -138,7 +150,7 @@ function writeRecord(into: Uint8Array, start: number, sized: SizedRecord): numbe
   return at
 }
 
-/** Writes it and returns the position behind. */
+/** Writes the block's length, or -1 for null, and then its bytes. Returns the position after them. */
 export function writeBlock(into: Uint8Array, at: number, block: Uint8Array | null): number {
   if (block === null) return writeVarint(into, at, -1)
   const from = writeVarint(into, at, block.length)
@@ -146,6 +158,6 @@ export function writeBlock(into: Uint8Array, at: number, block: Uint8Array | nul
   return from + block.length
 }
 
-/** What a record adds to a batch whose records all have its timestamp. */
+/** Returns the encoded size of a record, assuming that its timestamp equals the batch's base timestamp. */
 export const recordSizeBytes = (record: RecordToWrite, offsetDelta: number): number =>
-  sizeRecord(record, offsetDelta, record.timestampMs).sizeBytes
+  measureRecord(record, offsetDelta, record.timestampMs).sizeBytes

@@ -3,10 +3,10 @@ export class ConnectionLost extends Error {
   override readonly name = 'ConnectionLost'
 }
 
-/** The peer ended the connection instead of answering the first request: it may not know that version of ApiVersions. */
+/** The peer closed the connection instead of responding to the first request. It may not support that version of ApiVersions. */
 export class ClosedAtFirstRequest extends ConnectionLost {}
 
-/** No response in time. The connection was closed too, because responses come in order (WIRE-07). */
+/** A request timed out. Its connection is closed too, because responses arrive in order, so later ones would be stuck (WIRE-07). */
 export class RequestTimeout extends Error {
   override readonly name = 'RequestTimeout'
 }
@@ -16,12 +16,12 @@ export class ConnectionBusy extends Error {
   override readonly name = 'ConnectionBusy'
 }
 
-/** The server refuses these credentials or this mechanism. Trying again does not help. */
+/** The server rejected the credentials or the SASL mechanism. Retrying does not help. */
 export class AuthenticationFailed extends Error {
   override readonly name = 'AuthenticationFailed'
 }
 
-/** The source of tokens gave none, so the broker was not asked. `isTemporary` says that it is worth asking again. */
+/** No OAuth token could be obtained, so no credentials were sent to the broker. If `isTemporary`, a retry may succeed. */
 export class TokenUnavailable extends AuthenticationFailed {
   readonly isTemporary: boolean
   constructor(cause: unknown, isTemporary: boolean) {

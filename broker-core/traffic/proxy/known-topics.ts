@@ -15,11 +15,15 @@ const topicsMax = 100_000
 const lookupIntervalMs = 1_000
 const lookupBatchMax = 100
 
-/** Caches the topics in forwarded Metadata responses. Newer versions of Produce and Fetch name a topic only by its id. */
+/**
+ * Remembers the topics in the Metadata responses that the proxy forwards. The proxy needs their names, because newer versions of Produce
+ * and Fetch identify a topic only by its id. `upstream` sends the proxy's own requests to the real cluster.
+ */
 export class KnownTopics {
+  /** The partition count and replication factor of each topic, by name. */
   readonly shapes = new Map<string, ProxiedTopic>()
-  readonly #names = new Map<string, string>()
-  readonly #missing = new Set<string>()
+  readonly #namesById = new Map<string, string>()
+  readonly #idsToLookUp = new Set<string>()
   readonly #upstream: Pick<Upstream, 'topics'>
   readonly #clock: Clock
   #lastLookupMs = Number.NEGATIVE_INFINITY
@@ -32,7 +36,7 @@ export class KnownTopics {
   learn({ topics }: ResponseOf<typeof metadata>): void {
     for (const { name, topicId, partitions, errorCode } of topics) {
       if (name === null || errorCode !== 0) continue
-      if (topicId !== zeroUuid) setNewest(this.#names, topicId, name, topicsMax)
+      if (topicId !== zeroUuid) setNewest(this.#namesById, topicId, name, topicsMax)
       setNewest(
         this.shapes,
         name,
@@ -42,19 +46,20 @@ export class KnownTopics {
     }
   }
 
-  /** An unknown id is looked up in the background, because a client may have learned it before the proxy started. */
+  /** Returns undefined for an unknown id, and looks it up in the background: a client may have learned it before the proxy started. */
   readonly nameOf = (topicId: string): string | undefined => {
-    const name = this.#names.get(topicId)
+    const name = this.#namesById.get(topicId)
     if (name === undefined && topicId !== zeroUuid) this.#lookUp(topicId)
     return name
   }
 
+  /** Queues the id, and requests the metadata of all queued ids, unless the last request was too recent. Failures are ignored. */
   #lookUp(topicId: string): void {
-    if (this.#missing.size < lookupBatchMax) this.#missing.add(topicId)
+    if (this.#idsToLookUp.size < lookupBatchMax) this.#idsToLookUp.add(topicId)
     if (this.#clock.monotonicMs() - this.#lastLookupMs < lookupIntervalMs) return
     this.#lastLookupMs = this.#clock.monotonicMs()
-    const requested = [...this.#missing].map(id => ({ topicId: id, name: null }))
-    this.#missing.clear()
+    const requested = [...this.#idsToLookUp].map(id => ({ topicId: id, name: null }))
+    this.#idsToLookUp.clear()
     this.#upstream.topics(requested).then(
       response => response && this.learn(response),
       () => undefined,

@@ -2,11 +2,13 @@ import { endpointText } from '../../kafka/env/address-mapping.ts'
 import type { Endpoint } from '../../kafka/env/network.ts'
 import type { BrokerLink } from './broker-link.ts'
 
-/** The usual spellings of the address on which the proxy listens. `OwnPorts.intercept` catches all others. */
+/** The usual names of this computer: localhost, *.localhost, 127.0.0.1, 0.0.0.0, ::1 and so on. `intercept` catches all others. */
 const ownHost = /^((.+\.)?localhost\.?|(::ffff:)?127\.0\.0\.1|127\.1|0\.0\.0\.0|::1?)$/i
 /** In a request, the correlation id follows the API key and version. */
 const correlationIdAt = 4
+const correlationIdBytes = 4
 
+/** Thrown if a broker's address leads back to the proxy. */
 export class OwnAddress extends Error {
   constructor(endpoint: Endpoint) {
     const address = endpointText(endpoint)
@@ -23,10 +25,15 @@ interface OwnPortsOptions {
   dialled(endpoint: Endpoint): Endpoint | undefined
 }
 
-/** Keeps the proxy from connecting to itself. */
+/**
+ * Keeps the proxy from connecting to itself, which would loop forever. `refuse` rejects addresses that obviously do. For the others, each
+ * connection to a broker (a `BrokerLink`) starts with a request that has a random correlation id, `firstOwnId`. If a request with that id
+ * arrives at one of the proxy's own ports, `intercept` recognizes it.
+ */
 export class OwnPorts {
   readonly #options: OwnPortsOptions
-  readonly #opening = new Map<number, BrokerLink>()
+  /** The connections that are being opened, by the correlation id of their first request. */
+  readonly #openingLinks = new Map<number, BrokerLink>()
 
   constructor(options: OwnPortsOptions) {
     this.#options = options
@@ -34,8 +41,8 @@ export class OwnPorts {
 
   /** Returns the port of this computer that a connection to the address would reach, if that is evident from the address. */
   localPortOf(endpoint: Endpoint): number | undefined {
-    const dialled = this.#options.dialled(endpoint)
-    return dialled !== undefined && ownHost.test(dialled.host) ? dialled.port : undefined
+    const destination = this.#options.dialled(endpoint)
+    return destination !== undefined && ownHost.test(destination.host) ? destination.port : undefined
   }
 
   /** Throws OwnAddress if the address is evidently one of the proxy's. */
@@ -46,8 +53,8 @@ export class OwnPorts {
 
   /** Watches the proxy's ports for the first request of this connection, until the returned function is called. */
   watch(link: BrokerLink): () => void {
-    this.#opening.set(link.firstOwnId, link)
-    return () => void this.#opening.delete(link.firstOwnId)
+    this.#openingLinks.set(link.firstOwnId, link)
+    return () => void this.#openingLinks.delete(link.firstOwnId)
   }
 
   /**
@@ -55,8 +62,8 @@ export class OwnPorts {
    * and port forwarding can all lead back to the proxy without the address showing it.
    */
   intercept(frame: Uint8Array): boolean {
-    if (this.#opening.size === 0 || frame.length < correlationIdAt + 4) return false
-    const link = this.#opening.get(new DataView(frame.buffer, frame.byteOffset).getInt32(correlationIdAt))
+    if (this.#openingLinks.size === 0 || frame.length < correlationIdAt + correlationIdBytes) return false
+    const link = this.#openingLinks.get(new DataView(frame.buffer, frame.byteOffset).getInt32(correlationIdAt))
     link?.giveUp(new OwnAddress(link.endpoint))
     return link !== undefined
   }

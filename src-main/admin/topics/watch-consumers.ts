@@ -14,17 +14,20 @@ const topicLagsIntervalMs = 6_000
 const largeClusterTopicLagsIntervalMs = 2_000
 const consumersIntervalMs = 3_000
 
-/** Yields the groups and lag of all topics, then their changes. A large cluster only has the rates of the topics on screen. */
+/** Yields the groups and lag of all topics, then their changes. For a large cluster, rates are sent only for the topics on screen. */
 export async function* watchTopicLags(
   sampler: ClusterSampler,
   time: Time,
   signal: AbortSignal,
 ): AsyncGenerator<TopicLagsPart, void> {
+  // The index remembers what was sent, so that `update` returns only the differences.
   const index = new TopicLagIndex()
+  // The loop runs for the latest poll, and then for each newer one.
   for await (const { asOfMs, failure } of sampler.now.read(signal)) {
     const isBeforeFirstPoll = asOfMs === 0 && failure === null
     if (isBeforeFirstPoll) continue
     const isLargeCluster = sampler.budget.isLimited
+    // If the sampler may not know all groups, this tells the UI why.
     const missingGroups = describeMissingGroups(sampler)
     const changes = await index.update(selectConsumers(sampler), createTimeSlicer(time))
     const rates = isLargeCluster ? sampler.topicRates(sampler.onScreen.topics.list()) : sampler.topicRates()

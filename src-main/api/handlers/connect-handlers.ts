@@ -18,6 +18,7 @@ import { cachedRegistries } from '../../connections/registry/cached-registries.t
 import type { Workbench } from '../workbench.ts'
 import { oncePer } from '../../base/once.ts'
 
+/** Returns the workbench's cache of Kafka Connect REST clients, one per connection. It is the same kind of cache as for registries. */
 const getClients = oncePer(({ connections, tunnels, writeGuards }: Workbench) =>
   cachedRegistries(id => {
     const { connect, security } = connections.get(id)
@@ -34,15 +35,16 @@ export async function fetchConnectors(workbench: Workbench, connection: string, 
 
 export function connectHandlers(workbench: Workbench): HandlersOf<'connect'> {
   const clients = getClients(workbench)
-  const clientOf = (connection: string) => {
+  const requireClient = (connection: string) => {
     const found = clients.find(connection)
     if (found !== null) return found.client
     throw refused('this connection has no Kafka Connect cluster', 'Enter its address in the connection settings.')
   }
-  const send = (connection: string, what: string, change: ConnectorChange, signal: AbortSignal) =>
-    orConnectFailure(what, () => sendChange(clientOf(connection), change, signal))
-  const sendOffsets = (connection: string, what: string, change: ConnectorChange, signal: AbortSignal) =>
-    orConnectFailure(what, () => sendOffsetsChange(clientOf(connection), change, signal))
+  // `description` completes the error message "cannot …" if the request fails.
+  const send = (connection: string, description: string, change: ConnectorChange, signal: AbortSignal) =>
+    orConnectFailure(description, () => sendChange(requireClient(connection), change, signal))
+  const sendOffsets = (connection: string, description: string, change: ConnectorChange, signal: AbortSignal) =>
+    orConnectFailure(description, () => sendOffsetsChange(requireClient(connection), change, signal))
   return {
     async 'connect.list'({ connection }, { signal }) {
       const found = clients.find(connection)
@@ -50,11 +52,12 @@ export function connectHandlers(workbench: Workbench): HandlersOf<'connect'> {
       return { url: found.url, ...(await orConnectFailure('list the connectors', () => listConnectors(found.client, signal))) }
     },
     'connect.plugins': ({ connection }, { signal }) =>
-      orConnectFailure('list the plugins', () => listPlugins(clientOf(connection), signal)),
+      orConnectFailure('list the plugins', () => listPlugins(requireClient(connection), signal)),
     'connect.connector': ({ connection, connector }, { signal }) =>
-      orConnectFailure(`read ${connector}`, () => connectorDetail(clientOf(connection), connector, signal)),
-    'connect.validate': async (request, { signal }) => await checkConnector(clientOf(request.connection), request, signal),
-    'connect.save': async (request, { signal }) => await saveConnector(clientOf(request.connection), request, signal),
+      orConnectFailure(`read ${connector}`, () => connectorDetail(requireClient(connection), connector, signal)),
+    'connect.validate': async (request, { signal }) => await checkConnector(requireClient(request.connection), request, signal),
+    'connect.save': async (request, { signal }) => await saveConnector(requireClient(request.connection), request, signal),
+    // In an error message, the action `restart-failed` is just called "restart".
     'connect.control': (request, { signal }) =>
       send(request.connection, `${request.action.replace('-failed', '')} ${request.connector}`, controlChange(request), signal),
     'connect.restartTask': ({ connection, connector, task }, { signal }) =>
@@ -67,7 +70,7 @@ export function connectHandlers(workbench: Workbench): HandlersOf<'connect'> {
     'connect.delete': ({ connection, connector }, { signal }) =>
       send(connection, `delete ${connector}`, { method: 'DELETE', path: connectorPath(connector) }, signal),
     'connect.offsets': ({ connection, connector }, { signal }) =>
-      orConnectFailure(`read the offsets of ${connector}`, () => readOffsets(clientOf(connection), connector, signal)),
+      orConnectFailure(`read the offsets of ${connector}`, () => readOffsets(requireClient(connection), connector, signal)),
     'connect.alterOffsets': async (request, { signal }) =>
       await sendOffsets(request.connection, `change the offsets of ${request.connector}`, offsetsChange(request), signal),
     'connect.resetOffsets': ({ connection, connector }, { signal }) =>

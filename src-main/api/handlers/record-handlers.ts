@@ -25,7 +25,7 @@ import { isInternal } from '../../base/internal-topics.ts'
 export function recordHandlers(workbench: Workbench): HandlersOf<'records' | 'transfer' | 'masking' | 'trace'> {
   const { clusters } = workbench
   const { sharedWorker, dedicatedWorkers, forwardToSharedWorker, resolvePath } = getWorkerPool(workbench)
-  const filesOf = replicaFiles(workbench.host, workbench.open)
+  const findReplicaFiles = replicaFiles(workbench.host, workbench.open)
   const search = searchHandlers(workbench)
   return {
     ...forwardToSharedWorker([
@@ -51,11 +51,11 @@ export function recordHandlers(workbench: Workbench): HandlersOf<'records' | 'tr
     ...downstreamHandlers(workbench, search['records.scan']),
     ...traceHandlers(clusters, dedicatedWorkers),
     'records.location': (request, { signal }) =>
-      locateRecord(clusters.client(request.connection), request, { files: filesOf(request.connection), signal }),
+      locateRecord(clusters.client(request.connection), request, { files: findReplicaFiles(request.connection), signal }),
     async 'records.produce'(request, context) {
-      // Before a write, the worker checks the new record against those in the topic, and decoding a bad one can crash it. A write must
-      // not be retried, so the check first runs on its own, where it is retried until the worker has learned to skip the bad values.
-      // Its errors are ignored here, because the write repeats the check and reports them.
+      // A write first compares the new record with those in the topic, and decoding one of those can crash the worker. A write must not
+      // be retried (`callOnce`), so that check is also run beforehand with `call`, which retries after a crash and makes the worker skip
+      // the bad value from then on. Errors of the check are ignored here, because the write repeats it and reports them.
       await sharedWorker.call('records.checkWrite', { ...request, file: null }, context).catch(() => undefined)
       context.signal.throwIfAborted()
       return await sharedWorker.callOnce('records.produce', request, context)
@@ -100,9 +100,9 @@ async function* streamTrace(
   }
 }
 
-/** A search of all topics must not miss a new one, so the list is requested anew, however large it is. */
+/** Lists all topics except internal ones. A search must not miss a new topic, so this always requests fresh metadata. */
 async function fetchTopicNames(clusters: Clusters, connection: string): Promise<readonly string[]> {
-  const { topics } = await clusters.client(connection).refresh(null)
+  const { topics } = await clusters.client(connection).refresh(/* all topics */ null)
   return [...topics.values()].filter(topic => !isInternal(topic)).map(topic => topic.name)
 }
 
@@ -118,6 +118,7 @@ function produceHandlers(workbench: Workbench): ProduceHandlers {
   const acquireSlot = limitConcurrency(runsMax, `${runsMax} producer runs are already active`)
   return {
     async *'records.produceMany'(request, { signal }) {
+      // The run is also cancelled if the user makes the connection read-only.
       const runSignal = AbortSignal.any([signal, clusters.whileWritable(request.connection)])
       const input = { ...request, file: request.file === null ? null : resolvePath(request.file) }
       let worker: WorkerPort | undefined

@@ -34,31 +34,33 @@ export async function* textLines(file: TextFile): AsyncGenerator<TextLine, void>
 
 /** Splits text only at `\n`, `\r\n` and `\r`, because other Unicode line separators may occur inside JSON. */
 export class LineSplitter {
-  /** Parts of the unfinished line. They are joined only once, so that a long line stays cheap. */
-  #open: string[] = []
-  #wasReturn = false
+  /** The parts of the unfinished line. They are joined only once, so that a long line stays cheap. */
+  #unfinishedParts: string[] = []
+  #endedWithCarriageReturn = false
+  /** The length of the unfinished line. */
   openChars = 0
 
+  /** Takes the next piece of text, and returns the lines that it completes. */
   take(text: string): string[] {
     if (text === '') return []
     // Skips the `\n` of a `\r\n` that was split between two pieces.
-    const rest = this.#wasReturn && text.startsWith('\n') ? text.slice(1) : text
-    this.#wasReturn = text.endsWith('\r')
+    const rest = this.#endedWithCarriageReturn && text.startsWith('\n') ? text.slice(1) : text
+    this.#endedWithCarriageReturn = text.endsWith('\r')
     const lines = rest.split(rest.includes('\r') ? /\r\n|\r|\n/ : '\n')
-    const last = lines.pop() ?? ''
+    const unfinished = lines.pop() ?? ''
     if (lines.length > 0) {
-      lines[0] = this.#open.join('') + (lines[0] ?? '')
-      this.#open = []
+      lines[0] = this.#unfinishedParts.join('') + (lines[0] ?? '')
+      this.#unfinishedParts = []
       this.openChars = 0
     }
-    if (last !== '') this.#open.push(last)
-    this.openChars += last.length
+    if (unfinished !== '') this.#unfinishedParts.push(unfinished)
+    this.openChars += unfinished.length
     return lines
   }
 
   /** The text after the last line end. */
   end(): string {
-    return this.#open.join('')
+    return this.#unfinishedParts.join('')
   }
 }
 
@@ -86,14 +88,14 @@ export interface TextFileOptions {
   readonly detectBytesMax?: number
 }
 
-/** Opens a file and reads it once to detect its encoding. Throws NOT_FOUND, or BAD_INPUT as `decodeText` does. */
+/** Opens a file and reads it once to detect its encoding. Throws NOT_FOUND, or BAD_INPUT if it cannot be decoded as text. */
 export async function openTextFile(path: string, options: TextFileOptions = {}): Promise<TextFile> {
-  const sizeBytes = await fileSize(path)
+  const sizeBytes = await readFileSize(path)
   const encoding = await findEncoding(path, options)
-  return { path, sizeBytes, encoding, pieces: () => piecesOf(path, encoding) }
+  return { path, sizeBytes, encoding, pieces: () => readPieces(path, encoding) }
 }
 
-async function fileSize(path: string): Promise<number> {
+async function readFileSize(path: string): Promise<number> {
   const found = await stat(path).catch((error: NodeJS.ErrnoException) => {
     const reason = error.code === 'EACCES' ? 'permission denied' : 'it does not exist'
     throw notFound(`${path} cannot be read: ${reason}`)
@@ -102,28 +104,29 @@ async function fileSize(path: string): Promise<number> {
   return found.size
 }
 
+/** Returns the encoding that the user chose, or else the detected one. A choice of UTF-8 is checked against the content. */
 async function findEncoding(path: string, { encoding, detectBytesMax }: TextFileOptions): Promise<TextEncoding> {
   const detector = new EncodingDetector()
-  let seen = 0
-  for await (const bytes of bytesOf(path)) {
-    if (seen >= (detectBytesMax ?? Number.POSITIVE_INFINITY)) return detector.encodingAs(encoding, true)
+  let bytesRead = 0
+  for await (const bytes of readChunks(path)) {
+    if (bytesRead >= (detectBytesMax ?? Number.POSITIVE_INFINITY)) return detector.encodingAs(encoding, /* isTruncated */ true)
     detector.take(bytes)
-    seen += bytes.length
+    bytesRead += bytes.length
   }
   return detector.encodingAs(encoding)
 }
 
-async function* piecesOf(path: string, encoding: TextEncoding): AsyncGenerator<TextPiece, void> {
+async function* readPieces(path: string, encoding: TextEncoding): AsyncGenerator<TextPiece, void> {
   const decoder = new ChunkDecoder(encoding)
   let bytes = 0
-  for await (const chunk of bytesOf(path)) {
+  for await (const chunk of readChunks(path)) {
     bytes += chunk.length
     yield { text: decoder.take(chunk), bytes }
   }
   yield { text: decoder.end(), bytes }
 }
 
-async function* bytesOf(path: string): AsyncGenerator<Uint8Array, void> {
+async function* readChunks(path: string): AsyncGenerator<Uint8Array, void> {
   const stream = createReadStream(path, { highWaterMark: pieceBytes })
   const closed = new Promise<void>(resolve => stream.once('close', () => resolve()))
   try {

@@ -6,11 +6,13 @@ import { decryptPemKey } from '../key-store.ts'
 import { readCredentialFile } from './credential-file.ts'
 import type { OauthCredentials } from './token-endpoint.ts'
 
+/** A JWT is three base64url parts with dots between them. The last one, the signature, may be empty. */
 const isJwt = (text: string): boolean => /^[\w-]+\.[\w-]+\.[\w-]*$/.test(text)
 
 /**
- * Returns the JWT that authenticates a token request (RFC 7523). The file, or else the secret, is either a finished JWT or the private key
- * that signs one. No other content is ever sent.
+ * Returns the assertion for an OAuth token request: a JWT that authenticates the client (RFC 7523). It comes from `file`, or without a
+ * file, from `oauthSecret`. That content is either a JWT, which is used as it is, or a private key, with which a new JWT is signed.
+ * Any other content is rejected, so that an unrelated file is never sent.
  */
 export async function createAssertion({ file, oauthSecret, assertion }: OauthCredentials): Promise<string> {
   const content = file ? await readCredentialFile(file, 'assertion or key') : (oauthSecret ?? '').trim()
@@ -20,7 +22,9 @@ export async function createAssertion({ file, oauthSecret, assertion }: OauthCre
   const settings = assertion ?? defaultAssertionSettings
   const { header, payload } = await readTemplate(settings.templateFile)
   try {
-    const key = createPrivateKey(await decryptPemKey(content, file ? (oauthSecret ?? null) : null))
+    // If the key is in a file, the secret is its passphrase.
+    const passphrase = file ? (oauthSecret ?? null) : null
+    const key = createPrivateKey(await decryptPemKey(content, passphrase))
     return await new SignJWT(buildClaims(settings, payload))
       .setProtectedHeader({ ...header, alg: settings.algorithm, typ: 'JWT' })
       .sign(key)
@@ -44,13 +48,14 @@ function buildClaims(settings: AssertionSettings, template: Readonly<Record<stri
   }
 }
 
-const fields = z.record(z.string(), z.unknown()).default({})
-const template = z.object({ header: fields, payload: fields })
+const jsonObjectSchema = z.record(z.string(), z.unknown()).default({})
+const templateSchema = z.object({ header: jsonObjectSchema, payload: jsonObjectSchema })
 
-async function readTemplate(path: string | null): Promise<z.output<typeof template>> {
+/** Reads the optional template file, which has additional header fields and claims for the JWT. */
+async function readTemplate(path: string | null): Promise<z.output<typeof templateSchema>> {
   const text = path === null ? '{}' : await readCredentialFile(path, 'template')
   try {
-    return template.parse(JSON.parse(text))
+    return templateSchema.parse(JSON.parse(text))
   } catch {
     throw new Error(`the template file ${path} must be a JSON object with “header” and “payload”`)
   }

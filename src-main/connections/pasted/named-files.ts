@@ -1,4 +1,6 @@
 // Loads the certificates and private keys from the files that pasted settings refer to, such as `ssl.truststore.location`.
+// The draft is the connection that is being built from those settings. Of a file's certificates, `chain` has those that belong to its
+// private key, and `trusted` has all others.
 import { badInput, toFailure } from '../../base/failures.ts'
 import { readKeyStore, type StoreContents } from '../key-store.ts'
 import type { ConnectionDraft, NamedFile } from './connection-draft.ts'

@@ -1,5 +1,6 @@
 // Finds where a pasted text has its settings for Kafka and for the schema registry, which means under which prefix and in which
 // section. Only the settings in these locations are applied later.
+// A `KnownSetting` is one whose name ends with a name that Kafka clients use (`knownName`). The words before that are its `prefix`.
 // Example: `events.bootstrap.servers` shows that Kafka's settings are under `events`. In a text without any address, such as one with
 // only `KAFKA_USER` and `DB_USER`, the location is that of `KAFKA_USER`.
 import type { Setting } from './connection-draft.ts'

@@ -1,3 +1,6 @@
+// Tunnels connections through OpenSSH. A session is one login, held by a master process: the user's own ControlMaster if one is open, or
+// else an `ssh -N` that is started here. A stream is one connection, for example to a broker, and runs as an `ssh -W` in that session.
+// `lifetime` is aborted when the tunnel is closed or the session ends.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -19,7 +22,7 @@ import {
 import { followOutput, lastLine, startTimeoutMs, startTunnelProgram } from './tunnel-program.ts'
 import { rejectedLogin, restartingTunnel, type Tunnel, TunnelError } from './tunnel.ts'
 
-/** Each stream is a process, and the clients of a proxy control how many there are. */
+/** Each stream is a process, and applications that connect through the app's proxy could otherwise start any number of them. */
 const streamsMax = 500
 /** OpenSSH for Windows cannot share a session, so there each stream logs in again. */
 const canShareSession = process.platform !== 'win32'
@@ -38,19 +41,20 @@ const loginOptions = toOptions(
 const readyOptions = toOptions('LogLevel=INFO', 'PermitLocalCommand=yes', 'LocalCommand=echo brokerbench-ready')
 
 /**
- * Runs the user's own `ssh`, so that their configuration applies exactly as in a terminal. One process logs in, unless the user has a master
- * open, and each stream is an `ssh -W` in its session. Unlike `ssh -D` or `-L`, this opens no port that other users could connect to.
+ * A tunnel that runs the user's own `ssh`, so that their configuration applies exactly as in a terminal. Unlike `ssh -D` or `-L`, it opens
+ * no port that other users could connect to.
  */
 export function openSshTunnel({ destination }: OpenSshSettings, environment: Environment): Tunnel {
   const env = withUserPath(environment)
-  return restartingTunnel(async life => {
-    const context = { destination, env, signal: life.signal }
+  // This callback runs on first use, and again after the session has ended. It returns the function that opens a stream.
+  return restartingTunnel(async lifetime => {
+    const context = { destination, env, signal: lifetime.signal }
     const config = await readSshConfig(['--', destination], context)
     const userSession = await findUserSession(config, context)
-    const session = userSession ?? (await logIn(config, context, life))
-    throwIfClosed(life)
+    const session = userSession ?? (await logIn(config, context, lifetime))
+    throwIfClosed(lifetime)
     const streams = { processes: new Set<ChildProcess>(), guard: startGuard() }
-    life.signal.addEventListener('abort', () => streams.guard.close())
+    lifetime.signal.addEventListener('abort', () => streams.guard.close())
     return async endpoint => {
       if (streams.processes.size >= streamsMax)
         throw new TunnelError(`ssh already carries ${streamsMax} connections, which is the limit`)
@@ -58,14 +62,14 @@ export function openSshTunnel({ destination }: OpenSshSettings, environment: Env
         return await openStream({ ...context, ...streams, session }, endpoint)
       } catch (error) {
         // The user's master is not a child of this process, so only a failed stream shows that it has ended.
-        if (userSession !== undefined && (await findUserSession(config, context)) === undefined) life.abort()
+        if (userSession !== undefined && (await findUserSession(config, context)) === undefined) lifetime.abort()
         throw error
       }
     }
   })
 }
 
-/** Nothing would end a process that starts after the abort. */
+/** Must be called before starting a process, because nothing would end one that starts after the abort. */
 function throwIfClosed({ signal }: AbortController): void {
   if (signal.aborted) throw new TunnelError('the tunnel was closed')
 }
@@ -74,7 +78,10 @@ interface TunnelContext extends SshContext {
   readonly destination: string
 }
 
-/** Without the failing proxy command, ssh would log in by itself if the session has just ended. */
+/**
+ * Returns the arguments that make ssh use the session at this control socket, and no config file. If the session has just ended, ssh
+ * would log in by itself. `ProxyCommand=false` makes that fail.
+ */
 const selectSession = (path: string): string[] => [
   '-F',
   '/dev/null',
@@ -91,21 +98,24 @@ async function findUserSession(config: SshConfig, context: TunnelContext): Promi
   return (await querySsh([...session, '-O', 'check', '--', context.destination], context)) === undefined ? undefined : session
 }
 
-/** Starts a session that ends with `life`, and returns the options that select it. */
-async function logIn(config: SshConfig, context: TunnelContext, life: AbortController): Promise<string[]> {
+/** Starts a session that ends with `lifetime`, and returns the options that select it. */
+async function logIn(config: SshConfig, context: TunnelContext, lifetime: AbortController): Promise<string[]> {
   const { destination, env } = context
   const options = [...loginOptions, ...(await findForegroundOptions(config, context))]
-  throwIfClosed(life)
+  throwIfClosed(lifetime)
   const folder = canShareSession ? createSocketFolder() : undefined
   const socket = folder === undefined ? undefined : join(folder, 'ssh')
-  const sharing = socket === undefined ? [] : ['-M', '-S', escapeTokens(socket)]
-  const args = ['-N', ...sharing, ...options, ...readyOptions, '--', destination]
+  const masterArgs = socket === undefined ? [] : ['-M', '-S', escapeTokens(socket)]
+  const args = ['-N', ...masterArgs, ...options, ...readyOptions, '--', destination]
   const toError = (reason: string, stderr: string) => explainSshFailure(destination, reason, stderr)
-  await startTunnelProgram({ program: 'ssh', args, env, folder, ready: /^brokerbench-ready/m, toError }, life)
+  await startTunnelProgram({ program: 'ssh', args, env, folder, ready: /^brokerbench-ready/m, toError }, lifetime)
   return socket === undefined ? options : selectSession(socket)
 }
 
-/** The path of a Unix socket has at most 104 bytes, of which ssh needs 17 for a suffix. ssh also expands `${…}`, which has no escape. */
+/**
+ * Creates a folder for the control socket. It uses /tmp if the temp folder's path is too long (a socket path has at most 104 bytes, of
+ * which ssh needs 17 for a suffix), or if it contains `${`, which ssh would expand.
+ */
 function createSocketFolder(): string {
   const isUsable = Buffer.byteLength(tmpdir()) <= 60 && !tmpdir().includes('${')
   return mkdtempSync(join(isUsable ? tmpdir() : '/tmp', 'brokerbench-'))
@@ -114,38 +124,44 @@ function createSocketFolder(): string {
 const networkFailure =
   /Connection (refused|reset)|timed out|Could not resolve|No route to host|is unreachable|kex_exchange_identification|banner exchange/i
 
-/** Only a failure that is known to precede authentication is retried. With a jump host, the output has both hops' failures. */
+/**
+ * Converts ssh's output into an error. A plain TunnelError is retried automatically, and a `rejectedLogin` is not, because repeated
+ * failures can lock the user out. So only failures that are known to precede authentication get the former. With a jump host, `stderr`
+ * has the failures of both hops.
+ */
 function explainSshFailure(destination: string, reason: string, stderr: string): TunnelError {
   const name = `ssh ${destination}`
-  const tryIt = `Check that "${name}" works in a terminal without a prompt`
+  const terminalHint = `Check that "${name}" works in a terminal without a prompt`
   if (/IDENTIFICATION HAS CHANGED|REVOKED HOST KEY/.test(stderr))
     return rejectedLogin(
       `${name} found a changed or revoked host key. Somebody may be posing as that host: ask its administrator`,
     )
   if (stderr.includes('Host key verification failed'))
     return rejectedLogin(`${name} does not know the host key yet. Run "${name}" in a terminal, and compare the fingerprint`)
-  const refusal = /^.*(Permission denied \(|Too many authentication failures).*$/m.exec(stderr)?.[0].trim()
-  if (refusal !== undefined) return rejectedLogin(`${name} was rejected: ${refusal.replace(/\.$/, '')}. ${tryIt}`)
-  // The last lines only say that a proxy command or jump host has closed the connection.
-  const cause =
-    lastLine(stderr.replace(/^(kex_exchange_identification|Connection closed by UNKNOWN).*$/gm, '')) || lastLine(stderr)
+  const rejectionLine = /^.*(Permission denied \(|Too many authentication failures).*$/m.exec(stderr)?.[0].trim()
+  if (rejectionLine !== undefined)
+    return rejectedLogin(`${name} was rejected: ${rejectionLine.replace(/\.$/, '')}. ${terminalHint}`)
+  // The last lines may only say that a proxy command or jump host has closed the connection. The real cause comes before them.
+  const informativeOutput = stderr.replace(/^(kex_exchange_identification|Connection closed by UNKNOWN).*$/gm, '')
+  const cause = lastLine(informativeOutput) || lastLine(stderr)
   const detail = `${name} ${reason}${cause === '' ? '' : `: ${cause}`}`
-  return networkFailure.test(stderr) || reason.startsWith('cannot start') ? new TunnelError(detail) : rejectedLogin(detail)
+  const isBeforeAuthentication = networkFailure.test(stderr) || reason.startsWith('cannot start')
+  return isBeforeAuthentication ? new TunnelError(detail) : rejectedLogin(detail)
 }
 
-interface Session extends TunnelContext {
+interface StreamContext extends TunnelContext {
   /** The options that select the session. */
   readonly session: readonly string[]
   /** One for each stream. */
   readonly processes: Set<ChildProcess>
-  /** Ends the streams if this process is killed, because the user's master would keep them running. */
+  /** A helper process that kills the streams if this process dies. The user's master would otherwise keep them running. */
   readonly guard: Guard
 }
 
 /** ssh reports an open stream only in its debug output: with the first text in a shared session, and with the second in its own. */
 const streamOpened = /master session id|Entering interactive session/
 
-function openStream({ destination, session, env, signal, processes, guard }: Session, endpoint: Endpoint): Promise<Duplex> {
+function openStream({ destination, session, env, signal, processes, guard }: StreamContext, endpoint: Endpoint): Promise<Duplex> {
   const where = endpointText(endpoint)
   const args = [...session, ...toOptions('LogLevel=DEBUG1'), '-W', where, '--', destination]
   return new Promise((resolve, reject) => {
@@ -157,10 +173,11 @@ function openStream({ destination, session, env, signal, processes, guard }: Ses
     const timer = setTimeout(stop, startTimeoutMs)
     const stream = Duplex.from({ readable: child.stdout, writable: child.stdin })
     let stderr = ''
+    // Errors of the stream and of the process are ignored here, because the `close` handler reports a failure to open.
     stream.on('error', () => {})
     signal.addEventListener('abort', stop)
-    followOutput(child.stderr, latest => {
-      stderr = latest
+    followOutput(child.stderr, recentOutput => {
+      stderr = recentOutput
       if (!streamOpened.test(stderr)) return
       clearTimeout(timer)
       resolve(stream)

@@ -9,6 +9,8 @@ import type {
 } from '../views/test-cluster.ts'
 import { call, noInput, partition, timestampMs, topicName } from './common.ts'
 
+// The API with which a user's test suite controls its temporary cluster. Each call has a schema for its input, and a result type.
+// The declared topics are those that exist at the start of every test. Findings are the problems that the app has diagnosed.
 // People write these requests by hand, so a misspelled field is an error instead of being ignored.
 
 const topic = z.strictObject({
@@ -87,34 +89,35 @@ const saveBundle = z.strictObject({
   command: z.string().min(1).max(4_096).default('brokerbench').describe('How the reader of `text` starts Brokerbench.'),
 })
 
-const reads = { writes: false, transports: ['library', 'http'] } as const
-const writes = { ...reads, writes: true } as const
+/** The policy of a call: whether it changes the cluster, and whether it is available to the test library, over HTTP, or both. */
+const readPolicy = { writes: false, transports: ['library', 'http'] } as const
+const writePolicy = { ...readPolicy, writes: true } as const
 
-/** Only the clusters of `startCluster` and `serve --ephemeral` have these. */
+/** These calls are available only on clusters that were started with `startCluster` or `serve --ephemeral`. */
 export const testClusterCalls = {
   /** Removes all records, groups, faults and findings, starts stopped brokers, and returns to the baseline and the declared topics. */
-  'testCluster.reset': call<null>()(reset, writes),
+  'testCluster.reset': call<null>()(reset, writePolicy),
   /** Makes the current ACLs, users, quotas, schemas, and broker and group configs the baseline that a reset returns to. */
-  'testCluster.setBaseline': call<null>()(setBaseline, reads),
+  'testCluster.setBaseline': call<null>()(setBaseline, readPolicy),
   /** Creates topics, which the next reset deletes. Fails if one exists. */
-  'testCluster.createTopics': call<null>()(z.strictObject({ topics }), writes),
+  'testCluster.createTopics': call<null>()(z.strictObject({ topics }), writePolicy),
   /** Lists all but the internal topics, in the form that `createTopics` and `reset` accept. */
   'testCluster.listTopics': call<{ readonly topics: readonly TopicDefinition[] }>()(noInput, {
     writes: false,
     transports: ['http'],
   }),
   /** Produces records with `acks=all` and the partitioner of Kafka's Java client. Returns their positions in the same order. */
-  'testCluster.produce': call<{ readonly records: readonly RecordPosition[] }>()(produce, writes),
+  'testCluster.produce': call<{ readonly records: readonly RecordPosition[] }>()(produce, writePolicy),
   /** Waits until the topic has at least `count` records, and returns all of them, with the partitions merged by timestamp. */
-  'testCluster.waitForRecords': call<{ readonly records: readonly TopicRecord[] }>()(waitForRecords, reads),
+  'testCluster.waitForRecords': call<{ readonly records: readonly TopicRecord[] }>()(waitForRecords, readPolicy),
   /** Waits until the group is stable, every partition of its topics is assigned, and its members have started to fetch. */
-  'testCluster.waitForAssignment': call<{ readonly members: readonly MemberAssignment[] }>()(waitForAssignment, reads),
+  'testCluster.waitForAssignment': call<{ readonly members: readonly MemberAssignment[] }>()(waitForAssignment, readPolicy),
   /** Waits until the group has committed every record of its topics. */
-  'testCluster.waitForConsumed': call<null>()(waitForConsumed, reads),
+  'testCluster.waitForConsumed': call<null>()(waitForConsumed, readPolicy),
   /** Returns what clients have done wrong since the last reset, and what is wrong with the cluster now. The worst comes first. */
-  'testCluster.findings': call<FindingsReport>()(findings, reads),
+  'testCluster.findings': call<FindingsReport>()(findings, readPolicy),
   /** Saves all topics, schemas and committed offsets to a bundle, so that a failed test can be inspected. */
-  'testCluster.saveBundle': call<SavedBundle>()(saveBundle, reads),
+  'testCluster.saveBundle': call<SavedBundle>()(saveBundle, readPolicy),
   /** Responds, and then ends the process and deletes its files. */
   'testCluster.stop': call<null>()(noInput, { writes: true, transports: ['http'] }),
 } as const

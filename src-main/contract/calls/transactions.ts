@@ -2,11 +2,12 @@ import { z } from 'zod'
 import type { TransactionBatches, TransactionList, TransactionStep } from '../views/transactions.ts'
 import { call, offset, onConnection, partition, stream, timestampMs, topicName } from './common.ts'
 
+// The calls of the Transactions page. Each has a result type and a schema for its input. `onConnection` adds the connection's id.
+
 const transactionalId = z.string().min(1).max(10_000)
 const producerId = z.number().int().min(0).max(Number.MAX_SAFE_INTEGER)
 const topicPartition = z.object({ topic: topicName, partition })
 
-/** Returns the steps since this time, then each new one. */
 const transactionSteps = onConnection.extend({ fromMs: timestampMs })
 
 const transactionBatches = onConnection.extend({
@@ -26,12 +27,12 @@ const abortHanging = onConnection.extend({
 
 export const transactionsCalls = {
   'transactions.list': call<TransactionList>()(onConnection, { writes: false }),
-  /** Yields the steps that coordinators logged in `__transaction_state`, in parts, until the signal aborts. */
+  /** Streams the state changes (steps) of transactions from `__transaction_state`: those since `fromMs`, and then each new one. */
   'transactions.steps': stream<readonly TransactionStep[]>()(transactionSteps, { writes: false }),
-  /** What one producer wrote into partitions, with the markers. */
+  /** Returns the batches that one producer has written to these partitions since `fromMs`, including its transaction markers. */
   'transactions.batches': call<TransactionBatches>()(transactionBatches, { writes: false }),
-  /** Fences the producer; its coordinator then aborts what is open. */
+  /** Fences the producer, which makes its coordinator abort its open transaction. */
   'transactions.abort': call<null>()(abortTransaction, { writes: true }),
-  /** Writes the missing marker into one partition. */
+  /** Aborts a hanging transaction, which its coordinator no longer tracks, by writing the missing marker to one partition. */
   'transactions.abortHanging': call<null>()(abortHanging, { writes: true }),
 } as const

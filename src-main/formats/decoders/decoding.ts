@@ -55,7 +55,10 @@ export interface Decoding extends PoisonCheck {
   isUnreadable(part: Part, bytes: Uint8Array, context?: RecordContext): boolean
   /** Notes to the user about doubtful formats in the prepared records. */
   hints(): readonly FormatHint[]
-  /** Returns the sizes at which bytes that look like text may still be shown as a number. In this bit mask, bit N stands for N bytes. */
+  /**
+   * The bytes of a binary number can look like text by chance, so a search must decode the parts that may be numbers. Returns their
+   * sizes as a bit mask: for example, bit 8 is set if parts of 8 bytes may be shown as numbers.
+   */
   numberSizes(part: 'key' | 'value'): number
   /**
    * Returns the two texts by which users may search for a key of Kafka Streams: the key without its additions, such as a window, and
@@ -73,6 +76,7 @@ export type InnerDecoding = Omit<PartDecoding, 'listKeyForms'>
 /** The user's choice for the keys or values of a topic. */
 export type ChosenDecoder = ParsedOf<'records.open'>['valueDecoder']
 
+/** The topic to decode, the user's decoders for its keys and values, and the available schemas. */
 export interface DecodingChoice extends SchemaSources {
   readonly topic: string
   readonly key: ChosenDecoder
@@ -98,7 +102,7 @@ export interface SchemaSources {
 
 /** The methods of `Decoding` for one part of a record. */
 export interface PartReader {
-  /** Runs the steps of a chain or a custom decoder, and returns the bytes in which to look for a schema id. Undefined if there are none. */
+  /** Returns the bytes in which to look for a schema id, if any: for `base64>avro`, the result of the `base64` step. */
   preprocess(bytes: Uint8Array, context: RecordContext): Uint8Array | undefined
   preview(bytes: Uint8Array, context: RecordContext | undefined): Preview
   whole(bytes: Uint8Array, context: RecordContext | undefined): DecodedPart
@@ -109,7 +113,7 @@ export interface PartReader {
   isUnreadable(bytes: Uint8Array, context: RecordContext | undefined): boolean
 }
 
-/** Stacks the three layers. Each gets a function that creates the layer below it, because it may need a second instance for sampling. */
+/** Stacks the three layers. Each layer gets a factory for the one below it, because it may need a second instance for sampling. */
 export function newDecoding(choice: DecodingChoice): Decoding {
   const format = choice.topicFormat?.(choice.topic) ?? createTopicFormat()
   return addPoisonCheck(choice, format, createPartDecoding)
@@ -122,7 +126,7 @@ const createPartDecoding = (choice: DecodingChoice, format: TopicFormat): PartDe
 export interface PartState {
   readonly part: 'key' | 'value'
   readonly reader: PartReader
-  /** Caches a decoder for each prefix or header that names a schema, such as 00 00 00 00 07 for schema id 7. */
+  /** Caches a decoder for each envelope: a prefix or header that names a schema, such as 00 00 00 00 07 for schema id 7. */
   readonly envelopes: KnownEnvelopes
   readonly shortcuts: PartShortcuts
   /** Collects notes to the user that need the registry, such as a warning that a schema is a guess. */
@@ -135,7 +139,7 @@ export interface PartState {
 function createInnerDecoding(choice: DecodingChoice, format: TopicFormat): InnerDecoding {
   const states = { key: createPartState(choice, 'key', format), value: createPartState(choice, 'value', format) }
   const { key, value } = states
-  const headerReader = createPartReader(choice, 'header', undefined)
+  const headerReader = createPartReader(choice, 'header', /* registryHints */ undefined)
   return {
     ...combineReaders(choice, { key: key.reader, value: value.reader, header: headerReader }),
     shortcuts: { key: key.shortcuts, value: value.shortcuts },
@@ -164,7 +168,7 @@ function createPartState(choice: DecodingChoice, part: 'key' | 'value', format: 
   const reader = createPartReader(choice, part, registryHints, sampledFormat)
   const state = { part, reader, envelopes, shortcuts: noShortcuts, registryHints, sampledFormat, findHint }
   if (!hasShortcuts(choice, part)) return state
-  // This is a function because the schema folder may get a file for the topic at any time.
+  // The format is detected unless the user's schema folder has a file for the topic. Such a file may appear at any time.
   const usesDetection = () => isAuto && choice.local?.ofTopic(choice.topic, part) === undefined
   return {
     ...state,
@@ -183,6 +187,7 @@ async function learnFormat(
   if (sampledFormat === undefined) return
   const findSchema = (bytes: Uint8Array, record: RecordToDecode) => findSchemaDecoder(choice, part, bytes, record)
   const sample = selectSample(choice, part, records)
+  // If this sample leaves the format in doubt, the topic's oldest records are sampled too.
   const { needsOldestRecords } = sampledFormat.learn(sample, findSchema)
   if (needsOldestRecords) sampledFormat.recheck(selectSample(choice, part, await readOldestRecords()), findSchema)
   await registryHints.learn(sample, (bytes, record) => findSchema(bytes, record) !== undefined)

@@ -16,34 +16,37 @@ export class LongNumber {
 export function parseExactJson(text: string): ExactJson {
   // JSON.parse checks the text first, so that its error gives the position and the code below can assume valid JSON.
   JSON.parse(text)
+  // The top-level value is collected in this array, so that every value has a container.
   const root: ExactJson[] = []
-  const open: Container[] = [{ list: root }]
+  // The objects and arrays that are not closed yet, innermost last.
+  const openContainers: Container[] = [{ list: root }]
   forEachToken(text, token => {
-    const inner = open.at(-1) as Container
-    if (token === '}' || token === ']') open.pop()
+    const parent = openContainers.at(-1) as Container
+    if (token === '}' || token === ']') openContainers.pop()
     else if (token === '{' || token === '[') {
-      const made: Container = token === '[' ? { list: [] } : { map: new Map(), key: undefined }
-      put(inner, 'list' in made ? made.list : made.map)
-      open.push(made)
-    } else if (token !== ',' && token !== ':') put(inner, scalar(token))
+      const child: Container = token === '[' ? { list: [] } : { map: new Map(), key: undefined }
+      addToContainer(parent, 'list' in child ? child.list : child.map)
+      openContainers.push(child)
+    } else if (token !== ',' && token !== ':') addToContainer(parent, parseScalar(token))
     return true
   })
   return root[0] as ExactJson
 }
 
+/** An array or object that is being filled. `key` is the key whose value comes next. */
 type Container = { readonly list: ExactJson[] } | { readonly map: Map<string, ExactJson>; key: string | undefined }
 
 /** Appends to an array or object. In an object, keys and values alternate. */
-function put(inner: Container, value: ExactJson): void {
-  if ('list' in inner) inner.list.push(value)
-  else if (inner.key === undefined) inner.key = value as string
+function addToContainer(container: Container, value: ExactJson): void {
+  if ('list' in container) container.list.push(value)
+  else if (container.key === undefined) container.key = value as string
   else {
-    inner.map.set(inner.key, value)
-    inner.key = undefined
+    container.map.set(container.key, value)
+    container.key = undefined
   }
 }
 
-function scalar(token: string): ExactJson {
+function parseScalar(token: string): ExactJson {
   if (token[0] === '"') return parseString(token) as string
   if (token === 'null') return null
   if (token === 'true' || token === 'false') return token === 'true'
@@ -55,20 +58,28 @@ function scalar(token: string): ExactJson {
 
 /** Abbreviates a value for an error message. */
 export function abbreviateJson(json: ExactJson): string {
-  const text = textOf(json, 0)
+  const text = formatShortened(json, /* depth */ 0)
   return text.length > 60 ? `${text.slice(0, 60)}…` : text
 }
 
-function textOf(json: ExactJson, depth: number): string {
+const shownDepthMax = 5
+const shownItemsMax = 10
+
+function formatShortened(json: ExactJson, depth: number): string {
   if (json instanceof LongNumber) return json.text
   if (typeof json !== 'object' || json === null) return JSON.stringify(json)
-  if (depth > 5) return '…'
-  if (json instanceof Map)
-    return `{${[...json].slice(0, 10).map(([key, value]) => `${JSON.stringify(key)}:${textOf(value, depth + 1)}`)}}`
-  return `[${(json as readonly ExactJson[]).slice(0, 10).map(value => textOf(value, depth + 1))}]`
+  if (depth > shownDepthMax) return '…'
+  if (json instanceof Map) {
+    const members = [...json]
+      .slice(0, shownItemsMax)
+      .map(([key, value]) => `${JSON.stringify(key)}:${formatShortened(value, depth + 1)}`)
+    return `{${members.join(',')}}`
+  }
+  const items = (json as readonly ExactJson[]).slice(0, shownItemsMax).map(value => formatShortened(value, depth + 1))
+  return `[${items.join(',')}]`
 }
 
-/** Parses JSON. Integers that do not fit into a number exactly become bigints. Throws SyntaxError. */
+/** Parses JSON. Integers that a number cannot hold exactly, which have at least 16 digits, become bigints. Throws SyntaxError. */
 export const parseWithBigInts = (text: string): unknown =>
   /\d{16}/.test(text) ? parseKeepingNumbers(text, isLongInteger, BigInt) : JSON.parse(text)
 
@@ -88,7 +99,8 @@ export function parseKeepingNumbers(
   // Parse the original text first, so that an error names the right position.
   const plain: unknown = JSON.parse(text)
   const marked = replaceNumbers(text, token => (isKept(token) ? JSON.stringify(marker + token) : token))
-  if (marked.length === text.length) return plain
+  const hasKeptNumbers = marked.length !== text.length
+  if (!hasKeptNumbers) return plain
   return JSON.parse(marked, (_name, value: unknown) =>
     typeof value === 'string' && value.startsWith(marker) ? revive(value.slice(marker.length)) : value,
   )

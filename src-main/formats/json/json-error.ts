@@ -14,7 +14,7 @@ import {
   isJsonText,
   openBrace,
   openBracket,
-  plainEnd,
+  plainEnd as skipPlainChars,
   quote,
 } from './json-bytes.ts'
 
@@ -60,7 +60,9 @@ function skipValue(bytes: Uint8Array, from: number): number | JsonError {
   const closers: number[] = []
   let at = from
   for (;;) {
-    const valueAt = closers.at(-1) === closeBrace ? skipName(bytes, at) : at
+    // Each pass reads one scalar or opening bracket. In an object, a field name comes before it.
+    const isInObject = closers.at(-1) === closeBrace
+    const valueAt = isInObject ? skipName(bytes, at) : at
     if (isError(valueAt)) return valueAt
     const closer = findCloser(bytes[valueAt])
     if (closer === undefined) {
@@ -90,7 +92,7 @@ function findCloser(opener: number | undefined): number | undefined {
   return opener === openBracket ? closeBracket : undefined
 }
 
-/** Returns the position of the member's value. */
+/** Skips a field name and its colon, and returns the position of the field's value. */
 function skipName(bytes: Uint8Array, from: number): number | JsonError {
   const end = bytes[from] === quote ? skipScalar(bytes, from) : syntaxError('a field name in double quotes', from)
   if (isError(end)) return end
@@ -110,12 +112,13 @@ function skipScalar(bytes: Uint8Array, from: number): number | JsonError {
 
 /** Locates the error in a string that is known to be invalid, by going from one escape to the next. `from` is the opening quote. */
 function findErrorInString(bytes: Uint8Array, from: number): JsonError {
-  let at = plainEnd(bytes, from + 1)
+  // Plain characters are all but quotes, backslashes and control characters.
+  let at = skipPlainChars(bytes, from + 1)
   while (bytes[at] === backslash) {
     const escape = String.fromCharCode(...bytes.subarray(at, at + escapeBytesMax))
     if (!validEscape.test(escape)) return syntaxError('a valid escape', at)
     // Skips the backslash and the character after it. The hex digits of a `\u` escape are ordinary characters.
-    at = plainEnd(bytes, at + 2)
+    at = skipPlainChars(bytes, at + 2)
   }
   return syntaxError('a closing quote', at)
 }

@@ -21,24 +21,31 @@ interface HandlerParts {
   readonly exit: (() => void) | undefined
 }
 
-/** Implements the `testCluster` calls for the test library and for HTTP. Each loads its code on first use. */
+/**
+ * Implements the `testCluster` calls, with which a user's test suite controls its temporary cluster, through the test library or over
+ * HTTP. The larger handlers load their code on first use.
+ */
 export function testHandlers({ app, host, state, exit }: HandlerParts): HandlersOf<'testCluster'> {
-  const bridge = bridgeTo(app.api.dispatcher('library'), 'test-cluster')
-  const findings = async () => (await bridge.call('findings.all', { connection: 'local' })).map(toPublicFinding)
-  const wait = <Result>({ signal }: CallContext, run: (context: WaitContext) => Promise<Result>) =>
-    state.untilReset(signal, either =>
+  const appApi = bridgeTo(app.api.dispatcher('library'), 'test-cluster')
+  // Findings are the problems that the app has diagnosed in the cluster and its clients.
+  const fetchFindings = async () => (await appApi.call('findings.all', { connection: 'local' })).map(toPublicFinding)
+  // Runs a call that waits for a condition. It is cancelled by the caller's signal, or by the reset at the end of the test.
+  const runWait = <Result>({ signal }: CallContext, run: (context: WaitContext) => Promise<Result>) =>
+    state.untilReset(signal, waitSignal =>
       state.withClient(async client => {
         const cluster = (await import('./cluster-reader.ts')).createClusterReader(client, host)
         const { clock, timers } = client.env
-        return await run({ cluster, clock, timers, findings, signal: either })
+        return await run({ cluster, clock, timers, findings: fetchFindings, signal: waitSignal })
       }),
     )
-  const change = (run: (client: KafkaClient) => Promise<unknown>) => state.withClient(run).then(() => null)
+  // Runs a call that has no result.
+  const runChange = (run: (client: KafkaClient) => Promise<unknown>) => state.withClient(run).then(() => null)
   return {
     'testCluster.reset': request =>
-      change(client => state.reset(client, { ...request, topics: request.topics.map(toTopicToCreate) })),
-    'testCluster.setBaseline': ({ topics }) => change(client => state.setBaseline(client, topics)),
-    'testCluster.createTopics': ({ topics }) => change(client => createAll(client, topics.map(toTopicToCreate), 'fail')),
+      runChange(client => state.reset(client, { ...request, topics: request.topics.map(toTopicToCreate) })),
+    'testCluster.setBaseline': ({ topics }) => runChange(client => state.setBaseline(client, topics)),
+    'testCluster.createTopics': ({ topics }) =>
+      runChange(client => createAll(client, topics.map(toTopicToCreate), /* ifExists */ 'fail')),
     'testCluster.listTopics': async () => ({ topics: await state.withClient(describeAll) }),
     async 'testCluster.produce'(request) {
       const { produceRecords } = await import('./produce-records.ts')
@@ -46,19 +53,25 @@ export function testHandlers({ app, host, state, exit }: HandlerParts): Handlers
       return { records: await state.withClient(client => produceRecords(client, request, autoCreates)) }
     },
     'testCluster.waitForRecords': (request, call) =>
-      wait(call, async context => ({ records: await (await import('./wait-for-records.ts')).waitForRecords(context, request) })),
+      runWait(call, async context => ({
+        records: await (await import('./wait-for-records.ts')).waitForRecords(context, request),
+      })),
     'testCluster.waitForAssignment': (request, call) =>
-      wait(call, async context => ({ members: await (await import('./wait-for-group.ts')).waitForAssignment(context, request) })),
+      runWait(call, async context => ({
+        members: await (await import('./wait-for-group.ts')).waitForAssignment(context, request),
+      })),
     'testCluster.waitForConsumed': (request, call) =>
-      wait(call, async context => await (await import('./wait-for-group.ts')).waitForConsumed(context, request)),
+      runWait(call, async context => await (await import('./wait-for-group.ts')).waitForConsumed(context, request)),
     async 'testCluster.findings'({ ignore }) {
       const isKept = createIgnoreFilter(ignore)
-      const kept = (await findings()).filter(isKept)
+      const kept = (await fetchFindings()).filter(isKept)
       return { findings: kept, text: kept.map(formatFinding).join('\n') }
     },
     async 'testCluster.saveBundle'(request, { signal }) {
       const { saveBundle } = await import('./save-bundle.ts')
-      return await state.withClient(client => saveBundle({ client, registry: registryOf(app, host), signal, findings }, request))
+      return await state.withClient(client =>
+        saveBundle({ client, registry: findRegistryAddress(app, host), signal, findings: fetchFindings }, request),
+      )
     },
     async 'testCluster.stop'(_, { signal }) {
       if (exit === undefined) throw refused('this cluster belongs to a JavaScript program, which stops it with cluster.stop()')
@@ -70,7 +83,7 @@ export function testHandlers({ app, host, state, exit }: HandlerParts): Handlers
   }
 }
 
-function registryOf({ registryUrl }: RunningApp, { shape }: ClusterHost): HttpAddress | null {
+function findRegistryAddress({ registryUrl }: RunningApp, { shape }: ClusterHost): HttpAddress | null {
   const { username = null, password = null } = localSaslCredentials(shape.security) ?? {}
   return registryUrl === undefined ? null : { url: registryUrl, username, password, writeGuard: allowWrites }
 }

@@ -1,3 +1,5 @@
+// Replaces all brokers of the local cluster, for a reset of its data or a restore from a snapshot. The host is the object that runs these
+// brokers, and the shape is the cluster's configuration, such as its brokers' ports.
 import { refused } from '../../base/failures.ts'
 import type { ClusterMembers } from '../cluster-members.ts'
 import type { ClusterShape } from '../cluster-shape.ts'
@@ -22,22 +24,28 @@ const restoreReasons: Reasons = {
   failed: 'the last restore failed halfway: restart Brokerbench, which completes it',
 }
 
-/** Prevents starting or changing brokers during a reset or a restore, and after one that failed halfway. */
+/** Creates the gate: a lock that prevents starting or changing brokers during a replacement, and after one that failed halfway. */
 export function replacementGate() {
+  /** Why the gate is closed. Undefined while it is open. */
   let reason: string | undefined
   return {
     /** Throws FailureError while the gate is closed. */
     pass(): void {
       if (reason !== undefined) throw refused(reason)
     },
-    /** `work` calls `commit` before its first step that cannot be undone. */
+    /**
+     * Runs `work` with the gate closed. `work` calls `commit` before its first step that cannot be undone. If it fails after that, the
+     * gate stays closed.
+     */
     async closedFor(reasons: Reasons, work: (commit: () => void) => Promise<void>): Promise<void> {
-      const isResetAgain = reasons === resetReasons && reason === resetReasons.failed
-      if (reason !== undefined && !isResetAgain) throw refused(reason)
+      // A reset that failed halfway may be repeated.
+      const isRetryOfFailedReset = reasons === resetReasons && reason === resetReasons.failed
+      if (reason !== undefined && !isRetryOfFailedReset) throw refused(reason)
       let reasonAfterwards: string | undefined
       reason = reasons.running
       try {
-        await work(() => (reasonAfterwards = reasons.failed))
+        const commit = () => (reasonAfterwards = reasons.failed)
+        await work(commit)
         reasonAfterwards = undefined
       } finally {
         reason = reasonAfterwards
@@ -54,11 +62,14 @@ export interface ReplacementHost {
   commit(): void
 }
 
+/** What a replacement needs from the host. */
 export interface HostParts {
   readonly gate: ReturnType<typeof replacementGate>
+  /** The current brokers. */
   members(): ClusterMembers
   stop(): Promise<void>
   start(): Promise<void>
+  /** The cluster's event log, and the record of its clients' requests. Both are cleared for the new cluster. */
   readonly log: Pick<HostEvents, 'startOver'>
   readonly traffic: Pick<HostTraffic, 'forget'>
   /** Replaces the members with the brokers of this shape. */
@@ -71,37 +82,42 @@ export type ReplaceBrokers = (
   work: (host: ReplacementHost) => Promise<ClusterShape>,
 ) => Promise<void>
 
-/** Runs `work`, emits the event and starts the new brokers. If `work` fails before committing, the previous brokers are restarted. */
+/**
+ * Returns a function that runs `work`, emits an event and starts the new brokers. If `work` fails before committing, the previous brokers
+ * are restarted.
+ */
 export function brokerReplacement(
   { gate, members, stop, start, adopt, log, traffic }: HostParts,
-  prepare: ((brokers: number) => void) | undefined,
+  preloadThreads: ((brokers: number) => void) | undefined,
   emit: (event: ClusterReplaced) => void,
 ): ReplaceBrokers {
   return async (why, work) => {
     await gate.closedFor(why.cause === 'reset' ? resetReasons : restoreReasons, async commit => {
       const { shape } = members()
-      let toRestart = members()
+      let brokersToRestartOnFailure = members()
         .all()
         .filter(({ view }) => view.state === 'running')
       const host: ReplacementHost = {
         shape,
         async stop() {
-          // Threads load their code while the old brokers stop.
-          prepare?.(shape.ports.length)
+          // The new brokers' threads load their code while the old brokers stop.
+          preloadThreads?.(shape.ports.length)
           await stop()
         },
         commit() {
-          toRestart = []
+          brokersToRestartOnFailure = []
           commit()
         },
       }
       try {
-        const next = await work(host)
+        const newShape = await work(host)
         await traffic.forget()
         log.startOver(why.summary)
-        adopt(next)
+        adopt(newShape)
       } catch (error) {
-        await Promise.allSettled(toRestart.filter(({ view }) => view.state !== 'running').map(broker => broker.start()))
+        await Promise.allSettled(
+          brokersToRestartOnFailure.filter(({ view }) => view.state !== 'running').map(broker => broker.start()),
+        )
         throw error
       }
     })

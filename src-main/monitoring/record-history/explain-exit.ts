@@ -1,5 +1,8 @@
-// Explains an uncommitted or repeated delivery by the exit of its consumer. The steps are to find the exit, to tell a crash from an orderly
-// close, and for the latter to check whether the consumer made a final commit.
+// One of the rules that explain why a group received a record twice, or never committed it. This one checks whether the consumer exited,
+// whether it crashed or closed in an orderly way, and whether it made a final commit.
+// A delivery is a Fetch response that contained the record. Its `fetcher` is the client and connection that received it, and its `member`
+// is that client's group membership, if any. The `DeliveryPeriod` lasts from then until the next delivery, or until now. Its
+// `resumeOffset` is where the group continued, or will, and its `name` is what the explanation calls the consumer.
 import { formatCount } from '../../shared/text/numbers.ts'
 import { isStreamsThreadClient } from '../applications/client-ids.ts'
 import { type CommitSeries, findCommitPast, nonMemberId } from './commit-series.ts'
@@ -14,12 +17,12 @@ import {
   type Rule,
 } from './delivery-period.ts'
 
-/** A consumer that commits as it closes or rebalances does so at most this long before. */
+/** A commit counts as the final one if it comes at most this long before the consumer closes or rebalances. */
 const finalCommitWithinMs = 2_000
 
 interface Exit {
   readonly atMs: number
-  /** True if a member that would leave its group when it closes has only disconnected. */
+  /** True if the member disconnected without leaving its group, although it would have left in an orderly close. */
   readonly isCrash: boolean
 }
 
@@ -47,9 +50,11 @@ export const leavesOnClose = ({ instanceId, client }: ObservedGroupMember): bool
 function findExit(period: DeliveryPeriod): Exit | undefined {
   const { member, fetcher } = period.delivery
   const { closedMs } = fetcher.connection
+  // A departure is the moment when the member left its group or was removed from it.
   const departure = findDeparture(period)
   if (departure !== undefined && isDuring(period, departure.atMs)) return { atMs: departure.atMs, isCrash: false }
-  if (!isDuring(period, closedMs) || fetcher.share !== null) return undefined
+  const isShareConsumer = fetcher.share !== null
+  if (!isDuring(period, closedMs) || isShareConsumer) return undefined
   if (member === null) return { atMs: closedMs, isCrash: false }
   // Closing only the connection to the leader is no exit. The one to the coordinator must have closed at about the same time.
   const hasExited = member.disconnectedMs !== null && Math.abs(member.disconnectedMs - closedMs) < exitWithinMs
@@ -93,6 +98,7 @@ function hasCommittedAllButLastRecord(period: DeliveryPeriod): boolean {
   return delivery.endOffset === record.offset + 1 && hasCommittedEarlierRecords
 }
 
+/** For each series (a run of commits by one client), returns when it first committed beyond the offset, if it did. */
 const listCommitTimesPast = (commitSeries: readonly CommitSeries[], offset: number): number[] =>
   commitSeries.flatMap(series => findCommitPast(series, offset)?.time.toMs ?? [])
 
@@ -105,16 +111,17 @@ export function hasCommittedJustBefore(period: DeliveryPeriod, atMs: number): bo
   const lastCommits = record.traffic.lastCommits.filter(it => it.groupId === group)
   // A transactional application needs no final commit, because whatever it has not committed has had no effect.
   if (lastCommits.some(it => it.isTransactional && it.atMs >= delivery.fetcher.firstMs)) return true
-  const isOwn = ({ memberId, client }: (typeof lastCommits)[number]) =>
+  const isFromThisConsumer = ({ memberId, client }: (typeof lastCommits)[number]) =>
     client.key === delivery.fetcher.client.key && memberId === (delivery.member?.memberId ?? nonMemberId)
-  // A series without a member id stems from an OffsetFetch request, and has no commits.
+  // A series without a member id only records an offset seen in an OffsetFetch response, so it is not a commit.
   const commits = listGroupCommits(period).filter(it => it.memberId !== null)
   const lastOffsetBeforeResume = (resumeOffset ?? 0) - 1
   const commitTimesMs = [
-    ...lastCommits.filter(isOwn).map(it => it.atMs),
+    ...lastCommits.filter(isFromThisConsumer).map(it => it.atMs),
     ...commits.map(it => it.lastMs),
     ...listCommitTimesPast(commits, lastOffsetBeforeResume),
   ]
+  // Commits from before this consumer started to fetch (`firstMs`) do not count.
   const notBeforeMs = Math.max(atMs - finalCommitWithinMs, delivery.fetcher.firstMs)
   return commitTimesMs.some(commitMs => commitMs >= notBeforeMs && commitMs <= atMs)
 }

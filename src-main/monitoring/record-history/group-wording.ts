@@ -1,6 +1,8 @@
-// Chooses the headline, tone and fix for a group's outcome. Each outcome has a default wording. A more specific one replaces it if
-// the cause is known, such as a crash of the consumer, and a finding of the doctor (the app's diagnosis) may add its sentence and
-// fix.
+// Part of a record's history, which tells the user what happened to one record. This file chooses the headline, tone and fix for what one
+// consumer group did with it (its outcome). Each outcome has a default wording, which a more specific one replaces if the cause is known.
+// - `observation` is what the brokers saw of the group's fetches and commits. A delivery is a Fetch response that brought it the record.
+// - An interruption is an event after a delivery, such as a crash, that kept the group from committing or made it fetch again.
+// - `state.findings` are the problems that the app's diagnosis has found in the group. A finding may add its own sentence and fix.
 import type { Author } from '../../../broker-core/traffic/record-history/authors.ts'
 import type { Finding } from '../../contract/views/findings.ts'
 import type { GroupOutcome } from '../../contract/views/record-history.ts'
@@ -60,6 +62,7 @@ function chooseWording(outcome: GroupOutcome, context: GroupHistoryContext): Wor
 
 /** Client libraries spell auto.offset.reset=earliest differently. */
 function adaptSettingToLibrary(wording: Wording, client: Author | undefined): Wording {
+  // The requests that the client has sent (`apis`) are not known here, so the library is identified without them.
   const library = client && identifyLibrary({ ...client, apis: [] })?.library
   return wording.setting === earliestResetSetting && library !== undefined
     ? { ...wording, setting: resetToEarliest[library] ?? earliestResetSetting }
@@ -93,6 +96,7 @@ function explainCommittedDelivery(context: GroupHistoryContext): Wording {
       recordFinding,
     )
   }
+  // `deliveries` has a lower and an upper bound for the number of deliveries. The upper one is null if responses may have been missed.
   if (observation.deliveries.atLeast === 0) return groupWordings.committed
   const areAllResponsesKnown = observation.deliveries.atMost !== null
   if (observation.mayHaveMoreDeliveries && areAllResponsesKnown) return withFinding(groupCauseWordings.unsure, recordFinding)
@@ -131,15 +135,17 @@ function explainStall(defaultWording: Wording, { state, observation }: GroupHist
   const interruptionFix = interruption && interruptionWordings[interruption.cause].fix
   const stallFix = stallCauses.has(interruption?.cause) ? undefined : state.stall?.fix
   const fix = stallFix ?? interruptionFix ?? defaultWording.fix
+  // An `odd-record` finding says that a consumer may have stopped at an unusual record.
   const oddRecordFinding = state.findings.find(it => it.id === 'odd-record')
   const wording = withFinding({ ...defaultWording, consequence: interruption?.text, fix }, oddRecordFinding)
   // A stall stays severe, whatever the level of that finding.
   return { ...wording, tone: defaultWording.tone }
 }
 
+/** Returns a finding about this very record, if there is one. */
 function findRecordFinding({ record: { evidence, offset }, state }: GroupHistoryContext): Finding | undefined {
-  const at = { topic: evidence.topic, partition: evidence.position?.partition ?? -1, offset }
-  return state.findings.find(it => namesRecord(it, at))
+  const position = { topic: evidence.topic, partition: evidence.position?.partition ?? -1, offset }
+  return state.findings.find(it => namesRecord(it, position))
 }
 
 /** Finds what keeps the group from consuming. A finding about a missing permission names no group, so it is matched by client id. */

@@ -1,5 +1,7 @@
-// The headline, tone and fix for each outcome, and for the causes that explain an outcome better. Only harm that the brokers have seen is
-// a warning. Where a correct application would look the same, the tone is `info`, and a fix is conditional.
+// The texts at the top of a record's history, which tells the user what happened to one record. Each outcome, such as "deleted" or
+// "redelivered", has a headline, a tone (its color) and often a fix. If the cause of the outcome is known, a more specific text is used.
+// The tone is `warn` or `bad` only if the brokers have seen harm. If a correct application could look the same, the tone is `info`, and
+// the fix depends on a condition that the user must check.
 import type { GroupOutcome, HistoryHeadline, RecordOutcome } from '../../contract/views/record-history.ts'
 import type { InterruptionCause } from './interruption-causes.ts'
 
@@ -16,10 +18,10 @@ export interface Wording {
 
 const endTransaction =
   'End the open transaction. If its producer is gone, abort it on the Transactions page, or wait for its timeout.'
-const replay = 'If the group needs the record, replay from its offset.'
+const replayFix = 'If the group needs the record, replay from its offset.'
 export const earliestResetSetting = 'auto.offset.reset=earliest'
 
-/** For what has happened to the record itself. */
+/** The default wordings for what has happened to the record itself. */
 export const recordWordings: Readonly<Record<Exclude<RecordOutcome, 'visible'>, Wording>> = {
   'open-transaction': { tone: 'warn', main: 'In an open transaction.', fix: endTransaction },
   'behind-transaction': { tone: 'warn', main: 'Behind an open transaction.', fix: endTransaction },
@@ -96,7 +98,7 @@ export const recordCauseWordings = {
   },
 } as const satisfies Record<string, Wording>
 
-/** For what has happened to the record in one group. The order matters: groups are sorted by it, the most severe outcome first. */
+/** The default wordings for what one group did with the record. Groups are sorted in the order of these keys: most severe first. */
 export const groupWordings: Readonly<Record<GroupOutcome, Wording>> = {
   'deleted-unread': {
     tone: 'bad',
@@ -114,17 +116,17 @@ export const groupWordings: Readonly<Record<GroupOutcome, Wording>> = {
     main: 'Waiting behind another record.',
     fix: 'Check the record that the group is stuck on, or skip that one.',
   },
-  'reset-past': { tone: 'warn', main: 'Skipped by an offset reset.', fix: replay },
+  'reset-past': { tone: 'warn', main: 'Skipped by an offset reset.', fix: replayFix },
   'started-after': {
     tone: 'warn',
     main: 'Older than the group’s start.',
-    fix: `${replay} A group without a committed offset should start at the earliest one, and not seek to the end.`,
+    fix: `${replayFix} A group without a committed offset should start at the earliest one, and not seek to the end.`,
     setting: earliestResetSetting,
   },
   skipped: {
     tone: 'warn',
     main: 'Skipped.',
-    fix: `Check whether the application seeks or commits offsets that it has not consumed. ${replay}`,
+    fix: `Check whether the application seeks or commits offsets that it has not consumed. ${replayFix}`,
   },
   redelivered: {
     tone: 'warn',
@@ -148,14 +150,14 @@ export const groupCauseWordings = {
   'out-of-range': {
     tone: 'warn',
     main: 'Skipped after an offset was out of range.',
-    fix: `${replay} With auto.offset.reset=latest, a consumer whose offset was deleted also skips the records that remain.`,
+    fix: `${replayFix} With auto.offset.reset=latest, a consumer whose offset was deleted also skips the records that remain.`,
     setting: earliestResetSetting,
   },
   'resumed-at-end': {
     tone: 'warn',
     main: 'Skipped in a rebalance.',
     consequence: 'It had no committed offset yet, so it resumed at the end of the partition.',
-    fix: `${replay} A group without a committed offset should start at the earliest one.`,
+    fix: `${replayFix} A group without a committed offset should start at the earliest one.`,
     setting: earliestResetSetting,
   },
   'delete-records': {
@@ -180,7 +182,7 @@ export const groupCauseWordings = {
   unsure: { tone: 'info', main: 'Delivered, possibly more than once.' },
 } as const satisfies Record<string, Wording>
 
-const repeated = 'Delivered more than once.'
+const deliveredAgain = 'Delivered more than once.'
 const fetchedAgain = 'Fetched more than once.'
 const processedAgain = 'Whatever it had processed since its last commit is processed again.'
 const prefetched =
@@ -192,80 +194,83 @@ const commitIsOneShort =
   'Either it commits the last offset instead of offset + 1, or it stopped before it had processed this record.'
 const fixIfCommitIsOneShort = 'If its log shows that it processed the record, commit the offset of each processed record plus 1.'
 
-/** Most of these headlines (`main`) apply only once the record has been fetched again. */
+/**
+ * The wordings for an interruption: a consumer received the record, and then did not commit it, or fetched it again. They are
+ * keyed by the cause. Most of these headlines (`main`) apply only once the record has been fetched again.
+ */
 export const interruptionWordings: Readonly<Record<InterruptionCause, Wording>> = {
   'restart-at-end': {
     tone: 'warn',
     main: 'Abandoned in a restart.',
     consequence: 'The record is lost unless the application had finished it.',
-    fix: `${replay} A group without a committed offset should start at the earliest one.`,
+    fix: `${replayFix} A group without a committed offset should start at the earliest one.`,
     setting: earliestResetSetting,
   },
   'late-poll': {
     tone: 'warn',
-    main: repeated,
+    main: deliveredAgain,
     consequence: processedAgain,
     fix: 'Process fewer records per poll, or raise max.poll.interval.ms above the time that a poll’s records take.',
   },
   'missed-heartbeats': {
     tone: 'warn',
-    main: repeated,
+    main: deliveredAgain,
     consequence: processedAgain,
     fix: 'Find what blocks the consumer: a long handler, a blocked event loop or a paused process. Or raise its session timeout.',
   },
   evicted: {
     tone: 'warn',
-    main: repeated,
+    main: deliveredAgain,
     consequence: processedAgain,
     fix: 'Check whether a handler takes longer than the session timeout or the rebalance timeout.',
   },
   'commit-rejected': {
     tone: 'warn',
-    main: repeated,
+    main: deliveredAgain,
     consequence: processedAgain,
     fix: 'Find the cause of that error. After a rebalance, it means that the consumer committed too late. Make the processing idempotent.',
   },
-  'off-by-one': { tone: 'warn', main: repeated, consequence: 'Each restart repeats the last record.', fix: commitNext },
+  'off-by-one': { tone: 'warn', main: deliveredAgain, consequence: 'Each restart repeats the last record.', fix: commitNext },
   crash: {
     tone: 'warn',
-    main: repeated,
+    main: deliveredAgain,
     consequence: processedAgain,
     fix: 'Check the application’s log for why it stopped, and close the consumer when it exits. A crash can always repeat records, so make the processing idempotent.',
   },
-  'last-record-uncommitted': { tone: 'warn', main: repeated, consequence: commitIsOneShort, fix: fixIfCommitIsOneShort },
+  'last-record-uncommitted': { tone: 'warn', main: deliveredAgain, consequence: commitIsOneShort, fix: fixIfCommitIsOneShort },
   'exit-without-commit': {
     tone: 'warn',
-    main: repeated,
+    main: deliveredAgain,
     consequence: processedAgain,
     fix: checkExit,
   },
   'never-committed': {
     tone: 'warn',
-    main: repeated,
+    main: deliveredAgain,
     consequence: 'Without a committed offset, each start depends on auto.offset.reset.',
     fix: `${checkExit} If it did not fail, enable automatic commits, or commit what it has processed.`,
   },
   concurrent: {
     tone: 'warn',
-    main: repeated,
+    main: deliveredAgain,
     consequence: 'Consumers that call assign() do not share partitions, even with the same group id.',
     fix: 'Subscribe to the topic, or assign each partition to only one consumer.',
   },
   'offsets-lost': {
     tone: 'warn',
-    main: repeated,
+    main: deliveredAgain,
     consequence: 'The group’s offsets had expired or been deleted.',
     fix: 'If the group can be without members for that long, raise offsets.retention.minutes.',
   },
   'commit-backwards': {
     tone: 'warn',
-    main: repeated,
+    main: deliveredAgain,
     consequence: 'The group resumed there.',
     fix: 'Commit from one thread and in order. With concurrent processing, commit only the offset below which all records are done.',
   },
   'out-of-range-back': {
     tone: 'warn',
-    main: repeated,
+    main: deliveredAgain,
     fix: 'Check why the offset was out of range: the log was truncated, or the application sought or committed past its end.',
   },
   retry: {
@@ -276,7 +281,7 @@ export const interruptionWordings: Readonly<Record<InterruptionCause, Wording>> 
   },
   released: {
     tone: 'warn',
-    main: repeated,
+    main: deliveredAgain,
     fix: 'Check whether the application fails on this record, or needs longer than the lock duration.',
   },
   reset: { tone: 'info', main: 'Replayed after an offset reset.' },

@@ -1,5 +1,6 @@
 // Converts the changes that the sampler detects between two polls of a remote cluster's metadata into timeline events.
-// Two of them have a duration: an unreachable cluster and a missing broker. Each begins a named `span`, which the opposite change ends.
+// Two of them have a duration: an unreachable cluster and a missing broker. Such an event gets a name (`span`). The opposite
+// change refers to that name (`endedSpan`) to end the event.
 import { plural } from '../../shared/text/numbers.ts'
 import type { ClusterEvent, ClusterEventKind } from '../../contract/views/cluster.ts'
 import type { TimelineKind } from '../../contract/views/timeline.ts'
@@ -22,7 +23,7 @@ const kindAndLevelByChange: Readonly<Record<ClusterEventKind, readonly [Timeline
 }
 
 const unreachableSpan = 'unreachable'
-const goneSpan = ({ brokerId }: ClusterEvent): string => `gone ${brokerId}`
+const nameBrokerGoneSpan = ({ brokerId }: ClusterEvent): string => `gone ${brokerId}`
 
 export function fromClusterChange(change: ClusterEvent): TimelineReport[] {
   const { atMs, sinceMs, reason, topic, partition, brokerId, count } = change
@@ -31,16 +32,18 @@ export function fromClusterChange(change: ClusterEvent): TimelineReport[] {
   // Use the past tense, because the event stays on the timeline after it has ended.
   const text = capitalize(change.text).replace('cannot be reached', 'could not be reached')
   const event = newEvent(kind, text, { atMs, sinceMs, level, reason, topic, partition, brokerId, count })
+  // The timeline combines a burst of events that have the same `key` into one event, with this `text`.
   const similar = { key: `${change.kind} ${brokerId} ${reason}`, text: (changes: number) => describeMany(change, changes) }
   const report = { event, similar }
   if (change.kind === 'unreachable') return [{ ...report, span: unreachableSpan }]
-  if (change.kind === 'broker-gone') return [{ ...report, span: goneSpan(change) }]
+  if (change.kind === 'broker-gone') return [{ ...report, span: nameBrokerGoneSpan(change) }]
   if (change.kind !== 'broker-came') return [report]
-  // A broker that was gone continues that event's sentence. A broker that is new gets an event of its own.
-  return [{ endedSpan: goneSpan(change), atMs, ending: ' and came back', fallbackReport: report }]
+  // If the broker was gone, `ending` is appended to that event's text. If there is no such event, the broker is new, and the timeline
+  // shows `fallbackReport` instead.
+  return [{ endedSpan: nameBrokerGoneSpan(change), atMs, ending: ' and came back', fallbackReport: report }]
 }
 
-/** A sentence begins with a capital letter, unless it begins with the name of a partition. */
+/** Capitalizes the first word, unless it is the name of a partition, whose case must not change. */
 const capitalize = (text: string): string =>
   /^(broker|topic|the) /.test(text) ? `${text.charAt(0).toUpperCase()}${text.slice(1)}` : text
 

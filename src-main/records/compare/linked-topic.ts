@@ -47,8 +47,9 @@ export interface LinkListener {
 
 export interface LinkReading {
   readonly summary: ComparedTopic
+  /** Notes for the user about the query, such as a field that no record has. */
   readonly hints: readonly string[]
-  /** Whether some offsets have no record, as after compaction. Offsets that could not be read are the gaps of `summary`. */
+  /** Whether some offsets have no record, as after compaction. Offsets that could not be read are listed in `summary.coverage`. */
   readonly hasAbsentOffsets: boolean
 }
 
@@ -56,6 +57,7 @@ export interface LinkReading {
 export async function readLinks(topic: LinkedTopic, listener: LinkListener): Promise<LinkReading> {
   const { selection, resolved, field, linksBy } = topic
   const fields = linksBy === 'field' ? [parseField(field)] : []
+  // The search decodes the link field, if there is one, and applies the selection's filter.
   const search = createSearch(selection, topic, fields.flatMap(listFieldParts), fields)
   const counts: LinkCounts = { records: 0, withoutLink: 0, undecodable: 0, firstDecodeProblem: undefined }
   const onMatch = createRecordHandler(topic, search, listener, counts)
@@ -98,6 +100,7 @@ function createRecordHandler(
   return (partition: number, record: LogRecord): void => {
     counts.records += 1
     try {
+      // `hashLink` writes its result into `listener.hash`, which is reused for every record.
       const hasLink = hashLink(partition, record, listener.hash)
       if (hasLink) listener.onLink(partition, record, filter.lacksSchema(record))
       else counts.withoutLink += 1
@@ -136,7 +139,7 @@ function countStoredOffsets({ batches, from, to }: FetchedChunk): number {
   return count
 }
 
-/** Allows for the delay between the topics, and for clocks that differ. */
+/** A record's copy may have a later timestamp than the original. This margin allows for that delay, and for clocks that differ. */
 export const deletionMarginMs = 60_000
 
 /** Returns the time up to which retention or DeleteRecords may have removed records, or -Infinity if every log starts at offset 0. */

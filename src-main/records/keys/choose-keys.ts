@@ -1,5 +1,6 @@
 // Filters and sorts the keys of a topic for the key list. A key is represented by its id, which is its index in the columns of the
 // key table: `table.offsets[id]` is the offset of that key's newest record.
+// A key's state is `present` or `deleted`. When two points in time are compared (`changes`), it may be `added`, `changed` or `removed`.
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { KeyState } from '../../contract/views/keys.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
@@ -34,6 +35,7 @@ export function filterKeys(keys: TopicKeys, allIds: Uint32Array, filter: KeysFil
   const ids = new Uint32Array(allIds.length)
   let count = 0
   for (const id of allIds) {
+    // The scan has already applied the user's query to each key's newest record.
     const matchesRecordFilter = table.isMatch[id] !== 0
     if (!matchesRecordFilter || !containsText(id)) continue
     const state = getKeyState(table, changes, id)
@@ -43,7 +45,7 @@ export function filterKeys(keys: TopicKeys, allIds: Uint32Array, filter: KeysFil
   return { ids: ids.subarray(0, count), counts }
 }
 
-/** Returns a predicate that matches text like a search does, but only against the key. Of a very long key, the table has only the start. */
+/** Returns a predicate that matches text like a search does, but only against the key. Very long keys are stored truncated. */
 function createTextTest(
   { table }: TopicKeys,
   { find, caseSensitive = false }: KeysFilter,

@@ -17,12 +17,12 @@ export interface ForeignSyntax {
 
 const excerptsMax = 8
 
-/** A word that is code by itself. */
+/** Patterns for a word that is code by itself. A word is a token of the query that is not part of a condition such as `status:PAID`. */
 const codeWords = [
   /[\w$]\(/, // a call: lower(status)
   /^!?(?:\.|(?:record\.)?value\.)[\p{L}_].*[^\p{L}\p{N}_.]/u, // a path with an operator: .tags[]?!="a"
-  /[\p{L}\p{N}'")\]];$/u, // the end of a statement
-  /\w->\w|^`.+`$/, // ksqlDB
+  /[\p{L}\p{N}'")\]];$/u, // the end of a statement: 100;
+  /\w->\w|^`.+`$/, // ksqlDB: address->city or `name`
 ]
 /** An operator such as `==`, `&&`, `|` or `=>`. It is code only if the query has other tokens too. */
 const operatorWord = /^(?:[!=]==?|=|<>|[<>]=?|[=!]?~=?|\|\|?|&&?|\/\/|=>|[%?*+/-]|\?\?)$/
@@ -31,12 +31,16 @@ const sqlWord = /^(?:SELECT|WHERE|IS|IN|[IR]?LIKE|REGEXP|BETWEEN|CONTAINS|MATCHE
 const leadingWord = /^(?:select|where|return|typeof)$/
 /** A keyword between a field and a value, as in `name contains Ada`. */
 const infixWord = /^(?:is|in|i?like|between|contains|matches|exists|startswith|endswith|eq|ne|[gl]te?)$/i
-/** Such as `email~amy`. Does not match Lucene's fuzzy search `word~1`. */
+/** A field name followed by a foreign operator and a value, such as `email~amy`. Does not match Lucene's fuzzy search `word~1`. */
 const fieldWithOperator = /^(?<field>[\p{L}_][\p{L}\p{N}_.]*)[!~^$%*?|&+]+=?["'\p{L}]/u
 const logicWord = /^(?:and|or|not)$/
-/** An unquoted value with a call in it, or any value that ends a statement. */
-const codeValue = /^[^"'].*(?:\w\(|;$)|^["'].*["'];$/
-/** Such as `status PAID`. */
+/** Patterns for the value of a condition that is really code. */
+const codeValues = [
+  /^[^"'].*\w\(/, // an unquoted call: now()
+  /^[^"'].*;$/, // the end of a statement: 100;
+  /^["'].*["'];$/, // the same after a quoted value: 'PAID';
+]
+/** A whole query that consists of a field name, a space and a value, such as `status PAID`. */
 const fieldAndValue = /^(?<field>[\p{L}_][\p{L}\p{N}_.]*) [\p{L}\p{N}_.-]+$/u
 /** Quotes or a backslash show that a word is meant literally, unless a semicolon follows. */
 const literalWord = /^["\\].*[^;]$/
@@ -72,7 +76,7 @@ function checkToken(query: TokenizedQuery, index: number): ForeignSyntax | undef
       // The start of a foreign operand, as in `name =~ x` or `total:{1 TO 5}`.
       // The excerpt includes the field, its operator and the next token.
       if (tokenText === '~' || tokenText === '{') return asCode(sliceTokens(query, index - 2, index + 1))
-      return codeValue.test(tokenText) ? asCode(tokenText) : undefined
+      return codeValues.some(pattern => pattern.test(tokenText)) ? asCode(tokenText) : undefined
     case 'word':
       return literalWord.test(tokenText) ? undefined : (checkWordAlone(tokenText) ?? checkWordInContext(query, index))
     default:

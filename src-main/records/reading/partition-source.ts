@@ -16,7 +16,7 @@ export interface SourceRead {
   readonly startOffset: number
   /** The high watermark or the last stable offset, depending on the isolation level. Exclusive. */
   readonly endOffset: number
-  /** After `endOffset` if a transaction is open. Missing if nothing was fetched. */
+  /** Can be greater than `endOffset` while a transaction is open. Absent if nothing was fetched. */
   readonly highWatermark?: number
   /** The compressed size, as transferred. */
   readonly bytes: number
@@ -35,10 +35,10 @@ export interface PartitionSource {
   read(partition: number, offset: number, limits: ReadLimits): Promise<SourceRead>
 }
 
-/** Offsets of one partition that a session may show. */
+/** The offsets of one partition that the user has chosen to see, for example as a time range. */
 export interface SourceRange {
   readonly from: number
-  /** Exclusive; infinite while no record at or after the end of the range exists. */
+  /** Exclusive. It is Infinity as long as the partition has no record beyond the chosen range. */
   readonly to: number
 }
 
@@ -48,13 +48,13 @@ export function rangedSource(source: PartitionSource, ranges: ReadonlyMap<number
     async read(partition, offset, limits) {
       const range = ranges.get(partition)
       if (range === undefined) return await source.read(partition, offset, limits)
-      if (offset >= range.to) return atEnd(range, offset)
-      return within(await source.read(partition, Math.max(offset, range.from), limits), range)
+      if (offset >= range.to) return createEmptyRead(range, offset)
+      return clipToRange(await source.read(partition, Math.max(offset, range.from), limits), range)
     },
   }
 }
 
-const atEnd = ({ from, to }: SourceRange, offset: number): SourceRead => ({
+const createEmptyRead = ({ from, to }: SourceRange, offset: number): SourceRead => ({
   records: [],
   nextOffset: offset,
   startOffset: from,
@@ -62,7 +62,7 @@ const atEnd = ({ from, to }: SourceRange, offset: number): SourceRead => ({
   bytes: 0,
 })
 
-function within(result: SourceRead, { from, to }: SourceRange): SourceRead {
+function clipToRange(result: SourceRead, { from, to }: SourceRange): SourceRead {
   return {
     records: result.nextOffset <= to ? result.records : result.records.filter(record => record.offset < to),
     nextOffset: Math.min(result.nextOffset, to),

@@ -29,51 +29,61 @@ export async function checkRecords(
   request: ParsedOf<'registry.fit'>,
   signal: AbortSignal,
 ): Promise<RecordsFit> {
-  const fit = await loadValueCheck(registry, request)
-  const { taken, missing } = await sampleNewestByPartition(client, request.topic, { count: request.count, signal })
+  const checkValue = await loadValueCheck(registry, request)
+  const { taken: sample, missing: missingPartitions } = await sampleNewestByPartition(client, request.topic, {
+    count: request.count,
+    signal,
+  })
   const parts = request.part === null ? (['value', 'key'] as const) : [request.part]
-  const framed = findFramedParts(taken, { topic: request.topic, parts, hasGlobalIds: schemas.hasGlobalIds === true })
-  // A topic may contain several types of records. Without a chosen part, only those of this subject count.
-  const own = request.part === null ? await filterBySubject(registry, request.subject, framed, signal) : framed
-  await schemas.load(own.map(({ framing }) => framing.schema))
-  const failed: Failed[] = []
-  const unchecked: string[] = []
+  // A part is a key or a value. Its framing names the schema that it was written with, and says where its payload starts.
+  const framed = findFramedParts(sample, { topic: request.topic, parts, hasGlobalIds: schemas.hasGlobalIds === true })
+  // A topic may contain several types of records. Unless the request names keys or values, only the parts of this subject are checked.
+  const partsToCheck = request.part === null ? await filterBySubject(registry, request.subject, framed, signal) : framed
+  await schemas.load(partsToCheck.map(({ framing }) => framing.schema))
+  const failed: FailedPart[] = []
+  const reasonsNotChecked: string[] = []
   let checked = 0
-  for (const part of own) {
-    const writer = schemas.get(part.framing.schema)
-    if (!isSchema(writer)) continue
-    const misfits = fit(writer, part.bytes.subarray(part.framing.start))
-    if ('unchecked' in misfits) unchecked.push(misfits.unchecked)
-    else checked += 1
-    if (!('unchecked' in misfits) && misfits.length > 0) failed.push({ ...part, misfits })
+  for (const part of partsToCheck) {
+    const writerSchema = schemas.get(part.framing.schema)
+    if (!isSchema(writerSchema)) continue
+    const result = checkValue(writerSchema, part.bytes.subarray(part.framing.start))
+    if ('unchecked' in result) {
+      reasonsNotChecked.push(result.unchecked)
+      continue
+    }
+    checked += 1
+    if (result.length > 0) failed.push({ ...part, misfits: result })
   }
   return {
-    records: taken.length,
+    records: sample.length,
     checked,
     misfits: failed.length,
-    ...evidence(failed, decoding),
-    missing,
-    ...(unchecked[0] === undefined ? {} : { unchecked: { records: unchecked.length, reason: unchecked[0] } }),
+    ...summarizeFailures(failed, decoding),
+    missing: missingPartitions,
+    ...(reasonsNotChecked[0] === undefined
+      ? {}
+      : { unchecked: { records: reasonsNotChecked.length, reason: reasonsNotChecked[0] } }),
   }
 }
 
-interface Failed extends RecordPartToCheck {
+interface FailedPart extends RecordPartToCheck {
+  /** Why the schema cannot read this part. */
   readonly misfits: readonly Violation[]
 }
 
 /** Counts the causes. Each example is labelled with its rarest cause, since that distinguishes it from the others. */
-function evidence(failed: readonly Failed[], decoding: Decoding): Pick<RecordsFit, 'causes' | 'examples'> {
+function summarizeFailures(failed: readonly FailedPart[], decoding: Decoding): Pick<RecordsFit, 'causes' | 'examples'> {
   const counts = new Map<string, number>()
-  const causesOf = ({ misfits }: Failed) => [...new Set(misfits.map(({ cause }) => cause))]
-  for (const cause of failed.flatMap(causesOf)) counts.set(cause, (counts.get(cause) ?? 0) + 1)
+  const listCauses = ({ misfits }: FailedPart) => [...new Set(misfits.map(({ cause }) => cause))]
+  for (const cause of failed.flatMap(listCauses)) counts.set(cause, (counts.get(cause) ?? 0) + 1)
   const causes = [...counts].map(([cause, records]) => ({ cause, records })).sort((a, b) => b.records - a.records)
   const examples = failed.slice(0, examplesMax).map(
-    (it): RecordMisfit => ({
-      partition: it.taken.partition,
-      offset: it.taken.record.offset,
-      problem: formatViolations(it.misfits),
-      cause: causesOf(it).sort((a, b) => (counts.get(a) ?? 0) - (counts.get(b) ?? 0))[0] ?? '',
-      preview: decoding.preview(it.part, it.bytes, it.taken.record).text,
+    (failure): RecordMisfit => ({
+      partition: failure.taken.partition,
+      offset: failure.taken.record.offset,
+      problem: formatViolations(failure.misfits),
+      cause: listCauses(failure).sort((a, b) => (counts.get(a) ?? 0) - (counts.get(b) ?? 0))[0] ?? '',
+      preview: decoding.preview(failure.part, failure.bytes, failure.taken.record).text,
     }),
   )
   return { causes: causes.slice(0, causesMax), examples }
@@ -87,6 +97,7 @@ async function loadValueCheck(registry: RegistryClient, request: ParsedOf<'regis
   }
 }
 
+/** Keeps the parts whose schema id belongs to a version of the subject. */
 async function filterBySubject(
   registry: RegistryClient,
   subject: string,

@@ -1,3 +1,6 @@
+// Counts a topic's records over time without reading them all. ListOffsets finds the offset at each edge between two time buckets, and
+// the difference between two such offsets is a bucket's count. That only works if a partition's timestamps ascend. For other partitions,
+// the counts are estimated from sampled records. Sampling has a download budget, and throws `BudgetExhausted` when it is used up.
 import { listOffsets, type OffsetAnswer, type OffsetSpec } from '../../../broker-core/client/admin/offsets.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
@@ -23,7 +26,7 @@ import {
 
 /** Limits the offset lookups, one per bucket and partition. A topic with many partitions gets fewer buckets. */
 const lookupsMax = 4_000
-/** Larger than a typical batch, yet small enough to fetch many partitions at once. */
+/** The fetch size for reading one record: larger than a typical batch, yet small enough to fetch many partitions at once. */
 const readBytes = 20_000
 /** Samples per partition: to check whether timestamps ascend, and to draw the histogram if they don't. */
 const samples = { toCheck: 12, toDraw: 96 }
@@ -31,8 +34,8 @@ const samples = { toCheck: 12, toDraw: 96 }
 const readsMax = 20
 
 /**
- * Counts records over time with offset lookups by timestamp. Where timestamps ascend, the counts are exact numbers of offsets; elsewhere
- * they are estimated from samples. Calls `onMarker` if a partition ends with a transaction marker.
+ * Computes the histogram, or returns it from the cache if the topic's offsets have not changed. Calls `onMarker` if it comes across a
+ * transaction marker. Markers take up offsets, so the caller then knows that the counts are only upper bounds.
  */
 export async function computeHistogram(
   client: KafkaClient,
@@ -44,6 +47,7 @@ export async function computeHistogram(
   const topic = await client.topic(request.topic, { signal })
   const partitions = resolvePartitions(request.partitions, topic.partitions.length)
   const missing = new Set<string>()
+  // Sends ListOffsets for all partitions, and notes those that fail in `missing`.
   const lookUp = async (at: OffsetSpec) => {
     const responses = await listOffsets(
       client,
@@ -54,11 +58,11 @@ export async function computeHistogram(
     return responses
   }
   const [starts, ends] = await Promise.all([lookUp('earliest'), lookUp('latest')])
-  const offsetsOf = (responses: readonly OffsetAnswer[]) => responses.map(it => Math.max(0, it.offset))
+  const extractOffsets = (responses: readonly OffsetAnswer[]) => responses.map(it => Math.max(0, it.offset))
   const log = {
     partitions,
-    starts: offsetsOf(starts),
-    endOffsets: offsetsOf(ends),
+    starts: extractOffsets(starts),
+    endOffsets: extractOffsets(ends),
     signal,
     lookUp,
     onMarker: () => onMarker(topic),
@@ -67,43 +71,59 @@ export async function computeHistogram(
   return await cache(key, () => countBuckets(new BatchCache(client).wrap(), request, log, missing))
 }
 
-/** `missing` has what could not be read until now, and `lookUp` adds to it. */
+/** `missing` describes what the histogram leaves out. This function adds to it, and so does `log.lookUp` when a partition fails. */
 async function countBuckets(
   client: KafkaClient,
   request: ParsedOf<'records.histogram'>,
-  log: Omit<EdgeOffsets, 'nowMs' | 'sampled'>,
+  log: Omit<TopicOffsets, 'nowMs' | 'sampled'>,
   missing: Set<string>,
 ): Promise<Histogram> {
   const { partitions, starts, endOffsets, signal, lookUp } = log
-  const parts = partitions
-    .map((partition, at) => ({ partition, start: starts[at] ?? 0, end: endOffsets[at] ?? 0 }))
+  const nonEmptyPartitions = partitions
+    .map((partition, index) => ({ partition, start: starts[index] ?? 0, end: endOffsets[index] ?? 0 }))
     .filter(({ start, end }) => start < end)
   let isOverBudget = false
   const sampling = { signal, onError: (error: unknown) => void (isOverBudget ||= error instanceof BudgetExhausted) }
-  const checked = await sampleTimestamps(client, request.topic, parts, { ...sampling, samples: samples.toCheck })
-  const range = await timeRange(client, request, { ...log, sampled: [...checked.values()].flat(), nowMs: Date.now() })
+
+  // 1. Choose the time range and the buckets.
+  const checkSamples = await sampleTimestamps(client, request.topic, nonEmptyPartitions, {
+    ...sampling,
+    samples: samples.toCheck,
+  })
+  const range = await findTimeRange(client, request, { ...log, sampled: [...checkSamples.values()].flat(), nowMs: Date.now() })
   if (range === undefined || 'reason' in range)
     return { fromMs: 0, toMs: 0, bucketMs: 0, counts: [], total: 0, missing: [...missing], ...range }
   const countMax = Math.max(1, Math.min(request.buckets, Math.floor(lookupsMax / partitions.length)))
   const buckets = request.roundBuckets ? roundBuckets(range, countMax) : equalBuckets(range, countMax)
   const { fromMs, bucketMs, count: bucketCount } = buckets
-  const unordered = parts.filter(({ partition }) => !areTimestampsAscending(checked.get(partition) ?? [], 2 * bucketMs))
-  const isLookedUp = partitions.map(partition => unordered.every(it => it.partition !== partition))
-  const drawn = await sampleTimestamps(client, request.topic, unordered, { ...sampling, samples: samples.toDraw })
-  const edges = await Promise.all(
-    Array.from({ length: bucketCount + 1 }, async (_, index) => {
-      const responses = await lookUp({ timestampMs: fromMs + index * bucketMs })
-      return responses.map((it, at) => (it.offset < 0 ? (endOffsets[at] as number) : it.offset)).filter((_, at) => isLookedUp[at])
+
+  // 2. Take more samples from the partitions whose timestamps go back by more than two buckets.
+  const unordered = nonEmptyPartitions.filter(
+    ({ partition }) => !areTimestampsAscending(checkSamples.get(partition) ?? [], 2 * bucketMs),
+  )
+  const isOrdered = partitions.map(partition => unordered.every(it => it.partition !== partition))
+  const unorderedSamples = await sampleTimestamps(client, request.topic, unordered, { ...sampling, samples: samples.toDraw })
+
+  // 3. For each bucket edge, look up the offsets of the other partitions. Without a record after the edge, the end offset applies.
+  const offsetsByEdge = await Promise.all(
+    Array.from({ length: bucketCount + 1 }, async (_, edgeIndex) => {
+      const responses = await lookUp({ timestampMs: fromMs + edgeIndex * bucketMs })
+      const edgeOffsets = responses.map((it, index) => (it.offset < 0 ? (endOffsets[index] as number) : it.offset))
+      return edgeOffsets.filter((_, index) => isOrdered[index])
     }),
   )
-  const estimates = [...drawn.values()].map(times => sampledCounts(times, buckets))
-  const counts = bucketCounts(risingSums(edges)).map((count, at) => estimates.reduce((sum, it) => sum + (it[at] ?? 0), count))
+
+  // 4. Add the estimates to the exact counts.
+  const estimatesByPartition = [...unorderedSamples.values()].map(times => sampledCounts(times, buckets))
+  const exactCounts = bucketCounts(risingSums(offsetsByEdge))
+  const counts = exactCounts.map((count, bucket) => estimatesByPartition.reduce((sum, it) => sum + (it[bucket] ?? 0), count))
   const offsets = partitions
-    .filter((_, at) => isLookedUp[at])
-    .map((partition, at) => ({ partition, edges: edges.map(edge => edge[at] as number) }))
+    .filter((_, index) => isOrdered[index])
+    .map((partition, index) => ({ partition, edges: offsetsByEdge.map(edgeOffsets => edgeOffsets[index] as number) }))
   const total = counts.reduce((sum, count) => sum + count, 0)
-  const others = range.hasOtherTimes ? sumOf(endOffsets) - sumOf(starts) - total : 0
-  if (others > 0) missing.add(`${others} ${others === 1 ? 'record has an invalid timestamp' : 'records have invalid timestamps'}`)
+  const undatedCount = range.hasOtherTimes ? sumOf(endOffsets) - sumOf(starts) - total : 0
+  if (undatedCount > 0)
+    missing.add(`${undatedCount} ${undatedCount === 1 ? 'record has an invalid timestamp' : 'records have invalid timestamps'}`)
   return {
     fromMs,
     toMs: fromMs + bucketCount * bucketMs,
@@ -141,11 +161,12 @@ const sumOf = (numbers: readonly number[]): number => numbers.reduce((sum, numbe
  * because of an unreadable batch, the offset of the next edge is used.
  */
 export function risingSums(edges: readonly (readonly number[])[]): number[] {
+  // Going backwards from the last edge, this holds each partition's lowest offset so far.
   const lowest = [...(edges.at(-1) ?? [])]
   return edges
     .toReversed()
     .map(offsets => {
-      for (const [at, offset] of offsets.entries()) lowest[at] = Math.min(lowest[at] ?? offset, offset)
+      for (const [index, offset] of offsets.entries()) lowest[index] = Math.min(lowest[index] ?? offset, offset)
       return lowest.reduce((sum, offset) => sum + offset, 0)
     })
     .toReversed()
@@ -162,7 +183,8 @@ export function bucketCounts(edges: readonly number[]): number[] {
   return counts
 }
 
-interface EdgeOffsets {
+/** What is known about the topic's partitions. `starts`, `endOffsets` and the results of `lookUp` are in the order of `partitions`. */
+interface TopicOffsets {
   readonly partitions: readonly number[]
   readonly starts: readonly number[]
   readonly endOffsets: readonly number[]
@@ -185,58 +207,39 @@ interface Range {
  * Returns the requested time range, or else that of all records. Returns undefined for an empty topic, or a reason if no range can be
  * determined.
  */
-async function timeRange(
+async function findTimeRange(
   client: KafkaClient,
   request: ParsedOf<'records.histogram'>,
-  edges: EdgeOffsets,
+  log: TopicOffsets,
 ): Promise<Range | { readonly reason: string } | undefined> {
   const { fromMs, toMs } = request
   if (fromMs !== null && toMs !== null) return fromMs < toMs ? { fromMs, toMs, hasOtherTimes: false } : undefined
-  const filled = edges.partitions.flatMap((partition, index) => {
-    const start = edges.starts[index] as number
-    const end = edges.endOffsets[index] as number
+  const nonEmptyPartitions = log.partitions.flatMap((partition, index) => {
+    const start = log.starts[index] as number
+    const end = log.endOffsets[index] as number
     return start < end ? [{ partition, start, end }] : []
   })
-  if (filled.length === 0) return undefined
+  if (nonEmptyPartitions.length === 0) return undefined
   const source = new TopicReader(client, { topic: request.topic, isolation: 'read-uncommitted' })
-  const cursors = filled.map(({ partition, start, end }) => {
+  const expectedRecordCount = 1
+  const cursors = nonEmptyPartitions.map(({ partition, start, end }) => {
     const bounds = { startOffset: start, endOffset: end }
     const options = { partition, source, bounds, include: ({ damage }: LogRecord) => damage === undefined }
-    return { first: forwardCursor(options, start, 1), last: backwardCursor(options, end, 1) }
+    return { first: forwardCursor(options, start, expectedRecordCount), last: backwardCursor(options, end, expectedRecordCount) }
   })
-  const readTimes = (some: readonly PartitionCursor[], fallback: OffsetSpec) => {
-    const lookUpTimes = once(() => findTimestamps(client, request.topic, edges, fallback))
-    return Promise.all(
-      some.map(async cursor => {
-        try {
-          const record = await firstOf(cursor, { bytesMax: readBytes, signal: edges.signal })
-          if (record !== undefined && record.control !== null) edges.onMarker()
-          return record?.timestampMs
-        } catch (error) {
-          if (!(error instanceof BudgetExhausted)) throw error
-          // Brokers before Kafka 3.0 cannot look up the maximum timestamp.
-          return (await lookUpTimes()).get(cursor.partition) ?? (fallback === 'maxTimestamp' ? edges.nowMs : undefined)
-        }
-      }),
-    )
-  }
+  const firstCursors = cursors.map(it => it.first)
+  const lastCursors = cursors.map(it => it.last)
   const [firsts, lasts] = await Promise.all([
-    readTimes(
-      cursors.map(it => it.first),
-      { timestampMs: 0 },
-    ),
-    readTimes(
-      cursors.map(it => it.last),
-      'maxTimestamp',
-    ),
+    readTimestamps(client, request.topic, log, firstCursors, { timestampMs: 0 }),
+    readTimestamps(client, request.topic, log, lastCursors, 'maxTimestamp'),
   ])
   // If a partition starts with invalid timestamps, a lookup by timestamp finds the first valid one.
-  const found = firsts.every(isDate) ? [] : await edges.lookUp({ timestampMs: earliestDateMs })
+  const firstValidRecords = firsts.every(isDate) ? [] : await log.lookUp({ timestampMs: earliestDateMs })
   const range = datesOf({
     firsts,
     lasts,
-    nowMs: edges.nowMs,
-    found: [...found, ...edges.sampled].map(it => it.timestampMs),
+    nowMs: log.nowMs,
+    found: [...firstValidRecords, ...log.sampled].map(it => it.timestampMs),
   })
   if (range === undefined || 'reason' in range) return range
   const from = fromMs ?? range.fromMs
@@ -247,8 +250,32 @@ async function timeRange(
   }
 }
 
+/** Reads the timestamp of each cursor's first record. If the download budget is used up, ListOffsets with `fallback` provides it. */
+function readTimestamps(
+  client: KafkaClient,
+  topic: string,
+  log: TopicOffsets,
+  cursors: readonly PartitionCursor[],
+  fallback: OffsetSpec,
+): Promise<(number | undefined)[]> {
+  const lookUpTimes = once(() => findTimestamps(client, topic, log, fallback))
+  return Promise.all(
+    cursors.map(async cursor => {
+      try {
+        const record = await readFirstRecord(cursor, { bytesMax: readBytes, signal: log.signal })
+        if (record !== undefined && record.control !== null) log.onMarker()
+        return record?.timestampMs
+      } catch (error) {
+        if (!(error instanceof BudgetExhausted)) throw error
+        // Brokers before Kafka 3.0 cannot look up the maximum timestamp, so the current time is used instead.
+        return (await lookUpTimes()).get(cursor.partition) ?? (fallback === 'maxTimestamp' ? log.nowMs : undefined)
+      }
+    }),
+  )
+}
+
 /** Finds a timestamp in each partition without fetching records. */
-async function findTimestamps(client: KafkaClient, topic: string, { partitions, signal }: EdgeOffsets, at: OffsetSpec) {
+async function findTimestamps(client: KafkaClient, topic: string, { partitions, signal }: TopicOffsets, at: OffsetSpec) {
   const positions = partitions.map(partition => ({ topic, partition, at }))
   const found = await listOffsets(client, positions, { signal, timeoutMs: 5_000 }).catch(() => [])
   signal.throwIfAborted()
@@ -263,12 +290,12 @@ export interface EdgeTimes {
   readonly nowMs: number
 }
 
-/** The range from the first to the last date, or the reason why there is none. */
+/** Returns the range of the plausible timestamps (dates), or the reason why there are none. Undefined if no record was read. */
 export function datesOf({ firsts, lasts, found, nowMs }: EdgeTimes): Range | { readonly reason: string } | undefined {
   const known = [...firsts, ...lasts].filter(time => time !== undefined)
   const dates = [...known, ...found].filter(isDate)
   if (known.length === 0) return undefined
-  if (dates.length === 0) return { reason: noDatesReason(known) }
+  if (dates.length === 0) return { reason: explainNoDates(known) }
   const isOdd = (time: number | undefined) => time !== undefined && detectOddTime(time) !== undefined
   // If the last record has no valid timestamp, the newest date is not known.
   const toMs = Math.max(...dates, ...(lasts.some(isOdd) ? [nowMs] : []))
@@ -278,16 +305,17 @@ export function datesOf({ firsts, lasts, found, nowMs }: EdgeTimes): Range | { r
 /** Earlier dates come from clocks that were never set, or from timestamps that aren't in milliseconds. */
 const earliestDateMs = Date.UTC(1990, 0)
 
+/** Whether the timestamp is plausible. `detectOddTime` recognizes those that are not, for example because they are in seconds. */
 const isDate = (timestampMs: number | undefined): timestampMs is number =>
   timestampMs !== undefined && timestampMs > 0 && detectOddTime(timestampMs) === undefined
 
-function noDatesReason(timestamps: readonly number[]): string {
+function explainNoDates(timestamps: readonly number[]): string {
   const units = new Set(timestamps.flatMap(timestampMs => detectOddTime(timestampMs)?.likely?.unit ?? []))
   if (units.size === 0) return 'the records have no valid timestamps'
   return `the timestamps are in ${[...units].join(' or ')} instead of milliseconds`
 }
 
-async function firstOf(cursor: PartitionCursor, limits: ReadLimits): Promise<LogRecord | undefined> {
+async function readFirstRecord(cursor: PartitionCursor, limits: ReadLimits): Promise<LogRecord | undefined> {
   for (let reads = 0; reads < readsMax && cursor.head() === undefined && !cursor.isExhausted(); reads += 1)
     await cursor.fill(limits)
   return cursor.head()

@@ -1,5 +1,6 @@
 // Breaks the statistics of one field down by another, like SQL's GROUP BY. Example: `total` by `country` has one group for each country,
 // with the count, sum and percentiles of its totals. These groups have nothing to do with consumer groups.
+// A `CanonicalValue` is a field's value as a number or a string, so that it can be the key of a map.
 // A record can be in several groups if the grouping field has several values. The groups then "overlap".
 import { createGap, type Gap } from '../../contract/coverage.ts'
 import { formatCount, plural } from '../../shared/text/numbers.ts'
@@ -23,6 +24,7 @@ interface Group {
   records: number
   /** The sequence number of the last record that was added, so that a record with several values counts once. */
   lastRecordNumber: number
+  /** The number of values of the summarized field. A record may have none, or several. */
   values: number
   /** A floating-point sum, which is only used to sort the groups. */
   roundedSum: number
@@ -35,6 +37,7 @@ interface Group {
 
 /** The figures of a field for each value of another. Groups beyond the limit are left out, so that the others stay exact. */
 export class StatsGroupSummary {
+  /** The name of the grouping field. */
   readonly #by: string
   readonly #readGroups: GroupReader
   readonly #limits: typeof defaultLimits
@@ -57,12 +60,13 @@ export class StatsGroupSummary {
     this.#missingFieldGroup = this.#createGroup(undefined)
   }
 
-  /** Throws DecodeError, and then adds nothing. */
+  /** Adds a record. `values` are its values of the summarized field. Throws DecodeError, and then adds nothing. */
   add(partition: number, record: LogRecord, values: readonly CanonicalValue[]): void {
     this.#currentRecordNumber += 1
     this.#readGroups(partition, record, values, this.#addToGroups)
   }
 
+  /** Lists the `count` largest groups, followed by the group of the records without the field. */
   summarize(count: number, isFinal: boolean): Grouping {
     const allGroups = [...this.#groups.values()]
     allGroups.sort(largestFirst)
@@ -74,6 +78,7 @@ export class StatsGroupSummary {
     return { by: this.#by, groups, otherGroups: Math.max(0, allGroups.length - count), overlaps: this.#overlaps }
   }
 
+  /** Reports what the result does not cover: the records of groups beyond the limit. */
   gaps(): Gap[] {
     if (this.#ungroupedCount === 0) return []
     const limit = formatCount(this.#limits.groupsMax)
@@ -93,6 +98,7 @@ export class StatsGroupSummary {
   #addToGroup(groupValue: CanonicalValue, values: readonly CanonicalValue[]): void {
     let group = this.#groups.get(groupValue)
     if (group === undefined && this.#groups.size < this.#limits.groupsMax) {
+      // `detach` copies a string, since a substring would keep the text of its whole record in memory.
       group = this.#createGroup(detach(groupValue))
       this.#groups.set(group.value as CanonicalValue, group)
     }

@@ -16,7 +16,10 @@ export interface RegistryClientProperties {
   readonly 'client.id': string
 }
 
-/** Follows the topic `_schemas` and applies its records to the state. */
+/**
+ * The schema registry stores all its data in the topic `_schemas`. This class consumes that topic continuously, and applies each record
+ * to the registry's in-memory state.
+ */
 export class SchemaLog {
   readonly #state: RegistryState
   readonly #onLost: () => void
@@ -24,9 +27,10 @@ export class SchemaLog {
   readonly #admin: Admin
   /** The offset of the next record to apply. */
   #appliedTo = 0
-  #waiting: { readonly offset: number; readonly done: () => void }[] = []
+  /** The calls of `catchUp` that are waiting for `#appliedTo` to reach an offset. */
+  #waiters: { readonly offset: number; readonly done: () => void }[] = []
   #isClosed = false
-  #reading: Promise<void> | undefined
+  #consumeLoop: Promise<void> | undefined
 
   /** `onLost` is called when the topic was deleted. This log can then no longer be used. */
   constructor(client: RegistryClientProperties, state: RegistryState, onLost: () => void) {
@@ -48,7 +52,7 @@ export class SchemaLog {
     const { clusterId, brokers } = await this.#admin.describeCluster()
     await this.#createTopic(Math.min(3, brokers.length))
     this.#consumer.assign([schemasPartition])
-    this.#reading = this.#read()
+    this.#consumeLoop = this.#consumeUntilClosed()
     await this.catchUp()
     return clusterId ?? ''
   }
@@ -73,17 +77,18 @@ export class SchemaLog {
       throw new Error(`the topic ${schemasTopic} has ${topic?.partitions.length} partitions, but must have one`)
   }
 
-  async #read(): Promise<void> {
-    let readTo = 0
+  async #consumeUntilClosed(): Promise<void> {
+    let lastPosition = 0
     while (!this.#isClosed) {
       try {
-        // A caller may be waiting for a transaction marker, which does not end a poll, so poll only briefly.
-        const timeoutMs = this.#waiting.length > 0 ? shortPollMs : pollMs
+        // `catchUp` may be waiting for the position to pass a transaction marker. A poll does not return for one, so it is kept short.
+        const timeoutMs = this.#waiters.length > 0 ? shortPollMs : pollMs
         for (const { offset, key, value } of await this.#consumer.poll(timeoutMs))
           this.apply(offset, parseRegistryRecord({ key: key ?? '', value }))
-        const position = this.#consumer.position(schemasPartition) ?? readTo
-        if (position < readTo) return this.#onLost()
-        readTo = position
+        const position = this.#consumer.position(schemasPartition) ?? lastPosition
+        // The position only moves backwards if the topic was deleted and created again.
+        if (position < lastPosition) return this.#onLost()
+        lastPosition = position
         this.#advance(position)
       } catch (error) {
         if ((error as KafkaClientError).code === 'UNKNOWN_TOPIC_OR_PARTITION') return this.#onLost()
@@ -94,8 +99,8 @@ export class SchemaLog {
   }
 
   /**
-   * Applies each record once, because the writer applies its own records before they are read. `change` is undefined for an
-   * ignored record.
+   * Applies a record, unless it has been applied already. The registry calls this for its own records right after producing them, and
+   * the consumer calls it again when they arrive. `change` is undefined for a record that is ignored.
    */
   apply(offset: number, change: RegistryChange | undefined): void {
     if (offset < this.#appliedTo) return
@@ -105,9 +110,9 @@ export class SchemaLog {
 
   #advance(offset: number): void {
     this.#appliedTo = Math.max(this.#appliedTo, offset)
-    const reached = this.#waiting.filter(it => it.offset <= this.#appliedTo)
+    const reached = this.#waiters.filter(it => it.offset <= this.#appliedTo)
     if (reached.length === 0) return
-    this.#waiting = this.#waiting.filter(it => it.offset > this.#appliedTo)
+    this.#waiters = this.#waiters.filter(it => it.offset > this.#appliedTo)
     for (const { done } of reached) done()
   }
 
@@ -117,22 +122,22 @@ export class SchemaLog {
     const offset = end?.offset ?? 0
     if (offset <= this.#appliedTo || this.#isClosed) return
     await new Promise<void>(done => {
-      this.#waiting.push({ offset, done })
+      this.#waiters.push({ offset, done })
       this.#consumer.wakeup()
     })
   }
 
   /**
-   * Runs `read`. If it throws, the state may be stale because another registry has written, so it is retried after catching up. A
-   * rejected promise is not retried, because the writer handles that itself.
+   * Runs a request handler. If it throws, the state may be stale because another registry has written to the topic, so the handler runs
+   * again after catching up. A rejected promise is not retried: it comes from a write, which catches up by itself.
    */
-  async upToDate<T>(read: () => T): Promise<Awaited<T>> {
+  async upToDate<T>(handle: () => T): Promise<Awaited<T>> {
     let result: T
     try {
-      result = read()
+      result = handle()
     } catch {
       await this.catchUp()
-      result = read()
+      result = handle()
     }
     return await result
   }
@@ -140,7 +145,8 @@ export class SchemaLog {
   async close(): Promise<void> {
     this.#isClosed = true
     await Promise.all([this.#consumer, this.#admin].map(client => client.close().catch(() => undefined)))
+    // This releases all waiting calls of `catchUp`.
     this.#advance(Number.POSITIVE_INFINITY)
-    await this.#reading
+    await this.#consumeLoop
   }
 }

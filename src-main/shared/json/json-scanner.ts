@@ -7,11 +7,18 @@ const quote = 0x22
 const backslash = 0x5c
 const comma = 0x2c
 const colon = 0x3a
+const openBrace = 0x7b
+const closeBrace = 0x7d
+const openBracket = 0x5b
+const closeBracket = 0x5d
 
-const isOpening = (code: number): boolean => code === 0x7b || code === 0x5b
-const isClosing = (code: number): boolean => code === 0x7d || code === 0x5d
+const isOpening = (code: number): boolean => code === openBrace || code === openBracket
+const isClosing = (code: number): boolean => code === closeBrace || code === closeBracket
 const isPunctuation = (code: number): boolean => code === comma || code === colon || isOpening(code) || isClosing(code)
-/** Matches the same characters as `\s` in a regular expression, because invalid text may contain any of them. */
+/**
+ * Matches the same characters as `\s` in a regular expression, because invalid text may contain any of them. The common ones (space, and
+ * tab to carriage return) are tested directly, for speed.
+ */
 const isWhitespace = (code: number): boolean =>
   code <= 0x20 ? code === 0x20 || (code >= 0x09 && code <= 0x0d) : code >= 0xa0 && /\s/.test(String.fromCharCode(code))
 
@@ -28,7 +35,9 @@ export function stringEnd(text: string, from: number): number {
     if (at === -1) return text.length
     let before = at - 1
     while (before > from && text.charCodeAt(before) === backslash) before -= 1
-    if ((at - before) % 2 === 1) return at + 1
+    // The quote is escaped if an odd number of backslashes precede it.
+    const backslashCount = at - before - 1
+    if (backslashCount % 2 === 0) return at + 1
   }
 }
 
@@ -63,7 +72,8 @@ export function forEachToken(text: string, visit: (token: string, at: number) =>
   while (at < text.length) {
     const code = text.charCodeAt(at)
     const end = code === quote ? stringEnd(text, at) : isPunctuation(code) ? at + 1 : literalEnd(text, at)
-    if (end === at) at += 1
+    const isAtWhitespace = end === at
+    if (isAtWhitespace) at += 1
     else if (visit(text.slice(at, end), at)) at = end
     else return
   }
@@ -71,33 +81,37 @@ export function forEachToken(text: string, visit: (token: string, at: number) =>
 
 export function tokenize(text: string): { readonly token: string; readonly at: number }[] {
   const tokens: { token: string; at: number }[] = []
-  forEachToken(text, (token, at) => tokens.push({ token, at }) > 0)
+  forEachToken(text, (token, at) => {
+    tokens.push({ token, at })
+    return true
+  })
   return tokens
 }
 
 /**
- * Calls `visit` for each member or element of the object or array that starts at `from`, and returns the position after it. `visit` gets the
- * name or index, the start of the value and the start of the name, and returns the position after the value.
+ * Calls `visit` for each member or element of the object or array that starts at `from`, and returns the position after it. `visit`
+ * gets the name or index, the start of the value and the start of the name, and returns the position after the value.
  */
 export function forEachChild(
   text: string,
   from: number,
-  visit: (step: string | number, valueFrom: number, nameFrom: number) => number,
+  visit: (nameOrIndex: string | number, valueFrom: number, nameFrom: number) => number,
 ): number {
   const isObject = text[from] === '{'
   let at = skipWhitespace(text, from + 1)
   for (let index = 0; at < text.length && !isClosing(text.charCodeAt(at)); index += 1) {
     const start = at
-    let step: string | number = index
+    let nameOrIndex: string | number = index
     if (isObject) {
       const nameEnd = stringEnd(text, at)
-      step = parseString(text.slice(at, nameEnd)) ?? ''
+      nameOrIndex = parseString(text.slice(at, nameEnd)) ?? ''
       at = skipWhitespace(text, nameEnd)
       if (text.charCodeAt(at) !== colon) return text.length
       at = skipWhitespace(text, at + 1)
     }
-    at = skipWhitespace(text, visit(step, at, start))
+    at = skipWhitespace(text, visit(nameOrIndex, at, start))
     if (text.charCodeAt(at) === comma) at = skipWhitespace(text, at + 1)
+    // In invalid JSON, nothing may have been consumed. Stop, since the loop would never end.
     else if (at === start) return text.length
   }
   return Math.min(at + 1, text.length)
@@ -106,10 +120,10 @@ export function forEachChild(
 /** Returns the text of each member or element. As in JSON.parse, the last member with a name wins. */
 export function splitChildren(text: string): Map<string, string> {
   const children = new Map<string, string>()
-  forEachChild(text, skipWhitespace(text, 0), (step, from) => {
+  forEachChild(text, skipWhitespace(text, 0), (nameOrIndex, from) => {
     const to = valueEnd(text, from)
     // In truncated JSON, a value that reaches the end of the text may be incomplete.
-    if (to < text.length) children.set(String(step), text.slice(from, to))
+    if (to < text.length) children.set(String(nameOrIndex), text.slice(from, to))
     return to
   })
   return children
@@ -153,7 +167,7 @@ export const quoteNumbers = (text: string): string => replaceNumbers(text, token
 
 const piecesMax = 8_192
 
-/** Joins its pieces every few thousand, because one array of all pieces would take more memory than the text. */
+/** Builds a long text from small pieces. It joins them in batches, because an array of all pieces would take more memory than the text. */
 export function createTextBuilder() {
   const joined: string[] = []
   let pieces: string[] = []
@@ -170,7 +184,7 @@ export function createTextBuilder() {
   }
 }
 
-/** Removes the whitespace between tokens, and stops after about `charsMax` characters. */
+/** Removes the whitespace between tokens, and stops after about `charsMax` characters. `rewrite` may replace each token. */
 export function minifyJson(text: string, charsMax = Number.POSITIVE_INFINITY, rewrite = (token: string) => token): string {
   const out = createTextBuilder()
   forEachToken(text, token => {

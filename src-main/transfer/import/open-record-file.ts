@@ -67,10 +67,12 @@ async function learnColumnTypes(file: RecordFile, bytesMax = Number.POSITIVE_INF
 
 /** Reads each line that is not empty as the value of a record without a key. */
 function openLineRecords(file: TextFile, reading: ImportParseOptions): RecordFile {
+  // `fields` says which part of the input each part of a record comes from. Here, the value is the whole line.
   const fields = { key: null, value: 'whole', headers: null, partition: null, timestamp: null } as const
   return {
     file,
     reading: { ...reading, fields },
+    // Plain lines have no columns, no ambiguities (`unclear`), and nothing to warn about (`findings`).
     names: [],
     async *records() {
       for await (const { text, number, bytes } of textLines(file)) {
@@ -93,6 +95,7 @@ function withWriteCheck(file: RecordFile, check: WriteCheck, shouldEncode: boole
       for await (const readRecord of file.records())
         try {
           const record = shouldEncode ? await check.encode(readRecord.record) : readRecord.record
+          // Throws if the record violates the topic's schema rules.
           await check.admit(record)
           yield { ...readRecord, record }
         } catch (error) {

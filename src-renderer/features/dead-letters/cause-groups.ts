@@ -7,7 +7,7 @@ import type { DeadLetterCause, DeadLetterRow, ReplayedRecords } from '../../../s
 import type { Sentence } from '../../common/monitoring/sentence.ts'
 import { texts } from './texts.ts'
 
-/** The replay of each dead-letter record that has one, by the record's id. */
+/** A replay sends dead-letter records to be processed again. This maps the id of each replayed record to its replay. */
 export type ReplaysById = ReadonlyMap<string, ReplayedRecords>
 
 export const indexReplays = (entries: readonly ReplayedRecords[]): ReplaysById =>
@@ -57,6 +57,7 @@ export function narrowGroups(groups: readonly CauseGroup[], search: QueryDraft, 
 export const countFailedAgain = (rows: readonly DeadLetterRow[]): number => rows.filter(row => row.replayOf !== undefined).length
 
 export function formatCause({ id, exception, message }: DeadLetterCause): string {
+  // `otherCauses` is the id of a catch-all group, for records whose cause is not listed separately.
   if (id === otherCauses) return texts.causeList.others
   const text = [simpleClassName(exception), message].filter(Boolean).join(': ')
   return text === '' ? texts.causeList.unnamed : text

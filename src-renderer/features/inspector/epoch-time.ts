@@ -15,14 +15,16 @@ const suffixes = new Map([
 ])
 
 /**
- * Returns the time that a number stands for, if the field is named like a time and the date is between 2000 and 2100. The range alone
- * would also date ids, phone numbers and amounts.
+ * Recognizes a timestamp in a record's field, such as `createdAtMs: 1700000000000`, and returns it in epoch milliseconds. The field must be
+ * named like a time, and the date must be between 2000 and 2100. The range alone would also match ids, phone numbers and amounts.
  */
 export function detectEpochMs(path: string, text: string): number | undefined {
+  // Timestamps have between 9 digits (seconds) and 19 (nanoseconds), and may have a fraction.
   if (!/^\d{9,19}(?:\.\d+)?$/.test(text)) return undefined
   const words = splitIntoWords(path)
+  // In `createdAtMs`, the last word of the name is `at`, and `ms` is a suffix.
   const lastNameIndex = words.findLastIndex(word => !suffixes.has(word))
-  if (!namesTime(words[lastNameIndex - 1] ?? '', words[lastNameIndex] ?? '')) return undefined
+  if (!isTimeName(words[lastNameIndex - 1] ?? '', words[lastNameIndex] ?? '')) return undefined
   const { unit, atMs } = guessUnit(Number(text))
   const unitsInName = words.slice(lastNameIndex + 1).flatMap(word => suffixes.get(word) ?? [])
   if (unitsInName.some(unitInName => unitInName !== unit)) return undefined
@@ -38,7 +40,7 @@ const anyWord = new RegExp([acronym, asciiWord, otherWord].map(it => it.source).
 /** Splits `order.createdAtUTC` into `order`, `created`, `at` and `utc`. */
 const splitIntoWords = (path: string): string[] => (path.match(anyWord) ?? []).map(word => word.toLowerCase())
 
-function namesTime(previousWord: string, lastWord: string): boolean {
+function isTimeName(previousWord: string, lastWord: string): boolean {
   const isDuration = lastWord === 'time' && durationWord.test(previousWord)
   return timeWord.test(lastWord) && !isDuration
 }

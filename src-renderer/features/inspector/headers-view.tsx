@@ -25,6 +25,7 @@ interface HeaderRow {
   readonly value: RecordDetail['headers'][number]['value']
 }
 
+/** A narrow table drops the columns that have a `spare` number, lowest first. */
 const headerColumns: readonly Column<HeaderRow>[] = [
   { id: 'name', title: headerTexts.name, widthPx: 140, mono: true, value: row => row.name },
   {
@@ -60,10 +61,11 @@ interface HeadersViewProps {
   readonly record: RecordId
   readonly headers: RecordDetail['headers']
   readonly options: TextOptions
+  /** Shows statistics of a header across the topic's records. */
   readonly onStats: ShowStats | undefined
 }
 
-/** Lists the headers in their order, with the chosen one in full beside or below them. */
+/** Lists a record's headers in a table, with the selected one in full beside or below it. In tree mode, shows them as a tree instead. */
 export function HeadersView({ record, headers, options, onStats }: HeadersViewProps) {
   const [selectedIndex, setSelectedIndex] = useState(0)
   const rows = useMemo(() => headers.map(({ name, value }, index) => ({ index, name, value })), [headers])

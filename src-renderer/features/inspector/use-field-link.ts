@@ -1,3 +1,5 @@
+// Links the inspector's two views of a key or value: the decoded text and the hex dump. When the user chooses a field in one view,
+// the same field is highlighted in the other.
 import { useCallback, useRef, useState } from 'react'
 import { bridge } from '../../bridge/bridge.ts'
 import type { InputOf } from '../../../src-main/contract/contract.ts'
@@ -16,21 +18,23 @@ export interface FieldLink {
   readonly chosen: ChosenField | undefined
   /** Why the field could not be determined. Undefined before the first lookup. */
   readonly reason: string | undefined
-  /** Takes an offset in the text. */
+  /** Chooses the field at this offset in the text. */
   readonly chooseChar: (char: number) => void
-  /** Takes the first and the last byte. */
+  /** Chooses the field at these bytes, given the positions of the first and the last one. */
   readonly chooseBytes: (from: number, to: number) => void
 }
 
+/** The key or value that both views show, and how it is decoded. */
 export interface LinkedPart {
   readonly record: RecordId
   readonly part: PartName
   readonly decoder: DecoderChoice
 }
 
+/** The result of a lookup. `key` identifies the `LinkedPart` that it belongs to. */
 type FoundField = Pick<FieldLink, 'chosen' | 'reason'> & { readonly key: string }
 
-/** Looks up the field at a position in the main process. A new request cancels the previous one. */
+/** Calls the main process to find the field at a position. A new request cancels the previous one. */
 export function useFieldLink({ record, part, decoder }: LinkedPart): FieldLink {
   const key = JSON.stringify([record, part, decoder])
   const [found, setFound] = useState<FoundField>({ key, chosen: undefined, reason: undefined })
@@ -51,6 +55,7 @@ export function useFieldLink({ record, part, decoder }: LinkedPart): FieldLink {
     // oxlint-disable-next-line react-hooks/exhaustive-deps -- `key` stands for record, part and decoder
     [key],
   )
+  // A result for another record, part or decoder is ignored.
   const isCurrent = found.key === key
   return {
     chosen: isCurrent ? found.chosen : undefined,

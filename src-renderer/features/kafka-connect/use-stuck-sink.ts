@@ -20,65 +20,78 @@ import { isFailedRead } from '../../../src-main/contract/coverage.ts'
 const scannedRecordsMax = 100_000
 /** The scan stops after this many failing records, so other partitions may contain more. */
 const failingMax = 100
+const several = 2
 
 type Scan = Omit<InputOf<'records.scan'>, 'filter'>
 
 export interface StuckSink {
   /** The record that the sink stopped at, if there is exactly one candidate. */
   readonly record: (FailingRecord & { readonly topic: string }) | undefined
+  /** Whether only some records fail, so that skipping them helps, or all of them, or whether the settings are at fault. */
   readonly extent: FailureExtent
   /** Settings that would fix the failure, if known. */
   readonly suggestedConfig: ConnectorConfig | undefined
 }
 
 /**
- * After a single-topic sink's JSON converter has failed, scans its pending records for the one that it stopped at, and for one that it
- * could read. `connection` is null if the workers use another cluster.
+ * Diagnoses a sink connector whose JSON converter has failed, if it consumes a single topic. The stack trace does not name the record, so
+ * this scans the uncommitted records for those that would fail in the same way. It then checks whether other records are readable.
+ * `connection` is null if the Connect workers use another cluster.
  */
 export function useStuckSink(connection: string | null, detail: ConnectorDetail, trace: string): StuckSink {
   const failure = parseJsonFailure(trace, detail.config)
-  const scan = usePendingRecords(failure === undefined ? null : connection, detail)
-  const filterOf = (part: ConvertedPart) => (failure?.parts.includes(part) ? buildFailingFilter(failure, part) : undefined)
-  const keys = useHits(scan, filterOf('key'), failingMax)
-  const values = useHits(scan, filterOf('value'), failingMax)
-  const found = keys && values ? [...inPart('key', keys), ...inPart('value', values)] : []
-  const firsts = pickFirstPerPartition(found)
-  const [first] = firsts
-  const readableOnes = failure && first && buildReadableFilter(failure, first.part, detail.config)
-  const failing = useHits(scan, readableOnes && `value !== null && !(${readableOnes})`, 2)?.length
-  // If the record format has changed, records from before the change say nothing about later ones.
-  const rest = scan && failing === 2 ? startingAt(scan, firsts) : scan
-  const readable = useHits(failing === undefined ? undefined : rest, readableOnes, 1)
-  const isOnly = failure?.isCertain && firsts.length === 1 && (found.length < failingMax || scan?.ranges?.length === 1)
-  const part = first?.part ?? failure?.parts.at(-1)
+  const scan = usePendingRecordsScan(failure === undefined ? null : connection, detail)
+  // First, find the records whose key or value matches the stack trace.
+  const buildPartFilter = (part: ConvertedPart) => (failure?.parts.includes(part) ? buildFailingFilter(failure, part) : undefined)
+  const failingKeys = useMatches(scan, buildPartFilter('key'), failingMax)
+  const failingValues = useMatches(scan, buildPartFilter('value'), failingMax)
+  const candidates = failingKeys && failingValues ? [...withPart('key', failingKeys), ...withPart('value', failingValues)] : []
+  const firstPerPartition = pickFirstPerPartition(candidates)
+  const [firstCandidate] = firstPerPartition
+
+  // Then count the records that are unreadable for any reason. It only matters whether there are none, one or several.
+  const readableFilter = failure && firstCandidate && buildReadableFilter(failure, firstCandidate.part, detail.config)
+  const unreadableFilter = readableFilter && `value !== null && !(${readableFilter})`
+  const unreadableCount = useMatches(scan, unreadableFilter, several)?.length
+
+  // Finally, look for one readable record. If several are unreadable, the format may have changed, so only later records count.
+  const readableScan = scan && unreadableCount === several ? startScanAt(scan, firstPerPartition) : scan
+  const readableRows = useMatches(unreadableCount === undefined ? undefined : readableScan, readableFilter, 1)
+
+  // A scan that stopped at its limit may have missed candidates in other partitions.
+  const hasSeenAllPartitions = candidates.length < failingMax || scan?.ranges?.length === 1
+  const isOnlyCandidate = failure?.isCertain && firstPerPartition.length === 1 && hasSeenAllPartitions
+  const failedPart = firstCandidate?.part ?? failure?.parts.at(-1)
   return {
-    record: isOnly && scan && first ? { ...first, topic: scan.topic } : undefined,
-    extent: classifyFailure(trace, readable && { failing: failing ?? 0, hasReadable: readable.length > 0 }),
-    suggestedConfig: failure?.lacksSchema && part ? plainJsonSettings(part) : undefined,
+    record: isOnlyCandidate && scan && firstCandidate ? { ...firstCandidate, topic: scan.topic } : undefined,
+    extent: classifyFailure(trace, readableRows && { failing: unreadableCount ?? 0, hasReadable: readableRows.length > 0 }),
+    suggestedConfig: failure?.lacksSchema && failedPart ? plainJsonSettings(failedPart) : undefined,
   }
 }
 
-const inPart = (part: ConvertedPart, rows: readonly RecordRow[]): FailingRecord[] => rows.map(row => ({ part, row }))
+const withPart = (part: ConvertedPart, rows: readonly RecordRow[]): FailingRecord[] => rows.map(row => ({ part, row }))
 
-const startingAt = (scan: Scan, firsts: readonly FailingRecord[]): Scan => ({
+/** Makes the scan of each partition start at its first failing record, if it has one. */
+const startScanAt = (scan: Scan, firstPerPartition: readonly FailingRecord[]): Scan => ({
   ...scan,
   ranges: (scan.ranges ?? []).map(range => ({
     ...range,
-    fromOffset: firsts.find(({ row }) => row.partition === range.partition)?.row.offset ?? range.fromOffset,
+    fromOffset: firstPerPartition.find(({ row }) => row.partition === range.partition)?.row.offset ?? range.fromOffset,
   })),
 })
 
-function usePendingRecords(connection: string | null, detail: ConnectorDetail): Scan | undefined {
+/** Returns a scan of the records after the sink's committed offsets. Undefined while loading, or unless it has exactly one topic. */
+function usePendingRecordsScan(connection: string | null, detail: ConnectorDetail): Scan | undefined {
   const topics = detail.topics.length > 0 ? detail.topics : detail.activeTopics
   const topic = topics.length === 1 ? topics[0] : undefined
   const isEnabled = connection !== null && topic !== undefined
   const partitions = useCall('topics.detail', isEnabled ? { connection, topic } : null).data?.partitions
-  const stored = useCall('connect.offsets', isEnabled ? { connection, connector: detail.name } : null).data
-  if (!isEnabled || partitions === undefined || stored === undefined) return undefined
-  const offsets = stored.flatMap(it => parseSinkOffset(it) ?? [])
+  const storedOffsets = useCall('connect.offsets', isEnabled ? { connection, connector: detail.name } : null).data
+  if (!isEnabled || partitions === undefined || storedOffsets === undefined) return undefined
+  const offsets = storedOffsets.flatMap(it => parseSinkOffset(it) ?? [])
   const ranges = partitions.flatMap(({ partition, startOffset, endOffset }) => {
     const committed = offsets.find(it => it.topic === topic && it.partition === partition)?.offset
-    // The offset at which such a sink started is unknown.
+    // Without a commit, a sink with `latest` started at an unknown offset, so the partition is skipped.
     if (committed === undefined && detail.config['consumer.override.auto.offset.reset'] === 'latest') return []
     const fromOffset = Math.max(committed ?? 0, startOffset ?? 0)
     const toOffset = Math.min(fromOffset + scannedRecordsMax, endOffset ?? 0)
@@ -89,8 +102,8 @@ function usePendingRecords(connection: string | null, detail: ConnectorDetail): 
   return { connection, topic, ranges, isolation, keyDecoder: 'text', valueDecoder: 'text' }
 }
 
-/** Returns a scan's matches once it has finished, or an empty list if there is no filter. */
-function useHits(scan: Scan | undefined, expression: string | undefined, hitsMax: number): readonly RecordRow[] | undefined {
+/** Scans with a JavaScript filter. Returns the matches, or undefined until the scan has finished. Without a filter, there are none. */
+function useMatches(scan: Scan | undefined, expression: string | undefined, hitsMax: number): readonly RecordRow[] | undefined {
   const input = scan && expression ? { ...scan, filter: { kind: 'javascript', expression } as const, hitsMax } : null
   const key = JSON.stringify(input)
   const [hits, setHits] = useState({ key: '', rows: [] as readonly RecordRow[], isDone: false })
@@ -102,11 +115,12 @@ function useHits(scan: Scan | undefined, expression: string | undefined, hitsMax
         setHits(before => ({ ...before, rows: [...before.rows, ...item.rows.filter(row => !row.damage)] }))
       // A scan that stopped early proves nothing about the remaining records.
       if (item.kind === 'done')
-        setHits(before => ({
-          ...before,
-          isDone: (item.remaining.length === 0 && !item.coverage.gaps.some(isFailedRead)) || before.rows.length >= hitsMax,
-        }))
+        setHits(before => {
+          const hasScannedEverything = item.remaining.length === 0 && !item.coverage.gaps.some(isFailedRead)
+          return { ...before, isDone: hasScannedEverything || before.rows.length >= hitsMax }
+        })
     },
+    // This runs whenever the stream starts.
     () => setHits({ key, rows: [], isDone: false }),
   )
   if (expression === undefined) return []

@@ -14,9 +14,13 @@ import type { Messages } from './use-messages.ts'
 
 const words = texts.empty
 
-/** Explains why there are no rows, and offers the next step. */
+/**
+ * Explains why the table of messages is empty, and offers the next step. The rows come from one of three sources: `live` while new
+ * records are tailed, `scan` during a search of the topic, and otherwise `pager`, which loads them page by page.
+ */
 export function NoRows(props: Messages) {
   const { pager, live, scan, loadedRows } = props
+  // Rows are loaded, but the text in the query box filters all of them out, or the filter is still running.
   if (loadedRows.length > 0)
     return props.matching.state === 'done' ? <NoFilterMatches {...props} /> : <EmptyState title={words.filtering} />
   const hasSearchOrLiveFailed = live === null ? scan?.hasFailed === true : live.buffer.problem !== null
@@ -38,6 +42,7 @@ function NoSearchMatches({ scan: { state, request } }: { readonly scan: ScanResu
 }
 
 function NoFilterMatches({ loadedRows, live, startAt, searching: { search, setSearch, submit } }: Messages) {
+  // Runs the typed filter as a search of the topic. That ends the live view.
   const searchTopic = () => {
     submit(search.draft)
     if (live !== null) startAt('newest')
@@ -59,11 +64,12 @@ function NoRecords({ pager, context, startAt }: Messages) {
   const { connection, topic } = context
   const address = useConnection(connection)?.bootstrap[0]
   const showNewestButton = <Button onClick={() => startAt('newest')}>{words.showNewest}</Button>
-  if (pager.coverage.gaps.some(isFailedRead)) return <EmptyState title={words.unread}>{words.unreadHint}</EmptyState>
+  const hasUnreadablePartitions = pager.coverage.gaps.some(isFailedRead)
+  if (hasUnreadablePartitions) return <EmptyState title={words.unread}>{words.unreadHint}</EmptyState>
   // The main process may explain why there are no records, for example because none is as recent as the requested time.
   const note = pager.session?.note ?? null
   if (note !== null) return <EmptyState title={zonedNote(note, zone)} actions={showNewestButton} />
-  // Offsets without any row belong to records that the isolation level hides, or that compaction has removed.
+  // If the offset range is not empty although there are no rows, the isolation level hides its records, or compaction has removed them.
   const hasOnlyHiddenRecords = (pager.session?.recordsAtMost ?? 0) > 0
   if (hasOnlyHiddenRecords)
     return (

@@ -1,5 +1,6 @@
-// Interprets the history of one record. The first part says whether the groups have got past the record, and whether the history
-// may still change. The second part computes the time ranges for the history's chart.
+// Interprets the history of one record: when it was produced, and what each consumer group did with it, as of the time `asOfMs`.
+// The record and each group have an `outcome`, such as `visible` (in the log and readable) or `pending`. `row` is the record itself, or
+// null if it is not in the log. This file decides whether the history may still change, and computes the time ranges for its chart.
 import type { GroupHistory, HistoryEvent, RecordHistory } from '../../../src-main/contract/views/record-history.ts'
 import type { TimeRange } from '../../charts/series.ts'
 
@@ -19,9 +20,10 @@ const waitsForTransaction = (outcome: RecordHistory['outcome']): boolean =>
 
 /** Whether the group has not passed the record yet. If so, the user can make it skip the record; otherwise, replay it. */
 export function isRecordAhead(offset: number, { outcome, committedOffset }: GroupHistory): boolean {
-  // A group that skipped the record may be fetching past it without having committed.
+  // A group that skipped the record has passed it, even if it has not committed a later offset yet.
   if (outcome === 'skipped') return false
   if (committedOffset !== null) return committedOffset <= offset
+  // Without a committed offset, the record counts as ahead, unless the group started after it or nothing is known.
   return outcome !== 'started-after' && outcome !== 'unknown'
 }
 

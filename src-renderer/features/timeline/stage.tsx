@@ -1,3 +1,5 @@
+// The "stage" is the chart at the top of the Timeline page. It has one row (a track) for each category of cluster events, then a lag
+// chart, then the time labels. A mark is a dot or bar on a track: one event, or several that would overlap at the current zoom level.
 import { useCallback, useEffect, useMemo, useRef, useState, type KeyboardEvent } from 'react'
 import { useStore } from 'zustand'
 import { createStore, type StoreApi } from 'zustand/vanilla'
@@ -24,42 +26,50 @@ import { texts } from './texts.ts'
 import styles from './timeline.module.css'
 
 export interface StageProps {
+  /** The visible time range, which the user can pan and zoom. */
   readonly view: AxisView
   readonly tracks: readonly Track[]
   readonly lag: LagChart
   /** The time of the first recorded event. */
   readonly oldestMs: number | null
-  /** In time order. */
+  /** The selected events, in time order. */
   readonly selected: readonly TimelineEvent[]
   readonly onSelect: (mark: TrackMark | null) => void
   /** Selects the next or previous event. */
   readonly onStep: (step: 1 | -1) => void
   /** The visible event kinds, or null for all. */
   readonly kinds: readonly ShownKind[] | null
+  /** Called when the user clicks the name of a track. */
   readonly onTrack: (track: Track) => void
 }
 
 /** The timeline chart: event tracks and lag on one time axis. The list below offers the same events to screen readers. */
 export function TimelineStage(props: StageProps) {
   const { view, tracks, selected, onSelect } = props
-  const [box, fullPx] = useWidth()
+  const [chartElement, fullPx] = useWidth()
+  // The time axis leaves a margin of `endPx` on the right.
   const widthPx = Math.max(1, fullPx - endPx)
   const layout = layoutStage(tracks.length, useWindowHeight())
   const { heightPx } = layout
   const painter = useStagePainter(props, layout, widthPx)
   const canvas = useAxisCanvas(view, { widthPx: fullPx, heightPx }, painter.paint)
-  const markAt = ({ x, y }: Point) => boxAt(painter.boxes.current[Math.floor(y / layout.trackPx)] ?? [], x)?.mark
+  const markAt = ({ x, y }: Point) => {
+    const trackIndex = Math.floor(y / layout.trackPx)
+    return boxAt(painter.boxes.current[trackIndex] ?? [], x)?.mark
+  }
   // Kept outside of React state, so that moving the pointer doesn't re-render this component.
-  const [hover] = useState(hoverStore)
-  const handlers = useAxisPointer(box, {
+  const [hover] = useState(createHoverStore)
+  const handlers = useAxisPointer(chartElement, {
     widthPx,
     range: () => axisRangeOf(view.store.getState().range),
     pan: (from, byMs) => view.drag(timesOf(from), byMs),
     zoom: (factor, atMs) => {
       view.zoom(factor, atMs)
+      // The wheel event is handled, so the page must not scroll.
       return true
     },
-    markerAt: ({ y }, hasShift) => (hasShift || y > layout.timesY ? part => view.mark(timesOf(part)) : undefined),
+    // A drag with Shift, or on the time labels at the bottom, selects a period instead of panning.
+    markerAt: ({ y }, hasShift) => (hasShift || y > layout.timesY ? period => view.mark(timesOf(period)) : undefined),
     onClick: point => onSelect(markAt(point) ?? null),
     onHover: point => hover.setState({ point }),
   })
@@ -73,7 +83,7 @@ export function TimelineStage(props: StageProps) {
     <div className={styles.stage} data-chart>
       <TrackNames trackPx={layout.trackPx} tracks={tracks} kinds={props.kinds} onTrack={props.onTrack} />
       <div
-        ref={box}
+        ref={chartElement}
         className={styles.canvas}
         style={{ height: heightPx }}
         role="group"
@@ -93,35 +103,36 @@ export function TimelineStage(props: StageProps) {
   )
 }
 
-/** Memoizes the merged marks, recomputing them only when the scale changes. */
-function marksByScale(tracks: readonly Track[]): (msPerPx: number) => readonly (readonly TrackMark[])[] {
-  let known = { msPerPx: 0, marks: [] as readonly (readonly TrackMark[])[] }
+/** Returns a function that gives the marks of each track at a scale. It recomputes them only when the scale changes. */
+function createMarkCache(tracks: readonly Track[]): (msPerPx: number) => readonly (readonly TrackMark[])[] {
+  let cached = { msPerPx: 0, marks: [] as readonly (readonly TrackMark[])[] }
   return msPerPx => {
-    if (Math.abs(known.msPerPx / msPerPx - 1) > 1e-9)
-      known = { msPerPx, marks: tracks.map(({ items }) => trackMarks(items, msPerPx)) }
-    return known.marks
+    // Panning changes the scale only by rounding errors, which are ignored.
+    const hasScaleChanged = Math.abs(cached.msPerPx / msPerPx - 1) > 1e-9
+    if (hasScaleChanged) cached = { msPerPx, marks: tracks.map(({ items }) => trackMarks(items, msPerPx)) }
+    return cached.marks
   }
 }
 
-/** Returns the paint function, and the boxes of the most recently painted marks. */
+/** Returns the paint function, and for each track, the pixel positions (boxes) of the marks that were painted last. */
 function useStagePainter({ tracks, lag, oldestMs, selected }: StageProps, layout: StageLayout, widthPx: number) {
   const timeZone = useTimeZone()
   const boxes = useRef<readonly (readonly MarkBox[])[]>([])
-  const marksAt = useMemo(() => marksByScale(tracks), [tracks])
+  const marksAt = useMemo(() => createMarkCache(tracks), [tracks])
   const widthOf = useMemo(() => textMeter(), [])
   const selectedIds = useMemo(() => new Set(selected.map(({ id }) => id)), [selected])
   const selectedMs = selected[0]?.atMs
-  const paint = (brush: TimelineBrush, { range, marked }: AxisState) => {
+  const paint = (brush: TimelineBrush, { range, marked: selectedPeriod }: AxisState) => {
     const scale = { range, widthPx, nowMs: Date.now() }
     const frame = { scale, ...layout }
     paintBackground(brush, frame, { oldestMs, timeZone })
     paintLag(brush, frame, lag.parts)
     const labels = { textOf: markText, widthOf: (text: string) => widthOf(brush.context, text) }
     boxes.current = marksAt((range.toMs - range.fromMs) / widthPx).map(marks => markBoxes(marks, scale, labels))
-    for (const [track, own] of boxes.current.entries())
-      paintMarks(brush, own, { y: track * layout.trackPx, heightPx: layout.trackPx }, selectedIds)
+    for (const [trackIndex, trackBoxes] of boxes.current.entries())
+      paintMarks(brush, trackBoxes, { y: trackIndex * layout.trackPx, heightPx: layout.trackPx }, selectedIds)
     // Paint these last, because the labels have an opaque background.
-    if (marked !== null) paintPeriod(brush, frame, marked)
+    if (selectedPeriod !== null) paintPeriod(brush, frame, selectedPeriod)
     if (selectedMs !== undefined) paintSelected(brush, frame, selectedMs)
   }
   return { paint, boxes }
@@ -159,7 +170,7 @@ const TrackNames = ({ trackPx, tracks, kinds, onTrack }: TrackNamesProps) => (
 
 /** The pointer position. */
 type Hover = StoreApi<{ readonly point: Point | null }>
-const hoverStore = (): Hover => createStore<{ readonly point: Point | null }>(() => ({ point: null }))
+const createHoverStore = (): Hover => createStore<{ readonly point: Point | null }>(() => ({ point: null }))
 
 interface StageTipProps {
   readonly view: AxisView
@@ -170,7 +181,8 @@ interface StageTipProps {
   readonly markAt: (point: Point) => TrackMark | undefined
 }
 
-const linesMax = 6
+const tooltipEventsMax = 6
+/** The axis counts as stopped when it has not moved for this long. */
 const settleMs = 80
 /** The tooltip shows milliseconds if a pixel covers fewer of them than this. */
 const preciseMs = 100
@@ -185,22 +197,30 @@ type TipProps = StageTipProps & { readonly point: Point }
 
 function Tip({ view, point, widthPx, lag, markAt }: TipProps) {
   const timeZone = useTimeZone()
-  const time = useRef<HTMLSpanElement>(null)
+  const timeLabel = useRef<HTMLSpanElement>(null)
   const mark = useMarkUnder(view, point, markAt)
-  const isLeft = point.x > widthPx * 0.6
+  const opensToLeft = point.x > widthPx * 0.6
+  // The label is updated directly whenever the axis moves, because re-rendering it in each frame would be too slow.
   useWithView(view, ({ range: { fromMs, toMs } }) => {
-    if (time.current === null) return
+    if (timeLabel.current === null) return
     const atMs = fromMs + (point.x / widthPx) * (toMs - fromMs)
-    const lagNow = lagAt(lag, atMs)
-    const shown = formatTime(atMs, timeZone, 'time').slice(0, (toMs - fromMs) / widthPx < preciseMs ? undefined : 8)
-    time.current.textContent = lagNow === undefined ? shown : `${shown} · ${axisTexts.lagOf(fromLagPoint(lagNow))}`
+    const lagAtPointer = lagAt(lag, atMs)
+    const showsMilliseconds = (toMs - fromMs) / widthPx < preciseMs
+    const timeText = formatTime(atMs, timeZone, 'time').slice(0, showsMilliseconds ? undefined : 'HH:mm:ss'.length)
+    timeLabel.current.textContent =
+      lagAtPointer === undefined ? timeText : `${timeText} · ${axisTexts.lagOf(fromLagPoint(lagAtPointer))}`
   })
   return (
     <>
       <span className={styles.hair} style={{ left: point.x }} aria-hidden />
-      <span ref={time} className={classes(styles.hairTime, isLeft && styles.toLeft)} style={{ left: point.x }} aria-hidden />
+      <span
+        ref={timeLabel}
+        className={classes(styles.hairTime, opensToLeft && styles.toLeft)}
+        style={{ left: point.x }}
+        aria-hidden
+      />
       {mark !== undefined && (
-        <div className={classes(styles.tip, isLeft && styles.toLeft)} style={{ left: point.x, top: point.y + 18 }}>
+        <div className={classes(styles.tip, opensToLeft && styles.toLeft)} style={{ left: point.x, top: point.y + 18 }}>
           <MarkLines mark={mark} timeZone={timeZone} />
         </div>
       )}
@@ -229,9 +249,10 @@ function useMarkUnder(view: AxisView, point: Point, markAt: StageTipProps['markA
   return mark
 }
 
+/** Lists the events of a mark in the tooltip. A single event is shown with its reason, and any other mark with a heading. */
 function MarkLines({ mark, timeZone }: { readonly mark: TrackMark; readonly timeZone: string }) {
   const events = mark.items.flatMap(({ event }) => event ?? [])
-  const shown = events.slice(0, linesMax)
+  const shown = events.slice(0, tooltipEventsMax)
   return (
     <>
       {events.length !== 1 && <div className={styles.tipHead}>{markText(mark)}</div>}
@@ -243,7 +264,7 @@ function MarkLines({ mark, timeZone }: { readonly mark: TrackMark; readonly time
         </div>
       ))}
       {events.length === 1 && shown[0]?.reason !== null && <div className="muted">{shown[0]?.reason}</div>}
-      {events.length > linesMax && <div className="faint">{texts.stage.more(events.length - linesMax)}</div>}
+      {events.length > tooltipEventsMax && <div className="faint">{texts.stage.more(events.length - tooltipEventsMax)}</div>}
     </>
   )
 }

@@ -1,3 +1,4 @@
+// Lays out the timeline of transactions. It has one lane (row) for each transactional id. A span is one transaction, from start to end.
 import type { TimeRange } from '../../charts/series.ts'
 import { groupedBy } from '../../common/grouped-by.ts'
 import type { TransactionSpan } from './transaction-spans.ts'
@@ -15,16 +16,18 @@ const barMinPx = 4
 const gapMinPx = 1
 const severity = { committed: 0, aborted: 1, open: 2 } as const
 
+/** Computes the bars of one lane. `spans` must be sorted by start time. Bars that would touch are merged. */
 export function layoutLaneBars(spans: readonly TransactionSpan[], { fromMs, toMs }: TimeRange, widthPx: number): LaneBar[] {
-  const xOf = (atMs: number) => ((Math.min(Math.max(atMs, fromMs), toMs) - fromMs) / (toMs - fromMs)) * widthPx
+  const timeToPx = (atMs: number) => ((Math.min(Math.max(atMs, fromMs), toMs) - fromMs) / (toMs - fromMs)) * widthPx
   const bars: LaneBar[] = []
   for (const span of spans) {
     const endMs = span.endedAtMs ?? toMs
     if (endMs < fromMs || span.startedAtMs > toMs) continue
-    const leftPx = Math.min(xOf(span.startedAtMs), widthPx - barMinPx)
-    const bar = { spans: [span], leftPx, widthPx: Math.max(xOf(endMs) - leftPx, barMinPx), outcome: span.outcome }
-    const before = bars.at(-1)
-    if (before !== undefined && leftPx < before.leftPx + before.widthPx + gapMinPx) bars[bars.length - 1] = mergeBars(before, bar)
+    const leftPx = Math.min(timeToPx(span.startedAtMs), widthPx - barMinPx)
+    const bar = { spans: [span], leftPx, widthPx: Math.max(timeToPx(endMs) - leftPx, barMinPx), outcome: span.outcome }
+    const previousBar = bars.at(-1)
+    if (previousBar !== undefined && leftPx < previousBar.leftPx + previousBar.widthPx + gapMinPx)
+      bars[bars.length - 1] = mergeBars(previousBar, bar)
     else bars.push(bar)
   }
   return bars
@@ -42,14 +45,16 @@ export interface Lane {
   readonly spans: readonly TransactionSpan[]
 }
 
+const compareIds = (a: Lane, b: Lane): number => (a.id < b.id ? -1 : 1)
+
 /** The most transactional ids to show. */
 const lanesMax = 12
 /** A transaction that is open for longer than this noticeably delays consumers. */
-const longMs = 5_000
+const longRunningMs = 5_000
 
 /**
- * Builds a lane per active transactional id: the selected one first, then those with a long-running transaction (longest first), then the
- * rest by name. With many ids, sorting by time would reorder them constantly.
+ * Builds a lane for each transactional id that is active in the range. Those with a long-running transaction come first (longest first),
+ * and then the rest by name, because sorting by time would reorder them constantly. If not all lanes fit, the selected one goes on top.
  */
 export function buildLanes(
   spans: readonly TransactionSpan[],
@@ -58,14 +63,15 @@ export function buildLanes(
 ): { readonly lanes: readonly Lane[]; readonly hidden: number } {
   const visible = spans.filter(span => (span.endedAtMs === null || span.endedAtMs >= fromMs) && span.startedAtMs <= toMs)
   const byId = groupedBy(visible, span => span.transactionalId)
-  const openSince = ({ spans: own }: Lane): number => {
-    const last = own.at(-1) as TransactionSpan
-    return last.endedAtMs === null && toMs - last.startedAtMs > longMs ? last.startedAtMs : Number.POSITIVE_INFINITY
+  // Lanes are sorted by ascending rank, and by id if their ranks are equal.
+  const rankLane = (lane: Lane): number => {
+    if (lane.id === selectedId && byId.size > lanesMax) return 0
+    const last = lane.spans.at(-1) as TransactionSpan
+    const isLongRunning = last.endedAtMs === null && toMs - last.startedAtMs > longRunningMs
+    return isLongRunning ? last.startedAtMs : Number.POSITIVE_INFINITY
   }
   const lanes = [...byId]
-    .map(([id, own]) => ({ id, spans: own }))
-    .map(lane => ({ lane, sinceMs: lane.id === selectedId && byId.size > lanesMax ? 0 : openSince(lane) }))
-    .sort((a, b) => (a.sinceMs === b.sinceMs ? (a.lane.id < b.lane.id ? -1 : 1) : a.sinceMs - b.sinceMs))
-    .map(it => it.lane)
+    .map(([id, laneSpans]) => ({ id, spans: laneSpans }))
+    .sort((a, b) => (rankLane(a) === rankLane(b) ? compareIds(a, b) : rankLane(a) - rankLane(b)))
   return { lanes: lanes.slice(0, lanesMax), hidden: Math.max(0, lanes.length - lanesMax) }
 }

@@ -2,9 +2,12 @@ import { useCallback, useMemo } from 'react'
 import { useRemembered } from '../../preferences/use-remembered.ts'
 import { columnTemplate, firstLayout, fittingColumns, isColumnLayout, type Column, type ColumnLayout } from './column.ts'
 
+/** A table's visible columns and their widths, with the functions that change them. */
 export interface ColumnChoice<Row> {
   readonly shown: readonly Column<Row>[]
+  /** The user's changes: column widths, and which columns are hidden. */
   readonly layout: ColumnLayout
+  /** The value for the CSS property `grid-template-columns`. */
   readonly template: string
   readonly resize: (column: string, widthPx: number) => void
   readonly show: (column: string, isShown: boolean) => void
@@ -13,10 +16,13 @@ export interface ColumnChoice<Row> {
   readonly explainHidden?: (column: string) => string | undefined
 }
 
-/** The visible columns of a list and their widths, which survive a restart. */
+/**
+ * Manages a table's columns, and saves the user's changes across restarts. Optional columns are left out if they don't fit into
+ * `availablePx`. With a width of 0, none are left out.
+ */
 export function useColumnLayout<Row>(storageKey: string, columns: readonly Column<Row>[], availablePx = 0): ColumnChoice<Row> {
-  const first = useMemo(() => firstLayout(columns), [columns])
-  const [layout, save] = useRemembered<ColumnLayout>(`columns.${storageKey}`, first, isColumnLayout)
+  const defaultLayout = useMemo(() => firstLayout(columns), [columns])
+  const [layout, save] = useRemembered<ColumnLayout>(`columns.${storageKey}`, defaultLayout, isColumnLayout)
   const shown = useMemo(() => fittingColumns(columns, layout, availablePx), [columns, layout, availablePx])
   const template = useMemo(() => columnTemplate(shown, layout), [shown, layout])
   const resize = useCallback(
@@ -25,11 +31,12 @@ export function useColumnLayout<Row>(storageKey: string, columns: readonly Colum
   )
   const show = useCallback(
     (column: string, isShown: boolean) => {
-      const others = layout.hidden.filter(id => id !== column)
+      const otherHiddenIds = layout.hidden.filter(id => id !== column)
+      // A column that the user has toggled is never left out for lack of room.
       const chosen = [...new Set([...(layout.chosen ?? []), column])]
-      save({ ...layout, chosen, hidden: isShown ? others : [...others, column] })
+      save({ ...layout, chosen, hidden: isShown ? otherHiddenIds : [...otherHiddenIds, column] })
     },
     [save, layout],
   )
-  return { shown, layout, template, resize, show, reset: useCallback(() => save(first), [save, first]) }
+  return { shown, layout, template, resize, show, reset: useCallback(() => save(defaultLayout), [save, defaultLayout]) }
 }

@@ -1,5 +1,8 @@
 import type { Machine } from './machine.ts'
 
+// A coordinator is a state machine. For each command, such as a JoinGroup request, `decide` returns facts: events that describe the
+// changes. `evolve` then applies each fact to the state, in place. This file lets a watcher observe those changes, with their causes.
+
 export interface MachineWatch<State, Command, Fact> {
   /** Called for each command, also if it changes nothing. */
   commanded?(nowMs: number): void
@@ -8,31 +11,32 @@ export interface MachineWatch<State, Command, Fact> {
 }
 
 /**
- * Wraps a machine, and reports what commands change to a watcher. Facts that are loaded from the log are not reported: another
- * coordinator has done so.
+ * Wraps a machine so that it reports each change that a command causes. Facts that are replayed from the log are not reported, because
+ * the coordinator that wrote them has already done so.
  */
 export function watchedMachine<State, Command, Fact, Effect>(
   machine: Machine<State, Command, Fact, Effect>,
   watch: MachineWatch<State, Command, Fact>,
 ): Machine<State, Command, Fact, Effect> {
-  /** The last decision. Its facts are applied in this order before the next one, or not at all. */
-  let decided: { readonly command: Command; readonly nowMs: number; readonly facts: readonly Fact[] } | undefined
-  let next = 0
+  /** The facts of the last decision are passed to `evolve` in order, before the next decision is made, or not at all. */
+  let lastDecision: { readonly command: Command; readonly nowMs: number; readonly facts: readonly Fact[] } | undefined
+  let nextFactIndex = 0
   return {
     ...machine,
     decide(state, command, nowMs) {
       watch.commanded?.(nowMs)
       const decision = machine.decide(state, command, nowMs)
-      decided = decision.facts.length === 0 ? undefined : { command, nowMs, facts: decision.facts }
-      next = 0
+      lastDecision = decision.facts.length === 0 ? undefined : { command, nowMs, facts: decision.facts }
+      nextFactIndex = 0
       return decision
     },
     evolve(state, fact) {
-      if (decided === undefined || decided.facts[next] !== fact) return machine.evolve(state, fact)
-      next++
-      const done = watch.changing(state, fact, decided)
+      // A fact that is not the next one of the last decision is being replayed from the log.
+      if (lastDecision === undefined || lastDecision.facts[nextFactIndex] !== fact) return machine.evolve(state, fact)
+      nextFactIndex++
+      const afterChange = watch.changing(state, fact, lastDecision)
       machine.evolve(state, fact)
-      done?.()
+      afterChange?.()
     },
   }
 }

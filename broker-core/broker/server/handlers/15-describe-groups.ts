@@ -8,24 +8,24 @@ import { handler, type Handler } from '../handler.ts'
 
 type GroupResponse = ResponseOf<typeof describeGroups>['groups'][number]
 
-/** KIP-1043: from this version on an unknown group is an error. */
-const notFoundSince = 6
+/** From this version on, an unknown group is an error. Earlier versions only report it as Dead (KIP-1043). */
+const firstVersionWithNotFound = 6
 
-/** DescribeGroups v0-6: GRP-14. */
+/** Handles DescribeGroups v0-6, which describes classic groups (GRP-14). */
 export function describeGroupsHandler(deps: {
   readonly groups: Pick<GroupCoordinator, 'describeGroup'>
 }): Handler<typeof describeGroups> {
   return handler(describeGroups, async (request, { apiVersion }) => {
     const authorizedOperations = request.includeAuthorizedOperations ? groupOperations : operationsNotRequested
-    const describe = async (groupId: string): Promise<GroupResponse> => {
-      const described = await deps.groups.describeGroup(groupId)
-      return { ...toWire(groupId, described, apiVersion), authorizedOperations }
+    const describeGroup = async (groupId: string): Promise<GroupResponse> => {
+      const result = await deps.groups.describeGroup(groupId)
+      return { ...toGroupResponse(groupId, result, apiVersion), authorizedOperations }
     }
-    return { throttleTimeMs: 0, groups: await Promise.all(request.groups.map(describe)) }
+    return { throttleTimeMs: 0, groups: await Promise.all(request.groups.map(describeGroup)) }
   })
 }
 
-const nothing = {
+const emptyGroupResponse = {
   errorCode: 0,
   errorMessage: null,
   groupState: '',
@@ -35,15 +35,16 @@ const nothing = {
   authorizedOperations: operationsNotRequested,
 }
 
-function toWire(groupId: string, group: GroupReport | KafkaErrorName | undefined, apiVersion: number): GroupResponse {
-  if (typeof group === 'string') return { ...nothing, groupId, errorCode: errorCode(group) }
+/** `group` is the coordinator's result: a description, the name of an error, or undefined if there is no such classic group. */
+function toGroupResponse(groupId: string, group: GroupReport | KafkaErrorName | undefined, apiVersion: number): GroupResponse {
+  if (typeof group === 'string') return { ...emptyGroupResponse, groupId, errorCode: errorCode(group) }
   if (group === undefined) {
-    if (apiVersion < notFoundSince) return { ...nothing, groupId, groupState: 'Dead' }
+    if (apiVersion < firstVersionWithNotFound) return { ...emptyGroupResponse, groupId, groupState: 'Dead' }
     const errorMessage = `Group ${groupId} is not a classic group.`
-    return { ...nothing, groupId, groupState: 'Dead', errorCode: errorCode('GROUP_ID_NOT_FOUND'), errorMessage }
+    return { ...emptyGroupResponse, groupId, groupState: 'Dead', errorCode: errorCode('GROUP_ID_NOT_FOUND'), errorMessage }
   }
   return {
-    ...nothing,
+    ...emptyGroupResponse,
     groupId,
     groupState: group.state,
     protocolType: group.protocolType,

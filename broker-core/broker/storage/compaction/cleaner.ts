@@ -6,19 +6,25 @@ import { type Cleanable, type CleanableLog, judgeCleanable } from './cleanable.t
 import { compactLog, mayBeCompacted, type SyncMode } from './compaction-pass.ts'
 import type { CompactionResult, Pause } from './compaction-run.ts'
 
+/** New segments are synced to disk in the background. The other mode, `now`, blocks. */
+const syncInBackground: SyncMode = 'beside'
+
 interface CleanedDirectory {
   logs(): Iterable<Log>
 }
 
 /**
  * Chooses the next log to compact in one log directory, and remembers the ones that cannot be compacted (CLEAN-02, CLEAN-09,
- * CLEAN-10). Only one pass runs at a time: two passes over the same log would write the same files.
+ * CLEAN-10). Only one pass runs at a time, because two passes over the same log would write the same files.
+ * The work is done by generators that yield after each small step, so that the broker can serve requests in between. They yield `wait`
+ * when they cannot continue at once. A `Cleanable` is a log's dirty offset range, with its dirty ratio and whether compaction is due.
  */
 export class Cleaner {
   readonly #directory: CleanedDirectory
   readonly #context: LogContext
+  /** The memory limit for the map from each key to its latest offset. */
   readonly #mapBytesMax: number
-  /** With the reason. */
+  /** The logs whose compaction failed, each with the error message. */
   readonly #uncleanable = new Map<Log, string>()
   #isRunning = false
 
@@ -28,33 +34,34 @@ export class Cleaner {
     this.#mapBytesMax = mapBytesMax
   }
 
-  /** Why the log cannot be compacted until the broker starts again; undefined if it can. */
+  /** Returns the error that made the log uncleanable, if any. Such a log is not compacted again until the broker restarts. */
   whyUncleanable(log: Log): string | undefined {
     return this.#uncleanable.get(log)
   }
 
-  /** Compacts until nothing is due, and yields after each small step. Throws only StorageFailure, or DiskError `no-space`. */
+  /** Compacts logs, the dirtiest first, until none is due. Throws only StorageFailure, or DiskError `no-space`. */
   *cleanAll(syncMode: SyncMode): Generator<Pause, void> {
-    const stale = new Set<Log>()
+    // A log whose pass made no progress is skipped from then on, so that the loop ends.
+    const stalledLogs = new Set<Log>()
     while (true) {
       while (this.#isRunning) yield 'wait'
-      const due = this.#filthiest(stale)
+      const due = this.#findDirtiestDueLog(stalledLogs)
       if (due === undefined) return
       const result = yield* this.#clean(due.log, due.cleanable, syncMode)
-      const isDone = result !== undefined && result.firstDirtyOffset > due.cleanable.firstDirtyOffset
-      if (!isDone) stale.add(due.log)
+      const madeProgress = result !== undefined && result.firstDirtyOffset > due.cleanable.firstDirtyOffset
+      if (!madeProgress) stalledLogs.add(due.log)
     }
   }
 
   /**
-   * One pass over this log, even if it is not due. Returns undefined if there was nothing to compact, or if the log changed
+   * Compacts this log once, even if it is not due. Returns undefined if there was nothing to compact, or if the log changed
    * meanwhile. Throws like `cleanAll`.
    */
   *cleanNow(log: Log): Generator<Pause, CompactionResult | undefined> {
     while (this.#isRunning) yield 'wait'
     if (!mayBeCompacted(log) || this.#uncleanable.has(log)) return undefined
     const cleanable = this.#unlessLocked(() => judgeCleanable(cleanableOf(log), this.#context.env.clock.nowMs()))
-    return cleanable === undefined ? undefined : yield* this.#clean(log, cleanable, 'beside')
+    return cleanable === undefined ? undefined : yield* this.#clean(log, cleanable, syncInBackground)
   }
 
   *#clean(log: Log, cleanable: Cleanable, syncMode: SyncMode): Generator<Pause, CompactionResult | undefined> {
@@ -73,6 +80,7 @@ export class Cleaner {
       return result
     } catch (error) {
       if (error instanceof StorageFailure || isDiskFull(error)) throw error
+      // A file that another program has locked is no reason to give up on the log.
       if (isBusy(error)) return undefined
       this.#uncleanable.set(log, (error as Error).message)
       logger.write('error', 'log.uncleanable', { partition, error: String(error) })
@@ -82,19 +90,19 @@ export class Cleaner {
     }
   }
 
-  #filthiest(except: ReadonlySet<Log>): { log: Log; cleanable: Cleanable } | undefined {
+  #findDirtiestDueLog(skippedLogs: ReadonlySet<Log>): { log: Log; cleanable: Cleanable } | undefined {
     const nowMs = this.#context.env.clock.nowMs()
-    let best: { log: Log; cleanable: Cleanable } | undefined
+    let dirtiest: { log: Log; cleanable: Cleanable } | undefined
     for (const log of this.#directory.logs()) {
-      if (!mayBeCompacted(log) || this.#uncleanable.has(log) || except.has(log)) continue
+      if (!mayBeCompacted(log) || this.#uncleanable.has(log) || skippedLogs.has(log)) continue
       const cleanable = this.#unlessLocked(() => judgeCleanable(cleanableOf(log), nowMs))
-      if (cleanable?.isDue === true && (best === undefined || cleanable.dirtyRatio > best.cleanable.dirtyRatio))
-        best = { log, cleanable }
+      if (cleanable?.isDue === true && (dirtiest === undefined || cleanable.dirtyRatio > dirtiest.cleanable.dirtyRatio))
+        dirtiest = { log, cleanable }
     }
-    return best
+    return dirtiest
   }
 
-  /** DISK-39: a log with a file that cannot be read waits for the next round. */
+  /** Returns undefined if another program has locked a file that `read` needs. The log is then skipped for now (DISK-39). */
   #unlessLocked<T>(read: () => T): T | undefined {
     return unlessBusy(() => this.#context.files.toleratingLocks(read))
   }
@@ -102,6 +110,7 @@ export class Cleaner {
 
 type JudgedLog = Pick<Log, 'segments' | 'logStartOffset' | 'logEndOffset' | 'lastStableOffset' | 'firstDirtyOffset' | 'config'>
 
+/** Extracts the sizes, offsets and settings from which `judgeCleanable` computes a log's dirty range. */
 export const cleanableOf = (log: JudgedLog): CleanableLog => ({
   segments: log.segments.all.map(segment => ({
     baseOffset: segment.baseOffset,

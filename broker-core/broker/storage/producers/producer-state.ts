@@ -1,3 +1,5 @@
+// Tracks the idempotent and transactional producers of one partition, like Kafka's ProducerStateManager: their epochs, their latest
+// sequence numbers and their open transactions.
 import {
   batchBaseOffset,
   batchBaseSequence,
@@ -13,14 +15,16 @@ import {
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { ProducerStateView } from '../partition-log.ts'
 
-/** IDEM-03: the number of batches that are remembered for each producer. */
+/** The number of recent batches that are remembered for each producer, to recognize retries (IDEM-03). */
 const rememberedBatchesMax = 5
+/** After this sequence number, the next one is 0. */
+const sequenceMax = 2147483647
 
 /** A batch that its producer may send again. */
 export interface RememberedBatch {
   readonly lastSequence: number
   readonly lastOffset: number
-  /** Last minus first; the same for offsets and sequences. */
+  /** The last offset minus the first. The sequence numbers differ by the same amount. */
   readonly offsetDelta: number
   readonly timestampMs: number
 }
@@ -51,14 +55,17 @@ type SequenceVerdict =
 
 const append: SequenceVerdict = { kind: 'append' }
 
-const firstSequenceOf = (batch: RememberedBatch): number => {
+const computeFirstSequence = (batch: RememberedBatch): number => {
   const first = batch.lastSequence - batch.offsetDelta
-  return first >= 0 ? first : first + 2147483648
+  return first >= 0 ? first : first + sequenceMax + 1
 }
 
-const isInSequence = (last: number, next: number): boolean => next === last + 1 || (next === 0 && last === 2147483647)
+const isInSequence = (last: number, next: number): boolean => next === last + 1 || (next === 0 && last === sequenceMax)
 
-/** Decides how a batch of an idempotent producer relates to its previous ones (IDEM-02 to IDEM-07). */
+/**
+ * Decides whether a batch is appended, is a duplicate, or is rejected (IDEM-02 to IDEM-07). The batch starts at position `at` of `bytes`.
+ * `entry` is undefined for an unknown producer, which may start with any sequence number unless `mustStartAtZero` is set.
+ */
 export function judgeSequence(
   entry: ProducerEntry | undefined,
   bytes: Uint8Array,
@@ -69,7 +76,7 @@ export function judgeSequence(
   const firstSequence = batchBaseSequence(bytes, at)
   if (entry === undefined) {
     return mustStartAtZero && firstSequence !== 0
-      ? outOfOrder(bytes, at, 'an unknown producer must begin with sequence 0')
+      ? rejectOutOfOrder(bytes, at, 'an unknown producer must begin with sequence 0')
       : append
   }
   if (epoch < entry.producerEpoch) {
@@ -80,18 +87,24 @@ export function judgeSequence(
     }
   }
   if (epoch > entry.producerEpoch) {
-    const isFresh = firstSequence === 0 || entry.producerEpoch === -1
-    return isFresh ? transactionVerdict(entry, bytes, at) : outOfOrder(bytes, at, `a new epoch must begin with sequence 0`)
+    const hasNoPreviousEpoch = entry.producerEpoch === -1
+    const isValidStart = firstSequence === 0 || hasNoPreviousEpoch
+    return isValidStart
+      ? checkOpenTransaction(entry, bytes, at)
+      : rejectOutOfOrder(bytes, at, `a new epoch must begin with sequence 0`)
   }
   const lastSequence = batchLastSequence(bytes, at)
-  const duplicate = entry.batches.find(one => one.lastSequence === lastSequence && firstSequenceOf(one) === firstSequence)
+  const duplicate = entry.batches.find(
+    batch => batch.lastSequence === lastSequence && computeFirstSequence(batch) === firstSequence,
+  )
   if (duplicate !== undefined) return { kind: 'duplicate', batch: duplicate }
-  const last = entry.batches[entry.batches.length - 1]?.lastSequence ?? -1
-  if (!isInSequence(last, firstSequence)) return outOfOrder(bytes, at, `the last sequence is ${last}`)
-  return transactionVerdict(entry, bytes, at)
+  const previousSequence = entry.batches[entry.batches.length - 1]?.lastSequence ?? -1
+  if (!isInSequence(previousSequence, firstSequence))
+    return rejectOutOfOrder(bytes, at, `the last sequence is ${previousSequence}`)
+  return checkOpenTransaction(entry, bytes, at)
 }
 
-function outOfOrder(bytes: Uint8Array, at: number, why: string): SequenceVerdict {
+function rejectOutOfOrder(bytes: Uint8Array, at: number, why: string): SequenceVerdict {
   return {
     kind: 'refused',
     error: 'OUT_OF_ORDER_SEQUENCE_NUMBER',
@@ -100,7 +113,7 @@ function outOfOrder(bytes: Uint8Array, at: number, why: string): SequenceVerdict
 }
 
 /** A producer with an open transaction may not write outside of it. */
-function transactionVerdict(entry: ProducerEntry, bytes: Uint8Array, at: number): SequenceVerdict {
+function checkOpenTransaction(entry: ProducerEntry, bytes: Uint8Array, at: number): SequenceVerdict {
   if (entry.currentTransactionFirstOffset < 0 || batchIsTransactional(bytes, at)) return append
   return {
     kind: 'refused',
@@ -112,7 +125,7 @@ function transactionVerdict(entry: ProducerEntry, bytes: Uint8Array, at: number)
 /** The state of all producers of a partition, and its transactions that are open or not yet below the high watermark. */
 export class ProducerStates {
   readonly #producers = new Map<number, ProducerEntry>()
-  /** By first offset, ascending, because transactions begin in the order of the log. */
+  /** Maps the first offset of each open transaction to its producer id. The entries are kept in ascending order of offset. */
   readonly #ongoing = new Map<number, number>()
   /** Transactions that have ended, but whose marker is not below the high watermark yet (TXN-30). */
   #unreplicated: CompletedTransaction[] = []
@@ -138,17 +151,17 @@ export class ProducerStates {
     this.#producers.set(entry.producerId, entry)
     if (entry.currentTransactionFirstOffset < 0) return
     this.#ongoing.set(entry.currentTransactionFirstOffset, entry.producerId)
-    // Snapshots contain producers in any order.
+    // A snapshot lists producers in any order, so the map must be sorted again.
     const ascending = [...this.#ongoing].sort(([one], [other]) => one - other)
     this.#ongoing.clear()
     for (const [firstOffset, producerId] of ascending) this.#ongoing.set(firstOffset, producerId)
   }
 
-  /** Records a data batch with its final offset; never refuses it (IDEM-09). */
+  /** Updates the state for a data batch that has been appended. This validates nothing, because followers call it too (IDEM-09). */
   noteBatch(bytes: Uint8Array, at: number): void {
     const producerId = batchProducerId(bytes, at)
     if (producerId < 0 || batchIsControl(bytes, at)) return
-    const entry = this.#entryFor(producerId, batchProducerEpoch(bytes, at))
+    const entry = this.#getOrCreateEntry(producerId, batchProducerEpoch(bytes, at))
     const offsetDelta = batchLastOffsetDelta(bytes, at)
     entry.batches.push({
       lastSequence: batchLastSequence(bytes, at),
@@ -164,7 +177,7 @@ export class ProducerStates {
     }
   }
 
-  /** Records a transaction marker. Returns the transaction that it ends; undefined when none was open. */
+  /** Updates the state for a transaction marker. Returns the transaction that it ends, if any, which must be passed to `completed`. */
   noteMarker(marker: {
     readonly producerId: number
     readonly producerEpoch: number
@@ -173,7 +186,7 @@ export class ProducerStates {
     readonly offset: number
     readonly timestampMs: number
   }): CompletedTransaction | undefined {
-    const entry = this.#entryFor(marker.producerId, marker.producerEpoch)
+    const entry = this.#getOrCreateEntry(marker.producerId, marker.producerEpoch)
     const firstOffset = entry.currentTransactionFirstOffset
     entry.coordinatorEpoch = marker.coordinatorEpoch
     entry.lastTimestampMs = marker.timestampMs
@@ -188,6 +201,7 @@ export class ProducerStates {
     return transaction.lastOffset + 1
   }
 
+  /** Closes a transaction. It still holds back the last stable offset until its marker is below the high watermark. */
   completed(transaction: CompletedTransaction): void {
     this.#ongoing.delete(transaction.firstOffset)
     this.#unreplicated.push(transaction)
@@ -198,9 +212,10 @@ export class ProducerStates {
     this.#unreplicated = this.#unreplicated.filter(transaction => transaction.lastOffset >= highWatermark)
   }
 
-  /** TXN-30: the first offset of the earliest transaction that is open or whose marker is not replicated yet. */
+  /** Returns the first offset of the earliest transaction that is open, or whose marker is not replicated yet (TXN-30). */
   firstUnstableOffset(): number | undefined {
     let first: number | undefined
+    // The map is sorted, so its first key is the lowest.
     for (const offset of this.#ongoing.keys()) {
       first = offset
       break
@@ -211,7 +226,7 @@ export class ProducerStates {
     return first
   }
 
-  /** IDEM-08. Returns how many producers were removed. */
+  /** Removes the producers that have been idle for `expirationMs` and have no open transaction (IDEM-08). Returns their number. */
   expire(nowMs: number, expirationMs: number): number {
     let count = 0
     for (const entry of this.#producers.values()) {
@@ -233,8 +248,8 @@ export class ProducerStates {
     }))
   }
 
-  /** IDEM-05: a new epoch removes the batches of the old one. */
-  #entryFor(producerId: number, producerEpoch: number): ProducerEntry {
+  /** Returns the producer's entry, creating it if needed. If the epoch has changed, the remembered batches are dropped (IDEM-05). */
+  #getOrCreateEntry(producerId: number, producerEpoch: number): ProducerEntry {
     let entry = this.#producers.get(producerId)
     if (entry === undefined) {
       entry = {

@@ -2,20 +2,32 @@ import { assert } from '../../../kafka/base/assert.ts'
 import { unlessBusy } from '../../../kafka/env/disk.ts'
 import type { DirectoryFiles } from '../directory/directory-files.ts'
 
-/** Entries collected in memory before one write. They need not be durable before their segment is, so this loses nothing. */
+/** New entries are buffered and written in groups of this size. That is safe, as they need not be durable before their segment is. */
 const entriesPerWrite = 512
+/** A binary search reads single entries until this many are left, and then reads all of those at once. */
+const pageEntries = 256
+/** The size of a transaction index entry, the largest kind. */
+const widestEntryBytes = 34
+/** A read buffer that all indexes share, since look-ups are synchronous and never nested. */
+const pageBuffer = new Uint8Array(pageEntries * widestEntryBytes)
+const noBytes: Uint8Array = new Uint8Array(0)
+/** The result of `add`. One object is reused, so that an append allocates nothing. */
+const sharedSlot: { bytes: Uint8Array; at: number } = { bytes: noBytes, at: 0 }
 
 /**
- * A file of fixed-size entries in ascending order. New entries are collected in memory and written together, so that an append to
- * the log costs no second system call. Look-ups use positional reads, so that an idle or sealed index needs no memory.
+ * An index file of a log segment, such as `.index` or `.timeindex`: fixed-size entries in ascending order. New entries are buffered in
+ * memory and written together, so that an append to the log costs no second system call. Look-ups read from the file, so that the index
+ * of an inactive segment needs no memory.
  */
 export class IndexFile {
   readonly path: string
   readonly entryBytes: number
   readonly #files: DirectoryFiles
+  /** The number of entries, including the buffered ones. */
   #count: number
   #writtenCount: number
-  #tail: Uint8Array
+  /** Holds the entries from `#writtenCount` on, which are not in the file yet. */
+  #writeBuffer: Uint8Array
 
   constructor(files: DirectoryFiles, path: string, entryBytes: number, count: number) {
     this.#files = files
@@ -23,7 +35,7 @@ export class IndexFile {
     this.entryBytes = entryBytes
     this.#count = count
     this.#writtenCount = count
-    this.#tail = noBytes
+    this.#writeBuffer = noBytes
   }
 
   get count(): number {
@@ -34,26 +46,33 @@ export class IndexFile {
     return this.#count > this.#writtenCount
   }
 
-  /** Returns the buffer and position for the caller's new entry, which counts at once. */
+  /** Appends an entry, and returns where the caller must write its bytes. The result is only valid until the next `add` on any index. */
   add(): { bytes: Uint8Array; at: number } {
     if (this.hasUnwritten && (this.#count - this.#writtenCount) % entriesPerWrite === 0) this.writeUnlessLocked()
     const at = (this.#count - this.#writtenCount) * this.entryBytes
-    if (at === this.#tail.length) this.#tail = grown(this.#tail, this.entryBytes)
+    if (at === this.#writeBuffer.length) this.#writeBuffer = growBuffer(this.#writeBuffer, this.entryBytes)
     this.#count++
-    slot.bytes = this.#tail
-    slot.at = at
-    return slot
+    sharedSlot.bytes = this.#writeBuffer
+    sharedSlot.at = at
+    return sharedSlot
   }
 
-  /** Writes the collected entries to the file. */
+  /** Writes the buffered entries to the file. */
   write(): void {
-    const pending = this.#count - this.#writtenCount
-    if (pending === 0) return
-    this.#files.write(this.path, [this.#tail.slice(0, pending * this.entryBytes)], this.#writtenCount * this.entryBytes)
+    const bufferedCount = this.#count - this.#writtenCount
+    if (bufferedCount === 0) return
+    this.#files.write(
+      this.path,
+      [this.#writeBuffer.slice(0, bufferedCount * this.entryBytes)],
+      this.#writtenCount * this.entryBytes,
+    )
     this.#writtenCount = this.#count
   }
 
-  /** While the file is locked, entries stay in memory: at most `segment.index.bytes`, because a full index ends its segment. */
+  /**
+   * Like `write`, but keeps the entries buffered if another program has locked the file. The buffered entries cannot exceed
+   * `segment.index.bytes`, because the segment is rolled when its index is full.
+   */
   writeUnlessLocked(): void {
     unlessBusy(() => this.#files.toleratingLocks(() => this.write()))
   }
@@ -66,19 +85,20 @@ export class IndexFile {
     this.#writtenCount = count
   }
 
-  /** DISK-12: extends the file with zeros to `sizeBytes` while the segment is active. */
+  /** Pads the file with zeros to `sizeBytes`, as Kafka does for the active segment (DISK-12). */
   presize(sizeBytes: number): void {
     this.write()
+    // Truncating first removes any old bytes after the last entry.
     this.#files.resize(this.path, this.#count * this.entryBytes)
     this.#files.resize(this.path, Math.max(sizeBytes, this.#count * this.entryBytes))
     this.#files.close(this.path)
   }
 
-  /** DISK-12: cuts the file to the used size and frees its memory. */
+  /** Removes the padding and frees the write buffer, once the segment is no longer active (DISK-12). */
   seal(): void {
     this.write()
     this.#files.resize(this.path, this.#count * this.entryBytes)
-    this.#tail = noBytes
+    this.#writeBuffer = noBytes
     this.#files.close(this.path)
   }
 
@@ -90,19 +110,20 @@ export class IndexFile {
   /** The bytes of entry `index`, valid until the next call on any index. */
   entry(index: number): Uint8Array {
     assert(index >= 0 && index < this.#count, 'index entry out of range')
-    return this.#range(index, index + 1)
+    return this.#readEntries(index, index + 1)
   }
 
-  /** The number of entries at the front for which `isBefore` holds. It must not hold for any entry after them. */
+  /** Counts the leading entries for which `isBefore` is true, by binary search. It must be false for all later entries. */
   countWhile(isBefore: (bytes: Uint8Array, at: number) => boolean): number {
     let low = 0
     let high = this.#count
     while (high - low > pageEntries) {
       const middle = (low + high) >>> 1
-      if (isBefore(this.#range(middle, middle + 1), 0)) low = middle + 1
+      if (isBefore(this.#readEntries(middle, middle + 1), 0)) low = middle + 1
       else high = middle
     }
-    const bytes = this.#range(low, high)
+    // The remaining entries fit in one page, so the search continues in memory.
+    const bytes = this.#readEntries(low, high)
     let left = 0
     let right = high - low
     while (left < right) {
@@ -113,29 +134,23 @@ export class IndexFile {
     return low + left
   }
 
-  #range(from: number, to: number): Uint8Array {
+  /** Returns the entries from `from` up to, but excluding, `to`. They may be in the file, in the write buffer, or partly in each. */
+  #readEntries(from: number, to: number): Uint8Array {
     const size = (to - from) * this.entryBytes
     if (from >= this.#writtenCount) {
       const start = (from - this.#writtenCount) * this.entryBytes
-      return this.#tail.subarray(start, start + size)
+      return this.#writeBuffer.subarray(start, start + size)
     }
-    const bytes = page.subarray(0, size)
-    const fromFile = Math.min(to, this.#writtenCount) - from
-    this.#files.read(this.path, bytes.subarray(0, fromFile * this.entryBytes), from * this.entryBytes)
+    const bytes = pageBuffer.subarray(0, size)
+    const entriesInFile = Math.min(to, this.#writtenCount) - from
+    this.#files.read(this.path, bytes.subarray(0, entriesInFile * this.entryBytes), from * this.entryBytes)
     if (to > this.#writtenCount)
-      bytes.set(this.#tail.subarray(0, (to - this.#writtenCount) * this.entryBytes), fromFile * this.entryBytes)
+      bytes.set(this.#writeBuffer.subarray(0, (to - this.#writtenCount) * this.entryBytes), entriesInFile * this.entryBytes)
     return bytes
   }
 }
 
-const noBytes: Uint8Array = new Uint8Array(0)
-const slot: { bytes: Uint8Array; at: number } = { bytes: noBytes, at: 0 }
-const pageEntries = 256
-const widestEntryBytes = 34
-/** A buffer shared by all indexes, since look-ups are synchronous and never nested. */
-const page = new Uint8Array(pageEntries * widestEntryBytes)
-
-function grown(bytes: Uint8Array, entryBytes: number): Uint8Array {
+function growBuffer(bytes: Uint8Array, entryBytes: number): Uint8Array {
   const larger = new Uint8Array(Math.max(16 * entryBytes, bytes.length * 2))
   larger.set(bytes)
   return larger

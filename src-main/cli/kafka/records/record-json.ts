@@ -1,6 +1,6 @@
 import { zeroUuid } from '../../../../broker-core/kafka/base/bytes/uuid.ts'
 
-/** Default values of fields. Kafka leaves out fields that have one of these. */
+/** The default values of optional fields, by field name. Kafka's tools leave a field out of the JSON if it has such a value. */
 const omittedValues: Readonly<Record<string, readonly unknown[]>> = {
   topicId: [zeroUuid],
   voterDirectoryId: [zeroUuid],
@@ -12,24 +12,22 @@ const omittedValues: Readonly<Record<string, readonly unknown[]>> = {
   fenced: [0],
   inControlledShutdown: [0],
   leaderRecoveryState: [0, -1],
-  ...Object.fromEntries(
-    [
-      'cordonedLogDirs',
-      'eligibleLeaderReplicas',
-      'lastKnownElr',
-      'replicas',
-      'removingReplicas',
-      'addingReplicas',
-      'directories',
-    ].map(name => [name, [null]]),
-  ),
+  cordonedLogDirs: [null],
+  eligibleLeaderReplicas: [null],
+  lastKnownElr: [null],
+  replicas: [null],
+  removingReplicas: [null],
+  addingReplicas: [null],
+  directories: [null],
 }
 
-const isOmitted = (name: string, value: unknown): boolean =>
-  (Object.hasOwn(omittedValues, name) && omittedValues[name]?.includes(value) === true) ||
-  (name === 'logDirs' && Array.isArray(value) && value.length === 0)
+function isOmitted(name: string, value: unknown): boolean {
+  const hasDefaultValue = Object.hasOwn(omittedValues, name) && omittedValues[name]?.includes(value) === true
+  const isEmptyLogDirs = name === 'logDirs' && Array.isArray(value) && value.length === 0
+  return hasDefaultValue || isEmptyLogDirs
+}
 
-/** Formats a stored record as JSON like Kafka's tools, with bytes in base64. */
+/** Formats a decoded record of an internal log, such as the metadata log, as JSON like Kafka's tools do, with bytes in base64. */
 export const recordJson = (body: unknown): string =>
   JSON.stringify(body, (name, value: unknown) => {
     if (isOmitted(name, value)) return undefined

@@ -31,6 +31,7 @@ export async function printTopics(context: TopicsContext): Promise<void> {
   const requestedFilters = filters.filter(name => given[name])
   if (requestedFilters.length > 1)
     throw new UsageFailure(`Only one of these may be used: ${filters.map(name => `--${name}`).join(', ')}`)
+  // `withAllTopics` loads the metadata of all topics as it connects.
   const client = await context.connect(withAllTopics)
   const selectedTopics = findTopics(client, context)
   const configs = await fetchOverriddenConfigs(client, selectedTopics)
@@ -76,6 +77,7 @@ async function fetchOverriddenConfigs(
     client,
     topics.map(({ name }) => ({ type: 'topic' as const, name })),
   )
+  // Throws for the first topic whose configs could not be described.
   for (const response of responses) expectDone(response, { api: 'DescribeConfigs', topic: response.resource.name })
   return new Map(responses.map(({ resource, configs }) => [resource.name, configs.filter(it => it.source !== 'default')]))
 }

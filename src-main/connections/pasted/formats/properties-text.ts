@@ -17,12 +17,13 @@ export function readPropertiesText(pasted: string): SettingsText {
 const multilineList = /=[ \t]*\[[ \t]*\n[^[\]=]*\]/g
 const commentOrLineBreak = /[ \t]#.*|\n/g
 
-/** Puts each list of TOML on its first line. The lines below keep their numbers. */
+/** Joins each TOML list that spans several lines into one line. `blankOut` restores the line breaks after it, to keep the line numbers. */
 const joinMultilineLists = (text: string): string =>
   text.replace(multilineList, list => list.replace(commentOrLineBreak, '') + blankOut(list))
 
-/** The position before a section of an ini file, or before a document of Spring's properties. */
+/** Matches the position before an ini section such as `[prod]`, or before `#---`, which separates documents in Spring's properties. */
 const sectionStart = new RegExp(String.raw`^(?=${sectionHeader.source}|[#!]---[ \t]*$)`, 'm')
+/** Captures `prod` from `[prod]` or `[[prod]]`. */
 const sectionTitle = /^[ \t]*\[+(?<title>[^\]\n=]*)\]/
 /** A line that ends with a backslash continues on the next one. */
 const unescapedLineBreak = /(?<!\\)\n/
@@ -42,7 +43,7 @@ class PropertiesReader {
   /** The latest title that was not a sub-table. */
   #tableTitle = ''
   #line = 1
-  /** Changes at each empty line or comment. */
+  /** Identifies a run of settings without an empty line or a comment between them. */
   #paragraphId = Symbol()
 
   constructor(text: string, usesQuotes: boolean) {
@@ -104,6 +105,7 @@ class PropertiesReader {
       ...setting,
       line: this.#line,
       paragraphId: this.#paragraphId,
+      // In a plain property, `$name` is literal text. In a quoted value, it may refer to a variable.
       isVerbatim: quotedSetting === undefined,
       propertySyntax: nameWithEqualsSign.test(content) ? 'with equals sign' : 'without equals sign',
       ...(section === undefined ? {} : { section }),
@@ -126,6 +128,7 @@ const quotedLine = new RegExp(
  */
 function showsQuoteSyntax(line: string): boolean {
   const { name = '', value = '' } = quotedLine.exec(line)?.groups ?? {}
+  // The value is a string or a list, and is not empty.
   const hasQuotedContent = /^["'[]./.test(value) && value.length > '""'.length
   const isJavaPassword = name.includes('.') && /password|secret/i.test(name)
   return hasQuotedContent && !isJavaPassword

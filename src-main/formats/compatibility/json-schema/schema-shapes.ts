@@ -39,7 +39,10 @@ const keywordsByType: readonly (readonly [type: string, keywords: readonly strin
 const genericKeywords = ['type', 'enum', 'const', 'not']
 const constrainingKeywords = new Set([...genericKeywords, ...keywordsByType.flatMap(([, keywords]) => keywords)])
 
-/** Caches the shapes. Their parts are then the same objects each time, by which the comparison recognizes pairs that it has seen. */
+/**
+ * Computes and caches the shapes of one schema's nodes. Thanks to the cache, a shape's parts are the same objects each time. The
+ * compatibility check relies on that to recognize pairs of nodes that it has already compared.
+ */
 export class Shapes {
   readonly schema: JsonSchema
   readonly #known = new WeakMap<object, SchemaShape>()
@@ -52,7 +55,7 @@ export class Shapes {
     if (typeof node === 'boolean') return { kind: node ? 'everything' : 'nothing' }
     const known = this.#known.get(node)
     if (known !== undefined) return known
-    // A schema that only refers to itself allows everything.
+    // This placeholder ends the recursion if the node only refers to itself. Such a schema allows everything.
     this.#known.set(node, { kind: 'everything' })
     const shape = this.#reduce(node)
     this.#known.set(node, shape)
@@ -82,7 +85,7 @@ const isChoice = (name: string): boolean => name === 'anyOf' || name === 'oneOf'
 const isReference = (name: string): boolean => name.startsWith('$')
 const listSubschemas = (node: JsonMembers, name: string): readonly JsonNode[] => (node[name] ?? []) as readonly JsonNode[]
 
-/** For a node that combines no others. A list of types is a choice between copies of the node with one type each. */
+/** Returns the shape of a node that combines no others. A list of types is a choice between copies of it with one type each. */
 function toShapeOfOwnKeywords(keywords: JsonMembers): SchemaShape {
   const { type } = keywords
   if (Array.isArray(type)) {

@@ -11,14 +11,17 @@ export type JsonSchemaNode = Schema | boolean
 export interface ResolvedJsonSchema {
   readonly root: JsonSchemaNode
   readonly draft: SchemaDraft
-  /** Keyed by absolute URI. */
+  /** The index: all subschemas, including those of the references, by absolute URI. */
   readonly parts: Record<string, JsonSchemaNode>
 }
 
-/** A reference is added once for each URI under which it is used. Relative URIs can grow without end, so their number is limited. */
+/**
+ * Limits the number of documents that are added. A reference is added once for each URI under which it is used, and a document that
+ * refers to itself as `a/b.json` would produce `a/a/b.json`, `a/a/a/b.json` and so on without end.
+ */
 const urisMax = 1_000
 
-/** Throws an Error if the text is not a schema. */
+/** Throws if the text is not a schema. With `keepsAllFormats`, `format` keywords stay even if the draft does not define that format. */
 export function resolveJsonSchema(
   schema: string,
   references: readonly ReferencedSchema[],
@@ -32,6 +35,7 @@ export function resolveJsonSchema(
   const parts = dereference(root)
   const referencedDocuments = references.map(({ name, schema: text }): ReferencedDocument => {
     const document = JSON.parse(text) as JsonSchemaNode
+    // A reference that declares no draft inherits the root's.
     return { name, document: restrict(document, findDialect(document, parsedRoot)) }
   })
   // A document with an id of its own is indexed under that id, in addition to its reference name.

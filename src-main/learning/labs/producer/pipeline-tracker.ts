@@ -1,3 +1,5 @@
+// The producer lab is an interactive lesson that animates a real producer. Its UI gets about ten updates per second. It draws a lane for
+// each partition, with the batches that wait in the accumulator, and the requests that are in flight to each broker.
 import type { ProducerEvent } from '../../../../broker-core/client/node/index.ts'
 import type {
   ProducerLabItem,
@@ -15,10 +17,11 @@ export interface TrackedProducer {
   readonly acks: '0' | '1' | 'all'
 }
 
-/** Items per second. */
-const slots = 10
+/** Averages cover this many of the latest updates, which is about one second. */
+const updatesPerWindow = 10
+/** The UI shows up to this many requests in flight to each broker. */
 const inFlightMax = 5
-/** Minimum time between samples, so that an item has only a few records, and a few requests to each broker. */
+/** Minimum time between samples, so that an update has only a few records, and a few requests to each broker. */
 const betweenRecordsMs = 15
 const betweenRequestsMs = 40
 
@@ -36,38 +39,41 @@ interface InFlightBatch {
 /** Turns producer events into what the UI draws: the state of all queues, and samples of single records and requests. */
 export class PipelineTracker {
   readonly #lanes: readonly LaneState[]
-  readonly #inFlight: ReadonlyMap<number, InFlight>
+  /** By broker id. */
+  readonly #inFlightMeters: ReadonlyMap<number, InFlightMeter>
   readonly #inFlightBatches = new Map<number, InFlightBatch>()
   /** Ids of sampled requests that have no response yet, by producer and request. */
   readonly #pendingRequests = new Map<string, number>()
+  /** When a request to each broker was last sampled. */
   readonly #lastRequestMs = new Map<number, number>()
   #lastRecordMs = Number.NEGATIVE_INFINITY
-  #requests = 0
-  #records: { readonly partition: number; readonly atMs: number }[] = []
-  #sent: (Omit<SampledRequest, 'agoMs'> & { readonly atMs: number })[] = []
-  #answered: (Omit<SampledResponse, 'agoMs'> & { readonly atMs: number })[] = []
+  #lastSampleId = 0
+  #sampledRecords: { readonly partition: number; readonly atMs: number }[] = []
+  #sampledRequests: (Omit<SampledRequest, 'agoMs'> & { readonly atMs: number })[] = []
+  #sampledResponses: (Omit<SampledResponse, 'agoMs'> & { readonly atMs: number })[] = []
   #takenAtMs: number
 
   /** `leaders` has the leader of each partition of the topic. */
   constructor(leaders: readonly number[], nowMs: number) {
-    this.#lanes = leaders.map((leader, partition) => new LaneState(partition, leader, slots))
+    this.#lanes = leaders.map((leader, partition) => new LaneState(partition, leader, updatesPerWindow))
     const brokerIds = [...new Set(leaders)].sort((a, b) => a - b)
-    this.#inFlight = new Map(brokerIds.map(id => [id, new InFlight(inFlightMax, nowMs)]))
+    this.#inFlightMeters = new Map(brokerIds.map(id => [id, new InFlightMeter(inFlightMax, nowMs)]))
     this.#takenAtMs = nowMs
   }
 
   onEvent(producer: TrackedProducer, event: ProducerEvent, nowMs: number): void {
-    if (event.type === 'requestSent') return this.#requestSent(producer, event, nowMs)
-    if (event.type === 'requestAnswered') return this.#requestAnswered(producer, event, nowMs)
+    if (event.type === 'requestSent') return this.#onRequestSent(producer, event, nowMs)
+    if (event.type === 'requestAnswered') return this.#onResponse(producer, event, nowMs)
     const lane = this.#lanes[event.partition]
     const batch = batchKey(producer, event.batch)
-    const fillOf = (bytes: number) => Math.min(1, bytes / Math.max(1, producer.batchSize))
+    // A batch's fill is its size as a fraction of `batch.size`.
+    const computeFill = (bytes: number) => Math.min(1, bytes / Math.max(1, producer.batchSize))
     switch (event.type) {
       case 'recordAppended':
-        lane?.appended(batch, event.records, fillOf(event.bytes))
+        lane?.appended(batch, event.records, computeFill(event.bytes))
         return this.#sampleRecord(event.partition, nowMs)
       case 'batchClosed':
-        return lane?.closed(batch, event, fillOf(event.bytes))
+        return lane?.closed(batch, event, computeFill(event.bytes))
       case 'batchAcknowledged':
         lane?.written(event.baseOffset, this.#inFlightBatches.get(batch)?.records ?? 0)
         return void this.#inFlightBatches.delete(batch)
@@ -82,10 +88,10 @@ export class PipelineTracker {
   #sampleRecord(partition: number, nowMs: number): void {
     if (nowMs - this.#lastRecordMs < betweenRecordsMs) return
     this.#lastRecordMs = nowMs
-    this.#records.push({ partition, atMs: nowMs })
+    this.#sampledRecords.push({ partition, atMs: nowMs })
   }
 
-  #requestSent(producer: TrackedProducer, event: Extract<ProducerEvent, { type: 'requestSent' }>, nowMs: number): void {
+  #onRequestSent(producer: TrackedProducer, event: Extract<ProducerEvent, { type: 'requestSent' }>, nowMs: number): void {
     const { brokerId, request, batches } = event
     for (const { partition, batch, records } of batches) {
       const lane = this.#lanes[partition]
@@ -94,40 +100,41 @@ export class PipelineTracker {
       lane.left(key)
       this.#inFlightBatches.set(key, { lane, records })
     }
-    this.#inFlight.get(brokerId)?.change(1, nowMs)
-    if (nowMs - (this.#lastRequestMs.get(brokerId) ?? Number.NEGATIVE_INFINITY) < betweenRequestsMs) return
+    this.#inFlightMeters.get(brokerId)?.change(1, nowMs)
+    const lastSampleMs = this.#lastRequestMs.get(brokerId) ?? Number.NEGATIVE_INFINITY
+    if (nowMs - lastSampleMs < betweenRequestsMs) return
     this.#lastRequestMs.set(brokerId, nowMs)
-    const id = ++this.#requests
+    const id = ++this.#lastSampleId
     this.#pendingRequests.set(`${producer.number} ${request}`, id)
-    this.#sent.push({ id, brokerId, partitions: batches.map(it => it.partition), atMs: nowMs })
+    this.#sampledRequests.push({ id, brokerId, partitions: batches.map(it => it.partition), atMs: nowMs })
   }
 
-  #requestAnswered(
+  #onResponse(
     producer: TrackedProducer,
     { brokerId, request }: Extract<ProducerEvent, { type: 'requestAnswered' }>,
     nowMs: number,
   ): void {
-    this.#inFlight.get(brokerId)?.change(-1, nowMs)
-    const name = `${producer.number} ${request}`
-    const id = this.#pendingRequests.get(name)
+    this.#inFlightMeters.get(brokerId)?.change(-1, nowMs)
+    const requestKey = `${producer.number} ${request}`
+    const id = this.#pendingRequests.get(requestKey)
     if (id === undefined) return
-    this.#pendingRequests.delete(name)
-    this.#answered.push({ id, isAcknowledged: producer.acks !== '0', atMs: nowMs })
+    this.#pendingRequests.delete(requestKey)
+    this.#sampledResponses.push({ id, isAcknowledged: producer.acks !== '0', atMs: nowMs })
   }
 
-  /** Everything since the last call. */
+  /** Returns the next update for the UI: the current state, and the samples since the last call. */
   take(nowMs: number): Omit<ProducerLabItem, 'figures'> {
     const tookMs = Math.max(1, nowMs - this.#takenAtMs)
     this.#takenAtMs = nowMs
-    const records = this.#records.map((it): SampledRecord => ({ partition: it.partition, agoMs: nowMs - it.atMs }))
-    const requests = this.#sent.map(({ atMs, ...it }): SampledRequest => ({ ...it, agoMs: nowMs - atMs }))
-    const answers = this.#answered.map(({ atMs, ...it }): SampledResponse => ({ ...it, agoMs: nowMs - atMs }))
-    this.#records = []
-    this.#sent = []
-    this.#answered = []
+    const records = this.#sampledRecords.map((it): SampledRecord => ({ partition: it.partition, agoMs: nowMs - it.atMs }))
+    const requests = this.#sampledRequests.map(({ atMs, ...it }): SampledRequest => ({ ...it, agoMs: nowMs - atMs }))
+    const answers = this.#sampledResponses.map(({ atMs, ...it }): SampledResponse => ({ ...it, agoMs: nowMs - atMs }))
+    this.#sampledRecords = []
+    this.#sampledRequests = []
+    this.#sampledResponses = []
     return {
       lanes: this.#lanes.map(lane => lane.take(tookMs)),
-      brokers: [...this.#inFlight].map(([brokerId, inFlight]) => ({ brokerId, inFlight: inFlight.take(tookMs, nowMs) })),
+      brokers: [...this.#inFlightMeters].map(([brokerId, inFlight]) => ({ brokerId, inFlight: inFlight.take(tookMs, nowMs) })),
       records,
       requests,
       answers,
@@ -135,41 +142,43 @@ export class PipelineTracker {
   }
 }
 
-/** Measures how many requests to one broker are in flight, as shares of the time. */
-class InFlight {
-  readonly #cells: number
+/** Measures for which fraction of the time more than 0, 1, 2, … requests to one broker were in flight. */
+class InFlightMeter {
+  readonly #levelCount: number
   #count = 0
   #changedAtMs: number
   /** How long more than 0, 1, 2, … requests were in flight. */
   #busyMs: number[]
 
-  constructor(cells: number, nowMs: number) {
-    this.#cells = cells
+  constructor(levelCount: number, nowMs: number) {
+    this.#levelCount = levelCount
     this.#changedAtMs = nowMs
-    this.#busyMs = Array.from({ length: cells }, () => 0)
+    this.#busyMs = Array.from({ length: levelCount }, () => 0)
   }
 
   change(by: 1 | -1, nowMs: number): void {
-    this.#settle(nowMs)
+    this.#accumulateTime(nowMs)
     this.#count += by
   }
 
-  #settle(nowMs: number): void {
-    const sinceMs = nowMs - this.#changedAtMs
-    for (let cell = 0; cell < Math.min(this.#count, this.#cells); cell++) this.#busyMs[cell] = (this.#busyMs[cell] ?? 0) + sinceMs
+  /** Adds the time since the last change to each level that the current count exceeds. */
+  #accumulateTime(nowMs: number): void {
+    const elapsedMs = nowMs - this.#changedAtMs
+    for (let level = 0; level < Math.min(this.#count, this.#levelCount); level++)
+      this.#busyMs[level] = (this.#busyMs[level] ?? 0) + elapsedMs
     this.#changedAtMs = nowMs
   }
 
-  /** Shares since the last call, which was `tookMs` ago. */
+  /** Returns the fractions for the time since the last call, which was `tookMs` ago. */
   take(tookMs: number, nowMs: number): readonly number[] {
-    this.#settle(nowMs)
+    this.#accumulateTime(nowMs)
     const shares = this.#busyMs.map(ms => Math.min(1, ms / Math.max(1, tookMs)))
     this.#busyMs = shares.map(() => 0)
     return shares
   }
 }
 
-type Closed = Extract<ProducerEvent, { type: 'batchClosed' }>
+type BatchClosedEvent = Extract<ProducerEvent, { type: 'batchClosed' }>
 
 /** With more batches per second than this, single batches are too fast to follow, so averages are shown. */
 const followableBatches = 4
@@ -178,37 +187,41 @@ const followableBatches = 4
 class LaneState {
   readonly partition: number
   readonly leader: number
-  readonly #waiting = new Set<number>()
+  /** The batches that are full or being retried, and wait to be sent. */
+  readonly #waitingBatches = new Set<number>()
+  /** Sums over the latest updates. */
   readonly #recent: RecentSums<'ms' | 'batches' | 'fill' | 'records'>
-  #open: { readonly batch: number; readonly records: number; readonly fill: number } | undefined
+  /** The batch that is being filled. */
+  #openBatch: { readonly batch: number; readonly records: number; readonly fill: number } | undefined
   #endOffset = 0
 
-  constructor(partition: number, leader: number, slots: number) {
+  constructor(partition: number, leader: number, windowSize: number) {
     this.partition = partition
     this.leader = leader
-    this.#recent = new RecentSums(['ms', 'batches', 'fill', 'records'], slots)
+    this.#recent = new RecentSums(['ms', 'batches', 'fill', 'records'], windowSize)
   }
 
   appended(batch: number, records: number, fill: number): void {
-    this.#open = { batch, records, fill }
+    this.#openBatch = { batch, records, fill }
   }
 
-  closed(batch: number, { records, reason }: Closed, fill: number): void {
+  closed(batch: number, { records, reason }: BatchClosedEvent, fill: number): void {
     this.#recent.add('batches', 1)
     this.#recent.add('records', records)
     this.#recent.add('fill', fill)
-    if (reason === 'full') this.#waiting.add(batch)
-    if (this.#open?.batch === batch) this.#open = undefined
+    if (reason === 'full') this.#waitingBatches.add(batch)
+    if (this.#openBatch?.batch === batch) this.#openBatch = undefined
   }
 
+  /** The batch will be retried. */
   waitsAgain(batch: number): void {
-    this.#waiting.add(batch)
+    this.#waitingBatches.add(batch)
   }
 
   /** The batch was sent, or has failed. */
   left(batch: number): void {
-    this.#waiting.delete(batch)
-    if (this.#open?.batch === batch) this.#open = undefined
+    this.#waitingBatches.delete(batch)
+    if (this.#openBatch?.batch === batch) this.#openBatch = undefined
   }
 
   /** `baseOffset` is -1 if the broker did not return it. The records then probably follow the previous ones. */
@@ -216,18 +229,18 @@ class LaneState {
     this.#endOffset = Math.max(this.#endOffset, baseOffset < 0 ? this.#endOffset + records : baseOffset + records)
   }
 
-  /** Ends a slot that lasted `tookMs`. */
+  /** Returns the lane's state for an update, `tookMs` after the previous one, and advances the window of the averages. */
   take(tookMs: number): ProducerLane {
     const recent = this.#recent
     recent.add('ms', tookMs)
     const batches = recent.total('batches')
     const batchesPerSecond = (batches / recent.total('ms')) * 1_000
-    const now =
+    const shownBatch =
       batches > followableBatches
         ? { fill: recent.total('fill') / batches, records: recent.total('records') / batches }
-        : { fill: this.#open?.fill ?? 0, records: this.#open?.records ?? 0 }
+        : { fill: this.#openBatch?.fill ?? 0, records: this.#openBatch?.records ?? 0 }
     recent.next()
     const { partition, leader } = this
-    return { partition, leader, ...now, waiting: this.#waiting.size, batchesPerSecond, endOffset: this.#endOffset }
+    return { partition, leader, ...shownBatch, waiting: this.#waitingBatches.size, batchesPerSecond, endOffset: this.#endOffset }
   }
 }

@@ -1,5 +1,6 @@
 // Collects the state of a cluster for its diagnosis: brokers, topics, groups, connectors and rejected clients.
 // Most of it comes from the connection's monitor, which polls metadata and offsets in the background and caches topic configs.
+// The monitor's `sampler` does the polling, and `sampler.now.value` is its latest sample, taken at `asOfMs` (0 before the first poll).
 // The rest is requested here, cached, and awaited only briefly, so that a hanging broker does not hold up the diagnosis.
 import { listReassignments } from '../../../../broker-core/client/admin/reassignments.ts'
 import {
@@ -73,12 +74,13 @@ export class ClusterStateCollector {
   readonly #fetchPermissions: () => Promise<PermissionReport | undefined>
   /** The states of the local brokers at the last collection, joined into one text. */
   #brokerStates: string | undefined
+  /** The last result of `#collectTopics`, and the metadata that it was built from. */
   #lastTopics:
     | { readonly metadata: ClusterMetadata['topics']; readonly atMs: number; readonly states: readonly TopicState[] }
     | undefined
 
   constructor(sources: DiagnosisSources) {
-    const { client, topicDetails, polling, sampler } = sources.monitor
+    const { client, topicDetails, polling: pollingClient, sampler } = sources.monitor
     const signal = sampler.stopped
     const cached = <T>(options: CacheOptions<T>, request: () => Promise<T>) => cachedRequest(options, client.env, request)
     this.#sources = sources
@@ -91,11 +93,12 @@ export class ClusterStateCollector {
     this.#fetchConnectors = cached({ maxAgeMs: 5_000, fallback: [] }, () => sources.connectors(signal))
     this.#fetchPermissions = cached({ maxAgeMs: 0, fallback: undefined }, async () => await sources.host?.permissions())
     this.#fetchAddingReplicas = cached({ maxAgeMs: 2_000, fallback: new Map<string, readonly number[]>() }, async () => {
-      const moves = await listReassignments(polling, { signal, timeoutMs: 3_000 })
-      return new Map(moves.map(it => [toPartitionKey(it.topic, it.partition), it.addingReplicas]))
+      const reassignments = await listReassignments(pollingClient, { signal, timeoutMs: 3_000 })
+      return new Map(reassignments.map(it => [toPartitionKey(it.topic, it.partition), it.addingReplicas]))
     })
   }
 
+  /** `activity` is what the local brokers have observed of their clients. `scope` selects its recent part, or all of it. */
   async collect(scope: Scope, activity: ClientActivity | undefined): Promise<ClusterState> {
     const { host, kind, monitor, nowMs } = this.#sources
     const { client, topicDetails, sampler } = monitor
@@ -122,6 +125,7 @@ export class ClusterStateCollector {
       brokers: areBrokersKnown ? [...cluster.brokers.keys()] : null,
       topics,
       brokersWithLostDisk: this.#listBrokersWithLostDisk(cluster),
+      // On a remote cluster, the user may lack the permission to see everything.
       isPartial: kind === 'foreign' && isAnythingUnreadable,
       groups: areGroupsKnown ? sample.groups.map(it => this.#toGroupStatus(it)) : null,
       connectors,
@@ -136,6 +140,7 @@ export class ClusterStateCollector {
       consumers:
         groups && (await listConsumerRows(topic.name, selectConsumers(sampler, topic.name), createTimeSlicer(client.env))),
       isEmpty: topic.partitions.every(it => sampler.end(topic.name, it.partition) === 0),
+      // On a remote cluster, ACLs may hide some of the consumers.
       mayBeLimited: this.#sources.kind === 'foreign',
     }
   }
@@ -185,7 +190,7 @@ export class ClusterStateCollector {
     const isPollLate = nowMs() - asOfMs >= sampleFreshMs
     if (!hasPollFailed && !isPollLate) return null
     if (!host.view.value.brokers.some(it => it.state === 'running')) return null
-    // A late poll is never an outage. The request is sent anyway, because it refreshes the metadata that the diagnosis uses.
+    // A poll that is only late does not count as a failure. The request is sent anyway, to refresh the metadata for the diagnosis.
     const probeFailure = await this.#probeMetadata()
     const hasFreshMetadata = monitor.client.metadataAgeMs() < sampleFreshMs
     return hasPollFailed && !hasFreshMetadata ? probeFailure : null
@@ -236,7 +241,7 @@ interface CacheOptions<T> {
   readonly fallback: T
 }
 
-/** Caches the result of a request, with at most one in flight. If a refresh takes over `requestWaitMaxMs`, the previous result is returned. */
+/** Caches the result of a request, with at most one in flight. If a refresh exceeds `requestWaitMaxMs`, returns the previous result. */
 function cachedRequest<T>(
   { maxAgeMs, fallback }: CacheOptions<T>,
   { clock, timers }: Time,

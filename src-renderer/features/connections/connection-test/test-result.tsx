@@ -11,14 +11,14 @@ import { summarizeTest, type TestStep, type ConnectionTest } from './use-connect
 
 /** Lists the steps of the connection test, and shows which one failed. */
 export function TestResult({ test, onOffer }: { readonly test: ConnectionTest } & Pick<SuggestedFixProps, 'onOffer'>) {
-  const box = useRef<HTMLDivElement>(null)
+  const resultElement = useRef<HTMLDivElement>(null)
   const { isRunning, steps, failure } = test
   useEffect(() => {
-    if (isRunning || steps !== undefined || failure !== undefined) box.current?.scrollIntoView({ block: 'nearest' })
+    if (isRunning || steps !== undefined || failure !== undefined) resultElement.current?.scrollIntoView({ block: 'nearest' })
   }, [isRunning, steps, failure])
   if (!isRunning && steps === undefined && failure === undefined) return null
   return (
-    <div ref={box} className={styles.walk} role="region" aria-label={dialogTexts.test.title} aria-live="polite">
+    <div ref={resultElement} className={styles.walk} role="region" aria-label={dialogTexts.test.title} aria-live="polite">
       {isRunning && (
         <div className={styles.walkHead}>
           <span className="grow">{dialogTexts.test.running}</span>
@@ -54,26 +54,30 @@ const Steps = ({ steps }: { readonly steps: readonly TestStep[] }) => (
 
 interface SuggestedFixProps {
   readonly steps: readonly TestStep[] | undefined
+  /** Called when the user accepts the suggested fix. */
   readonly onOffer: (offer: TunnelSuggestion) => void
 }
 
-/** Suggests a fix for the failed step, with a button that applies it. */
+/**
+ * Suggests a change to the tunnel settings that would fix the failed step, with a button that applies it. The fix is either to trust an
+ * SSH host key, or to add address mappings, each of the form `from=to`.
+ */
 export function SuggestedFix({ steps, onOffer }: SuggestedFixProps) {
   const offer = steps?.find(step => step.offer !== undefined)?.offer
   if (offer === undefined) return null
   const words = tunnelTexts.offer
-  const isKey = offer.kind === 'host-key'
+  const isHostKey = offer.kind === 'host-key'
   return (
     <div className={styles.offer}>
       <div className="grow">
-        <p>{isKey ? words.hostKey : words.mappings}</p>
-        {(isKey ? [offer.fingerprint] : offer.mappings).map(line => (
+        <p>{isHostKey ? words.hostKey : words.mappings}</p>
+        {(isHostKey ? [offer.fingerprint] : offer.mappings).map(line => (
           <code key={line} className="mono">
-            {isKey ? line : line.replace('=', ' → ')}
+            {isHostKey ? line : line.replace('=', ' → ')}
           </code>
         ))}
       </div>
-      <Button onClick={() => onOffer(offer)}>{isKey ? words.accept : words.mapAndOpen}</Button>
+      <Button onClick={() => onOffer(offer)}>{isHostKey ? words.accept : words.mapAndOpen}</Button>
     </div>
   )
 }

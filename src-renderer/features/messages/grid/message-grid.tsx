@@ -34,7 +34,7 @@ const words = texts.grid
 
 export interface MessageGridProps {
   readonly rows: readonly RecordRow[]
-  /** Decreases by the number of rows that are added before the first row, and increases by the number dropped there. */
+  /** A running number for `rows[0]`: it drops by 50 when 50 rows are prepended. The grid uses it to keep its scroll position. */
   readonly firstIndex: number
   /** The visible columns and their widths. */
   readonly columns: ColumnChoice<RecordRow>
@@ -64,6 +64,7 @@ export interface MessageGridProps {
   readonly onNearEnd: () => void
   /** Called for Ctrl+Home and Ctrl+End, since the first and last row of the topic may not be loaded. */
   readonly onJump: (to: 'start' | 'end') => void
+  /** Returns the context menu of a row. `part` is the cell under the pointer. */
   readonly rowMenu: (row: RecordRow, part: RowPart | null) => readonly MenuEntry[]
   /** The user scrolled away from the end, or back to it. */
   readonly onScrolledAway: () => void
@@ -78,13 +79,18 @@ export interface MessageGridProps {
   readonly onJumpToNewest: (() => void) | null
 }
 
-/** The table of messages. It renders only the rows on screen. When rows are added before them, they keep their position on screen. */
+/**
+ * The table of messages. It renders only the rows on screen, and they don't move when rows are added before them. With `isNewestFirst`,
+ * `rows` is drawn in reverse, so its "end" is at the top. Clicking a row opens its record in the inspector, a pane beside the table.
+ */
 export function MessageGrid(props: MessageGridProps) {
   const { rows, columns, selectedKey, isNewestFirst } = props
   const rowHeightPx = useRowHeight()
   const selectedIndex = useMemo(() => findRowIndex(rows, selectedKey), [rows, selectedKey])
-  const [frame, view] = useScrollWindow({ ...props, rowHeightPx, selectedIndex, isReversed: isNewestFirst })
+  // `view` says which rows are scrolled into view.
+  const [scrollElement, view] = useScrollWindow({ ...props, rowHeightPx, selectedIndex, isReversed: isNewestFirst })
   const [menuTarget, setMenuTarget] = useState<{ row: RecordRow; part: RowPart | null } | null>(null)
+  // The callbacks are kept in a ref, and `sorting` keeps its identity, so that the header and the rows don't re-render needlessly.
   const actions = useLatestValue({
     sort: props.onSort,
     headerMenu: props.headerMenu,
@@ -97,13 +103,13 @@ export function MessageGrid(props: MessageGridProps) {
   const sort = useCallback((column: string) => actions.current.sort(column), [actions])
   const headerMenu = useCallback((column: string) => actions.current.headerMenu(column), [actions])
   const sorting = useSameContent(props.sorting)
-  const onKeyDown = useRowKeys(props, view, selectedIndex)
-  useTimesInView(props, view)
+  const onKeyDown = useRowNavigation(props, view, selectedIndex)
+  useReportVisibleTimes(props, view)
   return (
     <div className={styles.gridFrame} onPointerEnter={prepareInspector} onFocus={prepareInspector}>
       <ContextMenu entries={() => (menuTarget === null ? [] : props.rowMenu(menuTarget.row, menuTarget.part))}>
         <div
-          ref={frame}
+          ref={scrollElement}
           role="grid"
           aria-label={words.name}
           aria-busy={props.isBusy}
@@ -150,7 +156,7 @@ function preventTextSelection(event: MouseEvent<HTMLElement>): void {
 }
 
 /** Moves the selection in response to the keyboard and to the inspector's buttons. */
-function useRowKeys(props: MessageGridProps, view: ScrollView, selectedIndex: number | null) {
+function useRowNavigation(props: MessageGridProps, view: ScrollView, selectedIndex: number | null) {
   const { rows, isNewestFirst, onSelect, onJump } = props
   const select = (index: number, how: SelectHow = 'only') => {
     if (rows[index] === undefined) return
@@ -187,7 +193,10 @@ function chooseSelectHow({ key, shiftKey }: KeyboardEvent): SelectHow {
 }
 
 /** Reports the time range of the visible rows, or null if there are none or they are not sorted by time. */
-function useTimesInView({ rows, isNewestFirst, sorting }: MessageGridProps, { firstVisible, rowsVisible }: ScrollView): void {
+function useReportVisibleTimes(
+  { rows, isNewestFirst, sorting }: MessageGridProps,
+  { firstVisible, rowsVisible }: ScrollView,
+): void {
   const report = useContext(ReportTimesInView)
   const isByTime = sorting === null || sorting.column === 'time'
   const times = isByTime ? rows.slice(firstVisible, firstVisible + rowsVisible).map(row => row.timestampMs) : []

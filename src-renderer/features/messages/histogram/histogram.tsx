@@ -35,6 +35,7 @@ export interface WithHistogramProps extends Pick<HistogramBarsProps, 'readRange'
 /** The list of messages, and beside it the number of records over time. */
 export function WithHistogram({ children, ...props }: WithHistogramProps) {
   const [listRef, widthPx] = useWidth()
+  // Through these contexts, the list learns its width, and reports the time range of its visible rows for the histogram to highlight.
   const [inView, setInView] = useState<TimesInView | null>(null)
   return (
     <div className={styles.frame}>
@@ -78,6 +79,7 @@ function Histogram(props: HistogramProps) {
         <span className={styles.step}>{stepText(data.bucketMs)}</span>
       </div>
       <HistogramBars axis={data} buckets={buckets} inView={inView} readRange={props.readRange} onChoose={props.onChoose} />
+      {/* Sampling stopped at the limit on automatic downloads, so the counts are approximate. */}
       {data.isOverBudget === true && (
         <span className={styles.note} role="img" aria-label={words.overBudget} title={words.overBudget}>
           ≈<span className={styles.step}> {words.approximate}</span>
@@ -101,7 +103,7 @@ function useHistogram({ context, isActiveTab, isLoadingRows }: HistogramProps, n
   )
   const hasUncountedRecord = data !== undefined && newestMs >= data.toMs
   useCatchUp(isActiveTab && hasUncountedRecord ? newestMs : null, asOfMs, reload)
-  // In a topic with gaps, not every offset has a record, so the counts are upper bounds.
+  // The counts are differences of offsets. They are only upper bounds if the topic has gaps, for example from compaction.
   const hasGaps = useTopicSummary(connection, topic)?.hasGaps
   const dataWithGaps = useMemo(() => data && { ...data, hasGaps: hasGaps === true }, [data, hasGaps])
   return { data: dataWithGaps, failure }

@@ -60,8 +60,10 @@ export interface KeysViewProps {
 export function KeysView({ connection, topic, moments, onMoments, onInspect }: KeysViewProps) {
   const [isolation, setIsolation] = useState<Isolation>('read-committed')
   const query = useNarrowingQuery()
+  // `narrowing` is the text that is being typed. `filter` comes from the query that was last submitted with Enter.
   const { filter, narrowing, submitted } = query
   const request = useKeysRequest({ connection, topic, moments, isolation, filter })
+  // The main process reads the topic into a table of keys. `reading` tracks its progress, and `keys` loads the rows to show from it.
   const reading = useReadingKeys(request)
   const { progress } = reading
   const removalCause = useRemovalCause(request, moments, progress)
@@ -117,6 +119,7 @@ export function KeysView({ connection, topic, moments, onMoments, onInspect }: K
           progress={progress}
           find={keySearchText}
           removal={removalCause}
+          // Turns the typed text into a query, and reads the topic again with it.
           onReadFound={() => query.submit({ ...narrowing, text: `key:*${formatOperand(keySearchText)}*` })}
         />
       )}

@@ -7,21 +7,25 @@ import styles from '../topics.module.css'
 import { texts } from './config-texts.ts'
 
 export interface ConfigFieldProps {
+  /** The config property's name, type and allowed values. */
   readonly rule: ConfigRule
   /** Undefined if the property is not set, in which case `fallback` applies. */
   readonly value: string | undefined
+  /** The value that the topic inherits if the property is not set. */
   readonly fallback: string | null
   readonly error: string | undefined
   readonly onChange: (value: string | undefined) => void
   readonly autoFocus?: boolean
 }
 
-/** The input for a property: a select or checkboxes if it has a fixed set of values, and otherwise a text field. */
+/** The input for a topic's config property: a select or checkboxes if it has a fixed set of values, and otherwise a text field. */
 export function ConfigField(props: ConfigFieldProps) {
   const { rule, value, fallback, error, onChange } = props
-  if (rule.choices !== null && rule.type === 'list') return <Choices {...props} choices={rule.choices} />
+  if (rule.choices !== null && rule.type === 'list') return <MultipleChoice {...props} choices={rule.choices} />
   if (rule.choices !== null) return <SingleChoice {...props} choices={rule.choices} />
-  const meaning = valueMeaning(rule.name, value === undefined ? fallback : plainSetting(rule.name, value))
+  // The user may type a unit, so `plainSetting` converts `7d` to 604800000. The hint shows that value in readable form: "7 days".
+  const effectiveValue = value === undefined ? fallback : plainSetting(rule.name, value)
+  const meaning = valueMeaning(rule.name, effectiveValue)
   return (
     <TextField
       label={rule.name}
@@ -37,6 +41,7 @@ export function ConfigField(props: ConfigFieldProps) {
   )
 }
 
+/** The value of the option that unsets the property. The NUL character keeps it apart from all real values. */
 const notSet = '\u0000not set'
 
 function SingleChoice({ rule, value, fallback, choices, onChange }: ConfigFieldProps & { readonly choices: readonly string[] }) {
@@ -55,7 +60,7 @@ function SingleChoice({ rule, value, fallback, choices, onChange }: ConfigFieldP
   )
 }
 
-function Choices({
+function MultipleChoice({
   rule,
   value,
   fallback,
@@ -64,8 +69,8 @@ function Choices({
   onChange,
 }: ConfigFieldProps & { readonly choices: readonly string[] }) {
   const chosen = listItems(value ?? fallback ?? '')
-  const toggle = (choice: string, isOn: boolean) =>
-    onChange(choices.filter(one => (one === choice ? isOn : chosen.includes(one))).join(','))
+  const toggle = (toggledChoice: string, isOn: boolean) =>
+    onChange(choices.filter(choice => (choice === toggledChoice ? isOn : chosen.includes(choice))).join(','))
   return (
     <div role="group" aria-label={rule.name} className={styles.choices}>
       {choices.map(choice => (

@@ -1,4 +1,4 @@
-// The server-side assignors for consumer groups (KIP-848): `range` and `uniform`. Ids such as CG-04 refer to docs/rules.
+// The server-side assignors for consumer groups (KIP-848): `range` and `uniform`.
 
 import { unreachable } from '../../../../kafka/base/assert.ts'
 import type { TargetAssignment } from '../common/members.ts'
@@ -20,7 +20,7 @@ export interface AssignableMember {
 export type ServerAssignorName = 'uniform' | 'range'
 export const assignorNames: readonly ServerAssignorName[] = ['uniform', 'range']
 
-/** CG-04: assigns every partition of every subscribed topic to exactly one subscriber. */
+/** Assigns every partition of every subscribed topic to exactly one subscriber (CG-04). */
 export function assign(
   name: ServerAssignorName,
   members: readonly AssignableMember[],
