@@ -1,3 +1,4 @@
+// Counts the Produce requests of each client of a broker, and keeps the times of its latest ones, for the diagnosis of producers.
 import { produce } from '../kafka/protocol/messages/00-produce.ts'
 import { batchBaseTimestamp, batchHeaderBytes, batchRecordCount } from '../kafka/records/batch-header.ts'
 import { type Connection, type Exchange, observe, type ApiObserver } from './exchange.ts'
@@ -32,33 +33,39 @@ export interface RequestTimes {
 interface ProducerRow {
   readonly client: string
   lastMs: number
+  /** One counter for each of `countNames`. `add(nowMs, amount = 1)` increases it. */
   readonly tallies: Tallies<(typeof countNames)[number]>
   /** A ring buffer of the requests on `connection`. */
   readonly times: RequestTimes[]
+  /** The connection of the client's last request. */
   connection: Connection | undefined
+  /** The number of consecutive requests on that connection. */
   requestsInRow: number
 }
 
 const rowsMax = 1_000
-const timesMin = 8
-const timesMax = 32
+const reportedRequestsMin = 8
+const ringSize = 32
 
 export class ProducerTracker {
   readonly table = new ActivityTable<ProducerRow>(rowsMax)
   readonly observers: readonly ApiObserver[] = [
-    observe(produce, { answered: (exchange, _, nowMs) => this.#produced(exchange, nowMs) }),
+    observe(produce, { answered: (exchange, _, nowMs) => this.#onProduceResponse(exchange, nowMs) }),
   ]
-  readonly #counted = new WeakSet<Connection>()
+  readonly #countedConnections = new WeakSet<Connection>()
 
+  /** `scope` selects the recent activity, or all of it. */
   activity(scope: Scope, nowMs: number): ProducerActivity[] {
     return this.table.rows(scope, nowMs).map(({ client, lastMs, requestsInRow, tallies, times }) => {
-      const oldest = requestsInRow % timesMax
-      const lastRequests = requestsInRow < timesMin ? [] : [...times.slice(oldest, requestsInRow), ...times.slice(0, oldest)]
+      const nextIndex = requestsInRow % ringSize
+      // In a full ring, the entries from the next write position on are the oldest. Until then, that slice is empty.
+      const oldestFirst = [...times.slice(nextIndex, requestsInRow), ...times.slice(0, nextIndex)]
+      const lastRequests = requestsInRow < reportedRequestsMin ? [] : oldestFirst
       return { client, lastMs, counts: readCounts(tallies, scope, nowMs), lastRequests }
     })
   }
 
-  #produced({ client, connection, request, startedMs }: Exchange<typeof produce>, nowMs: number): void {
+  #onProduceResponse({ client, connection, request, startedMs }: Exchange<typeof produce>, nowMs: number): void {
     const { key } = client.identity
     const row = this.table.get(key) ?? this.table.add(key, newRow(key, nowMs))
     if (row.connection !== connection) this.#changeConnection(row, connection, nowMs)
@@ -74,14 +81,15 @@ export class ProducerTracker {
       }
     row.lastMs = nowMs
     row.tallies.requests.add(nowMs)
-    row.times[row.requestsInRow++ % timesMax] = { createdMs: Math.min(createdMs, startedMs), startedMs, answeredMs: nowMs }
+    row.times[row.requestsInRow % ringSize] = { createdMs: Math.min(createdMs, startedMs), startedMs, answeredMs: nowMs }
+    row.requestsInRow += 1
   }
 
   #changeConnection(row: ProducerRow, connection: Connection, nowMs: number): void {
     row.connection = connection
     row.requestsInRow = 0
-    if (this.#counted.has(connection)) return
-    this.#counted.add(connection)
+    if (this.#countedConnections.has(connection)) return
+    this.#countedConnections.add(connection)
     row.tallies.connections.add(nowMs)
   }
 }

@@ -3,10 +3,10 @@ import { basename, dirname, join, resolve } from 'node:path'
 import { parsePartitionDirectoryName, parseSegmentFileName } from '../../broker-core/kafka/model/file-names.ts'
 import { parseMetaProperties, partitionMetadataName } from '../../broker-core/broker/storage/directory/meta-properties.ts'
 
-/** A log directory. */
+/** A broker's log directory (an entry of `log.dirs`), found in a folder that the user has opened. */
 export interface LogRoot {
   readonly path: string
-  /** If the user opened the folder of a single partition: its name. */
+  /** Set if the user opened the folder of a single partition. It is that folder's name, and the other partitions are ignored. */
   readonly only?: string
 }
 
@@ -25,37 +25,41 @@ const searchedMax = 2_000
  * partition's folder. Throws LogDirectoryError if it cannot be read.
  */
 export function findLogRoots(path: string): readonly LogRoot[] {
-  const names = foldersIn(path)
-  if (hasSegments(path)) return [singlePartitionRoot(path)]
-  if (isRoot(path, names)) return [{ path }]
-  const found = rootsBelow(path, names)
+  const subfolders = foldersIn(path)
+  if (hasSegments(path)) return [toSinglePartitionRoot(path)]
+  if (isLogDirectory(path, subfolders)) return [{ path }]
+  const found = findRootsBelow(path, subfolders)
   return found.length === 0 ? [{ path }] : found
 }
 
-/** Breadth first, so that a limited search finds what is nearest. */
-function rootsBelow(path: string, names: readonly string[]): LogRoot[] {
+/** Searches breadth first, so that it has found the nearest log directories if it reaches a limit. */
+function findRootsBelow(path: string, subfolders: readonly string[]): LogRoot[] {
   const found: LogRoot[] = []
-  let level = names.map(name => join(path, name))
-  let searched = 0
-  for (let depth = 1; depth <= depthMax && level.length > 0; depth += 1) {
-    const next: string[] = []
-    for (const folder of level) {
-      if ((searched += 1) > searchedMax) return found
-      const inside = foldersIfReadable(folder)
-      if (isRoot(folder, inside)) found.push({ path: folder })
-      else next.push(...inside.map(name => join(folder, name)))
+  let foldersAtDepth = subfolders.map(name => join(path, name))
+  let searchedCount = 0
+  for (let depth = 1; depth <= depthMax && foldersAtDepth.length > 0; depth += 1) {
+    const deeperFolders: string[] = []
+    for (const folder of foldersAtDepth) {
+      searchedCount += 1
+      if (searchedCount > searchedMax) return found
+      const children = foldersIfReadable(folder)
+      if (isLogDirectory(folder, children)) found.push({ path: folder })
+      else deeperFolders.push(...children.map(name => join(folder, name)))
     }
-    level = next
+    foldersAtDepth = deeperFolders
   }
   return found
 }
 
-/** Checks the content, because other programs also create folders whose names end in a number. */
-const isRoot = (path: string, names: readonly string[]): boolean =>
+/**
+ * A log directory has a `meta.properties` file or a partition's folder. The folder's content is checked as well as its name, because other
+ * programs also create folders whose names end in a number.
+ */
+const isLogDirectory = (path: string, subfolders: readonly string[]): boolean =>
   readTextIfPresent(join(path, 'meta.properties')) !== undefined ||
-  names.some(name => parsePartitionDirectoryName(name) !== undefined && isPartition(join(path, name)))
+  subfolders.some(name => parsePartitionDirectoryName(name) !== undefined && isPartition(join(path, name)))
 
-function singlePartitionRoot(path: string): LogRoot {
+function toSinglePartitionRoot(path: string): LogRoot {
   const folder = resolve(path)
   if (parsePartitionDirectoryName(basename(folder)) !== undefined) return { path: dirname(folder), only: basename(folder) }
   throw new LogDirectoryError(
@@ -63,6 +67,7 @@ function singlePartitionRoot(path: string): LogRoot {
   )
 }
 
+/** True for a `.log` file without a further suffix, such as `.deleted`. */
 const isSegment = (name: string): boolean => {
   const parsed = parseSegmentFileName(name)
   return parsed?.kind === '.log' && parsed.suffix === ''
@@ -73,7 +78,7 @@ const hasSegments = (path: string): boolean => (namesIn(path) ?? []).some(isSegm
 export const isPartition = (directory: string): boolean =>
   (namesIn(directory) ?? []).some(name => name === partitionMetadataName || parseSegmentFileName(name)?.kind === '.log')
 
-/** Undefined if the folder cannot be read. */
+/** Lists the names of the files and folders in a folder. Returns undefined if it cannot be read. */
 export function namesIn(directory: string): readonly string[] | undefined {
   try {
     return readdirSync(directory)
@@ -100,7 +105,7 @@ function foldersIfReadable(path: string): string[] {
   }
 }
 
-/** Brokers follow links, so partitions can be links to another disk. */
+/** Follows symbolic links, as brokers do, because a partition's folder can be a link to another disk. */
 export function isFolder(path: string, entry: Dirent): boolean {
   if (!entry.isSymbolicLink()) return entry.isDirectory()
   try {

@@ -74,7 +74,7 @@ function abridgeMember(member: GroupMember, listedByTopic: ReadonlyMap<string, R
 
 /** Keeps what the diagnosis says about the listed partitions. */
 export function abridgeDiagnosis(diagnosis: GroupDiagnosis, listedPartitions: readonly TopicPartition[]): GroupDiagnosis {
-  // `topicLags` is left out. `standing` is the API's name for the stalled partitions.
+  // `topicLags` is left out. In the API, `standing` means stalled, and `held` means blocked by an open transaction.
   const { topicLags: _topicLags, keepingUp, held, standing: stalled, members, ...otherFields } = diagnosis
   const names = new Set(listedPartitions.map(it => partitionName(it.topic, it.partition)))
   const topics = new Set(listedPartitions.map(it => it.topic))

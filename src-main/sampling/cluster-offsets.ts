@@ -18,8 +18,8 @@ export interface EndsResponse {
   /** The offsets of each topic by partition, with NaN for those without a response. */
   readonly ends: ReadonlyMap<string, readonly number[]>
   /**
-   * Takes the time of a topic's previous sample, and returns whether the topic has only been waiting for its turn since then. If so, its
-   * rate is measured across the interval, however long that is.
+   * Takes the time of a topic's previous sample. Returns true if polling has gone on since then, and the topic has only been waiting for
+   * its turn. Its rate is then measured across that interval, however long it is.
    */
   readonly wasQueuedSince?: (asOfMs: number) => boolean
 }
@@ -40,14 +40,17 @@ export class ClusterOffsets {
   #requestCount = 0
   /** The brokers that reported no partition in their last response. */
   readonly #unresponsiveBrokers = new Set<number>()
-  /** Tells whether the recent polls span enough time for a rate. It needs no counters, because each topic measures its own rates. */
+  /** Holds only the times of the recent polls, to tell whether they span enough time for a rate. Each topic measures its own rates. */
   readonly #pollTimes = new RateWindow(rateWindowMs)
   /** The rate of each topic over the last minutes, for charts. */
   readonly #rateHistory = new TopicRateLines()
   /** The topics whose growth is ignored. Each entry lasts for the given number of further samples of its topic. */
   readonly #ignoredTopics = new Map<string, { samplesLeft: number }>()
 
-  /** `lastFullListingMs` is when the previous metadata was read, if that had all topics. New topics were created after that time. */
+  /**
+   * Adds the new topics and drops the deleted ones. `lastFullListingMs` is the time of the previous metadata, if that listed all topics.
+   * It shows that a new topic was created after that time.
+   */
   setMetadata(cluster: ClusterMetadata, lastFullListingMs?: number): void {
     // The client reuses its map of topics for as long as none of them changes.
     const haveTopicsChanged = cluster.topics !== this.#cluster?.topics
@@ -91,7 +94,8 @@ export class ClusterOffsets {
 
   /** Sums up the last known rate of each topic, and adds those rates to their history. Call it once per poll. */
   sumRates(atMs: number): ProduceRates {
-    this.#pollTimes.add(atMs, [])
+    const noCounters: number[] = []
+    this.#pollTimes.add(atMs, noCounters)
     this.#rateHistory.add(atMs, this.topics)
     if (!this.#pollTimes.hasEnoughSamples) return { total: null, brokers: [] }
     const { total, byLeader } = this.#sumPartitionRates()

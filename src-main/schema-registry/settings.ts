@@ -1,3 +1,4 @@
+// The configs and modes of the built-in schema registry, with the same names as in Confluent's REST API.
 import { type Metadata, parseMetadata, type RuleSet, parseRuleSet } from './metadata.ts'
 
 export const compatibilityLevels = [
@@ -25,6 +26,7 @@ export const defaultMode: Mode = 'READWRITE'
 export interface SubjectSettings {
   /** Another subject that serves the requests for this one. */
   readonly alias?: string
+  /** Confluent's alias for data encryption keys (DEKs). It is only stored and returned. */
   readonly aliasForDeks?: string
   readonly normalize?: boolean
   readonly validateFields?: boolean
@@ -40,29 +42,33 @@ export interface SubjectSettings {
   readonly overrideRuleSet?: RuleSet
 }
 
-/** Undefined for an unknown name. Accepts lower case, as in Confluent's documentation. */
-const oneOf =
+/** The parser returns undefined for an unknown name. It accepts lower case, as in Confluent's documentation. */
+const createEnumParser =
   <T extends string>(names: readonly T[]) =>
-  (given: unknown): T | undefined =>
-    names.find(name => name === String(given).toUpperCase())
-export const compatibilityLevelOf = oneOf(compatibilityLevels)
-export const modeOf = oneOf(modes)
+  (input: unknown): T | undefined =>
+    names.find(name => name === String(input).toUpperCase())
+export const compatibilityLevelOf = createEnumParser(compatibilityLevels)
+export const modeOf = createEnumParser(modes)
 
-const text = (given: unknown): string | undefined => (typeof given === 'string' ? given : undefined)
-const flag = (given: unknown): boolean | undefined =>
-  given === true || given === 'true' ? true : given === false || given === 'false' ? false : undefined
+const parseString = (input: unknown): string | undefined => (typeof input === 'string' ? input : undefined)
+
+function parseBoolean(input: unknown): boolean | undefined {
+  if (input === true || input === 'true') return true
+  if (input === false || input === 'false') return false
+  return undefined
+}
 
 /** The parser of each setting, in the order used in responses and stored records. */
-const readers: { readonly [Name in keyof Required<SubjectSettings>]: (given: unknown) => SubjectSettings[Name] | undefined } = {
-  alias: text,
-  aliasForDeks: text,
-  normalize: flag,
-  validateFields: flag,
-  validateNewSchemas: flag,
-  validateRules: flag,
+const parsers: { readonly [Name in keyof Required<SubjectSettings>]: (input: unknown) => SubjectSettings[Name] | undefined } = {
+  alias: parseString,
+  aliasForDeks: parseString,
+  normalize: parseBoolean,
+  validateFields: parseBoolean,
+  validateNewSchemas: parseBoolean,
+  validateRules: parseBoolean,
   compatibilityLevel: compatibilityLevelOf,
-  compatibilityPolicy: oneOf(policies),
-  compatibilityGroup: text,
+  compatibilityPolicy: createEnumParser(policies),
+  compatibilityGroup: parseString,
   defaultMetadata: parseMetadata,
   overrideMetadata: parseMetadata,
   defaultRuleSet: parseRuleSet,
@@ -70,10 +76,10 @@ const readers: { readonly [Name in keyof Required<SubjectSettings>]: (given: unk
 }
 
 /** Applies an update: null removes a setting, and settings that are not mentioned are kept. */
-export function updateSettings(old: SubjectSettings, given: Readonly<Record<string, unknown>>): SubjectSettings {
-  const members = Object.entries(readers).flatMap(([name, read]) => {
-    const value = given[name] === undefined ? old[name as keyof SubjectSettings] : read(given[name])
+export function updateSettings(current: SubjectSettings, input: Readonly<Record<string, unknown>>): SubjectSettings {
+  const entries = Object.entries(parsers).flatMap(([name, parse]) => {
+    const value = input[name] === undefined ? current[name as keyof SubjectSettings] : parse(input[name])
     return value === undefined ? [] : [[name, value]]
   })
-  return Object.fromEntries(members) as SubjectSettings
+  return Object.fromEntries(entries) as SubjectSettings
 }

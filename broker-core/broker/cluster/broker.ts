@@ -1,5 +1,5 @@
 // Starts one broker: opens its log directories and listeners, joins the metadata quorum, and connects the components that handle
-// requests. `RunningBroker` is the handle with which the app, the CLI and tests control it. Ids such as REPL-19 refer to docs/rules.
+// requests. `RunningBroker` is the handle with which the app, the CLI and tests control it.
 
 import type { ContinuedOffset } from '../replication/continued-offsets.ts'
 import type { ClusterSettings, SettingsResult } from '../controller/decisions/cluster-settings.ts'
@@ -71,8 +71,8 @@ export interface RunningBroker {
   /** Lists the in-flight records of the share partitions that this broker leads, without changing their state. */
   recordsInFlight(query: InFlightQuestion): readonly PartitionInFlight[]
   /**
-   * Called when a test cluster is reset under running consumers. Gives the offset at which each emptied partition continues, so that
-   * those consumers get no OFFSET_OUT_OF_RANGE. Replaces the offsets of earlier calls.
+   * Sets the offset at which each emptied partition continues when a test cluster is reset, so that consumers that are still running get
+   * no OFFSET_OUT_OF_RANGE. Replaces the offsets of earlier calls.
    */
   continueOffsets(offsets: readonly ContinuedOffset[]): void
   /**
@@ -80,7 +80,7 @@ export interface RunningBroker {
    * initial settings and to restore them at a reset. Resolves to undefined unless this node is the active controller.
    */
   settings(replacement?: ClusterSettings): Promise<SettingsResult | undefined>
-  /** Imports batches from a slice of another cluster with their original offsets, if this broker leads the partition. */
+  /** Imports batches that were exported from another cluster, with their original offsets. This broker must lead the partition. */
   place(placed: PlacedBatches): KafkaErrorName
   /**
    * Prepares the first log directory for a snapshot, which copies or hard-links its files while this thread is blocked. Returns the
@@ -95,7 +95,7 @@ export interface RunningBroker {
    * for `unrestrictedUsers`, so that later reports show everything that those users need.
    */
   permissions(unrestrictedUsers?: readonly string[]): PermissionReport | undefined
-  /** Changes listeners, certificates and the authorizer without a restart. One change at a time; it resolves after `ready`. */
+  /** Changes listeners, certificates and the authorizer without a restart. Resolves after `ready`. Calls must not overlap. */
   changeSecurity(change: SecurityChange): Promise<void>
   /** Drops everything at once, like a crash: no checkpoint and no clean-shutdown marker. For tests and the fault panel. */
   kill(): Promise<void>
@@ -128,6 +128,7 @@ export const startBroker: StartBroker = async (initialConfig, hostEnv, observer 
   const properties = new Map(initialConfig.given)
   const config = { ...initialConfig, given: properties }
   const env = { ...hostEnv, logger: new BrokerLoggers(hostEnv.logger) }
+  // `failure.fail` reports a fatal error, which stops the broker.
   const failure = brokerFailure()
 
   // `layers` resolves a configuration value from the topic, the dynamic broker configuration, the properties or the default. The
@@ -140,6 +141,7 @@ export const startBroker: StartBroker = async (initialConfig, hostEnv, observer 
     image: () => lateBound.metadata?.image() ?? imageBeforeStart,
   }
   const traffic = createTrafficMonitor(env, layers)
+  // `blockingOnLockedFiles` runs a step of the startup, and waits while another program has locked one of its files.
   const readConfigs = () => blockingOnLockedFiles(env, () => readStoredConfigs(config, env))
   const security = await brokerSecurity({ config, env, layers, traffic, readStoredConfigs: readConfigs })
   const shared = { config, given: properties, env, layers, security, traffic, faults }
@@ -191,6 +193,7 @@ interface SharedParts {
 }
 
 interface OpenedParts {
+  /** This node's part in the metadata quorum, with its view of the metadata and its channel to the controller. */
   readonly node: MetadataNode
   readonly storage: OpenStorage
   readonly settings: CoordinatorSettings
@@ -219,7 +222,7 @@ function createRequestHandling(shared: SharedParts, { beforeLevels, bug, node, s
     internalTopics: topics.internalTopics,
     brokerEpoch: node.brokerEpoch,
   })
-  // The share partitions and the data plane refer to each other, so the replicas are looked up lazily.
+  // The data plane manages this broker's replicas. It and the share partitions refer to each other, so the replicas are looked up lazily.
   const replicas = () => data.replicas
   const shares = shareWiring({ ...shared, metadata: node.metadata, store: coordinators.shareStore, topics, replicas, bug })
   const data: DataPlane = dataPlane({
@@ -266,12 +269,12 @@ async function openNode(
   security: BrokerSecurity,
   env: Env,
   storage: OpenStorage,
-  bug: (error: unknown) => void,
+  reportBug: (error: unknown) => void,
 ) {
   let listeners: ListenerPair | undefined
   try {
     listeners = await openListeners(config, security, env)
-    const options = { config, security, env, storage, listeners, bug }
+    const options = { config, security, env, storage, listeners, bug: reportBug }
     return { listeners, node: blockingOnLockedFiles(env, () => metadataNode(options)) }
   } catch (error) {
     if (listeners !== undefined) await closeListeners(listeners)

@@ -1,7 +1,7 @@
 import type { Clock, Timers } from '../../kafka/env/clock.ts'
 import type { Logger } from '../../kafka/env/logger.ts'
 
-/** What replication needs from other layers; `cluster/` connects them. */
+// The interfaces ("ports") through which replication reaches the controller and other brokers. `cluster/` connects them.
 
 /** REPL-05: sends ISR changes to the controller. One change per partition is in flight at a time. */
 export interface IsrChannel {
@@ -17,6 +17,7 @@ export interface IsrChange {
   readonly leaderEpoch: number
   readonly partitionEpoch: number
   readonly newIsr: readonly { readonly brokerId: number; readonly brokerEpoch: number }[]
+  /** 1 while the leader is recovering from an unclean election, and 0 otherwise (KIP-704). */
   readonly leaderRecoveryState: 0 | 1
 }
 
@@ -31,13 +32,13 @@ export type IsrChangeResult =
   | { readonly ok: false; readonly error: string; readonly retriable: boolean }
 
 /**
- * The leader as a follower sees it: Fetch on a remote broker. It is a port because the follower does not know the wire format.
- * One request is in flight at a time, with sessions as in KIP-227.
+ * A follower's connection to a leader, which hides the wire format from the follower.
+ * One request is in flight at a time, with fetch sessions as in KIP-227.
  */
 export interface LeaderEndpoint {
-  /** Rejects when the leader could not be reached or did not respond in time. The records are only lent until the next request. */
+  /** Rejects if the leader could not be reached or did not respond in time. The records' bytes are valid only until the next request. */
   fetch(request: FollowerFetch): Promise<FollowerFetchAnswer>
-  /** REPL-14: first and last offset of the leader's log (ListOffsets -2 and -1 as a replica). */
+  /** REPL-14: requests the leader's log start offset and log end offset, with ListOffsets. */
   logBounds(position: FollowerPosition): Promise<LeaderLogBounds>
   close(): void
 }
@@ -46,11 +47,11 @@ export type LeaderLogBounds =
   | { readonly error: 'NONE'; readonly logStartOffset: number; readonly logEndOffset: number }
   | { readonly error: string }
 
-/** LEAD-12: the limit for replicas that are not in sync, on one side of a broker. */
+/** LEAD-12: the replication throttle for replicas that are not in sync. A broker has one as a leader, and one as a follower. */
 export interface CatchUpLimit {
   /** False when there is no limit; then the other functions need not be called. */
   readonly isOn: boolean
-  /** Whether the traffic of this partition counts. */
+  /** Whether this partition is throttled. */
   covers(topic: string, partition: number): boolean
   /** The bytes that may be sent now. At 0 or less, replicas outside of the ISR must wait. */
   roomBytes(): number
@@ -65,6 +66,7 @@ export interface FollowerFetch {
   readonly minBytes: number
   readonly maxBytes: number
   readonly positions: readonly FollowerPosition[]
+  /** The partitions to remove from the fetch session. */
   readonly forgotten: readonly { readonly topic: string; readonly topicId: string; readonly partition: number }[]
 }
 
@@ -98,6 +100,7 @@ export interface FollowerPartitionAnswer {
   readonly recordsSizeBytes: number
 }
 
+/** The dependencies of a follower loop, which fetches all the partitions that one other broker leads. */
 export interface FollowerLoopPorts {
   readonly clock: Clock
   readonly timers: Timers

@@ -1,3 +1,7 @@
+// Tracks the delivery of one share partition's in-flight records (KIP-932), as *runs*: ranges of offsets that have the same state.
+// A member acquires an available record under a lock. If the member accepts it, it is acknowledged. If the member releases it, or the lock
+// expires, it is available again. If it is rejected or has reached the delivery limit, it is archived, and before that it is 'archiving'
+// if it goes to a dead-letter topic. Acknowledged and archived records are *done*, and the start offset moves past them.
 import type { RecordState } from '../../kafka/model/records-in-flight.ts'
 import {
   deliveryStates,
@@ -8,7 +12,7 @@ import {
 import type { Acknowledgement } from './acknowledgements.ts'
 import { isDone, type Lock, type OffsetRange, type Run, Runs, sizeOf } from './runs.ts'
 
-/** What a group does with records that come back. */
+/** What a group does with records that are released or rejected, or whose lock expires. */
 export interface DeliveryRules {
   readonly deliveryCountLimit: number
   readonly keepsDeadLetters: boolean
@@ -28,29 +32,33 @@ export interface AcknowledgeRefusal {
   readonly message: string
 }
 
-type Unstored = Pick<ShareStateChange, 'startOffset' | 'stateBatches' | 'deliveryCompleteCount'>
+type UnstoredChanges = Pick<ShareStateChange, 'startOffset' | 'stateBatches' | 'deliveryCompleteCount'>
 
-const storedStates = new Map<number, RecordState>(
+const statesByStoredCode = new Map<number, RecordState>(
   (['acknowledged', 'archiving', 'archived'] as const).map(state => [deliveryStates[state], state]),
 )
 
-/** The state of each record in flight in one share partition (SH-02). It only decides: it has neither log nor timers. */
+/** The state machine of the records (SH-02). The caller reads the log, runs the timers and stores the changes. */
 export class Ledger {
   readonly #runs: Runs
-  /** SH-18: the ranges in which records were first acquired, in offset order. After a leader change, the stored batches. */
+  /**
+   * The ranges in which records were first acquired, in offset order. After a leader change, these are the stored batches. Records that
+   * fail repeatedly are redelivered in ever smaller parts of their range, to isolate a poison record (SH-18).
+   */
   readonly #inFlightBatches: OffsetRange[] = []
-  /** Everything that the share coordinator may not know lies between these two. */
-  #changedFrom = Number.POSITIVE_INFINITY
-  #changedTo = -1
+  /** The offsets whose changes have not been written to the share coordinator yet. Without changes, the range is empty. */
+  #unstoredFrom = Number.POSITIVE_INFINITY
+  #unstoredTo = -1
 
-  /** SH-20: offsets between the stored batches were acquired for the first time, and are available again. */
+  /** Restores the stored state. Offsets between the stored batches were in their first delivery, and are available again (SH-20). */
   constructor({ startOffset, stateBatches }: Pick<StoredShareState, 'startOffset' | 'stateBatches'>) {
     this.#runs = new Runs(startOffset)
     for (const { firstOffset, lastOffset, deliveryState, deliveryCount } of stateBatches) {
       if (firstOffset > this.endOffset) this.addInFlightBatch({ firstOffset: this.endOffset, lastOffset: firstOffset - 1 })
       this.addInFlightBatch({ firstOffset, lastOffset })
+      // `append` adds the offsets up to the given one, with a state and a delivery count. The first call fills the space before the batch.
       this.#runs.append(firstOffset - 1, 'available', 0)
-      this.#runs.append(lastOffset, storedStates.get(deliveryState) ?? 'available', deliveryCount)
+      this.#runs.append(lastOffset, statesByStoredCode.get(deliveryState) ?? 'available', deliveryCount)
     }
     this.#runs.dropDone()
   }
@@ -65,7 +73,7 @@ export class Ledger {
     return this.#runs.all
   }
   get hasUnstored(): boolean {
-    return this.#changedTo >= 0
+    return this.#unstoredTo >= 0
   }
 
   /** The first available run that ends at or after `offset`; undefined when only new records are left. */
@@ -77,7 +85,7 @@ export class Ledger {
     return undefined
   }
 
-  /** The caller may extend `batch` until the next one is added. */
+  /** Adds a batch, and drops those before the start offset. The caller may raise `batch.lastOffset` until the next one is added. */
   addInFlightBatch(batch: OffsetRange): void {
     while ((this.#inFlightBatches[0]?.lastOffset ?? Infinity) < this.startOffset) this.#inFlightBatches.shift()
     this.#inFlightBatches.push(batch)
@@ -87,7 +95,7 @@ export class Ledger {
     return this.#inFlightBatches.find(({ lastOffset }) => lastOffset >= offset)
   }
 
-  /** The records have to be new and follow the end offset, or be available. */
+  /** Locks the records for a delivery. They must either be available, or be new and begin at the end offset. */
   acquire(range: OffsetRange, lock: Lock): void {
     if (range.firstOffset >= this.endOffset) return this.#runs.append(range.lastOffset, 'acquired', 1, lock)
     this.#runs.change(range, run => {
@@ -100,7 +108,7 @@ export class Ledger {
   /** Undoes `acquire` for records that were never sent. */
   takeBack(lock: Lock): void {
     this.#changeLocked(
-      held => held === lock,
+      runLock => runLock === lock,
       run => {
         run.state = 'available'
         run.deliveryCount--
@@ -109,17 +117,17 @@ export class Ledger {
     )
   }
 
-  /** Archives offsets that hold nothing to deliver (SH-06, SH-19), unless a member holds them. New ones follow the end offset. */
+  /** Archives aborted or deleted records (SH-06, SH-19), except those that a member has acquired. The range may exceed the end offset. */
   skip(range: OffsetRange): void {
     this.#runs.change(range, run => {
       if (run.state === 'available') run.state = 'archived'
     })
     this.#runs.append(range.lastOffset, 'archived', 0)
-    this.#changed(range)
+    this.#markUnstored(range)
     this.#runs.dropDone()
   }
 
-  /** Like `skip`, but it takes records from members too. Their acknowledgements then lie before the start offset. */
+  /** Archives all records before `offset`, even acquired ones. Later acknowledgements of those are ignored. */
   forgetBefore(offset: number): void {
     if (offset <= this.startOffset) return
     const range = { firstOffset: this.startOffset, lastOffset: offset - 1 }
@@ -127,48 +135,54 @@ export class Ledger {
     this.skip(range)
   }
 
-  /** SH-04: why nothing of this may be applied. Offsets before the start offset, and those without a record, are ignored. */
+  /**
+   * SH-04: returns an error if any of the acknowledgements is invalid, in which case none of them may be applied. Offsets before the start
+   * offset, and those without a record, are ignored.
+   */
   refusalOf(memberId: string, acknowledgements: readonly Acknowledgement[]): AcknowledgeRefusal | undefined {
     for (const range of acknowledgements) {
       if (range.lastOffset >= this.endOffset) {
         const error = this.runs.length === 0 ? 'INVALID_RECORD_STATE' : 'INVALID_REQUEST'
         return { error, message: `Offset ${range.lastOffset} has not been handed out.` }
       }
-      const other = this.#runs.overlapping(range).find(run => !isHeldBy(memberId, run) && !holdsNothing(run))
-      if (other === undefined) continue
-      const offset = Math.max(other.firstOffset, range.firstOffset)
-      return { error: 'INVALID_RECORD_STATE', message: `This member does not hold offset ${offset}: ${reasons[other.state]}.` }
+      const foreignRun = this.#runs.overlapping(range).find(run => !isHeldBy(memberId, run) && !isGap(run))
+      if (foreignRun === undefined) continue
+      const offset = Math.max(foreignRun.firstOffset, range.firstOffset)
+      return {
+        error: 'INVALID_RECORD_STATE',
+        message: `This member does not hold offset ${offset}: ${notHeldReasons[foreignRun.state]}.`,
+      }
     }
     return undefined
   }
 
-  /** Only after `refusalOf`. Renewed records get `renewed` as their lock (SH-17). */
-  acknowledge(acknowledgements: readonly Acknowledgement[], rules: DeliveryRules, renewed: Lock): DeliveryOutcome[] {
+  /** Applies acknowledgements that `refusalOf` has validated. Renewed records get `renewedLock` (SH-17). */
+  acknowledge(acknowledgements: readonly Acknowledgement[], rules: DeliveryRules, renewedLock: Lock): DeliveryOutcome[] {
     const outcomes: DeliveryOutcome[] = []
     for (const acknowledgement of acknowledgements) {
       const { type } = acknowledgement
       this.#runs.change(acknowledgement, run => {
-        if (holdsNothing(run)) return
-        if (type === 'renew') run.lock = renewed
+        if (isGap(run)) return
+        if (type === 'renew') run.lock = renewedLock
         else if (type === 'gap') this.#unlock(run, 'archived')
-        else outcomes.push(this.#endDelivery(run, endings[type], rules))
+        else outcomes.push(this.#endDelivery(run, outcomesByAcknowledgement[type], rules))
       })
     }
     this.#runs.dropDone()
     return outcomes
   }
 
-  /** SH-12 */
+  /** SH-12: releases the records that were sent to a member, when its session ends. */
   releaseAllOf(memberId: string, rules: DeliveryRules): DeliveryOutcome[] {
-    return this.#endDeliveries(lock => lock.memberId === memberId && isRunning(lock), 'released', rules)
+    return this.#endDeliveries(lock => lock.memberId === memberId && hasTimeoutStarted(lock), 'released', rules)
   }
 
-  /** SH-14 */
+  /** SH-14: ends the deliveries whose lock has expired. */
   expireLocks(nowMs: number, rules: DeliveryRules): DeliveryOutcome[] {
     return this.#endDeliveries(lock => lock.endMs <= nowMs, 'expired', rules)
   }
 
-  /** Infinity while no lock runs. */
+  /** Returns when the next lock expires, or Infinity if none does. */
   firstLockEndMs(): number {
     return this.runs.reduce((first, { lock }) => Math.min(first, lock?.endMs ?? first), Number.POSITIVE_INFINITY)
   }
@@ -177,7 +191,7 @@ export class Ledger {
     return range.firstOffset >= this.startOffset && this.#runs.overlapping(range).every(({ state }) => state === 'archiving')
   }
 
-  /** SH-07: their dead letters are written, or never will be. */
+  /** SH-07: archives records once writing them to the dead-letter topic has succeeded, or has failed for good. */
   archive(range: OffsetRange): void {
     this.#runs.change(range, run => {
       if (run.state === 'archiving') this.#unlock(run, 'archived')
@@ -185,26 +199,26 @@ export class Ledger {
     this.#runs.dropDone()
   }
 
-  /** What to write to the share coordinator. `keep` has to be called if that fails. */
-  takeUnstored(): Unstored & { keep(): void } {
-    const range = { firstOffset: this.#changedFrom, lastOffset: this.#changedTo }
-    const stateBatches = this.hasUnstored ? this.#runs.overlapping(range).flatMap(storedAs) : []
+  /** Returns the changes to write to the share coordinator, and marks them as stored. If the write fails, `keep` must undo that. */
+  takeUnstored(): UnstoredChanges & { keep(): void } {
+    const range = { firstOffset: this.#unstoredFrom, lastOffset: this.#unstoredTo }
+    const stateBatches = this.hasUnstored ? this.#runs.overlapping(range).flatMap(toStateBatches) : []
     const deliveryCompleteCount = this.runs.reduce((count, run) => (isDone(run) ? count + sizeOf(run) : count), 0)
-    this.#changedFrom = Number.POSITIVE_INFINITY
-    this.#changedTo = -1
-    return { startOffset: this.startOffset, stateBatches, deliveryCompleteCount, keep: () => this.#changed(range) }
+    this.#unstoredFrom = Number.POSITIVE_INFINITY
+    this.#unstoredTo = -1
+    return { startOffset: this.startOffset, stateBatches, deliveryCompleteCount, keep: () => this.#markUnstored(range) }
   }
 
-  #endDeliveries(isEnded: (lock: Lock) => boolean, how: DeliveryOutcome['how'], rules: DeliveryRules): DeliveryOutcome[] {
+  #endDeliveries(shouldEnd: (lock: Lock) => boolean, how: DeliveryOutcome['how'], rules: DeliveryRules): DeliveryOutcome[] {
     const outcomes: DeliveryOutcome[] = []
-    this.#changeLocked(isEnded, run => outcomes.push(this.#endDelivery(run, how, rules)))
+    this.#changeLocked(shouldEnd, run => outcomes.push(this.#endDelivery(run, how, rules)))
     this.#runs.dropDone()
     return outcomes
   }
 
-  #changeLocked(isMeant: (lock: Lock) => boolean, change: (run: Run) => void): void {
+  #changeLocked(matchesLock: (lock: Lock) => boolean, change: (run: Run) => void): void {
     this.#runs.change({ firstOffset: this.startOffset, lastOffset: this.endOffset - 1 }, run => {
-      if (run.lock !== undefined && isMeant(run.lock)) change(run)
+      if (run.lock !== undefined && matchesLock(run.lock)) change(run)
     })
   }
 
@@ -221,18 +235,18 @@ export class Ledger {
     run.state = state
     run.lock = undefined
     run.cause = undefined
-    this.#changed(run)
+    this.#markUnstored(run)
   }
 
-  #changed({ firstOffset, lastOffset }: OffsetRange): void {
-    this.#changedFrom = Math.min(this.#changedFrom, firstOffset)
-    this.#changedTo = Math.max(this.#changedTo, lastOffset)
+  #markUnstored({ firstOffset, lastOffset }: OffsetRange): void {
+    this.#unstoredFrom = Math.min(this.#unstoredFrom, firstOffset)
+    this.#unstoredTo = Math.max(this.#unstoredTo, lastOffset)
   }
 }
 
-const endings = { accept: 'accepted', release: 'released', reject: 'rejected' } as const
+const outcomesByAcknowledgement = { accept: 'accepted', release: 'released', reject: 'rejected' } as const
 
-const reasons: Readonly<Record<RecordState, string>> = {
+const notHeldReasons: Readonly<Record<RecordState, string>> = {
   available: 'it was released, or its lock has run out',
   acquired: 'it has been handed out again',
   acknowledged: 'it is already acknowledged',
@@ -240,23 +254,27 @@ const reasons: Readonly<Record<RecordState, string>> = {
   archived: 'it has been given up',
 }
 
-const isRunning = (lock: Lock): boolean => lock.endMs !== Number.POSITIVE_INFINITY
+/** A lock's timeout starts only when its records are sent to the member. */
+const hasTimeoutStarted = (lock: Lock): boolean => lock.endMs !== Number.POSITIVE_INFINITY
 
-const isHeldBy = (memberId: string, { lock }: Readonly<Run>): boolean => lock?.memberId === memberId && isRunning(lock)
+const isHeldBy = (memberId: string, { lock }: Readonly<Run>): boolean => lock?.memberId === memberId && hasTimeoutStarted(lock)
 
-const holdsNothing = ({ state, deliveryCount }: Readonly<Run>): boolean => state === 'archived' && deliveryCount === 0
+/** Whether the offsets were archived without a delivery, because they have no record to deliver. */
+const isGap = ({ state, deliveryCount }: Readonly<Run>): boolean => state === 'archived' && deliveryCount === 0
 
-/** SH-14 */
+/** SH-14: returns the state of records whose delivery has ended. */
 function stateAfter(how: DeliveryOutcome['how'], deliveryCount: number, rules: DeliveryRules): RecordState {
   if (how === 'accepted') return 'acknowledged'
   if (how !== 'rejected' && deliveryCount < rules.deliveryCountLimit) return 'available'
   return rules.keepsDeadLetters ? 'archiving' : 'archived'
 }
 
-/** SH-20: an acquired record is stored as it was before. One that was never delivered needs no entry. */
-function storedAs({ firstOffset, lastOffset, state, deliveryCount }: Readonly<Run>): StateBatch[] {
+/** SH-20: an acquired record is stored as available, without its current delivery. With no finished delivery, it needs no entry. */
+function toStateBatches({ firstOffset, lastOffset, state, deliveryCount }: Readonly<Run>): StateBatch[] {
   if (state !== 'acquired' && state !== 'available')
     return [{ firstOffset, lastOffset, deliveryState: deliveryStates[state], deliveryCount }]
-  const ended = state === 'acquired' ? deliveryCount - 1 : deliveryCount
-  return ended === 0 ? [] : [{ firstOffset, lastOffset, deliveryState: deliveryStates.available, deliveryCount: ended }]
+  const finishedDeliveries = state === 'acquired' ? deliveryCount - 1 : deliveryCount
+  return finishedDeliveries === 0
+    ? []
+    : [{ firstOffset, lastOffset, deliveryState: deliveryStates.available, deliveryCount: finishedDeliveries }]
 }

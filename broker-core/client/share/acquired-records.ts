@@ -36,46 +36,56 @@ interface AcquiredRange extends InclusiveRange {
 }
 
 /**
- * Picks the acquired records from whole batches, whose other records may belong to other members. `gaps` are the acquired offsets
- * without a record: transaction markers, and what compaction has removed. Throws CORRUPT_MESSAGE for a damaged batch.
+ * A ShareFetch response has whole batches (`bytes`), of which this member has acquired only some offsets (`ranges`). Returns the records
+ * at those offsets, and the `gaps`: acquired offsets that hold a transaction marker or were removed by compaction. Throws
+ * CORRUPT_MESSAGE for a damaged batch.
  */
 export function acquiredRecords(
-  at: TopicPartition,
+  topicPartition: TopicPartition,
   bytes: Uint8Array,
   ranges: readonly AcquiredRange[],
   codecs: BatchCodecs & Pick<ClientEnv, 'ownBytes'>,
 ): { readonly records: readonly ShareRecord[]; readonly gaps: readonly InclusiveRange[] } {
   const records: ShareRecord[] = []
   const gaps: InclusiveRange[] = []
-  const stored = storedRecords(at, codecs.ownBytes?.(bytes) ?? bytes, ranges[0]?.firstOffset ?? 0, codecs)
-  let current = stored.next()
+  // On Node, `ownBytes` wraps the bytes in a Buffer, so that the keys and values are Buffers too.
+  const platformBytes = codecs.ownBytes?.(bytes) ?? bytes
+  const fetchedRecords = readDataRecords(topicPartition, platformBytes, ranges[0]?.firstOffset ?? 0, codecs)
+  // The records and the ranges are both in offset order, so one pass over the records serves all ranges.
+  let current = fetchedRecords.next()
   for (const { firstOffset, lastOffset, deliveryCount } of ranges) {
-    let next = firstOffset
-    for (; current.done !== true && current.value.offset <= lastOffset; current = stored.next()) {
+    let expectedOffset = firstOffset
+    for (; current.done !== true && current.value.offset <= lastOffset; current = fetchedRecords.next()) {
       const { offset } = current.value
       if (offset < firstOffset) continue
-      if (offset > next) gaps.push({ firstOffset: next, lastOffset: offset - 1 })
+      if (offset > expectedOffset) gaps.push({ firstOffset: expectedOffset, lastOffset: offset - 1 })
       records.push({ ...current.value, deliveryCount })
-      next = offset + 1
+      expectedOffset = offset + 1
     }
-    if (next <= lastOffset) gaps.push({ firstOffset: next, lastOffset })
+    if (expectedOffset <= lastOffset) gaps.push({ firstOffset: expectedOffset, lastOffset })
   }
   return { records, gaps }
 }
 
-function* storedRecords(
+/** Yields the records of the batches, except for control batches and those that end before `fromOffset`. */
+function* readDataRecords(
   { topic, partition }: TopicPartition,
   bytes: Uint8Array,
-  from: number,
+  fromOffset: number,
   codecs: BatchCodecs,
 ): Generator<Omit<ShareRecord, 'deliveryCount'>> {
-  const { batches, unclear } = batchesInAnswer(bytes, { from, highWatermark: Number.POSITIVE_INFINITY }, codecs)
-  const damaged = (offset: number) =>
+  const { batches, unclear: unreadableBytes } = batchesInAnswer(
+    bytes,
+    { from: fromOffset, highWatermark: Number.POSITIVE_INFINITY },
+    codecs,
+  )
+  const createDamageError = (offset: number) =>
     new KafkaClientError('CORRUPT_MESSAGE', { topic, partition }, `The batch at offset ${offset} is damaged.`)
-  if (unclear !== undefined) throw damaged(from)
+  if (unreadableBytes !== undefined) throw createDamageError(fromOffset)
   for (const batch of batches) {
-    if (!(batch instanceof Uint8Array)) throw damaged(batch.firstOffset)
-    if (batchIsControl(batch, 0) || batchLastOffset(batch, 0) < from) continue
+    // A damaged batch is reported as an object with its offsets, instead of its bytes.
+    if (!(batch instanceof Uint8Array)) throw createDamageError(batch.firstOffset)
+    if (batchIsControl(batch, 0) || batchLastOffset(batch, 0) < fromOffset) continue
     const timestampType = batchIsLogAppendTime(batch, 0) ? 'LogAppendTime' : 'CreateTime'
     for (const { offset, timestampMs, key, value, headers } of recordsOf(batch, codecs.compression))
       yield { topic, partition, offset, timestampMs, timestampType, key, value, headers }
@@ -84,12 +94,12 @@ function* storedRecords(
 
 /** Sorts acknowledgements by offset, as brokers require, and joins neighbours of the same type. */
 export function joined(acknowledgements: readonly Acknowledgement[]): readonly Acknowledgement[] {
-  const runs: Acknowledgement[] = []
-  for (const one of [...acknowledgements].sort((a, b) => a.firstOffset - b.firstOffset)) {
-    const last = runs.at(-1)
-    if (last?.type === one.type && last.lastOffset + 1 === one.firstOffset)
-      runs[runs.length - 1] = { ...last, lastOffset: one.lastOffset }
-    else runs.push(one)
+  const merged: Acknowledgement[] = []
+  for (const acknowledgement of [...acknowledgements].sort((a, b) => a.firstOffset - b.firstOffset)) {
+    const last = merged.at(-1)
+    if (last?.type === acknowledgement.type && last.lastOffset + 1 === acknowledgement.firstOffset)
+      merged[merged.length - 1] = { ...last, lastOffset: acknowledgement.lastOffset }
+    else merged.push(acknowledgement)
   }
-  return runs
+  return merged
 }

@@ -1,14 +1,17 @@
-/** `archiving`: given up, and on its way to the dead letter topic. */
+// The state of a share group's in-flight records (KIP-932), as the partition's leader reports it to the app. A group "gives up" a record
+// that was rejected or has reached the delivery limit.
+
+/** An `archiving` record was given up, and is being written to the dead-letter topic. It is `archived` after that. */
 export type RecordState = 'available' | 'acquired' | 'acknowledged' | 'archiving' | 'archived'
 
-/** Consecutive records of which the same is true. */
+/** Consecutive records with the same state, delivery count and lock. */
 export interface RecordRun {
   readonly firstOffset: number
   readonly lastOffset: number
   readonly state: RecordState
   /** 0 for archived offsets that hold nothing to deliver: transaction markers, aborted or compacted records. */
   readonly deliveryCount: number
-  /** Only while acquired. */
+  /** Set only in the state `acquired`. */
   readonly lock?: { readonly memberId: string; readonly ageMs: number; readonly leftMs: number }
 }
 
@@ -17,11 +20,11 @@ export interface DroppedRecords {
   readonly firstOffset: number
   readonly lastOffset: number
   readonly deliveryCount: number
-  /** `released` and `lock-expired` ended the last delivery that the limit allows. */
+  /** With `released` and `lock-expired`, the records had reached the delivery limit, and this is how their last delivery ended. */
   readonly cause: 'rejected' | 'released' | 'lock-expired'
   readonly memberId: string
   readonly agoMs: number
-  /** `none`: the group keeps no dead letters. */
+  /** The progress of writing the records to the dead-letter topic, or `none` if the group has no such topic. */
   readonly deadLetter: 'none' | 'waiting' | 'written' | 'lost'
 }
 
@@ -33,9 +36,9 @@ export interface WorkerCounts {
   readonly accepted: number
   readonly released: number
   readonly rejected: number
-  /** Records whose lock ran out in its hands. */
+  /** The records whose lock expired while this member held them. */
   readonly expired: number
-  /** Acknowledgements that were refused, because it no longer held the record. */
+  /** The acknowledgements that failed, because the member no longer held the record. */
   readonly refused: number
 }
 
@@ -44,7 +47,7 @@ export interface PartitionInFlight {
   readonly groupId: string
   readonly topic: string
   readonly partition: number
-  /** Everything before it is done. */
+  /** All records before this offset are done, that is, acknowledged or archived. */
   readonly startOffset: number
   /** The offset after the last record that was handed out. */
   readonly endOffset: number
@@ -54,16 +57,16 @@ export interface PartitionInFlight {
   readonly lockDurationMs: number
   /** No new records are handed out while this many lie between the start and the end offset. */
   readonly recordLocksMax: number
-  /** From the start to the end offset, without gaps. Empty unless the question names the group. */
+  /** The runs from the start offset to the end offset, without gaps. Empty unless the request has a `groupId`. */
   readonly runs: readonly RecordRun[]
-  /** Of the records that are not done, the first of those that were delivered most often, if that was more than once. */
+  /** The first run with the highest delivery count among those that are not done. Absent if none was redelivered. */
   readonly mostDelivered?: RecordRun
-  /** The newest, at most 20. */
+  /** The ranges that were given up most recently, at most 20. */
   readonly dropped: readonly DroppedRecords[]
   readonly workers: readonly WorkerCounts[]
 }
 
-/** With `groupId`, its partitions with their runs. Without it, the partitions of all groups without their runs. */
+/** Requests the partitions of one group with their runs. Without `groupId`, it requests those of all groups, without their runs. */
 export interface InFlightQuestion {
   readonly groupId?: string
 }

@@ -1,3 +1,7 @@
+// While a failure scenario is running, the journal records what clients produce, fetch and commit, so that the run can be judged.
+// All fields of an entry are numbers: `journal.intern` turns a name into its hash. `add` returns the entry's row, and `journal.answer`
+// later fills in the response. Each API has an observer, which adds the entries for a request and its response.
+// A scenario can also *hold* (freeze) the application's requests at an event such as 'before-commit', to inject a fault at that moment.
 import { joinBytes } from '../../kafka/base/bytes/join-bytes.ts'
 import type { Env } from '../../kafka/env/env.ts'
 import type { Api, RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
@@ -39,42 +43,58 @@ interface Recorder extends Pick<Lookups, 'topologies'> {
   readonly journal: Journal
   /** The offsets that this broker has stored during the run, by group, topic and partition. */
   readonly committed: Map<string, number>
-  /** Undefined for unknown topics, and for the internal ones of Kafka and the schema registry. */
+  /** Returns the hash of a topic, given its name, or '' and its id. Undefined for unknown and internal topics, which are not recorded. */
   topic(name: string, topicId: string): number | undefined
+  /** Adds an entry, and returns its row. */
   add(entry: Partial<JournalEntry>): number
 }
 
 interface Observation<Response> {
-  /** The stem of the request's protocol events, if it can be held. */
+  /** Set if the request can be held. For example, 'commit' stands for the events 'before-commit' and 'after-commit'. */
   readonly event?: 'produce' | 'commit' | 'fetch' | 'transaction-end' | undefined
-  /** A commit that only repeats the stored offsets is held like any other, but is not the event that a fault waits for. */
+  /** True for a commit that advances no offset. It never starts a hold, but is held like any other request once one has started. */
   readonly isRepetition?: boolean
   /** For a ShareFetch, which can be a commit and a fetch at once: whether its response has records. */
   readonly hasDelivered?: () => boolean
-  /** Returns whether the request took effect. */
+  /** Records the response, and returns whether the request took effect. */
   answered(response: Response): boolean
 }
 
 type Observer<A extends Api> = (request: RequestOf<A>, recorder: Recorder) => Observation<ResponseOf<A>>
 
+const noError = 0
+/** The values of an entry's fields that don't apply. */
+const noProducer = -1
+const noKey = -1
+const noName = 0
+const sizePrefixBytes = 4
+
+/** Newer API versions identify a topic by its id, and leave its name empty. */
 const isSameTopic = (a: { name: string; topicId: string }, b: { name: string; topicId: string }): boolean =>
   a.name === '' ? a.topicId === b.topicId : a.name === b.name
 
+/** Adds an entry for each record of a produced batch, and returns their rows. */
 function addRecords(
   batch: Uint8Array | undefined,
   common: Partial<JournalEntry>,
   isTransactional: boolean,
-  to: Recorder,
+  recorder: Recorder,
 ): number[] {
   const rows: number[] = []
   if (batch === undefined) return rows
   try {
-    const producer = isTransactional ? producerOf(batchProducerId(batch, 0), batchProducerEpoch(batch, 0)) : -1
-    for (const records = openRecords(batch, 0, to.env.compression); records.next() && !to.journal.hasOverflowed; ) {
+    const producer = isTransactional ? producerOf(batchProducerId(batch, 0), batchProducerEpoch(batch, 0)) : noProducer
+    for (const records = openRecords(batch, 0, recorder.env.compression); records.next() && !recorder.journal.hasOverflowed; ) {
       const key = records.key()
       const timestamp = batchBaseTimestamp(batch, 0) + records.timestampDelta
       rows.push(
-        to.add({ ...common, producer, timestamp, checksum: recordChecksum(records), key: key === null ? -1 : checksumOf(key) }),
+        recorder.add({
+          ...common,
+          producer,
+          timestamp,
+          checksum: recordChecksum(records),
+          key: key === null ? noKey : checksumOf(key),
+        }),
       )
     }
   } catch {
@@ -99,10 +119,10 @@ const observeProduce: Observer<typeof produce> = ({ topicData, acks, transaction
       if (result === undefined) return undefined
       const { errorCode, baseOffset } = result
       for (const [delta, row] of batch.rows.entries())
-        recorder.journal.answer(row, errorCode, nowMs, errorCode === 0 && baseOffset >= 0 ? baseOffset + delta : undefined)
+        recorder.journal.answer(row, errorCode, nowMs, errorCode === noError && baseOffset >= 0 ? baseOffset + delta : undefined)
       return errorCode
     })
-    return codes.includes(0)
+    return codes.includes(noError)
   }
   return { event: batches.length > 0 ? 'produce' : undefined, answered }
 }
@@ -112,8 +132,8 @@ function observeCommit(request: RequestOf<typeof offsetCommit | typeof txnOffset
   const common = {
     kind: entryKinds.commit,
     group: journal.intern(request.groupId),
-    member: request.memberId === '' ? 0 : journal.intern(request.memberId),
-    producer: 'producerId' in request ? producerOf(request.producerId, request.producerEpoch) : -1,
+    member: request.memberId === '' ? noName : journal.intern(request.memberId),
+    producer: 'producerId' in request ? producerOf(request.producerId, request.producerEpoch) : noProducer,
   }
   const commits = request.topics.flatMap(({ name, topicId, partitions }) => {
     const topic = recorder.topic(name, topicId)
@@ -127,10 +147,10 @@ function observeCommit(request: RequestOf<typeof offsetCommit | typeof txnOffset
     const codes = commits.map(commit => {
       const result = topics.find(it => isSameTopic(commit, it))?.partitions.find(it => it.partitionIndex === commit.partition)
       if (result !== undefined) journal.answer(commit.row, result.errorCode, env.clock.nowMs())
-      if (result?.errorCode === 0) committed.set(commit.key, commit.offset)
+      if (result?.errorCode === noError) committed.set(commit.key, commit.offset)
       return result?.errorCode
     })
-    return codes.includes(0)
+    return codes.includes(noError)
   }
   const isRepetition = commits.every(it => it.offset <= (committed.get(it.key) ?? 0))
   return { event: commits.length > 0 ? ('commit' as const) : undefined, isRepetition, answered }
@@ -143,12 +163,12 @@ const observeEndTxn: Observer<typeof endTxn> = ({ committed, producerId, produce
     event: committed ? 'transaction-end' : undefined,
     answered({ errorCode }) {
       journal.answer(row, errorCode, env.clock.nowMs())
-      return errorCode === 0
+      return errorCode === noError
     },
   }
 }
 
-/** A fetch session omits a partition whose offset is unchanged. Its last response was empty then, so the next one begins at that offset. */
+/** Adds an entry for each range of offsets that the response delivers. */
 const observeFetch: Observer<typeof fetch> = ({ topics }, recorder) => ({
   event: 'fetch',
   answered({ responses }) {
@@ -157,11 +177,13 @@ const observeFetch: Observer<typeof fetch> = ({ topics }, recorder) => ({
       const requested = topics.find(it => (name === '' ? it.topicId === topicId : it.topic === name))?.partitions
       for (const { partitionIndex: partition, records } of partitions) {
         if (records === null) continue
+        // -1 means unknown, and then the whole response counts. That happens when a fetch session omits a partition whose offset is
+        // unchanged. Its previous response was empty, so this one begins at that offset.
         const fetchOffset = requested?.find(it => it.partition === partition)?.fetchOffset ?? -1
         visitSentRanges(records, fetchOffset, ({ firstOffset: offset, recordsEndOffset }) => {
           const topic = recordsEndOffset > offset ? recorder.topic(name, topicId) : undefined
           if (topic === undefined) return
-          recorder.add({ kind: entryKinds.fetch, code: 0, topic, partition, offset, count: recordsEndOffset - offset })
+          recorder.add({ kind: entryKinds.fetch, code: noError, topic, partition, offset, count: recordsEndOffset - offset })
           hasRecords = true
         })
       }
@@ -173,7 +195,7 @@ const observeFetch: Observer<typeof fetch> = ({ topics }, recorder) => ({
 const findAcknowledgeCode = (result: { readonly errorCode: number; readonly acknowledgeErrorCode?: number }): number =>
   result.acknowledgeErrorCode ?? result.errorCode
 
-/** Records each acknowledgement as a commit of the offset after it. */
+/** Records a share consumer's acknowledgements as one commit for each partition, of the offset after the last acknowledged one. */
 function observeAcknowledgements(
   { groupId, topics }: RequestOf<typeof shareFetch | typeof shareAcknowledge>,
   recorder: Recorder,
@@ -201,21 +223,27 @@ function observeAcknowledgements(
       journal.answer(row, code, env.clock.nowMs())
       return code
     })
-    return codes.includes(0)
+    return codes.includes(noError)
   }
   return { event: rows.length > 0 ? ('commit' as const) : undefined, answered }
 }
 
-/** Unlike other fetches, these entries have a group. */
+/** Records the acknowledgements of a ShareFetch, and the records that it acquires. Unlike other fetch entries, these have a group. */
 const observeShareFetch: Observer<typeof shareFetch> = (request, recorder) => {
   const acknowledgements = observeAcknowledgements(request, recorder)
-  const common = { kind: entryKinds.fetch, code: 0, group: recorder.journal.intern(request.groupId ?? '') }
+  const common = { kind: entryKinds.fetch, code: noError, group: recorder.journal.intern(request.groupId ?? '') }
   let hasDelivered = false
   const answered = (response: ResponseOf<typeof shareFetch>) => {
     for (const { topicId, partitions } of response.responses)
       for (const { partitionIndex: partition, acquiredRecords } of partitions)
         for (const { firstOffset: offset, lastOffset } of acquiredRecords) {
-          recorder.add({ ...common, topic: recorder.topic('', topicId) ?? 0, partition, offset, count: lastOffset + 1 - offset })
+          recorder.add({
+            ...common,
+            topic: recorder.topic('', topicId) ?? noName,
+            partition,
+            offset,
+            count: lastOffset + 1 - offset,
+          })
           hasDelivered = true
         }
     return acknowledgements.answered(response) || hasDelivered
@@ -223,23 +251,23 @@ const observeShareFetch: Observer<typeof shareFetch> = (request, recorder) => {
   return { event: acknowledgements.event ?? 'fetch', hasDelivered: () => hasDelivered, answered }
 }
 
-/** The first entry has no partition, so that an empty assignment is recorded too. */
+/** Adds one entry without a partition, so that an empty assignment is recorded too, and then one for each partition. Returns true. */
 function addAssignment(
   groupId: string,
   memberId: string,
   topics: readonly AssignedTopic[],
-  { add, journal, topic: topicOf }: Recorder,
+  { add, journal, topic: internTopic }: Recorder,
 ): boolean {
-  const common = { kind: entryKinds.assignment, code: 0, group: journal.intern(groupId), member: journal.intern(memberId) }
+  const common = { kind: entryKinds.assignment, code: noError, group: journal.intern(groupId), member: journal.intern(memberId) }
   add(common)
   for (const { topic = '', topicId = '', partitions } of topics)
-    for (const partition of partitions) add({ ...common, topic: topicOf(topic, topicId) ?? 0, partition })
+    for (const partition of partitions) add({ ...common, topic: internTopic(topic, topicId) ?? noName, partition })
   return true
 }
 
 const observeSync: Observer<typeof syncGroup> = ({ groupId, memberId }, recorder) => ({
   answered: ({ errorCode, assignment }) =>
-    errorCode === 0 &&
+    errorCode === noError &&
     addAssignment(groupId, memberId, tryDecode(consumerProtocolAssignment, assignment)?.assignedPartitions ?? [], recorder),
 })
 
@@ -247,8 +275,8 @@ const observeHeartbeat =
   (api: HeartbeatApi): Observer<HeartbeatApi> =>
   (request, recorder) => ({
     answered(response) {
-      const seen = readHeartbeat(api, request, response, recorder.topologies)
-      return seen?.assigned !== undefined && addAssignment(request.groupId, seen.memberId, seen.assigned, recorder)
+      const heartbeat = readHeartbeat(api, request, response, recorder.topologies)
+      return heartbeat?.assigned !== undefined && addAssignment(request.groupId, heartbeat.memberId, heartbeat.assigned, recorder)
     },
   })
 
@@ -264,7 +292,7 @@ const observers = new Map<number, (request: never, recorder: Recorder) => Observ
   [shareAcknowledge.key, observeAcknowledgements],
 ])
 
-/** Writes the journal of one broker, and holds requests. It wraps the fault handling, so it sees the same responses as the client. */
+/** Writes the journal of one broker, and holds requests. It wraps the fault injection, so it sees the same responses as the client. */
 export class JournalWriter {
   readonly #journal: Journal
   readonly #hold: RequestHold
@@ -284,42 +312,47 @@ export class JournalWriter {
     const header = tryReadHeader(frame)
     const observe = header && observers.get(header.apiKey)
     if (header === undefined || observe === undefined || this.#journal.hasOverflowed) return serve()
-    const isApplication = matchesClient(undefined, header.clientId ?? '')
+    // Without a pattern, all clients match except Brokerbench's own. Of those, only the Produce requests are recorded.
+    const noPattern = undefined
+    const isApplication = matchesClient(noPattern, header.clientId ?? '')
     const decoded = isApplication || header.apiKey === produce.key ? tryDecodeRequest(frame) : undefined
     if (decoded?.kind !== 'request') return serve()
-    const topics: number[] = []
-    const { event, isRepetition, hasDelivered, answered } = observe(
-      decoded.body as never,
-      this.#recorder(isApplication, lookups, topics),
-    )
+    // The recorder adds the hash of each topic that the observer looks up, because a hold may be limited to one topic.
+    const seenTopics: number[] = []
+    const recorder = this.#createRecorder(isApplication, lookups, seenTopics)
+    const { event, isRepetition, hasDelivered, answered: recordResponse } = observe(decoded.body as never, recorder)
     const canHold = isApplication && event !== undefined
-    const holdAt = (moment: 'before' | 'after', next: () => PendingReply): PendingReply => {
-      if (isRepetition !== true) this.#hold.trigger(`${moment}-${event}`, topics)
-      return this.#afterHold(next)
+    // `trigger` starts a hold if the scenario is waiting for this event. `next` runs once no hold is active.
+    const triggerAndHold = (moment: 'before' | 'after', next: () => PendingReply): PendingReply => {
+      if (isRepetition !== true) this.#hold.trigger(`${moment}-${event}`, seenTopics)
+      return this.#runAfterHold(next)
     }
     const respond = (reply: ReplyChunks): PendingReply => {
       // A commit counts even if its client has gone, but a record is acknowledged or delivered only to a client that is there.
       if (from.isClosed() && (event === 'produce' || event === 'fetch')) return reply
-      const body = reply && decodeResponse(decoded.api, header.apiVersion, joinBytes(reply).subarray(4)).body
-      const tookEffect = body === undefined || answered(body as never)
-      if (hasDelivered?.()) this.#hold.trigger('after-fetch', topics)
-      return canHold && tookEffect ? holdAt('after', () => reply) : reply
+      // A Produce request with acks=0 has no reply, and counts as having taken effect.
+      const body = reply && decodeResponse(decoded.api, header.apiVersion, joinBytes(reply).subarray(sizePrefixBytes)).body
+      const tookEffect = body === undefined || recordResponse(body as never)
+      if (hasDelivered?.()) this.#hold.trigger('after-fetch', seenTopics)
+      return canHold && tookEffect ? triggerAndHold('after', () => reply) : reply
     }
     const proceed = (): PendingReply => {
       const response = serve()
       return response instanceof Promise ? response.then(respond) : respond(response)
     }
-    return canHold && event !== 'fetch' ? holdAt('before', proceed) : proceed()
+    // A fetch can only be held after it was served.
+    return canHold && event !== 'fetch' ? triggerAndHold('before', proceed) : proceed()
   }
 
-  #afterHold(proceed: () => PendingReply): PendingReply {
-    const held = this.#hold.wait(this.#env.timers)
-    if (held === undefined) return proceed()
-    return held.then(mayProceed => (mayProceed ? proceed() : Promise.reject(new ClosedByFault())))
+  /** When the scenario ends a hold, it either lets the held requests proceed, or discards them by closing their connections. */
+  #runAfterHold(proceed: () => PendingReply): PendingReply {
+    const released = this.#hold.wait(this.#env.timers)
+    if (released === undefined) return proceed()
+    return released.then(mayProceed => (mayProceed ? proceed() : Promise.reject(new ClosedByFault())))
   }
 
-  /** Collects the topics of its entries in `topics`. */
-  #recorder(isApplication: boolean, { topicNames, topologies }: Lookups, topics: number[]): Recorder {
+  /** The recorder appends the hash of each topic that it resolves to `seenTopics`. */
+  #createRecorder(isApplication: boolean, { topicNames, topologies }: Lookups, seenTopics: number[]): Recorder {
     const journal = this.#journal
     const common = { ...emptyEntry, isApplication: Number(isApplication), broker: this.#brokerId }
     return {
@@ -330,8 +363,8 @@ export class JournalWriter {
       topic(name, topicId) {
         const topic = resolveTopicName(name, topicId, topicNames)
         if (topic === undefined || topic.startsWith('_')) return undefined
-        topics.push(journal.intern(topic))
-        return topics.at(-1)
+        seenTopics.push(journal.intern(topic))
+        return seenTopics.at(-1)
       },
       add: entry => journal.add({ ...common, ...entry, atMs: this.#env.clock.nowMs() }),
     }

@@ -21,9 +21,11 @@ import { isInternal } from '../../base/internal-topics.ts'
 import { fetchAllTopics } from '../../sampling/topics/all-topics.ts'
 import type { Workbench } from '../workbench.ts'
 
+/** The handlers of the `access.*` calls whose name contains "token". */
 type TokenHandlers = Pick<Handlers, Extract<keyof Handlers, `access.${string}${'token' | 'Token'}${string}`>>
 
-function keepUnsupported(error: unknown) {
+/** For `catch`: makes the error of an unsupported API the result, and rethrows all others. */
+function returnIfUnsupported(error: unknown) {
   if (isUnsupported(error)) return error
   throw error
 }
@@ -32,11 +34,13 @@ function keepUnsupported(error: unknown) {
 export const accessHandlers = ({ clusters, host, monitors }: Workbench): HandlersOf<'access'> => ({
   ...tokenHandlers(clusters, host),
   async 'access.read'({ connection }, { signal }) {
+    // A monitored connection has a client for repeated requests, which does not repeat those that ACLs have recently denied.
     const client = monitors.find(connection)?.polling ?? clusters.client(connection)
     const [rules, users] = await Promise.all([
-      listAclViews(client, { signal }).catch(keepUnsupported),
+      listAclViews(client, { signal }).catch(returnIfUnsupported),
       listScramUsers(client, { signal }),
     ])
+    // The rules are the ACLs. They are 'hidden' if the user may not describe them, and null if the cluster has no authorizer.
     if (isUnsupported(rules)) return { rules: null, rulesUnsupported: toFailure(rules).message, users, topics: [], operations }
     if (rules === 'hidden') return { rules: null, areRulesHidden: true, users, topics: [], operations }
     const topics = rules === null ? [] : [...(await fetchAllTopics(client, { signal })).topics.values()]
@@ -44,6 +48,7 @@ export const accessHandlers = ({ clusters, host, monitors }: Workbench): Handler
   },
   async 'access.changeRules'({ connection, ...changes }, { signal }) {
     await changeAcls(clusters.client(connection), changes, { signal })
+    // The app caches which of its requests were denied. With the new ACLs, they may be allowed.
     monitors.forgetDenials()
     return null
   },
@@ -54,8 +59,9 @@ export const accessHandlers = ({ clusters, host, monitors }: Workbench): Handler
   'access.evaluate': async request => evaluateAcls(request),
   async 'access.setPassword'({ connection, password, user }, { signal }) {
     await setPassword(clusters.client(connection), { password, user }, { signal })
-    const { administrator, application } = (connection === localConnection ? host?.shape.security : undefined) ?? {}
-    // The generated client files contain the passwords of these two users, so they have to be written again.
+    const localSecurity = connection === localConnection ? host?.shape.security : undefined
+    const { administrator, application } = localSecurity ?? {}
+    // The local cluster generates client config files with the passwords of these two users. `secure` writes them again.
     if (user === administrator?.name || user === application?.name) await host?.secure({ user: { name: user, password } })
     return null
   },

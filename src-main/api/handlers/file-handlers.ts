@@ -36,18 +36,20 @@ import { watchTopicStorage } from '../../storage-inspection/segments/topic-stora
 
 /** Handlers that read the files of brokers: those of the local cluster, or an opened directory. */
 export function fileHandlers(workbench: Workbench): HandlersOf<'storage' | 'metadata' | 'directories'> {
-  const { host, open } = workbench
-  const metadataOf = metadataDirectory(host, open)
-  const permanentFilesOf = replicaFiles(host, open)
+  // `host` runs the local cluster, and `openTarget` is the cluster or log directory that was named on the command line.
+  const { host, open: openTarget } = workbench
+  const metadataOf = metadataDirectory(host, openTarget)
+  const regularFilesOf = replicaFiles(host, openTarget)
   const filesOf = (connection: string) => {
-    const practice = workbench.practice.hostOf(connection)
-    return practice === undefined ? permanentFilesOf(connection) : localReplicas(practice.shape.dataDirectory)
+    // The temporary practice cluster, on which the interactive labs run, has its own data directory.
+    const practiceHost = workbench.practice.hostOf(connection)
+    return practiceHost === undefined ? regularFilesOf(connection) : localReplicas(practiceHost.shape.dataDirectory)
   }
   return {
     ...metadataHandlers(metadataOf),
     ...storageHandlers({ ...workbench, filesOf }),
     ...forecastHandlers({ ...workbench, filesOf, metadataOf, workers: getWorkerPool(workbench).dedicatedWorkers }),
-    ...directoryHandlers(knownDirectories(host, open), workbench.nowMs),
+    ...directoryHandlers(knownDirectories(host, openTarget), workbench.nowMs),
   }
 }
 
@@ -56,16 +58,18 @@ function directoryHandlers(
   directoriesOf: (connection: string) => readonly KnownDirectory[] | undefined,
   nowMs: () => number,
 ): HandlersOf<'directories'> {
-  const known = (connection: string) => {
+  const requireDirectories = (connection: string) => {
     const directories = directoriesOf(connection)
     if (directories === undefined) throw notFound('the log directories of this cluster are not on this computer')
     return directories
   }
   return {
-    'directories.watch': ({ connection }, { signal }) => watchDirectories(() => known(connection), { nowMs, signal }),
+    'directories.watch': ({ connection }, { signal }) =>
+      watchDirectories(() => requireDirectories(connection), { nowMs, signal }),
   }
 }
 
+/** The handlers of all `storage.*` calls except the forecasts. */
 export type StorageHandlers = Pick<Handlers, Exclude<Extract<keyof Handlers, `storage.${string}`>, keyof ForecastHandlers>>
 
 interface StorageSources {
@@ -83,17 +87,20 @@ interface ReplicaRequest {
   readonly broker: number
 }
 
-/** Handlers that read the files of partitions while brokers write them, and let the local brokers clean them up. */
-export const storageHandlers = (sources: StorageSources): StorageHandlers => withFileFailures(handlersOf(sources))
+/**
+ * Handlers that read the files of partitions, or make a local broker roll a segment, apply retention or compact. Brokers may rename or
+ * delete a file at any time, so `withFileFailures` translates file errors for the user.
+ */
+export const storageHandlers = (sources: StorageSources): StorageHandlers => withFileFailures(createStorageHandlers(sources))
 
-function handlersOf({ clusters, nowMs, filesOf, host }: StorageSources): StorageHandlers {
+function createStorageHandlers({ clusters, nowMs, filesOf, host }: StorageSources): StorageHandlers {
   const directoryOf = ({ connection, topic, partition, broker }: ReplicaRequest): string => {
     const files = filesOf(connection)?.(broker, topic, partition)
     if (files === undefined) throw notFound(`broker ${broker} has no files of ${topic}-${partition} on this machine`)
     return files.directory
   }
   const segmentOf = (request: ReplicaRequest & { readonly segment: number }) => segmentFile(directoryOf(request), request.segment)
-  const maintain =
+  const createMaintenanceHandler =
     (task: MaintenanceTask): Handlers['storage.roll'] =>
     (request, { signal }) => {
       const client = clusters.client(request.connection)
@@ -112,9 +119,9 @@ function handlersOf({ clusters, nowMs, filesOf, host }: StorageSources): Storage
     'storage.batch': async request => await readBatchDetail(segmentOf(request), request.position, request.fromRecord),
     'storage.record': async request => readRecordBytes(segmentOf(request), request.position, request.record),
     'storage.seek': async (request, { signal }) => await explainSeek(segmentFiles(directoryOf(request)), request.to, signal),
-    'storage.roll': maintain('roll'),
-    'storage.applyRetention': maintain('retention'),
-    'storage.compact': maintain('compaction'),
+    'storage.roll': createMaintenanceHandler('roll'),
+    'storage.applyRetention': createMaintenanceHandler('retention'),
+    'storage.compact': createMaintenanceHandler('compaction'),
   }
 }
 
@@ -136,26 +143,26 @@ const forecastsMax = 2
 /** Predicts what retention and compaction will do to stored records. */
 function forecastHandlers(sources: ForecastHandlerSources): ForecastHandlers {
   const { clusters, monitors, nowMs, filesOf, metadataOf, workers } = sources
-  const times = new SegmentTimes()
+  const segmentTimesCache = new SegmentTimes()
   const sourcesOf = (connection: string, signal: AbortSignal): ForecastSources => ({
     client: clusters.client(connection),
     files: filesOf(connection),
     groups: topic => listTopicCommits(monitors.of(connection), topic, signal),
     storedSettings: topic => storedSettings(metadataOf(connection), topic),
-    times,
+    times: segmentTimesCache,
     nowMs,
     signal,
   })
-  const enter = limitConcurrency(forecastsMax, `${forecastsMax} compaction forecasts are already running`)
+  const acquireSlot = limitConcurrency(forecastsMax, `${forecastsMax} compaction forecasts are already running`)
   return {
     'storage.forecast': (request, { signal }) => forecastStorage(request, sourcesOf(request.connection, signal)),
     'storage.topicForecast': (request, { signal }) => forecastTopic(request, sourcesOf(request.connection, signal)),
     async *'storage.compactionForecast'(request, { signal }) {
-      const leave = enter()
+      const releaseSlot = acquireSlot()
       try {
         yield* workers.stream('storage.compactionForecast', () => request, { signal })
       } finally {
-        leave()
+        releaseSlot()
       }
     },
   }
@@ -165,14 +172,14 @@ function forecastHandlers(sources: ForecastHandlerSources): ForecastHandlers {
 export function metadataHandlers(directoryOf: (connection: string) => string | undefined): HandlersOf<'metadata'> {
   /** Only the history of the most recently viewed log is cached. */
   let cached: { readonly directory: string; readonly history: ReturnType<typeof openMetadataHistory> } | undefined
-  const read = (connection: string) => {
+  const readHistory = (connection: string) => {
     const directory = directoryOf(connection)
     if (directory === undefined) throw notFound('the metadata log of this cluster is not on this computer')
     if (cached?.directory !== directory) cached = { directory, history: openMetadataHistory(directory) }
     return cached.history.read()
   }
   return {
-    'metadata.state': async request => describeMetadataState(read(request.connection), request),
-    'metadata.records': async request => listMetadataRecords(read(request.connection), request),
+    'metadata.state': async request => describeMetadataState(readHistory(request.connection), request),
+    'metadata.records': async request => listMetadataRecords(readHistory(request.connection), request),
   }
 }

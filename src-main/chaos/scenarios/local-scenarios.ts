@@ -22,6 +22,7 @@ import { createShopScenario, findShopConflict, type Shop, shopScenarioName } fro
 import { planFaults } from './timeline.ts'
 
 export interface LocalScenarios {
+  /** The handlers of all `scenarios.*` calls except `scenarios.watch`. */
   readonly handlers: Pick<Handlers, Exclude<Extract<keyof Handlers, `scenarios.${string}`>, 'scenarios.watch'>>
   close(): Promise<void>
 }
@@ -29,10 +30,12 @@ export interface LocalScenarios {
 export interface ScenarioDependencies {
   /** The local cluster. Undefined if this window has none. */
   readonly host: ClusterHost | undefined
+  /** The app's version, for the report. */
   readonly version: string
   readonly client: () => KafkaClient
   readonly shop: () => Shop
   readonly registry: () => HttpAddress | undefined
+  /** Returns the problems that the app's diagnosis currently finds in the cluster, for the report. */
   findings(): Promise<readonly Finding[]>
 }
 
@@ -49,6 +52,7 @@ function toShippedView([name, text]: readonly [string, string]): ShippedScenario
 
 export const shippedViews = (): ShippedScenarioView[] => [...shippedScenarios].map(toShippedView)
 
+/** The shop's scenario comes first while the shop is running, and last otherwise. */
 function listOfferedScenarios(shop: Shop): ShippedScenarioView[] {
   const shopScenario = toShippedView([shopScenarioName, createShopScenario(shop)])
   return shop.state === 'running' ? [shopScenario, ...shippedViews()] : [...shippedViews(), shopScenario]
@@ -57,6 +61,7 @@ function listOfferedScenarios(shop: Shop): ShippedScenarioView[] {
 /** Runs scenarios on the local cluster, one at a time, and publishes the state of the run in `view`. */
 export function localScenarios(dependencies: ScenarioDependencies, view: Watched<ScenarioRunView | null>): LocalScenarios {
   let activeRun: { readonly run: ScenarioRun; readonly finalViewPublished: Promise<void> } | undefined
+  // A reset of the cluster, or a restore from a snapshot, stops the run.
   dependencies.host?.onReplaced(({ summary }) => activeRun?.run.stop(summary))
   const close = async () => {
     activeRun?.run.stop('it was stopped')
@@ -108,7 +113,8 @@ function findClusterObstacle(host: ClusterHost, { brokers, faults }: Scenario): 
   if (stoppedBroker !== undefined) return `Broker ${stoppedBroker.brokerId} is not running. Start all brokers first.`
   if (localBrokers.length < brokers)
     return `This scenario needs ${brokers} brokers, and the local cluster has ${localBrokers.length}. Add brokers, or change "brokers" in its text.`
-  return host.faults.list().some(it => it.ended === null) ? 'Other faults are active. End them first.' : undefined
+  const hasActiveFaults = host.faults.list().some(it => it.ended === null)
+  return hasActiveFaults ? 'Other faults are active. End them first.' : undefined
 }
 
 async function describeExistingTopics(client: KafkaClient, { topics }: Scenario): Promise<ScenarioClusterState['topics']> {
@@ -146,6 +152,7 @@ async function planRun(request: ScenarioRequest, { host, client, shop: getShop }
   }
 }
 
+/** Waits for the run to end, and adds the Markdown report. If the findings cannot be read, the report is written without them. */
 async function awaitFinalView(
   run: ScenarioRun,
   { about }: Scenario,

@@ -17,8 +17,8 @@ export interface Setting {
   /** True if `value` is source code, such as `os.environ['PASSWORD']`. */
   readonly isExpression?: boolean
   /**
-   * The part of the text that the setting is in. A Spring profile or ini section is in brackets, as in `[prod]`, and may count as
-   * a cluster even without addresses. Other sections are variables, commands or containers, as in `command 2`.
+   * The part of the text that the setting is in, since one text may describe several clusters. A Spring profile or an ini section is
+   * written in brackets, as in `[prod]`. A variable, a command or a container has no brackets, as in `command 2`.
    */
   readonly section?: string
   /** True if the section is the environment of a container, which other containers do not see. */
@@ -29,7 +29,7 @@ export interface Setting {
   readonly paragraphId?: symbol
   /** Set for the lines of a properties file. Java accepts `name value` and `name: value`, but such a line may also be arbitrary text. */
   readonly propertySyntax?: 'with equals sign' | 'without equals sign'
-  /** True for an argument of a command that is never applied, although its name may be known. */
+  /** True for a command-line argument that must be ignored, even if its name is that of a known setting. */
   readonly isUnsupported?: boolean
 }
 
@@ -123,6 +123,7 @@ export interface ConnectionDraft {
   /** The registry's login options. They may refer to the login at the brokers, so they are resolved last. */
   readonly registryOptions: RegistryLoginOptions
   readonly trustStore: NamedFile
+  /** The trust store for the OAuth token endpoint. */
   readonly tokenTrustStore: NamedFile
   readonly keyStore: NamedFile
   readonly caFile: NamedFile
@@ -132,7 +133,7 @@ export interface ConnectionDraft {
   tlsSwitch?: 'on' | 'off'
   saslSwitch?: 'on' | 'off'
   readonly problems: string[]
-  /** Problems that do not stop a command, because the login at the brokers may work anyway. */
+  /** Unlike `problems`, these do not stop a CLI command, because authentication with the brokers may work anyway. */
   readonly warnings: string[]
 }
 

@@ -1,5 +1,5 @@
-// Decides which pieces of a pasted text may be repeated in the preview and in messages. In a format that was misread, a password can
-// end up in any name or value.
+// A user can create a connection by pasting client settings, and then sees a preview of what was parsed. This file decides which pieces
+// of the text may be shown there and in messages. If the format was misread, a password can end up in any name or value.
 import type { Setting } from './connection-draft.ts'
 import { isPlausibleName, type KnownSetting, lookUpSetting } from './setting-names.ts'
 
@@ -29,9 +29,13 @@ function mayBeStrayPassword({ name, value, propertySyntax }: Setting): boolean {
   return isEmptyOrPadding || (propertySyntax === 'without equals sign' && !severalWords.test(name))
 }
 
+/** A name that ends in a secret word, such as `sasl.password`, `"token"`, `--password` or `<secret`. */
+const secretName = String.raw`["'<-]{0,3}[\w.-]{0,100}${secretWord}["']?`
+/** What comes between a name and its value: `=`, `>`, a colon that does not begin a port, or a space. */
+const valueStart = String.raw`(?:\s*[=>]|\s*:(?!\d)|\s+\S)`
 /** The start of another setting with a secret, such as ` password=`. */
-const furtherSecret = new RegExp(String.raw`[\s,;]["'<-]{0,3}[\w.-]{0,100}${secretWord}["']?(?:\s*[=>]|\s*:(?!\d)|\s+\S)`, 'i')
-/** The values of these settings are never repeated, and may contain anything. */
+const furtherSecret = new RegExp(String.raw`[\s,;]${secretName}${valueStart}`, 'i')
+/** The values of these settings are never shown, and may contain anything. */
 const confidentialName = /pass(?:word|phrase)?$|secret|jaas\.(?:config|section)|token$|user\.info|pem$|kinit|oauthbearer\.config/
 
 /**
@@ -44,14 +48,17 @@ export const runsIntoSecret = ({ knownName, setting }: KnownSetting): boolean =>
 /** True for an address such as `alice:hunter2@host:9092`, or for one that is followed by further settings. */
 export const mayContainSecret = (address: string): boolean => /[@=]/.test(address) || furtherSecret.test(address)
 
-/** Only these values appear in the preview, so that a new setting is hidden until it is known not to be a secret. */
-const publicName =
-  /^(?:bootstrap|metadata)|(?:^|\.)(?:brokers?|list|hosts?|port|url|protocol|mechanisms?|user(?:name)?|ssl|tls|enabled|location|type|source|scope|(?:client|pool)\.id|logical\.cluster)$/
+// The preview shows a value only if the setting's name begins or ends with one of these words. A newly supported setting is therefore
+// hidden until it is known not to be a secret.
+const publicNameStart = /^(?:bootstrap|metadata)/
+const publicNameEnd =
+  /(?:^|\.)(?:brokers?|list|hosts?|port|url|protocol|mechanisms?|user(?:name)?|ssl|tls|enabled|location|type|source|scope|(?:client|pool)\.id|logical\.cluster)$/
 
 /** Whether the preview may show a value. A URL may have a token in its query, or a password before an at sign. */
 export function isPublic(knownName: string, value: string): boolean {
   const isShortLineWithoutQuery = /^[^?\n]{0,200}$/.test(value)
-  if (!publicName.test(knownName) || !isShortLineWithoutQuery) return false
+  const hasPublicName = publicNameStart.test(knownName) || publicNameEnd.test(knownName)
+  if (!hasPublicName || !isShortLineWithoutQuery) return false
   const mayHaveLogin = /:.*@|@.*:/.test(value)
   return !mayHaveLogin
 }

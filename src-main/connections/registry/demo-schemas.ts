@@ -6,24 +6,24 @@ import { HttpError } from '../http/http-error.ts'
 import { parseResponse } from './schema-reader.ts'
 import { subjectPath } from './subjects.ts'
 
-/** The first schema of a cluster also creates the registry's topic. */
-const registerWithinMs = 15_000
+/** This is long, because registering the first schema of a cluster also creates the registry's topic. */
+const registerTimeoutMs = 15_000
 const retryAfterMs = 500
-const deleteWithinMs = 5_000
-const versions = z.array(z.number().int())
+const deleteTimeoutMs = 5_000
+const versionListSchema = z.array(z.number().int())
 
 /** The registry starts after the brokers, and cannot write until they have loaded its topic. */
 const isTemporary = (error: unknown): boolean =>
   error instanceof HttpError && (error.kind === 'outage' || error.response?.status === 500)
 
-/** Registers and removes the schemas of demo data. */
-export function demoSchemas(clientOf: () => RegistryClient | undefined) {
+/** Registers and removes the Avro schemas of the built-in demo data. `schemas` are the versions of a subject, oldest first. */
+export function demoSchemas(findClient: () => RegistryClient | undefined) {
   const client = (): RegistryClient => {
-    const found = clientOf()
+    const found = findClient()
     if (found === undefined) throw new HttpError('missing', 'there is no schema registry')
     return found
   }
-  const register = async (subject: string, schema: string, signal: AbortSignal): Promise<number> => {
+  const registerWithRetries = async (subject: string, schema: string, signal: AbortSignal): Promise<number> => {
     for (;;)
       try {
         return (await registerSchema(client(), { subject, type: 'AVRO', schema, references: [] }, signal)).id
@@ -33,19 +33,22 @@ export function demoSchemas(clientOf: () => RegistryClient | undefined) {
       }
   }
   return {
+    /** Returns the schema id of the last version. */
     async register(subject: string, schemas: readonly string[]): Promise<number> {
-      const signal = AbortSignal.timeout(registerWithinMs)
+      const signal = AbortSignal.timeout(registerTimeoutMs)
       // Ignore errors for the earlier versions: a subject that already has a later one rejects them.
-      for (const schema of schemas.slice(0, -1)) await register(subject, schema, signal).catch(() => undefined)
-      return await register(subject, schemas.at(-1) ?? '', signal)
+      for (const schema of schemas.slice(0, -1)) await registerWithRetries(subject, schema, signal).catch(() => undefined)
+      return await registerWithRetries(subject, schemas.at(-1) ?? '', signal)
     },
+    /** Deletes the subject permanently, unless the user has added a version of their own. */
     async remove(subject: string, schemas: readonly string[]): Promise<void> {
-      const signal = AbortSignal.timeout(deleteWithinMs)
-      const { length } = parseResponse(await client().request(`${subjectPath(subject)}/versions`, { signal }), versions)
+      const signal = AbortSignal.timeout(deleteTimeoutMs)
+      const allVersions = parseResponse(await client().request(`${subjectPath(subject)}/versions`, { signal }), versionListSchema)
+      // A lookup fails if the subject does not have that schema.
       const lookUp = (schema: string) => client().request(subjectPath(subject), { method: 'POST', body: { schema }, signal })
-      const own = (await Promise.allSettled(schemas.map(lookUp))).filter(({ status }) => status === 'fulfilled')
-      // If the user has added a version, the subject is still in use.
-      if (length === own.length) await deleteSchemas(client(), { subject, version: null, isPermanent: true }, signal)
+      const demoVersions = (await Promise.allSettled(schemas.map(lookUp))).filter(({ status }) => status === 'fulfilled')
+      const hasOnlyDemoVersions = allVersions.length === demoVersions.length
+      if (hasOnlyDemoVersions) await deleteSchemas(client(), { subject, version: null, isPermanent: true }, signal)
     },
   }
 }

@@ -1,3 +1,6 @@
+// The calls from the UI to the main process for the app's settings and its connections, and the schemas of their inputs.
+// `call<Result>()(input, options)` declares a request with one response, and `stream<Item>()` a subscription. All of them have
+// `writes: false`, because that flag only marks calls that change a cluster.
 import { z } from 'zod'
 import { noteCharsMax } from '../limits.ts'
 import type {
@@ -23,11 +26,11 @@ const preferencesPatch = z.object({
   theme: z.enum(['system', 'light', 'dark']).optional(),
   density: z.enum(['compact', 'comfortable']).optional(),
   timeZone: z.string().min(1).max(64).optional(),
-  /** Merged by key; null removes one. */
+  /** Saved UI state, such as tabs and column layouts. The given keys are merged into it, and null removes a key. */
   window: z.record(z.string().min(1).max(200), z.string().max(65_536).nullable()).optional(),
   /** The absolute path of a folder with .avsc, .avpr, .proto and .json files, which is then watched; null for none. */
   schemaFolder: z.string().min(1).max(4_096).nullable().optional(),
-  /** Null means 8081, or the next free port. */
+  /** The port of the app's own schema registry. Null means 8081, or the next free port. */
   registryPort: registryPort.nullable().optional(),
 })
 
@@ -62,7 +65,7 @@ export const security = z.object({
 const secrets = z.object({
   password: z.string().max(10_000).nullable().optional(),
   keyPem: pem.nullable().optional(),
-  /** Decrypts `keyPem`, which is stored without it. */
+  /** Used to decrypt `keyPem`. The decrypted key is stored, and this password is not. */
   keyPassword: z.string().max(10_000).nullable().optional(),
   /** Depending on `oauth.method`: the token, the user's password, the assertion, its private key, or the passphrase of the key file. */
   oauthSecret: z.string().max(20_000).nullable().optional(),
@@ -90,7 +93,9 @@ export const newConnection = z.object({
   registry: registry.nullable().default(null),
   connect: connectSettings.nullable().optional(),
   glue: glue.nullable().optional(),
+  /** The tunnel and address mappings through which the brokers are reached. */
   route: route.nullable().optional(),
+  /** If true, the cluster is also polled while nobody is using it, so that its lag history has no gaps. */
   backgroundLagHistory: z.boolean().optional(),
   /** If false, the connection is dropped when the app ends. */
   isKept: z.boolean().default(true),
@@ -129,12 +134,12 @@ const watchHealth = z.object({
   connections: z.array(connection).max(1_000),
 })
 
-/** Changes only what is given. An empty note deletes it. */
+/** A topic's marks are its favourite flag and its note. Only the given ones change, and an empty note deletes the note. */
 const setMarks = onTopic.extend({ isFavourite: z.boolean().optional(), note: z.string().max(noteCharsMax).optional() })
 
 const readSettings = z.object({
   text: z.string().max(200_000),
-  /** One of the `clusters` that an earlier response named. */
+  /** If the text has the settings of several clusters, this chooses one by the name that an earlier response listed. */
   cluster: z.string().max(10_000).optional(),
 })
 
@@ -146,10 +151,11 @@ const readKeyStore = z.object({
 })
 
 const audit = z.object({
-  /** Null means all other clusters. */
+  /** The connection whose audit log entries are wanted, or null for all entries. */
   connection: connection.nullable().default(null),
 })
 
+/** The name of a broker property. */
 export const propertyName = z.string().min(1).max(200)
 
 export const appCalls = {
@@ -171,33 +177,35 @@ export const appCalls = {
   /** Does not delete the decoder's file. */
   'decoders.remove': call<null>()(z.object({ name: z.string().min(1).max(400) }), { writes: false }),
 
-  /** The whole list, initially and after every change. */
-  /** The temporary connection of an open lab is only listed on request. */
+  /**
+   * All connections, initially and after every change. The temporary connection to the practice cluster, on which the interactive labs
+   * run, is only listed with `includesPractice`.
+   */
   'connections.watch': stream<readonly ConnectionView[]>()(z.object({ includesPractice: z.boolean().optional() }).optional(), {
     writes: false,
   }),
   'connections.add': call<ConnectionView>()(newConnection, { writes: false }),
   'connections.update': call<ConnectionView>()(changedConnection, { writes: false }),
   /**
-   * Confirms the `foundId` of a failure's `clusterChange`, or its `expectedId` to try that cluster again. Work that was running on the
-   * previous cluster does not continue.
+   * Calls fail once a connection's address leads to a cluster with a different id. Pass the new id to accept that cluster, or the old
+   * id to try the previous one again. Work that was running on the previous cluster does not continue.
    */
   'connections.acceptCluster': call<null>()(onConnection.extend({ clusterId: z.string().min(1).max(1_000).nullable() }), {
     writes: false,
   }),
   'connections.remove': call<null>()(onConnection, { writes: false }),
   /**
-   * Changes to other clusters, and resets of the local one: first the stored entries (at most 1,000, also from earlier runs),
-   * then new ones.
+   * The audit log, which records changes to remote clusters and resets of the local one. Sends the stored entries first (at most
+   * 1,000, also from earlier runs), then new ones.
    */
   'connections.audit': stream<AuditEntry>()(audit, { writes: false }),
   'connections.test': call<readonly ConnectionTestStep[]>()(connectionToTest, { writes: false }),
   /**
-   * Client settings in any common format: properties, YAML, JSON, command-line arguments, source code. Files that they refer to
-   * are read.
+   * Parses pasted client settings in any common format: properties, YAML, JSON, command-line arguments or source code. Also reads
+   * the files that they refer to.
    */
   'connections.readSettings': call<PastedConnection>()(readSettings, { writes: false }),
-  /** PKCS12, JKS or PEM. */
+  /** Parses a key store in PKCS12, JKS or PEM format. */
   'connections.readKeyStore': call<KeyStoreContents>()(readKeyStore, { writes: false }),
 
   /**

@@ -13,21 +13,24 @@ export const connectDecoder = structuredDecoder({
   // Never detected automatically, because dropping the wrapper changes the paths of fields: `payload.id` becomes `id`.
   recognise: () => undefined,
   read(bytes) {
+    // The bytes are the complete value, not only its beginning.
     const isWhole = true
     const envelope = parseExactJson(readText(bytes, isWhole) ?? '')
     const schema = getMember(envelope, 'schema')
     const payload = getMember(envelope, 'payload')
     if (schema === undefined || payload === undefined)
       throw new DecodeError('not from Kafka Connect, whose JSON has a "schema" and a "payload"')
-    return formatValue(payload, schema, 0)
+    return formatValue(payload, schema, topLevelDepth)
   },
 })
 
+/** `ExactJson` is parsed JSON in which an object is a Map, and a number that JavaScript would alter is a `LongNumber` with its text. */
 type Members = ReadonlyMap<string, ExactJson>
 
 const getMember = (json: ExactJson | undefined, name: string): ExactJson | undefined =>
   json instanceof Map ? (json as Members).get(name) : undefined
 
+const topLevelDepth = 0
 const depthMax = 500
 
 /** Returns compact JSON. A value that has no schema, or does not match it, is left unchanged. */
@@ -124,6 +127,11 @@ function formatTime(value: ExactJson, timeType: NumberLogical): string | undefin
 const formatBase64Decimal = (value: ExactJson | undefined, scale: number): string | undefined =>
   typeof value === 'string' ? formatDecimal(Buffer.from(value, 'base64'), scale) : undefined
 
-/** Formats an unscaled integer whose last `scale` digits follow the decimal point. Oracle has negative scales too. */
+const unlimitedPrecision = Number.POSITIVE_INFINITY
+
+/**
+ * Formats an unscaled integer whose last `scale` digits follow the decimal point. A negative scale, as in Oracle, appends zeros.
+ * Returns undefined if the scale is too large to show.
+ */
 export const formatDecimal = (unscaled: Buffer, scale: number): string | undefined =>
-  isShownScale(scale) ? formatAvroDecimal(unscaled, scale, Number.POSITIVE_INFINITY) : undefined
+  isShownScale(scale) ? formatAvroDecimal(unscaled, scale, unlimitedPrecision) : undefined

@@ -1,3 +1,4 @@
+// Creates the two SCRAM users of a secured local cluster: an administrator, and a user for the application under development.
 import { pbkdf2, randomBytes } from 'node:crypto'
 import { setTimeout as wait } from 'node:timers/promises'
 import { promisify } from 'node:util'
@@ -14,13 +15,15 @@ import type { ClusterSecurity } from './cluster-security.ts'
 import type { ClusterUser } from './client-files.ts'
 import { localSaslCredentials } from './secured-properties.ts'
 
-const mechanisms = [
+/** SCRAM-SHA-256 and SCRAM-SHA-512, each with its code in Kafka's protocol and the size of its hash. */
+const scramMechanisms = [
   { mechanism: 1, hash: 'sha256', bytes: 32 },
   { mechanism: 2, hash: 'sha512', bytes: 64 },
 ] as const
 const iterations = 4096
 const timeoutMs = 10_000
 const pollMs = 5
+const apiVersions = { createAcls: 3, alterCredentials: 0, describeCredentials: 0 }
 
 /** The application user may do everything on these resource types, so that it works right away. Its ACLs can be narrowed later. */
 const applicationResources = [aclResource.topic, aclResource.group, aclResource.transactionalId]
@@ -31,20 +34,27 @@ const applicationResources = [aclResource.topic, aclResource.group, aclResource.
  */
 export async function createUsers(brokers: readonly Endpoint[], security: ClusterSecurity): Promise<void> {
   const { administrator, application } = security
-  const [first] = brokers
-  if (first === undefined) return
-  const missing = await withConnection(first, security, async connection => {
-    const unknown = await findUnknownUsers([administrator, application], connection)
+  const [firstBroker] = brokers
+  if (firstBroker === undefined) return
+  const createdUsers = await withConnection(firstBroker, security, async connection => {
+    const missingUsers = await findUnknownUsers([administrator, application], connection)
     // Create the users last, so that a broker that knows them also knows their ACLs.
-    if (unknown.includes(application))
-      throwFirstError((await connection.call(createAcls, 3, { creations: permissionsOf(application) })).results)
-    const upsertions = (await Promise.all(unknown.map(credentialsOf))).flat()
-    if (unknown.length > 0)
-      throwFirstError((await connection.call(alterUserScramCredentials, 0, { deletions: [], upsertions })).results)
-    return unknown
+    if (missingUsers.includes(application)) {
+      const response = await connection.call(createAcls, apiVersions.createAcls, { creations: listApplicationAcls(application) })
+      throwFirstError(response.results)
+    }
+    const upsertions = (await Promise.all(missingUsers.map(deriveCredentials))).flat()
+    if (missingUsers.length > 0) {
+      const response = await connection.call(alterUserScramCredentials, apiVersions.alterCredentials, {
+        deletions: [],
+        upsertions,
+      })
+      throwFirstError(response.results)
+    }
+    return missingUsers
   })
-  if (missing.length > 0)
-    await Promise.all(brokers.map(broker => withConnection(broker, security, it => waitUntilKnown(missing, it))))
+  if (createdUsers.length > 0)
+    await Promise.all(brokers.map(broker => withConnection(broker, security, it => waitUntilKnown(createdUsers, it))))
 }
 
 async function withConnection<T>(
@@ -63,19 +73,22 @@ async function withConnection<T>(
 }
 
 async function findUnknownUsers(users: readonly ClusterUser[], connection: OutboundConnection): Promise<readonly ClusterUser[]> {
-  const { results } = await connection.call(describeUserScramCredentials, 0, { users: null })
+  const { results } = await connection.call(describeUserScramCredentials, apiVersions.describeCredentials, { users: null })
   return users.filter(({ name }) => !results.some(({ user }) => user === name))
 }
 
 /** Waits until the broker knows these users. A timeout is not an error, because a lagging broker catches up later. */
 async function waitUntilKnown(users: readonly ClusterUser[], connection: OutboundConnection): Promise<void> {
-  for (let waitedMs = 0; waitedMs < timeoutMs && (await findUnknownUsers(users, connection)).length > 0; waitedMs += pollMs)
+  for (let waitedMs = 0; waitedMs < timeoutMs; waitedMs += pollMs) {
+    const unknownUsers = await findUnknownUsers(users, connection)
+    if (unknownUsers.length === 0) return
     await wait(pollMs)
+  }
 }
 
-async function credentialsOf({ name, password }: ClusterUser) {
+async function deriveCredentials({ name, password }: ClusterUser) {
   return await Promise.all(
-    mechanisms.map(async ({ bytes, hash, mechanism }) => {
+    scramMechanisms.map(async ({ bytes, hash, mechanism }) => {
       const salt = randomBytes(24)
       const saltedPassword = await promisify(pbkdf2)(password, salt, iterations, bytes, hash)
       return { name, mechanism, iterations, salt, saltedPassword }
@@ -83,7 +96,7 @@ async function credentialsOf({ name, password }: ClusterUser) {
   )
 }
 
-const permissionsOf = ({ name }: ClusterUser) =>
+const listApplicationAcls = ({ name }: ClusterUser) =>
   applicationResources.map(resourceType => ({
     resourceType,
     resourceName: '*',

@@ -3,26 +3,30 @@ import { join } from 'node:path'
 import { type LogRoot, findLogRoots } from '../log-roots.ts'
 
 export const metadataLogName = '__cluster_metadata-0'
+/** The time of a directory that has no segments, or cannot be read. */
+const neverWrittenMs = 0
 
-/** Finds the newest metadata log in an opened directory. */
+/** Returns the most recently written KRaft metadata log in a folder that the user opened. It may hold the data of several brokers. */
 export const findMetadataLog = (directory: string): string | undefined => newestMetadataLogIn(findLogRoots(directory))
 
 export const newestMetadataLogIn = (roots: readonly LogRoot[]): string | undefined =>
-  newestLogOf(
-    roots.flatMap(({ path, only }) => (only === undefined || only === metadataLogName ? join(path, metadataLogName) : [])),
-  )
+  newestLogOf(roots.filter(includesMetadataLog).map(root => join(root.path, metadataLogName)))
 
+/** A root is a broker's log directory. If the user opened the folder of a single partition, the others are left out. */
+const includesMetadataLog = ({ only: openedPartition }: LogRoot): boolean =>
+  openedPartition === undefined || openedPartition === metadataLogName
+
+/** Returns the partition directory that was written last, or undefined if none has a segment. */
 export function newestLogOf(directories: readonly string[]): string | undefined {
-  const dated = directories.map(path => ({ path, writtenMs: lastWrittenMs(path) })).filter(it => it.writtenMs > 0)
+  const dated = directories.map(path => ({ path, writtenMs: readLastWriteMs(path) })).filter(it => it.writtenMs > neverWrittenMs)
   return dated.toSorted((a, b) => b.writtenMs - a.writtenMs)[0]?.path
 }
 
-/** 0 if there is no log. */
-function lastWrittenMs(directory: string): number {
+function readLastWriteMs(directory: string): number {
   try {
-    const logs = readdirSync(directory).filter(name => name.endsWith('.log'))
-    return Math.max(0, ...logs.map(name => statSync(join(directory, name)).mtimeMs))
+    const segments = readdirSync(directory).filter(name => name.endsWith('.log'))
+    return Math.max(neverWrittenMs, ...segments.map(name => statSync(join(directory, name)).mtimeMs))
   } catch {
-    return 0
+    return neverWrittenMs
   }
 }

@@ -1,4 +1,6 @@
-// Collects the evidence about one offset of one partition. A source that fails leaves a note instead of failing the history.
+// A record's history explains what happened to it: when it was appended, who consumed it, or why it is gone. This file collects the
+// evidence for the history of one offset: the log, the committed offsets, and the requests that the brokers or a proxy have observed.
+// A source that fails adds a note for the user, and the history is built without it. A "row" is a record as the UI lists it.
 import { reasonOf } from '../../base/failures.ts'
 import { once } from '../../base/once.ts'
 import { abortAfter } from '../../base/scheduling/abort-after.ts'
@@ -30,7 +32,7 @@ export interface EvidenceSources extends GroupStateSources, SearchSources {
     signal: AbortSignal,
   ) => Promise<DeadLetterSearch>
   readonly traffic?: { readonly source: 'requests' | 'proxy'; readonly history: HostTraffic['history'] } | undefined
-  /** The doctor's current findings about the whole cluster. */
+  /** Lists the problems that the app's diagnosis (the "doctor") currently finds in the whole cluster. */
   readonly listFindings?: () => Promise<readonly Finding[]>
   readonly timeline?: TimelineView | undefined
 }
@@ -94,15 +96,15 @@ export async function collectAtPosition(
   const lostEpochs = log === null ? [] : await findLostEpochs(context, position.leaderEpoch, log, observed)
   const isCompacted = log?.content === 'compacted'
   const newerOffset = isCompacted ? await findNewerOffset(context).catch(noteFailure('the newer records')) : null
-  // Whether the partition has transactions only matters for dating when a non-transactional record became visible, which needs the
-  // brokers' requests. In all other cases the request is saved, and transactions are assumed.
-  const checksTransactions = sources.traffic?.source === 'requests' && log?.content === 'record'
+  // An open transaction can delay when a non-transactional record becomes visible. That time is only known from the brokers' requests.
+  // Without those, or for any other kind of record, the check for transactions is skipped, and they are assumed to exist.
+  const shouldCheckTransactions = sources.traffic?.source === 'requests' && log?.content === 'record'
   const isDeleted = log !== null && recordPosition.offset < log.startOffset
   return {
     position,
     row,
     log,
-    mayHaveTransactions: checksTransactions ? await mayHaveTransactions(sources.client, recordPosition, options) : true,
+    mayHaveTransactions: shouldCheckTransactions ? await mayHaveTransactions(sources.client, recordPosition, options) : true,
     lostEpochs,
     observed,
     groups: await listGroupStates(sources, recordPosition, { commits, observed, findings }, notes),
@@ -195,10 +197,10 @@ async function readIdenticalRecords(context: CollectionContext, row: RecordRow |
   return search?.records ?? []
 }
 
-/** Returns the earlier leader epochs whose record at this offset was truncated. `givenEpoch` is the one that the caller named. */
+/** Returns the earlier leader epochs whose record at this offset was truncated. `requestedEpoch` is the one that the caller named. */
 async function findLostEpochs(
   { sources: { client }, recordPosition, options, noteFailure }: CollectionContext,
-  givenEpoch: number | null,
+  requestedEpoch: number | null,
   log: LogAtOffset,
   { brokers }: RecordEvidence['observed'],
 ): Promise<number[]> {
@@ -206,7 +208,7 @@ async function findLostEpochs(
   const currentEpoch = client.cluster().topics.get(recordPosition.topic)?.partitions[recordPosition.partition]?.leaderEpoch ?? -1
   const onFailure = noteFailure('the leader epochs, which show whether a record was lost,')
   const lostEpochs: number[] = []
-  for (const epoch of new Set([...appendedEpochs, givenEpoch ?? -1])) {
+  for (const epoch of new Set([...appendedEpochs, requestedEpoch ?? -1])) {
     const isEarlierEpoch = epoch >= 0 && epoch < currentEpoch
     if (!isEarlierEpoch || epoch === log.leaderEpoch) continue
     const wasTruncated = await wasTruncatedAt(client, recordPosition, epoch, options).catch(onFailure)
@@ -228,6 +230,7 @@ async function findNewerOffset({ request, sources, recordPosition }: CollectionC
   return rows.find(it => it.offset > recordPosition.offset && it.transaction === null)?.offset ?? null
 }
 
+/** Returns the partition's deletions by retention, from the cluster's timeline of events. */
 async function readRetentionEvents({
   sources,
   recordPosition: { topic, partition },
@@ -236,6 +239,6 @@ async function readRetentionEvents({
   // The request is parsed to fill in its defaults. The timeline already belongs to one connection, and ignores that field.
   const request = { connection: 'any', topic, partition, kinds: ['retention'], fromMs: 0, toMs: nowMs(), max: 5_000, steps: 1 }
   const window = await timeline?.window(timelineCalls['timeline.window'].input.parse(request))
-  // An incomplete list could lack the event that deleted the record.
+  // An incomplete list is not used, because it could lack the event that deleted the record.
   return window !== undefined && window.total === window.events.length ? window.events : []
 }

@@ -1,4 +1,5 @@
-// Reads from the partition's leader what an offset holds, and what may keep a consumer from it.
+// Finds out from a partition's leader what is at an offset (a record, a transaction marker or nothing), and what may keep a consumer
+// from receiving it, such as an open transaction. This is part of the history that the app shows for a record.
 import { describeConfigs } from '../../../broker-core/client/admin/configs.ts'
 import { offsetRanges } from '../../../broker-core/client/admin/offsets.ts'
 import { describeProducers } from '../../../broker-core/client/admin/transactions.ts'
@@ -12,7 +13,7 @@ import { batchIsControl } from '../../../broker-core/kafka/records/batch-header.
 import type { PartitionPosition } from '../../contract/views/findings.ts'
 import type { EarlierRecords, LogAtOffset } from './record-evidence.ts'
 
-/** Brokers return the first batch in full, even if it is larger. */
+/** The size of a fetch. A small one is enough, because brokers return the first batch in full, even if it is larger. */
 const bytesMax = 16_384
 
 /**
@@ -40,8 +41,8 @@ async function readOnce(
 ): Promise<LogAtOffset> {
   const { topic, partition, offset } = position
   const readAtMs = client.env.clock.nowMs()
-  const read = await readPartition(client, { ...position, ...options, isolation: 'read_uncommitted', bytesMax })
-  const { startOffset, highWatermark } = read
+  const fetched = await readPartition(client, { ...position, ...options, isolation: 'read_uncommitted', bytesMax })
+  const { startOffset, highWatermark } = fetched
   // With read_committed, the end offset is the last stable offset. It is requested after the records, because an earlier value could
   // make a new record seem to be held back by a transaction.
   const [committedRange] = await offsetRanges(client, [{ topic, partition }], { ...options, isolation: 'read_committed' })
@@ -49,7 +50,7 @@ async function readOnce(
   const lastStableOffset = committedRange.endOffset
   const leaderId = client.cluster().topics.get(topic)?.partitions[partition]?.leaderId ?? -1
   const state = { readAtMs, startOffset, highWatermark, lastStableOffset, leaderId, leaderEpoch: null }
-  const [batch] = read.batches
+  const [batch] = fetched.batches
   if (offset < startOffset || offset >= highWatermark) return { ...state, content: 'outside' }
   if (batch === undefined) return { ...state, content: 'missing' }
   if (isDamaged(batch)) return { ...state, content: 'damaged' }
@@ -92,8 +93,8 @@ async function classifyRecord(
 }
 
 /**
- * Classifies the records from a committed offset, `fromOffset`, up to a position: there are `none`, or all of them are `aborted`.
- * Returns `other` in every other case, including when they cannot all be read.
+ * Classifies the records between a group's committed offset, `fromOffset`, and a position. Returns `none` if there are none, `aborted`
+ * if all of them are aborted, and `other` in every other case, including when they cannot all be read.
  */
 export async function readEarlierRecords(
   client: KafkaClient,
@@ -103,11 +104,11 @@ export async function readEarlierRecords(
 ): Promise<EarlierRecords> {
   if (fromOffset === position.offset) return 'none'
   const request = { ...position, ...options, offset: fromOffset, isolation: 'read_uncommitted', bytesMax } as const
-  const read = await readPartition(client, request).catch(() => undefined)
-  if (read === undefined || read.nextOffset < position.offset) return 'other'
+  const fetched = await readPartition(client, request).catch(() => undefined)
+  if (fetched === undefined || fetched.nextOffset < position.offset) return 'other'
   // The group cannot resume at an offset that was deleted.
-  if (read.startOffset > fromOffset) return 'other'
-  const dataBatches = read.batches.filter(batch => {
+  if (fetched.startOffset > fromOffset) return 'other'
+  const dataBatches = fetched.batches.filter(batch => {
     if (isDamaged(batch)) return batch.firstOffset < position.offset
     const { baseOffset, recordCount } = batch.header
     return baseOffset < position.offset && recordCount > 0 && !batchIsControl(batch.bytes, 0)
@@ -129,7 +130,7 @@ export async function mayHaveTransactions(
   return producers?.some(it => it.coordinatorEpoch >= 0 || it.transactionStartOffset >= 0) ?? true
 }
 
-/** Also returns true if the topic's configuration cannot be read. */
+/** Returns true if the topic is compacted, or if its configuration cannot be read. */
 export async function mayBeCompacted(client: KafkaClient, name: string, options: RetryOptions): Promise<boolean> {
   const [described] = await describeConfigs(client, [{ type: 'topic', name }], options).catch(() => [])
   const cleanupPolicy = described?.configs.find(it => it.name === 'cleanup.policy')?.value

@@ -59,6 +59,7 @@ export class RequestMonitor {
   ): AsyncIterable<RequestsUpdate> {
     // Clients that were selected explicitly are shown even if they are Brokerbench's own.
     const showsOwnRequests = includesOwn || clients !== null
+    // The brokers record separately for each caller, which this id identifies. Each poll returns the requests since the previous one.
     const watcherId = ++this.#lastWatcherId
     try {
       for (let isFirstPoll = true; !signal.aborted; isFirstPoll = false) {
@@ -69,6 +70,7 @@ export class RequestMonitor {
             .filter(it => showsOwnRequests || !isOurOwn(it))
             .map(it => buffer.add(this.#nextRequestId(), brokerId, it)),
         )
+        // Brokers drop requests if there are too many to record.
         const dropped = results.reduce((sum, [, result]) => sum + result.dropped, 0)
         const brokersJustStarted = results.filter(([, result]) => result.isFirst).map(([brokerId]) => brokerId)
         // If a broker only now starts recording, its earlier recording was interrupted, for example by a restart.
@@ -164,7 +166,9 @@ export class RequestBuffer {
     const { header, request, response } = recorded
     const api = header === null ? undefined : apisByKey.get(header.apiKey)
     const toMessageView = (side: 'request' | 'response', message: RecordedMessage): RecordedMessageView => {
+      // Some messages were decoded when they were recorded. `end` says why the list of fields ends early, if it does.
       if (message.kind === 'fields') return { fields: message.fields, end: message.end }
+      // A message that cannot be decoded is withheld, because any of its bytes may be a secret.
       return message.kind === 'bytes' && api !== undefined
         ? decodeFields(api, message.version, side, message)
         : { fields: [], end: 'withheld' }

@@ -1,20 +1,22 @@
 import type { LogRecord } from '../../formats/log-record.ts'
 
-const namedMax = 10
+const examplesMax = 10
 
-/** Collects the records of aborted and open transactions, for outputs whose format has no place to mark them. */
+/** Counts the records of aborted and open transactions, so that the user can be told about them if an output format cannot mark them. */
 export class UncommittedRecords {
   #count = 0
-  readonly #named: string[] = []
+  readonly #examples: string[] = []
 
-  add(partition: number, { offset, transaction }: LogRecord): void {
-    if (transaction === null) return
+  add(partition: number, { offset, transaction: transactionState }: LogRecord): void {
+    // The state is 'aborted' or 'open', and null for a committed or non-transactional record.
+    if (transactionState === null) return
     this.#count += 1
-    if (this.#count <= namedMax) this.#named.push(`${partition}:${offset} ${transaction}`)
+    if (this.#count <= examplesMax) this.#examples.push(`${partition}:${offset} ${transactionState}`)
   }
 
+  /** Returns one note for the user, with the first records as examples, or none if there were no such records. */
   notes(): string[] {
-    const named = [...this.#named, ...(this.#count > namedMax ? ['…'] : [])].join(', ')
-    return this.#count === 0 ? [] : [`aborted or open transactions wrote ${this.#count} of these records (${named})`]
+    const exampleList = [...this.#examples, ...(this.#count > examplesMax ? ['…'] : [])].join(', ')
+    return this.#count === 0 ? [] : [`aborted or open transactions wrote ${this.#count} of these records (${exampleList})`]
   }
 }

@@ -5,31 +5,33 @@ import { keyAndValue } from '../reading/missing-schemas.ts'
 import type { RecordFilter } from './combine-filters.ts'
 
 /**
- * Compiles `is:poison`, which finds the records whose key or value does not have the topic's usual format. The term is also an ordinary
- * condition, which `asCondition` tests: it matches a field `is` with the value `poison`, and the text "is:poison".
+ * Compiles the search term `is:poison`, which finds the records whose key or value does not have the topic's usual format.
+ * The user may also mean the term literally, so the records that match `literalFilter` are found too: those that have a field `is`
+ * with the value `poison`, or that contain the text "is:poison".
  */
-export function poisonFilter(decoding: Decoding, asCondition: RecordFilter): RecordFilter {
-  const matchesCondition: RecordFilter['matches'] = (partition, record) => {
+export function poisonFilter(decoding: Decoding, literalFilter: RecordFilter): RecordFilter {
+  const matchesLiterally: RecordFilter['matches'] = (partition, record) => {
     try {
-      return asCondition.matches(partition, record)
+      return literalFilter.matches(partition, record)
     } catch (error) {
       if (error instanceof DecodeError) return false
       throw error
     }
   }
   return {
-    // The raw bytes cannot rule out any record.
+    // A screen rules out records by their raw bytes, before they are decoded. That is not possible here.
     screen: undefined,
     parts: keyAndValue,
     matches(partition, record) {
-      // Set if a part's format cannot be judged. Unless the record matches anyway, it is then reported instead of being skipped.
+      // Set if the format of the key or value could not be checked. Unless the record matches for another reason, an error is then
+      // thrown, so that the search reports the record instead of silently skipping it.
       let uncheckedReason: string | undefined
       for (const part of keyAndValue) {
         const verdict = checkPart(record, part, decoding)
         if (verdict !== undefined && 'poison' in verdict) return true
         uncheckedReason ??= verdict?.unknown
       }
-      if (matchesCondition(partition, record)) return true
+      if (matchesLiterally(partition, record)) return true
       if (uncheckedReason !== undefined) throw new DecodeError(`the format could not be checked: ${uncheckedReason}`)
       return false
     },

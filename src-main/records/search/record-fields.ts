@@ -1,6 +1,7 @@
 // Extracts fields from a record's key or value straight from its bytes, without decoding all of it.
 // Callers first register the paths and the search texts ("needles") that they need. These are compiled into a walk: a function that goes
 // over the bytes of JSON, Avro or Protobuf once, and collects all of them. If a walk fails, the caller falls back to the full decoder.
+// An "envelope" is the prefix or header that names the schema of an Avro or Protobuf key or value.
 // Example: `slot = value.addPath(['total'])`, and then for each record: `if (value.read(record)) value.getValues(slot)` → [12.5].
 import type { RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
 import { formatPath, type PathStep } from '../../shared/fields/field-path.ts'
@@ -18,7 +19,7 @@ import type { LogRecord } from '../../formats/log-record.ts'
 import type { PayloadPart } from '../reading/missing-schemas.ts'
 import { CursorRecord } from './cursor-record.ts'
 
-/** The one reader of fields. Everything that needs a path or a text adds it here, so that each record is walked once for all of them. */
+/** All users of a search add their paths and texts to one instance, so that each record is walked only once for all of them. */
 export class RecordFields {
   readonly decoding: Decoding
   readonly key: PartFields
@@ -31,7 +32,7 @@ export class RecordFields {
   }
 }
 
-/** Beyond this size, the full decoders may reject a value for the length of its text. */
+/** A larger value is left to the full decoder, which may reject it as too long. A walk would not notice that. */
 const walkedBytesMax = 4_194_304
 /** The record list shows a larger value in hex instead of decoding it. */
 const decodedRowBytesMax = 65_536
@@ -59,7 +60,7 @@ export class PartFields {
   readonly #slotsByPath = new Map<string, number>()
   readonly #walksByEnvelope = new Map<KnownEnvelope, FieldWalk>()
   #jsonWalk: FieldWalk | undefined
-  /** The bits of the needles that could occur in a row that shows its value in hex. */
+  /** Each needle has one bit. These are the bits of the needles that could occur in a hex dump. */
   #hexByteNeedleBits = 0
   /** The record that was read last, so that it is walked only once. */
   #lastRecord: LogRecord | RecordCursor | undefined
@@ -74,7 +75,7 @@ export class PartFields {
     this.#shortcuts = decoding.shortcuts[part]
   }
 
-  /** Returns the slot for `getValues`. */
+  /** Registers the path of a field, and returns its slot: the index to pass to `getValues`. */
   addPath(steps: readonly PathStep[]): number {
     const name = formatPath(steps)
     if (!this.#slotsByPath.has(name)) {
@@ -94,7 +95,7 @@ export class PartFields {
     return bit
   }
 
-  /** Returns true if the record's part is valid, and `getValues` and `mayContainWhenDecoded` describe it. */
+  /** Walks the record's key or value. Only if this returns true may `getValues` and `mayContainWhenDecoded` be used for the record. */
   read(record: LogRecord): boolean {
     if (record instanceof CursorRecord) return this.#readAt(record.cursor)
     if (record !== this.#lastRecord) {
@@ -138,12 +139,12 @@ export class PartFields {
     return layout.format === 'avro' ? layout.type.kind === 'record' : !isWellKnown(layout.type)
   }
 
-  /** The array is reused for the next record. */
+  /** Returns the values at a path in the record that was read last. The array is reused for the next record. */
   getValues(slot: number): readonly JsonToken[] {
     return this.#scan.values[slot] as JsonToken[]
   }
 
-  /** False if no decoded form of the part contains the needle, unless its bytes do. */
+  /** Whether decoding the part may reveal the needle. The raw bytes are not covered, so the caller must search those itself. */
   mayContainWhenDecoded(needleBit: number): boolean {
     if (needleBit === unusableNeedle || this.envelope === undefined) return true
     const isInField = (this.#scan.foundNeedles & needleBit) !== 0

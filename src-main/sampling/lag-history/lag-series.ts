@@ -30,8 +30,8 @@ export function findHighest<T extends Sample>(samples: readonly T[]): T | undefi
 }
 
 /**
- * Whether there is no gap between two samples. A stored sample names the time of its predecessor, and that decides. The distance does
- * not matter, because a large cluster samples some groups only every few minutes.
+ * Whether there is no gap between two samples. That is decided by `previousMs`, the time of the sample that `next` followed without
+ * interruption. Their distance does not matter, because a large cluster samples some groups only every few minutes.
  */
 export const isContinuedBy = (last: StoredSample, next: StoredSample): boolean =>
   next.previousMs !== undefined && next.previousMs <= last.atMs
@@ -44,7 +44,7 @@ export function markGaps(sorted: readonly StoredSample[]): StoredSample[] {
   return sorted.map((sample, index) => {
     const last = sorted[index - 1]
     if (last === undefined || isContinuedBy(last, sample)) return sample
-    // The gap starts when the sample says so, but always between the two samples.
+    // The sample's own `gapSinceMs` is used, but limited to the time between the two samples.
     const gapStartMs = Math.max(last.atMs, sample.gapSinceMs ?? 0)
     return { ...sample, gapSinceMs: Math.min(sample.atMs, gapStartMs) }
   })
@@ -101,7 +101,7 @@ function findHighestPerStep<T extends Sample>(samples: readonly T[], stepMs: num
   return [...highest.values()]
 }
 
-/** A gap or an unknown lag among the dropped samples becomes a gap before the next one that is kept. */
+/** Returns the kept samples in order. A gap or an unknown lag among the dropped ones becomes a gap before the next kept one. */
 function keepWithGaps<T extends Sample>(sorted: readonly T[], keptSamples: ReadonlySet<T>): T[] {
   const samples: T[] = []
   let hasGap = false
@@ -117,7 +117,10 @@ function keepWithGaps<T extends Sample>(sorted: readonly T[], keptSamples: Reado
   return samples
 }
 
-/** Includes the nearest sample on either side of the period, so that the line reaches both edges. A gap becomes a null. */
+/**
+ * Builds a group's line for the chart. It includes the nearest sample on either side of the period, so that it reaches both edges. A gap
+ * becomes a point whose lag is null.
+ */
 export function buildLine(group: string, sorted: readonly Sample[], { fromMs, toMs, max }: LagPeriod): GroupLagLine {
   const sampleBefore = sorted.findLast(it => it.atMs < fromMs)
   const samplesInPeriod = sorted.filter(it => it.atMs >= fromMs && it.atMs <= toMs)

@@ -1,6 +1,6 @@
-// Sends all requests of the sampler to a Kafka cluster. Their traffic is charged to the budget, and a circuit breaker keeps an
-// unresponsive broker from delaying the others. A large cluster (`budget.isLimited`) gets separate connections for what is on
-// screen and for the background work.
+// The sampler polls a cluster's metadata, offsets and groups, and sends all its requests through this probe. To limit the app's traffic,
+// the bytes of each request are charged to a budget, under a purpose such as 'listing'. A circuit breaker keeps an unresponsive broker
+// from delaying the others. A large cluster (`budget.isLimited`) gets separate connections for what is on screen and for background work.
 import { describeQuorum } from '../../../broker-core/client/admin/cluster.ts'
 import { describeGroup } from '../../../broker-core/client/admin/describe-group.ts'
 import { committedOffsets, committedOffsetsAt, type CommittedOffset } from '../../../broker-core/client/admin/group-offsets.ts'
@@ -25,7 +25,7 @@ import { createDenialCache, type DenialCache } from './denial-cache.ts'
 import { type CircuitBreaker, createCircuitBreaker } from './circuit-breaker.ts'
 
 /** How many requests for the offsets of a single group run at the same time. */
-const groupsAtOnce = 16
+const concurrentGroupRequestsMax = 16
 /** How many groups are in one request to their coordinator. */
 const groupsPerRequest = 200
 /** A broker that sends nothing for this long is skipped. In a large cluster, the sampler's other requests may be filling the link. */
@@ -54,7 +54,7 @@ export function createKafkaProbe(
     signal,
     timeoutMs: breaker.chooseRetryMs(baseClient(), usualMs),
   })
-  // All offset requests are charged to one purpose. The schedule knows what each was for, and moves its estimated cost from there.
+  // All offset requests are first charged to one purpose. The caller later moves their estimated cost to the actual purpose.
   const offsetsClient = () => chargedTo('backgroundOffsets')
   const backgroundClient = () => withOwnConnections(offsetsClient(), 'background')
   // On the shared connection, a large response to another part of the app would make a broker look unresponsive.
@@ -70,11 +70,12 @@ export function createKafkaProbe(
     transferredBytes: () => baseClient().metadataBytes() + breaker.receivedBytes + backgroundBreaker.receivedBytes,
     async metadata(signal, { isLimited, current } = { isLimited: false, current: [] }) {
       const client = baseClient()
+      // In a large cluster, all topics are listed only now and then. Only those named in `current` are always requested anew.
       paceAllTopics(client, isLimited)
       const cluster = await fetchAllTopics(client, { signal, timeoutMs: retryMs.metadata, current })
       return isLimited ? { ...cluster, asOfMs: findTopicsAsOfMs(client) } : cluster
     },
-    // `guard` does not repeat a request that the cluster has recently denied.
+    // Fetches the timestamp of the record at a position. `guard` does not repeat a request that the cluster has recently denied.
     timeOfNext: (position, signal) =>
       denials.guard(`Fetch ${position.topic}`, () => timeOfNextRecord(chargedTo('timestamps'), position, signal)),
     async controllerId(signal) {
@@ -127,7 +128,7 @@ function createOffsetProbe(baseClient: () => KafkaClient, breaker: CircuitBreake
         signal,
         timeoutMs: batchRetryFactor * findIdleTimeoutMs(),
       })
-      return await mapConcurrently(groups, groupsAtOnce, async (group): Promise<CommittedResult> => {
+      return await mapConcurrently(groups, concurrentGroupRequestsMax, async (group): Promise<CommittedResult> => {
         const batchedOffsets = offsetsByGroup.get(group.group)
         if (batchedOffsets !== undefined) return { kind: 'offsets', committed: toCommitted(batchedOffsets) }
         // The batches did not return this group, so it is requested on its own, unless its coordinator is not responding.
@@ -138,6 +139,7 @@ function createOffsetProbe(baseClient: () => KafkaClient, breaker: CircuitBreake
   }
 }
 
+/** Returns the offsets in the order of the partitions, with NaN for each one that has failed. */
 async function fetchOffsetsAt(
   at: 'earliest' | 'latest',
   client: KafkaClient,

@@ -23,12 +23,16 @@ export interface DetailsSources extends CompleteDetailsSources {
   readonly sampler: ClusterSampler
 }
 
-/** The traffic budget that pays for a request: 'onScreen' for the topics on screen, and 'topicDetails' for those read in the background. */
+/**
+ * The app limits its own traffic by charging the bytes of each request to the budget of a purpose: 'onScreen' for the topics on screen,
+ * and 'topicDetails' for those that are read in the background.
+ */
 type Purpose = 'onScreen' | 'topicDetails'
 
-/** What is known about a topic of a large cluster. Its start offsets are in the sampler. */
+/** What is known about a topic of a large cluster. Its log start offsets are kept by the `ClusterSampler`, which polls all offsets. */
 export class TopicEntry {
   metadata: TopicMetadata
+  /** Increases whenever one of the details has been read. */
   revision = 0
   configs: TopicConfigs | undefined
   /** The size of each partition's leader, and when it was read. */
@@ -64,6 +68,7 @@ export class TopicDetailsReader {
   constructor(sources: DetailsSources) {
     // Each purpose has its own connections, so that a large response delays neither the polls nor what is on screen.
     const createClient = (purpose: Purpose, connectionName: string) => {
+      // `metered` charges its traffic to the budget. `withSend` wraps it, so that every request uses the named connection.
       const metered = sources.sampler.budget.meter(sources.client, purpose)
       return withSend(metered, (api, body, to, options) => metered.send(api, body, to, { ...options, connectionName }))
     }
@@ -137,6 +142,7 @@ export class TopicDetailsReader {
 
   async readConfigs(entries: readonly TopicEntry[], purpose: Purpose): Promise<boolean> {
     const { clock, hasConfigs } = this.#sources
+    // An opened log directory has no configs that could be requested.
     const topics = hasConfigs ? entries.map(it => it.metadata) : []
     const configsByTopic = await this.#recordOutcome('configurations', fetchConfigs(this.#clients[purpose], topics))
     if (configsByTopic === undefined) return false
@@ -151,6 +157,7 @@ export class TopicDetailsReader {
     return true
   }
 
+  /** Reads the log start offsets of these topics into the sampler. */
   async readStarts(entries: readonly TopicEntry[], purpose: Purpose): Promise<void> {
     const { clock, sampler } = this.#sources
     const partitions = listPartitionsWithLeader(entries)

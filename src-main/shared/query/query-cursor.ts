@@ -1,4 +1,4 @@
-/** Reads a query from left to right, and records its tokens for syntax highlighting. */
+/** Reads a search query, such as `status:paid (total>5 OR /gift/)`, from left to right, and records its tokens for syntax highlighting. */
 
 export interface QueryToken {
   readonly kind: 'field' | 'operator' | 'value' | 'keyword' | 'parenthesis' | 'regex' | 'word' | 'script'
@@ -19,11 +19,16 @@ export class QueryError extends Error {
   }
 }
 
-const regexLiteral = /\/((?:\\.|\[(?:\\.|[^\]\\])*\]|[^/\\[])+)\//suy
+const escapeSequence = String.raw`\\.`
+const characterClass = String.raw`\[(?:${escapeSequence}|[^\]\\])*\]`
+const plainCharacter = String.raw`[^/\\[]`
+/** Captures the pattern of `/pattern/`. As in JavaScript, a slash does not end it if it is escaped or in a character class. */
+const regexLiteral = new RegExp(`/((?:${escapeSequence}|${characterClass}|${plainCharacter})+)/`, 'suy')
 
 export class QueryCursor {
   readonly text: string
   readonly tokens: QueryToken[] = []
+  /** The index of the next character to read. */
   at = 0
   /** The number of open parentheses. */
   depth = 0
@@ -36,7 +41,7 @@ export class QueryCursor {
     return this.at >= this.text.length
   }
 
-  /** The pattern must be sticky. */
+  /** Matches a pattern at a position, without consuming any text. The pattern must have the sticky flag. */
   peek(pattern: RegExp, at = this.at): RegExpExecArray | null {
     pattern.lastIndex = at
     return pattern.exec(this.text)
@@ -60,17 +65,17 @@ export class QueryCursor {
     return next === undefined || /\s/.test(next) || (next === ')' && this.depth > 0)
   }
 
-  /** A word keeps its own parentheses, as in `charge(id)`. */
+  /** Returns the index after the word that starts at `from`. Parentheses that open within the word belong to it, as in `charge(id)`. */
   findWordEnd(from = this.at): number {
-    let open = 0
+    let openInWord = 0
     for (let at = from; ; at += 1) {
-      if (this.text[at] === '(') open += 1
-      else if (this.text[at] === ')' && open > 0) open -= 1
+      if (this.text[at] === '(') openInWord += 1
+      else if (this.text[at] === ')' && openInWord > 0) openInWord -= 1
       else if (this.isBoundary(at)) return at
     }
   }
 
-  /** Consumes `/pattern/`. A path such as `/api/orders` is not a regular expression. */
+  /** Consumes `/pattern/`, and returns the pattern. Returns undefined for other text, including a path such as `/api/orders`. */
   takeRegex(): string | undefined {
     const from = this.at
     const [whole, pattern] = this.peek(regexLiteral) ?? []
@@ -79,6 +84,7 @@ export class QueryCursor {
     try {
       void new RegExp(pattern, 'u')
     } catch (error) {
+      // The engine's message repeats the pattern, and has the reason after its last colon.
       const reason = (error as Error).message.replace(/^.*: /s, '').toLowerCase()
       throw new QueryError(`invalid regular expression: ${reason}`, from, this.at)
     }

@@ -1,3 +1,9 @@
+// A position is the checkpoint from which an interrupted copy between two topics resumes without duplicates. Its main fields are:
+// - `ranges`: the source offsets that remain to be read. `arrived`: the records within them that are already in the target.
+// - `sending`: the records in flight, in order, as [source partition, source offset, target partition].
+// - `written`: the copy's producer, and how many records it is known to have written to each target partition.
+// Records are copied in rounds, and `sending` is saved before each round is sent. So if a target partition turns out to have N more
+// records than `written` says, the first N of its in-flight records have arrived.
 import { offsetRanges } from '../../../broker-core/client/admin/offsets.ts'
 import { isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
 import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
@@ -9,42 +15,41 @@ import type { Round } from './copy-source.ts'
 import type { CopyContext } from './copy-context.ts'
 import { TopicReader } from '../../records/reading/topic-reader.ts'
 
-/*
- * A file can be reread, but a topic may lose records in the meantime, and its partitions arrive in any order. So a copy stores the offsets
- * of each round before it sends the records. If the writer's count for a target partition grew by N, the first N of them were written.
- */
-
-/** Updates a position, given the number of copied records that each target partition contains. */
+/** Moves records from `sending` to `arrived`, given the total number of copied records that each target partition contains. */
 export function withCounts(position: CopyPosition, counts: ReadonlyMap<number, number>): CopyPosition {
   const { partitions } = position.written
-  const further = new Map(partitions.map(({ partition, records }) => [partition, (counts.get(partition) ?? records) - records]))
+  const newRecordsByTarget = new Map(
+    partitions.map(({ partition, records }) => [partition, (counts.get(partition) ?? records) - records]),
+  )
   const arrived = [...position.arrived]
   const inFlight = [] as CopyPosition['sending']
   for (const [partition, offset, target] of position.sending) {
-    const left = further.get(target) ?? 0
-    if (left === 0) inFlight.push([partition, offset, target])
+    const unmatchedCount = newRecordsByTarget.get(target) ?? 0
+    if (unmatchedCount === 0) inFlight.push([partition, offset, target])
     else arrived.push([partition, offset])
-    further.set(target, Math.max(0, left - 1))
+    newRecordsByTarget.set(target, Math.max(0, unmatchedCount - 1))
   }
-  const beyond = [...further].find(([, left]) => left > 0)
-  if (beyond !== undefined) throw unknownOutcome(beyond[0], 'the copy continued past this position')
-  const counted = partitions.map(it => ({ ...it, records: counts.get(it.partition) ?? it.records }))
-  return { ...position, arrived, sending: inFlight, written: { ...position.written, partitions: counted } }
+  // A target partition with more new records than were in flight shows that the position is outdated.
+  const [targetWithSurplus] = [...newRecordsByTarget].find(([, unmatchedCount]) => unmatchedCount > 0) ?? []
+  if (targetWithSurplus !== undefined) throw unknownOutcome(targetWithSurplus, 'the copy continued past this position')
+  const updatedPartitions = partitions.map(it => ({ ...it, records: counts.get(it.partition) ?? it.records }))
+  return { ...position, arrived, sending: inFlight, written: { ...position.written, partitions: updatedPartitions } }
 }
 
 /** Checks in the target which of the in-flight records were written. Throws REFUSED if that can't be determined. */
 export async function resolveInFlight(context: CopyContext, position: CopyPosition): Promise<CopyPosition> {
   const { target, request, signal } = context
-  const open = new Set(position.sending.map(([, , partition]) => partition))
+  const targetsInFlight = new Set(position.sending.map(([, , partition]) => partition))
   const counts = await countWrittenRecords({
     client: target.client,
     topic: request.to.topic,
-    position: { ...position.written, partitions: position.written.partitions.filter(it => open.has(it.partition)) },
+    position: { ...position.written, partitions: position.written.partitions.filter(it => targetsInFlight.has(it.partition)) },
     signal,
     unknownOutcome,
-    lastInLog: partition => lastInLog(context, position, partition),
+    lastInLog: partition => findLastSequenceInLog(context, position, partition),
   })
   const { written, ...settled } = withCounts(position, counts)
+  // All counts are exact now, so `unsureAfter` is cleared. Records that are still in `sending` were never written, and will be reread.
   return {
     ...settled,
     sending: [],
@@ -53,29 +58,31 @@ export async function resolveInFlight(context: CopyContext, position: CopyPositi
 }
 
 /**
- * Finds the producer's last sequence number in the log itself. A leader expires a producer within minutes if its records have old
- * timestamps, as copied records often do.
+ * Finds the producer's last sequence number by reading the target partition, or returns -1. The leader may no longer know it: a producer
+ * expires within minutes if its records have old timestamps, as copied records often do.
  */
-async function lastInLog(
+async function findLastSequenceInLog(
   { target: { client }, request, signal }: CopyContext,
   position: CopyPosition,
   partition: number,
 ): Promise<number> {
   const { topic } = request.to
+  // No in-flight record can be before the end offset that the target had when the position was saved.
   const fromOffset = position.targetEnds[partition] ?? 0
   const [bounds] = await offsetRanges(client, [{ topic, partition }], { signal })
   if (bounds === undefined || bounds.startOffset > fromOffset)
     throw unknownOutcome(partition, 'records have since been deleted there')
-  let last = -1
+  let lastSequence = -1
   const onChunk = ({ batches }: FetchedChunk) => {
     for (const batch of batches)
       if (!isDamaged(batch) && batch.header.producerId === position.written.producerId)
-        last = batch.header.baseSequence + batch.header.lastOffsetDelta
-    return true
+        lastSequence = batch.header.baseSequence + batch.header.lastOffsetDelta
+    const shouldContinue = true
+    return shouldContinue
   }
   const ranges = [readRange({ partition, fromOffset, toOffset: bounds.endOffset })]
   await new TopicReader(client, { topic, isolation: 'read-uncommitted' }).readRanges({ ranges, signal, onChunk })
-  return last
+  return lastSequence
 }
 
 const unknownOutcome = (partition: number, reason = 'its leader has lost some that it had acknowledged'): Error =>
@@ -84,26 +91,35 @@ const unknownOutcome = (partition: number, reason = 'its leader has lost some th
     'Compare the end of the target with the source, and copy what is missing as a range.',
   )
 
+/** Remembers the last batch that was read from each source partition, so that a resumed copy can detect a truncated log. */
 export function withLastRead(position: CopyPosition, round: Pick<Round, 'lastRead'>): CopyPosition {
   const byPartition = new Map([...(position.lastRead ?? []), ...round.lastRead].map(it => [it.partition, it]))
   return { ...position, lastRead: [...byPartition.values()] }
 }
 
-/** Returns the position after a round was written. `duplicates` counts its records that an earlier run had already copied. */
+/**
+ * Returns the position after a round was written. `round.ranges` is what remains to be read, and `round.expired` counts the offsets that
+ * were deleted before they could be read. `duplicates` counts the round's records that an earlier run had already copied.
+ */
 export function advancePosition(
   before: CopyPosition,
   round: Pick<Round, 'ranges' | 'expired'>,
   leftOut: CopyPosition['leftOut'],
   duplicates: number,
 ): CopyPosition {
-  const firsts = new Map(round.ranges.toReversed().map(it => [it.partition, it.fromOffset]))
-  const arrived = before.arrived.filter(([partition, offset]) => offset >= (firsts.get(partition) ?? Number.POSITIVE_INFINITY))
-  // Records that expired at the source after they were copied don't count as lost.
-  const safe = before.arrived.length - arrived.length - duplicates
-  const expired = before.expired + Math.max(0, round.expired - safe)
+  // The order is reversed, so that the first range of each partition wins.
+  const firstUnreadOffsets = new Map(round.ranges.toReversed().map(it => [it.partition, it.fromOffset]))
+  const arrived = before.arrived.filter(
+    ([partition, offset]) => offset >= (firstUnreadOffsets.get(partition) ?? Number.POSITIVE_INFINITY),
+  )
+  // Of the `arrived` records that the round has passed, those that it did not read again have expired at the source. They were copied
+  // before that, so they don't count as lost.
+  const copiedBeforeExpiry = before.arrived.length - arrived.length - duplicates
+  const expired = before.expired + Math.max(0, round.expired - copiedBeforeExpiry)
   return { ...before, ranges: [...round.ranges], arrived, leftOut: sumLeftOut(before.leftOut, leftOut), expired }
 }
 
+/** Adds up the numbers of skipped records, by reason. */
 export function sumLeftOut(...lists: readonly CopyPosition['leftOut'][]): CopyPosition['leftOut'] {
   const sums = new Map<string, number>()
   for (const { reason, records } of lists.flat()) sums.set(reason, (sums.get(reason) ?? 0) + records)

@@ -25,7 +25,7 @@ export function openExportFile(finalPath: string): ExportFile {
   try {
     // Only the last folder is created. If more are missing, the path is probably mistyped, so the export fails.
     if (!existsSync(dirname(path))) mkdirSync(dirname(path))
-    // If the stream opened the file asynchronously, it could be created after an early failure has already cleaned up.
+    // The file is opened synchronously. Otherwise it could appear only after an early failure has already tried to delete it.
     fd = openSync(path, 'w', ownerOnlyMode)
   } catch (error) {
     throw toDiskFailure(error, finalPath)
@@ -54,7 +54,7 @@ export function openExportFile(finalPath: string): ExportFile {
   }
 }
 
-/** Describes a file system error for the user, and returns any other error unchanged. */
+/** Describes a file system error for the user, and returns any other error unchanged. `isSorted` is set if the export sorts records. */
 export function toDiskFailure(error: unknown, path: string, { isSorted = false } = {}): unknown {
   const { code, syscall } = error as NodeJS.ErrnoException
   const context = `${path} cannot be written`

@@ -1,6 +1,7 @@
-// Converts one JSON value of an imported file into a record. It is either an exported record, such as `{"key":"A-1","value":{"total":5}}`,
-// or is itself the whole value of a record. `fields` says which member holds the key, the value and so on. Exports of kcat and Redpanda
-// Console are understood too. Members are kept as their JSON text instead of being parsed, so that no digit of a number is lost.
+// Converts one JSON value of an imported file into a record. The JSON is either an exported record, such as
+// `{"key":"A-1","value":{"total":5}}`, or the whole value of a record. Exports of kcat and Redpanda Console are understood too.
+// `fields` names the members that hold the key, the headers and so on, or has null if there is none. `fields.value` is `{ field: name }`,
+// or a keyword such as 'whole' if no member holds the value. Members are kept as JSON text, so that no digit of a number is lost.
 import { isObject } from '../../shared/json/is-object.ts'
 import { minifyJson, splitChildren } from '../../shared/json/json-scanner.ts'
 import { formatQuotedList } from '../../shared/text/lists.ts'
@@ -24,9 +25,13 @@ export function splitObject(text: string): JsonMembers {
   return splitChildren(text)
 }
 
-export function parseExportedRecord(members: JsonMembers, fields: ImportedFields, times: TimesOfFile): ImportedRecord {
+export function parseExportedRecord(members: JsonMembers, fields: ImportedFields, timeOptions: TimesOfFile): ImportedRecord {
   rejectKcatErrors(members)
-  return { ...readAllButValue(members, fields, times), value: readValue(members, fields), ...readEnvelopes(members, fields) }
+  return {
+    ...readAllButValue(members, fields, timeOptions),
+    value: readValue(members, fields),
+    ...readEnvelopes(members, fields),
+  }
 }
 
 /**
@@ -40,24 +45,24 @@ function readEnvelopes(members: JsonMembers, fields: ImportedFields): Pick<Impor
 }
 
 /** Makes the JSON text the value of a record. Its members may still provide the key, the timestamp and so on. */
-export function parseWholeValue(text: string, fields: ImportedFields, times: TimesOfFile): ImportedRecord {
+export function parseWholeValue(text: string, fields: ImportedFields, timeOptions: TimesOfFile): ImportedRecord {
   const isObjectText = text.startsWith('{')
   // Throws for invalid JSON. An object is validated when it is split.
   if (!isObjectText) JSON.parse(text)
   const members = isObjectText ? splitObject(text) : new Map<string, string>()
-  return { ...readAllButValue(members, fields, times), value: utf8(toSingleLine(text)) }
+  return { ...readAllButValue(members, fields, timeOptions), value: utf8(toSingleLine(text)) }
 }
 
 const toSingleLine = (json: string): string => (/[\r\n]/.test(json) ? minifyJson(json) : json)
 
 const splitArray = (text: string): string[] => [...splitChildren(text).values()]
 
-function readAllButValue(members: JsonMembers, fields: ImportedFields, times: TimesOfFile): Omit<ImportedRecord, 'value'> {
+function readAllButValue(members: JsonMembers, fields: ImportedFields, timeOptions: TimesOfFile): Omit<ImportedRecord, 'value'> {
   const headers = fields.headers === null ? undefined : members.get(fields.headers)
   const isTimeInMilliseconds = fields.timestamp !== null && isMillisecondsName(fields.timestamp)
   return {
     partition: partitionNumber(readMemberText(members, fields.partition)),
-    timestampMs: importedTime(readMemberText(members, fields.timestamp), isTimeInMilliseconds, times),
+    timestampMs: importedTime(readMemberText(members, fields.timestamp), isTimeInMilliseconds, timeOptions),
     key: fields.key === null ? null : readMemberBytes(members, fields.key),
     headers: headers === undefined ? [] : parseHeaders(headers, detectHeaderStyle(members, fields)),
   }
@@ -117,6 +122,7 @@ function toBytes(text: string | undefined): Uint8Array | null {
 /** How the values of headers are written. */
 type HeaderStyle = 'plain' | 'base64' | 'redpanda'
 
+/** If a file has its record values in Base64, its header values are in Base64 too. */
 function detectHeaderStyle(members: JsonMembers, { value }: ImportedFields): HeaderStyle {
   if (isRedpandaExport(members)) return 'redpanda'
   return typeof value === 'object' && isBase64Name(value.field) ? 'base64' : 'plain'
@@ -159,7 +165,7 @@ function parseHeaderObject(members: JsonMembers, style: HeaderStyle): ImportedHe
   const nameJson = members.get(nameField ?? '') ?? ''
   const valueJson = members.get(valueField ?? '') ?? 'null'
   const header = parseHeaderPair([nameJson, valueJson], isBase64 ? 'base64' : style)
-  // `"value":null` is believed, unless another field has "value" in its name too.
+  // An explicit `"value":null` counts as null, unless the name of an unknown field also contains "value".
   const isExplicitlyNull = members.get('value') === 'null' && !unknownFields.some(field => /value/i.test(field))
   const mayHaveValueInUnknownField = valueField === undefined && unknownFields.length > 0 && !isExplicitlyNull
   if (mayHaveValueInUnknownField)

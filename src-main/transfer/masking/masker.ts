@@ -1,7 +1,7 @@
 // Combines the surveys of several topics into the maskers for them, and reports what was masked. A survey is a first pass over
 // a topic's records, which builds a tree of its fields with statistics for each (`node.stats`). A domain is a set of fields in
 // which equal values get equal pseudonyms (masked values), also across topics. For example, a customer id gets the same
-// pseudonym as the key of `customers` and as a field of `orders`.
+// pseudonym as the key of `customers` and as a field of `orders`. Such fields are *joined*.
 import type { KeepRule, Masking, MaskingState, MaskRule } from '../../contract/masking.ts'
 import type { MaskReport } from '../../contract/slice-contents.ts'
 import { formatList } from '../../shared/text/lists.ts'
@@ -41,7 +41,7 @@ const counterShareMin = 0.8
 /** A field has few distinct values if there are at most this many, and each occurs at least this often on average. */
 const fewValues = { distinctMax: 100, repetitionsMin: 3 }
 
-/** Masks the topics of one slice or copy, with the same pseudonyms in all of them. */
+/** Masks the topics of one export or copy, with the same pseudonyms in all of them. */
 export class Masker {
   readonly topics: ReadonlyMap<string, TopicMasker>
   readonly #masking: Masking
@@ -116,7 +116,7 @@ export class Masker {
     return { masked: this.#listMasked(reports), reports }
   }
 
-  /** The summary for a bundle, which other people will see. */
+  /** The summary for a file that is shared with other people. It omits the property names that nobody has reviewed, which may be data. */
   summarizeForSharing(): MaskSummary {
     const trees = this.surveys.map(survey => survey.tree)
     return withoutUnreviewedNames(this.summarize(), trees)
@@ -162,7 +162,7 @@ export class Masker {
     return [...warnings, ...this.#describePossibleJoins(tree)]
   }
 
-  /** With several topics, the option names one, or it would also keep that column of the others. */
+  /** Formats the CLI option that keeps a field unmasked. With several topics, it names the topic, so that it does not affect the others. */
   #formatKeepOption(node: FieldNode): string {
     return `--keep ${this.topics.size > 1 ? formatWithTopic(node) : node.path}`
   }
@@ -198,9 +198,9 @@ function masksNothing({ unread }: TopicSurvey, { records, kept, masked, partlyMa
 }
 
 /**
- * Whether pseudonyms may be chosen so that a topic's keys stay in their partitions. That choice also affects every field that is joined
- * with the key. A rules file of version 1 promises the same pseudonyms in every run, whichever topics it masks, so there it is only
- * allowed if a rule names the topic or applies to the keys of all topics.
+ * Whether pseudonyms may be chosen so that a topic's keys stay in their partitions. That also changes the pseudonyms of every field that
+ * is joined with the key. It is usually allowed. The exception is a rules file of version 1 without automatic masking (`anonymize` or
+ * `proposed`), which promises the same pseudonyms whichever topics are masked. It needs a rule for this topic, or for all topics' keys.
  */
 function mayKeepPartitions({ version, anonymize, proposed, rules }: Masking, topic: string): boolean {
   if (version !== 1 || anonymize === true || proposed === true) return true

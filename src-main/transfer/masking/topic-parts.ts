@@ -1,6 +1,7 @@
-// A part is the key, the value or a header of a record. Walking a part means decoding it, passing each of its values to the
-// current visitor of the field tree, and returning the part with the visitor's replacements.
-// Both passes of masking use the same code: the survey's visitor replaces nothing, so the `mask…` functions then only read.
+// Masking replaces private data with pseudonyms, in two passes over a topic. The first pass, the survey, builds a tree with a `FieldNode`
+// for each field, and the second replaces the values. Each pass sets its own visitor on the tree. The survey's visitor replaces nothing.
+// A part is the key, the value or a header of a record. Walking a part means decoding it, passing the value of each field to the visitor,
+// and returning the part with the visitor's replacements.
 // A part that cannot be decoded throws `Unmaskable`. It can then be replaced by a placeholder, which is filler of the same length.
 import { findEnvelopePart } from '../../contract/envelope.ts'
 import { DecodeError, type Decoder, type ValueLayout } from '../../formats/decoders/decoder.ts'
@@ -38,6 +39,7 @@ const topLevelDepth = 0
 
 /** Decodes the keys, values and headers of one topic, and walks their fields with the visitor of a tree. */
 export class TopicParts {
+  /** Loads the schemas that the records need. */
   readonly decoding: Pick<Decoding, 'needsSchemas' | 'prepare'>
   readonly #decodingChoice: DecodingChoice
   /** The schemas whose fields are in the tree, with the node at which each was found. */
@@ -58,7 +60,7 @@ export class TopicParts {
     this.decoding = newDecoding({ ...this.#decodingChoice, key: 'hex', value: 'hex' })
   }
 
-  /** Detects whether the keys are integers as Kafka's serializers write them. This includes all keys that the app shows as integers. */
+  /** Detects whether the keys are binary integers, as Kafka's serializers write them. A decoder without a `layout` has no schema. */
   learnKeys(records: readonly RecordParts[]): void {
     const keys = records.flatMap(({ key }) => (key === null ? [] : [toBuffer(withoutWindow(key))]))
     const hasNoSchema = (key: Buffer) =>
@@ -75,7 +77,7 @@ export class TopicParts {
     this.#hasLearnedValues = true
   }
 
-  /** Walks all parts of a record. Throws Unmaskable, whose message completes "left out because …". */
+  /** Walks all parts of a record. Throws Unmaskable, with the reason why the record must be left out. */
   walk(record: RecordParts, root: FieldNode, shiftDays: number): RecordParts {
     return {
       key: this.walkKey(record, root, shiftDays),
@@ -151,7 +153,7 @@ export class TopicParts {
       try {
         const layout = decoder.layout?.(bytes)
         if (layout === undefined) continue
-        // For a binary format, the decoder is used to find filler that fails like the original. JSON is imitated by its syntax.
+        // A corrupt record must stay corrupt. For a binary format, the decoder is passed to check that it rejects the filler too.
         return createPlaceholder(bytes, layout.start, layout.format === 'json' ? undefined : decoder)
       } catch (error) {
         if (!(error instanceof DecodeError)) throw error
@@ -208,7 +210,7 @@ export class TopicParts {
   }
 
   #noteUnknownSchemaId(value: Buffer): void {
-    // A small long begins with zeros, like a schema id.
+    // Values of 8 bytes are skipped, because a small long begins with zeros, just like a schema id prefix.
     if (value.length === longBytes) return
     const prefixBytes = this.#measurePrefix(value)
     if (prefixBytes > 0 && this.#unknownSchemaIds.size <= unknownSchemaIdsMax)
@@ -226,7 +228,10 @@ function shiftWindow(window: Uint8Array, shiftDays: number): Buffer {
   return shifted
 }
 
-/** A part that cannot be decoded stays as it is, unless something in it may have to be masked. `label` starts the error message. */
+/**
+ * Applies `mask` to a part. If the part cannot be decoded, this throws Unmaskable if it may contain something that must be masked, and
+ * otherwise returns it unchanged. `label` starts the error message.
+ */
 function walkPart(label: string, part: Uint8Array, node: FieldNode, mask: (bytes: Buffer) => Uint8Array): Uint8Array {
   if (part.length === 0) return part
   try {
@@ -235,7 +240,7 @@ function walkPart(label: string, part: Uint8Array, node: FieldNode, mask: (bytes
     return masked === bytes ? part : masked
   } catch (error) {
     if (!(error instanceof Unmaskable || error instanceof DecodeError)) throw error
-    // The message of a DecodeError may quote the record.
+    // The message of a DecodeError is not used, because it may quote private data from the record.
     const reason = error instanceof Unmaskable ? error.message : 'does not match its schema'
     if (node.mayNeedMasking) throw new Unmaskable(`${label} ${reason}`)
     // The visitor may still reject the unchanged bytes, for example because they contain a masked value.

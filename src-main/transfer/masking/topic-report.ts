@@ -1,4 +1,5 @@
-// Counts what masking did to one topic, and turns the counts into its report.
+// Counts what masking (replacing private data with pseudonyms) did to one topic, and turns the counts into its report. The topic's
+// fields form a tree, with one `FieldNode` for each path, such as `value.email`.
 // The report also covers property names in plain JSON, which may be data, such as `ada` in `{"visits": {"ada": 3}}`. Such a name
 // is either replaced or kept. A kept name is unreviewed if the user has neither confirmed it nor written it in a rule.
 import type { Masking } from '../../contract/masking.ts'
@@ -13,12 +14,13 @@ import { ReasonCounts } from './unmaskable.ts'
 /** A warning lists at most this many fields. */
 const listedPathsMax = 5
 
-/** What happens to records that cannot be masked, and to times. A slice and a copy have different defaults for these options. */
+/** Whether records that cannot be masked get a placeholder or are skipped, and whether times are kept or shifted. */
 export type MaskingTreatment = { readonly [Name in 'unmaskable' | 'times']: NonNullable<Masking[Name]> }
 
 /** The counts of the records that were masked so far. */
 export class TopicTally {
   readonly fields = new Map<FieldNode, FieldTally>()
+  /** The records that could not be masked, by reason: those that were replaced with filler, and those that were skipped. */
   readonly placeholders = new ReasonCounts()
   readonly dropped = new ReasonCounts()
   records = 0
@@ -32,7 +34,7 @@ export class TopicTally {
   removedFields = 0
 }
 
-/** `safeValues` is set if `keepSafe` applies to the topic. */
+/** `safeValues` lists the harmless values, such as a status of `PAID`, that the option `keepSafe` has left unmasked, if it applies. */
 export function createTopicReport(
   tree: FieldTree,
   tally: TopicTally,
@@ -72,7 +74,10 @@ function listPaths({ fields }: TopicTally, matches: (field: FieldTally) => boole
   return [...paths]
 }
 
-/** Finds the names that were written although nobody has reviewed them, and those that stay only because most records share them. */
+/**
+ * `unreviewedNames` are in the output although nobody has reviewed them. `sharedNames` are those among them that look like data, and
+ * were kept only because most records have them.
+ */
 function findKeptNames(objects: readonly FieldNode[]): { unreviewedNames: Set<string>; sharedNames: Set<string> } {
   const members = objects.flatMap(node => [...node.members.values()])
   const unreviewedMembers = members.filter(member => !member.isReviewed && member.stats.occurrences > 0)
@@ -84,6 +89,7 @@ function findKeptNames(objects: readonly FieldNode[]): { unreviewedNames: Set<st
   }
 }
 
+/** Whether some property names of the object were taken to be data, and were masked as the keys of a map. */
 function hasReplacedNames({ replacedNames, unnamedChildren }: FieldNode): boolean {
   const maskedMapKeys = unnamedChildren.mapKey?.tally?.masked ?? 0
   return replacedNames.size > 0 && maskedMapKeys > 0
@@ -98,7 +104,10 @@ function listPrivateKeptFields({ fields }: TopicTally): { field: string; reason:
   return Array.from(reasons, ([field, reason]) => ({ field, reason }))
 }
 
-/** Completes "looks private because …". Undefined if the kept values don't look private. */
+/**
+ * Returns why the kept values of a field look private, as a clause such as "it repeats value.email", or undefined if they don't.
+ * `keptStats` covers only the kept values, and `node.stats` all values that were seen before masking began.
+ */
 function explainRisk(node: FieldNode, { kept: keptCount, stats: keptStats }: FieldTally): string | undefined {
   if (keptStats.warning !== undefined) return keptStats.warning
   const valueSign = keptStats.findPrivacySign()

@@ -1,3 +1,4 @@
+// Buttons and menu entries that open the dialog for resetting a consumer group's offset, so that it skips or replays a record.
 import { create } from 'zustand'
 import type { Finding } from '../../../src-main/contract/views/findings.ts'
 import { Button, type ButtonProps } from '../../widgets/controls/button.tsx'
@@ -15,14 +16,14 @@ export interface RecordReset extends RecordId {
   readonly kind: RecordResetKind
   /** If absent, the dialog offers the groups of the topic. */
   readonly group?: string | undefined
-  /** Set if a finding named the record, which it only infers from the offset that the group keeps fetching. */
+  /** True if the app's diagnosis only suspects that this record blocks the group, because the group keeps fetching its offset. */
   readonly isSuspected?: boolean
 }
 
 /** The request whose dialog is open, or null. */
 export const useRecordReset = create<{ readonly request: RecordReset | null }>(() => ({ request: null }))
 
-/** Opens the preview. Nothing changes until the user confirms it. */
+/** Opens the dialog, or closes it for null. No offset changes until the user confirms. */
 export const showRecordReset = (request: RecordReset | null): void => useRecordReset.setState({ request })
 
 export const recordResetEntries = (record: RecordId, readOnlyReason: string | undefined): MenuEntry[] =>
@@ -67,7 +68,7 @@ interface PoisonRecordButtonProps {
   readonly group?: string
 }
 
-/** Renders nothing for other findings. */
+/** The button for a finding (a diagnosed problem) that a poison record is blocking a group. Renders nothing for other findings. */
 export function PoisonRecordButton({ connection, finding, kind, group }: PoisonRecordButtonProps) {
   if (finding?.id !== 'poison-record' || finding.about.kind !== 'clients') return null
   const record = finding.about.records?.[0]

@@ -8,7 +8,8 @@ import { draftToPart, emptyPart, type PartData, type PartField, partInput, withT
 
 /**
  * The state of the Produce form: a record's key, value and headers, and its delivery options. The functions here edit the form,
- * fill it from an existing record, and convert it to the produce request.
+ * fill it from an existing record (a "draft"), and convert it to the produce request. A "part" is the key, the value or a header's
+ * value. Its text may have placeholders such as `{{uuid}}`, which are filled in when the record is sent.
  */
 
 type ProduceInput = InputOf<'records.produce'>
@@ -33,7 +34,7 @@ export interface ProduceForm {
   readonly timestamp: string
   readonly acks: Acks
   readonly compression: CompressionChoice
-  /** For a single record. If false, `{{uuid}}` is sent as it is. */
+  /** Whether placeholders are filled in when a single record is produced. If false, `{{uuid}}` is sent as it is. */
   readonly fillPlaceholders: boolean
 }
 
@@ -63,6 +64,7 @@ export function withLinePlaceholder(form: ProduceForm): ProduceForm {
   return isUsed ? form : { ...form, value: withText(form.value, '{{line}}') }
 }
 
+/** Appends an empty header. */
 export const withHeader = (form: ProduceForm): ProduceForm => ({
   ...form,
   headers: [...form.headers, { id: Math.max(0, ...form.headers.map(header => header.id)) + 1, name: '', value: emptyPart }],
@@ -93,10 +95,10 @@ export function applyDraft(form: ProduceForm, draft: ProduceDraft): ProduceForm 
   return { ...filledForm, fillPlaceholders: !hasPlaceholders(filledForm) }
 }
 
-/** A copy of an existing record, with its headers. Its key determines the partition. */
+/** Creates a form from an existing record, with its headers. The partition is not copied, so the key determines it. */
 export const formFromRecord = (draft: ProduceDraft): ProduceForm => applyDraft(emptyProduceForm, { ...draft, partition: null })
 
-/** Selects the subjects of the topic for the parts that do not use the registry yet. Returns the same form if nothing changes. */
+/** Switches the key and the value to the topic's registry subjects, unless they use the registry already. May return the same form. */
 export function withSubjects(form: ProduceForm, subjects: Pick<TopicSchemas, 'key' | 'value'>): ProduceForm {
   let nextForm = form
   for (const partName of ['key', 'value'] as const) {
@@ -144,7 +146,7 @@ export function parseTimestamp(text: string, timeZone: string, nowMs = Date.now(
   return parseTime(trimmedText, { timeZone, nowMs })
 }
 
-/** In milliseconds. Null for an empty text, undefined for an invalid one. */
+/** Returns the timestamp in milliseconds, null for an empty text, and undefined for an invalid one. */
 export function parseTimestampMs(text: string, timeZone: string): number | null | undefined {
   const parsed = parseTimestamp(text, timeZone)
   if (parsed === null) return null

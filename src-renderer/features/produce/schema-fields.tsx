@@ -30,7 +30,7 @@ interface RegistryFieldsProps {
   readonly onChange: (part: PartField, isAutomatic?: boolean) => void
 }
 
-/** Chooses the subject, version and message. A schema of AWS Glue, or one without a subject, cannot be changed. */
+/** Chooses the subject, the version and, for Protobuf, the message type. An AWS Glue schema, or one without a subject, is fixed. */
 export function RegistryFields({ connection, topic, name, part, onChange }: RegistryFieldsProps) {
   const { envelope, subject } = part
   const hasFixedSchema = envelope !== undefined && (envelope.framing === 'glue' || subject === '')
@@ -73,7 +73,7 @@ interface SampleButtonProps {
 /** Fills in sample JSON for the chosen version and message: on click, and automatically until the user types. */
 function SampleButton({ connection, part, label, onChange }: SampleButtonProps) {
   const latest = useLatestValue({ part, onChange })
-  /** The last sample. It may be replaced, unlike text that the user typed. */
+  /** The sample that was filled in last. An automatic fill may replace it, but never text that the user typed. */
   const lastSample = useRef('')
   const { subject } = part
   const version = part.version ?? part.envelope?.version
@@ -139,7 +139,8 @@ function SubjectSelect({ connection, label, value, defaultSubject, onChange }: S
   }, [hasDefault, value, defaultSubject, latestOnChange])
   if (subjects === undefined)
     return failure === undefined ? <span className="muted">{texts.schemas.loading}</span> : <FailureText failure={failure} />
-  if (subjects === null) return <span className="warn">{texts.schemas.noRegistry}</span>
+  const hasNoRegistry = subjects === null
+  if (hasNoRegistry) return <span className="warn">{texts.schemas.noRegistry}</span>
   if (subjects.length === 0) return <span className="warn">{texts.schemas.noSubjects}</span>
   return (
     <>
@@ -153,7 +154,7 @@ interface MessageSelectProps {
   readonly label: string
   readonly connection: string
   readonly subject: string
-  /** Undefined for the first message. */
+  /** The name of the chosen message type. If undefined, the schema's first one is selected. */
   readonly value: string | undefined
   readonly onChange: (message: string) => void
 }

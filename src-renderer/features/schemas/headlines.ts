@@ -1,3 +1,4 @@
+// The headlines of the schema pages. Each has a `main` sentence, optionally followed by details (`rest`), and a tone for its colour.
 import type { RecordsFit, RepairStep, SchemaUse, SchemaVerdict, VersionName } from '../../../src-main/contract/views/registry.ts'
 import type { Sentence } from '../../common/monitoring/sentence.ts'
 import { formatAgo } from '../../../src-main/shared/text/numbers.ts'
@@ -6,6 +7,7 @@ import { texts } from './texts.ts'
 const headline = (main: string, rest = '', tone: Sentence['tone'] = 'muted'): Sentence => ({ tone, main, rest })
 
 export interface VersionContext extends VersionName {
+  /** The subject's latest version. */
   readonly latest: number | undefined
   /** The versions that the topic's newest records use. Undefined while loading, or if the subject has no topic. */
   readonly uses: readonly SchemaUse[] | undefined
@@ -16,11 +18,12 @@ export interface VersionContext extends VersionName {
 export function describeVersion({ version, isDeleted, latest, uses = [], nowMs }: VersionContext): Sentence {
   const words = texts.headlines
   if (isDeleted) return headline(words.deleted(version), words.deletedDetail, 'warn')
-  const own = uses.find(use => use.version === version)
-  const newest = uses.toSorted((a, b) => b.timestampMs - a.timestampMs)[0]
+  const useOfThisVersion = uses.find(use => use.version === version)
+  const newestUse = uses.toSorted((a, b) => b.timestampMs - a.timestampMs)[0]
   const recency = version === latest || latest === undefined ? words.isLatest(version) : words.isEarlier(version, latest)
-  if (own !== undefined) return headline(recency, words.used(own.topic, formatAgo(own.timestampMs, nowMs)))
-  return headline(recency, newest === undefined ? '' : words.otherUsed(newest.topic, newest.version))
+  if (useOfThisVersion !== undefined)
+    return headline(recency, words.used(useOfThisVersion.topic, formatAgo(useOfThisVersion.timestampMs, nowMs)))
+  return headline(recency, newestUse === undefined ? '' : words.otherUsed(newestUse.topic, newestUse.version))
 }
 
 export interface DraftContext {
@@ -28,35 +31,38 @@ export interface DraftContext {
   readonly version: number
   /** The version that the draft was copied from, as long as it is unchanged. */
   readonly copyOf: number | undefined
-  /** `failed` if the request to the registry failed. */
+  /** The result of the registry's compatibility check. It is undefined while the check is running, and `failed` if the request failed. */
   readonly verdict: SchemaVerdict | 'failed' | undefined
+  /** How many existing records were `checked` against the draft, and how many of them it cannot read (`misfits`). */
   readonly fit: Pick<RecordsFit, 'checked' | 'misfits'> | undefined
 }
 
-/** Builds the headline for a draft: whether it can be registered, and how it would affect existing records. */
+/** Builds the headline for a draft (a new version that is being edited): whether it can be registered, and can read existing records. */
 export function describeDraft({ version, copyOf, verdict, fit }: DraftContext): Sentence {
   const words = texts.headlines
   if (copyOf !== undefined) return headline(words.copy(version, copyOf), words.copyDetail)
   if (verdict === undefined) return headline(words.checking(version))
   if (verdict === 'failed') return headline(words.checkFailed(version))
   if (verdict.state === 'invalid') return headline(words.invalid)
-  const unread = fit === undefined || fit.misfits === 0 ? undefined : words.affectedRecords(fit.misfits, fit.checked)
+  const unreadableText = fit === undefined || fit.misfits === 0 ? undefined : words.affectedRecords(fit.misfits, fit.checked)
   if (verdict.state === 'compatible') {
-    if (unread !== undefined) return headline(words.compatible(version), words.butCannotRead(unread), 'warn')
+    if (unreadableText !== undefined) return headline(words.compatible(version), words.butCannotRead(unreadableText), 'warn')
     return headline(words.compatible(version), fit === undefined || fit.checked === 0 ? '' : words.allRead(fit.checked))
   }
-  const { reason, places } = verdict
+  const { reason, places: problems } = verdict
   if (reason === null) return headline(words.refused(version))
-  const fields = [...new Set(places.map(({ field }) => field))]
-  const blame = fields.length === 0 || fields.includes('') ? '' : words.incompatibleFields(fields)
-  if (reason.reader === 'earlier') return headline(words.earlierCannotRead(version, reason.version), blame)
+  const fields = [...new Set(problems.map(({ field }) => field))]
+  // The empty path means that a problem concerns the whole schema.
+  const fieldsText = fields.length === 0 || fields.includes('') ? '' : words.incompatibleFields(fields)
+  // `reader` is the schema that cannot read the other one's data: the earlier version, or the draft.
+  if (reason.reader === 'earlier') return headline(words.earlierCannotRead(version, reason.version), fieldsText)
   return headline(
-    unread === undefined ? words.cannotReadVersion(version, reason.version) : words.cannotRead(version, unread),
-    blame,
+    unreadableText === undefined ? words.cannotReadVersion(version, reason.version) : words.cannotRead(version, unreadableText),
+    fieldsText,
   )
 }
 
-/** Describes the steps of a repair in one sentence. */
+/** Describes the edits that would make a draft compatible, in one sentence. */
 export function describeRepair(steps: readonly RepairStep[]): string {
   const text = new Intl.ListFormat('en').format(steps.map(step => texts.repair.steps[step.kind](step)))
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`

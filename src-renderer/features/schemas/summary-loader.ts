@@ -1,9 +1,11 @@
+// Loads the details that the list of schema registry subjects shows in each row (the subject's summary), as the rows scroll into view.
 import { useEffect, useMemo, useSyncExternalStore } from 'react'
 import type { SubjectResult } from '../../../src-main/contract/views/registry.ts'
 import { bridge } from '../../bridge/bridge.ts'
 
 export interface LoadedSummaries {
   readonly loader: Pick<SummaryLoader, 'request' | 'requestAll' | 'refresh'>
+  /** The summaries that have been loaded so far, by subject. */
   readonly known: ReadonlyMap<string, SubjectResult>
 }
 
@@ -16,7 +18,7 @@ export function useSubjectSummaries(connection: string): LoadedSummaries {
       () => listeners.forEach(listener => listener()),
     )
     return {
-      loader: loader,
+      loader,
       subscribe(listener: () => void) {
         listeners.add(listener)
         return () => void listeners.delete(listener)
@@ -51,51 +53,52 @@ export interface SummaryLoader {
 /** Loads the summaries of visible rows, one batch at a time. Rows that have scrolled out of view in the meantime are skipped. */
 export function createSummaryLoader(
   fetchSummaries: (subjects: readonly string[]) => Promise<readonly SubjectResult[]>,
-  changed: () => void,
+  onChange: () => void,
 ): SummaryLoader {
-  const visibleCounts = new Map<string, number>()
-  let all: readonly string[] = []
+  const visibleRowsBySubject = new Map<string, number>()
+  let backgroundSubjects: readonly string[] = []
   let summaries: ReadonlyMap<string, SubjectResult> = new Map()
-  let current = new Set<string>()
+  /** The subjects that have been requested since the last refresh. */
+  let requestedSubjects = new Set<string>()
   let isLoading = false
-  const next = (): readonly string[] => {
-    const isOpen = (subject: string) => !current.has(subject)
-    const visible = [...visibleCounts.keys()].filter(isOpen)
-    return (visible.length > 0 ? visible : all.filter(isOpen)).slice(0, summaryBatchSize)
+  const chooseNextBatch = (): readonly string[] => {
+    const needsLoading = (subject: string) => !requestedSubjects.has(subject)
+    const visible = [...visibleRowsBySubject.keys()].filter(needsLoading)
+    return (visible.length > 0 ? visible : backgroundSubjects.filter(needsLoading)).slice(0, summaryBatchSize)
   }
-  const run = async (): Promise<void> => {
+  const loadPending = async (): Promise<void> => {
     if (isLoading) return
     isLoading = true
     // Yield once, so that rows that appear together share a request.
     await Promise.resolve()
-    for (let subjects = next(); subjects.length > 0; subjects = next()) {
-      for (const subject of subjects) current.add(subject)
+    for (let subjects = chooseNextBatch(); subjects.length > 0; subjects = chooseNextBatch()) {
+      for (const subject of subjects) requestedSubjects.add(subject)
       const results = await fetchSummaries(subjects).catch((error: Error) =>
         subjects.map(subject => ({ subject, problem: error.message })),
       )
       summaries = new Map([...summaries, ...results.map(result => [result.subject, result] as const)])
-      changed()
+      onChange()
     }
     isLoading = false
   }
   return {
     request(subject) {
-      visibleCounts.set(subject, (visibleCounts.get(subject) ?? 0) + 1)
-      void run()
+      visibleRowsBySubject.set(subject, (visibleRowsBySubject.get(subject) ?? 0) + 1)
+      void loadPending()
       return () => {
-        const left = (visibleCounts.get(subject) ?? 1) - 1
-        if (left === 0) visibleCounts.delete(subject)
-        else visibleCounts.set(subject, left)
+        const remainingRows = (visibleRowsBySubject.get(subject) ?? 1) - 1
+        if (remainingRows === 0) visibleRowsBySubject.delete(subject)
+        else visibleRowsBySubject.set(subject, remainingRows)
       }
     },
     read: () => summaries,
     requestAll(subjects) {
-      all = subjects
-      void run()
+      backgroundSubjects = subjects
+      void loadPending()
     },
     refresh() {
-      current = new Set()
-      void run()
+      requestedSubjects = new Set()
+      void loadPending()
     },
   }
 }

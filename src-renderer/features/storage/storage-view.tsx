@@ -40,67 +40,72 @@ export interface StorageViewProps {
   readonly part: StoragePart | undefined
 }
 
-/** Shows what a topic stores on disk, from its partitions down to single bytes. */
+/**
+ * Shows what a topic stores on disk. It starts with a map that draws each partition as a strip of segments. The user can open a "part"
+ * of it (a partition, segment, batch or record) and zoom in to single bytes, or use the seek tab to see how an offset is looked up.
+ */
 export function StorageView({ connection, topic, seek, part }: StorageViewProps) {
-  const [entry, setEntry] = useState<MapEntryPoint | null>(null)
-  const [view, setView] = useState<StripView | null>(null)
+  // Where on the topic's map the user opened the partition, so that the partition's own map can continue from there.
+  const [entryPoint, setEntryPoint] = useState<MapEntryPoint | null>(null)
+  const [visibleByteRange, setVisibleByteRange] = useState<StripView | null>(null)
   const [chosenTab, setTab] = useState<StorageTab>(seek === undefined ? 'map' : 'seek')
-  const [to, setTo] = useState<SeekTarget | null>(seek === undefined ? null : { offset: seek.offset })
+  const [seekTarget, setSeekTarget] = useState<SeekTarget | null>(seek === undefined ? null : { offset: seek.offset })
   const { data, failure } = useTopicStorage(connection, topic)
   const page = { kind: 'topic', connection, topic, view: 'storage' } as const
-  const shown = part ?? (seek === undefined ? undefined : { partition: seek.partition })
+  const shownPart = part ?? (seek === undefined ? undefined : { partition: seek.partition })
   // Request this before the partition list has loaded, so that the two calls run in parallel.
-  const partition = usePartition(connection, topic, shown)
-  const show = (next: StoragePart) => changeTopicPage(page, { part: next })
-  const showAll = () => {
-    setView(null)
+  const partitionCall = usePartition(connection, topic, shownPart)
+  const showPart = (next: StoragePart) => changeTopicPage(page, { part: next })
+  const showWholeTopic = () => {
+    setVisibleByteRange(null)
     setTab('map')
     openPage(page)
   }
   if (data === undefined) return failure === undefined ? <Skeleton lines={12} /> : <FailureState failure={failure} />
   if (data.reason !== null) return <EmptyState title={words.noFiles}>{`${data.reason} ${words.noFilesHint}`}</EmptyState>
-  const open = (partition: number, byte?: number) => {
-    setEntry({ view: { from: 0, to: largestBytes(data.rows) }, byte })
-    setView(null)
-    show({ partition })
+  const openPartition = (partition: number, byte?: number) => {
+    setEntryPoint({ view: { from: 0, to: largestBytes(data.rows) }, byte })
+    setVisibleByteRange(null)
+    showPart({ partition })
   }
-  const tab = shown === undefined ? 'map' : chosenTab
+  const tab = shownPart === undefined ? 'map' : chosenTab
   const onTab = (next: StorageTab) => {
     setTab(next)
-    if (shown === undefined && next !== 'map') show({ partition: 0 })
+    // All tabs but the map need a partition, so the first one is opened.
+    if (shownPart === undefined && next !== 'map') showPart({ partition: 0 })
   }
   const onSeek = (target: SeekTarget) => {
-    setTo(target)
+    setSeekTarget(target)
     onTab('seek')
   }
-  const shared = { tab, onTab, to, onSeek, onPart: show, partitionCount: data.rows.length }
+  const sharedProps = { tab, onTab, to: seekTarget, onSeek, onPart: showPart, partitionCount: data.rows.length }
   return (
     <Page label={words.title}>
-      <StorageBar {...shared} part={shown} storage={partition.data} onAll={showAll} />
+      <StorageBar {...sharedProps} part={shownPart} storage={partitionCall.data} onAll={showWholeTopic} />
       <div className={styles.content}>
         <Stack>
           {tab === 'map' && (
             <TopicFilesView
               files={data}
-              part={shown}
-              storage={partition.data}
-              view={view}
-              onOpen={open}
-              onPart={show}
-              onAll={showAll}
+              part={shownPart}
+              storage={partitionCall.data}
+              view={visibleByteRange}
+              onOpen={openPartition}
+              onPart={showPart}
+              onAll={showWholeTopic}
             />
           )}
-          {shown !== undefined && (
+          {shownPart !== undefined && (
             <PartitionFilesView
-              key={`${shown.partition} ${shown.broker ?? ''}`}
-              {...shared}
+              key={`${shownPart.partition} ${shownPart.broker ?? ''}`}
+              {...sharedProps}
               connection={connection}
               topic={topic}
-              entry={entry}
-              state={partition}
-              part={shown}
-              onOut={showAll}
-              onView={setView}
+              entry={entryPoint}
+              state={partitionCall}
+              part={shownPart}
+              onOut={showWholeTopic}
+              onView={setVisibleByteRange}
             />
           )}
         </Stack>
@@ -133,7 +138,7 @@ interface TopicFilesProps {
 function TopicFilesView({ files, part, storage, view, onOpen, onPart, onAll }: TopicFilesProps) {
   const { rows, isComplete } = files
   const { isRead, segments, bytes, replicas } = sumLeaders(files)
-  const facts = texts.topic.facts(rows.length, segments, sizeText(bytes, replicas))
+  const totalsText = texts.topic.facts(rows.length, segments, sizeText(bytes, replicas))
   return (
     <>
       <PageHead {...(part === undefined ? describeTopicStorage(files) : describePartitionStorage(part.partition, storage))} />
@@ -142,7 +147,7 @@ function TopicFilesView({ files, part, storage, view, onOpen, onPart, onAll }: T
           <div className={styles.pager}>
             <Breadcrumbs part={part} onPart={onPart} onAll={onAll} />
             <span className="grow" />
-            <span className="cut">{isComplete ? facts : texts.topic.reading}</span>
+            <span className="cut">{isComplete ? totalsText : texts.topic.reading}</span>
           </div>
         )}
         {/* The minimap gets its full height immediately, so that nothing below it moves when the files have been read. */}
@@ -153,9 +158,9 @@ function TopicFilesView({ files, part, storage, view, onOpen, onPart, onAll }: T
         )}
         {part === undefined && isRead && (
           <>
-            <StateLegend counts={stateCounts(rows)} />
+            <StateLegend counts={countSegmentsByState(rows)} />
             <p className={styles.note}>{texts.topic.intro}</p>
-            <Differences rows={rows} />
+            <ReplicaDifferences rows={rows} />
           </>
         )}
       </section>
@@ -163,7 +168,7 @@ function TopicFilesView({ files, part, storage, view, onOpen, onPart, onAll }: T
   )
 }
 
-/** Sums over the leader replicas only. */
+/** Sums over the leader replicas, which come first in their rows. `isRead` is true once there is something to show. */
 function sumLeaders({ rows, isComplete }: TopicFiles) {
   const leaders = rows.flatMap(({ replicas }) => replicas.slice(0, 1))
   return {
@@ -174,11 +179,13 @@ function sumLeaders({ rows, isComplete }: TopicFiles) {
   }
 }
 
+/** Returns the page's headline: a `main` sentence, followed by the `rest`. */
 function describeTopicStorage(files: TopicFiles): Sentence {
   const { isRead, segments, bytes, replicas } = sumLeaders(files)
   if (!isRead) return { tone: 'muted', main: '', rest: texts.topic.readingFiles }
-  const isEven = files.rows.every(row => row.replicas.length === replicas)
-  const rest = files.isComplete ? (isEven ? texts.topic.copies(replicas) : '') : texts.topic.someRead
+  const hasEqualReplicaCounts = files.rows.every(row => row.replicas.length === replicas)
+  const replicasText = hasEqualReplicaCounts ? texts.topic.copies(replicas) : ''
+  const rest = files.isComplete ? replicasText : texts.topic.someRead
   return { tone: 'muted', main: texts.topic.holds(segments, bytes), rest }
 }
 
@@ -191,7 +198,8 @@ function describePartitionStorage(partition: number, storage: PartitionStorage |
   return { tone: 'muted', main: texts.view.holds(partition, segments.length, bytes), rest }
 }
 
-function stateCounts(rows: readonly ReplicaRow[]): Map<string, number> {
+/** Counts the leaders' segments for the legend. A run is a series of adjacent segments in the same state. */
+function countSegmentsByState(rows: readonly ReplicaRow[]): Map<string, number> {
   const counts = new Map<string, number>()
   for (const run of rows.flatMap(({ replicas }) => replicas[0]?.runs ?? []))
     counts.set(run.state, (counts.get(run.state) ?? 0) + run.count)
@@ -223,28 +231,28 @@ function Breadcrumbs({ part, onPart, onAll }: Pick<TopicFilesProps, 'part' | 'on
   )
 }
 
-const listedMax = 5
+const listedDifferencesMax = 5
 
-function Differences({ rows }: { readonly rows: readonly ReplicaRow[] }) {
-  const all = findReplicaDifferences(rows)
-  if (all.length === 0) return null
+function ReplicaDifferences({ rows }: { readonly rows: readonly ReplicaRow[] }) {
+  const differences = findReplicaDifferences(rows)
+  if (differences.length === 0) return null
   return (
     <section aria-label={texts.topic.differences}>
       <h3>{texts.topic.differences}</h3>
       <ul className={styles.note}>
-        {all.slice(0, listedMax).map(one => (
-          <li key={`${one.partition} ${one.brokerId}`}>{differenceText(one)}</li>
+        {differences.slice(0, listedDifferencesMax).map(difference => (
+          <li key={`${difference.partition} ${difference.brokerId}`}>{describeDifference(difference)}</li>
         ))}
-        {all.length > listedMax && <li>{texts.topic.more(all.length - listedMax)}</li>}
+        {differences.length > listedDifferencesMax && <li>{texts.topic.more(differences.length - listedDifferencesMax)}</li>}
       </ul>
     </section>
   )
 }
 
-const differenceText = (one: ReplicaDifference): string =>
-  one.kind === 'missing'
-    ? texts.topic.missing(one.partition, one.brokerId)
-    : texts.topic.size(one.partition, one.brokerId, one.bytes)
+const describeDifference = (difference: ReplicaDifference): string =>
+  difference.kind === 'missing'
+    ? texts.topic.missing(difference.partition, difference.brokerId)
+    : texts.topic.size(difference.partition, difference.brokerId, difference.bytes)
 
 interface TopicFiles {
   /** One row per partition. Its replica list is empty until it has been read. */
@@ -261,6 +269,8 @@ function useTopicStorage(
 ): { readonly data: TopicFiles | undefined; readonly failure: Failure | undefined } {
   const replicas = useRef(new Map<string, ReplicaStorage>())
   const [data, setData] = useState<TopicFiles | undefined>(undefined)
+  // A reopened stream sends all replicas again.
+  const clearReplicas = () => replicas.current.clear()
   const { failure } = useStream(
     'storage.topic',
     { connection, topic },
@@ -268,7 +278,7 @@ function useTopicStorage(
       for (const replica of changed) replicas.current.set(`${replica.partition} ${replica.brokerId}`, replica)
       setData({ rows: buildReplicaRows(partitionCount, replicas.current.values()), isComplete, reason })
     },
-    () => replicas.current.clear(),
+    clearReplicas,
   )
   return { data, failure }
 }

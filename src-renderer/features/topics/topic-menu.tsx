@@ -20,13 +20,17 @@ interface TopicMenuProps {
 /** The menu on a topic's page. */
 export function TopicMenu({ connection, topic, isFavourite }: TopicMenuProps) {
   const topics = useTopicSummaries(connection)
-  const readOnly = useReadOnlyReason(connection)
+  const readOnlyReason = useReadOnlyReason(connection)
+  // The action whose dialog is open.
   const [action, setAction] = useState<TopicAction | null>(null)
+  // The compare dialog is mounted on first use. It then stays mounted, so that it keeps its result while it is closed.
   const [comparison, setComparison] = useState<'unused' | 'open' | 'closed'>('unused')
-  const known = useMemo(() => topics?.map(({ name }) => name) ?? [], [topics])
+  const topicNames = useMemo(() => topics?.map(({ name }) => name) ?? [], [topics])
   const summary = topics?.find(({ name }) => name === topic)
+  // The actions are shared with the topic list, so they take one of its rows. The group columns are not loaded here.
   const row = summary === undefined ? undefined : { topic: summary, groupCount: null, slowestGroups: [] }
   const route = { kind: 'topic', connection, topic, view: 'messages' } as const
+  // Other parts of the app, such as the command palette, can request these actions. Those that need the row wait until it has loaded.
   usePageAction(route, 'edit-note', () => setAction({ kind: 'note', topic }))
   usePageAction(route, 'compare-topic', () => setComparison('open'))
   usePageAction(route, 'clone-topic', () => setAction({ kind: 'create', like: topic }))
@@ -36,7 +40,7 @@ export function TopicMenu({ connection, topic, isFavourite }: TopicMenuProps) {
     <>
       {row !== undefined && (
         <Menu
-          entries={[...markActions(connection, topic, isFavourite, setAction), ...topicActions(row, readOnly, setAction)]}
+          entries={[...markActions(connection, topic, isFavourite, setAction), ...topicActions(row, readOnlyReason, setAction)]}
           align="end"
         >
           <IconButton label={texts.more}>
@@ -55,7 +59,7 @@ export function TopicMenu({ connection, topic, isFavourite }: TopicMenuProps) {
       <ActionDialogs
         connection={connection}
         action={action}
-        known={known}
+        known={topicNames}
         onClose={() => setAction(null)}
         onDeleted={() => closeTab(routeId(route))}
       />

@@ -7,9 +7,13 @@ export { timeFields, zoneOffsetMs } from '../../../src-main/shared/time/time-zon
 /** `full` is 2026-11-20 14:03:00.012, `time` 14:03:00.012, `minute` 14:03, and `iso` is in UTC with a Z. */
 export type TimeStyle = 'full' | 'time' | 'minute' | 'iso'
 
+/** The latest time that a Date can hold. */
+const lastDateMs = 8_640_000_000_000_000
+const noTimestamp = -1
+
 /** Formats a time in a time zone. Returns a dash for an out-of-range timestamp, such as the -1 that Kafka allows. */
 export function formatTime(ms: number, timeZone: string, style: TimeStyle = 'full'): string {
-  if (ms < 0 || ms > 8_640_000_000_000_000) return unknownTime
+  if (ms < 0 || ms > lastDateMs) return unknownTime
   if (style === 'iso') return new Date(ms).toISOString()
   const { year, month, day, hour, minute, second } = timeFields(ms, timeZone)
   if (style === 'minute') return `${hour}:${minute}`
@@ -25,13 +29,15 @@ export interface RecordTime {
 
 /** Formats a record's timestamp. If it is implausible as milliseconds, shows the raw number with its likely unit. */
 export function recordTime(timestampMs: number, timeZone: string, style: TimeStyle = 'full'): RecordTime {
-  const odd = detectOddTime(timestampMs)
-  const text =
-    odd === undefined && style !== 'full' ? formatTime(timestampMs, timeZone, style) : formatRecordTime(timestampMs, timeZone)
-  if (timestampMs === -1) return { text, hint: texts.recordTime.none }
-  if (odd === undefined) return timestampMs === 0 ? { text, hint: texts.recordTime.zero } : { text }
-  const { likely } = odd
-  if (likely === undefined) return { text, hint: texts.recordTime.noDate }
-  const moment = `${formatTime(likely.atMs, timeZone)} ${timeZone}`
-  return { text, hint: texts.recordTime.otherUnit(likely.unit, moment) }
+  // Set if the timestamp seems to be in another unit, such as seconds, or is no valid date at all.
+  const oddTime = detectOddTime(timestampMs)
+  // `formatRecordTime` writes the full style, or the raw number of an odd timestamp.
+  const usesOtherStyle = oddTime === undefined && style !== 'full'
+  const text = usesOtherStyle ? formatTime(timestampMs, timeZone, style) : formatRecordTime(timestampMs, timeZone)
+  if (timestampMs === noTimestamp) return { text, hint: texts.recordTime.none }
+  if (oddTime === undefined) return timestampMs === 0 ? { text, hint: texts.recordTime.zero } : { text }
+  const { likely: likelyMeaning } = oddTime
+  if (likelyMeaning === undefined) return { text, hint: texts.recordTime.noDate }
+  const moment = `${formatTime(likelyMeaning.atMs, timeZone)} ${timeZone}`
+  return { text, hint: texts.recordTime.otherUnit(likelyMeaning.unit, moment) }
 }

@@ -1,7 +1,7 @@
 // The checks that the group coordinator runs before it handles any command. Each returns a decision that only sends an error
-// response, or undefined if the command may proceed. Ids such as SH-08 refer to docs/rules.
+// response, or undefined if the command may proceed. A command's `ticket` identifies the client request that awaits the response.
 
-import { answer } from '../runtime/machine.ts'
+import { answer as respond } from '../runtime/machine.ts'
 import { joinRefusal } from './classic/draft.ts'
 import type { GroupCommand } from './commands.ts'
 import type { GroupDecision } from './common/decision.ts'
@@ -17,26 +17,28 @@ export const checkCommand = (state: GroupsState, command: GroupCommand): GroupDe
 
 /** Rejects requests that would create more groups than the limit allows. */
 function rejectTooManyGroups(state: GroupsState, command: GroupCommand): GroupDecision | undefined {
-  if (state.groups.size < groupsPerPartitionMax || !('groupId' in command) || state.groups.has(command.groupId)) return undefined
+  if (state.groups.size < groupsPerPartitionMax) return undefined
+  const namesUnknownGroup = 'groupId' in command && !state.groups.has(command.groupId)
+  if (!namesUnknownGroup) return undefined
   const error = 'COORDINATOR_NOT_AVAILABLE'
   if (isShareCommand(command)) return createsShareGroup(command) ? refusedShareCommand(command, { error }) : undefined
   switch (command.kind) {
     case 'join':
-      return answer(command.ticket, joinRefusal(error, command.memberId))
+      return respond(command.ticket, joinRefusal(error, command.memberId))
     case 'consumer-heartbeat':
-      return answer(command.ticket, refusedHeartbeat(error))
+      return respond(command.ticket, refusedHeartbeat(error))
     case 'streams-heartbeat':
-      return answer(command.ticket, rejectHeartbeat({ error, message: 'The coordinator has too many groups.' }))
+      return respond(command.ticket, rejectHeartbeat({ error, message: 'The coordinator has too many groups.' }))
     case 'commit-offsets':
-      return answer(command.ticket, error)
+      return respond(command.ticket, error)
     default:
       return undefined
   }
 }
 
 /**
- * SH-08, GRP-17: rejects a consumer's request whose group id belongs to a share group or a streams group. Commands that are not
- * listed here need no check, because they later find no group of their type.
+ * SH-08, GRP-17: rejects a consumer's request whose group id belongs to a share group or a streams group. The other commands need
+ * no check here: their handlers look up the group by type, and so don't find a group of another type.
  */
 function rejectWrongGroupType(state: GroupsState, command: GroupCommand): GroupDecision | undefined {
   if (!('groupId' in command)) return undefined
@@ -47,14 +49,14 @@ function rejectWrongGroupType(state: GroupsState, command: GroupCommand): GroupD
   if (isTakeover) return undefined
   switch (command.kind) {
     case 'join':
-      return answer(command.ticket, joinRefusal('INCONSISTENT_GROUP_PROTOCOL', command.memberId))
+      return respond(command.ticket, joinRefusal('INCONSISTENT_GROUP_PROTOCOL', command.memberId))
     case 'consumer-heartbeat': {
       const message = `Group ${command.groupId} is not a consumer group, but a ${type} group.`
-      return answer(command.ticket, refusedHeartbeat('GROUP_ID_NOT_FOUND', message))
+      return respond(command.ticket, refusedHeartbeat('GROUP_ID_NOT_FOUND', message))
     }
     case 'commit-offsets':
     case 'delete-offsets':
-      return type === 'share' ? answer(command.ticket, 'GROUP_ID_NOT_FOUND') : undefined
+      return type === 'share' ? respond(command.ticket, 'GROUP_ID_NOT_FOUND') : undefined
     default:
       return undefined
   }
@@ -65,5 +67,5 @@ function rejectZombieProducer({ offsets }: GroupsState, command: GroupCommand): 
   if (command.kind !== 'commit-offsets' || command.producer === undefined) return undefined
   const openEpoch = offsets.pendingEpoch(command.producer.producerId)
   const isZombie = openEpoch !== undefined && command.producer.producerEpoch < openEpoch
-  return isZombie ? answer(command.ticket, 'INVALID_PRODUCER_EPOCH') : undefined
+  return isZombie ? respond(command.ticket, 'INVALID_PRODUCER_EPOCH') : undefined
 }

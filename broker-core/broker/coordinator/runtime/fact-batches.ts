@@ -1,3 +1,4 @@
+// A *fact* is a change of a coordinator's state, which is written to its internal topic as a record or as a transaction marker.
 import type { Compression, Crc32c } from '../../../kafka/env/codec.ts'
 import { encodeBatch, type RecordToWrite } from '../../../kafka/records/batch-writer.ts'
 import { encodeTransactionMarker } from '../../../kafka/records/control-records.ts'
@@ -12,19 +13,20 @@ interface BatchContext {
 const recordOverheadBytes = 32
 const batchOverheadBytes = 64
 
-const factBytes = (fact: PersistedFact): number =>
+const estimateFactBytes = (fact: PersistedFact): number =>
   fact.kind === 'marker' ? batchOverheadBytes : recordOverheadBytes + fact.key.length + (fact.value?.length ?? 0)
 
 /**
- * Collects the facts of several commands in as few record batches as their order allows. A batch ends at a change of producer, at
- * a marker, or at the size limit of the log.
+ * Packs facts into as few record batches as their order allows. A batch ends at a change of the transactional producer, at a marker, or
+ * at the size limit of the log.
  */
 export class FactBatches {
   readonly #batchBytesMax: number
-  #open: PersistedRecord[] = []
+  #openBatch: PersistedRecord[] = []
   #openBytes = 0
-  #closed: (readonly PersistedRecord[] | PersistedMarker)[] = []
-  readonly #markers = new Map<number, PersistedMarker>()
+  /** Each entry is one batch: a list of records, or a single marker. */
+  #closedBatches: (readonly PersistedRecord[] | PersistedMarker)[] = []
+  readonly #lastMarkersByProducer = new Map<number, PersistedMarker>()
 
   constructor(batchBytesMax: number) {
     this.#batchBytesMax = batchBytesMax - batchOverheadBytes
@@ -32,47 +34,48 @@ export class FactBatches {
 
   /** False for a fact that is too large for any batch. */
   fits(fact: PersistedFact): boolean {
-    return factBytes(fact) <= this.#batchBytesMax
+    return estimateFactBytes(fact) <= this.#batchBytesMax
   }
 
-  /** The last marker of a producer that is not written yet, so that the log does not know it. */
+  /** Returns the producer's last marker among the facts that have not been taken yet, and so are not in the log. */
   markerOf(producerId: number): PersistedMarker | undefined {
-    return this.#markers.get(producerId)
+    return this.#lastMarkersByProducer.get(producerId)
   }
 
   add(fact: PersistedFact): void {
     if (fact.kind === 'marker') {
-      this.#close()
-      this.#closed.push(fact)
-      this.#markers.set(fact.producer.producerId, fact)
+      this.#closeBatch()
+      this.#closedBatches.push(fact)
+      this.#lastMarkersByProducer.set(fact.producer.producerId, fact)
       return
     }
-    const bytes = factBytes(fact)
-    if (this.#openBytes + bytes > this.#batchBytesMax || !sameProducer(this.#open[0]?.producer, fact.producer)) this.#close()
-    this.#open.push(fact)
+    const bytes = estimateFactBytes(fact)
+    if (this.#openBytes + bytes > this.#batchBytesMax || !isSameProducer(this.#openBatch[0]?.producer, fact.producer))
+      this.#closeBatch()
+    this.#openBatch.push(fact)
     this.#openBytes += bytes
   }
 
   /** Returns the batches in order and empties the list. */
   take(timestampMs: number, context: BatchContext): Uint8Array[] {
-    this.#close()
-    const closed = this.#closed
-    this.#closed = []
-    this.#markers.clear()
-    return closed.map(part =>
-      'kind' in part ? encodeMarker(part, timestampMs, context) : encodeRecords(part, timestampMs, context),
+    this.#closeBatch()
+    const closedBatches = this.#closedBatches
+    this.#closedBatches = []
+    this.#lastMarkersByProducer.clear()
+    return closedBatches.map(batch =>
+      'kind' in batch ? encodeMarker(batch, timestampMs, context) : encodeRecords(batch, timestampMs, context),
     )
   }
 
-  #close(): void {
-    if (this.#open.length === 0) return
-    this.#closed.push(this.#open)
-    this.#open = []
+  #closeBatch(): void {
+    if (this.#openBatch.length === 0) return
+    this.#closedBatches.push(this.#openBatch)
+    this.#openBatch = []
     this.#openBytes = 0
   }
 }
 
-const sameProducer = (left: FactProducer | undefined, right: FactProducer | undefined): boolean =>
+const isSameProducer = (left: FactProducer | undefined, right: FactProducer | undefined): boolean =>
   left?.producerId === right?.producerId && left?.producerEpoch === right?.producerEpoch
 
 function encodeRecords(records: readonly PersistedRecord[], timestampMs: number, context: BatchContext): Uint8Array {

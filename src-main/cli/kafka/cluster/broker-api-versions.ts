@@ -5,9 +5,11 @@ import { command } from '../../shell/command.ts'
 
 const apisByKey = new Map(knownApis.map(api => [api.key, api]))
 
+/** The equivalent of kafka-broker-api-versions.sh, with the same text output. */
 export const brokerApiVersions = command({
   summary: 'Shows the APIs and versions that each broker supports.',
   options: {},
+  // The only example in the help has no arguments of its own.
   examples: [''],
   async run(context) {
     const client = await context.connect()
@@ -30,7 +32,7 @@ export const brokerApiVersions = command({
     }
     for (const { node, apis } of rows) {
       const { host, port, nodeId, rack, isFenced } = node
-      const lines = apisLines(new Map(apis.map(it => [it.key, it.versions])))
+      const lines = formatApiLines(new Map(apis.map(it => [it.key, it.versions])))
       await context.io.write(
         `${host}:${port} (id: ${nodeId} rack: ${rack} isFenced: ${isFenced}) -> (\n${lines.join(',\n')}\n)\n`,
       )
@@ -40,10 +42,13 @@ export const brokerApiVersions = command({
 
 type Versions = readonly [min: number, max: number]
 
-/** `usable` is the version that our client would use. APIs that only the broker supports are listed too. */
-function apisLines(brokerVersions: ReadonlyMap<number, Versions>): readonly string[] {
-  const ours = knownApis.filter(api => api.listeners.includes('broker'))
-  const keys = [...new Set([...brokerVersions.keys(), ...ours.map(api => api.key)])].sort((a, b) => a - b)
+/**
+ * Formats a line such as `Produce(0): 3 to 13 [usable: 13]` for each API that the broker or our client supports. The usable version
+ * is the highest one that both support.
+ */
+function formatApiLines(brokerVersions: ReadonlyMap<number, Versions>): readonly string[] {
+  const clientApis = knownApis.filter(api => api.listeners.includes('broker'))
+  const keys = [...new Set([...brokerVersions.keys(), ...clientApis.map(api => api.key)])].sort((a, b) => a - b)
   return keys.map(key => {
     const api = apisByKey.get(key)
     const versions = brokerVersions.get(key)
@@ -52,7 +57,8 @@ function apisLines(brokerVersions: ReadonlyMap<number, Versions>): readonly stri
     const [min, max] = versions
     const range = min === max ? String(min) : `${min} to ${max}`
     if (api === undefined) return `${name}${range}`
-    const usable = Math.min(max, api.versions[1])
-    return `${name}${range} [usable: ${usable >= Math.max(min, oldestRequestVersion(api)) ? usable : 'NONE'}]`
+    const highestCommon = Math.min(max, api.versions[1])
+    const lowestCommon = Math.max(min, oldestRequestVersion(api))
+    return `${name}${range} [usable: ${highestCommon >= lowestCommon ? highestCommon : 'NONE'}]`
   })
 }

@@ -1,3 +1,4 @@
+// The equivalent of kafka-features.sh. `context.given` holds the options that were given on the command line.
 import { describeFeatures } from '../../../../broker-core/client/admin/cluster.ts'
 import { KafkaClientError, throwOnError } from '../../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
@@ -42,15 +43,16 @@ export const features = command({
   run: context =>
     runAction(context, {
       describe,
-      upgrade: it => change(it, 'upgrade'),
-      downgrade: it => change(it, 'downgrade'),
-      disable: it => change(it, 'disable'),
+      upgrade: it => changeLevels(it, 'upgrade'),
+      downgrade: it => changeLevels(it, 'downgrade'),
+      disable: it => changeLevels(it, 'disable'),
       'version-mapping': showMapping,
       'feature-dependencies': showDependencies,
     }),
 })
 
-const levelName = (feature: string, level: number): string =>
+/** The levels of metadata.version have names, such as `4.1-IV1`. All other levels are shown as numbers. */
+const formatLevel = (feature: string, level: number): string =>
   (feature === metadataFeature ? metadataVersions.find(it => it.level === level)?.name : undefined) ?? String(level)
 
 async function describe(context: Context): Promise<void> {
@@ -66,9 +68,9 @@ async function describe(context: Context): Promise<void> {
   const lines = rows.map(({ name, min, max, finalized: level }) =>
     [
       `Feature: ${name}`.padEnd(50),
-      `SupportedMinVersion: ${levelName(name, min)}`.padEnd(37),
-      `SupportedMaxVersion: ${levelName(name, max)}`.padEnd(37),
-      `FinalizedVersionLevel: ${levelName(name, level)}`.padEnd(39),
+      `SupportedMinVersion: ${formatLevel(name, min)}`.padEnd(37),
+      `SupportedMaxVersion: ${formatLevel(name, max)}`.padEnd(37),
+      `FinalizedVersionLevel: ${formatLevel(name, level)}`.padEnd(39),
       `Epoch: ${finalizedEpoch < 0 ? '-' : finalizedEpoch}\n`,
     ].join(' '),
   )
@@ -78,26 +80,26 @@ async function describe(context: Context): Promise<void> {
 type Direction = 'upgrade' | 'downgrade' | 'disable'
 const participles = { upgrade: 'upgraded', downgrade: 'downgraded', disable: 'disabled' } as const
 
-async function change(context: Context, direction: Direction): Promise<void> {
+async function changeLevels(context: Context, direction: Direction): Promise<void> {
   const { given, io } = context
-  const levels = [...requestedLevels(given, direction)].sort(([a], [b]) => (a < b ? -1 : 1))
+  const levels = [...parseRequestedLevels(given, direction)].sort(([a], [b]) => (a < b ? -1 : 1))
   if (levels.length === 0) throw new UsageFailure(`You must specify at least one feature to ${direction}`)
   const client = await context.connect()
-  const to = (level: number) => (direction === 'disable' ? '' : ` to ${level}`)
-  const upgradeType =
-    direction === 'upgrade' ? upgradeTypes.upgrade : given.unsafe ? upgradeTypes.unsafeDowngrade : upgradeTypes.safeDowngrade
+  const toLevelText = (level: number) => (direction === 'disable' ? '' : ` to ${level}`)
+  const downgradeType = given.unsafe ? upgradeTypes.unsafeDowngrade : upgradeTypes.safeDowngrade
+  const upgradeType = direction === 'upgrade' ? upgradeTypes.upgrade : downgradeType
   try {
-    await update(client, levels, upgradeType, given['dry-run'])
+    await sendUpdateFeatures(client, levels, upgradeType, given['dry-run'])
   } catch (error) {
     if (!(error instanceof KafkaClientError)) throw error
-    for (const [name, level] of levels) io.printError(`Could not ${direction} ${name}${to(level)}. ${error.detail}`)
+    for (const [name, level] of levels) io.printError(`Could not ${direction} ${name}${toLevelText(level)}. ${error.detail}`)
     throw new CommandFailure(`${levels.length} out of ${levels.length} operation(s) failed.`)
   }
   const verb = given['dry-run'] ? 'can be' : 'was'
-  await io.write(levels.map(([name, level]) => `${name} ${verb} ${participles[direction]}${to(level)}.\n`).join(''))
+  await io.write(levels.map(([name, level]) => `${name} ${verb} ${participles[direction]}${toLevelText(level)}.\n`).join(''))
 }
 
-async function update(
+async function sendUpdateFeatures(
   client: KafkaClient,
   levels: readonly (readonly [string, number])[],
   upgradeType: number,
@@ -109,22 +111,23 @@ async function update(
     allowDowngrade: false,
     upgradeType,
   }))
+  // `zero` is a request with a default in every field. Version 1 replaces `allowDowngrade` with `upgradeType`.
   const body = { ...updateFeatures.request.zero, featureUpdates, validateOnly }
   const reply = await client.send(updateFeatures, body, { to: 'controller' }, { versionMin: 1 })
   throwOnError(reply.errorCode, { api: updateFeatures.name }, reply.errorMessage)
   for (const it of reply.results) throwOnError(it.errorCode, { api: updateFeatures.name }, it.errorMessage)
 }
 
-function requestedLevels(given: Context['given'], direction: Direction): ReadonlyMap<string, number> {
+function parseRequestedLevels(given: Context['given'], direction: Direction): ReadonlyMap<string, number> {
   const { feature, metadata, 'release-version': release } = given
   if (direction === 'disable') return new Map(feature.map(name => [name, 0]))
   if (release !== undefined) {
     if (metadata !== undefined || feature.length > 0)
       throw new UsageFailure('Can not specify `release-version` with other feature flags.')
-    return levelsOf(release)
+    return getReleaseLevels(release)
   }
   const levels = new Map(feature.map(parseFeatureLevel))
-  if (metadata !== undefined) levels.set(metadataFeature, versionNamed(metadata))
+  if (metadata !== undefined) levels.set(metadataFeature, parseMetadataLevel(metadata))
   return levels
 }
 
@@ -135,7 +138,7 @@ export function parseFeatureLevel(input: string): readonly [string, number] {
   return [name.trim(), Number(level)]
 }
 
-function versionNamed(name: string): number {
+function parseMetadataLevel(name: string): number {
   const found = metadataVersionNamed(name)
   if (found !== undefined) return found.level
   throw new UsageFailure(
@@ -144,7 +147,7 @@ function versionNamed(name: string): number {
 }
 
 /** In the same order as Kafka prints them. */
-const mapped = [
+const releaseFeatureNames = [
   'metadata.version',
   'kraft.version',
   'transaction.version',
@@ -154,39 +157,40 @@ const mapped = [
   'streams.version',
 ]
 
-function levelsOf(release: string): ReadonlyMap<string, number> {
-  const levels = newClusterLevels({ levels: new Map([[metadataFeature, versionNamed(release)]]) })
+function getReleaseLevels(release: string): ReadonlyMap<string, number> {
+  const levels = newClusterLevels({ levels: new Map([[metadataFeature, parseMetadataLevel(release)]]) })
   // kraft.version 1 belongs to 3.9 and all later releases.
-  const kraft = versionNamed(release) >= versionNamed('3.9') ? 1 : 0
-  return new Map(mapped.map(name => [name, name === 'kraft.version' ? kraft : (levels.get(name) ?? 0)]))
+  const kraft = parseMetadataLevel(release) >= parseMetadataLevel('3.9') ? 1 : 0
+  return new Map(releaseFeatureNames.map(name => [name, name === 'kraft.version' ? kraft : (levels.get(name) ?? 0)]))
 }
 
-type Levels = Pick<Context, 'io'> & {
+/** The context of the actions that need no cluster. The `storage` command offers them too. */
+type OfflineContext = Pick<Context, 'io'> & {
   readonly given: Pick<Context['given'], 'feature' | 'release-version' | 'json'>
 }
 
-/** Also an action of `storage`. */
-export async function showMapping({ given, io }: Levels): Promise<void> {
-  const levels = levelsOf(given['release-version'] ?? metadataVersions.at(-1)?.name ?? '')
+/** Prints the feature levels of a Kafka release, by default the newest one. */
+export async function showMapping({ given, io }: OfflineContext): Promise<void> {
+  const levels = getReleaseLevels(given['release-version'] ?? metadataVersions.at(-1)?.name ?? '')
   if (given.json) return io.write(`${JSON.stringify(Object.fromEntries(levels), null, 2)}\n`)
   const lines = [...levels].map(
-    ([name, level]) => `${name}=${level}${name === metadataFeature ? ` (${levelName(name, level)})` : ''}\n`,
+    ([name, level]) => `${name}=${level}${name === metadataFeature ? ` (${formatLevel(name, level)})` : ''}\n`,
   )
   await io.write(lines.join(''))
 }
 
-/** Also an action of `storage`. */
-export async function showDependencies({ given, io }: Levels): Promise<void> {
+/** Prints the metadata.version that each given feature level requires. */
+export async function showDependencies({ given, io }: OfflineContext): Promise<void> {
   if (given.feature.length === 0) throw new UsageFailure('argument --feature is required')
   for (const [name, level] of given.feature.map(parseFeatureLevel)) {
     const range = supportedFeatures.get(name)
     if (range === undefined) throw new CommandFailure(`Unknown feature: ${name}`)
     if (level < range.min || level > range.max) throw new CommandFailure(`Feature level ${level} is not known for ${name}`)
-    const need = requiredMetadataLevel(name, level)
+    const requiredLevel = requiredMetadataLevel(name, level)
     const text =
-      need === undefined
+      requiredLevel === undefined
         ? 'has no dependencies.'
-        : `requires:\n    ${metadataFeature}=${need} (${levelName(metadataFeature, need)})`
+        : `requires:\n    ${metadataFeature}=${requiredLevel} (${formatLevel(metadataFeature, requiredLevel)})`
     await io.write(`${name}=${level} ${text}\n`)
   }
 }

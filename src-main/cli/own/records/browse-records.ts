@@ -1,5 +1,6 @@
-// Reads and formats records for `browse` and for MCP. `browseRecords` resolves the selection to offset ranges, and then either scans them
-// forward or searches backward for the newest matches. Its result says what could not be searched, such as damaged batches (`coverage`).
+// Reads and formats records for the CLI's `browse` command and the MCP server. `browseRecords` resolves the selection to offset ranges,
+// and then either scans them forward or searches backward for the newest matches. The `coverage` of its result lists the gaps: what
+// could not be searched, such as damaged batches.
 import { isUtf8 } from 'node:buffer'
 import type { FetchedChunk, ReadRange } from '../../../../broker-core/client/reading/read-ranges.ts'
 import type { LogRecord } from '../../../formats/log-record.ts'
@@ -88,7 +89,7 @@ export async function browseRecords(
         return shouldContinue
       }),
     reportProgress,
-    // A damaged record isn't known to match a filter.
+    // A damaged record is shown only without a filter, because it cannot be checked against one.
     shouldShow: record => record.damage === undefined || filter === null,
     deliver(records) {
       // Timestamps need not ascend, so a record after the start offset can be older than the start time.
@@ -146,11 +147,12 @@ function deliverMatches({ topic, search, signal, shouldShow, deliver, reportProg
 /** Delivers the newest `count` matches at the end, oldest first. If the search is interrupted, delivers the newest that it has seen. */
 async function scanForNewest(scan: TopicScan, count: number): Promise<{ readonly isInterrupted: boolean }> {
   const { topic, search, shouldShow, deliver } = scan
+  // `findNewestMatches` returns nothing if it is interrupted, so the matches are collected here as well.
   const matchesSoFar: NewestMatch[] = []
   try {
     const newestFirst = await findNewestMatches(scan, search, count, (partition, record) => {
       if (!shouldShow(record)) return undefined
-      if (matchesSoFar.length > 2 * count + extraMatchesBeforeTrim) keepNewest(matchesSoFar, count)
+      if (matchesSoFar.length > 2 * count + extraMatchesBeforeTrim) trimToNewest(matchesSoFar, count)
       const match = { topic, partition, record, offset: record.offset, timestampMs: record.timestampMs }
       matchesSoFar.push(match)
       return match
@@ -159,7 +161,7 @@ async function scanForNewest(scan: TopicScan, count: number): Promise<{ readonly
     return { isInterrupted: false }
   } catch (error) {
     if (!isInterruption(error, scan.signal)) throw error
-    await deliver(keepNewest(matchesSoFar, count))
+    await deliver(trimToNewest(matchesSoFar, count))
     return { isInterrupted: true }
   }
 }
@@ -192,7 +194,7 @@ function summarizeSearch(
   }
 }
 
-/** Each broker has its own reader, and `read` rejects when the first one fails. This waits for the chunks that the others are processing. */
+/** Each broker has its own reader, and `read` rejects when the first one fails. This also waits for the others' current chunks. */
 async function readUntilSettled(
   read: ResolvedSelection['read'],
   ranges: readonly ReadRange[],
@@ -218,8 +220,8 @@ type NewestMatch = BrowsedRecord & SearchPosition
 /** The matches are trimmed only now and then, so that sorting costs little per match. */
 const extraMatchesBeforeTrim = 1_000
 
-/** Drops all but the newest `count` matches, and returns them oldest first. */
-function keepNewest(matches: NewestMatch[], count: number): readonly NewestMatch[] {
+/** Removes all but the newest `count` matches from the array, in place, and returns it sorted oldest first. */
+function trimToNewest(matches: NewestMatch[], count: number): readonly NewestMatch[] {
   matches.sort((a, b) => a.timestampMs - b.timestampMs || a.offset - b.offset)
   matches.splice(0, Math.max(0, matches.length - count))
   return matches
@@ -307,10 +309,11 @@ const hexDumpStart = '00000000  '
 export function formatValue({ record }: BrowsedRecord, decoding: Decoding, onFailure: OnFailure): string | undefined {
   if (record.damage !== undefined) return undefined
   const value = formatPart(record, 'value', decoding, onFailure) ?? 'null'
-  // A hex dump has several lines, so it is printed as plain hex. Checking its start first avoids decoding most other values again.
+  // A hex dump has several lines, so it is printed as plain hex. The cheap check of its start spares most values a second decoding.
   if (record.value !== null && value.startsWith(hexDumpStart) && decoding.whole('value', record.value, record).decoder === 'hex')
     return `0x${extractHex(value)}`
-  // In valid JSON, these characters are only whitespace. Printing the parsed value instead would round large numbers.
+  // Indented JSON is joined into one line as text, because printing the parsed value would round large numbers. That is safe: in valid
+  // JSON, tabs and line breaks are never part of a string.
   const isIndentedJson = /[\t\n\r]/.test(value) && tryParseJson(value) !== undefined
   if (!isIndentedJson) return withoutControls(value)
   const lines = value.split(/[\t\n\r]/).map(line => line.trim())

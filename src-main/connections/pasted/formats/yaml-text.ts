@@ -3,17 +3,19 @@
 import type * as Yaml from 'yaml'
 import { createLineFinder, type Setting } from '../connection-draft.ts'
 
-/** Stands for a value that the text does not contain. */
+/** The placeholder for a value that is filled in elsewhere, for example by a template. */
 export const unresolvedValue = '$(unresolved)'
 
 /** Limits the work for aliases that are circular, or that expand exponentially. */
 const nodesMax = 30_000
 const depthMax = 64
 
-/** Helm's and Jinja's templates are not YAML until their expressions are replaced, and their statements removed. */
+/** Turns a Helm or Jinja template into valid YAML. */
 const removeTemplates = (text: string): string =>
   text
+    // A line with only `{{ … }}` or `{% … %}` is a statement, such as `{{- if .Values.tls }}`.
     .replace(/^[ \t]*(?:\{\{.*\}\}|\{%.*%\})[ \t]*$/gm, '')
+    // Any other `{{ … }}` is an expression, whose value is unknown.
     .replace(/\{\{[^{}\n]*\}\}/g, unresolvedValue)
     // Maven replaces `@name@` before Spring reads the file.
     .replace(/(?<=: )@[\w.-]+@/g, unresolvedValue)
@@ -91,7 +93,7 @@ class YamlFlattener {
     return [...inheritedSettings.filter(it => !ownNames.has(it.name)), ...ownSettings]
   }
 
-  /** The child is on the line of `firstNode`, which is its key if it has one. */
+  /** Returns the position of a child node. Its line is that of `firstNode`: the key of a mapping's entry, or else the child itself. */
   #locateChild(parent: NodePosition, key: string, firstNode: unknown): NodePosition {
     const offset = this.#yaml.isNode(firstNode) ? firstNode.range?.[0] : undefined
     const name = [parent.name, key].filter(part => part !== '').join('.')
@@ -99,7 +101,7 @@ class YamlFlattener {
   }
 }
 
-/** `NAME=value`, or a mere `NAME`, for which a container gets the host's value. */
+/** An item of a container's environment: `NAME=value`, or only `NAME` if the value comes from the host. */
 const listedVariable = /^(?<variable>[A-Za-z_][\w.-]*)(?:=(?<value>[\s\S]*))?$/
 
 /**

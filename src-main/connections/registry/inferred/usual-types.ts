@@ -9,19 +9,23 @@ const fieldsMax = 2_000
 /** A smaller sample is not representative. */
 const recordsMin = 10
 
-/** Finds the fields whose type never changes, among the texts that are JSON. */
+/** Takes a sample of a topic's keys or values, and finds the fields that always have the same type. Texts that are not JSON are ignored. */
 export function usualTypes(texts: readonly string[]): UsualTypes {
-  const values = texts.flatMap(parsedOrNone)
+  const values = texts.flatMap(parseJsonOrSkip)
+  if (values.length < recordsMin) return { records: values.length, fields: [] }
+  // The type of each field by its path, or null once the field has had two different types.
   const types = new Map<string, TypedField['type'] | null>()
-  for (const value of values.length < recordsMin ? [] : values)
+  for (const value of values)
     for (const { path, type } of typedFields(value)) {
-      const known = types.get(path)
-      if (known !== undefined || types.size < fieldsMax) types.set(path, known === undefined || known === type ? type : null)
+      const earlierType = types.get(path)
+      if (earlierType === undefined) {
+        if (types.size < fieldsMax) types.set(path, type)
+      } else if (earlierType !== type) types.set(path, null)
     }
   return { records: values.length, fields: [...types].flatMap(([path, type]) => (type === null ? [] : [{ path, type }])) }
 }
 
-function parsedOrNone(text: string): readonly unknown[] {
+function parseJsonOrSkip(text: string): readonly unknown[] {
   try {
     return [JSON.parse(text)]
   } catch {
@@ -38,12 +42,12 @@ export async function decodeTexts(
   await decoding.prepare(records)
   return records.flatMap(record => {
     const bytes = record[part]
-    return bytes === null ? [] : [textOf(() => decoding.compact(part, bytes, record))]
+    return bytes === null ? [] : [decodeOrEmpty(() => decoding.compact(part, bytes, record))]
   })
 }
 
 /** Returns an empty text, which is not JSON, if the value cannot be decoded. */
-function textOf(decode: () => string): string {
+function decodeOrEmpty(decode: () => string): string {
   try {
     return decode()
   } catch (error) {

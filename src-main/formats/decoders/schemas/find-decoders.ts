@@ -38,6 +38,7 @@ export function findSchemaDecoders(
   if (part === 'header') return noDecoders
   if (hasInternalDecoder(topic)) return findInternalDecoders(topic, part, context?.key ?? null)
   const framing = detectFraming(sources, part, bytes, context)
+  // The lookup has the registry's schema, or else tells why it is not available.
   const lookup = framing === undefined ? undefined : schemas?.get(framing.schema)
   const registryDecoder = framing === undefined ? undefined : createRegistryDecoder(framing, lookup, bytes, local?.message)
   // A local file is found by the fingerprint of Avro's single-object encoding, or else because it is named after the topic.
@@ -46,7 +47,7 @@ export function findSchemaDecoders(
   // Glue's decoder falls back to the local one by itself, after removing Glue's header.
   if (awsGlueDecoder !== undefined) return [awsGlueDecoder]
   if (registryDecoder === undefined && localDecoder === undefined) return noDecoders
-  // Without its schema, the registry's decoder is only a fallback, so a local schema comes first.
+  // The registry's decoder comes first if the registry has the schema. Otherwise it is only a fallback after the local one.
   const decoders = isSchema(lookup) ? [registryDecoder, localDecoder] : [localDecoder, registryDecoder]
   return decoders.filter(decoder => decoder !== undefined)
 }
@@ -101,6 +102,7 @@ function createRegistryDecoder(
 /** Registries count their ids from 1, or from 100,001, so a far larger number is unlikely to be an id. */
 const plausibleIdMax = 10_000_000
 
+/** Whether the bytes begin with Confluent's prefix, and its id is one that a registry could have assigned. */
 export function hasPlausibleId(bytes: Uint8Array): boolean {
   const id = framedSchemaId(bytes)
   return id !== undefined && id > 0 && id < plausibleIdMax

@@ -1,3 +1,5 @@
+// A brief is a cluster's status in a few words with a colour (`tone`), such as "2 of 3 brokers" as a warning.
+// `local` is the state of the app's own local cluster, whose brokers are known even if they are down. A remote cluster has none.
 import { plural } from '../../../shared/text/numbers.ts'
 import type { ClusterFigures, ClusterStatus } from '../../../contract/views/cluster.ts'
 import type { Diagnosis, ClusterBrief } from '../../../contract/views/findings.ts'
@@ -9,26 +11,29 @@ interface Counts extends Pick<ClusterStatus, 'reachable' | 'brokersUp' | 'broker
   readonly health: ReturnType<typeof countUnhealthyPartitions>
 }
 
+/** Returns undefined until the cluster has either responded or failed to. */
 export function clusterBrief(cluster: ClusterState): ClusterBrief | undefined {
   const { brokers, failure, local } = cluster
   if (brokers === null && failure === null) return undefined
+  // All local brokers count as up here, because `summarizeHealth` subtracts the stopped ones itself.
   const brokersUp = local?.brokers.length ?? brokers?.length ?? 0
   const brokersTotal = local === null ? brokersUp + listDownBrokers(cluster).length : brokersUp
-  return briefOf(
+  return summarizeHealth(
     { reachable: failure === null, brokersUp, brokersTotal, health: countUnhealthyPartitions(cluster) },
     local ?? undefined,
   )
 }
 
-/** Summarizes brokers and replicas, in the colour of the corresponding finding. Red means that clients cannot produce or consume. */
-function briefOf({ brokersTotal, brokersUp, health, reachable }: Counts, local: LocalState | undefined): ClusterBrief {
+/** Names the most important problem of the brokers and replicas. The tone is 'bad' if clients cannot produce or consume. */
+function summarizeHealth({ brokersTotal, brokersUp, health, reachable }: Counts, local: LocalState | undefined): ClusterBrief {
   if (local !== undefined && detectLostQuorum(local) !== undefined) return { tone: 'bad', text: 'no controller' }
   if (!reachable) return { tone: 'bad', text: 'not reachable' }
   // The state of local brokers is known immediately, and that of remote brokers from the metadata.
   const total = Math.max(brokersTotal, local?.brokers.length ?? 0)
-  const down = Math.max(local?.brokers.filter(it => it.state !== 'running').length ?? 0, brokersTotal - brokersUp)
+  const stoppedLocalBrokers = local?.brokers.filter(it => it.state !== 'running').length ?? 0
+  const down = Math.max(stoppedLocalBrokers, brokersTotal - brokersUp)
   const tone = health.offline + health.underMinIsr > 0 ? 'bad' : 'warn'
-  // Brokers that are down explain the problems of the partitions.
+  // Brokers that are down are named first, because they explain the problems of the partitions.
   if (down > 0) return { tone, text: `${total - down} of ${plural(total, 'broker')}` }
   if (health.offline > 0) return { tone, text: `${plural(health.offline, 'partition')} without a leader` }
   if (health.underMinIsr > 0) return { tone, text: `${plural(health.underMinIsr, 'partition')} with too few replicas` }
@@ -36,7 +41,7 @@ function briefOf({ brokersTotal, brokersUp, health, reachable }: Counts, local: 
   return { tone: 'good', text: plural(total, 'broker') }
 }
 
-interface Listed {
+interface ListedCluster {
   readonly figures: Pick<ClusterFigures, 'brokersUp' | 'brokersTotal' | 'health' | 'topicCount'>
   readonly local: LocalState | undefined
   /** Undefined until a page of the cluster has been opened. */
@@ -44,13 +49,14 @@ interface Listed {
 }
 
 /** The status for the list of all clusters. */
-export function listedBrief({ diagnosis, figures, local }: Listed): ClusterBrief {
-  const brief = diagnosis?.brief ?? briefOf({ ...figures, reachable: true }, local)
+export function listedBrief({ diagnosis, figures, local }: ListedCluster): ClusterBrief {
+  const brief = diagnosis?.brief ?? summarizeHealth({ ...figures, reachable: true }, local)
   if (brief.tone !== 'good') return brief
-  const { tone, main = '' } = diagnosis?.verdict ?? {}
-  if (tone === 'bad' || tone === 'warn') return { tone, text: main.replace(/\.$/, '') }
+  // The brokers and replicas are healthy, but the diagnosis may have found another problem, for example in a consumer group.
+  const { tone, main: verdictText = '' } = diagnosis?.verdict ?? {}
+  if (tone === 'bad' || tone === 'warn') return { tone, text: verdictText.replace(/\.$/, '') }
   // A cluster omits the topics that the user may not describe.
   if (local === undefined && figures.topicCount === 0)
     return { tone: 'good', text: 'Reachable, but no topics are visible', seesNothing: true }
-  return { tone: 'good', text: main === 'All good.' ? 'All good' : 'All replicas in sync' }
+  return { tone: 'good', text: verdictText === 'All good.' ? 'All good' : 'All replicas in sync' }
 }

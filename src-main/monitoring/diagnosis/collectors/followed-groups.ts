@@ -13,6 +13,7 @@ import { indexByPartition } from '../groups/partition-index.ts'
 import { GroupProgress, isRebalancing } from '../groups/progress.ts'
 import { GroupObstacles, markersMax } from './group-obstacles.ts'
 
+/** `polling` is the client for repeated requests, and `denials` caches what ACLs have denied. `sampler` polls the cluster's offsets. */
 type Sources = Pick<ConnectionMonitor, 'polling' | 'denials' | 'sampler'>
 
 /** Checking for obstacles costs requests, so it waits until records have been uncommitted for longer than the usual 5 s. */
@@ -44,15 +45,16 @@ export class FollowedGroups {
     const { polling, denials, sampler } = sources
     this.#sources = sources
     this.obstacles = new GroupObstacles({
+      // The requests are charged to the traffic budget for the diagnosis.
       client: sampler.budget.meter(polling, 'findings'),
       denials,
       endOffset: sampler.end,
       nowMs,
       fetchesMax: obstacleFetchesPerRound,
     })
-    sampler.onSample((_atMs, sampled, _total, removed) => {
-      for (const group of removed) this.#followed.delete(group)
-      for (const [group, { now: lag }] of sampled) {
+    sampler.onSample((_atMs, sampledGroups, _totalLag, removedGroups) => {
+      for (const group of removedGroups) this.#followed.delete(group)
+      for (const [group, { now: lag }] of sampledGroups) {
         if (this.#isWorthFollowing(group, lag)) this.updateProgress(group)
         else this.#followed.delete(group)
       }
@@ -62,6 +64,7 @@ export class FollowedGroups {
   /** A large cluster has too many groups to follow all. Those that are healthy and not on screen are left out. */
   #isWorthFollowing(group: string, lag: GroupLag): boolean {
     const { sampler } = this.#sources
+    // `isKeepingUpInTurn` is true for a group that is sampled only rarely, when its turn comes, and has a small time lag.
     const isHealthyInLargeCluster = isKeepingUpInTurn(lag) && !isRebalancing(sampler.listed(group)?.state ?? '')
     return !isHealthyInLargeCluster || sampler.onScreen.groups.has(group)
   }
@@ -102,7 +105,7 @@ export class FollowedGroups {
     return { bytes: partitionCount * checkBytesPerPartition, fetches: withSmallLag.length }
   }
 
-  /** Looks for transaction markers and open transactions in front of these groups. The results replace all earlier ones in `obstacles`. */
+  /** Looks for transaction markers and open transactions at these groups' offsets. The results replace the earlier ones in `obstacles`. */
   async checkObstacles(groups: readonly SampledGroup[]): Promise<void> {
     const { polling, sampler } = this.#sources
     const { isLimited: isLargeCluster } = sampler.budget
@@ -118,12 +121,13 @@ export class FollowedGroups {
 
   /** Restarts the stall clock of each partition that has an obstacle, has no leader, or whose Streams task is restoring its state. */
   restartBlockedWaits(groups: readonly SampledGroup[], sample: ClusterSample): void {
-    const findOpenTransactions = indexByPartition(this.obstacles.held)
+    const { held: partitionsWithOpenTransactions } = this.obstacles
+    const findOpenTransactions = indexByPartition(partitionsWithOpenTransactions)
     const isBlockedByTransaction = (partition: TopicPartition, { group }: SampledGroup) =>
       findOpenTransactions(partition).at(-1)?.waitingGroups.includes(group) === true
     for (const group of groups) {
       for (const { partitionLag, progress } of this.#listLagging(group)) {
-        // Undefined if the offsets have not been fetched yet.
+        // Whether real records follow the committed offset, and not only markers. Undefined until that has been checked with a fetch.
         const hasRecords = this.obstacles.hasRecordsFrom(partitionLag)
         if (hasRecords === true) progress.confirmRecord(partitionLag)
         const hasOnlyMarkers = hasRecords === false

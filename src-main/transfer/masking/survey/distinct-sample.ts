@@ -18,19 +18,20 @@ export function hashValue(bytes: Buffer, from: number, to: number): number {
 }
 
 const possibleHashes = 2 ** 53
+/** Shared by all empty samples. It is never written to, because the first `add` replaces it. */
 const emptyTable = new Float64Array(1)
 const emptySlot = 0
 /** One is added, so that a hash of 0 differs from an empty slot. */
 const toSlotValue = (hash: number): number => hash + 1
 const fibonacciMultiplier = 0x9e3779b1
 
-/** A sample of distinct values. All fields choose by the same hash, so equal values are in both samples or in neither. */
+/** A sample of distinct values. All samples use the same hash, so two with the same limit agree on which values they keep. */
 export class DistinctSample {
-  /** In the order of their arrival. */
+  /** The sampled hashes, in the order in which they were added. */
   hashes: number[] = []
   /** The sample has the values whose hash is below this limit. */
   limit = possibleHashes
-  /** A hash table, because a Set would allocate an object for each hash. */
+  /** The same hashes in an open-addressing table, for `has`. A Set would allocate an object for each hash. */
   #slots = emptyTable
 
   /** The estimated number of distinct values. */

@@ -1,8 +1,9 @@
 // Decides which property names in plain JSON are field names, which are kept, and which are data, which is masked. In `{"visits":
 // {"ada": 3, "bob": 1}}`, `visits` is a field name, but `ada` and `bob` are data: the keys of a map.
 // No statistic can prove this, so the result is only a proposal. The names that the user confirms take its place.
-// The tree of fields is walked from the top. In each object, a name that most records have is taken to be a field name. The others
-// are judged by their form, and by how they vary. A member whose name is data is then merged into the node for the map's values.
+// Masking has two passes. The first, the survey, has built a tree with a `FieldNode` for each name, and the second writes the records.
+// Between them, the tree is walked from the top. In each object, a name that most records have is taken to be a field name.
+// The others are judged by their form, and by how they vary. A member whose name is data is merged into the node for the map's values.
 import type { FieldNode } from './field-node.ts'
 import { areAlike, collectKnownEndings, endsLikeField, findLikelyMapKeys, isHugeMap, isInEveryObject } from './map-detection.ts'
 import { hasFieldEnding, isCommonName, isCompoundName, isPrivateName, isQualifiedName, looksLikeData } from './name-forms.ts'
@@ -25,10 +26,10 @@ export function decideNames(root: FieldNode, interruptedRun: InterruptedRunNames
 
 const countRecords = (name: string, { tree }: FieldNode): number => tree.nameCounts.get(name)?.records ?? 0
 
-/** In fewer records, a name may recur by chance: a few objects may well be about the same person. */
+/** A name counts as recurring from this many records on. In fewer, it may recur by chance, because they are about the same person. */
 const recurringRecordsMin = 20
 
-/** Whether most records have the name, or most of the records that have its optional object. A single record proves nothing. */
+/** Whether the name is in most records (at least two), or in most occurrences of its object, `node`, which may be optional. */
 function isFrequent(name: string, occurrences: number, node: FieldNode): boolean {
   const records = countRecords(name, node)
   const isInMostRecords = records > Math.max(1, node.tree.surveyedRecords / 2)
@@ -36,7 +37,7 @@ function isFrequent(name: string, occurrences: number, node: FieldNode): boolean
   return (isInMostRecords || isInMostObjects) && !isPrivateName(name) && !isHugeMap(node)
 }
 
-/** The last pattern matches all remaining scripts except Latin, in which topics of any language have field names. */
+/** Matches Cyrillic, Chinese or Japanese, and all other non-Latin scripts. Latin field names occur in topics of any language. */
 const scripts = [/\p{sc=Cyrillic}/u, /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}]/u, /(?![\p{sc=Latin}\p{sc=Common}])\p{L}/u]
 
 interface NameContext {
@@ -67,7 +68,10 @@ function joinEvidentFieldNames(node: FieldNode, frequentMembers: ReadonlySet<Fie
   return ownName + [...requiredMembers, ...frequentMembers].map(member => member.name).join('')
 }
 
-/** The second pass counts the names that it writes. Its JSON scanner must not predict a member that has become a map key. */
+/**
+ * Resets the count, because the second pass counts the names that it writes. Also clears the order of the members, from which the JSON
+ * scanner predicts the next name, because some of them have become map keys.
+ */
 function resetForSecondPass(node: FieldNode): void {
   node.stats.occurrences = 0
   node.firstMember = undefined
@@ -205,7 +209,8 @@ function convertToMapKey(node: FieldNode, member: FieldNode, reason: 'data' | 'u
   node.members.delete(name)
   node.replacedNames.set(name, reason)
   const { stats } = node.mapKey()
-  // Names from the extra sample of the topic don't count as values: only the selected records decide which fields are joined.
+  // The survey also samples records that are not being masked. Their names don't count as values, because the values decide which fields
+  // share their pseudonyms, and only the selected records may affect that.
   if (!member.isOnlyInSample) {
     stats.addValue(name, 'text')
     stats.addExample(name)

@@ -1,3 +1,5 @@
+// The configs of a topic into which a slice is imported. A slice is a range of records from another cluster, which keep their original
+// offsets and timestamps. Retention and compaction are turned off, because they would soon remove such old records.
 import { alterConfigs, describeTopicConfigs } from '../../../../broker-core/client/admin/configs.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { topicConfigProblem } from '../../../../broker-core/kafka/model/topic-config-checks.ts'
@@ -6,13 +8,16 @@ import { pollUntil } from '../../../local-cluster/metadata-sync.ts'
 
 type Settings = Readonly<Record<string, string>>
 
-const keptForever = { 'retention.ms': '-1', 'retention.bytes': '-1' }
-const neverCompacted = { 'min.compaction.lag.ms': '9223372036854775807' }
+const unlimitedRetention = { 'retention.ms': '-1', 'retention.bytes': '-1' }
+const noCompaction = { 'min.compaction.lag.ms': '9223372036854775807' }
 
-/** A topic rejects producers during the import: their records would occupy the slice's offsets, and would be lost in a rollback. */
-export const settingsDuringImport: Settings = { ...keptForever, 'cleanup.policy': 'delete', 'max.message.bytes': '0' }
+/**
+ * `max.message.bytes=0` makes the topic reject producers during the import. Their records would occupy the slice's offsets, and would be
+ * lost if the import is rolled back.
+ */
+export const settingsDuringImport: Settings = { ...unlimitedRetention, 'cleanup.policy': 'delete', 'max.message.bytes': '0' }
 
-/** Configs that are specific to the source's brokers, or that would delete records. */
+/** The source's configs that are not copied, because they are specific to its brokers, or would delete records. */
 const excludedSettings =
   /^(min\.insync\.replicas|max\.compaction\.lag\.ms|(local\.)?retention\..*|remote\..*|.*\.throttled\.replicas)$/
 
@@ -20,9 +25,9 @@ const excludedSettings =
 export function importedSettings(source: Settings): { readonly settings: Settings; readonly refused: readonly string[] } {
   const requested = Object.entries(source).filter(([name]) => !excludedSettings.test(name))
   const isValid = ([name, value]: readonly [string, string]) => topicConfigProblem(name, value) === undefined
-  const settings = { 'cleanup.policy': 'delete', ...Object.fromEntries(requested.filter(isValid)), ...keptForever }
+  const settings = { 'cleanup.policy': 'delete', ...Object.fromEntries(requested.filter(isValid)), ...unlimitedRetention }
   return {
-    settings: settings['cleanup.policy'].includes('compact') ? { ...settings, ...neverCompacted } : settings,
+    settings: settings['cleanup.policy'].includes('compact') ? { ...settings, ...noCompaction } : settings,
     refused: requested.filter(it => !isValid(it)).map(([name]) => name),
   }
 }
@@ -38,6 +43,7 @@ export async function openToProducers(client: KafkaClient, topic: string, settin
   })
   const { error, message } = await alterConfigs(client, { type: 'topic', name: topic }, changes)
   if (error !== 'NONE') throw toClientError(error, message ?? 'its settings could not be changed', { topic })
-  const isOpen = async () => settings['max.message.bytes'] === '0' || !(await isClosedToProducers(client, topic))
-  await pollUntil(isOpen, `the brokers have not applied the settings of ${topic}`)
+  // If the topic's own settings reject producers too, there is no change to wait for.
+  const areSettingsApplied = async () => settings['max.message.bytes'] === '0' || !(await isClosedToProducers(client, topic))
+  await pollUntil(areSettingsApplied, `the brokers have not applied the settings of ${topic}`)
 }

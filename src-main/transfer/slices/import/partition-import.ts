@@ -1,3 +1,4 @@
+// A slice is a range of records that was exported from another cluster. Importing it into the local cluster keeps the original offsets.
 import { transactionMarkerIn } from '../../../../broker-core/broker/storage/producers/log-producers.ts'
 import { joinBytes } from '../../../../broker-core/kafka/base/bytes/join-bytes.ts'
 import {
@@ -27,17 +28,18 @@ const importedProducerIdBase = 1_000_000_000_000
 
 /** Validates one partition's batches, which are untrusted input, and prepares them for a local log. */
 export class PartitionImport {
-  readonly #to: number
+  /** The slice has the offsets up to, but excluding, this one. */
+  readonly #sliceEndOffset: number
   readonly #codecs: BatchCodecs
-  /** The epoch of each producer with an open transaction. */
-  readonly #open = new Map<number, number>()
+  /** The epoch of each producer with an open transaction, by producer id. */
+  readonly #openTransactions = new Map<number, number>()
   #endOffset: number
-  #lastTimeMs = -1
+  #lastTimestampMs = -1
   #records = 0
 
   constructor({ from, to }: { readonly from: number; readonly to: number }, codecs: BatchCodecs) {
     this.#endOffset = from
-    this.#to = to
+    this.#sliceEndOffset = to
     this.#codecs = codecs
   }
 
@@ -50,14 +52,14 @@ export class PartitionImport {
     return this.#records
   }
 
-  /** Validates the batches, and rewrites their producer ids in place. Throws for a batch that must not reach a broker. */
-  take(piece: Uint8Array): void {
-    for (let at = 0; at < piece.length; at = batchEnd(piece, at)) {
-      this.#check(piece, at)
-      this.#followProducer(piece, at)
-      this.#endOffset = batchLastOffset(piece, at) + 1
-      this.#lastTimeMs = batchMaxTimestamp(piece, at)
-      if (!batchIsControl(piece, at)) this.#records += batchRecordCount(piece, at)
+  /** Validates the slice's next batches, and rewrites their producer ids in place. Throws for a batch that must not reach a broker. */
+  take(bytes: Uint8Array): void {
+    for (let at = 0; at < bytes.length; at = batchEnd(bytes, at)) {
+      this.#validateBatch(bytes, at)
+      this.#rewriteAndTrackProducer(bytes, at)
+      this.#endOffset = batchLastOffset(bytes, at) + 1
+      this.#lastTimestampMs = batchMaxTimestamp(bytes, at)
+      if (!batchIsControl(bytes, at)) this.#records += batchRecordCount(bytes, at)
     }
   }
 
@@ -66,37 +68,43 @@ export class PartitionImport {
    * else an empty batch if the last offsets have no records.
    */
   ending(): Uint8Array {
-    const timestampMs = this.#lastTimeMs
-    const batches = [...this.#open].map(([producerId, producerEpoch]) =>
+    const timestampMs = this.#lastTimestampMs
+    const batches = [...this.#openTransactions].map(([producerId, producerEpoch]) =>
       encodeTransactionMarker({ producerId, producerEpoch, coordinatorEpoch: 0, committed: false, timestampMs }, this.#codecs),
     )
-    if (batches.length === 0 && this.#endOffset < this.#to)
+    if (batches.length === 0 && this.#endOffset < this.#sliceEndOffset)
       batches.push(encodeBatch({ records: [], lastOffsetDelta: 0, maxTimestampMs: timestampMs }, this.#codecs))
-    const first = Math.max(this.#endOffset, this.#to - batches.length)
-    for (const [index, batch] of batches.entries()) stampOffsetAndEpoch(batch, 0, first + index, 0)
-    this.#endOffset = first + batches.length
-    this.#open.clear()
+    // Each of these batches takes one offset. They go at the very end of the slice, or beyond it if those offsets are in use.
+    const firstOffset = Math.max(this.#endOffset, this.#sliceEndOffset - batches.length)
+    const batchStart = 0
+    const leaderEpoch = 0
+    for (const [index, batch] of batches.entries()) stampOffsetAndEpoch(batch, batchStart, firstOffset + index, leaderEpoch)
+    this.#endOffset = firstOffset + batches.length
+    this.#openTransactions.clear()
     return joinBytes(batches)
   }
 
-  #check(piece: Uint8Array, at: number): void {
-    const refuse = (problem: string) => new CorruptRecords(`the batch after offset ${this.#endOffset - 1} ${problem}`)
-    if (batchEnd(piece, at) === -1) throw refuse('is cut off')
-    if (batchMagic(piece, at) !== currentMagic || batchCompression(piece, at) === undefined) throw refuse('has an unknown format')
-    if (!batchCrcIsValid(piece, at, this.#codecs.crc32c)) throw refuse('has a wrong checksum')
+  #validateBatch(bytes: Uint8Array, at: number): void {
+    const createError = (problem: string) => new CorruptRecords(`the batch after offset ${this.#endOffset - 1} ${problem}`)
+    const isTruncated = batchEnd(bytes, at) === -1
+    if (isTruncated) throw createError('is cut off')
+    if (batchMagic(bytes, at) !== currentMagic || batchCompression(bytes, at) === undefined)
+      throw createError('has an unknown format')
+    if (!batchCrcIsValid(bytes, at, this.#codecs.crc32c)) throw createError('has a wrong checksum')
     // Parsing the whole header rejects numbers that the brokers can't represent.
-    const { lastOffsetDelta, recordCount } = readBatchHeader(piece, at)
-    if (lastOffsetDelta < 0 || recordCount < 0) throw refuse('has a negative size')
-    if (batchBaseOffset(piece, at) < this.#endOffset) throw refuse('goes back')
-    if (batchLastOffset(piece, at) >= this.#to) throw refuse('is beyond the end of the slice')
+    const { lastOffsetDelta, recordCount } = readBatchHeader(bytes, at)
+    if (lastOffsetDelta < 0 || recordCount < 0) throw createError('has a negative size')
+    if (batchBaseOffset(bytes, at) < this.#endOffset) throw createError('goes back')
+    if (batchLastOffset(bytes, at) >= this.#sliceEndOffset) throw createError('is beyond the end of the slice')
   }
 
-  #followProducer(piece: Uint8Array, at: number): void {
-    const original = batchProducerId(piece, at)
-    if (original < 0) return
-    const producerId = original < importedProducerIdBase ? original + importedProducerIdBase : original
-    stampProducerId(piece, at, producerId, this.#codecs.crc32c)
-    if (transactionMarkerIn(piece, at, this.#codecs.compression) !== undefined) this.#open.delete(producerId)
-    else if (batchIsTransactional(piece, at)) this.#open.set(producerId, batchProducerEpoch(piece, at))
+  #rewriteAndTrackProducer(bytes: Uint8Array, at: number): void {
+    const originalId = batchProducerId(bytes, at)
+    if (originalId < 0) return
+    // An id from an earlier import already includes the base.
+    const producerId = originalId < importedProducerIdBase ? originalId + importedProducerIdBase : originalId
+    stampProducerId(bytes, at, producerId, this.#codecs.crc32c)
+    if (transactionMarkerIn(bytes, at, this.#codecs.compression) !== undefined) this.#openTransactions.delete(producerId)
+    else if (batchIsTransactional(bytes, at)) this.#openTransactions.set(producerId, batchProducerEpoch(bytes, at))
   }
 }

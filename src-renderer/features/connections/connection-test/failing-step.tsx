@@ -29,37 +29,42 @@ interface FailingStepProps {
 /** Tests the connection to an unresponsive cluster, and shows which step fails. */
 export function FailingStep({ view, onEdit, onRetest }: FailingStepProps) {
   const test = useConnectionTest()
+  // A draft holds a connection's settings in editable form. Only the brokers are tested, not the schema registry or Kafka Connect.
   const draft = createConnectionDraft(view)
-  const run = (tested = draft) => void test.run({ ...buildTestInput(tested, view.id), registry: null, connect: null })
-  const fixAction = useAction(async (offer: TunnelSuggestion) => {
-    const next = applyTunnelSuggestion(draft, offer)
-    await bridge.call('connections.update', { connection: view.id, route: buildTunnelOptions(next) })
-    if (offer.kind === 'mappings') openPage({ kind: 'topics', connection: view.id })
-    else run(next)
+  const runTest = (testedDraft = draft) =>
+    void test.run({ ...buildTestInput(testedDraft, view.id), registry: null, connect: null })
+  // A failed step may suggest a fix: trusting an SSH host key, or mapping the brokers' advertised addresses to reachable ones.
+  const fixAction = useAction(async (suggestion: TunnelSuggestion) => {
+    const fixedDraft = applyTunnelSuggestion(draft, suggestion)
+    await bridge.call('connections.update', { connection: view.id, route: buildTunnelOptions(fixedDraft) })
+    if (suggestion.kind === 'mappings') openPage({ kind: 'topics', connection: view.id })
+    else runTest(fixedDraft)
     onRetest()
   })
-  const latest = useLatestValue(run)
-  useEffect(() => latest.current(), [latest])
-  const isUnused: Partial<Record<TestStep['step'], boolean>> = {
+  const latestRunTest = useLatestValue(runTest)
+  // Runs the test once, on mount.
+  useEffect(() => latestRunTest.current(), [latestRunTest])
+  // The steps that don't apply to this connection are hidden, unless they have failed.
+  const isIrrelevant: Partial<Record<TestStep['step'], boolean>> = {
     dns: draft.tunnel !== 'none',
     tls: !draftUsesTls(draft),
     sasl: !draftUsesSasl(draft),
   }
-  const steps = test.steps?.filter(({ step, state }) => state === 'failed' || !isUnused[step])
-  const failed = steps?.find(({ state }) => state === 'failed')
+  const steps = test.steps?.filter(({ step, state }) => state === 'failed' || !isIrrelevant[step])
+  const failedStep = steps?.find(({ state }) => state === 'failed')
+  const formatHeading = () => {
+    if (failedStep !== undefined) return words.failsAt(view.name, failedStep.title)
+    return steps === undefined ? words.testing(view.name) : summarizeTest(steps)
+  }
   const retest = () => {
-    run()
+    runTest()
     onRetest()
   }
   return (
     <section className={styles.failing} aria-label={words.label(view.name)}>
       <div className={styles.walkHead}>
         <h2 className="grow cut" aria-live="polite">
-          {failed !== undefined
-            ? words.failsAt(view.name, failed.title)
-            : steps === undefined
-              ? words.testing(view.name)
-              : summarizeTest(steps)}
+          {formatHeading()}
         </h2>
         <Button onClick={onEdit}>{words.edit}</Button>
         <Button disabled={test.isRunning} onClick={retest}>
@@ -69,15 +74,15 @@ export function FailingStep({ view, onEdit, onRetest }: FailingStepProps) {
       </div>
       {test.failure !== undefined && <FailureText failure={test.failure} />}
       {steps !== undefined && <StepPath steps={steps} />}
-      {steps !== undefined && failed !== undefined && (
+      {steps !== undefined && failedStep !== undefined && (
         <div className={styles.walkHead}>
-          <p className="grow">{failed.detail}</p>
+          <p className="grow">{failedStep.detail}</p>
           <Button tone="quiet" onClick={() => void copyText(formatTestReport(view, steps))}>
             {words.copy}
           </Button>
         </div>
       )}
-      <SuggestedFix steps={steps} onOffer={offer => void fixAction.run(offer)} />
+      <SuggestedFix steps={steps} onOffer={suggestion => void fixAction.run(suggestion)} />
       {fixAction.failure !== undefined && <FailureText failure={fixAction.failure} />}
     </section>
   )

@@ -1,3 +1,6 @@
+// The connection dialog's fields for the services next to a cluster: AWS Glue, a schema registry and Kafka Connect.
+// The `draft` is the dialog's raw input. The registry and Connect share one component, because their draft fields differ only in the
+// prefix: `registryUrl` and `connectUrl` are the `service` followed by the suffix `Url`.
 import { useState } from 'react'
 import { Checkbox, TextArea, TextField } from '../../../widgets/controls/fields.tsx'
 import styles from '../connections.module.css'
@@ -8,113 +11,111 @@ import type { FieldsProps } from './draft.ts'
 import { isStored, type RegistryOauthDraft, type SecretPart, type Service, type ServiceTextField } from './service-draft.ts'
 import { Select } from '../../../widgets/controls/select.tsx'
 
-const { glue: words, signIn } = dialogTexts
+const { glue: glueTexts, service: serviceTexts, signIn: signInTexts } = dialogTexts
 
-const keySources = [
-  { value: 'default', label: signIn.fromChain, hint: signIn.fromChainHint },
-  { value: 'profile', label: signIn.fromProfile, hint: signIn.fromProfileHint },
-  { value: 'environment', label: signIn.fromEnvironment, hint: signIn.fromEnvironmentHint },
-  { value: 'brokers', label: words.fromBrokers, hint: words.fromBrokersHint },
+const awsCredentialSources = [
+  { value: 'default', label: signInTexts.fromChain, hint: signInTexts.fromChainHint },
+  { value: 'profile', label: signInTexts.fromProfile, hint: signInTexts.fromProfileHint },
+  { value: 'environment', label: signInTexts.fromEnvironment, hint: signInTexts.fromEnvironmentHint },
+  { value: 'brokers', label: glueTexts.fromBrokers, hint: glueTexts.fromBrokersHint },
 ] as const
 
-/** The fields for the AWS Glue Schema Registry. The others appear once a region is entered. */
+/** The fields for the AWS Glue Schema Registry. Only the region is shown until it has been entered. */
 export function GlueFields({ draft, change, problems }: Pick<FieldsProps, 'draft' | 'change' | 'problems'>) {
   const isUsed = draft.glueRegion !== ''
   return (
     <fieldset className={styles.group}>
-      <legend>{words.title}</legend>
+      <legend>{glueTexts.title}</legend>
       <div className={styles.pair}>
         <TextField
-          label={words.region}
+          label={glueTexts.region}
           mono
           value={draft.glueRegion}
           onChange={glueRegion => change({ glueRegion })}
-          placeholder={dialogTexts.service.none}
+          placeholder={serviceTexts.none}
           error={problems.glueRegion}
         />
         {isUsed && (
           <TextField
-            label={words.endpoint}
+            label={glueTexts.endpoint}
             mono
             value={draft.glueEndpoint}
             onChange={glueEndpoint => change({ glueEndpoint })}
-            placeholder={words.endpointPlaceholder}
+            placeholder={glueTexts.endpointPlaceholder}
             error={problems.glueEndpoint}
           />
         )}
       </div>
-      {isUsed && <GlueKeys draft={draft} change={change} />}
+      {isUsed && <GlueCredentialFields draft={draft} change={change} />}
     </fieldset>
   )
 }
 
-const GlueKeys = ({ draft, change }: Pick<FieldsProps, 'draft' | 'change'>) => (
+const GlueCredentialFields = ({ draft, change }: Pick<FieldsProps, 'draft' | 'change'>) => (
   <div className={styles.beside}>
     <Select
-      label={words.keysFrom}
+      label={glueTexts.keysFrom}
       value={draft.glueCredentials}
-      options={keySources}
+      options={awsCredentialSources}
       onChange={glueCredentials => change({ glueCredentials })}
     />
     {usesAwsProfile(draft.glueCredentials) && (
       <TextField
-        label={words.profile}
+        label={glueTexts.profile}
         hideLabel
         value={draft.glueProfile}
         onChange={glueProfile => change({ glueProfile })}
-        placeholder={draft.glueCredentials === 'profile' ? 'default' : signIn.firstProfile}
+        placeholder={draft.glueCredentials === 'profile' ? 'default' : signInTexts.firstProfile}
       />
     )}
   </div>
 )
 
-const shared = dialogTexts.service
-
 interface ServiceProps extends Omit<FieldsProps, 'storePasswords'> {
   readonly service: Service
 }
 
-const textField = ({ service, draft, change, problems }: ServiceProps, part: ServiceTextField) => ({
-  label: dialogTexts[service].labels[part],
-  value: draft[`${service}${part}`],
-  onChange: (text: string) => change({ [`${service}${part}`]: text }),
-  error: problems[`${service}${part}`],
+const textFieldProps = ({ service, draft, change, problems }: ServiceProps, suffix: ServiceTextField) => ({
+  label: dialogTexts[service].labels[suffix],
+  value: draft[`${service}${suffix}`],
+  onChange: (text: string) => change({ [`${service}${suffix}`]: text }),
+  error: problems[`${service}${suffix}`],
 })
 
-const secretField = ({ service, draft, change, problems, storedSecrets }: ServiceProps, part: SecretPart) => ({
-  label: dialogTexts[service].labels[part],
-  value: draft[`${service}${part}`],
-  isStored: isStored(storedSecrets, service, part),
-  onChange: (secret: object) => change({ [`${service}${part}`]: secret }),
-  error: problems[`${service}${part}`],
+const secretFieldProps = ({ service, draft, change, problems, storedSecrets }: ServiceProps, suffix: SecretPart) => ({
+  label: dialogTexts[service].labels[suffix],
+  value: draft[`${service}${suffix}`],
+  isStored: isStored(storedSecrets, service, suffix),
+  onChange: (secret: object) => change({ [`${service}${suffix}`]: secret }),
+  error: problems[`${service}${suffix}`],
 })
 
 /** Most services need only a URL, a user and a password. The other fields stay collapsed unless one of them is set. */
 export function ServiceFields(props: ServiceProps) {
   const { service, draft } = props
-  const hasMore = hasAdvancedSettings(props)
-  const [isOpen, setOpen] = useState(hasMore)
+  const hasAdvanced = hasAdvancedSettings(props)
+  const [isOpen, setOpen] = useState(hasAdvanced)
   return (
     <fieldset className={styles.group}>
       <legend>{dialogTexts[service].title}</legend>
       <div className={styles.triple}>
-        <TextField {...textField(props, 'Url')} mono placeholder={shared.none} />
-        <TextField {...textField(props, 'Username')} placeholder={shared.none} />
-        <SecretField {...secretField(props, 'Password')} />
+        <TextField {...textFieldProps(props, 'Url')} mono placeholder={serviceTexts.none} />
+        <TextField {...textFieldProps(props, 'Username')} placeholder={serviceTexts.none} />
+        <SecretField {...secretFieldProps(props, 'Password')} />
       </div>
       {draft[`${service}Url`] !== '' && (
-        <details className={styles.more} open={isOpen || hasMore} onToggle={event => setOpen(event.currentTarget.open)}>
-          <summary>{shared.more}</summary>
+        <details className={styles.more} open={isOpen || hasAdvanced} onToggle={event => setOpen(event.currentTarget.open)}>
+          <summary>{serviceTexts.more}</summary>
           <TokenAndTrustFields {...props} />
           {service === 'registry' && <RegistryOauthFields {...props} />}
           <div className={styles.pair}>
-            <TextArea {...textField(props, 'CertificatePem')} rows={2} placeholder={shared.certificatePlaceholder} />
-            <SecretField {...secretField(props, 'KeyPem')} rows={2} />
+            <TextArea {...textFieldProps(props, 'CertificatePem')} rows={2} placeholder={serviceTexts.certificatePlaceholder} />
+            <SecretField {...secretFieldProps(props, 'KeyPem')} rows={2} />
           </div>
           <div className={styles.triple}>
-            <TextField {...textField(props, 'ProxyUrl')} mono placeholder={shared.proxyPlaceholder} />
-            <TextField {...textField(props, 'ProxyUsername')} placeholder={shared.none} />
-            <SecretField {...secretField(props, 'ProxyPassword')} />
+            <TextField {...textFieldProps(props, 'ProxyUrl')} mono placeholder={serviceTexts.proxyPlaceholder} />
+            <TextField {...textFieldProps(props, 'ProxyUsername')} placeholder={serviceTexts.none} />
+            <SecretField {...secretFieldProps(props, 'ProxyPassword')} />
           </div>
         </details>
       )}
@@ -123,12 +124,14 @@ export function ServiceFields(props: ServiceProps) {
 }
 
 const hasAdvancedSettings = ({ service, draft, storedSecrets }: ServiceProps): boolean =>
-  (['CaPem', 'CertificatePem', 'ProxyUrl'] as const).some(part => draft[`${service}${part}`] !== '') ||
-  (['Token', 'KeyPem'] as const).some(part => draft[`${service}${part}`].text !== '' || isStored(storedSecrets, service, part)) ||
+  (['CaPem', 'CertificatePem', 'ProxyUrl'] as const).some(suffix => draft[`${service}${suffix}`] !== '') ||
+  (['Token', 'KeyPem'] as const).some(
+    suffix => draft[`${service}${suffix}`].text !== '' || isStored(storedSecrets, service, suffix),
+  ) ||
   (service === 'registry' && draft.registryTokenUrl !== '') ||
   !draft[`${service}Verify`]
 
-/** The other fields appear once an endpoint is entered. */
+/** The registry's OAuth settings. Only the token endpoint is shown until it has been entered. */
 function RegistryOauthFields({ draft, change, problems, storedSecrets }: ServiceProps) {
   const labels = dialogTexts.registry.oauth
   const field = (name: keyof RegistryOauthDraft) => ({
@@ -139,7 +142,7 @@ function RegistryOauthFields({ draft, change, problems, storedSecrets }: Service
   })
   return (
     <>
-      <TextField {...field('registryTokenUrl')} mono placeholder={shared.none} hint={labels.hint} />
+      <TextField {...field('registryTokenUrl')} mono placeholder={serviceTexts.none} hint={labels.hint} />
       {draft.registryTokenUrl !== '' && (
         <div className={styles.triple}>
           <TextField {...field('registryClientId')} />
@@ -150,7 +153,7 @@ function RegistryOauthFields({ draft, change, problems, storedSecrets }: Service
             onChange={registryClientSecret => change({ registryClientSecret })}
             error={problems.registryClientSecret}
           />
-          <TextField {...field('registryScope')} placeholder={shared.none} />
+          <TextField {...field('registryScope')} placeholder={serviceTexts.none} />
         </div>
       )}
     </>
@@ -159,13 +162,13 @@ function RegistryOauthFields({ draft, change, problems, storedSecrets }: Service
 
 function TokenAndTrustFields(props: ServiceProps) {
   const { service, draft, change } = props
-  const hasBoth = draft[`${service}Username`] !== '' && draft[`${service}Token`].text !== ''
+  const hasUserAndToken = draft[`${service}Username`] !== '' && draft[`${service}Token`].text !== ''
   const isVerified = draft[`${service}Verify`]
   return (
     <div className={styles.pair}>
-      <SecretField {...secretField(props, 'Token')} error={hasBoth ? shared.userOrToken : undefined} />
+      <SecretField {...secretFieldProps(props, 'Token')} error={hasUserAndToken ? serviceTexts.userOrToken : undefined} />
       <div className={styles.stacked}>
-        <TextArea {...textField(props, 'CaPem')} rows={2} placeholder={shared.trustedPlaceholder} />
+        <TextArea {...textFieldProps(props, 'CaPem')} rows={2} placeholder={serviceTexts.trustedPlaceholder} />
         <Checkbox
           label={dialogTexts[service].verify}
           checked={isVerified}

@@ -11,44 +11,52 @@ import styles from './forecast.module.css'
 const words = texts.lanes
 
 /** Narrower pieces have no room for a label. */
-const labelledPx = 58
+const labelledWidthMinPx = 58
+/** The space that the roll mark needs: its distance from the "now" line, and the width of its text. */
 const rollMarkPx = { fromNow: 34, text: 110 }
+/** These two estimate the width of a label. */
 const characterPx = 6
 const paddingPx = 14
 const ticksMax = 8
 
 export interface LanesProps {
+  /** The retention forecast with the topic's current settings. */
   readonly now: ReplicaForecast
+  /** The forecast with the what-if settings that the user is trying out, if any. */
   readonly tried: ReplicaForecast | null
   readonly asOfMs: number
 }
 
-/** Shows the segments on a time axis, each ending at its deletion time. What-if settings get a second lane on the same scale. */
-export function Lanes({ now, tried, asOfMs }: LanesProps) {
-  const [box, widthPx] = useWidth()
-  const forecasts = tried === null ? [now] : [now, tried]
+/**
+ * Shows when retention will delete a partition's segments. A lane is a row of segments on a time axis, each ending at its deletion
+ * time. What-if settings get a second lane on the same scale.
+ */
+export function Lanes({ now: current, tried: whatIf, asOfMs }: LanesProps) {
+  const [boxRef, widthPx] = useWidth()
+  const forecasts = whatIf === null ? [current] : [current, whatIf]
   // Without any deletion, the lanes would only repeat the segments.
-  const isShown = forecasts.some(forecast => forecastDeletionTimes(forecast, asOfMs).some(({ atMs }) => atMs !== null))
+  const hasDeletions = forecasts.some(forecast => forecastDeletionTimes(forecast, asOfMs).some(({ atMs }) => atMs !== null))
   const scale = computeLaneScale(forecasts, asOfMs, Math.max(1, widthPx))
-  if (!isShown) return null
+  if (!hasDeletions) return null
   return (
-    <div className={styles.lanes} data-compares={tried !== null}>
+    <div className={styles.lanes} data-compares={whatIf !== null}>
       <h3>{words.title}</h3>
+      {/* The grid's first column has the names of the lanes. It is empty in the heading and in the axis. */}
       <div />
       <div className={styles.laneHead}>
         {scale.nowX > 0 && <span style={{ right: scale.widthPx - scale.nowX + 6 }}>{words.deleted}</span>}
         <b style={{ left: scale.nowX }}>{words.present}</b>
-        <RollMark atMs={forecastRollMs(tried ?? now)} scale={scale} />
+        <RollMark atMs={forecastRollMs(whatIf ?? current)} scale={scale} />
       </div>
-      <div className={styles.laneName}>{tried !== null && words.now}</div>
-      <div ref={box} className={styles.laneBox}>
-        {widthPx > 0 && <Lane name={words.now} forecast={now} scale={scale} />}
+      <div className={styles.laneName}>{whatIf !== null && words.now}</div>
+      <div ref={boxRef} className={styles.laneBox}>
+        {widthPx > 0 && <Lane name={words.now} forecast={current} scale={scale} />}
       </div>
-      {tried !== null && (
+      {whatIf !== null && (
         <>
           <div className={styles.laneName}>{words.tried}</div>
           <div className={styles.laneBox}>
-            <Lane name={words.tried} forecast={tried} scale={scale} />
+            <Lane name={words.tried} forecast={whatIf} scale={scale} />
           </div>
         </>
       )}
@@ -58,7 +66,7 @@ export function Lanes({ now, tried, asOfMs }: LanesProps) {
   )
 }
 
-/** Omitted where its label would overlap the "now" label or run off the chart. */
+/** Marks when the active segment will roll. The mark is omitted if it would overlap the "now" label or run off the chart. */
 function RollMark({ atMs, scale }: { readonly atMs: number | null; readonly scale: LaneScale }) {
   if (atMs === null) return null
   const x = laneX(scale, atMs)
@@ -76,6 +84,7 @@ interface LaneProps {
   readonly scale: LaneScale
 }
 
+/** Draws the segments as pieces. Adjacent segments that would be too narrow share a piece, from the index `first` to `last`. */
 function Lane({ name, forecast, scale }: LaneProps) {
   const { segments } = forecast
   const times = forecastDeletionTimes(forecast, scale.asOfMs)
@@ -95,10 +104,10 @@ function Lane({ name, forecast, scale }: LaneProps) {
         return (
           <li key={offset} className={styles.lanePiece} data-kind={kind} style={{ left: x, width }} title={text}>
             <span className="visually-hidden">{text}</span>
-            {width >= labelledPx && first === last && (
+            {width >= labelledWidthMinPx && first === last && (
               <span className={styles.pieceText} aria-hidden>
                 <b>{formatCount(offset)}</b>
-                {kind !== 'deleted' && atMs !== null && fitting(formatDuration(atMs - scale.asOfMs), width)}
+                {kind !== 'deleted' && atMs !== null && omitIfTooWide(formatDuration(atMs - scale.asOfMs), width)}
               </span>
             )}
           </li>
@@ -110,7 +119,7 @@ function Lane({ name, forecast, scale }: LaneProps) {
 }
 
 /** Returns the text only if it fits, because a truncated duration would be misleading. */
-const fitting = (text: string, widthPx: number): string => (text.length * characterPx + paddingPx <= widthPx ? text : '')
+const omitIfTooWide = (text: string, widthPx: number): string => (text.length * characterPx + paddingPx <= widthPx ? text : '')
 
 function TimeAxis({ scale }: { readonly scale: LaneScale }) {
   const timeZone = useTimeZone()

@@ -1,3 +1,4 @@
+// The record types that store share groups in `__consumer_offsets`. `key` is the type number with which a record's key begins.
 import { coordinatorRecord } from '../coordinator-record.ts'
 import { array } from '../../schema/array.ts'
 import { int32, int64, int64Exact, int8, nullableString, string, uuid } from '../../schema/primitives.ts'

@@ -3,14 +3,14 @@ import { shareSnapshotRecord, shareUpdateRecord } from './share-state.ts'
 
 const shareRecords = [shareSnapshotRecord, shareUpdateRecord] as const
 
-/** Every record of `__share_group_state`. */
+/** The record types of `__share_group_state`, by the type number with which a record's key begins. */
 export const shareRecordsByKey: ReadonlyMap<number, (typeof shareRecords)[number]> = new Map(
   shareRecords.map(record => [record.key, record]),
 )
 
 export type ShareStateRecord = DecodedRecord<(typeof shareRecords)[number]>
 
-/** Undefined for an unknown type. Throws WireFormatError for bytes that are not such a record. */
+/** Decodes a record of `__share_group_state`. Returns undefined for an unknown type, and throws WireFormatError for malformed bytes. */
 export function decodeShareRecord(key: Uint8Array, value: Uint8Array | null): ShareStateRecord | undefined {
   return decodeCoordinatorRecord(shareRecordsByKey, key, value)
 }
