@@ -25,7 +25,7 @@ import type {
   TopicOptions,
 } from './kafka-client.ts'
 import type { TopicMetadata } from './metadata/cluster-metadata.ts'
-import { deferringMetadata } from './metadata/large-reply.ts'
+import { deferringMetadata as metadataApi } from './metadata/large-reply.ts'
 import { MetadataCache } from './metadata/metadata-cache.ts'
 import { retrying } from './retry.ts'
 import { Router } from './router.ts'
@@ -41,6 +41,7 @@ import { findResponseError, listResources } from './write-guard.ts'
 export async function connectCluster(options: ClientOptions, env: ClientEnv, retry: RetryOptions = {}): Promise<KafkaClient> {
   const client = createClient(options, env)
   try {
+    // Refreshing the metadata of no topics reads just the brokers.
     await client.refresh([], retry)
     return client
   } catch (error) {
@@ -56,6 +57,8 @@ export function createClient(options: ClientOptions, env: ClientEnv): KafkaClien
 
 /** Before this version, a Metadata request cannot turn off the automatic creation of topics. */
 const metadataVersionMin = 4
+/** For a request that is not about a partition, group or transaction that its errors could name. */
+const noErrorContext: ErrorContext = {}
 
 class Client implements KafkaClient {
   readonly settings
@@ -81,8 +84,9 @@ class Client implements KafkaClient {
     this.#metadata = new MetadataCache(
       this.settings,
       env,
+      // The cache sends its Metadata requests through this function. This variant of the API leaves a large response to be decoded later.
       (endpoint, body, options) =>
-        this.#request(deferringMetadata, body, endpoint, {}, { ...options, versionMin: metadataVersionMin }),
+        this.#request(metadataApi, body, endpoint, noErrorContext, { ...options, versionMin: metadataVersionMin }),
       this.#pool,
     )
     this.#coordinators = new CoordinatorCache(body => this.send(findCoordinator, body, { to: 'any' }))
@@ -132,7 +136,10 @@ class Client implements KafkaClient {
     })
   }
 
-  /** Calls `use` with the destination's address. If that leads to another cluster, the metadata may be stale, so it is refreshed once. */
+  /**
+   * Calls `use` with the destination's address. If the broker there turns out to belong to another cluster, the cached address may be
+   * out of date, so this refreshes the metadata and tries once more.
+   */
   async #withEndpoint<T>(destination: Destination, { signal }: SendOptions, use: (endpoint: Endpoint) => Promise<T>): Promise<T> {
     for (let isFirstAttempt = true; ; isFirstAttempt = false) {
       const endpoint = await orCancelled(this.#router.endpointOf(destination), signal)
@@ -168,6 +175,7 @@ class Client implements KafkaClient {
     return node.nodeId
   }
 
+  /** Returns the range of versions that both this client and the broker support. */
   async versionsOf(api: Api, destination: Destination): Promise<readonly [min: number, max: number] | undefined> {
     const connection = await this.#withEndpoint(destination, {}, endpoint =>
       this.#getConnection(endpoint, sharedConnection, { broker: this.#describeBroker(endpoint) }),
@@ -244,8 +252,9 @@ class Client implements KafkaClient {
     const context: ErrorContext = { ...destinationContext, api: api.name, broker: this.#describeBroker(endpoint) }
     const connection = await this.#getConnection(endpoint, options.connectionName ?? sharedConnection, context)
     const version = chooseVersion(connection, api, options, context)
-    // Requests are plain objects, so a function can only be one that creates the request.
+    // `body` is either the request, or a function that builds it for the chosen version.
     const request = typeof body === 'function' ? (body as (version: number) => Req)(version) : body
+    // `admit` throws if the change is not allowed. Otherwise it may return a function to call with the request's error, if any.
     const reportToWriteGuard = isReadRequest(api, request)
       ? undefined
       : this.settings.writeGuard.admit({ operation: api.name, listResources: () => listResources(request) })
@@ -256,12 +265,13 @@ class Client implements KafkaClient {
     try {
       return await this.#pool.connection(endpoint, connectionName, context)
     } catch (error) {
-      // The coordinators on this broker will move. New leaders come with the metadata.
+      // The broker is unreachable, so its coordinators will move and have to be looked up again. Leaders are updated with the metadata.
       this.#coordinators.forgetNode(endpoint)
       throw error
     }
   }
 
+  /** Marks whatever the error casts doubt on as stale, so that the next attempt looks it up again. */
   noteFailure(error: KafkaClientError): void {
     this.warn(error)
     const { topic, group, transactionalId } = error.context
@@ -305,6 +315,7 @@ function findNewestAllowedVersion(api: Api, versionMax: number | undefined): num
 
 function explainVersionMismatch(connection: OutboundConnection, api: Api, versionMin: number, context: ErrorContext) {
   const brokerRange = connection.apiRanges.byKey.get(api.key)
+  // With version 0, the error says that the whole API is missing.
   if (brokerRange === undefined) return unsupportedApi(api.name, 0, context)
   const [brokerMin, brokerMax] = brokerRange
   const neededVersion = Math.max(versionMin, oldestRequestVersion(api))

@@ -1,3 +1,6 @@
+// Holds the app's connections to clusters. A connection is put together from three stores: its profile (name, bootstrap servers, security),
+// the addresses of its services (Kafka Connect, AWS Glue) and its secrets. Its `kind` is `local` for the built-in cluster, `foreign` for
+// any other cluster, `directory` for a broker's log directory, and `practice` for the cluster of a lab.
 import { resolve } from 'node:path'
 import { randomBytes } from 'node:crypto'
 import { setMaxListeners } from 'node:events'
@@ -16,10 +19,12 @@ import { notFound, refused } from '../base/failures.ts'
 import { watched, type Watched } from '../base/scheduling/watch.ts'
 
 export const localConnection = 'local'
-/** The id of the connection that the command line opened. */
+/** The id of the connection that the command line opened. The ids of all other temporary connections start with it. */
 export const openedConnection = 'opened'
 const connectionsMax = 1_000
 
+/** A connection without `secretsKept`, which tells the UI which secrets are stored for it. */
+type BaseConnection = Omit<ConnectionView, 'secretsKept'>
 type ConnectionSettings = Omit<ConnectionProfile, 'id'> & Pick<ConnectionView, 'connect' | 'glue'>
 
 /** All connections that the UI can use: the local cluster, then those from the command line, then the saved ones. */
@@ -37,7 +42,7 @@ export interface Connections {
   /** A connection with `isKept: false` is dropped when the app exits, like those from the command line. */
   add(profile: ConnectionSettings, secrets: SecretsPatch | null, isKept?: boolean): ConnectionView
   update(id: string, patch: Partial<ConnectionSettings>, secrets?: SecretsPatch | null): ConnectionView
-  /** The secrets of an existing connection. Only for its client. */
+  /** Returns the secrets of a connection. Use them only to create its client. */
   secrets(id: string): ConnectionSecrets
   remove(id: string): void
   /** Updates the address of the local cluster after a broker was added or removed. */
@@ -60,25 +65,25 @@ export interface ConnectionsOptions {
 
 export function openConnections(options: ConnectionsOptions): Connections {
   const { store } = options
-  const services = serviceSettings(options.settings)
-  const saved = () => options.settings.profiles().map(profile => ({ ...profile, kind: 'foreign' as const }))
-  let fixedNow = fixedConnections(options)
-  let practice: FixedConnection[] = []
-  const all = () => [...fixedNow, ...saved(), ...practice].map(view => withStoredSettings(view, services, store))
-  const list = watched<readonly ConnectionView[]>(all())
-  const publish = () => list.set(all())
+  const services = createServiceAddressStore(options.settings)
+  const listSaved = () => options.settings.profiles().map(profile => ({ ...profile, kind: 'foreign' as const }))
+  let unsaved = createStartupConnections(options)
+  let practice: BaseConnection[] = []
+  const listAll = () => [...unsaved, ...listSaved(), ...practice].map(view => withStoredSettings(view, services, store))
+  const list = watched<readonly ConnectionView[]>(listAll())
+  const publish = () => list.set(listAll())
   const get = (id: string) => {
     const view = list.value.find(candidate => candidate.id === id)
     if (view === undefined) throw notFound(`there is no connection ${JSON.stringify(id)}`)
     return view
   }
-  const writable = (id: string) => requireWritable(get(id))
-  const writers = newWriters()
+  const getWritable = (id: string) => requireWritable(get(id))
+  const writeSignals = createWriteSignals()
   return {
     list,
     get,
-    writable,
-    whileWritable: id => writers.signal(writable(id)),
+    writable: getWritable,
+    whileWritable: id => writeSignals.signal(getWritable(id)),
     secrets: id => (list.value.some(view => view.id === id) ? readSecrets(store, id) : noSecrets),
     add({ connect, glue, ...profile }, secrets, isKept = true) {
       if (list.value.length >= connectionsMax)
@@ -89,7 +94,7 @@ export function openConnections(options: ConnectionsOptions): Connections {
       writeSecrets(store, id, mergeSecrets(noSecrets, secrets))
       // Saved last, because other processes show the connection from then on.
       if (isKept) options.settings.changeProfiles(profiles => [...profiles.filter(other => other.id !== id), added])
-      else fixedNow = [...fixedNow, { ...added, kind: 'foreign' }]
+      else unsaved = [...unsaved, { ...added, kind: 'foreign' }]
       publish()
       return get(id)
     },
@@ -98,33 +103,33 @@ export function openConnections(options: ConnectionsOptions): Connections {
       services.write(id, { connect, glue })
       if (secrets !== undefined) writeSecrets(store, id, mergeSecrets(readSecrets(store, id), secrets))
       const changes = Object.fromEntries(Object.entries(patch).filter(([, value]) => value !== undefined))
-      fixedNow = fixedNow.map(candidate => (candidate.id === id ? { ...candidate, ...changes } : candidate))
+      unsaved = unsaved.map(candidate => (candidate.id === id ? { ...candidate, ...changes } : candidate))
       updateSavedProfile(options.settings, id, changes)
       publish()
       const next = get(id)
-      if (next.readOnly) writers.end(next)
+      if (next.readOnly) writeSignals.end(next)
       return next
     },
     remove(id) {
       const view = get(id)
       if (view.kind === 'local' || view.kind === 'practice') throw refused(`the ${view.kind} cluster cannot be removed`)
-      fixedNow = fixedNow.filter(candidate => candidate.id !== id)
+      unsaved = unsaved.filter(candidate => candidate.id !== id)
       options.settings.changeProfiles(profiles => profiles.filter(profile => profile.id !== id))
       services.write(id, { connect: null, glue: null })
       writeSecrets(store, id, noSecrets)
       publish()
-      writers.end(view)
+      writeSignals.end(view)
     },
     refresh() {
       for (const shared of [store, options.settings.connectAddresses, options.settings.glueAddresses]) shared.refresh?.()
-      return replaceList(list, all(), writers)
+      return replaceList(list, listAll(), writeSignals)
     },
     setPractice(address) {
       practice = address === undefined ? [] : [{ ...practiceSettings, ...address }]
       publish()
     },
     localMoved(bootstrap) {
-      fixedNow = fixedNow.map(it => (it.id === localConnection ? { ...it, bootstrap: bootstrap.split(',') } : it))
+      unsaved = unsaved.map(it => (it.id === localConnection ? { ...it, bootstrap: bootstrap.split(',') } : it))
       publish()
     },
   }
@@ -147,24 +152,24 @@ const practiceSettings = {
 type Services = Pick<ConnectionView, 'connect' | 'glue'>
 
 /** The addresses of Kafka Connect and AWS Glue, which are stored apart from the connections. `write` skips undefined ones. */
-function serviceSettings(settings: ConnectionsOptions['settings']) {
-  const connectAddresses = withUnsaved(settings.connectAddresses)
-  const glues = withUnsaved(settings.glueAddresses)
+function createServiceAddressStore(settings: ConnectionsOptions['settings']) {
+  const connectAddresses = withMemoryForUnsaved(settings.connectAddresses)
+  const glueAddresses = withMemoryForUnsaved(settings.glueAddresses)
   return {
     read(id: string): Services {
-      const glue = glues.read(id)
+      const glue = glueAddresses.read(id)
       return { connect: connectAddresses.read(id), ...(glue === null ? {} : { glue }) }
     },
     write(id: string, { connect, glue }: Services): void {
       if (connect !== undefined) connectAddresses.write(id, connect)
-      if (glue !== undefined) glues.write(id, glue)
+      if (glue !== undefined) glueAddresses.write(id, glue)
     },
   }
 }
 
 const withStoredSettings = (
-  view: FixedConnection,
-  services: ReturnType<typeof serviceSettings>,
+  view: BaseConnection,
+  services: ReturnType<typeof createServiceAddressStore>,
   store: SecretStore,
 ): ConnectionView => ({
   ...view,
@@ -176,17 +181,20 @@ const withStoredSettings = (
 function replaceList(
   list: Connections['list'],
   next: readonly ConnectionView[],
-  writers: ReturnType<typeof newWriters>,
+  writeSignals: ReturnType<typeof createWriteSignals>,
 ): string[] {
   const before = list.value
   if (isDeepStrictEqual(before, next)) return []
   list.set(next)
-  const now = new Map(next.map(view => [view.id, view]))
-  for (const view of before) if (now.get(view.id)?.readOnly !== false) writers.end(view)
-  const connectSettingsOf = (view?: ConnectionView) =>
+  const nextById = new Map(next.map(view => [view.id, view]))
+  for (const view of before) {
+    const isStillWritable = nextById.get(view.id)?.readOnly === false
+    if (!isStillWritable) writeSignals.end(view)
+  }
+  const pickClientSettings = (view?: ConnectionView) =>
     view && withoutNulls([view.bootstrap, view.route, view.security, view.registry, view.glue, view.secretsKept])
   return before
-    .filter(view => !isDeepStrictEqual(connectSettingsOf(view), connectSettingsOf(now.get(view.id))))
+    .filter(view => !isDeepStrictEqual(pickClientSettings(view), pickClientSettings(nextById.get(view.id))))
     .map(view => view.id)
 }
 
@@ -202,8 +210,8 @@ function rejectImmutableChanges({ kind }: ConnectionView, patch: Partial<Connect
   if (kind === 'directory' && patch.readOnly === false) throw refused('a log directory is always read-only')
 }
 
-/** A connection from the command line may point to another cluster next time, so its service addresses are only held in memory. */
-function withUnsaved<Address>(saved: ServiceAddresses<Address>): ServiceAddresses<Address> {
+/** Keeps the service addresses of temporary connections in memory only, because such an id may mean another cluster next time. */
+function withMemoryForUnsaved<Address>(saved: ServiceAddresses<Address>): ServiceAddresses<Address> {
   const unsaved = new Map<string, Address | null>()
   return {
     read: id => (id.startsWith(openedConnection) ? (unsaved.get(id) ?? null) : saved.read(id)),
@@ -221,27 +229,27 @@ function requireWritable(view: ConnectionView): ConnectionView {
 }
 
 /** One abort signal per connection, for work that keeps changing its cluster. */
-function newWriters() {
-  const writers = new Map<string, AbortController>()
+function createWriteSignals() {
+  const controllers = new Map<string, AbortController>()
   return {
     signal({ id }: ConnectionView): AbortSignal {
-      const known = writers.get(id) ?? new AbortController()
-      setMaxListeners(0, known.signal)
-      writers.set(id, known)
-      return known.signal
+      const controller = controllers.get(id) ?? new AbortController()
+      // Any number of tasks may listen to the signal. Zero turns off Node's warning about too many listeners.
+      setMaxListeners(0, controller.signal)
+      controllers.set(id, controller)
+      return controller.signal
     },
     end({ id, name }: ConnectionView): void {
-      writers.get(id)?.abort(refused(`the connection ${name} has been removed or made read-only in the meantime`))
-      writers.delete(id)
+      controllers.get(id)?.abort(refused(`the connection ${name} has been removed or made read-only in the meantime`))
+      controllers.delete(id)
     },
   }
 }
 
-type FixedConnection = Omit<ConnectionView, 'secretsKept'>
-
-function fixedConnections(options: ConnectionsOptions): FixedConnection[] {
+/** Returns the connections that exist from the start without being saved: the local cluster and the target of `brokerbench open`. */
+function createStartupConnections(options: ConnectionsOptions): BaseConnection[] {
   const { localBootstrap, localRegistry, opened } = options
-  const views: FixedConnection[] = []
+  const views: BaseConnection[] = []
   if (localBootstrap !== undefined)
     views.push({
       id: localConnection,

@@ -9,11 +9,11 @@ export const runningFile = z.object({
   port: z.number().int().min(1).max(65_535),
   /** Authenticates requests. Regenerated at each start. */
   token: z.string(),
-  /** Authenticates responses, because after a crash the file remains and any process may take the port. */
+  /** Lets the CLI check that a response comes from the app. After a crash this file remains, and any process may take the port. */
   proof: z.string(),
   /** The ports that Kafka clients connect to. */
   brokerPorts: z.array(z.number()),
-  /** The HTTP endpoint for faults, for tests in other languages. Missing in older releases. */
+  /** The HTTP endpoint through which tests in other languages inject faults. Missing in older releases. */
   faultsUrl: z.string().optional(),
   /** The local schema registry, if one is running. Missing in older releases. */
   registryUrl: z.string().optional(),

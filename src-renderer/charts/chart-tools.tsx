@@ -1,3 +1,4 @@
+// The toolbar controls of a page with charts: the choice of the time range, and a button that copies the charts as an image.
 import type { RefObject } from 'react'
 import { Camera, Undo2 } from 'lucide-react'
 import { useTimeZone } from '../preferences/use-appearance.ts'
@@ -18,7 +19,7 @@ const words = {
   notCopied: 'Could not copy the chart',
 } as const
 
-/** Chooses the period of all charts, and resets the zoom. */
+/** Lets the user choose how far back the charts reach (`spanMs`). While they are zoomed into a fixed range, it also offers a way back. */
 export function RangeTools({ spanMs, setSpan, zoom, setZoom }: ShownRange) {
   return (
     <>
@@ -39,6 +40,7 @@ export function RangeTools({ spanMs, setSpan, zoom, setZoom }: ShownRange) {
 }
 
 interface PictureButtonProps extends PictureText {
+  /** The element that contains the charts. */
   readonly box: RefObject<HTMLElement | null>
   readonly zoom: ShownRange['zoom']
 }
@@ -62,7 +64,7 @@ async function copyPicture(box: HTMLElement | null, text: PictureText): Promise<
   if (box === null) return
   try {
     // Pass the promise without awaiting it, because a click grants clipboard access only briefly.
-    await navigator.clipboard.write([new ClipboardItem({ 'image/png': chartPicture(box, text) })])
+    await navigator.clipboard.write([new ClipboardItem({ 'image/png': renderPicture(box, text) })])
     toast({ level: 'info', title: words.copied, detail: '' })
   } catch (error) {
     toast({ level: 'error', title: words.notCopied, detail: (error as Error).message })
@@ -81,66 +83,76 @@ const styleNames = [
   'font-family',
   'text-anchor',
 ] as const
-const edgePx = 16
-const titlePx = 48
+const marginPx = 16
+const headerHeightPx = 48
 const gapPx = 8
 const pixelRatio = 2
+/** A legend entry is a coloured bar followed by a name. The positions are relative to the margin and to the entry's left edge. */
+const legendPx = { barTop: 31, barWidth: 12, barHeight: 3, nameTop: 26, nameLeft: 18 }
 
 interface PictureText {
   readonly title: string
+  /** The chart's lines, for the legend. */
   readonly lines: readonly Pick<ChartSeries, 'name' | 'colour'>[]
 }
 
 /** Renders all charts in `box` as one PNG image, with a title and a legend. */
-async function chartPicture(box: HTMLElement, { title, lines }: PictureText): Promise<Blob> {
+async function renderPicture(box: HTMLElement, { title, lines }: PictureText): Promise<Blob> {
+  // Take only the outermost SVG of each chart, and not those nested in it.
   const charts = [...box.querySelectorAll<SVGSVGElement>('svg.recharts-surface')].filter(
     chart => chart.parentElement?.closest('svg') === null,
   )
   const sizes = charts.map(chart => chart.getBoundingClientRect())
-  const width = Math.max(300, ...sizes.map(size => size.width)) + 2 * edgePx
-  const height = sizes.reduce((sum, size) => sum + size.height + gapPx, titlePx + 2 * edgePx)
+  const width = Math.max(300, ...sizes.map(size => size.width)) + 2 * marginPx
+  const height = sizes.reduce((sum, size) => sum + size.height + gapPx, headerHeightPx + 2 * marginPx)
   const canvas = Object.assign(document.createElement('canvas'), { width: width * pixelRatio, height: height * pixelRatio })
   const context = canvas.getContext('2d') as CanvasRenderingContext2D
   const style = getComputedStyle(box)
-  const colour = (token: string) => style.getPropertyValue(/var\((.+)\)/.exec(token)?.[1] ?? token) || token
+  // A canvas does not know CSS variables, so `--panel` and `var(--panel)` are looked up. Other colours are used as they are.
+  const resolveColour = (token: string) => style.getPropertyValue(/var\((.+)\)/.exec(token)?.[1] ?? token) || token
   context.scale(pixelRatio, pixelRatio)
-  context.fillStyle = colour('--panel')
+  context.fillStyle = resolveColour('--panel')
   context.fillRect(0, 0, width, height)
-  drawText(context, { title, lines }, colour)
-  let y = edgePx + titlePx
-  for (const [at, chart] of charts.entries()) {
-    context.drawImage(await imageOf(chart), edgePx, y)
-    y += (sizes[at]?.height ?? 0) + gapPx
+  drawTitleAndLegend(context, { title, lines }, resolveColour)
+  let y = marginPx + headerHeightPx
+  for (const [index, chart] of charts.entries()) {
+    context.drawImage(await convertToImage(chart), marginPx, y)
+    y += (sizes[index]?.height ?? 0) + gapPx
   }
   return await new Promise((resolve, reject) =>
     canvas.toBlob(blob => (blob === null ? reject(new Error('the image is too large')) : resolve(blob)), 'image/png'),
   )
 }
 
-function drawText(context: CanvasRenderingContext2D, { title, lines }: PictureText, colour: (token: string) => string): void {
+function drawTitleAndLegend(
+  context: CanvasRenderingContext2D,
+  { title, lines }: PictureText,
+  resolveColour: (token: string) => string,
+): void {
   context.textBaseline = 'top'
-  context.fillStyle = colour('--text')
+  context.fillStyle = resolveColour('--text')
   context.font = '600 15px sans-serif'
-  context.fillText(title, edgePx, edgePx)
+  context.fillText(title, marginPx, marginPx)
   context.font = '12px sans-serif'
-  let x = edgePx
+  let x = marginPx
   for (const line of lines) {
-    context.fillStyle = colour(line.colour)
-    context.fillRect(x, edgePx + 31, 12, 3)
-    context.fillStyle = colour('--muted')
-    context.fillText(line.name, x + 18, edgePx + 26)
-    x += 18 + context.measureText(line.name).width + edgePx
+    context.fillStyle = resolveColour(line.colour)
+    context.fillRect(x, marginPx + legendPx.barTop, legendPx.barWidth, legendPx.barHeight)
+    context.fillStyle = resolveColour('--muted')
+    context.fillText(line.name, x + legendPx.nameLeft, marginPx + legendPx.nameTop)
+    x += legendPx.nameLeft + context.measureText(line.name).width + marginPx
   }
 }
 
-async function imageOf(chart: SVGSVGElement): Promise<HTMLImageElement> {
+/** Copies the SVG, inlines the computed style of each original element into its copy, and loads the result as an image. */
+async function convertToImage(chart: SVGSVGElement): Promise<HTMLImageElement> {
   const copy = chart.cloneNode(true) as SVGSVGElement
   const originals = [chart, ...chart.querySelectorAll('*')]
-  for (const [at, element] of [copy, ...copy.querySelectorAll<SVGElement>('*')].entries()) {
-    const style = getComputedStyle(originals[at] as Element)
+  for (const [index, element] of [copy, ...copy.querySelectorAll<SVGElement>('*')].entries()) {
+    const style = getComputedStyle(originals[index] as Element)
     for (const name of styleNames) element.style.setProperty(name, style.getPropertyValue(name))
   }
-  removeNames(copy)
+  removeAccessibleNames(copy)
   const image = new Image()
   image.src = `data:image/svg+xml;charset=utf-8,${encodeURIComponent(new XMLSerializer().serializeToString(copy))}`
   await image.decode()
@@ -148,7 +160,7 @@ async function imageOf(chart: SVGSVGElement): Promise<HTMLImageElement> {
 }
 
 /** Strips accessible names: they can contain characters that XML forbids, and are invisible in an image anyway. */
-function removeNames(copy: SVGSVGElement): void {
+function removeAccessibleNames(copy: SVGSVGElement): void {
   for (const element of [copy, ...copy.querySelectorAll('*')])
     for (const name of ['aria-label', 'data-line']) element.removeAttribute(name)
   for (const text of copy.querySelectorAll('title, desc')) text.remove()

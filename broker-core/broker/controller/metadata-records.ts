@@ -1,8 +1,8 @@
 import type { MetadataRecordData, MetadataRecordType } from '../../kafka/protocol/persisted/metadata/metadata-record.ts'
 
 /**
- * The records of the metadata log as decisions create them and the image applies them: Kafka's own (KIP-631 and later),
- * distinguished by `type`. Fields that an older version lacks have their defaults. `metadata-record-codec.ts` encodes them.
+ * A decoded record of the KRaft metadata log: the union of Kafka's record types (KIP-631 and later), distinguished by `type`.
+ * Fields that an older version of a record lacks have their default values. `metadata-record-codec.ts` encodes and decodes them.
  */
 export type MetadataRecord = {
   [N in MetadataRecordType]: { readonly type: N } & MetadataRecordData<N>
@@ -19,7 +19,7 @@ export type ClientQuotaRecord = RecordOfType<'ClientQuotaRecord'>
 export type RecordEndpoint = RegisterBrokerRecord['endPoints'][number]
 export type RecordFeature = RegisterBrokerRecord['features'][number]
 
-/** In a partition change: the leader stays the same. */
+/** As the `leader` of a PartitionChangeRecord, this means that the leader stays the same. */
 export const leaderUnchanged = -2
 export const noLeader = -1
 

@@ -7,7 +7,7 @@ export interface RequestContext {
   readonly correlationId: number
   readonly clientId: string | null
   readonly listener: string
-  /** The host by which this client reaches all brokers, if it is not the advertised one. */
+  /** The host name to advertise to this client for all brokers, if it reaches them under another name than the configured one. */
   readonly hostAlias?: string | undefined
   /** `User:ANONYMOUS` without authentication. */
   readonly principal: string
@@ -17,21 +17,21 @@ export interface RequestContext {
   isClosed(): boolean
   /** Calls the listener once, when the connection has ended. */
   readonly whenClosed?: ((listener: () => void) => void) | undefined
-  /** Whether the user signed in with a delegation token. */
+  /** Whether the client authenticated with a delegation token. */
   readonly isByToken?: boolean
-  /** Whether a broker has passed the request on in an Envelope. */
+  /** Whether a broker has forwarded the request to the controller in an Envelope request. */
   readonly isForwarded?: boolean
-  /** See `Socket.isInternal`. */
+  /** Whether the client is part of the same test cluster, such as another broker. ACLs and quotas do not apply to it. */
   readonly isInternal?: boolean
-  /** What the user may do; undefined where everybody may do everything. */
+  /** Checks the principal's ACLs. Undefined if everything is allowed. */
   readonly access?: Access | undefined
   /** Counts a Fetch response against the client's quotas. Returns the throttle time; if it is positive, nothing may be sent. */
   readonly throttleFetch?: (sizeBytes: number) => number
 }
 
 /**
- * One API. `handle` may answer at once or later; undefined means no response at all (acks=0, WIRE-13). Responses are sent in request
- * order (WIRE-07). The list of handlers is both the dispatch table and the ApiVersions response.
+ * Handles the requests of one Kafka API. `handle` may respond at once or later; undefined means no response at all, as for acks=0
+ * (WIRE-13). Responses are sent in request order (WIRE-07). The server also builds its ApiVersions response from its list of handlers.
  */
 export interface Handler<A extends Api = Api> {
   readonly api: A

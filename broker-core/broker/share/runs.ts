@@ -1,13 +1,14 @@
 // Stores the delivery state of a share partition's in-flight records (KIP-932) as *runs*: ranges of offsets that have the same state.
-// Ids such as SH-02 refer to docs/rules.
+// Example: offsets 0 to 4 are acknowledged, 5 to 9 are acquired by one member, and 10 to 19 are available. That makes three runs.
 import type { RecordState } from '../../kafka/model/records-in-flight.ts'
 import type { GivenUp } from './dead-letter-port.ts'
 
-/** The lock on the records that one fetch has acquired. Its timeout starts only when they are sent. */
+/** The acquisition lock on the records that one fetch has acquired. Its timeout starts only when they are sent to the member. */
 export interface Lock {
   readonly memberId: string
+  /** When the timeout started. */
   sinceMs: number
-  /** Infinity until the timeout has started. */
+  /** When the lock expires. Infinity until the timeout has started. */
   endMs: number
 }
 
@@ -89,6 +90,7 @@ export class Runs {
     const firstOffset = this.endOffset
     if (lastOffset < firstOffset) return
     const last = this.#runs.at(-1)
+    // A run only starts out as `archiving` when it is loaded from the stored state, which does not include the cause.
     const cause = state === 'archiving' ? 'unknown' : undefined
     const run: Run = { firstOffset, lastOffset, state, deliveryCount, lock, cause }
     if (last !== undefined && canMerge(last, run)) last.lastOffset = lastOffset

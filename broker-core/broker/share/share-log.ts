@@ -6,13 +6,20 @@ import type { ShareSettings } from './settings.ts'
 
 const readBytesMin = 4 * 1024
 const readBytesMax = 1024 * 1024
-/** A long stretch of aborted records must not hold the thread, so a fetch goes on with it in a later turn. */
+/** The most reads in one `readInto`. A long stretch of aborted records must not block the thread, so the fetch continues later. */
 const readsMax = 32
+/** Read a little more than estimated, in case the next records are larger. */
+const estimateMargin = 1.25
+/** This many doublings lead from `readBytesMin` to `readBytesMax`. */
+const doublingsMax = 8
 
-/** The log of a partition as one share group reads it. */
+/** Reads a partition's log for one share group (KIP-932), with that group's isolation level and offset reset strategy. */
 export class ShareLog {
   readonly #replica: Partition
-  /** Of the last read. Clients allow 50 MB for 500 records, so the size of a read is estimated from the records. */
+  /**
+   * The average record size in the last read, from which the size of the next read is estimated. The client's byte limit is no guide:
+   * it typically allows 50 MB, but wants only 500 records.
+   */
   #bytesPerRecord = 0
 
   constructor(replica: Partition) {
@@ -23,23 +30,27 @@ export class ShareLog {
     return this.#replica.log.logStartOffset
   }
 
-  /** SH-06 */
+  /** The offset below which the group may read (SH-06). */
   readableEnd({ readsCommitted }: ShareSettings): number {
     const { log } = this.#replica
     return readsCommitted ? log.lastStableOffset : log.highWatermark
   }
 
-  /** SH-06: where a group begins. Undefined while a new leader does not know how far the log is committed, or a file is locked. */
+  /**
+   * Returns the offset at which a new group starts, according to `share.auto.offset.reset` (SH-06). Undefined if it is not known yet:
+   * a new leader's high watermark is still catching up, or another process has locked a log file.
+   */
   firstOffsetOf({ offsetReset }: ShareSettings, nowMs: number): number | undefined {
     const { log } = this.#replica
     if (offsetReset === 'earliest') return log.logStartOffset
     if (this.#replica.isCatchingUpHighWatermark) return undefined
     if (offsetReset === 'latest') return log.highWatermark
+    // The remaining strategy is `by_duration`.
     const timestampMs = Math.max(0, nowMs - offsetReset.backMs)
     return unlessBusy(() => log.offsetForTime(timestampMs, log.highWatermark)?.offset ?? log.highWatermark)
   }
 
-  /** How many bytes follow `fromOffset`, counted up to `bytesMax`. */
+  /** Returns how many readable bytes follow `fromOffset`. Returns `bytesMax` if one read does not reach the end, or fails. */
   bytesFrom(fromOffset: number, bytesMax: number, settings: ShareSettings): number {
     const belowOffset = this.readableEnd(settings)
     const maxBytes = Math.min(bytesMax, readBytesMax)
@@ -47,13 +58,18 @@ export class ShareLog {
     return read === undefined || read.nextOffset < belowOffset ? bytesMax : read.sizeBytes
   }
 
-  /** Offers batches until the acquisition is full or the log ends. Behind a locked file, there are no records for now. */
+  /**
+   * Offers batches to `acquisition`, which takes records for one ShareFetch and advances its `nextOffset`, until it is full or the log
+   * ends. If a disk operation fails, for example on a locked file, the replica returns undefined and reading stops for now.
+   */
   readInto(acquisition: Acquisition, settings: ShareSettings): void {
     const belowOffset = this.readableEnd(settings)
     for (let reads = 0; reads < readsMax && acquisition.nextOffset < belowOffset; reads++) {
       const fromOffset = acquisition.nextOffset
-      const guessBytes = Math.ceil(acquisition.recordsLeft * this.#bytesPerRecord * 1.25)
-      const maxBytes = Math.min(Math.max(guessBytes, readBytesMin << Math.min(reads, 8)), readBytesMax)
+      const estimatedBytes = Math.ceil(acquisition.recordsLeft * this.#bytesPerRecord * estimateMargin)
+      // The minimum size doubles with each read that was not enough.
+      const minBytes = readBytesMin << Math.min(reads, doublingsMax)
+      const maxBytes = Math.min(Math.max(estimatedBytes, minBytes), readBytesMax)
       const read = this.#replica.read({ fromOffset, belowOffset, maxBytes, atLeastOneBatch: true, allocate: replyMemory })
       if (read === undefined || read.sizeBytes === 0) return
       this.#bytesPerRecord = read.sizeBytes / (read.nextOffset - read.firstBatchBaseOffset)

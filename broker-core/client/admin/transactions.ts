@@ -38,8 +38,10 @@ export async function listTransactions(
   client: KafkaClient,
   options: RetryOptions & TransactionFilter = {},
 ): Promise<readonly ListedTransaction[]> {
+  // Refreshing the metadata of no topics returns just the brokers.
   const { brokers } = await client.refresh([], options)
-  const body = (version: number) => ({
+  const buildBody = (version: number) => ({
+    // `zero` has the default value of every field.
     ...listTransactionsApi.request.zero,
     stateFilters: options.states ?? [],
     producerIdFilters: options.producerIds ?? [],
@@ -47,7 +49,12 @@ export async function listTransactions(
   })
   const requests = [...brokers.keys()].map(coordinatorId =>
     client.retry(async () => {
-      const response = await client.send(listTransactionsApi, body, { to: 'broker', nodeId: coordinatorId }, signalOf(options))
+      const response = await client.send(
+        listTransactionsApi,
+        buildBody,
+        { to: 'broker', nodeId: coordinatorId },
+        signalOf(options),
+      )
       throwOnError(response.errorCode, { api: listTransactionsApi.name, broker: `broker ${coordinatorId}` })
       return response.transactionStates.map(({ transactionState, ...ids }) => ({
         ...ids,
@@ -137,7 +144,7 @@ const toDescription = (state: DescribedState): TransactionDescription => ({
 /** Version 6 of InitProducerId adds two-phase commit (KIP-939), which is not needed here. */
 const lastVersionBeforeTwoPhaseCommit = 5
 
-/** Ends the open transaction of an id: a new producer fences the present one, and the coordinator aborts its transaction. */
+/** Aborts the open transaction of an id by sending InitProducerId, as a new producer would. This also fences the current producer. */
 export async function abortTransaction(client: KafkaClient, transactionalId: string, options: RetryOptions = {}): Promise<void> {
   const destination = { to: 'coordinator', of: 'transaction', key: transactionalId } as const
   const body = { ...initProducerId.request.zero, transactionalId, transactionTimeoutMs: 1_000 }
@@ -180,7 +187,8 @@ export async function describeProducers(
 }
 
 /**
- * The active producers of many partitions that one broker leads, with a single request. Partitions that it does not lead any more are missing.
+ * The active producers of many partitions that one broker leads, with a single request.
+ * Partitions that it no longer leads are missing.
  */
 export async function describeProducersOn(
   client: KafkaClient,
@@ -229,7 +237,7 @@ export async function abortHangingTransaction(
     // False means ABORT.
     transactionResult: false,
     topics: [{ name: topic, partitionIndexes: [partition] }],
-    // The epoch is -1 if no coordinator has written a marker for this producer yet.
+    // The reported epoch is -1 if no coordinator has written a marker for this producer yet. Use 0 in that case.
     coordinatorEpoch: Math.max(producer.coordinatorEpoch, 0),
     transactionVersion: 0,
   }

@@ -16,7 +16,8 @@ export interface PartitionOwner {
   lost(partitions: readonly TopicPartition[]): Promise<void>
 }
 
-interface Present {
+interface ActiveMembership {
+  /** Runs the group protocol, classic or KIP-848, in the background. */
   readonly membership: GroupMembership
   readonly cancel: Canceller
 }
@@ -32,12 +33,14 @@ export class ConsumerGroupMember {
   readonly #owner: PartitionOwner
   readonly #events: ConsumerEvents
   readonly #steps: PollSteps
-  readonly #wake: () => void
-  #present: Present | undefined
+  /** Wakes a waiting `poll`, so that it runs a new step or throws a new error. */
+  readonly #wakePoll: () => void
+  /** Undefined before the first poll, and after the consumer has left. */
+  #active: ActiveMembership | undefined
   /** The error that ended the membership for good. */
   #failure: KafkaClientError | undefined
-  /** A refusal that the next poll throws, while the member goes on asking. */
-  #refusal: KafkaClientError | undefined
+  /** An error that the next poll throws once, while the member keeps retrying in the background. */
+  #retriableError: KafkaClientError | undefined
 
   constructor(
     client: KafkaClient,
@@ -45,19 +48,19 @@ export class ConsumerGroupMember {
     connectionName: string,
     owner: PartitionOwner,
     events: ConsumerEvents,
-    wake: () => void,
+    wakePoll: () => void,
   ) {
     this.#client = client
     this.#settings = settings
     this.#connectionName = connectionName
     this.#owner = owner
     this.#events = events
-    this.#steps = new PollSteps(wake)
-    this.#wake = wake
+    this.#steps = new PollSteps(wakePoll)
+    this.#wakePoll = wakePoll
   }
 
   identity(): GroupMemberIdentity {
-    return this.#present?.membership.identity() ?? noMember
+    return this.#active?.membership.identity() ?? noMember
   }
 
   /**
@@ -66,18 +69,18 @@ export class ConsumerGroupMember {
    */
   async advance(): Promise<void> {
     if (this.#failure !== undefined) throw this.#failure
-    if (this.#present === undefined) this.#join()
+    if (this.#active === undefined) this.#join()
     await this.#steps.run()
-    const refusal = this.#refusal
-    this.#refusal = undefined
-    if (refusal !== undefined) throw refusal
+    const retriableError = this.#retriableError
+    this.#retriableError = undefined
+    if (retriableError !== undefined) throw retriableError
   }
 
   #join(): void {
-    const wire = { client: this.#client, settings: this.#settings, connectionName: this.#connectionName }
-    const membership = this.#settings.protocol === 'consumer' ? new ConsumerMembership(wire) : new ClassicMembership(wire)
+    const options = { client: this.#client, settings: this.#settings, connectionName: this.#connectionName }
+    const membership = this.#settings.protocol === 'consumer' ? new ConsumerMembership(options) : new ClassicMembership(options)
     const cancel = new Canceller()
-    this.#present = { membership, cancel }
+    this.#active = { membership, cancel }
     const events = {
       signal: cancel.signal,
       joining: () => this.#events.emit?.({ type: 'joining' }),
@@ -90,17 +93,20 @@ export class ConsumerGroupMember {
       if (cancel.signal.aborted) return
       this.#failure =
         error instanceof KafkaClientError ? error : new KafkaClientError('UNKNOWN_SERVER_ERROR', {}, String(error), error)
-      this.#wake()
+      this.#wakePoll()
     })
   }
 
-  /** Asks again after a refusal that can be cured, with the same member id, so that the group does not wait for the old one. */
+  /**
+   * Runs the membership, and retries after an error that an operator can fix (`isCurable`), such as a missing ACL. The retry keeps
+   * the member id, so that the group does not wait for the old id to time out.
+   */
   async #run(membership: GroupMembership, events: MembershipEvents): Promise<void> {
     while (!events.signal.aborted) {
       await membership.run(events).catch((error: unknown) => {
         if (events.signal.aborted || !(error instanceof KafkaClientError) || !isCurable(error)) throw error
-        this.#refusal = error
-        this.#wake()
+        this.#retriableError = error
+        this.#wakePoll()
       })
       await pause(this.#client.env.timers, this.#client.settings.backoff.maxMs, events.signal)
       membership.rejoin()
@@ -108,25 +114,25 @@ export class ConsumerGroupMember {
   }
 
   rejoin(): void {
-    this.#present?.membership.rejoin()
+    this.#active?.membership.rejoin()
   }
 
   /** Leaves the group. The next `advance` joins it again. */
   async leave(reason?: string): Promise<void> {
-    const present = this.abandon()
-    if (this.#failure === undefined) await present?.membership.leave(reason)
+    const active = this.abandon()
+    if (this.#failure === undefined) await active?.membership.leave(reason)
   }
 
-  /** Stops without a word to the group, like a crashed process. */
-  abandon(): Present | undefined {
-    const present = this.#present
-    this.#present = undefined
-    this.#refusal = undefined
-    present?.cancel.abort()
+  /** Stops without notifying the coordinator, like a crashed process. Returns the membership that was stopped. */
+  abandon(): ActiveMembership | undefined {
+    const active = this.#active
+    this.#active = undefined
+    this.#retriableError = undefined
+    active?.cancel.abort()
     this.#steps.drop()
-    // A waiting JoinGroup would delay the request to leave.
+    // Close the connection, because a JoinGroup that is waiting on it would delay a subsequent LeaveGroup.
     this.#client.closeConnections(this.#connectionName)
-    return present
+    return active
   }
 }
 
@@ -137,22 +143,22 @@ interface Step {
 }
 
 /**
- * The steps of a rebalance, which run during `poll`. Only then has the program processed its previous records, so that their
- * offsets can be committed.
+ * Queues the rebalance callbacks (assigned, revoked, lost) as steps for the next `poll`. Only then has the application processed its
+ * previous records, so that their offsets can be committed.
  */
 class PollSteps {
-  readonly #wake: () => void
+  readonly #wakePoll: () => void
   #steps: Step[] = []
 
-  constructor(wake: () => void) {
-    this.#wake = wake
+  constructor(wakePoll: () => void) {
+    this.#wakePoll = wakePoll
   }
 
   /** Adds a step. Resolves after a poll has run it. */
   add(act: () => Promise<void>): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#steps.push({ act, resolve, reject })
-      this.#wake()
+      this.#wakePoll()
     })
   }
 

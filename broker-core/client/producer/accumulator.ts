@@ -25,6 +25,7 @@ export class Accumulator {
   readonly #topics = new Map<string, PartitionBatches[]>()
   readonly #activePartitions = new Set<PartitionBatches>()
   readonly #pool = new BatchMemoryPool()
+  /** The bytes that count against `bufferMemory`: those of all records that have been neither acknowledged nor failed. */
   #heldBytes = 0
   /** Batches are numbered in the order of their creation. */
   #lastBatchNumber = 0
@@ -44,6 +45,7 @@ export class Accumulator {
     return this.#heldBytes + bytes <= this.#limits.bufferMemory || this.#heldBytes === 0
   }
 
+  /** Appends a record to its partition's open batch, or to a new one. `appended` has the encoded record and its size in `bytes`. */
   append(topic: string, partition: number, appended: Appended, clock: Pick<Clock, 'monotonicMs'>): AccumulatorResult {
     const batches = this.#getOrCreatePartition(topic, partition)
     this.#heldBytes += appended.bytes

@@ -13,7 +13,7 @@ const initialBytesPerOffset = 1_024
  * Apache Kafka fills a partition's size limit to the last byte, and the batch that it cuts off has to be fetched again. To keep that
  * waste small, the limit may grow to this many of the largest batches.
  */
-const batchesAtOnce = 16
+const batchesPerFetchMax = 16
 
 /** The totals of the batches received so far. */
 export interface BatchSizes {
@@ -32,6 +32,7 @@ export function getSharedSizes(topic: KnownTopic): BatchSizes {
   return sizes
 }
 
+/** Adds the batches to the totals in `sizes`. */
 export function noteSizes(sizes: BatchSizes, batches: readonly AnswerBatch[]): void {
   for (const batch of batches) {
     if (isDamaged(batch)) continue
@@ -58,10 +59,11 @@ export function chooseFetchBytes(range: RangeToFetch, sizes: BatchSizes): number
   const { batchBytesMax } = sizes
   // The request only has to reach the first batch that has already been received.
   const fetchEnd = spare === undefined ? to : Math.min(to, spare.firstAfter(next))
+  // If the range ends at a spare batch, the size of that batch's records gives a better estimate than the topic's averages.
   const expectedBytes = spare?.estimateBytesBefore(range) ?? estimateBytes(fetchEnd - next, sizes)
   // Without a margin, a batch that is cut off by a few bytes would be received twice.
   const marginBytes = Math.min(expectedBytes / 10, batchBytesMax)
-  const bytesMax = Math.min(fetchResponseBytesMax, Math.max(partitionBytesMax, batchesAtOnce * batchBytesMax))
+  const bytesMax = Math.min(fetchResponseBytesMax, Math.max(partitionBytesMax, batchesPerFetchMax * batchBytesMax))
   return Math.min(bytesMax, Math.max(partitionBytesMin, Math.ceil(expectedBytes + marginBytes)))
 }
 

@@ -15,7 +15,7 @@ import { findRequestedOffsets } from '../offsets.ts'
 import type { Author } from './authors.ts'
 import { extendRun, findTopicKey, OffsetRuns, type PartitionKey, type Run, type TopicLookup } from './offset-runs.ts'
 
-/** Who has committed past a run of offsets. The run ends at the committed offset, or at -1 if the group has none. */
+/** The source of a run in `runs`: who committed. The run ends at the committed offset, or at -1 if the group has none. */
 export interface OffsetMove {
   readonly groupId: string
   readonly client: Author
@@ -26,17 +26,17 @@ export interface OffsetMove {
   readonly atMs: number
 }
 
-/** Who has sent an OffsetFetch. Its run is at the offset that was returned, or at -1 if the group had none. */
+/** The source of a run in `lookups`: who sent an OffsetFetch. The run is empty, and lies at the returned offset (-1 for none). */
 export interface OffsetLookup {
   readonly groupId: string
   readonly client: Author
   readonly connectionId: number
-  /** How many assignments the connection had received at the time. */
+  /** How many partition assignments the connection had received so far. It shows whether there was a rebalance between two lookups. */
   readonly assignments: number
   readonly atMs: number
 }
 
-/** Who has tried to commit past a run of offsets, and with which error that failed. */
+/** The source of a run in `rejectedCommits`: who tried to commit, and which error they got. */
 export interface RejectedCommit {
   readonly groupId: string
   readonly memberId: string
@@ -53,6 +53,7 @@ export class OffsetMoveTracker {
   readonly runs = new OffsetRuns<OffsetMove>(moveRunsMax)
   readonly lookups = new OffsetRuns<OffsetLookup>(lookupRunsMax)
   readonly rejectedCommits = new OffsetRuns<RejectedCommit>(rejectedRunsMax)
+  /** The callbacks for each API. An `Exchange` is one request, with the client and the connection that it came from. */
   readonly observers: readonly ApiObserver[] = [
     observe(offsetFetch, { answered: (...args) => this.#onOffsetFetch(...args) }),
     observe(offsetCommit, { answered: (...args) => this.#onOffsetCommit(...args) }),
@@ -73,6 +74,7 @@ export class OffsetMoveTracker {
     const groupId = truncateText(requestedGroupId)
     const client = exchange.client.identity
     for (const { name, topicId = '', partitions } of topics) {
+      // The key is the topic's id on a broker, and its name in the proxy.
       const topicKey = findTopicKey(this.#topics, name, topicId)
       for (const { partitionIndex: partition, committedOffset, errorCode } of partitions) {
         if (topicKey === undefined || errorCode !== 0) continue
@@ -80,13 +82,15 @@ export class OffsetMoveTracker {
         this.#addLookup({ topicKey, partition }, groupId, offset, exchange, atMs)
         const isAlreadyKnown = this.runs.newest(topicKey, partition, groupId)?.endOffset === offset
         if (isAlreadyKnown) continue
-        this.runs.start({ topicKey, partition }, groupId, { groupId, client, memberId: null, previous: null, atMs }, offset, atMs)
+        const source = { groupId, client, memberId: null, previous: null, atMs }
+        this.runs.start({ topicKey, partition }, groupId, source, offset, atMs)
       }
     }
   }
 
   /**
-   * Records only the first lookup after each assignment, which is where a consumer starts. Repeated ones, as from a lag monitor, add nothing.
+   * Records only the first lookup after each assignment, which is where a consumer starts.
+   * Repeated ones, as from a lag monitor, add nothing.
    */
   #addLookup(key: PartitionKey, groupId: string, offset: number, { client, connection }: Exchange, atMs: number): void {
     const { id: connectionId, assignments } = connection
@@ -102,15 +106,16 @@ export class OffsetMoveTracker {
     response: ResponseOf<typeof offsetCommit> | undefined,
     nowMs: number,
   ): void {
-    const code = firstError(response)
-    if (code !== 0) this.#addRejectedCommit(exchange, errorName(code), nowMs)
-    if (response === undefined || code !== 0) return this.#endRuns(exchange)
+    const errorCode = firstError(response)
+    if (errorCode !== 0) this.#addRejectedCommit(exchange, errorName(errorCode), nowMs)
+    if (response === undefined || errorCode !== 0) return this.#endRuns(exchange)
     for (const { name, topicId, partitions } of exchange.request.topics) {
       const topicKey = findTopicKey(this.#topics, name, topicId)
       if (topicKey === undefined) continue
       for (const { partitionIndex: partition, committedOffset } of partitions) {
         const offset = Math.max(noOffset, committedOffset)
-        extendRun(this.#continueOrStartRun({ topicKey, partition }, offset, exchange), offset, exchange.startedMs, nowMs)
+        const run = this.#continueOrStartRun({ topicKey, partition }, offset, exchange)
+        extendRun(run, offset, exchange.startedMs, nowMs)
       }
     }
   }

@@ -7,12 +7,16 @@ import { refused } from '../../base/failures.ts'
 import { faultHandlers } from '../handlers/fault-handlers.ts'
 import { startControlServer } from './control-socket.ts'
 
-/** Starts a proxy with a control socket. The CLI finds it like a test cluster: through a temporary directory that lists its ports. */
+/**
+ * Starts a Kafka proxy together with a control socket, through which CLI commands inject faults into it and read its findings.
+ * The CLI discovers that socket as it does for a test cluster: through a temporary directory that lists the ports.
+ */
 export const startControlledProxy: typeof startProxy = async (target, host) => {
-  const opened = new EventEmitter()
-  const proxy = await startProxy(target, { ...host, listening: () => opened.emit('ports') })
+  // The proxy opens one port per broker, also later on. Each time, the list of ports in the directory has to be updated.
+  const portEvents = new EventEmitter()
+  const proxy = await startProxy(target, { ...host, listening: () => portEvents.emit('ports') })
   try {
-    await serveUntilProxyEnds(proxy, opened)
+    await startControlSocket(proxy, portEvents)
     return proxy
   } catch (error) {
     await proxy.close()
@@ -20,15 +24,16 @@ export const startControlledProxy: typeof startProxy = async (target, host) => {
   }
 }
 
-async function serveUntilProxyEnds(proxy: RunningProxy, opened: EventEmitter): Promise<void> {
-  const data = temporaryData()
-  const lock = lockTemporaryData(data)
-  const loadHandlers = (name: string) => createHandlers(proxy, name)
+/** Resolves once the control socket is listening. The socket and its directory are removed when the proxy ends. */
+async function startControlSocket(proxy: RunningProxy, portEvents: EventEmitter): Promise<void> {
+  const directory = temporaryData()
+  const lock = lockTemporaryData(directory)
+  const loadHandlers = (callName: string) => createHandlers(proxy, callName)
   const target = {
-    folder: data.folder,
+    folder: directory.folder,
     dispatcher: (transport: Transport) => lazyDispatcher(transport, { loadHandlers }),
     brokerPorts: () => proxy.addresses().map(it => it.port),
-    changes: () => on(opened, 'ports'),
+    changes: () => on(portEvents, 'ports'),
   }
   try {
     const server = await startControlServer(target)
@@ -36,21 +41,22 @@ async function serveUntilProxyEnds(proxy: RunningProxy, opened: EventEmitter): P
   } finally {
     void proxy.ended.then(() => {
       lock?.release()
-      data.remove()
+      directory.remove()
     })
   }
+  // Also clean up the temporary directories of processes that have died.
   void removeOrphanedData()
 }
 
-/** A proxy holds one cluster, so it ignores the `connection` of an input. */
-function createHandlers(proxy: RunningProxy, name: string): Partial<Handlers> {
-  if (name.startsWith('snapshots.')) throw refused('a proxy has no snapshots: only a local cluster has them')
+/** Returns the handlers for a call from the CLI. A proxy serves only one cluster, so they ignore the request's `connection`. */
+function createHandlers(proxy: RunningProxy, callName: string): Partial<Handlers> {
+  if (callName.startsWith('snapshots.')) throw refused('a proxy has no snapshots: only a local cluster has them')
   return {
     ...faultHandlers(async () => proxy.faults),
     'findings.all': () => proxy.findings('all'),
     'findings.recent': () => proxy.findings('recent'),
     'findings.coverage': () => proxy.coverage(),
-    // The CLI then diagnoses the group from its offsets.
+    // The proxy has no diagnosis for a single group. Null makes the CLI diagnose the group from its offsets instead.
     'findings.group': async () => null,
   }
 }

@@ -43,6 +43,7 @@ export function searchHandlers(workbench: Workbench): SearchHandlers {
   const acquireTailSlot = limitConcurrency(tailsMax, `${tailsMax} live views are already open`)
   const copies = trackCopies(connections, workers)
   const histograms = createHistogramCache(Date.now)
+  // `workers.stream` takes a function that returns the job's request. It calls that again when it replaces a crashed worker.
   return {
     'records.scan': (request, context) =>
       streamWithinLimit(acquireJobSlot, () => streamScan(workers, request, scanOptions(request, context))),
@@ -61,7 +62,7 @@ export function searchHandlers(workbench: Workbench): SearchHandlers {
     'records.tail': (request, { signal }) => streamWithinLimit(acquireTailSlot, () => streamTail(workers, request, signal)),
     async 'records.histogram'(request, { signal }) {
       const { topicDetails, histogramClient } = monitors.of(request.connection)
-      // Transaction markers take up offsets, so a topic that has any cannot show an exact record count. The cache is told about them.
+      // Transaction markers take up offsets, so a topic that has any has no exact record count. `topicDetails` is told if one is found.
       const onTransactionMarker = topicDetails.noteMarker
       const histogram = await computeHistogram(histogramClient, request, signal, onTransactionMarker, histograms)
       // A scan is likely to follow, so its worker is started now.
@@ -71,6 +72,7 @@ export function searchHandlers(workbench: Workbench): SearchHandlers {
     async *'transfer.export'(request, { signal }) {
       validateFilter(request.filter)
       const path = resolvePath(request.path)
+      // `withUnfinishedFile` deletes the partial file if the worker is killed.
       const runExport = () => workers.stream('transfer.export', () => ({ ...request, path }), { signal })
       yield* streamWithinLimit(acquireJobSlot, () => withUnfinishedFile(path, runExport))
     },
@@ -131,6 +133,7 @@ async function* holdScanCache(
   const isRemote = workbench.connections.get(connection).kind !== 'directory' && workbench.hostOf(connection) === undefined
   const release = isRemote ? getWorkerPool(workbench).scanCache.hold({ callerId: caller.id, connection, topic }) : undefined
   try {
+    // The only item tells the caller that the stream is set up.
     yield null
     if (!signal.aborted) await once(signal, 'abort')
   } finally {
@@ -153,11 +156,12 @@ async function* streamScan(
     }
   } catch (error) {
     if (!(error instanceof WorkerLost)) throw error
-    // Crashes that a bad value has caused were already retried, so this one is due to the user's filter.
+    // `workers.stream` recovers from crashes that a bad value causes. A crash that reaches this point is due to the user's filter.
     yield endScan(scan.progress(), 'filter-failed', describeFilterCrash(error))
   }
 }
 
+/** Streams new records as they arrive. After a crash it resumes like a scan: `tail.take` leaves out what has already been sent. */
 async function* streamTail(
   workers: DedicatedWorkers,
   request: ParsedOf<'records.tail'>,
@@ -188,7 +192,7 @@ function trackCopies(connections: Pick<Connections, 'whileWritable'>, workers: D
       if (workersByRun.has(runId)) throw refused(`a copy named ${runId} is already running`)
       // This signal aborts when the target connection becomes read-only.
       const untilReadOnly = connections.whileWritable(request.to.connection)
-      // A copy whose target becomes read-only is stopped and not cancelled, so that it can be continued.
+      // The copy is then stopped in an orderly way instead of being aborted, so that the user can resume it later.
       const onReadOnly = () => void stop(runId, signal).catch(() => undefined)
       untilReadOnly.addEventListener('abort', onReadOnly)
       try {

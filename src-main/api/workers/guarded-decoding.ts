@@ -1,6 +1,6 @@
-// Protects a worker process from values whose decoding crashes or hangs it. A worker that replaces a crashed one writes an id of each value
-// to a *note file* (`guard.notePath`) before decoding it. If that worker crashes too, the main process reads the id from the file and adds it
-// to `guard.known`. Later workers show that value as hex instead of decoding it.
+// Protects a worker process from values whose decoding crashes or hangs it. A worker that replaces a crashed one writes an id of each
+// value to a *note file* (`guard.notePath`) before decoding it. If that worker crashes too, the main process reads the id from the file
+// and adds it to `guard.known`. Later workers show that value as hex instead of decoding it.
 import { createHash } from 'node:crypto'
 import { openSync, writeSync } from 'node:fs'
 import { decodePart, decodePreview, detectDecoder } from '../../formats/decoders/decode.ts'
@@ -11,7 +11,10 @@ import type { DecodeGuard } from './decode-guard.ts'
 const skippedCheck = { unknown: 'decoding this value took too much time or memory' }
 const skippedReason = 'decoding this value took too much time or memory: showing its bytes'
 
-/** Creates a decoding that skips the values that have crashed a worker, and notes each value before decoding it if `guard` says so. */
+/**
+ * A `Decoding` has the methods that decode the parts (key, value, headers) of one topic's records. This one skips the values that have
+ * crashed a worker, and notes each value before decoding it if `guard` has a note file.
+ */
 export function guardedDecoding(choice: DecodingChoice, guard: DecodeGuard): Decoding {
   const needsNoPrecautions = guard.known.length === 0 && guard.notePath === null
   if (needsNoPrecautions) return newDecoding(choice)
@@ -26,7 +29,7 @@ export function guardedDecoding(choice: DecodingChoice, guard: DecodeGuard): Dec
       return outcome === 'skipped' ? whenSkipped(bytes) : outcome.result
     }
   }
-  // Sampling a topic's format decodes values too.
+  // To detect a topic's format, the decoding tries the decoders on sample values. That can crash too, so each sample is tried here first.
   const canSample = (part: Part, bytes: Uint8Array) => runGuarded(part, bytes, () => detectDecoder(bytes), 'auto') !== 'skipped'
   // `isPlain` turns off the fast paths, which would bypass the methods below.
   const decoding = newDecoding({ ...choice, canSample, isPlain: true })
@@ -80,7 +83,7 @@ function createGuardedRunner(choice: DecodingChoice, guard: DecodeGuard) {
 const identifyValue = (decodedAs: string, bytes: Uint8Array): string =>
   `${bytes.length} ${createHash('sha256').update(decodedAs).update(bytes).digest('hex')}`
 
-/** Notes the value being decoded, or an empty line. The write is synchronous, so that it survives a crash of this process. */
+/** Returns a function that overwrites the first line of the note file. It writes synchronously, so that the note survives a crash. */
 function openNoteFile(path: string): (valueId: string) => void {
   const file = openSync(path, 'w', 0o600)
   return valueId => void writeSync(file, `${valueId}\n`, 0)

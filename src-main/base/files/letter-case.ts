@@ -11,20 +11,22 @@ export function findCaseConflict(
   names: readonly string[],
   existing: readonly string[] = [],
 ): [first: string, second: string] | undefined {
-  const spellings = new Map(existing.map(name => [name.toLowerCase(), name]))
+  const namesByLowerCase = new Map(existing.map(name => [name.toLowerCase(), name]))
   for (const name of names) {
-    const first = spellings.get(name.toLowerCase()) ?? name
+    const first = namesByLowerCase.get(name.toLowerCase()) ?? name
     if (first !== name) return ignoresCase(findFolderWithEntries(folder), nodeDisk) ? [first, name] : undefined
-    spellings.set(name.toLowerCase(), name)
+    namesByLowerCase.set(name.toLowerCase(), name)
   }
   return undefined
 }
 
-/** Only the entries of a folder show whether it ignores case. */
+/** `ignoresCase` needs an existing entry to test with. Returns the folder or its nearest ancestor that has one, or else the root. */
 function findFolderWithEntries(folder: string): string {
-  const isUsable = dirname(folder) === folder || (nodeDisk.isDirectory(folder) && nodeDisk.list(folder).length > 0)
+  const isRoot = dirname(folder) === folder
+  const isUsable = isRoot || (nodeDisk.isDirectory(folder) && nodeDisk.list(folder).length > 0)
   return isUsable ? folder : findFolderWithEntries(dirname(folder))
 }
 
+/** `kind` is a plural noun, such as `topics`. */
 export const describeCaseConflict = (kind: string, [first, second]: readonly [string, string]): string =>
   `the ${kind} “${first}” and “${second}” differ only in case, which this file system ignores`

@@ -4,15 +4,18 @@ import { defaultBrokers } from '../../local-cluster/cluster-shape.ts'
 import { UsageFailure } from '../shell/failure.ts'
 import { parseServeOptions } from './program-options.ts'
 
-/** Serves the cluster and its browser workbench or, with `--open`, the workbench on another cluster. */
+/**
+ * The `serve` command: starts the local cluster and a web server with the UI. With `--open`, the UI shows another cluster instead.
+ * `mainFolder` is the folder with the app's compiled code.
+ */
 export async function serve(mainFolder: string, args: readonly string[]): Promise<void> {
   const threads = brokersInThreads(join(mainFolder, brokerThreadEntry))
   try {
     const { brokers, open } = parseServeOptions(args)
-    // Load the brokers' code on other cores while this thread loads the rest.
+    // Start the broker threads early, so that they load their code while this thread runs the imports below.
     if (open === undefined) threads.prepare(brokers ?? defaultBrokers)
   } catch {
-    // The same error is reported below.
+    // `serveWorkbench` parses the options again through the callback below, and reports the error then.
   }
   const { serveWorkbench } = await import('./serve-workbench.ts')
   const { parseOpenTarget } = await import('../../connections/open-target.ts')

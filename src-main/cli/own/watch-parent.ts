@@ -3,13 +3,14 @@ import { fstatSync } from 'node:fs'
 const checkEveryMs = 500
 
 /**
- * Calls `onGone` when the parent process has exited, for whatever reason. `input` is a pipe that the parent keeps open: it closes with
- * the parent even if a launcher such as npx runs in between. The pipe alone is not enough, because a forked child inherits it.
+ * Calls `onGone` when the process that started this one has exited, for whatever reason. This is detected in two ways:
+ * - By polling the parent's process id. That is not enough if a launcher such as npx runs in between and stays alive.
+ * - By the end of `input`, a pipe that the starting process keeps open. That is not enough if a fork of it has inherited the pipe.
  */
 export function watchParent(onGone: () => void, input?: NodeJS.ReadStream & { readonly fd: number }): void {
-  const parent = process.ppid
+  const parentId = process.ppid
   const timer = setInterval(() => {
-    if (process.ppid === parent && isAlive(parent)) return
+    if (process.ppid === parentId && isAlive(parentId)) return
     clearInterval(timer)
     onGone()
   }, checkEveryMs)
@@ -17,9 +18,10 @@ export function watchParent(onGone: () => void, input?: NodeJS.ReadStream & { re
   if (input !== undefined && isPipe(input.fd)) input.on('end', onGone).on('error', onGone).resume()
 }
 
-/** On some systems an orphaned process keeps the id of its old parent, so check whether that process is alive. */
+/** `process.ppid` usually changes when the parent exits, but on some systems it does not, so the process itself is checked too. */
 function isAlive(processId: number): boolean {
   try {
+    // Signal 0 only tests whether the process exists. EPERM means that it does, but belongs to another user.
     return process.kill(processId, 0)
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === 'EPERM'
@@ -28,9 +30,9 @@ function isAlive(processId: number): boolean {
 
 function isPipe(descriptor: number): boolean {
   try {
-    // Without `bigint`, Node 20 reuses this result for the next path that it resolves, and then misses linked packages.
-    const input = fstatSync(descriptor, { bigint: true })
-    return input.isFIFO() || input.isSocket()
+    // `bigint` works around a bug in Node 20: without it, module resolution reuses this stat result and then misses symlinked packages.
+    const stats = fstatSync(descriptor, { bigint: true })
+    return stats.isFIFO() || stats.isSocket()
   } catch {
     return false
   }

@@ -23,6 +23,7 @@ export interface Option<T> {
 export type Options = Readonly<Record<string, Option<unknown>>>
 type Given<O extends Options> = { readonly [Name in keyof O]: O[Name] extends Option<infer T> ? T : never }
 
+/** An option without a value. */
 export const flag = (help: string): Option<boolean> => ({
   takes: 'nothing',
   placeholder: '',
@@ -30,6 +31,7 @@ export const flag = (help: string): Option<boolean> => ({
   read: values => values.length > 0,
 })
 
+/** An option with one value, which may be given only once. */
 export const text = (placeholder: string, help: string): Option<string | undefined> => ({
   takes: 'value',
   placeholder,
@@ -164,9 +166,10 @@ function findOption(arg: string, options: Options): { readonly name: string; rea
 }
 
 function unknownOption(arg: string, options: Options, removedOptions: Readonly<Record<string, string>>): UsageFailure {
+  // `--name=value` becomes `name`.
   const name = arg.replace(/^--?/, '').replace(/=[^]*$/, '')
-  const replacement = Object.hasOwn(removedOptions, name) ? removedOptions[name] : undefined
-  if (replacement !== undefined) return new UsageFailure(`--${name} ${replacement}`)
+  const removalHint = Object.hasOwn(removedOptions, name) ? removedOptions[name] : undefined
+  if (removalHint !== undefined) return new UsageFailure(`--${name} ${removalHint}`)
   const similarName = closest(name, Object.keys(options))
   const hint = similarName === undefined ? '' : `: did you mean --${similarName}?`
   return new UsageFailure(`${name} is not a recognized option${hint}`)

@@ -12,8 +12,12 @@ export interface LoginEvidence {
   readonly text: string
   /** Every setting of the text, also those of other clusters. */
   readonly parsedSettings: readonly Setting[]
-  /** The settings whose name may in fact be a secret. Messages refer to them only by their line. */
+  /**
+   * The settings whose name may in fact be a secret: `hunter2` on the line after `password:` is parsed as a name.
+   * Messages refer to them only by their line.
+   */
   readonly possibleSecrets: ReadonlySet<Setting>
+  /** The settings that were not applied, each with the reason. */
   readonly unused: readonly UnusedSetting[]
 }
 
@@ -55,6 +59,7 @@ function reportUnusedSetting(
 const hasReachedLogin = ({ value }: Setting, { security, secrets }: ConnectionDraft): boolean =>
   value === security.username || value === secrets.password
 
+/** Lists which of user, password and mechanism the connection still lacks. */
 function listMissingParts({ security, secrets, hasLoginModule, jaasSection }: ConnectionDraft): readonly LoginPart[] {
   // With JAAS, the handler of the login module reports what is missing.
   if (hasLoginModule === true || jaasSection !== undefined) return []
@@ -72,6 +77,7 @@ function findMisreadLine(part: LoginPart, { text, parsedSettings, possibleSecret
 
   const wellFormedLines = new Set(wellFormedSettings.map(({ line }) => line))
   const linesWithPossibleSecret = new Set([...possibleSecrets].map(({ line }) => line))
+  // Matches a word for the part, such as `password`, unless it is only the start of a longer word.
   const mentionOfPart = new RegExp(`(?:${loginWords[part]})(?![a-z])`, 'i')
   for (const [index, content] of text.split(/\r\n?|\n/).entries()) {
     const line = index + 1

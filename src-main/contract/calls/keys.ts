@@ -1,3 +1,5 @@
+// The calls behind a topic's Keys tab, which shows the topic as a table: each key once, with its newest record.
+// `stream<Item>()(input, …)` and `call<Result>()(input, …)` declare a call with its input schema. `writes: false` marks it as read-only.
 import { z } from 'zod'
 import type { KeyPage, KeysProgress } from '../views/keys.ts'
 import { call, offset, onTopic, partition, stream, timestampMs } from './common.ts'
@@ -15,19 +17,23 @@ export const moment = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('offsets'), offsets: z.array(z.object({ partition, offset })).min(1).max(10_000).readonly() }),
 ])
 
-/** Reads a topic as a table that has each key once, with its newest record. */
+/** The input of `keys.read`. `onTopic` has the connection and the topic. */
 const readKeys = onTopic.extend({
   /** Null means all partitions. */
   partitions: z.array(partition).min(1).max(10_000).nullable().default(null),
   isolation: z.enum(['read-committed', 'read-uncommitted']).default('read-committed'),
   keyDecoder: decoder.default('auto'),
   valueDecoder: decoder.default('auto'),
+  /** The moment whose state the table shows. */
   at: moment.default({ kind: 'now' }),
   /** An earlier moment to compare with. */
   since: moment.nullable().default(null),
   /** Keeps only keys whose newest record matches. */
   filter: filter.nullable().default(null),
-  /** For a query on keys alone: neither stores nor counts the other keys, so that it also finds those beyond the table's limit. */
+  /**
+   * Only for a filter that tests nothing but the key. Keys that don't match are then neither stored nor counted, so matching keys are
+   * found even in a topic with more keys than a table can hold.
+   */
   skipsOtherKeys: z.boolean().optional(),
 })
 
@@ -36,6 +42,7 @@ const readKeys = onTopic.extend({
  */
 const keyState = z.enum(['present', 'deleted', 'added', 'changed', 'removed'])
 
+/** Selects the rows of a table to show. */
 export const keyChoice = z.object({
   /** Matches keys that contain this text. Empty matches all keys. */
   find: z.string().max(10_000).default(''),
@@ -45,18 +52,22 @@ export const keyChoice = z.object({
 })
 
 const pageOfKeys = keyChoice.extend({
+  /** The table's id, from the progress items of `keys.read`. */
   table: z.string().min(1).max(64),
+  /** `versions` is the number of records with the key. */
   sort: z.enum(['key', 'time', 'versions', 'partition', 'offset', 'state']).default('key'),
   descending: z.boolean().default(false),
+  /** The index of the page's first row. */
   from: z.number().int().min(0).max(10_000_000),
   count: z.number().int().min(1).max(200),
+  /** The record fields to extract as extra columns. */
   fields,
 })
 
 export const keysCalls = {
   /**
    * Reads a topic as a table with the newest record of each key. Stays open as long as the table is needed; `keys.page` reads from it.
-   * At most four tables are open. Opening another one closes the least recently used with REFUSED.
+   * At most four tables are open. Opening another one closes the least recently used one, whose stream fails with REFUSED.
    */
   'keys.read': stream<KeysProgress>()(readKeys, { writes: false }),
   /** Throws NOT_FOUND when the table is closed. */

@@ -6,44 +6,51 @@ import type { FailureReason } from '../failure.ts'
 import type { QueryExplanation } from './search.ts'
 import type { Coverage } from '../coverage.ts'
 
+/** How far a copy of records from one topic to another has got. An interrupted copy can be resumed from there, in a new *run*. */
 export type CopyPosition = z.output<typeof copyPosition>
 
-/** `scanned` and `recordsTotal` count offsets of the source. `records` includes those of earlier runs. */
+/**
+ * One item in the stream of a running copy. Of the inherited fields, `scanned` and `recordsTotal` count offsets in the source topic, and
+ * `records` counts the copied records, including those of earlier runs.
+ */
 export interface CopyProgress extends Omit<TransferProgress, 'path' | 'line' | 'position' | 'damaged'> {
+  /** The numbers of records that were skipped, by reason. */
   readonly leftOut: CopyPosition['leftOut']
   /** Offsets whose records were deleted before they were read. */
   readonly expired: number
-  /** The selected records that could not be read. */
+  /** Says which of the selected records could not be read, and why. */
   readonly coverage: Coverage
-  /** Empty until the last item, whose `notes` have the hints too. */
+  /** Hints about how the filter matched. Empty until the last item, which also repeats them in its `notes`. */
   readonly explanation: QueryExplanation
-  /** Set in the last item of a masked copy. It covers the records of this run. */
+  /** What private data was masked in this run. Only set in the last item, and only if masking is on. */
   readonly masking?: MaskReport | undefined
   /** Set in the last item of an unfinished copy. Pass it as `continueFrom` to resume. */
   readonly rest?: CopyPosition
 }
 
-/** The preview of a copy. Nothing was written. */
+/** The result of a dry run, which reads some or all of the selected records and writes nothing. */
 export interface CopyPreview {
   /** How many of the records read would be copied. */
   readonly records: number
-  /** False if only some of the `offsetsTotal` offsets were read. */
+  /** Whether the preview has read all selected records. */
   readonly isWhole: boolean
+  /** The number of selected offsets in the source topic. */
   readonly offsetsTotal: number
+  /** The target topic. With `keepsPartitions`, each record goes to the same partition number as in the source. */
   readonly target: { readonly exists: boolean; readonly partitionCount: number; readonly keepsPartitions: boolean }
   /** Why the copy would be rejected; null if it can run. */
   readonly problem: string | null
   readonly problemReason?: FailureReason
-  /** The number of records that the target would reject: see `skipsRefused`. */
+  /** The number of records that the target would reject. The copy's option `skipsRefused` leaves them out instead of failing. */
   readonly refused: number
   /** What will be different in the target, as sentences. */
   readonly warnings: readonly string[]
-  /** The format of the target, if the option `encode` would resolve a warning. */
+  /** The name of the target topic's format. Only set if converting the records to it (the option `encode`) would resolve a warning. */
   readonly encodeAs?: string
   /** What masking would do to the records that were read. */
   readonly masking?: MaskReport | undefined
   /** What happens to each schema, as sentences. */
   readonly schemas: readonly string[]
-  /** The first records. `line` is the offset in the source, and `partition` that of the target. */
+  /** The first records. In these rows, `line` is the offset in the source, and `partition` is the partition in the target. */
   readonly rows: readonly (ImportRow & { readonly sourcePartition: number })[]
 }

@@ -32,7 +32,7 @@ const lowerU = 0x75
 const firstNonAscii = 0x80
 const failed = -1
 
-/** Bytes that need no escape in a string: no control character, quote or backslash. */
+/** A lookup table that has 1 for each byte that needs no escape in a string: all but control characters, quotes and backslashes. */
 const isPlain = Uint8Array.from({ length: 256 }, (_, byte) => (byte >= space && byte !== quote && byte !== backslash ? 1 : 0))
 
 const ascii = new TextDecoder('latin1')
@@ -41,14 +41,14 @@ const utf8 = new TextDecoder('utf-8')
 /** Set whenever `afterSpace` skips white space. It lets `isCompactJson` validate and check for spaces in a single pass. */
 let hasSkippedSpace = false
 
-/** Returns the JSON text of a range. With `parsesNumbers`, a short number is returned as a number instead. */
+/** Returns the JSON text of a range. With `parsesNumbers`, a number that `parseShortNumber` accepts is returned as a number instead. */
 export const readField = (bytes: Uint8Array, from: number, to: number, parsesNumbers: boolean): string | number =>
   (parsesNumbers ? parseShortNumber(bytes, from, to) : undefined) ?? decodeRange(bytes, from, to)
 
 /** Returns the position of the next quote, backslash or control character, or the length of the array if there is none. */
 export function plainEnd(bytes: Uint8Array, from: number): number {
   let at = from
-  // The lookup alone would also stop at the end, but reading past the array makes this loop twice as slow.
+  // The length check is only for speed: reading past the array would also end the loop, but makes it twice as slow.
   while (at < bytes.length && isPlain[bytes[at] as number] === 1) at += 1
   return at
 }
@@ -93,12 +93,12 @@ export function hasBytes(bytes: Uint8Array, from: number, to: number, wanted: Ui
   return true
 }
 
-/** Parses a valid number only if JavaScript writes it in the same way, unlike `1.50`, `-0` or `0.0000001`. */
+/** Parses a number only if `String(number)` gives the same text again. Returns undefined otherwise, as for `1.50`, `-0` or `0.0000001`. */
 export function readShortestNumber(bytes: Uint8Array, from: number, to: number): number | undefined {
   const number = bytes[from] === quote ? undefined : parseShortNumber(bytes, from, to)
   if (number === undefined) return undefined
   const isSingleDigit = to - from === 1
-  // JavaScript writes 0.0000001 as `1e-7`, and both `-0` and `0.0` as `0`.
+  // Near zero, only a plain `0` qualifies: JavaScript writes 0.0000001 as `1e-7`, and both `-0` and `0.0` as `0`.
   if (Math.abs(number) < 1e-6) return isSingleDigit ? 0 : undefined
   return hasTrailingZeroInFraction(bytes, from, to) ? undefined : number
 }
@@ -175,6 +175,7 @@ function afterString(bytes: Uint8Array, from: number): number {
 
 const escapes: ReadonlySet<number | undefined> = new Set([...'"\\/bfnrt'].map(char => char.charCodeAt(0)))
 
+/** `at` is the position after the backslash. An escape is one of the characters above, or `u` with four hex digits. */
 function afterEscape(bytes: Uint8Array, at: number): number {
   if (escapes.has(bytes[at])) return at + 1
   if (bytes[at] !== lowerU) return failed

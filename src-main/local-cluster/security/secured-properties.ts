@@ -1,6 +1,8 @@
 // Builds the server properties of a secured local cluster. It has three listeners: PLAINTEXT and CONTROLLER, which Brokerbench uses
 // itself, and the secured one (by default SASL_SSL) for applications. The user can close the plaintext listener to applications. The
 // first two then keep their names, but require SASL and accept only Brokerbench's own user.
+// In `ClusterSecurity`, `isPlainClosed` says whether that is the case, `own` is that user, and `isReachable` says whether other machines
+// may connect to the secured listener.
 import type { BrokerFault } from '../../../broker-core/broker/security/broker-security.ts'
 import type { ClusterUser } from './client-files.ts'
 import type { ClusterSecurity, SecurityFile } from './cluster-security.ts'
@@ -58,8 +60,10 @@ function enablePlainMechanism({ administrator, application, listener }: ClusterS
   ]
 }
 
+/** `names` are the host names and addresses in the brokers' certificate. */
 const listNonLoopbackNames = ({ names }: ClusterSecurity): string[] => names.filter(name => !isLoopbackName(name))
 
+/** `advertised.host.aliases` is Brokerbench's own setting: a client that connects by one of these names is advertised that name. */
 const listHostAliases = (security: ClusterSecurity): Properties => [
   ['advertised.host.aliases', listNonLoopbackNames(security).join()],
 ]
@@ -92,7 +96,10 @@ function restrictToOwnUser({ own }: ClusterSecurity): Properties {
 export const plainLogin = ({ name, password }: ClusterUser): string =>
   `org.apache.kafka.common.security.plain.PlainLoginModule required username="${name}" password="${password}" user_${name}="${password}";`
 
-/** Replaces the broker's advice to authenticate on the closed plaintext listener, because applications have no user there. */
+/**
+ * Returns the reason to show for a rejected connection. On the closed plaintext listener, the broker's own reason would advise the
+ * client to authenticate. That is replaced, because applications have no user there.
+ */
 export const refusalReason = (listener: string, reason: string): string =>
   listener === plainListener && reason === authenticationSkipped ? 'it uses the plain address, which is closed' : reason
 

@@ -20,67 +20,72 @@ import { brokerFoldersIn } from './linked-copy.ts'
 const batchRecordsMax = 1_000
 
 /** The content of a metadata log, including uncommitted records. */
-interface Stored {
+interface LogContents {
+  /** The cluster's state after all records have been applied. */
   readonly image: MetadataImage
-  /** Across all partitions, including deleted ones. */
+  /** The highest leader epoch of any partition, including those of deleted topics. */
   readonly highestLeaderEpoch: number
 }
 
 /**
- * Appends to the metadata log in `incoming` the values that a restore must not roll back, taken from the stopped brokers in `present`:
+ * Restoring a snapshot of the local cluster rolls back its KRaft metadata, but some values must not be rolled back. This reads them from
+ * the stopped brokers in `currentFolder`, and appends them to the metadata log of the snapshot's brokers in `restoredFolder`:
  * - leader epochs, because clients ignore a leader whose epoch is lower than one that they have seen;
  * - the next producer id, because running producers keep their ids;
- * - the passwords of `users`, because the client files have the current ones.
+ * - the passwords of `users`, because the generated client configuration files have the current ones.
  */
-export async function forwardMetadata(incoming: string, present: string, users: readonly string[]): Promise<void> {
-  const newest = newestLogIn(incoming)
-  if (newest === undefined) return
-  const now = storedIfReadable(present)
-  const records = withLog(newest, log => {
-    const then = storedIn(log)
-    const forward = forwardRecords(then, now ?? then, users)
-    const values = encodeMetadataRecords(forward, metadataVersionOf(then.image))
+export async function forwardMetadata(restoredFolder: string, currentFolder: string, users: readonly string[]): Promise<void> {
+  const newestLogPath = findNewestLog(restoredFolder)
+  if (newestLogPath === undefined) return
+  const current = tryReadCurrentLog(currentFolder)
+  const records = withLog(newestLogPath, log => {
+    const restored = readLogContents(log)
+    const newRecords = buildForwardRecords(restored, current ?? restored, users)
+    const values = encodeMetadataRecords(newRecords, metadataVersionOf(restored.image))
     for (let at = 0; at < values.length; at += batchRecordsMax)
       log.appendValues(values.slice(at, at + batchRecordsMax), log.lastEpoch)
-    return forward
+    return newRecords
   })
   // Every broker gets the same log and no stored vote, so any election winner has these records.
-  await removePath(join(newest, 'quorum-state'))
-  const epochs = encodePartitionOffsets(
+  await removePath(join(newestLogPath, 'quorum-state'))
+  // Brokers learn the new leader epochs from a file in the format of an offset checkpoint, with topic ids for names and epochs for offsets.
+  const epochCheckpoint = encodePartitionOffsets(
     records.flatMap(it =>
       it.type === 'PartitionRecord' ? { topic: it.topicId, partition: it.partitionId, offset: it.leaderEpoch } : [],
     ),
   )
-  for (const broker of brokerFoldersIn(incoming)) {
-    writeFileSync(join(incoming, broker, restoredEpochsName), epochs)
-    const own = join(incoming, broker, metadataDirectoryName)
-    if (own === newest) continue
-    await removePath(own, { recursive: true })
-    await retryWhileLocked(() => cp(newest, own, { recursive: true }))
+  for (const broker of brokerFoldersIn(restoredFolder)) {
+    writeFileSync(join(restoredFolder, broker, restoredEpochsName), epochCheckpoint)
+    const logPath = join(restoredFolder, broker, metadataDirectoryName)
+    if (logPath === newestLogPath) continue
+    await removePath(logPath, { recursive: true })
+    await retryWhileLocked(() => cp(newestLogPath, logPath, { recursive: true }))
   }
 }
 
-function forwardRecords(then: Stored, now: Stored, users: readonly string[]): MetadataRecord[] {
-  const leaderEpoch = Math.max(then.highestLeaderEpoch, now.highestLeaderEpoch) + 1
-  const records = [...eachImageRecord(then.image)].flatMap((record): MetadataRecord[] =>
+function buildForwardRecords(restored: LogContents, current: LogContents, users: readonly string[]): MetadataRecord[] {
+  // Every partition is written again, with a leader epoch above any that a client can have seen.
+  const leaderEpoch = Math.max(restored.highestLeaderEpoch, current.highestLeaderEpoch) + 1
+  const records = [...eachImageRecord(restored.image)].flatMap((record): MetadataRecord[] =>
     record.type === 'PartitionRecord' ? [{ ...record, leaderEpoch, partitionEpoch: record.partitionEpoch + 1 }] : [],
   )
-  // A cluster that has never run gets its first records from its controller.
-  if (then.image.features.size === 0) return records
-  const { nextProducerId, scramCredentials } = now.image
-  if (nextProducerId > then.image.nextProducerId)
+  // Without feature levels, the snapshot's cluster has never run. Add nothing, because its controller has to write the first records.
+  if (restored.image.features.size === 0) return records
+  const { nextProducerId, scramCredentials } = current.image
+  if (nextProducerId > restored.image.nextProducerId)
+    // No broker has requested this block of ids, so the broker fields are -1.
     records.push({ type: 'ProducerIdsRecord', brokerId: -1, brokerEpoch: -1, nextProducerId })
   for (const credential of scramCredentials.values())
-    if (users.includes(credential.name) && then.image.scramCredentials.has(scramKey(credential.name, credential.mechanism)))
+    if (users.includes(credential.name) && restored.image.scramCredentials.has(scramKey(credential.name, credential.mechanism)))
       records.push({ type: 'UserScramCredentialRecord', ...credential })
   return records
 }
 
-/** A damaged cluster is a good reason for a restore, so it must not prevent one. A locked log can be read later. */
-function storedIfReadable(folder: string): Stored | undefined {
+/** Returns undefined for a damaged log, which must not prevent a restore. Throws if it is only locked, since a retry can work. */
+function tryReadCurrentLog(folder: string): LogContents | undefined {
   try {
-    const newest = newestLogIn(folder)
-    return newest === undefined ? undefined : withLog(newest, storedIn)
+    const newest = findNewestLog(folder)
+    return newest === undefined ? undefined : withLog(newest, readLogContents)
   } catch (error) {
     if (isBusy(error)) throw error
     return undefined
@@ -88,7 +93,7 @@ function storedIfReadable(folder: string): Stored | undefined {
 }
 
 /** Picks the most up-to-date log by Raft's election rule, so it has every committed record. */
-function newestLogIn(folder: string): string | undefined {
+function findNewestLog(folder: string): string | undefined {
   const paths = brokerFoldersIn(folder).map(broker => join(folder, broker, metadataDirectoryName))
   const ends = paths.filter(existsSync).map(path => withLog(path, ({ lastEpoch, endOffset }) => ({ path, lastEpoch, endOffset })))
   return ends.sort((a, b) => b.lastEpoch - a.lastEpoch || b.endOffset - a.endOffset)[0]?.path
@@ -106,15 +111,20 @@ function withLog<T>(directory: string, use: (log: RaftLog) => T): T {
   }
 }
 
-function storedIn(log: RaftLog): Stored {
-  const start = log.latestSnapshot()
-  const batches = log.readBatches(start?.endOffset ?? 0, log.endOffset, Number.POSITIVE_INFINITY)
-  const values = [...(start === undefined ? [] : log.readSnapshotValues(start)), ...batches.flatMap(batch => batch.values)]
+function readLogContents(log: RaftLog): LogContents {
+  const raftSnapshot = log.latestSnapshot()
+  const batches = log.readBatches(raftSnapshot?.endOffset ?? 0, log.endOffset, Number.POSITIVE_INFINITY)
+  const values = [
+    ...(raftSnapshot === undefined ? [] : log.readSnapshotValues(raftSnapshot)),
+    ...batches.flatMap(batch => batch.values),
+  ]
   const records = values.map(decodeMetadataRecord)
   const position = { offset: log.endOffset, epoch: log.lastEpoch }
-  const withDeleted = records.filter(record => record.type !== 'RemoveTopicRecord')
+  const buildImage = (appliedRecords: MetadataRecord[]) => evolveImage(emptyImage(''), appliedRecords, position)
+  // Skipping the deletions gives an image that still has the deleted topics, whose leader epochs count too.
+  const imageWithDeletedTopics = buildImage(records.filter(record => record.type !== 'RemoveTopicRecord'))
   let highestLeaderEpoch = 0
-  for (const topic of evolveImage(emptyImage(''), withDeleted, position).topicsById.values())
+  for (const topic of imageWithDeletedTopics.topicsById.values())
     for (const { leaderEpoch } of topic.partitions) highestLeaderEpoch = Math.max(highestLeaderEpoch, leaderEpoch)
-  return { image: evolveImage(emptyImage(''), records, position), highestLeaderEpoch }
+  return { image: buildImage(records), highestLeaderEpoch }
 }

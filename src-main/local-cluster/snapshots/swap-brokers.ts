@@ -1,3 +1,6 @@
+// The last step of restoring a snapshot of the local cluster: swaps the brokers' folders for copies that were staged beforehand.
+// The swap survives a crash. While it is in progress, `cluster.json` has a *restore marker*, and the next start completes the swap if
+// it finds one. That needs only renames, and so no more disk space.
 import { existsSync, mkdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { z } from 'zod'
@@ -21,26 +24,28 @@ export function restorePaths(dataDirectory: string) {
     incoming: join(folder, 'incoming'),
     /** Becomes the automatic snapshot of the brokers that are being replaced. */
     replaced: join(folder, 'replaced'),
+    /** Becomes `cluster.json` in the last step, which also removes the restore marker. */
     nextClusterFile: join(folder, 'cluster.json'),
   }
 }
 
-const intent = z.object({
+/** Older releases reject this `version`, so they never open a half-restored directory. `replacedId` is the id of the automatic snapshot. */
+const restoreMarker = z.object({
   version: z.literal(restoringFormat),
   restoring: z.object({ replacedId: z.string().regex(/^[0-9a-f]+$/) }),
 })
 
-const intentIn = (dataDirectory: string) => intent.safeParse(tryReadJson(join(dataDirectory, 'cluster.json'))).data?.restoring
+const readRestoreMarker = (dataDirectory: string) =>
+  restoreMarker.safeParse(tryReadJson(join(dataDirectory, 'cluster.json'))).data?.restoring
 
-export const isHalfRestored = (dataDirectory: string): boolean => intentIn(dataDirectory) !== undefined
+export const isHalfRestored = (dataDirectory: string): boolean => readRestoreMarker(dataDirectory) !== undefined
 
 /**
- * Replaces the brokers' folders with the staged ones, and `current` with `next` in `cluster.json`. If a step fails, for example because a
- * file is locked, the earlier steps are undone. Calls `onReplaced` once the previous cluster cannot be started any more: after the last
- * step, or if undoing has failed too.
+ * Replaces the brokers' folders with the staged ones, and changes the content of `cluster.json` from `current` to `next`.
+ * Calls `onReplaced` once the previous cluster cannot be started any more: after the last step, or if undoing has failed.
  *
- * Meanwhile, `cluster.json` records the intent, in a format that older releases reject. After a crash, the next start completes the
- * restore, which needs no more disk space. Undoing passes through the same states in reverse, so this holds for it too.
+ * If a step fails, for example because a file is locked, the earlier steps are undone in reverse order. After a crash in the middle of
+ * that, the next start can still complete the restore.
  */
 export async function swapBrokers(dataDirectory: string, current: object, next: object, onReplaced: () => void): Promise<void> {
   const { folder, replaced, nextClusterFile } = restorePaths(dataDirectory)
@@ -49,11 +54,11 @@ export async function swapBrokers(dataDirectory: string, current: object, next: 
   await writeJsonFileAsync(nextClusterFile, next)
   nodeDisk.syncDirectory(folder)
   await writeJsonFileAsync(join(dataDirectory, 'cluster.json'), { ...next, version: restoringFormat, restoring: { replacedId } })
-  const moves: Move[] = []
+  const completedMoves: Move[] = []
   try {
-    await moveIntoPlace(dataDirectory, replacedId, moves)
+    await moveIntoPlace(dataDirectory, replacedId, move => completedMoves.push(move))
   } catch (error) {
-    await undoMoves(dataDirectory, moves, current).catch((undoError: unknown) => {
+    await undoMoves(dataDirectory, completedMoves, current).catch((undoError: unknown) => {
       onReplaced()
       throw refused(`the restore is unfinished: ${messageOf(undoError)}`, 'Restart Brokerbench, which completes the restore.')
     })
@@ -65,13 +70,14 @@ export async function swapBrokers(dataDirectory: string, current: object, next: 
 
 type Move = readonly [from: string, to: string]
 
-/** Only renames files, and resumes wherever an earlier attempt stopped. Adds each completed rename to `moves`. */
-async function moveIntoPlace(dataDirectory: string, replacedId: string, moves: Move[] = []): Promise<void> {
+/** Only renames files, and resumes wherever an earlier attempt stopped. Reports each folder that it has moved to `onMoved`. */
+async function moveIntoPlace(dataDirectory: string, replacedId: string, onMoved?: (move: Move) => void): Promise<void> {
   const { folder, incoming, replaced, nextClusterFile } = restorePaths(dataDirectory)
   const move = async (from: string, to: string) => {
     await renamePath(from, to)
-    moves.push([from, to])
+    onMoved?.([from, to])
   }
+  // First, the current brokers become the automatic snapshot. If `replaced` is gone, an earlier attempt has already done that.
   if (existsSync(replaced)) {
     nodeDisk.syncDirectory(dataDirectory)
     for (const name of brokerFoldersIn(dataDirectory))
@@ -79,6 +85,7 @@ async function moveIntoPlace(dataDirectory: string, replacedId: string, moves: M
     await move(replaced, join(snapshotsFolderOf(dataDirectory), replacedId))
     nodeDisk.syncDirectory(folder)
   }
+  // Then the staged brokers take their place.
   for (const name of brokerFoldersIn(incoming)) await move(join(incoming, name), join(dataDirectory, name))
   nodeDisk.syncDirectory(dataDirectory)
   await renamePath(nextClusterFile, join(dataDirectory, 'cluster.json'))
@@ -98,24 +105,24 @@ async function cleanUp(dataDirectory: string): Promise<void> {
   await discardPath(restorePaths(dataDirectory).folder, { recursive: true })
 }
 
-/** Call this before opening a data directory. Throws DataDirectoryError. */
+/** Completes a restore that was interrupted, if there is one. Call this before opening a data directory. Throws DataDirectoryError. */
 export async function finishEarlierRestore(
   dataDirectory: string,
   lock: (path: string) => DataDirectoryLock | undefined,
   onProblem: (problem: string) => void,
 ): Promise<void> {
   if (!isHalfRestored(dataDirectory)) return
-  const held = takeLock(dataDirectory, lock)
+  const heldLock = takeLock(dataDirectory, lock)
   try {
     // Another process may have completed it before we got the lock.
-    const committed = intentIn(dataDirectory)
-    if (committed === undefined) return
+    const marker = readRestoreMarker(dataDirectory)
+    if (marker === undefined) return
     removeLocalHistory(dataDirectory, onProblem)
-    await moveIntoPlace(dataDirectory, committed.replacedId)
+    await moveIntoPlace(dataDirectory, marker.replacedId)
     await cleanUp(dataDirectory)
   } catch (error) {
     throw new DataDirectoryError(`an earlier restore in ${dataDirectory} could not be completed: ${(error as Error).message}`)
   } finally {
-    held.release()
+    heldLock.release()
   }
 }

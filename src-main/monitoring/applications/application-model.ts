@@ -51,6 +51,7 @@ export interface ApplicationEvidence {
  * a client may hold for only some of its connections.
  */
 export class ApplicationModel {
+  /** The `client.id` of each client key. */
   readonly #clientIds: ReadonlyMap<string, string>
   readonly #byClient: ReadonlyMap<string, readonly GroupLink[]>
   readonly #byGroup: ReadonlyMap<string, readonly GroupLink[]>
@@ -100,12 +101,12 @@ export class ApplicationModel {
   }
 }
 
-/** Cached, because the same activity serves many checks. */
+/** Builds the model from the observed requests. It is cached for each `activity` object, because many checks need it. */
 export const modelApplications: (activity: ClientActivity) => ApplicationModel = oncePer(
   (activity: ClientActivity) => new ApplicationModel(toEvidence(activity)),
 )
 
-export function toEvidence({ clients, members, commits, offsets, consumed }: ClientActivity): ApplicationEvidence {
+export function toEvidence({ clients, members, commits, offsets: offsetFetches, consumed }: ClientActivity): ApplicationEvidence {
   // Leaves out other protocol types, such as the groups of Kafka Connect's workers, which consume nothing.
   const consumers = members
     .filter(it => ['consumer', 'streams'].includes(it.protocolType ?? 'consumer'))
@@ -119,7 +120,7 @@ export function toEvidence({ clients, members, commits, offsets, consumed }: Cli
     shareGroup === undefined ? [] : [{ client, groupId: shareGroup, topics: [topic] }],
   )
   const fetchers = new Set(consumed.filter(it => it.shareGroup === undefined).map(it => it.client))
-  return { clients, members: [...consumers, ...shareConsumers], commits, lookups: offsets, fetchers }
+  return { clients, members: [...consumers, ...shareConsumers], commits, lookups: offsetFetches, fetchers }
 }
 
 const toKey = ({ client, groupId }: GroupRequest): string => `${client} ${groupId}`

@@ -1,4 +1,6 @@
-// Finds the record that a request means, by its offset or by a search, and collects the evidence for its history.
+// The first step of explaining what happened to a record: finds it, by its offset or by a search, and collects the *evidence*, the raw
+// data from which its history is built later. The evidence comes from the log, from the `sampler`, which polls the cluster's state, and
+// from `traffic`, the client requests that the local brokers or the proxy have observed. The last two are not always available.
 import { listOffsets, offsetRanges } from '../../../broker-core/client/admin/offsets.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
@@ -19,7 +21,7 @@ type CommonEvidence = Pick<RecordEvidence, 'topic' | 'key' | 'createdMs' | 'sour
 
 const matchesMax = 21
 const logStartsTimeoutMs = 1_000
-const unobserved = { brokers: [], sinceMs: null, knowsAllMembers: false }
+const noObservedRequests = { brokers: [], sinceMs: null, knowsAllMembers: false }
 
 /** The rest of the evidence if a search finds no record. */
 const withoutRecord = {
@@ -40,9 +42,10 @@ const withoutRecord = {
 export async function collectEvidence(request: Request, sources: EvidenceSources): Promise<RecordEvidence> {
   const { topic, record } = request
   const { topicId, partitions } = await fetchTopic(sources.client, topic, sources.signal)
+  // Reads the observed requests that concern a position, or the whole topic if the position is null.
   const readObserved: ReadObserved = async position => {
     const replicas = position === null ? [] : (partitions[position.partition]?.replicas ?? [])
-    return (await sources.traffic?.history({ topic, topicId, position }, replicas)) ?? unobserved
+    return (await sources.traffic?.history({ topic, topicId, position }, replicas)) ?? noObservedRequests
   }
   const common = collectCommonEvidence(request, sources)
   if (record.kind !== 'offset') {
@@ -68,6 +71,7 @@ function collectCommonEvidence({ topic, record }: Request, { sampler, traffic }:
   return {
     topic,
     key: record.kind === 'filter' ? null : (record.key ?? null),
+    // Zero means that the topic's creation was not observed.
     createdMs: creation?.atMs ?? 0,
     source: traffic?.source ?? 'samples',
     sampledSinceMs: sampler?.startedAtMs ?? null,
@@ -89,13 +93,14 @@ async function collectBySearch(request: Request, sources: EvidenceSources, input
   const { common, filter, partitionCount, readObserved } = input
   const observed = await readObserved(null)
   const { rows, hints, ...search } = await findMatchesUpToNow(request, sources, { filter, hitsMax: matchesMax })
+  // `row` is the newest match, or null if nothing matches.
   const row = findLastAppended(rows)
   const matches = { ...search, others: rows.filter(it => it !== row) }
   const searchEvidence = { key: common.key, row, matches, observed }
-  // Reading the log start offsets takes more requests, so it is done only to explain a missing record, or to confirm a rejection:
-  // with them, `findRejection` also rules out that a retry succeeded and was deleted since.
+  // The log start offsets cost extra requests, so they are only read if nothing matches or a newer record seems to have been rejected.
   const needsLogStarts = row === null || findRejection(searchEvidence) !== undefined
   const logStarts = needsLogStarts ? await readLogStarts(sources, request.topic, partitionCount) : []
+  // With the log starts, the second check drops a rejection whose retry may have succeeded and been deleted by retention since.
   if (row === null || findRejection({ ...searchEvidence, logStarts }) !== undefined) {
     const allMatches = { ...search, others: rows }
     return { ...common, ...withoutRecord, logStarts, asOfMs: sources.nowMs(), observed, matches: allMatches, notes: hints }
@@ -105,7 +110,7 @@ async function collectBySearch(request: Request, sources: EvidenceSources, input
   return { ...common, matches, ...atPosition, notes: [...hints, ...atPosition.notes] }
 }
 
-/** The search orders by timestamp, but within a partition the newest record is the one with the highest offset. */
+/** The rows are sorted by timestamp, newest first. Takes the partition of the first row, and returns its row with the highest offset. */
 function findLastAppended(rows: readonly RecordRow[]): RecordRow | null {
   const inNewestPartition = rows.filter(it => it.partition === rows[0]?.partition)
   return inNewestPartition.sort((one, other) => other.offset - one.offset)[0] ?? null

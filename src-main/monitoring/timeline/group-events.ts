@@ -1,6 +1,8 @@
 // Converts between what the sampler detects about consumer groups (rebalances and offset resets) and timeline events.
 // The sampler polls the cluster, and keeps its newest rebalances in memory in full detail. The timeline keeps a summary of each on disk,
 // such as "Group billing rebalanced (2 → 3 members)".
+// An event that was detected by polling happened between `sinceMs` and `atMs`. A `ReportedEvent` is an event plus a rule, `similar`, by
+// which the timeline combines a burst of events with the same key into one.
 import { plural } from '../../shared/text/numbers.ts'
 import type { ClusterSampler } from '../../sampling/cluster-sampler.ts'
 import type { NoticedRebalance } from '../../sampling/groups/rebalance-tracker.ts'
@@ -22,12 +24,13 @@ export async function* watchRebalances(
 ): AsyncGenerator<readonly RebalanceEvent[], void> {
   const { items: keptRebalances, pushed: detectedCount } = rebalances
   const hasDropped = detectedCount > keptRebalances.length
-  // From this time on, the sampler has every rebalance. If it has dropped some, they may include others from the same millisecond as its
-  // oldest one, so it is complete only from the next.
+  // The sampler has every rebalance from `sampledFromMs` on. Once it has dropped old ones, that is 1 ms after the oldest one that it has
+  // kept, because a dropped rebalance may have had the same timestamp.
   const sampledFromMs = hasDropped ? (keptRebalances[0]?.atMs ?? 0) + 1 : startedAtMs
   const storedRebalances = await loadStoredRebalances(timeline, group, sampledFromMs)
   const sampledRebalances = keptRebalances.filter(it => it.group === group && (it.atMs >= sampledFromMs || !hasDropped))
   yield [...storedRebalances.filter(it => it.atMs < sampledFromMs), ...sampledRebalances]
+  // Follow the new rebalances, after the `detectedCount` that are covered above.
   for await (const event of rebalances.read(AbortSignal.any([signal, stopped]), detectedCount))
     if (event.group === group) yield [event]
 }
@@ -38,11 +41,13 @@ async function loadStoredRebalances(
   group: string,
   beforeMs: number,
 ): Promise<readonly RebalanceEvent[]> {
+  // The timeline also counts events in `steps` intervals, which is not needed here.
   const period = { fromMs: 0, toMs: beforeMs, max: eventsMax, steps: 1 }
   const storedWindow = await timeline?.window({ ...noFilter, ...period, kinds: ['rebalance'], group })
   return storedWindow?.events.filter(event => event.atMs < beforeMs).map(it => toRebalanceEvent(it, group)) ?? []
 }
 
+/** A timeline event lasts from `atMs` to `untilMs`. But a rebalance has its end in `atMs`, and its duration in `unsettledMs`. */
 function toRebalanceEvent({ id, text, reason, atMs, untilMs, sinceMs, count }: TimelineEvent, group: string): RebalanceEvent {
   const members = parseMemberCounts(text)
   return {

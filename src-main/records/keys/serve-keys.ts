@@ -1,5 +1,6 @@
 // Serves the key list of a topic. `read` scans the topic into an in-memory table with one entry per key, and reports its progress along
 // with the table's id. While that call stays open, `page` returns filtered and sorted rows of the table.
+// Within a table, each key has an *id*: 0, 1, 2 and so on, in the order in which the keys were first seen.
 import { noExplanation } from '../../shared/query/explanation.ts'
 import { randomUUID } from 'node:crypto'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -24,6 +25,7 @@ interface KeyTableRequest {
   readonly request: ParsedOf<'keys.read'>
   readonly decoding: Decoding
   readonly signal: AbortSignal
+  /** The seed of the table's hash function. */
   readonly seed: number
 }
 
@@ -36,7 +38,7 @@ export interface KeyTables {
 
 interface KeyTablesEnv {
   readonly nowMs: () => number
-  /** Announces a step that may block the event loop for a long time. */
+  /** Announces a step that may block the event loop for this long, so that the worker is not taken to be stuck. */
   readonly busy: (forMs: number) => void
 }
 
@@ -60,6 +62,7 @@ export function createKeyTables({ nowMs, busy }: KeyTablesEnv): KeyTables {
     try {
       report({ isDone: false })
       let reportedAtMs = performance.now()
+      // The scan awaits this callback after each fetched chunk.
       await keys.read(async () => {
         // Pause the scan while a page is being served, so that the user doesn't wait for it.
         await pendingPage
@@ -109,7 +112,9 @@ function createProgressReader(keys: TopicKeys, filter: KeyFilter | undefined, as
       bytes,
       undecodable: filter?.counting.undecodable ?? 0,
       firstProblem: filter?.counting.firstProblem ?? null,
+      // The explanation has hints for the user about how the filter matched.
       ...(filter === undefined ? { explanation: noExplanation } : filter.counting.explain({ isDone, hasTimeRange: false })),
+      // There is one range per partition. The scan advances its `done` offset as it reads.
       offsetsDone: keyRanges.ranges.reduce((sum, { from, done }) => sum + done - from, 0),
       offsetsTotal: keyRanges.offsetsTotal,
       offsetsDeleted: keyRanges.offsetsDeleted,
@@ -140,6 +145,7 @@ function createPageServer(
     return filteredKeys
   }
   return async (pageRequest: ParsedOf<'keys.page'>): Promise<KeyPage> => {
+    // Detects the format of the keys, and loads their schemas.
     await prepareKeys(keys, decoding)
     const { ids, counts } = filterAndSort(pageRequest)
     const pageIds = [...ids.subarray(pageRequest.from, pageRequest.from + pageRequest.count)]
@@ -148,18 +154,17 @@ function createPageServer(
 }
 
 /** The number of keys sampled to decide whether all are text. A topic usually has a single key format. */
-const keysTested = 100
+const sampledKeysMax = 100
 
 /**
- * Returns a function that lists the key ids in order: null first, then in natural order, or by bytes for binary keys, and ties by
- * partition. Keys added since the previous call are merged in.
+ * Returns a function that lists the key ids, sorted by key. The null key comes first. Text keys are in natural order (`a2` before `a10`),
+ * binary keys in byte order, and equal keys in partition order. Each call sorts only the new keys, and merges them in.
  */
 function createKeyOrder(table: KeyTable, decoding: Decoding): () => Uint32Array {
   let sortedIds: Uint32Array = new Uint32Array(0)
   let isText: boolean | undefined
   return () => {
     if (sortedIds.length === table.count) return sortedIds
-    // Digits in binary keys are not numbers.
     isText ??= !hasBinaryKeys(table, decoding)
     const compare = isText ? compareText : compareBytes
     const compareIds = (a: number, b: number) => table.compareKeys(a, b, compare) || table.partitions[a]! - table.partitions[b]!
@@ -174,7 +179,7 @@ function createKeyOrder(table: KeyTable, decoding: Decoding): () => Uint32Array 
 }
 
 function hasBinaryKeys(table: KeyTable, decoding: Decoding): boolean {
-  for (let id = 0; id < Math.min(table.count, keysTested); id++) {
+  for (let id = 0; id < Math.min(table.count, sampledKeysMax); id++) {
     const key = table.key(id)
     if (key !== null && key.length > 0 && decoding.isBinary('key', key)) return true
   }

@@ -1,5 +1,6 @@
 // Serves the record inspector. `detail` decodes one record. For a large key, value or header, the inspector then requests `bytes` or
 // decoded `text` in chunks. `field` finds the field at a byte position, for the hex view.
+// A *part* is the key, the value or one header of a record. A request names it as `'key'`, `'value'` or `{ header: index }`.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { BytesChunk, DecodedPart, FieldLookup, RecordDetail, TextChunk } from '../../contract/views/records.ts'
@@ -29,7 +30,7 @@ export function createRecordDetails(): RecordDetails {
   /** The decoded text of the most recently requested key, value or header. */
   let cachedText: { readonly key: string; readonly text: string } | undefined
   /** The byte positions of the fields in the most recently requested key, value or header, or the reason why there are none. */
-  let cachedSpans: { readonly key: string; readonly spans: PartSpans | string } | undefined
+  let cachedFieldPositions: { readonly key: string; readonly spans: PartSpans | string } | undefined
   const readRecord = async (client: KafkaClient, connection: string, position: RecordAddress, signal: AbortSignal) => {
     const key = toCacheKey(connection, position)
     const cachedRecord = cachedRecords.get(key)
@@ -43,10 +44,11 @@ export function createRecordDetails(): RecordDetails {
       // The topic may have been deleted and recreated, so opening a record always reads it again.
       const recordKey = toCacheKey(request.connection, request)
       cachedRecords.delete(recordKey)
-      cachedSpans = undefined
+      cachedFieldPositions = undefined
       if (cachedText?.key.startsWith(recordKey) === true) cachedText = undefined
       const { record, batch } = await readRecord(client, request.connection, request, signal)
       if (record.damage !== undefined) return damagedDetail(request, { record, batch }, record.damage)
+      // Load the record's schemas and the topic's usual formats. `markPoison` flags a key or value that does not match those formats.
       await Promise.all([decoding.prepare([record]), decoding.loadUsualFormats()])
       const decodePart = (name: Part, bytes: Uint8Array | null) => (bytes === null ? null : decoding.whole(name, bytes, record))
       const { offset, timestampMs, timestampType, transaction, control } = record
@@ -72,12 +74,12 @@ export function createRecordDetails(): RecordDetails {
     },
     async field(client, request, decoding, signal) {
       const key = toPartCacheKey(request)
-      if (cachedSpans?.key !== key) {
+      if (cachedFieldPositions?.key !== key) {
         const { record } = await readRecord(client, request.connection, request, signal)
         await decoding.prepare([record])
-        cachedSpans = { key, spans: locateFields(record, request.part, decoding) }
+        cachedFieldPositions = { key, spans: locateFields(record, request.part, decoding) }
       }
-      const { spans } = cachedSpans
+      const { spans } = cachedFieldPositions
       return typeof spans === 'string'
         ? { field: null, reason: spans }
         : { field: fieldAt(spans, request.at) ?? null, reason: null }
@@ -112,11 +114,12 @@ function damagedDetail({ topic, partition }: RecordAddress, { record, batch }: O
   return { ...metadata, key: null, value: bytes, headers: [], batch, damage: { ...damage, file: null } }
 }
 
-/** Never splits a surrogate pair, because a lone surrogate would be lost in transit to the UI. */
+/** Returns a chunk of the text. It never splits a surrogate pair, because a lone surrogate would be lost in transit to the UI. */
 function sliceText(text: string, from: number, length: number): string {
   const piece = text.slice(from, from + length)
   const endsInsidePair = from + length < text.length && isHighSurrogate(piece.charCodeAt(piece.length - 1))
   if (!endsInsidePair) return piece
+  // Leave the pair to the next chunk, unless this one would then be empty.
   return piece.length > 1 ? piece.slice(0, -1) : text.slice(from, from + 2)
 }
 
@@ -125,7 +128,6 @@ const isHighSurrogate = (code: number): boolean => code >= 0xd800 && code <= 0xd
 const toCacheKey = (connection: string, { topic, partition, offset }: RecordAddress): string =>
   `${connection} ${topic} ${partition} ${offset}`
 
-/** A part is the key, the value or one header of a record. */
 const toPartCacheKey = (request: ParsedOf<'records.field'> | ParsedOf<'records.text'>): string =>
   `${toCacheKey(request.connection, request)} ${JSON.stringify(request.part)} ${request.decoder}`
 

@@ -1,7 +1,10 @@
 // Turns the syntax tree of a search query into a flat list of terms, which is how the query's explanation shows it.
 import type { Condition, QueryNode } from '../../shared/query/query-node.ts'
 
-/** The smallest part of a query for which the share of matching records is shown. */
+/**
+ * The smallest part of a query for which the percentage of matching records is shown: a word, a regular expression, `is:poison`
+ * (records that break their topic's format), or a condition on a field. `hasNeighbourWord` marks a word in a sequence of several.
+ */
 export type Term =
   | { readonly kind: 'word'; readonly word: string; readonly hasNeighbourWord: boolean }
   | Extract<QueryNode, { kind: 'regex' | 'poison' }>

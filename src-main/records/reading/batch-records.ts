@@ -20,14 +20,17 @@ export interface BatchReadOptions {
   readonly compression: Compression
   /** Earlier records are skipped: a broker sends whole batches, even when the requested offset is in the middle of one. */
   readonly from: number
-  /** The number of records per yielded group. Default: `recordsAtOnceMax`. */
+  /** The number of records per yielded array. Default: `recordsAtOnceMax`. */
   readonly atOnce?: number
-  /** Called once per batch. The returned predicate runs with the cursor on each record, and only accepted records are materialized. */
+  /**
+   * A filter that saves creating objects for unwanted records. It is called once per batch, and returns a predicate. That is called
+   * for each record, while `cursor` points at the record's raw bytes.
+   */
   readonly select?: (cursor: RecordCursor, batch: BatchInfo) => (offset: number, timestampMs: number) => boolean
 }
 
 /**
- * Yields the records of a batch in groups. If the batch is damaged or can't be decompressed, a single record with `damage` represents all
+ * Yields the records of a batch in chunks. If the batch is damaged or can't be decompressed, a single record with `damage` represents all
  * missing records.
  */
 export function* recordsOfBatch(batch: AnswerBatch, options: BatchReadOptions): Generator<LogRecord[]> {
@@ -38,8 +41,8 @@ export function* recordsOfBatch(batch: AnswerBatch, options: BatchReadOptions): 
   // The first offset that has not been yielded. If reading fails, the damage starts there.
   let nextOffset = Math.max(options.from, batch.header.baseOffset)
   try {
-    const readGroup = openBatch(batch, options)
-    for (let records = readGroup(nextOffset); records.length > 0; records = readGroup(nextOffset)) {
+    const readChunk = openBatch(batch, options)
+    for (let records = readChunk(nextOffset); records.length > 0; records = readChunk(nextOffset)) {
       nextOffset = (records.at(-1) as LogRecord).offset + 1
       yield records
     }
@@ -90,11 +93,12 @@ function openBatch(
   batch: FetchedBatch,
   { compression, select, atOnce = recordsAtOnceMax }: BatchReadOptions,
 ): (from: number) => LogRecord[] {
-  const { header, bytes, outcome } = batch
+  const { header, bytes, outcome: transactionOutcome } = batch
   const isControl = batchIsControl(bytes, 0)
   const isAppendTime = batchIsLogAppendTime(bytes, 0)
   // Only the records of an aborted or open transaction are marked. Committed ones look like any others.
-  const transaction = !isControl && (outcome === 'aborted' || outcome === 'open') ? outcome : null
+  const transaction =
+    !isControl && (transactionOutcome === 'aborted' || transactionOutcome === 'open') ? transactionOutcome : null
   const batchInfo: BatchInfo = {
     timestampType: isAppendTime ? 'append' : 'create',
     transaction,
@@ -145,6 +149,7 @@ export interface DamageCount {
   add(partition: number, record: LogRecord): void
   /** Returns undefined if no damage was found. */
   summary(): DamageSummary | undefined
+  /** Returns the damage as a gap: an entry in the list of what a search could not cover. */
   gaps(): Gap[]
 }
 
@@ -154,9 +159,9 @@ export function createDamageCount(): DamageCount {
   return {
     add(partition, record) {
       partitions.add(partition)
-      const offsets = endOf(record) - record.offset
+      const offsetCount = endOf(record) - record.offset
       const firstProblem = summary?.first ?? `partition ${partition}, ${formatOffsets(record)}: ${record.damage?.reason}`
-      summary = { batches: (summary?.batches ?? 0) + 1, offsets: (summary?.offsets ?? 0) + offsets, first: firstProblem }
+      summary = { batches: (summary?.batches ?? 0) + 1, offsets: (summary?.offsets ?? 0) + offsetCount, first: firstProblem }
     },
     summary: () => summary,
     gaps: () =>

@@ -10,7 +10,7 @@ export interface CachedBatchSpan {
   readonly from: number
   readonly to: number
   readonly bytes: Uint8Array
-  /** One for each batch. */
+  /** For each batch, how its transaction ended, if it has one. */
   readonly outcomes: readonly TransactionOutcome[]
 }
 
@@ -24,11 +24,12 @@ export interface LogVersion {
 export interface OpenedLog {
   /** Identifies the cached log until it is discarded. After that, reads miss and writes are ignored. */
   readonly id: number
-  /** The cached batch with the highest offset. */
+  /** The cached batch with the highest offset. A scan compares it with the broker's, to check that the cache is still valid. */
   readonly newest: { readonly header: Uint8Array; readonly sizeBytes: number } | undefined
 }
 
 export interface CacheRead {
+  /** The id of an `OpenedLog`. */
   readonly id: number
   readonly from: number
   readonly to: number
@@ -61,18 +62,20 @@ export interface CacheLease {
   release(): void
 }
 
-/** A topic in one window. */
+/** Each window of the UI (`callerId`) has its own cache for each topic. */
 export interface CacheOwner {
   readonly callerId: string
   readonly connection: string
   readonly topic: string
 }
 
+/** A span in the cache. */
 interface Entry {
   span: CachedBatchSpan
   readonly log: CachedLog
   /** The span's last batch. */
   readonly newest: NonNullable<OpenedLog['newest']>
+  /** How many scans had not fit into the cache when this entry was last used. See `overflowsUntilEviction`. */
   overflowCountAtLastUse: number
 }
 
@@ -213,7 +216,8 @@ export class ScanCache {
     let totalBytes = 0
     return requests.map(({ id, from, to }) => {
       const entries = topic.byId.get(id)?.entries ?? []
-      const cachedFrom = entries[findEntry(entries, from)]?.span.from ?? to
+      // The start of the first span that contains or follows `from`.
+      const cachedFrom = entries[findEntryIndex(entries, from)]?.span.from ?? to
       if (cachedFrom > from) return { spans: [], missingTo: Math.min(cachedFrom, to) }
       const bytesMax = Math.min(readBytesMax - totalBytes, partitionReadBytesMax)
       const spans = this.#readAdjacentSpans(entries, { from, to }, bytesMax)
@@ -227,7 +231,7 @@ export class ScanCache {
     const spans: CachedBatchSpan[] = []
     let sizeBytes = 0
     let nextOffset = from
-    for (let index = findEntry(entries, from); nextOffset < to && sizeBytes < bytesMax; index += 1) {
+    for (let index = findEntryIndex(entries, from); nextOffset < to && sizeBytes < bytesMax; index += 1) {
       const entry = entries[index]
       if (entry === undefined || entry.span.from > nextOffset) break
       this.#markUsed(entry)
@@ -240,6 +244,7 @@ export class ScanCache {
 
   #write(log: CachedLog | undefined, fetchedSpan: CachedBatchSpan, makeRoom: (bytes: number) => boolean): void {
     if (log === undefined) return
+    // Store only the parts that are not cached yet. `lastBatchAt` is the byte position of a part's last batch.
     const newSpans = splitUncached(fetchedSpan, (from, to) => overlapsEntry(log.entries, from, to))
     for (const { span, lastBatchAt } of newSpans) {
       if (!makeRoom(estimateBytes(span))) return
@@ -247,7 +252,7 @@ export class ScanCache {
       const bytes = new Uint8Array(span.bytes)
       const newest = { header: bytes.slice(lastBatchAt, lastBatchAt + batchHeaderBytes), sizeBytes: bytes.length - lastBatchAt }
       const entry = { span: { ...span, bytes }, log, newest, overflowCountAtLastUse: this.#overflowCount }
-      log.entries.splice(findEntry(log.entries, span.from), 0, entry)
+      log.entries.splice(findEntryIndex(log.entries, span.from), 0, entry)
       this.#bytes += estimateBytes(span)
       this.#markUsed(entry)
     }
@@ -264,8 +269,8 @@ export class ScanCache {
   }
 
   /**
-   * Lists the entries that may be evicted, with the first to evict at the end. Those that have been unused for the most overflows go
-   * first. Among equals, the one that was used last goes first, because a repeated scan would need it last.
+   * Returns the entries that may be evicted as a stack, which is popped from its end. Entries that have been unused for the most overflows
+   * are evicted first. Among equals, the most recently used one is evicted first, because a repeated scan would reach it last.
    */
   #listEvictable(): Entry[] {
     return [...this.#entries]
@@ -280,13 +285,13 @@ export class ScanCache {
       if (entry === undefined) return
       // The entry may have been used or removed since the list was made.
       if (!this.#isEvictable(entry)) continue
-      this.#remove(entry.log, { index: findEntry(entry.log.entries, entry.span.from), count: 1 })
+      this.#remove(entry.log, { index: findEntryIndex(entry.log.entries, entry.span.from), count: 1 })
     }
   }
 
   #trim(log: CachedLog | undefined, startOffset: number): void {
     if (log === undefined) return
-    this.#remove(log, { index: 0, count: findEntry(log.entries, startOffset) })
+    this.#remove(log, { index: 0, count: findEntryIndex(log.entries, startOffset) })
     const [firstEntry] = log.entries
     if (firstEntry !== undefined && firstEntry.span.from < startOffset)
       firstEntry.span = { ...firstEntry.span, from: startOffset }
@@ -315,7 +320,7 @@ export class ScanCache {
 const toKey = ({ callerId, connection, topic }: CacheOwner): string => JSON.stringify([callerId, connection, topic])
 
 /** Returns the index of the first entry that ends after the offset. */
-function findEntry(entries: readonly Entry[], offset: number): number {
+function findEntryIndex(entries: readonly Entry[], offset: number): number {
   let low = 0
   let high = entries.length
   while (low < high) {
@@ -327,6 +332,6 @@ function findEntry(entries: readonly Entry[], offset: number): number {
 }
 
 function overlapsEntry(entries: readonly Entry[], from: number, to: number): boolean {
-  const entry = entries[findEntry(entries, from)]
+  const entry = entries[findEntryIndex(entries, from)]
   return entry !== undefined && entry.span.from < to
 }

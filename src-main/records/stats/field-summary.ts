@@ -22,13 +22,16 @@ type Summary = Omit<
   'field' | 'state' | 'problem' | 'progress' | 'recordsRead' | 'coverage' | 'explanation' | 'tookMs'
 >
 
-/** The memory of a summary doesn't grow with the number of records. */
+/** Uses a bounded amount of memory, however many records are added. Distinct counts, top values and percentiles may thus be estimates. */
 export class FieldSummary {
+  /** Returns the field's values in a record: none if it is missing, and possibly several. */
   readonly #readField: FieldReader
   readonly #valueCounts = new ValueCounts()
   readonly #overTime = new TimeBuckets()
+  /** Set if the user groups the statistics by a second field. */
   readonly #groups: StatsGroupSummary | undefined
   readonly #lacksSchema: (record: LogRecord) => boolean
+  /** The earliest and the latest of the strings that are dates. */
   readonly #dates = new DateRange()
   readonly #numericStrings = new DecimalSum()
   #numbers = new NumberSummary()
@@ -36,7 +39,7 @@ export class FieldSummary {
   #recordCount = 0
   #missingCount = 0
   #undecodableCount = 0
-  /** Records whose schema is missing. They are not in `gaps`, because the search reports them. */
+  /** Records whose schema is missing. `gaps()` leaves them out, because the scan that supplies the records already reports them. */
   #withoutSchemaCount = 0
   #withoutTimeCount = 0
   #firstProblem: string | undefined
@@ -100,13 +103,15 @@ export class FieldSummary {
     }
   }
 
+  /** Lists which records the statistics do not cover, and why. */
   gaps(): Gap[] {
     const undecodable = createGap('undecodable', { records: this.#undecodableCount, detail: this.#firstProblem ?? null })
     return [...(this.#undecodableCount === 0 ? [] : [undecodable]), ...(this.#groups?.gaps() ?? [])]
   }
 
   #addValues(values: readonly CanonicalValue[], timestampMs: number): void {
-    // A single timestamp in seconds or microseconds would squeeze all other records into one bucket.
+    // Leave out a timestamp that seems to be in seconds or microseconds (`detectOddTime`): a single one would stretch the time axis so
+    // far that all other records fall into one bucket.
     const hasValidTime = isPlausibleTime(timestampMs) || (timestampMs > 0 && detectOddTime(timestampMs) === undefined)
     const bucket = hasValidTime ? this.#overTime.at(timestampMs) : undefined
     if (bucket === undefined) this.#withoutTimeCount += 1
@@ -145,7 +150,7 @@ export class FieldSummary {
     bucket?.sum.add(numericValue)
   }
 
-  /** Before the first JSON number, the sums consist of nothing else. */
+  /** Called at the first JSON number. Until then the sums contain only numeric strings, so they can simply be cleared. */
   #removeNumericStringsFromSums(): void {
     this.#numbers = new NumberSummary()
     this.#overTime.clearSums()

@@ -20,6 +20,11 @@ import type { WriteTarget } from '../../records/produce/write-check/topic-usage.
 import type { WriteWarning } from '../../contract/views/records.ts'
 import { checkedRecordsMax, summarizeWarnings, WriteCheck } from '../../records/produce/write-check/write-check.ts'
 
+/**
+ * What the user has chosen: `letters` has the ids of the records in the dead-letter `topic`, and `to` is the target, or null for each
+ * record's origin. `again` lists the journal states that may be replayed again, and `edited` replaces the content of a single record.
+ * With `encode`, text is encoded in the target's format.
+ */
 export interface ReplaySelection
   extends DeadLetterReader,
     Pick<ParsedOf<'deadLetters.plan'>, 'letters' | 'to' | 'again' | 'encode' | 'edited'> {
@@ -39,6 +44,7 @@ export async function planReplay(selection: ReplaySelection): Promise<ReplayPlan
   const targets: { topic: string; letters: number }[] = []
   const warnings: WriteWarning[] = []
   for (const [topic, ids] of await planner.targets()) {
+    // A `WriteCheck` validates records against the target topic's schemas and existing records.
     const check = await WriteCheck.open({ ...selection.writeSide, topic })
     const firstRecords: ImportedRecord[] = []
     let recordCount = 0
@@ -66,7 +72,7 @@ export class ReplayPlanner {
   readonly #selection: ReplaySelection
   /** The content that the user has entered instead of the record's own, encoded for the current target. */
   #editedRecord: Pick<ImportedRecord, 'key' | 'value' | 'headers'> | undefined
-  /** Zero for a topic that does not exist. */
+  /** Caches the partition count of each topic. It is zero for a topic that does not exist. */
   readonly #partitionCounts = new Map<string, number>()
 
   constructor(selection: ReplaySelection) {
@@ -78,6 +84,7 @@ export class ReplayPlanner {
     const { letters: selectedIds, to: chosenTopic, client } = this.#selection
     if (chosenTopic !== null) await this.#checkChosenTarget(chosenTopic)
     const targets = new Map<string, string[]>()
+    // Each record that is found is subtracted, which leaves the number of those that no longer exist.
     let missingCount = new Set(selectedIds).size
     // No replay can be older than the oldest selected record, so the search in the targets starts there.
     let sinceMs = client.env.clock.nowMs()
@@ -112,15 +119,15 @@ export class ReplayPlanner {
   }
 
   /**
-   * A share group's dead-letter record lacks the headers, so its original, the record that failed, is replayed instead. Consecutive ones
-   * are batched, so that their originals are fetched together.
+   * Yields the content to replay for each id. That is usually the dead-letter record itself. But a share group's dead-letter record lacks
+   * the headers, so its *original*, the record that failed, is fetched instead. Consecutive ones are fetched together, as a batch.
    */
   async *#findRecords(ids: readonly string[]): AsyncGenerator<ReplayRecord> {
     const batch = new ShareGroupBatch()
     let foundCount = 0
     for await (const deadLetter of fetchDeadLetters(this.#selection, ids)) {
       foundCount += 1
-      // The batch goes first, to keep the records in order.
+      // If this record cannot join the pending batch, yield the batch first, to keep the records in order.
       if (!batch.accepts(deadLetter)) yield* this.#fromOriginals(batch.take())
       if (isFromShareGroup(deadLetter)) batch.add(deadLetter)
       else yield this.#createRecord(deadLetter, deadLetter.record)
@@ -135,6 +142,7 @@ export class ReplayPlanner {
       if (original !== undefined || this.#editedRecord !== undefined) {
         yield this.#createRecord(deadLetter, original ?? deadLetter.record)
       } else if (hasOwnContent(deadLetter)) {
+        // The original is gone, but the dead-letter record has a copy of its key and value.
         this.withoutHeaders += 1
         yield this.#createRecord(deadLetter, deadLetter.record)
       } else {
@@ -199,6 +207,7 @@ export class ReplayPlanner {
     return ids.filter(id => {
       const state = journal.stateOf(id)
       if (state === undefined || statesToReplayAgain.includes(state)) return true
+      // The journal's state, `sent` or `perhaps` (sent), is also the reason for skipping.
       this.#skip(replayedByOthers.has(id) ? 'elsewhere' : state)
       return false
     })

@@ -23,14 +23,15 @@ export interface RecordFile {
   readonly names: readonly string[]
   /** Reads the records in order; each call starts with the first one. Throws BAD_INPUT that names the line. */
   records(): AsyncGenerator<ReadRecord, void>
-  /** Why the file is ambiguous; null when it is not. Final only after all records were read once. */
+  /** Returns why the file could be parsed in more than one way, or null. Final only after all records have been read once. */
   unclear(): string | null
   /**
-   * Warnings for the user, and the lines of a CSV file that seem to have a row of totals, or an apostrophe that escapes a formula.
+   * Returns warnings for the user, and two line numbers in a CSV file from a spreadsheet: `totalRowLine` seems to be a row of totals
+   * instead of a record, and `apostropheLine` has a cell such as `'=1+2`, whose apostrophe seems to escape a formula.
    * Final only after all records have been read once.
    */
   findings(): Findings
-  /** Missing for a format that has no offsets. */
+  /** Checks whether the records are in the order of their original offsets. Missing for a format that has no offsets. */
   readonly offsetOrder?: OffsetOrderCheck
 }
 
@@ -39,7 +40,9 @@ type Findings = Pick<ImportPreview, 'warnings' | 'totalRowLine' | 'apostropheLin
 const recordsPerProgress = 1_000
 
 interface ValidationOptions {
+  /** Whether each record goes to the partition that the file names for it. */
   readonly keepPartition: boolean
+  /** The partition count of the target topic. */
   readonly partitionCount: number
   /** Reads only this much of the file. */
   readonly bytesMax?: number
@@ -49,12 +52,13 @@ interface ValidationOptions {
 }
 
 interface ValidationResult {
+  /** `isWhole` is false if reading stopped at `bytesMax`. */
   readonly counts: ImportCounts
   /** Why the first invalid record was rejected. */
   readonly problem: FailureError | null
 }
 
-/** Reads the records of a file without writing any, so that all invalid records are found before the first one is sent. */
+/** Reads the records of a file without writing any, so that an invalid record is found before anything has been sent. */
 export async function validateRecords(file: RecordFile, options: ValidationOptions): Promise<ValidationResult> {
   const { bytesMax = Number.POSITIVE_INFINITY } = options
   const counts = { records: 0, nullKeys: 0, nullValues: 0, isWhole: true }

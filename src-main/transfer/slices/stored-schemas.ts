@@ -1,3 +1,5 @@
+// Reads the schemas for a slice (a selection of records that is taken from another cluster) from that cluster's `_schemas` topic,
+// without calling its schema registry.
 import { isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { recordsOf } from '../../../broker-core/kafka/records/record-reader.ts'
@@ -12,9 +14,14 @@ import { countDataRecords, readChunks } from './read-topic.ts'
 import { planTopics } from './plan-slice.ts'
 import type { SliceContext } from './slice-source.ts'
 
-/** The schemas of the default context only: other contexts reuse the same ids, and a slice has one schema per id. */
+const readTimeoutMs = 30_000
+/** An id that no schema has. */
+const unknownId = -1
+
+/** Covers only the registry's default schema context: other contexts reuse the same ids, and a slice has one schema per id. */
 interface StoredRegistry {
   all(): SlicedSchema[]
+  /** Returns the schemas with these keys and those that they reference, and a problem for each key that is not found. */
   named(keys: readonly SchemaKey[]): Pick<FetchedSchemas, 'schemas' | 'problems'>
 }
 
@@ -26,60 +33,70 @@ export async function hasSchemasTopic({ client, signal }: SliceContext): Promise
 /** Rebuilds a registry's state from the source's `_schemas` topic. */
 export async function readStoredRegistry(context: SliceContext): Promise<StoredRegistry> {
   const { note } = context
-  const state = await readState(context)
+  const state = await replaySchemasTopic(context)
   const subjects = state.subjects().filter(subject => contextPrefix(subject) === '')
   if (subjects.length < state.subjects().length) note('Schemas in other contexts than the default one are not in the slice.')
   const versions = subjects.flatMap(subject => state.versionsOf(subject))
-  const byId = groupedBy(versions, it => it.id)
-  const idOf = (key: SchemaKey) => {
+  const versionsById = groupedBy(versions, it => it.id)
+  // A key is a path of the registry's API: `/schemas/ids/<id>` or `/schemas/guids/<guid>`.
+  const resolveId = (key: SchemaKey) => {
     const [, id, guid] = /^\/schemas\/(?:ids\/(\d+)|guids\/(.+))/.exec(key) ?? []
-    return guid === undefined ? Number(id) : (state.withGuid(guid)[0]?.id ?? -1)
+    return guid === undefined ? Number(id) : (state.withGuid(guid)[0]?.id ?? unknownId)
   }
   return {
-    all: () => withReferences(state, byId, [...byId.keys()]),
+    all: () => collectWithReferences(state, versionsById, [...versionsById.keys()]),
     named: keys => ({
-      schemas: withReferences(state, byId, keys.map(idOf)),
-      problems: keys.filter(key => !byId.has(idOf(key))).map(key => ({ key, problem: 'it is not there', isMissing: true })),
+      schemas: collectWithReferences(state, versionsById, keys.map(resolveId)),
+      problems: keys
+        .filter(key => !versionsById.has(resolveId(key)))
+        .map(key => ({ key, problem: 'it is not there', isMissing: true })),
     }),
   }
 }
 
-async function readState(context: SliceContext): Promise<RegistryState> {
+async function replaySchemasTopic(context: SliceContext): Promise<RegistryState> {
   const state = new RegistryState()
-  const text = new TextDecoder()
+  const decoder = new TextDecoder()
   const everything = { topics: null, partitions: null, start: { kind: 'oldest' }, untilMs: null } as const
   for (const topic of await planTopics(context, [schemasTopic], everything))
-    await readChunks(context, topic, 30_000, async ({ batches }) => {
+    await readChunks(context, topic, readTimeoutMs, async ({ batches }) => {
       for (const batch of batches) {
         if (isDamaged(batch)) context.note(`${schemasTopic} is damaged, so schemas may be missing.`)
         if (isDamaged(batch) || batch.outcome === 'aborted' || countDataRecords(batch.bytes) === 0) continue
         for (const { key, value } of recordsOf(batch.bytes, context.client.env.compression)) {
-          const change = key && parseRegistryRecord({ key: text.decode(key), value: value && text.decode(value) })
+          const change = key && parseRegistryRecord({ key: decoder.decode(key), value: value && decoder.decode(value) })
           if (change) state.apply(change)
         }
       }
+      // True means that reading continues.
       return await Promise.resolve(true)
     })
   return state
 }
 
-function withReferences(state: RegistryState, byId: ReadonlyMap<number, readonly StoredVersion[]>, ids: readonly number[]) {
+/** Returns the schemas with these ids and all that they reference, directly or not. A schema comes after those that it references. */
+function collectWithReferences(
+  state: RegistryState,
+  versionsById: ReadonlyMap<number, readonly StoredVersion[]>,
+  ids: readonly number[],
+) {
   const schemas: SlicedSchema[] = []
-  const seen = new Set<number>()
-  const referenced = new Set<StoredVersion>()
+  const seenIds = new Set<number>()
+  const referencedVersions = new Set<StoredVersion>()
   const add = (id: number) => {
-    const [first] = byId.get(id) ?? []
-    if (first === undefined || seen.has(id)) return
-    seen.add(id)
+    // Several subject versions can share an id. They all have the same schema.
+    const [first] = versionsById.get(id) ?? []
+    if (first === undefined || seenIds.has(id)) return
+    seenIds.add(id)
     const { type, schema, references } = first.content
-    for (const needed of references.flatMap(it => state.version(it.subject, it.version) ?? [])) {
-      referenced.add(needed)
-      add(needed.id)
+    for (const referencedVersion of references.flatMap(it => state.version(it.subject, it.version) ?? [])) {
+      referencedVersions.add(referencedVersion)
+      add(referencedVersion.id)
     }
     schemas.push({ id, type, schema, references: [...references], versions: [] })
   }
   for (const id of ids.toSorted((a, b) => a - b)) add(id)
-  // Deleted versions are not registered again, unless another schema needs them.
-  const versionsOf = (id: number) => (byId.get(id) ?? []).filter(it => !it.isDeleted || referenced.has(it))
-  return schemas.map(it => ({ ...it, versions: versionsOf(it.id).map(({ subject, version }) => ({ subject, version })) }))
+  // `versions` lists where the schema is registered when the slice is imported. A deleted version is kept only if a schema references it.
+  const listKeptVersions = (id: number) => (versionsById.get(id) ?? []).filter(it => !it.isDeleted || referencedVersions.has(it))
+  return schemas.map(it => ({ ...it, versions: listKeptVersions(it.id).map(({ subject, version }) => ({ subject, version })) }))
 }

@@ -1,6 +1,7 @@
 // Takes a slice: the selected records of some topics, with their configs, their schemas and the offsets of their groups.
-// `readSlice` plans the offset ranges, lets masking survey the records if they are to be masked, and then reads each topic into a
-// writer. The writer creates either a bundle, which is a single file, or a staging folder.
+// `readSlice` plans the offset ranges, and then reads each topic into a writer. If private data is to be masked, a first pass over the
+// records, the *survey*, lets the masking code inspect them before anything is written. A *meter* measures the progress and the rate.
+// The writer creates either a *bundle*, which is a single file, or a staging folder, from which the local cluster imports the slice.
 // Notes are warnings for the user, such as "No record of orders was taken." They don't make the slice fail.
 import { listHintMessages, noExplanation, withoutValues } from '../../shared/query/explanation.ts'
 import { existsSync, statSync } from 'node:fs'
@@ -44,7 +45,7 @@ export interface SliceMask {
   moveTimestamp(timestampMs: number): number
 }
 
-/** Lets masking read the selected records before any are written. */
+/** The survey: lets the masking code read the selected records before any are written. */
 export interface SliceScan {
   readonly topics: readonly string[]
   read(topic: string, onBatches: (taken: TakenBatches) => Promise<void>): Promise<void>
@@ -142,13 +143,14 @@ async function readSlice(
   const plannedTopics = await planTopics(context, topicNames, request)
 
   const reader = { context, request, meter, timeoutMs: options.timeoutMs ?? defaultTimeoutMs }
-  const mask = await options.maskFor?.(createScan(reader, plannedTopics))
+  const mask = await options.maskFor?.(createMaskingScan(reader, plannedTopics))
   const schemas = await createSchemaCollector(context, takesAllTopics)
 
   const isUnfiltered = (request.filter ?? null) === null
   meter.beginReading(offsetsIn(plannedTopics.flatMap(it => it.ranges)), isUnfiltered)
   const { topics, damagedRecords } = await writeTopics({ ...reader, writer, mask, schemas, secrets }, plannedTopics, settings)
 
+  // In the last phase, the schemas are fetched and the table of contents is built.
   meter.beginDescribing()
   const usedSchemas = await schemas.fetch()
   // Records that are not masked may contain passwords or keys, so the user is warned about those that were found.
@@ -233,8 +235,10 @@ async function readSelected(
 ) {
   // A slice keeps aborted records too, because consumers with read_uncommitted see them at the source.
   const selection = { ...selectionIn(topic.name, request), isolation: 'read-uncommitted' } as const
+  // A slice copies the bytes of a matching record, so neither its key nor its value is decoded afterwards.
+  const partsToDecode = [] as const
   const search = request.filter
-    ? createSearch(selection, { ...context, decoding: context.decodingOf?.(topic.name) }, [])
+    ? createSearch(selection, { ...context, decoding: context.decodingOf?.(topic.name) }, partsToDecode)
     : undefined
   const onBatchesThrottled = async (taken: TakenBatches) => {
     // The next fetch is sent only after this returns, so waiting here throttles the source.
@@ -246,12 +250,13 @@ async function readSelected(
   const topicResult = await readTopic(context, topic, { search, keep: onBatchesThrottled, timeoutMs })
   const failure = search?.failure() ?? null
   if (failure !== null) throw badInput(failure)
+  // A gap describes records that the filter could not check.
   for (const { message } of search?.gaps() ?? []) context.note(`In ${topic.name}, ${message}.`)
   return { ...topicResult, explanation: search?.explain().explanation ?? noExplanation }
 }
 
 /** Starts the survey phase of the progress meter, and returns the scan through which masking reads the planned ranges. */
-function createScan(reader: SliceReader, plannedTopics: readonly PlannedTopic[]): SliceScan {
+function createMaskingScan(reader: SliceReader, plannedTopics: readonly PlannedTopic[]): SliceScan {
   reader.meter.beginSurvey(offsetsIn(plannedTopics.flatMap(it => it.ranges)))
   return {
     topics: plannedTopics.map(it => it.name),
@@ -260,7 +265,8 @@ function createScan(reader: SliceReader, plannedTopics: readonly PlannedTopic[])
         await onBatches(taken)
         // The survey advances the progress, but writes nothing.
         const writtenRecords = 0
-        await reader.meter.add({ ...taken, batches: [] }, writtenRecords, undefined)
+        const maskedBatches = undefined
+        await reader.meter.add({ ...taken, batches: [] }, writtenRecords, maskedBatches)
         return writtenRecords
       })
     },

@@ -6,7 +6,7 @@ export interface LinkedPage {
   readonly route: Route
   /** The name of the connection in which it opens, unless the page needs none. */
   readonly connectionName?: string
-  /** The link names a connection that does not exist here. */
+  /** True if the link names a connection that this user does not have. */
   readonly isElsewhere: boolean
 }
 
@@ -17,12 +17,14 @@ export interface LinkedPage {
 export function linkedPage(
   text: string,
   connections: readonly Pick<ConnectionView, 'id' | 'name'>[],
-  current: string | null,
+  currentConnectionId: string | null,
 ): LinkedPage | undefined {
-  const route = routeFromHash(/#\/.*/.exec(text.trim())?.[0] ?? '')
+  // The page is named by the link's fragment, which starts with `#/`.
+  const fragment = /#\/.*/.exec(text.trim())?.[0] ?? ''
+  const route = routeFromHash(fragment)
   if (route === undefined) return undefined
   if (!('connection' in route)) return { route, isElsewhere: false }
-  const found = connections.find(({ id }) => id === route.connection) ?? connections.find(({ id }) => id === current)
+  const found = connections.find(({ id }) => id === route.connection) ?? connections.find(({ id }) => id === currentConnectionId)
   if (found === undefined) return undefined
   return { route: { ...route, connection: found.id }, connectionName: found.name, isElsewhere: found.id !== route.connection }
 }

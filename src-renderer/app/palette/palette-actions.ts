@@ -38,6 +38,7 @@ export interface Target {
 }
 
 export const navigateAction = (name: ActionName, route: Route): Action => ({ ...name, run: () => openPage(route) })
+/** `subject` says what the action is about if the route does not, such as the topic to preselect. */
 export const pageAction = (name: ActionName, route: Route, action: PageAction, subject = ''): Action => ({
   ...name,
   run: () => openWithAction(route, action, subject),
@@ -61,7 +62,7 @@ function copyActiveLink(): void {
   else copyLink(route)
 }
 
-/** The action for a link that was pasted into the palette. */
+/** The action for a link that was pasted into the palette. With `isElsewhere`, the link's connection is unknown, and another is used. */
 export const linkAction = ({ route, connectionName = '', isElsewhere }: LinkedPage): Action =>
   navigateAction(
     {
@@ -71,6 +72,7 @@ export const linkAction = ({ route, connectionName = '', isElsewhere }: LinkedPa
     route,
   )
 
+/** One action for each main page that this kind of connection has. */
 export const pageLinks = (connection: Pick<ConnectionView, 'id' | 'kind'> | undefined): Action[] =>
   pageNames(connection?.kind).map(({ page, ...name }) => navigateAction(name, plainRoute(page, connection?.id ?? '')))
 
@@ -152,6 +154,7 @@ export function groupActions({ connection, isWritable }: Target, group: string):
   ]
 }
 
+/** The actions for a subject in the schema registry. */
 export function subjectActions({ connection, isWritable }: Target, subject: string): Action[] {
   const route = { kind: 'subject', connection, subject } as const
   return [
@@ -180,6 +183,7 @@ export function connectorActions({ connection, isWritable }: Target, { name: con
 
 /** Collects the open page's buttons and tabs from the DOM by their accessible names, so that pages need not register them. */
 export function pageButtons(): Action[] {
+  // Take the page's enabled buttons, except for dropdowns and those in table rows.
   const buttons = document.querySelectorAll<HTMLButtonElement>('main button:enabled:not([role=combobox], [role=row] *)')
   const labelledButtons = [...buttons]
     .filter(button => button.checkVisibility())

@@ -1,6 +1,6 @@
 import type { TimelineEvent, ShownKind } from '../../../src-main/contract/views/timeline.ts'
 
-/** The tracks of the timeline, each with its kinds of events: causes above their usual effects. */
+/** The timeline shows cluster events in horizontal tracks. These are the event kinds of each track, with causes above their effects. */
 export const kindsOfTracks = {
   brokers: ['cluster', 'broker', 'disk'],
   partitions: ['election', 'in-sync', 'replicas'],
@@ -15,11 +15,13 @@ export type TrackName = keyof typeof kindsOfTracks
 /** All kinds, in the order of the tracks. */
 export const timelineKinds: readonly ShownKind[] = Object.values(kindsOfTracks).flat()
 
+/** Access events, such as a failed authentication, are stored with the kind `broker`, but are shown as a kind of their own. */
 export const shownKind = ({ kind, isAccess }: TimelineEvent): ShownKind => (isAccess ? 'access' : kind)
 
 /** Builds the request fields that filter events by kind. Undefined selects all kinds. */
 export const kindsFilter = (kinds: readonly ShownKind[] | undefined) => ({
   kinds: kinds === undefined ? null : [...kinds],
+  // The kind `broker` includes the access events, so they have to be excluded explicitly.
   withoutAccess: kinds?.includes('access') === false,
 })
 

@@ -1,3 +1,4 @@
+// The UI texts of the query box, in which the user types a search for records.
 export const texts = {
   input: 'Query',
   suggestions: 'Suggestions',
@@ -5,6 +6,7 @@ export const texts = {
   search: 'Search',
   clear: 'Clear the search',
   help: 'Query syntax',
+  /** The syntax help: pairs of a query and its explanation. */
   examples: [
     ['timeout "connection refused"', 'Words and phrases, anywhere in the record'],
     ['customer.city:Lyon', 'A field has this value'],
@@ -20,10 +22,13 @@ export const texts = {
     ['js: value.total > value.limit', 'JavaScript, at the end of the query'],
   ],
   keys: 'Tab accepts a suggestion. Ctrl+Space lists all fields.',
+  /** Labels the list of terms into which the query was parsed. */
   understood: 'Terms of the query',
   share: (isEstimate: boolean) =>
     `The share of the scanned records that match this term${isEstimate ? ', estimated from a sample' : ''}`,
+  /** A button that applies a suggested correction of the query. */
   use: (correction: string) => `Use ${correction}`,
+  /** Follows a term's percentage if that covers only the records that are loaded. */
   ofLoaded: 'of the loaded records',
   correct: 'Correct the query',
   widenRange: 'Remove the time range',

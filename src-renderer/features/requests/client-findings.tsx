@@ -24,17 +24,21 @@ const cardsMax = 30
 
 interface ClientFindingsProps {
   readonly connection: string
-  /** The keys of the selected clients. Undefined for all applications. */
+  /** The keys by which the app identifies the selected clients. Undefined if all clients are selected. */
   readonly keys: readonly string[] | undefined
   /** The selected clients, or undefined while loading. */
   readonly clients: readonly ObservedClientView[] | undefined
 }
 
-/** Shows the selected clients' current findings as cards, and their earlier findings in a collapsed section. */
+/**
+ * A *finding* is a problem, risk or hint that the app has diagnosed from a client's requests, with evidence and a suggested fix.
+ * This shows the selected clients' current findings as cards, and their earlier findings in a collapsed section.
+ */
 export function ClientFindings({ connection, keys, clients }: ClientFindingsProps) {
   const clusterFindings = useAllFindings(connection)
   const isLocal = useConnection(connection)?.kind === 'local'
   const findingHistory = useCall('findings.all', { connection }, { refreshMs: earlierFindingsRefreshMs }).data ?? []
+  // A finding about clients has their keys. One about something else, such as a group, only lists the client ids that are involved.
   const isAboutSelection = ({ about, clients: clientIds }: Finding): boolean => {
     if (about.kind === 'clients') return keys === undefined || about.keys.some(key => keys.includes(key))
     return clients?.some(it => clientIds.includes(it.clientId)) ?? false
@@ -68,7 +72,7 @@ function buildHeadline(
   isAllSelected: boolean,
   isLocal: boolean,
 ) {
-  // The texts speak of all applications if they get no name.
+  // Returns the name for the selection in a sentence, or undefined if all are selected. The sentence then speaks of all applications.
   const nameSelection = (fallback: string) => (isAllSelected ? undefined : (findCommonName(clients) ?? fallback))
   const selectionName = nameSelection(clients.length === 0 ? 'this client' : 'these clients')
   const [worstFinding] = findings
@@ -118,6 +122,7 @@ function FindingCard({ finding, connection }: { readonly finding: Finding; reado
         <div key={library} className={styles.line}>
           <code>{text}</code>
           {configLines.length > 1 && <span className="muted">{library}</span>}
+          {/* A line that tells the user to remove a setting has nothing to copy. */}
           {!text.startsWith(removalPrefix) && (
             <IconButton label={words.copy(library)} onClick={() => void copyText(text)}>
               <Copy aria-hidden />

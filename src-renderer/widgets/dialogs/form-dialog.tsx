@@ -15,7 +15,7 @@ interface FormDialogProps extends Omit<DialogProps, 'actions' | 'onSubmit'> {
   readonly disabled?: boolean
   /** Disables the submit button and explains why in its tooltip. */
   readonly disabledReason?: string | undefined
-  /** Shown instead of the note. */
+  /** The error of the last attempt to submit. It is shown in place of the dialog's `note`. */
   readonly failure?: Failure | undefined
 }
 

@@ -11,10 +11,15 @@ import { replyOnly, brokerEpochProblem, changeContext } from './decision.ts'
 type Request = RequestOf<typeof alterPartition>
 type Response = ResponseOf<typeof alterPartition>
 type RequestedPartition = Request['topics'][number]['partitions'][number]
-type PartitionAnswer = Response['topics'][number]['partitions'][number]
+type PartitionResponse = Response['topics'][number]['partitions'][number]
+
+/** The values of `leaderRecoveryState`. A leader is recovering after an unclean election (KIP-704). */
+const recovered = 0
+const recovering = 1
 
 /**
- * AlterPartition (56): REPL-04, REPL-05, KIP-841, KIP-903. A reassignment that becomes complete is finished by the same record.
+ * Handles AlterPartition, with which a leader asks the controller to change the ISR (REPL-04, REPL-05, KIP-841, KIP-903). Returns the
+ * metadata records to write, and the response. If the new ISR completes a reassignment, the same record also finishes that.
  */
 export function decideAlterPartition(state: ControllerState, request: Request): ControllerDecision<Response> {
   const problem = brokerEpochProblem(state.image, request.brokerId, request.brokerEpoch)
@@ -24,38 +29,41 @@ export function decideAlterPartition(state: ControllerState, request: Request): 
     const topic = state.image.topicsById.get(requested.topicId)
     return {
       topicId: requested.topicId,
-      partitions: requested.partitions.map(partition => alterOne(state, request.brokerId, topic, partition, records)),
+      partitions: requested.partitions.map(partition => {
+        const { response, record } = decidePartition(state, request.brokerId, topic, partition)
+        if (record !== undefined) records.push(record)
+        return response
+      }),
     }
   })
   return { records, reply: { throttleTimeMs: 0, errorCode: 0, topics } }
 }
 
-function alterOne(
+function decidePartition(
   state: ControllerState,
   brokerId: number,
   topic: TopicImage | undefined,
   requested: RequestedPartition,
-  records: MetadataRecord[],
-): PartitionAnswer {
+): { readonly response: PartitionResponse; readonly record?: MetadataRecord | undefined } {
   const partition = topic?.partitions[requested.partitionIndex]
-  if (topic === undefined) return refused(requested, 'UNKNOWN_TOPIC_ID')
-  if (partition === undefined) return refused(requested, 'UNKNOWN_TOPIC_OR_PARTITION')
-  const isr = isrOf(requested)
-  const problem = problemWith(state, brokerId, partition, requested, isr)
-  if (problem !== undefined) return refused(requested, problem)
-  const leaderRecoveryState = requested.leaderRecoveryState === 1 ? 1 : 0
+  if (topic === undefined) return { response: errorResponse(requested, 'UNKNOWN_TOPIC_ID') }
+  if (partition === undefined) return { response: errorResponse(requested, 'UNKNOWN_TOPIC_OR_PARTITION') }
+  const isr = readProposedIsr(requested)
+  const problem = validateIsrChange(state, brokerId, partition, requested, isr)
+  if (problem !== undefined) return { response: errorResponse(requested, problem) }
+  const leaderRecoveryState = requested.leaderRecoveryState === recovering ? recovering : recovered
+  // There is no record if nothing changes.
   const record = changeRecordFor(partition, changeContext(state, topic), {
     isr: isr.map(member => member.brokerId),
     leaderRecoveryState,
   })
   const next = record === undefined ? partition : changedPartition(partition, record)
-  if (record !== undefined) records.push(record)
   if (next.leader !== brokerId) {
-    // The change is made, but the requesting broker must not act on it: the finished reassignment ended its leadership.
-    const isCompletion = partition.addingReplicas.length + partition.removingReplicas.length > 0
-    return refused(requested, isCompletion ? 'NEW_LEADER_ELECTED' : 'FENCED_LEADER_EPOCH')
+    // The change is made, but it has moved the leadership to another broker, so the sender gets an error.
+    const wasReassigning = partition.addingReplicas.length + partition.removingReplicas.length > 0
+    return { response: errorResponse(requested, wasReassigning ? 'NEW_LEADER_ELECTED' : 'FENCED_LEADER_EPOCH'), record }
   }
-  return {
+  const response = {
     partitionIndex: requested.partitionIndex,
     errorCode: 0,
     leaderId: next.leader,
@@ -64,6 +72,7 @@ function alterOne(
     leaderRecoveryState: next.leaderRecoveryState,
     partitionEpoch: next.partitionEpoch,
   }
+  return { response, record }
 }
 
 interface IsrMember {
@@ -72,39 +81,42 @@ interface IsrMember {
   readonly brokerEpoch: number
 }
 
-const isrOf = (requested: RequestedPartition): readonly IsrMember[] =>
+/** Requests since version 3 name each replica's broker epoch (KIP-903). Older ones have only the ids. */
+const readProposedIsr = (requested: RequestedPartition): readonly IsrMember[] =>
   requested.newIsrWithEpochs.length > 0
     ? requested.newIsrWithEpochs
     : requested.newIsr.map(brokerId => ({ brokerId, brokerEpoch: -1 }))
 
-function problemWith(
+function validateIsrChange(
   state: ControllerState,
   brokerId: number,
   partition: PartitionImage,
   requested: RequestedPartition,
   isr: readonly IsrMember[],
 ): KafkaErrorName | undefined {
-  // The leader is of an earlier epoch, or of a later one if this controller is behind.
+  // If the leader knows newer epochs than this controller, another controller must have taken over.
   if (requested.leaderEpoch > partition.leaderEpoch || requested.partitionEpoch > partition.partitionEpoch)
     return 'NOT_CONTROLLER'
   if (requested.leaderEpoch < partition.leaderEpoch || partition.leader !== brokerId) return 'FENCED_LEADER_EPOCH'
   if (requested.partitionEpoch < partition.partitionEpoch) return 'INVALID_UPDATE_VERSION'
-  const ids = isr.map(member => member.brokerId)
-  const isValid = ids.length > 0 && new Set(ids).size === ids.length && ids.every(id => partition.replicas.includes(id))
-  if (!isValid || !ids.includes(brokerId)) return 'INVALID_REQUEST'
-  const wantsRecovering = requested.leaderRecoveryState === 1
-  if (wantsRecovering && (partition.leaderRecoveryState === 0 || ids.length > 1)) return 'INVALID_REQUEST'
-  if (partition.leaderRecoveryState === 1 && wantsRecovering && ids.length > 1) return 'INVALID_REQUEST'
+  const isrIds = isr.map(member => member.brokerId)
+  const areDistinctReplicas =
+    isrIds.length > 0 && new Set(isrIds).size === isrIds.length && isrIds.every(id => partition.replicas.includes(id))
+  if (!areDistinctReplicas || !isrIds.includes(brokerId)) return 'INVALID_REQUEST'
+  // A recovered leader cannot go back to recovering, and a recovering leader must be alone in the ISR.
+  const wantsRecovering = requested.leaderRecoveryState === recovering
+  if (wantsRecovering && (partition.leaderRecoveryState === recovered || isrIds.length > 1)) return 'INVALID_REQUEST'
   return isr.every(member => isEligible(state, member)) ? undefined : 'INELIGIBLE_REPLICA'
 }
 
+/** A replica may be in the ISR only if its broker is active, and has not restarted since the leader saw it (same broker epoch). */
 function isEligible(state: ControllerState, member: IsrMember): boolean {
   const broker = state.image.brokers.get(member.brokerId)
   if (broker === undefined || broker.fenced || broker.inControlledShutdown) return false
   return member.brokerEpoch === -1 || member.brokerEpoch === broker.brokerEpoch
 }
 
-const refused = (requested: RequestedPartition, error: KafkaErrorName): PartitionAnswer => ({
+const errorResponse = (requested: RequestedPartition, error: KafkaErrorName): PartitionResponse => ({
   partitionIndex: requested.partitionIndex,
   errorCode: errorCode(error),
   leaderId: 0,

@@ -10,7 +10,10 @@ const clientAttributes = new Set([
   'client_source_port',
 ])
 
-/** Syntax of Java's patterns that JavaScript does not have, so it cannot be checked here. */
+/**
+ * Matches constructs that JavaScript may not support: groups that start with `(?`, such as `(?i)`, and possessive quantifiers such as `*+`.
+ * A Java pattern with one of them cannot be checked here, so it is accepted.
+ */
 const javaOnlyRegexSyntax = /\(\?|[+*?}]\+/
 
 /** TEL-02 in docs/rules: returns the first invalid part of `<attribute>=<pattern>,…`; undefined when all are valid. */
@@ -22,8 +25,8 @@ export function findIllegalClientMatch(match: string): string | undefined {
 }
 
 function isLegalMatchItem(item: string): boolean {
-  const [attribute = '', pattern = '', ...more] = item.split('=')
-  if (!clientAttributes.has(attribute.trim()) || pattern === '' || more.length > 0) return false
+  const [attribute = '', pattern = '', ...extraParts] = item.split('=')
+  if (!clientAttributes.has(attribute.trim()) || pattern === '' || extraParts.length > 0) return false
   return javaOnlyRegexSyntax.test(pattern) || isValidRegExp(pattern.trim())
 }
 

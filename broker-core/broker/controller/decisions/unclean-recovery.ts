@@ -15,7 +15,10 @@ interface Candidate extends LogEndReport {
   readonly brokerId: number
 }
 
-/** Returns the elections that the heartbeat of `brokerId` makes possible. `reports` is undefined if the broker cannot send any. */
+/**
+ * Returns the metadata records for the elections that a heartbeat of `brokerId` makes possible. `reports` has the log ends in that
+ * heartbeat, and is undefined for a broker that does not support such reports.
+ */
 export function uncleanRecoveryRecords(
   state: ControllerState,
   brokerId: number,
@@ -60,9 +63,10 @@ function chooseLeader(state: ControllerState, topic: TopicImage, partition: Part
   // If the last leader is unknown, any replica could be the most complete one, so all of them must report.
   if (lastLeaderId === undefined)
     return candidates.length === partition.replicas.length ? findMostComplete(candidates) : undefined
-  // Otherwise, always wait for the last leader, but not for brokers that have been unregistered.
+  // Otherwise, the last leader's report is always required.
   const lastLeader = candidates.find(candidate => candidate.brokerId === lastLeaderId)
   if (lastLeader === undefined) return undefined
+  // Wait for the other replicas too, except for those whose brokers have been unregistered.
   const registeredReplicas = partition.replicas.filter(brokerId => state.image.brokers.has(brokerId))
   const areReportsMissing = candidates.length < registeredReplicas.length
   if (areReportsMissing && !canStopWaitingForFollowers(state, lastLeader)) return undefined
@@ -70,6 +74,7 @@ function chooseLeader(state: ControllerState, topic: TopicImage, partition: Part
   return findMostComplete([lastLeader, ...candidates])
 }
 
+/** `sessions` remembers each broker's latest reports. */
 const listCandidates = ({ sessions }: ControllerState, { topicId }: TopicImage, partition: PartitionImage): Candidate[] =>
   partition.replicas.flatMap(brokerId => {
     const report = sessions.logEnd(brokerId, topicId, partition.partition)
@@ -77,8 +82,8 @@ const listCandidates = ({ sessions }: ControllerState, { topicId }: TopicImage, 
   })
 
 /**
- * The followers' reports are not needed if the last leader knows of no lost records. But a loss can go unnoticed, so followers that
- * start at about the same time still get one session timeout to report.
+ * The election may go ahead without the followers' reports if the last leader knows of no lost records, and has been back for one session
+ * timeout. That delay lets followers that start at about the same time report, in case the leader's loss went unnoticed.
  */
 const canStopWaitingForFollowers = ({ sessions, defaults }: ControllerState, lastLeader: Candidate): boolean =>
   !lastLeader.hasLostRecords && sessions.ageMs(lastLeader.brokerId) >= defaults.sessionTimeoutMs
@@ -89,8 +94,8 @@ const findMostComplete = (candidates: readonly Candidate[]): number =>
 
 /** Normally the later epoch wins, then the higher offset, and then the log without a known loss. */
 function isMoreComplete(report: LogEndReport, other: LogEndReport): boolean {
-  // Exception: if both logs have lost records, the longer one wins, so that no offset is used twice. This needs the real end of the
-  // log, `logEndOffset`. In a log with a gap, `endOffset` covers only the committed part.
+  // A report has two ends: `logEndOffset` is the real one. `endOffset` is the same, except that a log with a gap reports only its
+  // committed part. As an exception, if both logs have lost records, the higher real end wins, so that no offset is used twice.
   if (report.hasLostRecords && other.hasLostRecords && report.logEndOffset !== other.logEndOffset)
     return report.logEndOffset > other.logEndOffset
   // A log whose records have all expired has no epoch, but its end offset still counts.

@@ -1,3 +1,5 @@
+// The commands of the group coordinator's state machine. Each is a client's request, an expired timer, or a notice from another part of
+// the broker. A command's `ticket` identifies the waiting request, and the ticket's type parameter is the type of the response.
 import type { TopicPartition } from '../../../kafka/model/ids.ts'
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { FactProducer, Ticket } from '../runtime/machine.ts'
@@ -18,13 +20,13 @@ export interface JoinCommand extends MemberIdentity {
   readonly ticket: Ticket<JoinReply>
   readonly caller: GroupCaller
   readonly groupId: string
-  /** The random part of the member id, in case one is assigned. */
+  /** A random suffix, which is used if the coordinator has to generate a member id. */
   readonly freshId: string
   readonly sessionTimeoutMs: number
   readonly rebalanceTimeoutMs: number
   readonly protocolType: string
   readonly protocols: readonly ClassicProtocol[]
-  /** In the words of the client (KIP-800). */
+  /** Why the member is joining, as free text from the client (KIP-800). */
   readonly reason?: string | null
 }
 
@@ -69,18 +71,18 @@ export interface OffsetInCommit {
 
 export interface CommitOffsetsCommand extends MemberIdentity {
   readonly kind: 'commit-offsets'
-  /** One error for each offset in order, or one for all. */
   readonly ticket: Ticket<CommitReply>
   readonly apiVersion: number
   readonly groupId: string
   readonly generationIdOrMemberEpoch: number
-  /** The retention that versions 2 to 4 can set; -1 for the broker's. */
+  /** How long to keep the offsets. Only OffsetCommit v2 to v4 can set this; -1 means the broker's default. */
   readonly retentionTimeMs: number
   readonly offsets: readonly OffsetInCommit[]
-  /** TxnOffsetCommit: the offsets are pending until the transaction ends (TXN-08). */
+  /** The producer's id and epoch. Only set for TxnOffsetCommit, whose offsets are pending until the transaction ends (TXN-08). */
   readonly producer?: FactProducer
 }
 
+/** One error code for the whole request, or one for each partition in the order of the request. */
 export type CommitReply = KafkaErrorName | readonly KafkaErrorName[]
 
 export interface DeleteOffsetsCommand {
@@ -92,21 +94,23 @@ export interface DeleteOffsetsCommand {
 
 export interface DeleteGroupCommand {
   readonly kind: 'delete-group'
+  /** `has-share-state` means that this is a share group whose state in the share coordinator has to be deleted first. */
   readonly ticket: Ticket<KafkaErrorName | 'has-share-state'>
   readonly groupId: string
 }
 
+/** A transaction marker (WriteTxnMarkers), which commits or discards the producer's pending offsets. */
 export interface CompleteTransactionCommand {
   readonly kind: 'complete-transaction'
   readonly ticket: Ticket<KafkaErrorName>
   readonly producer: FactProducer
   readonly coordinatorEpoch: number
   readonly committed: boolean
-  /** Version 2 of the marker requires a strictly greater epoch (TXN-12). */
+  /** From transaction version 2 on (KIP-890), the marker's producer epoch must be greater than that of the transaction (TXN-12). */
   readonly transactionVersion: number
 }
 
-/** Commands from timers and from other parts of the broker. */
+/** The timers of a group on the classic protocol. */
 type ClassicTimerCommand =
   | { readonly kind: 'session-expired'; readonly groupId: string; readonly memberId: string }
   | { readonly kind: 'join-timeout'; readonly groupId: string }

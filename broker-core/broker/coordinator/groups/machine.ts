@@ -1,10 +1,10 @@
 // The state machine for one partition of `__consumer_offsets`. A *command* is a request or an expired timer. `decide` routes it
 // to the code for its type of group, and returns a *decision*: responses, timers and *facts* (state changes, most of which are
 // written to the log). `evolve` applies a fact to the state, also while the log is being loaded. Example: a `commit-offsets`
-// command yields one `offset` fact per partition, and a response for the request's `ticket`. Ids such as SH-08 refer to docs/rules.
+// command yields one `offset` fact per partition, and a response for the request's `ticket`.
 
 import { unreachable } from '../../../kafka/base/assert.ts'
-import { answer, type Machine, nothing, replyTo } from '../runtime/machine.ts'
+import { answer, type Machine, nothing as emptyDecision, replyTo } from '../runtime/machine.ts'
 import type { Shards } from '../runtime/shards.ts'
 import { decideCommit } from './classic/commit.ts'
 import { ClassicDraft } from './classic/draft.ts'
@@ -43,6 +43,7 @@ import { decideStreamsHeartbeat } from './streams/heartbeat.ts'
 import { evolveStreamsGroup, isStreamsFact } from './streams/streams-group.ts'
 import { decideStreamsTimeout } from './streams/timeouts.ts'
 
+/** `ShareCatchUp` is the only side effect that a decision can request: a call to the share coordinators on behalf of a share group. */
 type GroupMachine = Machine<GroupsState, GroupCommand, GroupFact, ShareCatchUp>
 export type GroupShards = Shards<GroupsState, GroupCommand, GroupFact, ShareCatchUp>
 
@@ -66,7 +67,8 @@ function decide(state: GroupsState, command: GroupCommand, nowMs: number, contex
   const rejection = checkCommand(state, command)
   if (rejection !== undefined) return rejection
   if (isShareCommand(command)) return decideShare(state, command, nowMs, context)
-  // Some commands apply to several types of group. If neither of these two takes one, the switch treats it as for a classic group.
+  // Commands such as `commit-offsets` apply to several types of group. Consumer and streams groups get the first chance to handle them.
+  // If the group is of neither type, the switch below handles them for a classic group.
   const typeSpecificDecision =
     decideForConsumerGroup(state, command, nowMs, context) ?? decideForStreamsGroup(state, command, nowMs, context)
   if (typeSpecificDecision !== undefined) return typeSpecificDecision
@@ -125,7 +127,7 @@ function changeClassicGroup(
   change: (draft: ClassicDraft) => void,
 ): GroupDecision {
   const group = classicGroupIn(state, groupId)
-  if (group === undefined) return nothing
+  if (group === undefined) return emptyDecision
   const draft = new ClassicDraft(group, nowMs)
   change(draft)
   return draft.decision()
@@ -196,13 +198,13 @@ function decideCompleteTransaction(state: GroupsState, command: CompleteTransact
   const isStaleMarker = openEpoch !== undefined && producer.producerEpoch < openEpoch + epochBump
   if (isStaleMarker) return answer(ticket, 'INVALID_PRODUCER_EPOCH')
   return {
-    ...nothing,
+    ...emptyDecision,
     facts: [{ kind: 'transaction-ended', producer, coordinatorEpoch, committed }],
     replies: [replyTo(ticket, 'NONE')],
   }
 }
 
-/** Must never fail: facts also come from the log, in any order that compaction leaves. */
+/** Applies a fact to the state. It must never fail, even if compaction has removed the facts that came before this one. */
 function evolve(state: GroupsState, fact: GroupFact): void {
   if (fact.kind === 'offset') evolveOffset(state, fact)
   else if (fact.kind === 'transaction-ended') state.offsets.endTransaction(fact.producer.producerId, fact.committed)

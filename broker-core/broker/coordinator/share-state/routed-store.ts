@@ -10,54 +10,62 @@ interface RoutedStoreOptions {
   readonly clock: Clock
   readonly timers: Timers
   readonly metadata: CoordinatorMetadata
-  /** Requests `__share_group_state`, and waits a moment for it. */
+  /** Requests the creation of `__share_group_state`, and waits briefly for it. */
   createTopic(): Promise<unknown>
+  /** Returns the store of the share coordinator on the given broker. */
   storeAt(nodeId: number): ShareStateStore
 }
 
 const retryTimeoutMs = 10_000
 const firstPauseMs = 5
 const longestPauseMs = 250
+const noCoordinator = -1
 
-const passingErrors: ReadonlySet<KafkaErrorName> = new Set([
+const retriableErrors: ReadonlySet<KafkaErrorName> = new Set([
   'COORDINATOR_NOT_AVAILABLE',
   'COORDINATOR_LOAD_IN_PROGRESS',
   'NOT_COORDINATOR',
 ])
 
-/** Sends each call to the broker that coordinates its share partition now. */
+/**
+ * Creates a store for the state of share partitions (KIP-932) that forwards each call to the partition's current share coordinator.
+ * A call is retried with exponential backoff until it succeeds, `retryTimeoutMs` has passed, or the store is closed.
+ */
 export function routedStore(options: RoutedStoreOptions): ShareStateStore & { close(): void } {
   const { clock, metadata, timers } = options
+  // Closing `pauses` ends all waits at once, so `pauses.isClosed` also means that this store is closed.
   const pauses = new Pauses(timers)
 
-  async function call<Value>(id: SharePartitionId, run: (store: ShareStateStore) => Promise<StoreAnswer<Value>>) {
+  async function callWithRetries<Value>(id: SharePartitionId, run: (store: ShareStateStore) => Promise<StoreAnswer<Value>>) {
     const deadlineMs = clock.monotonicMs() + retryTimeoutMs
     for (let pauseMs = firstPauseMs; ; pauseMs = Math.min(2 * pauseMs, longestPauseMs)) {
       if (!pauses.isClosed && metadata.topic(shareStateTopic) === undefined) await options.createTopic()
-      const nodeId = pauses.isClosed ? -1 : coordinatorOf(id, metadata)
-      const answer: StoreAnswer<Value> = nodeId < 0 ? { error: 'COORDINATOR_NOT_AVAILABLE' } : await run(options.storeAt(nodeId))
-      if (pauses.isClosed || !mayPass(answer.error, id, metadata) || clock.monotonicMs() >= deadlineMs) return answer
+      const nodeId = pauses.isClosed ? noCoordinator : findCoordinator(id, metadata)
+      const response: StoreAnswer<Value> =
+        nodeId < 0 ? { error: 'COORDINATOR_NOT_AVAILABLE' } : await run(options.storeAt(nodeId))
+      if (pauses.isClosed || !isRetriable(response.error, id, metadata) || clock.monotonicMs() >= deadlineMs) return response
       await pauses.wait(pauseMs)
     }
   }
 
   return {
-    read: (id, leaderEpoch) => call(id, store => store.read(id, leaderEpoch)),
-    write: (id, change) => call(id, store => store.write(id, change)),
-    initialize: (id, start) => call(id, store => store.initialize(id, start)),
-    summary: id => call(id, store => store.summary(id)),
-    delete: id => call(id, store => store.delete(id)),
+    read: (id, leaderEpoch) => callWithRetries(id, store => store.read(id, leaderEpoch)),
+    write: (id, change) => callWithRetries(id, store => store.write(id, change)),
+    initialize: (id, start) => callWithRetries(id, store => store.initialize(id, start)),
+    summary: id => callWithRetries(id, store => store.summary(id)),
+    delete: id => callWithRetries(id, store => store.delete(id)),
     close: () => pauses.close(),
   }
 }
 
-function coordinatorOf(id: SharePartitionId, metadata: CoordinatorMetadata): number {
+/** The coordinator is the leader of the `__share_group_state` partition that the share partition's key hashes to. */
+function findCoordinator(id: SharePartitionId, metadata: CoordinatorMetadata): number {
   const topic = metadata.topic(shareStateTopic)
-  return (topic && metadata.partitionLeader(shareStateTopic, partitionFor(shareKey(id), topic.partitionCount))) ?? -1
+  return (topic && metadata.partitionLeader(shareStateTopic, partitionFor(shareKey(id), topic.partitionCount))) ?? noCoordinator
 }
 
-/** The coordinator may learn of a new partition later than this broker. */
-function mayPass(error: KafkaErrorName, { partition, topicId }: SharePartitionId, metadata: CoordinatorMetadata): boolean {
+function isRetriable(error: KafkaErrorName, { partition, topicId }: SharePartitionId, metadata: CoordinatorMetadata): boolean {
+  // If this broker knows the partition, the coordinator has probably not learned of it yet.
   if (error === 'UNKNOWN_TOPIC_OR_PARTITION') return partition < (metadata.topicById(topicId)?.partitionCount ?? 0)
-  return passingErrors.has(error)
+  return retriableErrors.has(error)
 }

@@ -8,10 +8,10 @@ import { handler, type Handler } from '../handler.ts'
 
 type GroupResponse = ResponseOf<typeof consumerGroupDescribe>['groups'][number]
 
-/** `memberType` of version 1 (KIP-1099). */
+/** The values of `memberType`, which says since version 1 which protocol a member uses (KIP-1099). */
 const memberTypes = { classic: 0, consumer: 1 } as const
 
-/** ConsumerGroupDescribe v0-1: CG-12. */
+/** ConsumerGroupDescribe v0-1 describes groups that use the consumer protocol of KIP-848 (CG-12). */
 export function consumerGroupDescribeHandler(deps: {
   readonly groups: Pick<GroupCoordinator, 'describeConsumerGroup'>
 }): Handler<typeof consumerGroupDescribe> {
@@ -19,14 +19,14 @@ export function consumerGroupDescribeHandler(deps: {
     const authorizedOperations = request.includeAuthorizedOperations ? groupOperations : operationsNotRequested
     const describe = async (groupId: string): Promise<GroupResponse> => {
       const described = groupId === '' ? 'INVALID_GROUP_ID' : await deps.groups.describeConsumerGroup(groupId)
-      const group = toWire(groupId, described)
+      const group = toGroupResponse(groupId, described)
       return group.errorCode === 0 ? { ...group, authorizedOperations } : group
     }
     return { throttleTimeMs: 0, groups: await Promise.all(request.groupIds.map(describe)) }
   })
 }
 
-const nothing = {
+const emptyGroupResponse = {
   errorMessage: null,
   groupState: '',
   groupEpoch: 0,
@@ -36,14 +36,15 @@ const nothing = {
   authorizedOperations: operationsNotRequested,
 }
 
-function toWire(groupId: string, group: DescribedConsumerGroup | KafkaErrorName | undefined): GroupResponse {
-  if (typeof group === 'string') return { ...nothing, groupId, errorCode: errorCode(group) }
+/** `group` is the description, an error name, or undefined if there is no consumer group with this id. */
+function toGroupResponse(groupId: string, group: DescribedConsumerGroup | KafkaErrorName | undefined): GroupResponse {
+  if (typeof group === 'string') return { ...emptyGroupResponse, groupId, errorCode: errorCode(group) }
   if (group === undefined) {
     const errorMessage = `Group ${groupId} is not a consumer group.`
-    return { ...nothing, groupId, errorCode: errorCode('GROUP_ID_NOT_FOUND'), errorMessage }
+    return { ...emptyGroupResponse, groupId, errorCode: errorCode('GROUP_ID_NOT_FOUND'), errorMessage }
   }
   return {
-    ...nothing,
+    ...emptyGroupResponse,
     errorCode: 0,
     groupId,
     groupState: group.state,

@@ -88,13 +88,13 @@ export class Reader {
     return value
   }
 
-  /** All 64 bits. */
+  /** Reads all 64 bits, as a bigint. */
   int64Exact(): bigint {
     const high = this.int32()
     return (BigInt(high) << 32n) | BigInt(this.int32() >>> 0)
   }
 
-  /** Reads the next 8 bytes without moving on. */
+  /** Like `int64Exact`, but only peeks: the position does not change. */
   int64ExactAhead(): bigint {
     const at = this.position
     const value = this.int64Exact()
@@ -138,6 +138,7 @@ export class Reader {
       if (next < 0x80) return decodeZigZag(low)
     }
     let high = 0
+    // Up to six more bytes follow, with seven bits each.
     for (let scale = 1; scale < 2 ** 42; scale *= 128) {
       const next = this.uint8()
       high += (next & 0x7f) * scale

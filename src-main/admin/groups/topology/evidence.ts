@@ -1,4 +1,5 @@
-// The input for inferring the topology of a Kafka Streams application on the classic protocol, whose brokers do not know it.
+// On the classic group protocol, brokers do not know the topology of a Kafka Streams application. Its assignment shows which topics each
+// subtopology consumes, but which one produces to a topic has to be inferred from observed requests. These types are the input for that.
 import type { StreamsTask } from '../../../contract/views/topology.ts'
 
 /** What the requests of an application reveal. They are observed by the local brokers, or by the proxy in front of another cluster. */
@@ -51,5 +52,5 @@ export interface TopologyEvidence {
   readonly observed: ObservedApplication | undefined
 }
 
-/** Returns true if a subtopology could be the producer of the topic that the filter was created for. */
+/** A test that is created from the evidence about one topic. It returns true if the subtopology could be that topic's producer. */
 export type ProducerFilter = (subtopologyId: string) => boolean

@@ -1,5 +1,7 @@
-// Words the failure for missing or duplicated entries, and traces them to input records or produce requests where it can.
+// A scenario runs the user's application with faults, and compares its result with that of fault-free runs. This file builds the failed
+// verdict for missing or duplicated entries, and traces them to input records or produce requests where it can.
 // A *part* of a result is one output topic, or the output of the user's --result command, and its *entries* are the records or lines.
+// In an *aggregate* part, such as a running total, only the last entry of each key counts.
 // Example: "3 of 400 records in payments are missing or changed, first for orders-0 at offset 17."
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
@@ -38,13 +40,16 @@ interface WrongEntries {
   readonly entries: Entries
 }
 
-/** `inputTopic` is undefined for an application that only produces. */
+/**
+ * `evidence` is what was recorded about the run: its result, the topics' logs and the requests. `inputTopic` is undefined for an
+ * application that only produces.
+ */
 export function failForEntries(wrongEntries: WrongEntries, inputTopic: string | undefined, evidence: Evidence): ScenarioVerdict {
   const { problem, part, entries } = wrongEntries
   const changedFields = findChangedFields(part, entries, listEntries(evidence.result, part.name))
   const sentence = `${describeAffected(entries, part)} ${describeProblem(wrongEntries, changedFields)}`
   const verdict = {
-    // The result may still be on its way, and an aggregate may be between two updates.
+    // The failure is not final yet: missing entries may still arrive, and an aggregate may be between two updates.
     ...provisional(failed(`${sentence}.`), entries.length),
     // A correct application that is merely slow could have this failure too.
     mayBeTimeout: problem === 'missing' && !hasFinishedWork(inputTopic, evidence),
@@ -60,13 +65,14 @@ export function failForEntries(wrongEntries: WrongEntries, inputTopic: string | 
   if (trace === undefined) return verdict
   return {
     ...verdict,
+    // A verdict's `evidence` is its sentence for the user.
     evidence: `${sentence}, first for ${trace.firstPosition}.`,
     explanation: trace.explanation,
     mayBeTimeout: verdict.mayBeTimeout && !trace.hasCommittedInput,
   }
 }
 
-/** Nothing is delivered again once the input has been committed, or once a producer has exited. */
+/** Whether no more output can be expected: all input offsets have been committed, or an application without input has exited. */
 const hasFinishedWork = (inputTopic: string | undefined, evidence: Evidence): boolean =>
   inputTopic === undefined ? evidence.isApplicationGone : measureTimeSinceAllCommitted(inputTopic, evidence) !== undefined
 
@@ -74,7 +80,7 @@ const hasFinishedWork = (inputTopic: string | undefined, evidence: Evidence): bo
 function traceToInputs(wrongEntries: WrongEntries, inputTopic: string, evidence: Evidence) {
   const { problem, part } = wrongEntries
   const linkedInputs = findLinkedInputs(wrongEntries, inputTopic, evidence)
-  // Committed inputs are the better examples, because the application cannot merely be slow with them.
+  // Prefer inputs whose offsets were committed: they are not delivered again, so a missing output is a proven loss.
   const committedInputs = keepCommitted(linkedInputs, evidence.history)
   const hasCommittedInput = committedInputs.length > 0
   const inputsToExplain = hasCommittedInput ? committedInputs : linkedInputs
@@ -98,16 +104,21 @@ function describeProblem({ problem, part }: WrongEntries, changedFields: readonl
   return part.isAggregate ? `missing or too low${inFields}` : `missing or changed${inFields}`
 }
 
-/** Returns the input records that the entries came from, each with its outputs. Returns none unless a field links them. */
-function findLinkedInputs({ part: { name, link }, entries }: WrongEntries, input: string, evidence: Evidence) {
+/**
+ * Returns the input records that the entries came from, each with its outputs. That needs a `link`: an id field of the input
+ * (`link.input`) whose value reappears in a field of the output (`link.output`).
+ */
+function findLinkedInputs({ part: { name, link }, entries }: WrongEntries, inputTopic: string, evidence: Evidence) {
   if (link === undefined) return []
   const ids = new Set(entries.map(it => it.fields.get(link.output)))
   const outputsById = groupedBy(listEntries(evidence.result, name), it => it.fields.get(link.output))
-  return listLoggedRecords(evidence.logs, 'visible', input).flatMap(inputRecord => {
+  return listLoggedRecords(evidence.logs, 'visible', inputTopic).flatMap(inputRecord => {
     const id = inputRecord.record.fields?.get(link.input)
     if (!ids.has(id)) return []
     const outputs = outputsById.get(id) ?? []
-    return [{ ...inputRecord, outputs: outputs.flatMap(it => it.located ?? []), hasOutputWithSameId: outputs.length > 0 }]
+    // `located` is an entry's record with its partition log. Lines of the --result command have none.
+    const outputRecords = outputs.flatMap(it => it.located ?? [])
+    return [{ ...inputRecord, outputs: outputRecords, hasOutputWithSameId: outputs.length > 0 }]
   })
 }
 
@@ -118,6 +129,7 @@ function explainProducer({ problem, entries }: WrongEntries, evidence: Evidence)
   const attempts = entries.flatMap(({ located }) => (located && lastAttempts.get(located.record.checksum)) ?? [])
   const [firstAttempt] = attempts
   if (firstAttempt === undefined) {
+    // No attempt reached a broker. If the scenario has disrupted the application itself, it probably exited without flushing.
     const wasRestarted = evidence.disruptions.some(it => it.planned?.application !== undefined)
     return problem === 'missing' && wasRestarted ? { explanation: { records: [], ...likelyBugs.exitWithoutFlush } } : {}
   }

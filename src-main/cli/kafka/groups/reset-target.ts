@@ -1,3 +1,4 @@
+// Parses the options of `--reset-offsets` that say where to move a group's offsets, including the CSV file of `--from-file`.
 import { parseIsoDurationMs } from '../../../shared/text/amounts.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { flag, text, integer } from '../../shell/options.ts'
@@ -14,28 +15,29 @@ interface ResetFileRow {
 
 /** Reads lines with `topic,partition,offset`. For several groups, the group comes first. The first line may name these columns. */
 export function readResetRows(text: string, path: string, groups: readonly string[]): readonly ResetFileRow[] {
-  const rows = csvRows(text, path)
-  return rows.slice(isHead(rows[0]) ? 1 : 0).map(row => {
+  const rows = parseCsv(text, path)
+  return rows.slice(isHeaderRow(rows[0]) ? 1 : 0).map(row => {
     const cells = row.cells.map(cell => cell.text.trim())
-    const [group = '', topic = '', partition = '', offset = ''] = cells.length === 3 ? [groups[0], ...cells] : cells
-    const isRow =
-      (cells.length === 4 || (cells.length === 3 && groups.length === 1)) && /^\d+$/.test(partition) && /^\d+$/.test(offset)
-    if (!isRow) {
-      const requested = groups.length === 1 ? 'topic,partition,offset' : 'group,topic,partition,offset'
-      throw new CommandFailure(`${path}:${row.number}: each line must be ${requested}`)
+    const omitsGroup = cells.length === 3
+    const [group = '', topic = '', partition = '', offset = ''] = omitsGroup ? [groups[0], ...cells] : cells
+    const hasAllColumns = cells.length === 4 || (omitsGroup && groups.length === 1)
+    const hasValidNumbers = /^\d+$/.test(partition) && /^\d+$/.test(offset)
+    if (!hasAllColumns || !hasValidNumbers) {
+      const expectedColumns = groups.length === 1 ? 'topic,partition,offset' : 'group,topic,partition,offset'
+      throw new CommandFailure(`${path}:${row.number}: each line must be ${expectedColumns}`)
     }
     return { group, topic, partition: Number(partition), offset: Number(offset) }
   })
 }
 
-const isHead = (row: CsvRow | undefined): boolean =>
+const isHeaderRow = (row: CsvRow | undefined): boolean =>
   row !== undefined && /^(?:group,)?topic,partition,offset$/i.test(headerNames(row).join(','))
 
-/** Spreadsheets also write semicolons and tabs. The separator is the character before the last number or name of the first line. */
-const separatorOf = (text: string): Separator => (/^\s*\S.*([,;\t]) *"?\w/.exec(text)?.[1] ?? ',') as Separator
+/** Spreadsheets also write semicolons and tabs. This takes the separator before the last cell of the first line: `;` in `orders;0;42`. */
+const detectSeparator = (text: string): Separator => (/^\s*\S.*([,;\t]) *"?\w/.exec(text)?.[1] ?? ',') as Separator
 
-function csvRows(text: string, path: string): readonly CsvRow[] {
-  const parser = new CsvParser(separatorOf(text))
+function parseCsv(text: string, path: string): readonly CsvRow[] {
+  const parser = new CsvParser(detectSeparator(text))
   try {
     return [...parser.take(text), ...parser.end()]
   } catch (error) {
@@ -81,7 +83,7 @@ export interface ResetFlags {
   readonly 'from-file': string | undefined
 }
 
-const readers: {
+const targetParsers: {
   readonly [Name in keyof ResetFlags]-?: (value: NonNullable<ResetFlags[Name]>, nowMs: number) => ResetTarget
 } = {
   'to-offset': offset => ({ kind: 'offset', offset }),
@@ -96,21 +98,35 @@ const readers: {
 
 /** Throws UsageFailure unless exactly one target is given. */
 export function resetTarget(options: ResetFlags, nowMs: number): ResetTarget {
-  const names = (Object.keys(readers) as (keyof ResetFlags)[]).filter(name => name in options)
-  const given = names.filter(name => options[name] !== undefined && options[name] !== false)
-  const [name] = given
-  if (name === undefined || given.length > 1)
-    throw new UsageFailure(`Option [reset-offsets] takes one of these options: ${names.map(it => `[${it}]`).join(', ')}`)
-  const read = readers[name] as (value: unknown, nowMs: number) => ResetTarget
-  return read(options[name], nowMs)
+  // A command that does not support an option has no key for it in `options`.
+  const supportedNames = (Object.keys(targetParsers) as (keyof ResetFlags)[]).filter(name => name in options)
+  const givenNames = supportedNames.filter(name => options[name] !== undefined && options[name] !== false)
+  const [name] = givenNames
+  if (name === undefined || givenNames.length > 1)
+    throw new UsageFailure(`Option [reset-offsets] takes one of these options: ${supportedNames.map(it => `[${it}]`).join(', ')}`)
+  const parse = targetParsers[name] as (value: unknown, nowMs: number) => ResetTarget
+  return parse(options[name], nowMs)
+}
+
+/** `2026-01-31T08:00`, optionally with seconds and milliseconds. */
+const dateTimePattern = String.raw`\d{4}-\d\d-\d\dT\d\d:\d\d(?::\d\d(?:\.\d{1,3})?)?`
+/** `Z`, `+02`, `+0200` or `+02:00`. */
+const zonePattern = String.raw`Z|[+-]\d\d(?::?\d\d)?`
+const timestampPattern = new RegExp(`^(${dateTimePattern})(${zonePattern})?$`)
+
+/** Rewrites `+02` and `+0200` as `+02:00`, the standard form for `Date.parse`. */
+function normalizeZone(zone: string): string {
+  if (zone === 'Z') return zone
+  const signAndHours = zone.slice(0, 3)
+  const minutes = zone.slice(3).replace(':', '') || '00'
+  return `${signAndHours}:${minutes}`
 }
 
 /** Parses an ISO 8601 date with a time. Without a time zone it is UTC, as in Kafka's tool. */
 export function parseResetTimestamp(value: string): number {
-  const input = /^(\d{4}-\d\d-\d\dT\d\d:\d\d(?::\d\d(?:\.\d{1,3})?)?)(Z|[+-]\d\d(?::?\d\d)?)?$/.exec(value.trim())
-  const [, time = '', zone = 'Z'] = input ?? []
-  const minutes = zone === 'Z' ? 'Z' : `${zone.slice(0, 3)}:${zone.slice(3).replace(':', '') || '00'}`
-  const timestampMs = input === null ? Number.NaN : Date.parse(`${time}${minutes}`)
+  const match = timestampPattern.exec(value.trim())
+  const [, dateTime = '', zone = 'Z'] = match ?? []
+  const timestampMs = match === null ? Number.NaN : Date.parse(`${dateTime}${normalizeZone(zone)}`)
   if (Number.isNaN(timestampMs))
     throw new CommandFailure(`${value} is not a valid time: expected a value like 2026-01-31T08:00:00.000`)
   return timestampMs

@@ -1,7 +1,7 @@
 // Finds settings in JSON and in source code of any language. It reads one token at a time. A name before `:` or `=` waits for its
 // value, and the two become a setting. An opening bracket starts a nested scope, whose name becomes the prefix of the names inside.
 // Example: `const config = { brokers: ['a:9092', 'b:9092'], sasl: { username: 'alice' } }` results in `brokers=a:9092,b:9092` and
-// `sasl.username=alice`, both in the section `config 1`.
+// `sasl.username=alice`, both in the section `config 1`. A section is a label for the settings that describe the same cluster.
 import { createLineFinder, type Setting } from '../connection-draft.ts'
 import {
   closingBrackets,
@@ -37,7 +37,7 @@ interface Scope {
 const depthMax = 64
 const nullLiteral = /^(?:null|none|nil|undefined)$/i
 const numberOrBoolean = /^(?:-?\d[\w.]*|true|false)$/i
-/** A word that may name a block, as in HOCON's `kafka {`. Keywords do not. */
+/** A lowercase word that may name a block, as in `kafka {` in HOCON (`application.conf`). Keywords such as `try` are excluded. */
 const blockName = /^(?!(?:try|else|do|finally|return|static|new)$)[a-z][a-z\d_.-]*$/
 /** The arguments of `Kafka(`, `dict(` and `Map.of(` are settings. Other calls are expressions. */
 const constructorName = /(?:^|\.)(?:[A-Z]\w*|dict|of)$/
@@ -214,7 +214,10 @@ class ProgramScanner {
     return [this.#scope.prefix, name].filter(part => part !== '').join('.')
   }
 
-  /** Adds the value of the pending name, or else an item of the current scope. */
+  /**
+   * Adds the value of the pending name, or else an item of the current scope. `isExpression` marks code whose result is unknown, such as
+   * `os.getenv('USER')`, as opposed to a literal.
+   */
   #addValue(value: string, { isExpression }: { readonly isExpression: boolean }): void {
     if (this.#pendingName !== undefined) this.#addSetting({ name: this.#pendingName, value, isExpression })
     else if (!isExpression) this.#scope.items.push(value)

@@ -71,15 +71,22 @@ const appendMember = (text: string, key: string, value: string): string => `${te
 
 const closeObject = (text: string): string => (text === '' ? '{}' : `${text}}`)
 
-/** Reads messages with a schema, as compact JSON. Throws DecodeError. */
+/**
+ * Reads messages with a schema, as compact JSON. Throws DecodeError. The base class reads the wire format at the position `this.at`, and
+ * advances it: `tag()` reads a field's number and wire type, `unsigned()` a varint, and `take(n)` skips n bytes and returns their position.
+ */
 export class ProtobufReader extends ProtobufBytes {
-  /** Limits the text that comes from the schema, since one byte may stand for a long name. `claim` throws once the limit is exceeded. */
+  /**
+   * Limits how much of the output consists of names and defaults from the schema, since one input byte may expand to a long name.
+   * `claim` counts characters against the limit, and throws once it is exceeded. `claimOptional` returns false instead.
+   */
   readonly #textBudget: TextBudget
 
   /** All readers of the same value share one budget. */
   constructor(bytes: Uint8Array, textBudget = new TextBudget()) {
     super(bytes)
     this.#textBudget = textBudget
+    // The limit grows with the size of the input.
     textBudget.allow(bytes.length)
   }
 
@@ -150,7 +157,7 @@ export class ProtobufReader extends ProtobufBytes {
       type,
       fields.size,
       number => fields.known.get(number)?.text,
-      (inner, bytes) => new ProtobufReader(bytes, this.#textBudget).message(inner, bytes.length, depth + 1),
+      (embeddedType, bytes) => new ProtobufReader(bytes, this.#textBudget).message(embeddedType, bytes.length, depth + 1),
     )
   }
 
@@ -171,6 +178,7 @@ export class ProtobufReader extends ProtobufBytes {
   #readKnownField(fields: CollectedFields, field: FieldType, tag: ProtobufTag, depth: number): void {
     if (field.oneof !== undefined && !fields.known.has(field.number)) fields.selectOneofField(field.oneof, field.number)
     const state = this.#recordOccurrence(fields.known, field.number, field.key)
+    // Only a map has a key type.
     if (field.keyType !== undefined) this.#readMapEntry(state, field, field.keyType, depth)
     else if (field.isRepeated) this.#readListElements(state, field, tag, depth)
     else if (hasMessageType(field)) {

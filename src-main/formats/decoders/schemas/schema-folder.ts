@@ -1,3 +1,4 @@
+// Loads and watches the schema folder: the user's Avro, Protobuf and JSON Schema files, for decoding records without a registry.
 import { realpathSync, watch, type FSWatcher } from 'node:fs'
 import { readFile, readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -9,16 +10,18 @@ import type { SchemaFile } from './schema-files.ts'
 
 const filesMax = 2_000
 const fileBytesMax = 4_194_304
-const allBytesMax = 67_108_864
+const totalBytesMax = 67_108_864
 const depthMax = 5
 /** Changes are debounced, because editors write a file in several steps. */
 const debounceMs = 150
 
 /** The configured schema folder, which is reloaded whenever a file in it changes. */
 export interface SchemaFolder {
+  /** The list of schemas and problems, which the UI subscribes to. */
   readonly view: Watched<SchemaFolderView>
+  /** Looks up decoders and encoders, always in the most recently loaded schemas. */
   readonly schemas: LocalSchemas
-  /** Null means no folder. Resolves when the folder has been read. */
+  /** Switches to another folder, or to none for null. Resolves when the folder has been read. */
   use(folder: string | null): Promise<void>
   close(): void
 }
@@ -26,21 +29,21 @@ export interface SchemaFolder {
 /** `reportProblem` is called once for each problem, and again if it comes back. */
 export function openSchemaFolder(nowMs: () => number, reportProblem: (file: string, problem: string) => void): SchemaFolder {
   const view = watched<SchemaFolderView>({ folder: null, schemas: [], problems: [], asOfMs: 0 })
-  let read: ReadSchemas = noSchemas
+  let loadedSchemas: ReadSchemas = noSchemas
   let folder: string | null = null
   let watcher: FSWatcher | undefined
   let timer: NodeJS.Timeout | undefined
   let knownProblems: ReadonlySet<string> = new Set()
   const load = async (): Promise<void> => {
-    const of = folder
-    const next = of === null ? noSchemas : await readSchemaFolder(of)
+    const requestedFolder = folder
+    const next = requestedFolder === null ? noSchemas : await readSchemaFolder(requestedFolder)
     // Another folder was chosen in the meantime.
-    if (of !== folder) return
-    read = next
+    if (requestedFolder !== folder) return
+    loadedSchemas = next
     const problems = new Map(next.problems.map(it => [`${it.file} ${it.message}`, it]))
     for (const [key, { file, message }] of problems) if (!knownProblems.has(key)) reportProblem(file, message)
     knownProblems = new Set(problems.keys())
-    view.set({ folder: of, schemas: next.schemas, problems: next.problems, asOfMs: nowMs() })
+    view.set({ folder: requestedFolder, schemas: next.schemas, problems: next.problems, asOfMs: nowMs() })
   }
   const scheduleLoad = () => {
     clearTimeout(timer)
@@ -54,11 +57,11 @@ export function openSchemaFolder(nowMs: () => number, reportProblem: (file: stri
   return {
     view,
     schemas: {
-      named: name => read.named(name),
-      encoder: name => read.encoder(name),
-      ofTopic: (topic, part) => read.ofTopic(topic, part),
-      ofFingerprint: bytes => read.ofFingerprint(bytes),
-      message: name => read.message(name),
+      named: name => loadedSchemas.named(name),
+      encoder: name => loadedSchemas.encoder(name),
+      ofTopic: (topic, part) => loadedSchemas.ofTopic(topic, part),
+      ofFingerprint: bytes => loadedSchemas.ofFingerprint(bytes),
+      message: name => loadedSchemas.message(name),
     },
     async use(next) {
       stopWatching()
@@ -71,46 +74,47 @@ export function openSchemaFolder(nowMs: () => number, reportProblem: (file: stri
 }
 
 /** If the folder cannot be watched, or disappears, reading it again reports the problem. */
-function watchFolder(folder: string, changed: () => void): FSWatcher | undefined {
+function watchFolder(folder: string, onChange: () => void): FSWatcher | undefined {
   try {
-    // On Windows, libuv aborts the process at the first change below a path with a short name, such as PROGRA~1.
-    const watcher = watch(realpathSync.native(folder), { recursive: true, persistent: false }, changed)
-    watcher.on('error', changed)
+    // Watch the real path: on Windows, libuv aborts the process at the first change below a path with a short name, such as PROGRA~1.
+    const watcher = watch(realpathSync.native(folder), { recursive: true, persistent: false }, onChange)
+    watcher.on('error', onChange)
     return watcher
   } catch {
     return undefined
   }
 }
 
-/** Never rejects: unreadable files are listed as problems. */
+/** Never rejects: unreadable files are listed as problems. A problem with an empty `file` concerns the folder itself. */
 export async function readSchemaFolder(folder: string): Promise<ReadSchemas> {
   const problems: { file: string; message: string }[] = []
   const reportProblem = (file: string, message: string) => problems.push({ file, message })
   try {
-    const paths = await schemaPaths(folder, '', depthMax)
+    const paths = await listSchemaPaths(folder)
     if (paths.length > filesMax) reportProblem('', `only the first ${filesMax} of ${paths.length} files are read`)
-    const files = await readAll(folder, paths.slice(0, filesMax), reportProblem)
-    const read = readSchemas(files)
-    return { ...read, problems: [...problems, ...read.problems] }
+    const files = await readFilesWithinLimits(folder, paths.slice(0, filesMax), reportProblem)
+    const parsed = readSchemas(files)
+    return { ...parsed, problems: [...problems, ...parsed.problems] }
   } catch (error) {
     return { ...noSchemas, problems: [{ file: '', message: `the folder cannot be read: ${(error as Error).message}` }] }
   }
 }
 
-async function schemaPaths(folder: string, under: string, depth: number): Promise<string[]> {
-  const entries = await readdir(join(folder, under), { withFileTypes: true })
+/** Lists the schema files recursively, with paths relative to `folder`. Stops early once there are far more than can be read. */
+async function listSchemaPaths(folder: string, subfolder = '', levelsLeft = depthMax): Promise<string[]> {
+  const entries = await readdir(join(folder, subfolder), { withFileTypes: true })
   const paths: string[] = []
   for (const entry of entries.sort((a, b) => (a.name < b.name ? -1 : 1))) {
-    const path = under === '' ? entry.name : `${under}/${entry.name}`
+    const path = subfolder === '' ? entry.name : `${subfolder}/${entry.name}`
     if (entry.isFile() && /\.(avsc|avpr|proto|json)$/i.test(entry.name)) paths.push(path)
-    if (entry.isDirectory() && depth > 0 && !entry.name.startsWith('.') && entry.name !== 'node_modules')
-      paths.push(...(await schemaPaths(folder, path, depth - 1)))
+    if (entry.isDirectory() && levelsLeft > 0 && !entry.name.startsWith('.') && entry.name !== 'node_modules')
+      paths.push(...(await listSchemaPaths(folder, path, levelsLeft - 1)))
     if (paths.length > filesMax * 2) break
   }
   return paths
 }
 
-async function readAll(
+async function readFilesWithinLimits(
   folder: string,
   paths: readonly string[],
   reportProblem: (file: string, message: string) => void,
@@ -121,7 +125,7 @@ async function readAll(
     try {
       const { size } = await stat(join(folder, path))
       if (size > fileBytesMax) reportProblem(path, 'skipped: larger than 4 MiB')
-      else if (bytes + size > allBytesMax) reportProblem(path, 'skipped: the folder contains more than 64 MiB of schemas')
+      else if (bytes + size > totalBytesMax) reportProblem(path, 'skipped: the folder contains more than 64 MiB of schemas')
       else {
         bytes += size
         files.push({ path, text: decodeText(await readFile(join(folder, path))).text })

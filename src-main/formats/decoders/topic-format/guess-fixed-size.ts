@@ -3,8 +3,10 @@
 // 1. Values that are self-describing, such as JSON or CBOR, need no guess.
 // 2. If the topic has text or binary data of many sizes, these values have their size only by chance.
 // 3. If the values are mostly words, they are text. Otherwise, they are numbers or UUIDs.
+// A `SampledValue` is one distinct value, with the `format` that was detected from its bytes alone. The resulting `Guess` has either a
+// `decoder` for the values of this size, or an `ambiguity`: the `current` format, and `others` that the user is offered.
 import { hex, uuidDecoder } from '../binary.ts'
-import { separatedText } from '../text.ts'
+import { separatedText as textWithSeparators } from '../text.ts'
 import {
   convincingCount,
   countRecords,
@@ -13,7 +15,7 @@ import {
   isOtherBinary,
   isSelfDescribing,
   isTextName,
-  measureShare,
+  measureShare as measureFraction,
   nearlyAll,
   recogniseWhole,
   type SampledValue,
@@ -40,7 +42,7 @@ export function guessFixedSize(
   part: 'key' | 'value' = 'value',
 ): Guess {
   const isRecognisable = ({ bytes, format }: SampledValue) => isSelfDescribing(format) || (size > 4 && isMarkup(bytes))
-  if (measureShare(values, isRecognisable) >= nearlyAll) return detectEachValue
+  if (measureFraction(values, isRecognisable) >= nearlyAll) return detectEachValue
   const textGuess = guessTextAmongText(size, values, otherSizeValues)
   if (textGuess !== undefined) return textGuess
   if (isVariableSizeBinary(values, otherSizeValues)) return { decoder: applyHexToSize(size) }
@@ -49,7 +51,10 @@ export function guessFixedSize(
   return guessEncodedWords(values, binaryGuess) ?? guessTextWithOutliers(size, values) ?? binaryGuess
 }
 
-/** In a topic of text, some values have the size of a number, such as "paid" beside "shipped". */
+/**
+ * In a topic of text, some values have the size of a number by chance, such as "paid" beside "shipped". Returns a guess if these values
+ * are such text, possibly with control characters as field separators, and undefined otherwise.
+ */
 function guessTextAmongText(
   size: FixedSize,
   values: readonly SampledValue[],
@@ -58,9 +63,9 @@ function guessTextAmongText(
   const isAmongText = otherSizeValues.filter(isText).length >= values.length
   if (!isAmongText) return undefined
   if (values.every(isText)) return detectEachValue
-  const recognise = (bytes: Uint8Array) => (bytes.length === size ? recogniseWhole(separatedText, bytes) : undefined)
+  const recognise = (bytes: Uint8Array) => (bytes.length === size ? recogniseWhole(textWithSeparators, bytes) : undefined)
   const areTextWithSeparators = values.every(value => isText(value) || recognise(value.bytes) !== undefined)
-  return areTextWithSeparators ? { decoder: { ...separatedText, recognise } } : undefined
+  return areTextWithSeparators ? { decoder: { ...textWithSeparators, recognise } } : undefined
 }
 
 /** Whether the topic mostly has binary data of varying size, so that these values have the size of a number only by chance. */
@@ -75,9 +80,10 @@ function isVariableSizeBinary(values: readonly SampledValue[], otherSizeValues: 
  * Counts records rather than distinct values, because a topic of a few codes has no more distinct values than outliers.
  */
 function guessTextWithOutliers(size: FixedSize, values: readonly SampledValue[]): Guess | undefined {
-  // At these sizes, the values that can be recognised on their own are practically all text.
+  // Values this short that are self-describing are practically always text, and not a format such as CBOR.
   const texts = values.filter(({ format }) => isSelfDescribing(format))
   if (!isMostlyText(values, texts)) return undefined
+  // Codes recur: on average, each text is in at least three records.
   const areRepeated = countRecords(texts) >= 3 * texts.length
   if (!areRepeated && isCounterThatLooksLikeText(size, values)) return undefined
   if (isCertainlyText(size, texts.length, areRepeated)) return detectEachValue
@@ -102,7 +108,7 @@ function isCounterThatLooksLikeText(size: FixedSize, values: readonly SampledVal
   const withoutLastByte = ({ bytes }: SampledValue) => bytes.toString('hex', 0, size - 1)
   const textPrefixes = new Set(values.filter(({ format }) => isSelfDescribing(format)).map(withoutLastByte))
   const outliers = values.filter(({ format }) => !isSelfDescribing(format))
-  return measureShare(outliers, it => textPrefixes.has(withoutLastByte(it))) > 0.5
+  return measureFraction(outliers, it => textPrefixes.has(withoutLastByte(it))) > 0.5
 }
 
 /** Whether a value was detected as text, or could be text in an encoding other than UTF-8. */
@@ -135,6 +141,6 @@ function looksLikeWord({ bytes, format }: SampledValue): boolean {
 function guessUuid(values: readonly Buffer[]): Guess {
   const isUuid = (bytes: Uint8Array) => recogniseWhole(uuidDecoder, bytes) !== undefined
   return {
-    decoder: measureShare(values, isUuid) > 0.5 ? applyToSize(uuidDecoder, 16, { isTypical: isUuid }) : applyHexToSize(16),
+    decoder: measureFraction(values, isUuid) > 0.5 ? applyToSize(uuidDecoder, 16, { isTypical: isUuid }) : applyHexToSize(16),
   }
 }

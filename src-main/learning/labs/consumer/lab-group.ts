@@ -1,3 +1,5 @@
+// The consumer lab runs a real consumer group, in which the user adds, slows down, pauses, stops and kills members to watch it rebalance.
+// The UI shows each member as a card with a number (1, 2, …), and a list of events. It is updated with the result of `LabGroup.next`.
 import type { z } from 'zod'
 import type { AssignorName } from '../../../../broker-core/client/consumer/assignors.ts'
 import { deserializers } from '../../../../broker-core/client/node/index.ts'
@@ -18,12 +20,14 @@ import { PartitionOwners, DebouncedCount, ProcessedRecords } from './group-track
 /** The state of one member, from its start until its card disappears from the UI. */
 class LabMember {
   readonly number: number
+  /** The consumer with its poll loop. */
   program: ConsumerApplication
   state: LabMemberState = 'joining'
   partitions: readonly number[] = []
+  /** The number of records that the member has processed. */
   processed = 0
   #generation = -1
-  /** When the member paused or fell silent; null otherwise. */
+  /** When the member was paused, killed or stopped without leaving the group; null otherwise. */
   quietSinceMs: number | null = null
 
   constructor(number: number, program: ConsumerApplication) {
@@ -42,6 +46,7 @@ class LabMember {
       processed,
       generation: this.#generation,
       isSlow: this.program.isSlow,
+      // When the group will remove the member, unless it returns.
       givenUpAtMs: quietSinceMs === null ? null : quietSinceMs + limitMs,
     }
   }
@@ -56,21 +61,21 @@ export interface GroupLimits {
 
 /**
  * The number of the next member: the lowest that was never used, otherwise the one that has been free for longest. This way a new
- * member is rarely mistaken for one that is gone. Undefined if all numbers are taken.
+ * member is rarely mistaken for one that is gone. `freed` has the numbers of removed members, oldest first. Undefined if all are taken.
  */
-export function nextNumber(taken: ReadonlySet<number>, gone: readonly number[], max: number): number | undefined {
-  for (let number = 1; number <= max; number += 1) if (!taken.has(number) && !gone.includes(number)) return number
-  return gone.find(number => !taken.has(number))
+export function nextNumber(taken: ReadonlySet<number>, freed: readonly number[], max: number): number | undefined {
+  for (let number = 1; number <= max; number += 1) if (!taken.has(number) && !freed.includes(number)) return number
+  return freed.find(number => !taken.has(number))
 }
 
 export type ConsumerLabSettings = z.output<typeof consumerLabSettings>
 export type ConsumerLabAction = z.output<typeof consumerLabAction>
 
-/** The number of events buffered for the next item. Beyond it, the oldest are dropped. */
+/** The number of events buffered for the next UI update. Beyond it, the oldest are dropped. */
 const eventsMax = 200
 const debounceMs = 1_000
 
-/** A member that has gone without leaving, so that the group still lists it. */
+/** A killed member, or a stopped static one. It has sent no request to leave, so the coordinator lists it until its session expires. */
 interface Ghost {
   readonly member: LabMember
   readonly memberId: string
@@ -92,31 +97,32 @@ export class LabGroup {
   readonly #options: LabGroupOptions
   readonly #members = new Map<number, LabMember>()
   readonly #owners: PartitionOwners
-  readonly #records: readonly ProcessedRecords[]
-  readonly #repeated = new DebouncedCount(debounceMs)
-  readonly #missed = new DebouncedCount(debounceMs)
-  #gone: readonly number[] = []
+  readonly #processedByPartition: readonly ProcessedRecords[]
+  /** The totals of records that were processed twice, and that were skipped. Debouncing turns a burst of them into one event. */
+  readonly #repeatedCount = new DebouncedCount(debounceMs)
+  readonly #missedCount = new DebouncedCount(debounceMs)
+  #freedNumbers: readonly number[] = []
   #ghosts: readonly Ghost[] = []
-  #news: TimedConsumerLabEvent[] = []
+  #pendingEvents: TimedConsumerLabEvent[] = []
   #failure: unknown
 
   constructor(options: LabGroupOptions) {
     this.#options = options
     this.#owners = new PartitionOwners(options.settings.partitions)
-    this.#records = Array.from({ length: options.settings.partitions }, () => new ProcessedRecords())
-    for (let count = 0; count < options.settings.members; count += 1) this.#add()
+    this.#processedByPartition = Array.from({ length: options.settings.partitions }, () => new ProcessedRecords())
+    for (let count = 0; count < options.settings.members; count += 1) this.#addMember()
   }
 
   async act(action: ConsumerLabAction): Promise<void> {
-    if (action.kind === 'add') return this.#add()
+    if (action.kind === 'add') return this.#addMember()
     const member = this.#members.get(action.member)
     // The member may be gone by the time the user clicks on its card.
     if (member === undefined) return
-    if (action.kind === 'start') return this.#startAgain(member)
+    if (action.kind === 'start') return this.#restart(member)
     if (member.state === 'killed' || member.state === 'stopped' || member.state === 'stopping') return
     if (action.kind === 'kill') this.#kill(member)
     else if (action.kind === 'stop') await this.#stop(member)
-    else if (action.kind === 'pause' || action.kind === 'resume') this.#pause(member, action.kind === 'pause')
+    else if (action.kind === 'pause' || action.kind === 'resume') this.#setPaused(member, action.kind === 'pause')
     else {
       member.program.isSlow = action.kind === 'slow'
       this.#emit({ kind: action.kind === 'slow' ? 'slowed' : 'hastened', member: member.number })
@@ -124,45 +130,46 @@ export class LabGroup {
   }
 
   #emit(event: ConsumerLabEvent): void {
-    this.#news.push({ atMs: this.#options.nowMs(), ...event })
-    if (this.#news.length > eventsMax) this.#news.shift()
+    this.#pendingEvents.push({ atMs: this.#options.nowMs(), ...event })
+    if (this.#pendingEvents.length > eventsMax) this.#pendingEvents.shift()
   }
 
-  #add(): void {
-    const number = nextNumber(new Set(this.#members.keys()), this.#gone, labMembersMax)
+  #addMember(): void {
+    const number = nextNumber(new Set(this.#members.keys()), this.#freedNumbers, labMembersMax)
     if (number === undefined)
       throw new FailureError({ code: 'BAD_INPUT', message: `The lab is limited to ${labMembersMax} members.` })
-    this.#gone = this.#gone.filter(one => one !== number)
-    this.#members.set(number, new LabMember(number, this.#program(number)))
+    this.#freedNumbers = this.#freedNumbers.filter(one => one !== number)
+    this.#members.set(number, new LabMember(number, this.#startApplication(number)))
   }
 
-  #program(number: number): ConsumerApplication {
+  #startApplication(number: number): ConsumerApplication {
     const { settings, topic } = this.#options
     return new ConsumerApplication(
       { topic, commit: settings.commit, properties: memberProperties(number, this.#options) },
-      this.#events(number),
+      this.#createApplicationListener(number),
     )
   }
 
-  #events(number: number): ApplicationEvents {
+  #createApplicationListener(number: number): ApplicationEvents {
     const { nowMs, limits } = this.#options
-    const member = () => this.#members.get(number)
+    const findMember = () => this.#members.get(number)
     return {
-      assigned: partitions => this.#assigned(number, partitions),
+      assigned: partitions => this.#onAssigned(number, partitions),
       gaveUp: partitions => {
         this.#owners.giveUp(number, partitions, nowMs())
-        const left = member()
-        if (left !== undefined) left.partitions = left.partitions.filter(one => !partitions.includes(one))
+        const member = findMember()
+        if (member !== undefined) member.partitions = member.partitions.filter(one => !partitions.includes(one))
       },
       processed: (partition, record) => {
-        this.#records[partition]?.take(record)
-        const worker = member()
-        if (worker !== undefined) worker.processed += 1
+        this.#processedByPartition[partition]?.take(record)
+        const member = findMember()
+        if (member !== undefined) member.processed += 1
       },
       absent: () => {
-        // Release the partitions now, although the member itself only learns of it at its next poll.
-        this.#owners.giveUp(number, member()?.partitions ?? [], nowMs())
-        if (member()?.state === 'paused') this.#emit({ kind: 'absent', member: number, limitMs: limits.pollMs })
+        // The member has exceeded `max.poll.interval.ms` and left the group. Its partitions are free now, although the application only
+        // learns of that at its next poll.
+        this.#owners.giveUp(number, findMember()?.partitions ?? [], nowMs())
+        if (findMember()?.state === 'paused') this.#emit({ kind: 'absent', member: number, limitMs: limits.pollMs })
       },
       commitRefused: () => this.#emit({ kind: 'commitRefused', member: number }),
       failed: error => {
@@ -171,7 +178,7 @@ export class LabGroup {
     }
   }
 
-  #assigned(number: number, partitions: readonly number[]): void {
+  #onAssigned(number: number, partitions: readonly number[]): void {
     const member = this.#members.get(number)
     if (member === undefined) return
     if (member.state === 'joining') {
@@ -181,12 +188,12 @@ export class LabGroup {
     }
     member.partitions = partitions
     this.#owners.take(number, partitions, this.#options.nowMs())
-    // The group gave these partitions to this member, so silent members no longer have them.
-    for (const { member: silent } of this.#ghosts)
-      if (silent !== member) silent.partitions = silent.partitions.filter(one => !partitions.includes(one))
+    // The group gave these partitions to this member, so ghosts no longer have them.
+    for (const { member: ghost } of this.#ghosts)
+      if (ghost !== member) ghost.partitions = ghost.partitions.filter(one => !partitions.includes(one))
   }
 
-  #pause(member: LabMember, isPaused: boolean): void {
+  #setPaused(member: LabMember, isPaused: boolean): void {
     if (member.state !== (isPaused ? 'running' : 'paused')) return
     member.state = isPaused ? 'paused' : 'running'
     member.quietSinceMs = isPaused ? this.#options.nowMs() : null
@@ -199,7 +206,7 @@ export class LabGroup {
   #kill(member: LabMember): void {
     const { memberId } = member.program.identity()
     member.program.kill()
-    this.#fallSilent(member, 'killed', memberId)
+    this.#turnIntoGhost(member, 'killed', memberId)
     this.#emit({ kind: 'killed', member: member.number, limitMs: this.#options.limits.sessionMs })
   }
 
@@ -210,8 +217,9 @@ export class LabGroup {
     const { memberId } = member.program.identity()
     await member.program.stop()
     if (this.#options.settings.isStatic) {
+      // A static member does not leave the group, which keeps its partitions for it. Stopping has cleared them here, so restore them.
       member.partitions = partitions
-      this.#fallSilent(member, 'stopped', memberId)
+      this.#turnIntoGhost(member, 'stopped', memberId)
       this.#emit({ kind: 'stoppedForNow', member: member.number, limitMs: this.#options.limits.sessionMs })
     } else {
       this.#remove(member)
@@ -219,8 +227,8 @@ export class LabGroup {
     }
   }
 
-  /** The group does not know that the member is gone, and keeps its partitions for it. */
-  #fallSilent(member: LabMember, state: 'killed' | 'stopped', memberId: string): void {
+  /** The member's card keeps its partitions, because the group still assigns them to it. But `#owners` counts them as unconsumed. */
+  #turnIntoGhost(member: LabMember, state: 'killed' | 'stopped', memberId: string): void {
     const sinceMs = this.#options.nowMs()
     member.state = state
     member.quietSinceMs = sinceMs
@@ -228,11 +236,11 @@ export class LabGroup {
     this.#ghosts = [...this.#ghosts, { member, memberId, sinceMs }]
   }
 
-  #startAgain(member: LabMember): void {
+  #restart(member: LabMember): void {
     if (member.state !== 'killed' && member.state !== 'stopped') return
-    const again = new LabMember(member.number, this.#program(member.number))
-    again.processed = member.processed
-    this.#members.set(member.number, again)
+    const restarted = new LabMember(member.number, this.#startApplication(member.number))
+    restarted.processed = member.processed
+    this.#members.set(member.number, restarted)
     // The group recognises a static member as the one it is waiting for.
     if (this.#options.settings.isStatic) this.#ghosts = this.#ghosts.filter(ghost => ghost.member !== member)
     this.#emit({ kind: 'returned', member: member.number })
@@ -241,14 +249,14 @@ export class LabGroup {
   #remove(member: LabMember): void {
     if (this.#members.get(member.number) !== member) return
     this.#members.delete(member.number)
-    this.#gone = [...this.#gone, member.number]
+    this.#freedNumbers = [...this.#freedNumbers, member.number]
   }
 
   get hasGhosts(): boolean {
     return this.#ghosts.length > 0
   }
 
-  /** Call this with the member ids that the coordinator still lists. */
+  /** Takes the member ids that the coordinator still lists, and removes the ghosts that are no longer among them. */
   learnMembers(memberIds: ReadonlySet<string>): void {
     const nowMs = this.#options.nowMs()
     for (const { member, sinceMs } of this.#ghosts.filter(ghost => !memberIds.has(ghost.memberId))) {
@@ -258,19 +266,19 @@ export class LabGroup {
     this.#ghosts = this.#ghosts.filter(ghost => memberIds.has(ghost.memberId))
   }
 
-  /** `produced` is the number of records in each partition. If a member failed on its own, throws its error. */
+  /** Returns the next update for the UI. `produced` is the number of records in each partition. Throws the error of a failed member. */
   next(produced: readonly number[]): ConsumerLabItem {
     if (this.#failure !== undefined) throw this.#failure
     const atMs = this.#options.nowMs()
     const members = [...this.#members.values()].sort((a, b) => a.number - b.number)
-    const partitions = this.#records.map(({ position, repeated, missed }, partition) => ({
+    const partitions = this.#processedByPartition.map(({ position, repeated, missed }, partition) => ({
       repeated,
       missed,
       lag: Math.max(0, (produced[partition] ?? 0) - position),
     }))
     this.#emitOutcomes(members, partitions, atMs)
-    const news = this.#news
-    this.#news = []
+    const news = this.#pendingEvents
+    this.#pendingEvents = []
     return {
       atMs,
       members: members.map(one => one.view(this.#options.limits)),
@@ -280,16 +288,19 @@ export class LabGroup {
     }
   }
 
+  /** Emits the events for a finished rebalance, and for records that were processed twice or skipped. */
   #emitOutcomes(members: readonly LabMember[], partitions: ConsumerLabItem['partitions'], atMs: number): void {
     const isJoining = members.some(({ state }) => state === 'joining')
     const running = members.filter(({ state }) => state === 'running').map(({ number }) => number)
-    const shared = isJoining ? undefined : this.#owners.settled(running, atMs)
-    if (shared !== undefined) this.#emit({ kind: 'shared', ...shared })
-    const sum = (of: 'repeated' | 'missed') => partitions.reduce((total, partition) => total + partition[of], 0)
-    const repeated = this.#repeated.changed(sum('repeated'), atMs)
+    const finishedRebalance = isJoining ? undefined : this.#owners.settled(running, atMs)
+    if (finishedRebalance !== undefined) this.#emit({ kind: 'shared', ...finishedRebalance })
+    const sum = (field: 'repeated' | 'missed') => partitions.reduce((total, partition) => total + partition[field], 0)
+    // `changed` returns the difference from the last reported total, once the total is stable.
+    const repeated = this.#repeatedCount.changed(sum('repeated'), atMs)
     if (repeated > 0) this.#emit({ kind: 'repeated', records: repeated })
-    const missed = this.#missed.changed(sum('missed'), atMs)
+    const missed = this.#missedCount.changed(sum('missed'), atMs)
     if (missed > 0) this.#emit({ kind: 'missed', records: missed })
+    // The total falls when a member processes skipped records after all.
     if (missed < 0) this.#emit({ kind: 'late', records: -missed })
   }
 

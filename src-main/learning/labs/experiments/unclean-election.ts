@@ -1,3 +1,5 @@
+// A lab experiment: the user predicts the answer to `question`, and `run` then tries it on a practice cluster, once for each variant.
+// `stage` provides that cluster. Each `stage.report` shows the user one step, optionally with a picture of the replicas.
 import { waitFor } from '../../../base/scheduling/wait-for.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
 import { experiment, type Stage } from './experiment.ts'
@@ -6,9 +8,10 @@ import { brokerName, killBroker, partitionState, replicaTiles, restartBroker, st
 const topic = 'orders'
 const orders = ['Order 1', 'Order 2'] as const
 
-interface Left {
-  /** Null while the partition has no leader. */
+interface Outcome {
+  /** The values in the partition before the old leader came back. Null if the partition had no leader then. */
   readonly before: readonly string[] | null
+  /** The values in the partition once both replicas were in sync again. */
   readonly afterwards: readonly string[]
 }
 
@@ -35,57 +38,65 @@ export const uncleanElection = experiment({
     },
   ],
   why: 'When no in-sync replica is left, you must choose: wait and lose nothing, or stay available and lose the records that the new leader lacks.',
+  // The sources of the texts above: rules in docs/rules, and a class of Apache Kafka.
   basis: ['LEAD-01', 'LEAD-03', 'REPL-13', 'TopicConfig'],
 
-  async run(stage: Stage, { isUnclean }: { readonly isUnclean: boolean }): Promise<Left> {
+  async run(stage: Stage, { isUnclean }: { readonly isUnclean: boolean }): Promise<Outcome> {
     const configs = { 'unclean.leader.election.enable': String(isUnclean) }
     await stage.admin.createTopics([{ name: topic, numPartitions: 1, replicationFactor: 2, configs }])
     const { leader, replicas } = await partitionState(stage, topic)
     const follower = replicas.find(id => id !== leader) ?? leader
-    const picture = async (): Promise<Picture> => {
+    const drawReplicas = async (): Promise<Picture> => {
       const state = await partitionState(stage, topic)
       return replicas
         .toSorted((a, b) => a - b)
         .map(id => {
           const isLeading = id === state.leader
+          // The picture shows one tile for each record in the replica's log.
           const tiles = replicaTiles(stage, topic, id)
           const note = isLeading ? 'leader' : state.isr.includes(id) ? 'in sync' : 'not in sync'
           return { label: brokerName(id), note, isDown: stage.brokers.broker(id).view.state !== 'running', tiles }
         })
     }
+
+    // Let the follower miss order 2.
     const producer = stage.producer({ 'linger.ms': 0 })
     await producer.send({ topic, value: orders[0] })
     stage.report({ actor: brokerName(leader), to: brokerName(follower), text: 'Order 1 is replicated' })
     await killBroker(stage, follower, `Broker ${follower} dies`)
     await producer.send({ topic, value: orders[1] })
-    await stage.report({ actor: brokerName(leader), text: 'Order 2 is stored and acknowledged', tone: 'good' }, picture)
+    await stage.report({ actor: brokerName(leader), text: 'Order 2 is stored and acknowledged', tone: 'good' }, drawReplicas)
+
+    // Leave only the out-of-sync follower running.
     await killBroker(stage, leader, `Broker ${leader} dies`)
     await restartBroker(stage, follower, `Broker ${follower} comes back`)
-    const next = await waitFor(stage, 'the controller’s decision', async () => {
+    // `waitFor` polls until its callback returns something other than undefined.
+    const newLeader = await waitFor(stage, 'the controller’s decision', async () => {
       const state = await partitionState(stage, topic)
       return state.leader === leader ? undefined : state.leader
     })
-    const text = next < 0 ? 'The partition has no leader' : `Broker ${next} takes over`
-    await stage.report({ actor: 'Controller', text, tone: next < 0 ? 'warn' : 'bad' }, picture)
-    const read = async () => (await storedRecords(stage, topic)).map(({ value }) => value)
-    const before = next < 0 ? null : await read()
+    const isOffline = newLeader < 0
+    const text = isOffline ? 'The partition has no leader' : `Broker ${newLeader} takes over`
+    await stage.report({ actor: 'Controller', text, tone: isOffline ? 'warn' : 'bad' }, drawReplicas)
+    const readValues = async () => (await storedRecords(stage, topic)).map(({ value }) => value)
+    const before = isOffline ? null : await readValues()
+
+    // Bring the old leader back, and check which orders have survived.
     await restartBroker(stage, leader, `Broker ${leader} comes back`)
     await waitFor(stage, 'both replicas in sync', async () => {
       const state = await partitionState(stage, topic)
       return (state.leader >= 0 && state.isr.length === replicas.length) || undefined
     })
-    const afterwards = await read()
-    const end = afterwards.length === orders.length ? 'Nothing is missing' : 'Order 2 is gone'
-    await stage.report(
-      { actor: brokerName(leader), text: end, tone: afterwards.length === orders.length ? 'good' : 'bad' },
-      picture,
-    )
+    const afterwards = await readValues()
+    const isComplete = afterwards.length === orders.length
+    const verdict = isComplete ? 'Nothing is missing' : 'Order 2 is gone'
+    await stage.report({ actor: brokerName(leader), text: verdict, tone: isComplete ? 'good' : 'bad' }, drawReplicas)
     return { before, afterwards }
   },
 
   conclude({ before, afterwards }) {
-    const had = `${afterwards.length} of ${orders.length} acknowledged orders are left`
-    if (before === null) return { choice: 'waits', text: `The partition had no leader until the old one was back. ${had}.` }
-    return { choice: 'lost', text: `The follower took over immediately. ${had}.` }
+    const summary = `${afterwards.length} of ${orders.length} acknowledged orders are left`
+    if (before === null) return { choice: 'waits', text: `The partition had no leader until the old one was back. ${summary}.` }
+    return { choice: 'lost', text: `The follower took over immediately. ${summary}.` }
   },
 })

@@ -1,5 +1,6 @@
 // Checks the members of consumer groups: differing subscriptions, late polls and missed heartbeats. Each check turns the activity
-// that the brokers have observed into drafts of findings.
+// that the brokers have observed into drafts of findings. In a draft, `of` tells findings of one kind apart, `cure` is the suggested fix,
+// `harm` is the damage that was observed, and `harmless` tells the user when the finding can be ignored.
 // Example: two members of one group start together, one subscribed to orders and one to payments. That is reported after 3 s. If
 // the second starts later and subscribes to both, it may be a new version in a rolling deployment, and is reported only after 2 minutes.
 import type { GroupIncidents } from '../../../../broker-core/traffic/group-incidents.ts'
@@ -15,18 +16,22 @@ import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { Draft } from '../finding.ts'
 import { formatList } from '../../../shared/text/lists.ts'
 
-/** `subscription` is the sorted list of topics as one string, for comparisons. */
+/**
+ * A group member, which was seen from `firstMs` to `lastMs`, and has had its current subscription since `topicsSinceMs`.
+ * `subscription` is the sorted list of its topics as one string, for comparisons.
+ */
 type Subscriber = ObservedMember & { readonly topics: readonly string[]; readonly subscription: string }
 
-/** How long the subscriptions of two members must have differed. */
-const differingMinMs = 3_000
+/** How long the subscriptions of two members must have differed before that is reported. */
+const mismatchMinMs = 3_000
 /** How long a rolling deployment may take. In that time, the old and the new version of an application may differ. */
 const deploymentMaxMs = 120_000
 /** Members that start or stop within this time of each other do so together. */
 const simultaneousMs = 1_000
 /** In larger groups, each subscription is represented by its most recently active members. */
-const comparedMax = 200
+const comparedMembersMax = 200
 
+/** Reports a group whose members subscribe to different topics. */
 export const mixedSubscriptions: Check = context => {
   const subscribers = context.activity.members.flatMap(({ topics, ...member }) => {
     const isActive = member.assigned !== null && member.counts.heartbeats.total > 0
@@ -58,16 +63,18 @@ function findDifferingPair(members: readonly Subscriber[]): DifferingPair | unde
 
 function haveDifferedTooLong(older: Subscriber, newer: Subscriber, members: readonly Subscriber[]): boolean {
   if (older.subscription === newer.subscription) return false
-  const sideBySideMs = Math.min(older.lastMs, newer.lastMs) - newer.topicsSinceMs
-  if (sideBySideMs < differingMinMs) return false
-  return sideBySideMs >= deploymentMaxMs || !mayBeDeployment(older, newer, members)
+  // How long both members were active with their different subscriptions.
+  const overlapMs = Math.min(older.lastMs, newer.lastMs) - newer.topicsSinceMs
+  if (overlapMs < mismatchMinMs) return false
+  return overlapMs >= deploymentMaxMs || !mayBeDeployment(older, newer, members)
 }
 
 /** Limits the members of a large group, because they are compared in pairs. */
 function selectCompared(members: readonly Subscriber[]): Subscriber[] {
   const mostRecentFirst = (one: Subscriber, other: Subscriber) => other.lastMs - one.lastMs
   const bySubscription = groupedBy(members.toSorted(mostRecentFirst), it => it.subscription)
-  const perSubscription = members.length <= comparedMax ? comparedMax : Math.ceil(comparedMax / bySubscription.size)
+  const perSubscription =
+    members.length <= comparedMembersMax ? comparedMembersMax : Math.ceil(comparedMembersMax / bySubscription.size)
   return [...bySubscription.values()].flatMap(subscribers => subscribers.slice(0, perSubscription)).sort(mostRecentFirst)
 }
 
@@ -130,6 +137,7 @@ interface UnassignedPartitions {
 /** Counts the partitions that are assigned to no subscriber. Empty during a rebalance, or if some members may be unobserved. */
 function countUnassigned({ seesAllClients, topics }: ClientContext, members: readonly Subscriber[]): UnassignedPartitions[] {
   if (!seesAllClients) return []
+  // A classic member has its whole assignment once it has finished joining and sent a heartbeat. Other protocols assign in steps.
   const hasFinalAssignment = (it: Subscriber) =>
     it.protocol === 'classic' && it.joiningSinceMs === null && it.heartbeatMs !== null
   if (!members.every(hasFinalAssignment)) return []
@@ -144,6 +152,7 @@ function countUnassigned({ seesAllClients, topics }: ClientContext, members: rea
 /** Suggested if the member's max.poll.interval.ms is unknown. It is twice the default. */
 const fallbackPollIntervalMs = 600_000
 
+/** Reports a member that exceeded `max.poll.interval.ms`. Each `incidents` entry has the counters of one client in one group. */
 export const latePoll: Check = context =>
   context.activity.groupIncidents.flatMap(incidents => {
     // Some libraries give the late poll as their reason for leaving the group. For the others, the brokers infer it: the member
@@ -172,7 +181,10 @@ export const latePoll: Check = context =>
     })
   })
 
-/** The limit that the member exceeded, or else the rebalance timeout that it joined with. Either is 0 if the brokers missed it. */
+/**
+ * Returns the limit that the member exceeded, or else its rebalance timeout, which clients set to `max.poll.interval.ms`.
+ * Both are 0 if the brokers did not observe them, and the result is then undefined.
+ */
 function findMaxPollIntervalMs({ activity }: ClientContext, { client, groupId, limitMs }: GroupIncidents): number | undefined {
   if (limitMs !== 0) return limitMs
   const member = rowsOfClient(activity.members, client).find(it => it.groupId === groupId)

@@ -1,3 +1,5 @@
+// Diagnoses Kafka Streams applications from the statuses in their heartbeat responses (KIP-1071), such as MISSING_SOURCE_TOPICS.
+// The check returns *drafts* of findings for the user. Drafts with the same `id` and `sharedCause` are later merged into one finding.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { streamsStatus } from '../../../../broker-core/kafka/protocol/streams-group-parts.ts'
 import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
@@ -7,12 +9,14 @@ import { asSentence, formatSeconds, joinSentences } from '../wording.ts'
 import { type Check, type ClientContext, clientDraft } from './client-context.ts'
 
 /** A status that keeps a streams group from running. */
-interface Obstacle {
+interface BlockingStatus {
   readonly id: FindingId
   readonly reason: string
+  /** Tells the user when the finding can be ignored. */
   readonly harmless: string
+  /** Tells the user how to fix it. */
   readonly cure: string
-  /** For a status that is also part of a normal start. */
+  /** The status is only reported once it has lasted this long. Set for a status that also occurs during a normal start. */
   readonly persistedMinMs?: number
 }
 
@@ -20,7 +24,7 @@ interface Obstacle {
 export const changeTopologyFix =
   'To change the topology, use a new application.id, or stop all instances and delete the group with streams-groups --delete, which loses its offsets.'
 
-const obstacles: Readonly<Record<number, Obstacle>> = {
+const blockingStatuses: Readonly<Record<number, BlockingStatus>> = {
   [streamsStatus.MISSING_SOURCE_TOPICS]: {
     id: 'missing-source-topic',
     reason: 'a source topic is missing',
@@ -42,28 +46,33 @@ const obstacles: Readonly<Record<number, Obstacle>> = {
   },
 }
 
-const findLastHeardMs = ({ heartbeatMs }: ObservedMember): number => heartbeatMs ?? 0
+const getLastHeartbeatMs = ({ heartbeatMs }: ObservedMember): number => heartbeatMs ?? 0
+/** Whether the member has neither left the group nor disconnected. */
 const isPresent = ({ end, disconnectedMs }: ObservedMember): boolean => end === null && disconnectedMs === null
 
-/** Reports the statuses that coordinators send to the members of streams groups (KIP-1071). They are not errors of the requests. */
+/** Statuses need a check of their own, because the heartbeats that carry them succeed. */
 export const streamsStatuses: Check = context => {
   const members = context.activity.members.filter(it => it.statuses !== undefined)
   return [...groupedBy(members, it => it.groupId).values()].flatMap(group => [
-    ...describeObstacles(context, group),
+    ...describeBlockingStatuses(context, group),
     ...group.filter(isPresent).flatMap(member => describeStaleTopology(context, member)),
   ])
 }
 
-/** All members get the same obstacle, so the latest response counts. Streams exits on some, so its member may be gone. */
-function describeObstacles({ activity, clientOf }: ClientContext, members: readonly ObservedMember[]): Draft[] {
-  const latest = members.reduce((one, other) => (findLastHeardMs(other) > findLastHeardMs(one) ? other : one))
-  const lastMs = findLastHeardMs(latest)
+/**
+ * All members of a group get the same blocking statuses, so only the member with the latest heartbeat is examined. It may be gone by now,
+ * because Kafka Streams shuts down on some of these statuses.
+ */
+function describeBlockingStatuses({ activity, clientOf }: ClientContext, members: readonly ObservedMember[]): Draft[] {
+  const latest = members.reduce((one, other) => (getLastHeartbeatMs(other) > getLastHeartbeatMs(one) ? other : one))
+  const lastMs = getLastHeartbeatMs(latest)
   const isRunning = members.some(isPresent)
   return (latest.statuses ?? []).flatMap(({ code, detail, sinceMs }) => {
-    const obstacle = obstacles[code]
-    if (obstacle === undefined || lastMs - sinceMs < (obstacle.persistedMinMs ?? 0)) return []
-    const { id, reason, harmless, cure } = obstacle
-    return clientDraft((isRunning ? members.filter(isPresent) : [latest]).map(clientOf), {
+    const blockingStatus = blockingStatuses[code]
+    if (blockingStatus === undefined || lastMs - sinceMs < (blockingStatus.persistedMinMs ?? 0)) return []
+    const { id, reason, harmless, cure } = blockingStatus
+    const affectedMembers = isRunning ? members.filter(isPresent) : [latest]
+    return clientDraft(affectedMembers.map(clientOf), {
       id,
       sharedCause: latest.groupId,
       role: 'cause',

@@ -19,9 +19,9 @@ import type { ProtobufMessage } from '../../../contract/envelope.ts'
 
 /** Generates the values of one schema: an example for editing, random values for bulk producing, or the input of a test scenario. */
 export interface SampleGenerator {
-  /** Returns JSON for the schema's encoder. Throws an Error with the reason if it finds no valid value. */
+  /** Returns a value as JSON text. `values` picks its strings, numbers and branches. Throws an Error if it finds no valid value. */
   generate(values: SampleValues): string
-  /** Converts JSON to the form in which a record is shown. Throws an Error if it does not match the schema. */
+  /** Returns the JSON as it would be shown after being produced and read back. Throws an Error if it does not match the schema. */
   normalize(text: string): string
 }
 
@@ -48,7 +48,7 @@ export function createSampleGenerator(schema: RegisteredSchema, message?: Protob
 }
 
 function createJsonGenerator({ schema, references }: RegisteredSchema): SampleGenerator {
-  // Consumers often rely on a format that the schema's draft does not define, such as `uuid` in draft 7.
+  // Honour every `format`, even one that the schema's JSON Schema version lacks (`uuid` in draft 7), because consumers often rely on it.
   const resolved = resolveJsonSchema(schema, references, { keepsAllFormats: true })
   return {
     generate: values => JSON.stringify(createJsonSample(resolved, values)),

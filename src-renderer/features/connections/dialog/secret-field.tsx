@@ -3,10 +3,11 @@ import type { SecretDraft } from './secret-draft.ts'
 import styles from '../connections.module.css'
 import { texts } from '../texts.ts'
 
-const words = texts.secrets
+const secretTexts = texts.secrets
 
 export interface SecretFieldProps {
   readonly label: string
+  /** What the user has entered. An empty `text` keeps the stored secret, unless `isForgotten` marks it for deletion. */
   readonly value: SecretDraft
   /** Whether a secret is already stored. It can be replaced or deleted, but not displayed. */
   readonly isStored: boolean
@@ -16,19 +17,20 @@ export interface SecretFieldProps {
   readonly rows?: number
 }
 
+/** An input for a password or private key in the connection dialog. If one is stored, it also has a button to delete that. */
 export function SecretField({ label, value, isStored, onChange, error, rows }: SecretFieldProps) {
-  const shared = {
+  const fieldProps = {
     label,
     value: value.text,
     onChange: (text: string) => onChange({ text, isForgotten: value.isForgotten }),
-    placeholder: isStored && !value.isForgotten ? words.saved : '',
+    placeholder: isStored && !value.isForgotten ? secretTexts.saved : '',
     error,
     hint: isStored ? <DeleteSecretToggle value={value} label={label} onChange={onChange} /> : undefined,
   }
   return rows === undefined ? (
-    <TextField {...shared} type="password" autoComplete="new-password" />
+    <TextField {...fieldProps} type="password" autoComplete="new-password" />
   ) : (
-    <TextArea {...shared} rows={rows} autoComplete="off" />
+    <TextArea {...fieldProps} rows={rows} autoComplete="off" />
   )
 }
 
@@ -39,6 +41,6 @@ const DeleteSecretToggle = ({ value, label, onChange }: Pick<SecretFieldProps, '
     aria-pressed={value.isForgotten}
     onClick={() => onChange({ text: '', isForgotten: !value.isForgotten })}
   >
-    {value.isForgotten ? words.keep(label.toLowerCase()) : words.forget(label.toLowerCase())}
+    {value.isForgotten ? secretTexts.keep(label.toLowerCase()) : secretTexts.forget(label.toLowerCase())}
   </button>
 )

@@ -1,3 +1,6 @@
+// Explains a group's lag during a period that the user has selected in the lag chart. The result is a headline and a list of steps in order
+// of time, such as "Stuck at orders-0 @ 120", "Lag of 5,000 records" and "Caught up".
+// A stall is a period in which a partition had lag, but the group's committed offset did not advance.
 import type { Stall } from '../../../../src-main/contract/views/groups.ts'
 import type { TimelineEvent } from '../../../../src-main/contract/views/timeline.ts'
 import { firstAtOrAfter, greatestValue, type ChartPoint, type TimeRange } from '../../../charts/series.ts'
@@ -17,6 +20,7 @@ interface ExplanationStep {
 /** Explains what was observed about a group during a period. */
 export interface LagExplanation {
   readonly title: string
+  /** A summary of the stalls and of missing data. */
   readonly about: string
   readonly steps: readonly ExplanationStep[]
   /** The longest stall at a single record. */
@@ -26,6 +30,7 @@ export interface LagExplanation {
 export interface LagObservations {
   readonly group: string
   readonly range: TimeRange
+  /** The group's lag over time, in records. */
   readonly records: readonly ChartPoint[]
   readonly stalls: readonly Stall[]
   readonly events: readonly TimelineEvent[]
@@ -33,54 +38,70 @@ export interface LagObservations {
 
 const eventsMax = 5
 /** The group counts as caught up once its lag falls below this fraction of the peak. */
-const caughtUpShare = 0.05
+const caughtUpFraction = 0.05
 
 /** Lag below this fraction of the peak has not started to rise yet. */
-const riseShare = 0.15
+const riseFraction = 0.15
 /** The cause precedes the first sample that shows its effect by up to this long. */
-const causeBeforeMs = 5_000
-const riseMaxMs = 300_000
+const causeLeadMs = 5_000
+/** How far before the period the start of the rise is searched for. */
+const riseLookbackMs = 300_000
 
 /** Extends the range back to where the lag started to rise, which is where a peak's cause is found. */
-export function extendToRise(records: readonly ChartPoint[], range: TimeRange): TimeRange {
-  const peak = greatestValue(records, range)
-  const first = firstAtOrAfter(records, range.fromMs)
-  const isLow = (point: ChartPoint | undefined) => (point?.value ?? 0) <= peak * riseShare
-  if (isLow(records[first])) return range
-  const before = records.slice(firstAtOrAfter(records, range.fromMs - riseMaxMs), first)
-  const foot = before.findLast(it => isLow(it) || (it.value ?? 0) > peak)
-  return foot !== undefined && isLow(foot) ? { ...range, fromMs: foot.atMs - causeBeforeMs } : range
+export function extendToRise(lagPoints: readonly ChartPoint[], range: TimeRange): TimeRange {
+  const peak = greatestValue(lagPoints, range)
+  const firstIndex = firstAtOrAfter(lagPoints, range.fromMs)
+  const isLow = (point: ChartPoint | undefined) => (point?.value ?? 0) <= peak * riseFraction
+  if (isLow(lagPoints[firstIndex])) return range
+  const earlierPoints = lagPoints.slice(firstAtOrAfter(lagPoints, range.fromMs - riseLookbackMs), firstIndex)
+  // Search backwards for a low point. A point above the peak ends the search too: the lag was then falling from an earlier peak.
+  const stopPoint = earlierPoints.findLast(it => isLow(it) || (it.value ?? 0) > peak)
+  return stopPoint !== undefined && isLow(stopPoint) ? { ...range, fromMs: stopPoint.atMs - causeLeadMs } : range
 }
 
-export function explainLagPeriod({ group, range, records, ...observed }: LagObservations): LagExplanation {
-  // Both lists include whatever overlaps the period, but the explanation is only about the period itself.
+export function explainLagPeriod({ group, range, records: lagPoints, ...observed }: LagObservations): LagExplanation {
+  // The observed stalls and events may reach beyond the period, so they are cut to it.
   const stalls = observed.stalls
     .map(it => ({ ...it, fromMs: Math.max(it.fromMs, range.fromMs), untilMs: Math.min(it.untilMs, range.toMs) }))
     .filter(it => it.fromMs < it.untilMs)
   const events = observed.events.filter(({ atMs }) => atMs >= range.fromMs && atMs <= range.toMs)
-  const inside = records.slice(firstAtOrAfter(records, range.fromMs)).filter(({ atMs }) => atMs <= range.toMs)
-  const peak = inside.reduce<ChartPoint | undefined>((most, it) => ((it.value ?? 0) > (most?.value ?? 0) ? it : most), undefined)
-  const stalledPartitions = new Set(stalls.map(partitionName))
-  const longest = stalls.reduce<Stall | undefined>(
-    (most, it) => (durationOf(it) > (most === undefined ? 0 : durationOf(most)) ? it : most),
-    undefined,
-  )
-  const longestWait = longest === undefined ? '' : `, for up to ${formatDuration(durationOf(longest))}`
-  const unwatched = inside.some(it => it.value === null) ? ' No data is available for the gaps in the chart.' : ''
-  const omitted = observed.stalls[0]?.omittedBefore
-  const cut = omitted === undefined ? '' : ` This leaves out ${plural(omitted, 'earlier stall')}.`
-  const withoutPeak = inside.length > 0 && unwatched === '' ? `${group} had no lag` : `No lag was measured for ${group}`
+  const points = lagPoints.slice(firstAtOrAfter(lagPoints, range.fromMs)).filter(({ atMs }) => atMs <= range.toMs)
+  const peak = findGreatest(points, point => point.value ?? 0)
+  const longest = findGreatest(stalls, durationOf)
+
+  const hasGaps = points.some(it => it.value === null)
+  const gapsNote = hasGaps ? ' No data is available for the gaps in the chart.' : ''
+  // If the list of stalls was truncated, its first entry says how many are missing.
+  const omittedCount = observed.stalls[0]?.omittedBefore
+  const omissionNote = omittedCount === undefined ? '' : ` This leaves out ${plural(omittedCount, 'earlier stall')}.`
+  const titleWithoutPeak = points.length > 0 && !hasGaps ? `${group} had no lag` : `No lag was measured for ${group}`
+  const steps = [...buildStallSteps(stalls), ...buildEventSteps(events), ...buildPeakSteps(points, peak, events)]
   return {
-    title: peak === undefined ? withoutPeak : `The lag of ${group} peaked at ${formatLag(fromLagPoint(peak), 'sentence')}`,
-    about: `${stalledPartitions.size === 0 ? 'No stalled partitions were detected.' : `${plural(stalledPartitions.size, 'partition')} stalled${longestWait}.`}${cut}${unwatched}`,
-    steps: [...buildStallSteps(stalls), ...buildEventSteps(events), ...buildPeakSteps(inside, peak, events)].sort(
-      (a, b) => a.atMs - b.atMs,
-    ),
+    title: peak === undefined ? titleWithoutPeak : `The lag of ${group} peaked at ${formatLag(fromLagPoint(peak), 'sentence')}`,
+    about: `${summarizeStalls(stalls, longest)}${omissionNote}${gapsNote}`,
+    steps: steps.sort((a, b) => a.atMs - b.atMs),
     longest,
   }
 }
 
+/** Returns the first item with the greatest measure, or undefined if no measure is above zero. */
+function findGreatest<Item>(items: readonly Item[], measure: (item: Item) => number): Item | undefined {
+  let greatest: Item | undefined
+  for (const item of items) if (measure(item) > (greatest === undefined ? 0 : measure(greatest))) greatest = item
+  return greatest
+}
+
+function summarizeStalls(stalls: readonly Stall[], longest: Stall | undefined): string {
+  const partitionCount = new Set(stalls.map(partitionName)).size
+  if (partitionCount === 0) return 'No stalled partitions were detected.'
+  const longestWait = longest === undefined ? '' : `, for up to ${formatDuration(durationOf(longest))}`
+  return `${plural(partitionCount, 'partition')} stalled${longestWait}.`
+}
+
 const durationOf = ({ fromMs, untilMs }: Stall): number => untilMs - fromMs
+
+/** Stalls that begin within this time of each other count as simultaneous. */
+const simultaneousMs = 3_000
 
 /** Builds one step for the first stall and one for the longest, each including the partitions that stalled at the same time. */
 function buildStallSteps(stalls: readonly Stall[]): ExplanationStep[] {
@@ -88,10 +109,10 @@ function buildStallSteps(stalls: readonly Stall[]): ExplanationStep[] {
   const longest = [...stalls].sort((a, b) => durationOf(b) - durationOf(a))[0]
   return [...new Set([first, longest])].flatMap(stall => {
     if (stall === undefined) return []
-    const others = stalls.filter(it => it !== stall && Math.abs(it.fromMs - stall.fromMs) < 3_000).length
-    const more = others === 0 ? '' : `, and ${plural(others, 'more partition')}`
+    const otherCount = stalls.filter(it => it !== stall && Math.abs(it.fromMs - stall.fromMs) < simultaneousMs).length
+    const othersNote = otherCount === 0 ? '' : `, and ${plural(otherCount, 'more partition')}`
     const title = `Stuck at ${partitionName(stall)} @ ${formatCount(stall.offset)}`
-    return [{ atMs: stall.fromMs, title, note: `for ${formatDuration(durationOf(stall))}${more}`, tone: 'warn' as const }]
+    return [{ atMs: stall.fromMs, title, note: `for ${formatDuration(durationOf(stall))}${othersNote}`, tone: 'warn' as const }]
   })
 }
 
@@ -100,40 +121,43 @@ const isReset = (kind: TimelineEvent['kind']): boolean => kind === 'configuratio
 
 const tones = { info: 'info', warning: 'warn', error: 'bad' } as const
 
+/** Builds a step for each event. If there are too many, the list skips to the last one, whose note counts the omitted events. */
 function buildEventSteps(events: readonly TimelineEvent[]): ExplanationStep[] {
   const steps = events.map(({ atMs, kind, text, reason, level }) => ({
     atMs,
+    // The title is the event's reason if it has one, except for a reset, where the reset itself is what explains the lag.
     ...(reason === null || isReset(kind) ? { title: text, note: reason ?? '' } : { title: reason, note: text }),
     tone: tones[level],
   }))
   if (steps.length <= eventsMax) return steps
   const last = steps.at(-1) as ExplanationStep
-  const left = { ...last, note: `${plural(steps.length - eventsMax, 'more event')} in the timeline` }
-  return [...steps.slice(0, eventsMax - 1), left]
+  const lastWithCount = { ...last, note: `${plural(steps.length - eventsMax, 'more event')} in the timeline` }
+  return [...steps.slice(0, eventsMax - 1), lastWithCount]
 }
 
+/** Builds a step for the peak, and another if the group caught up afterwards. */
 function buildPeakSteps(
   points: readonly ChartPoint[],
   peak: ChartPoint | undefined,
   events: readonly TimelineEvent[],
 ): ExplanationStep[] {
   if (peak === undefined) return []
-  const most = peak.value ?? 0
-  const end = points.find(
+  const peakLag = peak.value ?? 0
+  const caughtUp = points.find(
     ({ atMs, value, isLowerBound }) =>
-      atMs > peak.atMs && value !== null && isLowerBound !== true && value <= most * caughtUpShare,
+      atMs > peak.atMs && value !== null && isLowerBound !== true && value <= peakLag * caughtUpFraction,
   )
-  const top: ExplanationStep = {
+  const peakStep: ExplanationStep = {
     atMs: peak.atMs,
     title: `Lag of ${formatLag(fromLagPoint(peak), 'sentence')}`,
     note: 'the peak in this period',
     tone: 'bad',
   }
+  if (caughtUp === undefined) return [peakStep]
   // Records that an offset reset skipped were never consumed, so the group did not catch up.
-  if (end === undefined || events.some(it => isReset(it.kind) && it.atMs > peak.atMs && it.atMs <= end.atMs)) return [top]
-  const left = end.value === 0 ? 'all records were consumed' : `${plural(end.value ?? 0, 'record')} left`
-  return [
-    top,
-    { atMs: end.atMs, title: 'Caught up', note: `${left}, ${formatDuration(end.atMs - peak.atMs)} after the peak`, tone: 'good' },
-  ]
+  const wasReset = events.some(it => isReset(it.kind) && it.atMs > peak.atMs && it.atMs <= caughtUp.atMs)
+  if (wasReset) return [peakStep]
+  const remainder = caughtUp.value === 0 ? 'all records were consumed' : `${plural(caughtUp.value ?? 0, 'record')} left`
+  const note = `${remainder}, ${formatDuration(caughtUp.atMs - peak.atMs)} after the peak`
+  return [peakStep, { atMs: caughtUp.atMs, title: 'Caught up', note, tone: 'good' }]
 }

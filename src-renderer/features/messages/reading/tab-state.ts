@@ -1,3 +1,5 @@
+// Remembers the state of each topic's Messages tab, so that it is restored when the user returns to the tab or reloads the page.
+// The states are kept in memory, and are written to session storage when the page is closed.
 import { routeId } from '../../../navigation/route.ts'
 import type { TopicStart } from '../../../navigation/topic-address.ts'
 import { tabsMax, useTabs } from '../../../navigation/tabs.ts'
@@ -7,11 +9,6 @@ import type { Search } from '../scan/search.ts'
 import type { ReadContext } from './read-context.ts'
 import type { ReadingPosition } from './row-window.ts'
 import { isStartKind, type StartChoice } from '../toolbar/start-choice.ts'
-
-/**
- * Remembers the state of each topic's Messages tab, so that it is restored when the user returns to the tab or reloads the page.
- * The states are kept in memory, and are written to session storage when the page is closed.
- */
 
 /** The saved view whose columns and decoders a tab uses. */
 export interface OpenView {
@@ -33,6 +30,7 @@ export interface TabState {
   readonly sorting?: Sorting | null | undefined
   readonly openView?: OpenView | undefined
   readonly selected: { readonly partition: number; readonly offset: number } | null
+  /** Whether the record inspector is open for the selected record. */
   readonly isInspecting: boolean
   /** The scroll position. Null for the start or the newest record. */
   readonly position: ReadingPosition | null
@@ -41,7 +39,7 @@ export interface TabState {
 export interface TopicTab {
   readonly connection: string
   readonly topic: string
-  /** Where the tab was opened. The choices are only restored for the same start. */
+  /** The position in the topic at which the tab was opened, if any. A saved state is only restored for the same position. */
   readonly at: TopicStart | undefined
   /** The topic was deleted and created again, so nothing is restored. */
   readonly isRecreated: boolean
@@ -53,7 +51,7 @@ const toTabId = ({ connection, topic }: Pick<TopicTab, 'connection' | 'topic'>):
 const serializeStart = ({ at }: Pick<TopicTab, 'at'>): string => JSON.stringify(at ?? null)
 
 interface Entry {
-  /** Where the tab was opened, as JSON. */
+  /** The tab's `at`, as JSON. */
   readonly start: string
   readonly view: TabState
 }

@@ -1,3 +1,5 @@
+// Converts a consumer group (KIP-848) back to a classic group when only members with the classic protocol are left (CG-11).
+// A *draft* is a working copy of a group. It collects the outcome of a request: state changes (`facts`), responses and timers.
 import { consumerProtocolType } from '../../../../kafka/protocol/embedded/consumer-protocol.ts'
 import { type ClassicGroup, type ClassicMember, emptyClassicGroup, noBytes, selectProtocol } from '../classic/classic-group.ts'
 import { ClassicDraft } from '../classic/draft.ts'
@@ -10,7 +12,7 @@ import type { ConsumerGroup, ConsumerMember } from './consumer-group.ts'
 import type { ConsumerDraft } from './draft.ts'
 import { embeddedAssignment } from './embedded-assignment.ts'
 
-/** CG-11: all remaining members use the classic protocol, and the broker allows the change. */
+/** Whether all remaining members use the classic protocol, and the broker's settings allow the conversion. */
 export function mayDowngrade(group: ConsumerGroup, { settings }: GroupContext): boolean {
   const { consumerMigrationPolicy: policy, groupSizeMax } = settings
   if (policy !== 'downgrade' && policy !== 'bidirectional') return false
@@ -18,39 +20,41 @@ export function mayDowngrade(group: ConsumerGroup, { settings }: GroupContext): 
   return [...group.members.values()].every(member => member.classic !== null)
 }
 
-/** CG-11: the last member of the consumer protocol has left. The others keep their partitions and are asked to rebalance. */
+/** Replaces the draft's consumer group with a classic one. The members keep their partitions, and are asked to rebalance. */
 export function downgrade(draft: ConsumerDraft, nowMs: number, context: GroupContext): void {
   const { group } = draft
   draft.include({ facts: groupTombstones(group), replies: [], timers: [] })
-  const classic = new ClassicDraft(classicGroupOf(group, nowMs, context), nowMs, true)
-  classic.store()
-  for (const { memberId, sessionTimeoutMs } of classic.group.members.values()) {
+  const isNewGroup = true
+  const classicDraft = new ClassicDraft(toClassicGroup(group, nowMs, context), nowMs, isNewGroup)
+  // Have the new group written to `__consumer_offsets`.
+  classicDraft.store()
+  for (const { memberId, sessionTimeoutMs } of classicDraft.group.members.values()) {
     draft.cancelTimers(memberId)
-    classic.sessionTimer(memberId, sessionTimeoutMs)
+    classicDraft.sessionTimer(memberId, sessionTimeoutMs)
   }
-  prepareRebalance(classic, context.settings)
-  draft.include(classic.decision())
+  prepareRebalance(classicDraft, context.settings)
+  draft.include(classicDraft.decision())
 }
 
-function classicGroupOf(group: ConsumerGroup, nowMs: number, context: GroupContext): ClassicGroup {
-  const members = new Map([...group.members.values()].map(member => [member.memberId, classicMemberOf(member, context)]))
+function toClassicGroup(group: ConsumerGroup, nowMs: number, context: GroupContext): ClassicGroup {
+  const members = new Map([...group.members.values()].map(member => [member.memberId, toClassicMember(member, context)]))
   const base: ClassicGroup = {
     ...emptyClassicGroup(group.groupId, nowMs),
     state: 'Stable',
     protocolType: consumerProtocolType,
     generationId: group.epoch,
-    // Without a leader until the rebalance, so that a coordinator that loads the group knows that one is needed (GRP-13).
+    // The missing leader tells a coordinator that loads this group from the log that it still has to rebalance (GRP-13).
     leaderId: null,
     members,
     staticMembers: group.staticMembers,
   }
-  const named = { ...base, protocolName: selectProtocol(base) }
-  return { ...named, subscribedTopics: subscribedTopicsOf(named) }
+  const withProtocol = { ...base, protocolName: selectProtocol(base) }
+  return { ...withProtocol, subscribedTopics: subscribedTopicsOf(withProtocol) }
 }
 
-function classicMemberOf(member: ConsumerMember, { metadata, settings }: GroupContext): ClassicMember {
+function toClassicMember(member: ConsumerMember, { metadata, settings }: GroupContext): ClassicMember {
   const protocols = member.classic?.protocols ?? []
-  const held = heldBy(member)
+  const held = listHeldPartitions(member)
   return {
     memberId: member.memberId,
     groupInstanceId: member.instanceId,
@@ -59,16 +63,17 @@ function classicMemberOf(member: ConsumerMember, { metadata, settings }: GroupCo
     rebalanceTimeoutMs: member.rebalanceTimeoutMs,
     sessionTimeoutMs: member.classic?.sessionTimeoutMs ?? settings.sessionTimeoutMsMin,
     protocols,
+    // A classic member's assignment is stored as bytes, in the version of the consumer protocol that its subscription uses.
     assignment: held.size === 0 ? noBytes : embeddedAssignment(held, protocols[0]?.metadata, metadata),
     isNew: false,
   }
 }
 
 /**
- * CG-05: includes partitions that the member still has to give up, but not those that it is about to get. No other member may
- * have them before the rebalance.
+ * Returns a member's partitions by topic id. This includes those that it still has to revoke, because no other member may get them
+ * before the rebalance. It excludes those that the member is only about to get (CG-05).
  */
-function heldBy({ assigned, pendingRevocation }: ConsumerMember): Owned {
+function listHeldPartitions({ assigned, pendingRevocation }: ConsumerMember): Owned {
   const held = new Map(assigned)
   for (const [topicId, partitions] of pendingRevocation) {
     held.set(topicId, new Map([...(held.get(topicId) ?? []), ...partitions]))

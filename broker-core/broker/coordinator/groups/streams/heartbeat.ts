@@ -1,6 +1,6 @@
 // Handles StreamsGroupHeartbeat (KIP-1071). It validates the sender and its topology, stores the member's details, updates the group
-// epoch and the target assignment, and moves the member one step towards its target. The steps work on a draft of the group, and the
-// result lists the records to write, the timers to set and the response. Ids such as STR-01 refer to docs/rules.
+// epoch and the target assignment, and moves the member one step towards its target. The steps work on a *draft*, a working copy of the
+// group. It collects the *decision*: the state changes (*facts*), the timers to set, and the response for the request's `ticket`.
 
 import { encodeRecordValue } from '../../../../kafka/protocol/persisted/coordinator-record.ts'
 import { streamsGroupTopologyRecord } from '../../../../kafka/protocol/persisted/group/streams-group.ts'
@@ -32,7 +32,7 @@ const quotedIdLengthMax = 100
 /** The tasks that a member says it owns; null if the heartbeat omits them. */
 type ReportedTasks = ReturnType<typeof keyTasks> | null
 
-/** StreamsGroupHeartbeat: STR-01 to STR-09. A rejection drops the draft, so it changes nothing. */
+/** Implements STR-01 to STR-09 in docs/rules. A rejection drops the draft, so it changes nothing. */
 export function decideStreamsHeartbeat(
   existingGroup: Group | undefined,
   command: StreamsHeartbeatCommand,
@@ -45,6 +45,7 @@ export function decideStreamsHeartbeat(
   if (draft === undefined) return reject(describeMissingGroup(groupId, existingGroup))
   // Tasks are converted to the form of a consumer's partitions, so that both types of group can share checks and reconciliation.
   const reportedTasks = command.activeTasks === null ? null : keyTasks(command as TaskLists)
+  // The static member that currently has the sender's `group.instance.id`, if any.
   const instanceHolder = findInstance(draft.group, command.instanceId)
   // The size limit only applies to members that are joining.
   const sizeMax = memberEpoch === joinEpoch ? context.settings.streamsGroupSizeMax : Number.POSITIVE_INFINITY
@@ -84,6 +85,7 @@ function describeMissingGroup(groupId: string, existingGroup: Group | undefined)
 function leave(draft: StreamsDraft, command: StreamsHeartbeatCommand, nowMs: number, context: GroupContext): void {
   const { groupId, memberId } = command
   if (command.memberEpoch === staticLeaveEpoch) {
+    // A static member that leaves temporarily keeps its tasks until its session expires. A member's *progress* is its epoch and its tasks.
     const { assigned, epoch } = draft.member(memberId)
     draft.putProgress(memberId, { ...initialProgress, epoch: staticLeaveEpoch, previousEpoch: epoch, assigned })
     draft.sessionTimer(memberId, streamsSetting(context, groupId, 'session.timeout.ms'))
@@ -93,6 +95,7 @@ function leave(draft: StreamsDraft, command: StreamsHeartbeatCommand, nowMs: num
   draft.reply(command.ticket, acceptLeave(command))
 }
 
+/** Applies the heartbeat to the draft and adds the response. Returns a rejection if its topology or its tasks are invalid. */
 function handleJoinOrHeartbeat(
   draft: StreamsDraft,
   command: StreamsHeartbeatCommand,
@@ -102,16 +105,17 @@ function handleJoinOrHeartbeat(
   const { groupId, memberId } = command
   const topology = draft.group.topology ?? command.topology
   if (topology === null) return { error: 'UNKNOWN_MEMBER_ID', message: 'The group has no topology. Join it again.' }
-  if (command.topology !== null && isTopologyChange(topology, command.topology)) return topologyChanged(groupId)
+  if (command.topology !== null && isTopologyChange(topology, command.topology)) return describeTopologyChange(groupId)
   if (draft.group.topology === undefined) draft.emit({ kind: 'streams-topology', groupId, topology })
   if (draft.group.members.size === 0) draft.setInMemory({ initialDelaySinceMs: nowMs })
   const previousMember = draft.group.members.get(memberId)
   const hasChangedMember = updateMember(draft, command)
   updateTaskOffsets(draft, command, topology)
+  // Bumps the group epoch if necessary, and resolves the topology against the cluster's topics, which yields its task counts.
   const resolvedTopology = refreshStreamsEpoch(draft, { topology, hasChangedMember }, nowMs, context)
   const taskRejection = checkTasks(resolvedTopology, reportedTasks)
   if (taskRejection !== undefined) return taskRejection
-  // If the new target has to wait, this is the name of the setting that delays it.
+  // Computes a new target assignment if one is due. If that has to wait, the result is the name of the setting that delays it.
   const delayedBy = updateStreamsTarget(draft, resolvedTopology, nowMs, context)
   reconcileStreamsMember(draft, memberId, reportedTasks)
   const timeoutMs = streamsSetting(context, groupId, 'session.timeout.ms')
@@ -144,7 +148,7 @@ function isTopologyChange(groupTopology: Topology, sentTopology: Topology): bool
   )
 }
 
-const topologyChanged = (groupId: string): Rejection => ({
+const describeTopologyChange = (groupId: string): Rejection => ({
   error: 'INVALID_REQUEST',
   message: `The topology differs from that of group ${groupId}, and a streams group cannot change its topology. Use a new application.id, or delete the group.`,
 })
@@ -230,10 +234,11 @@ function replaceInstance(
   draft.emit({ kind: 'streams-member', groupId, memberId, member })
   draft.emit({ kind: 'streams-target', groupId, memberId, target: targets.get(instanceHolder.memberId) ?? noTarget })
   draft.putProgress(memberId, { ...initialProgress, assigned: instanceHolder.assigned })
-  // Removing the last member clears a shutdown request, which must survive a replacement.
+  // Restore the application's shutdown request, which `removeMember` clears if it removes the last member.
   draft.setInMemory({ shutdownMemberId })
 }
 
+/** Stores the changelog offsets that the member reports for its tasks. A list that the heartbeat omits (null) keeps its previous value. */
 function updateTaskOffsets(draft: StreamsDraft, { groupId, memberId, ...request }: StreamsHeartbeat, topology: Topology): void {
   if (request.taskOffsets === null && request.taskEndOffsets === null) return
   const subtopologyIds = new Set(topology.subtopologies.map(it => it.subtopologyId))

@@ -16,9 +16,10 @@ const gzipDefaultLevel = -1
 const zstdDefaultLevel = 3
 
 /**
- * Kafka's four codecs, with a limit on the decompressed size. gzip and snappy are limited exactly. The decoders of lz4 and zstd
- * accept no limit, so an upper bound is computed from the block headers before memory is allocated. That bound counts the last
- * block as full. Therefore it may exceed the limit by one block, and the real size is checked after decompression.
+ * Kafka's four codecs, with a limit on the decompressed size. For gzip and snappy, the limit is enforced exactly.
+ * The decoders of lz4 and zstd accept no limit, so it is checked twice. Before any memory is allocated, an upper bound of the size is
+ * computed from the block headers. As that counts the last block as full, it may exceed the limit by one block. After decompression,
+ * the real size is checked.
  *
  * `lz4` and `snappy` are functions that load their codec on first use.
  */
