@@ -13,36 +13,37 @@ export function throwIfCancelled(signal: CancelSignal | undefined): void {
 }
 
 /**
- * Adds only one listener to each signal, however many calls share it. Platforms warn of a leak from the eleventh listener on, and
- * one page of a topic with a hundred partitions needs more.
+ * Each signal gets a single abort handler, which calls all our listeners. Platforms warn of a leak from the eleventh handler on, and
+ * reading a topic with a hundred partitions would need more.
  */
-const listenersOf = new WeakMap<CancelSignal, Set<() => void>>()
+const listenersBySignal = new WeakMap<CancelSignal, Set<() => void>>()
 const abortHandlers = new WeakMap<CancelSignal, () => void>()
 
 /** Runs `listener` when the signal aborts. Returns a function that removes the listener. */
 export function onCancel(signal: CancelSignal, listener: () => void): () => void {
-  const waiting = listenersOf.get(signal) ?? startListening(signal)
-  waiting.add(listener)
+  const listeners = listenersBySignal.get(signal) ?? startListening(signal)
+  listeners.add(listener)
   return () => {
-    waiting.delete(listener)
+    listeners.delete(listener)
     const handler = abortHandlers.get(signal)
-    if (waiting.size > 0 || listenersOf.get(signal) !== waiting || handler === undefined) return
-    listenersOf.delete(signal)
+    // The last listener removes the shared handler. If the signal no longer maps to this set, that has already happened.
+    if (listeners.size > 0 || listenersBySignal.get(signal) !== listeners || handler === undefined) return
+    listenersBySignal.delete(signal)
     signal.removeEventListener('abort', handler)
   }
 }
 
 function startListening(signal: CancelSignal): Set<() => void> {
-  const waiting = new Set<() => void>()
+  const listeners = new Set<() => void>()
   const notify = (): void => {
-    listenersOf.delete(signal)
+    listenersBySignal.delete(signal)
     signal.removeEventListener('abort', notify)
-    for (const listener of [...waiting]) listener()
+    for (const listener of [...listeners]) listener()
   }
-  listenersOf.set(signal, waiting)
+  listenersBySignal.set(signal, listeners)
   abortHandlers.set(signal, notify)
   signal.addEventListener('abort', notify)
-  return waiting
+  return listeners
 }
 
 /** Resolves with `promise`, or rejects with CANCELLED as soon as the signal aborts. The work behind the promise may continue. */
@@ -62,11 +63,11 @@ export function orCancelled<T>(promise: Promise<T>, signal: CancelSignal | undef
 export function pause(timers: Timers, delayMs: number, signal?: CancelSignal): Promise<void> {
   return new Promise((resolve, reject) => {
     if (signal?.aborted) return reject(new KafkaClientError('CANCELLED'))
-    const cancelled = (): void => {
+    const onAbort = (): void => {
       cancelTimer()
       reject(new KafkaClientError('CANCELLED'))
     }
-    const stopWaiting = signal === undefined ? () => {} : onCancel(signal, cancelled)
+    const stopWaiting = signal === undefined ? () => {} : onCancel(signal, onAbort)
     const cancelTimer = timers.after(delayMs, () => {
       stopWaiting()
       resolve()

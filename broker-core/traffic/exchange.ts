@@ -1,3 +1,5 @@
+// The types with which a broker or a proxy observes its clients' traffic. An exchange is one request and its response. The observer of
+// an API turns exchanges into activity rows: statistics such as what a client has produced to a topic.
 import type { Api, RequestOf, ResponseOf } from '../kafka/protocol/api.ts'
 import type { ConnectionEnd } from '../kafka/wire/inbound-connection.ts'
 import type { Client } from './clients.ts'
@@ -44,7 +46,7 @@ export interface Connection {
   readonly fetches: ConnectionFetches
 }
 
-/** The part of a connection that the history of records refers to. Plain data. */
+/** The part of a connection that the record history (who fetched a record, and when) keeps. It is plain data. */
 export interface ConnectionFetches {
   readonly id: number
   /** The number of its Fetch and ShareFetch requests. */
@@ -52,7 +54,7 @@ export interface ConnectionFetches {
   closedMs: number | null
 }
 
-/** One request. The bytes of the request and its response are borrowed, so anything that is kept must be copied. */
+/** One request. The buffers of the request and its response will be reused, so an observer must copy any bytes that it keeps. */
 export interface Exchange<A extends Api = Api> {
   readonly api: A
   readonly version: number
@@ -67,9 +69,9 @@ export interface Exchange<A extends Api = Api> {
 /** Observes the requests and responses of one API. */
 export interface ApiObserver<A extends Api = Api> {
   readonly api: A
-  /** Needed only for requests that can wait for a long time, or that the broker modifies in place. */
+  /** Called when the request arrives. Needed only for requests that can wait for a long time, or that the broker modifies in place. */
   requested?(exchange: Exchange<A>): void
-  /** There is no response to a Produce with `acks=0`. */
+  /** Called when the request has been handled. `response` is undefined for a Produce with `acks=0`. */
   answered?(exchange: Exchange<A>, response: ResponseOf<A> | undefined, nowMs: number): void
 }
 

@@ -1,6 +1,6 @@
 // The entry point of the app's API, which the UI, the CLI, MCP and HTTP all call. Its operations have names such as `topics.list`, and are
 // declared in `contract/`. To keep the start fast, the handlers for a prefix such as `topics` are imported on their first call, and so
-// are the services that they share (`workbench.ts`). Every operation that writes passes through `guardWrite`.
+// are the services that they share (the "workbench"). Every operation that writes passes through `guardWrite`.
 import {
   type Dispatcher,
   type Handlers,
@@ -56,6 +56,7 @@ export function openApi(options: ApiOptions): ControlApi {
           const prefix = name.slice(0, name.indexOf('.')) as Prefix
           return prefix === 'testCluster' ? (testCluster?.handlers ?? {}) : loaders[prefix](context)
         },
+        // A lease marks the connection as in use, so that its cluster keeps being polled during the call and for a while afterwards.
         holdConnection: connection => context.leases.hold(connection, transport),
         guardWrite: write => guardWrite(context, write, testCluster?.after[write.name as CallName]),
       }),
@@ -66,6 +67,7 @@ export function openApi(options: ApiOptions): ControlApi {
     async resetFindings(emptiedGroups) {
       context.state.emptiedGroups = new Set(emptiedGroups)
       // `clusters.forget` discards the connection's findings, but also its charts, so it is skipped while a UI is open.
+      // `started` is undefined if the workbench was never opened. Reading it doesn't open the workbench.
       const workbench = context.state.hasUi ? undefined : await context.workbench.started
       await Promise.all([workbench?.clusters.forget('local'), options.host?.traffic.forget()])
     },

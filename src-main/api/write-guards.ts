@@ -3,10 +3,13 @@ import type { AuditLog } from '../connections/audit-log.ts'
 import { createConnectionGuard } from '../connections/connection-guard.ts'
 import { type Connections, localConnection } from '../connections/connections.ts'
 
-/** The guards of the app's connections. All Kafka and HTTP clients of a connection share one. */
+/**
+ * A write guard checks each request that would change a cluster: it rejects the request if the connection is read-only, and keeps the
+ * audit log. All Kafka and HTTP clients of a connection share one guard.
+ */
 export interface WriteGuards {
   get(connection: string): WriteGuard
-  /** Marks the start of an operation that the dispatcher has admitted as a write. Returns a function that marks its end. */
+  /** Marks the start of an audited API call that writes, such as `topics.create`. Returns a function that marks its end. */
   beginOperation(connection: string): () => void
   /** Worker processes have no audit log, so they may write only as part of such an operation. */
   mayWorkersWrite(connection: string): boolean
@@ -14,6 +17,7 @@ export interface WriteGuards {
 
 export function createWriteGuards(connections: Pick<Connections, 'list'>, log: Pick<AuditLog, 'add'>): WriteGuards {
   const guards = new Map<string, WriteGuard>([[localConnection, allowWrites]])
+  // Each running operation is an object of its own, because a connection can have several at once.
   const operations = new Set<{ readonly connection: string }>()
   const isInOperation = (connection: string) => [...operations].some(it => it.connection === connection)
   // A connection that was removed counts as read-only.

@@ -1,3 +1,5 @@
+// Before an interrupted import or copy resumes, this checks that the logs still have the records that it has already transferred.
+// The transfer keeps a mark for each partition: the offset of the last record that it wrote to the target, or read from the source.
 import { offsetRanges } from '../../broker-core/client/admin/offsets.ts'
 import { KafkaClientError } from '../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
@@ -9,7 +11,10 @@ import type { ImportPosition } from '../contract/views/transfer.ts'
 import { readRange } from '../records/search/record-selection.ts'
 import { TopicReader } from '../records/reading/topic-reader.ts'
 
-/** Identifies the batch that held an offset: a log that was rolled back continues with a higher epoch, and without our producer. */
+/**
+ * An offset, with the producer id or the leader epoch of its batch. If the log was rolled back and has grown again, the batch at that
+ * offset has another producer and a higher epoch.
+ */
 type LogMark = { readonly partition: number; readonly offset: number } & (
   | { readonly producerId: number }
   | { readonly leaderEpoch: number }
@@ -22,6 +27,7 @@ interface MarkedTopic {
   readonly signal: AbortSignal
 }
 
+/** Returns a mark for the last acknowledged record of each partition of the target. */
 export const marksOfWritten = ({ partitions }: ImportPosition): LogMark[] =>
   partitions.flatMap(({ partition, last }) => (last === undefined ? [] : { partition, ...last }))
 
@@ -29,29 +35,31 @@ export const marksOfWritten = ({ partitions }: ImportPosition): LogMark[] =>
  * Throws REFUSED if a partition was rolled back past its mark, by a restore or an unclean leader election. Neither changes the id of the
  * cluster or the topic, and resuming would skip the records that were lost.
  */
-export async function assertNotRolledBack(marked: MarkedTopic, marks: readonly LogMark[]): Promise<void> {
+export async function assertNotRolledBack(markedTopic: MarkedTopic, marks: readonly LogMark[]): Promise<void> {
   if (marks.length === 0) return
-  const { client, topic, role, signal } = marked
+  const { client, topic, role, signal } = markedTopic
   const bounds = await offsetRanges(
     client,
     marks.map(({ partition }) => ({ topic, partition })),
     { signal },
   )
-  const retained = marks.filter(({ offset }, index) => offset >= (bounds[index]?.startOffset ?? 0))
-  const lost =
-    marks.find(({ offset }, index) => offset >= (bounds[index]?.endOffset ?? 0)) ?? (await findReplaced(marked, retained))
-  if (lost === undefined) return
+  const retainedMarks = marks.filter(({ offset }, index) => offset >= (bounds[index]?.startOffset ?? 0))
+  const lostMark =
+    marks.find(({ offset }, index) => offset >= (bounds[index]?.endOffset ?? 0)) ??
+    (await findReplacedMark(markedTopic, retainedMarks))
+  if (lostMark === undefined) return
   throw refused(
-    `cannot resume: ${topic}-${lost.partition} in the ${role} no longer has the record that was at offset ${formatCount(lost.offset)}`,
+    `cannot resume: ${topic}-${lostMark.partition} in the ${role} no longer has the record that was at offset ${formatCount(lostMark.offset)}`,
     'A snapshot was restored, or the log was truncated. Start again from the beginning.',
   )
 }
 
-async function findReplaced({ client, topic, signal }: MarkedTopic, marks: readonly LogMark[]): Promise<LogMark | undefined> {
+/** Fetches the batch at each mark, and returns the first mark whose batch is no longer the same. */
+async function findReplacedMark({ client, topic, signal }: MarkedTopic, marks: readonly LogMark[]): Promise<LogMark | undefined> {
   let replaced: LogMark | undefined
   const onChunk = ({ partition, batches: [batch] }: FetchedChunk) => {
     const mark = marks.find(it => it.partition === partition) as LogMark
-    // Compaction may have removed the marked batch.
+    // Without the marked batch, which compaction may have removed, there is nothing to compare. Returning true continues reading.
     if (batch === undefined || isDamaged(batch) || batch.header.baseOffset > mark.offset) return true
     const isSame =
       'producerId' in mark ? batch.header.producerId === mark.producerId : batch.header.leaderEpoch === mark.leaderEpoch
@@ -62,7 +70,7 @@ async function findReplaced({ client, topic, signal }: MarkedTopic, marks: reado
   try {
     await new TopicReader(client, { topic, isolation: 'read-uncommitted' }).readRanges({ ranges, signal, onChunk })
   } catch (error) {
-    // For a user who may only produce, the end offsets are all there is to check.
+    // A user who may only produce cannot read the batches. The caller's check of the end offsets then has to suffice.
     if (!(error instanceof KafkaClientError) || error.code !== 'TOPIC_AUTHORIZATION_FAILED') throw error
   }
   return replaced

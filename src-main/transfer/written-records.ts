@@ -1,3 +1,5 @@
+// Tracks the progress of an import or a copy. The progress is saved as a position: the first input line that may not have been written,
+// and a count and a checksum of the records in each target partition. For a copy, a "line" is the record's offset in the source.
 import type { Crc32c } from '../../broker-core/kafka/env/codec.ts'
 import type { ImportPosition } from '../contract/views/transfer.ts'
 import type { ImportedRecord } from './imported-record.ts'
@@ -5,19 +7,22 @@ import type { ImportedRecord } from './imported-record.ts'
 type LastRecord = NonNullable<ImportPosition['partitions'][number]['last']>
 
 interface PartitionState {
-  /** Acknowledged records, including those of earlier runs, and their checksum. */
+  /** The number of acknowledged records, including those of earlier runs. */
   records: number
+  /** The checksum of those records. */
   sum: number
-  /** Sent in this run. */
+  /** `sent` and `acknowledged` count only the records of this run. */
   sent: number
   acknowledged: number
   /** Checksum of all records sent, acknowledged or not. */
   sentSum: number
+  /** The offset and the producer id of the last acknowledged record. */
   last?: LastRecord | undefined
 }
 
-interface OpenLine {
+interface SentLine {
   readonly line: number
+  /** Whether the line's record has been acknowledged. */
   isDone: boolean
 }
 
@@ -28,31 +33,31 @@ const partitionsMax = 10_000
 export class WrittenRecords {
   readonly #crc32c: Crc32c
   readonly #partitions = new Map<number, PartitionState>()
-  /** In file order. Lines before `#firstOpen` are done. Bounded by the number of records in flight. */
-  #lines: OpenLine[] = []
-  #firstOpen = 0
+  /** In input order. The lines before `#firstPendingIndex` are acknowledged, and are removed from time to time. */
+  #sentLines: SentLine[] = []
+  #firstPendingIndex = 0
   #lastLine = 0
   /** Acknowledged records, including those of earlier runs. */
   records = 0
 
-  constructor(crc32c: Crc32c, earlier: ImportPosition['partitions'], partitionCount: number) {
+  constructor(crc32c: Crc32c, earlierProgress: ImportPosition['partitions'], partitionCount: number) {
     this.#crc32c = crc32c
-    for (const { partition, records, sum, last } of earlier) {
+    for (const { partition, records, sum, last } of earlierProgress) {
       this.#partitions.set(partition, { records, sum, last, sentSum: sum, sent: 0, acknowledged: 0 })
       this.records += records
     }
-    // Any position may be the last one before a crash, so it also lists partitions that have no records yet.
-    for (let partition = 0; partition < Math.min(partitionCount, partitionsMax); partition += 1) this.#stateOf(partition)
+    // After a crash, any partition may have records that the saved position doesn't know about. So it has to list all partitions.
+    for (let partition = 0; partition < Math.min(partitionCount, partitionsMax); partition += 1) this.#getOrCreateState(partition)
   }
 
   /** Registers a record as in flight. Call the returned function when it is acknowledged. */
   send(partition: number, record: ImportedRecord, line: number): (last: LastRecord) => void {
-    const state = this.#stateOf(partition)
+    const state = this.#getOrCreateState(partition)
     const sum = recordSum(this.#crc32c, record, state.sentSum)
     state.sentSum = sum
     state.sent += 1
-    const open = { line, isDone: false }
-    this.#lines.push(open)
+    const sentLine = { line, isDone: false }
+    this.#sentLines.push(sentLine)
     this.#lastLine = line
     return last => {
       state.last = last
@@ -60,8 +65,8 @@ export class WrittenRecords {
       state.records += 1
       state.sum = sum
       this.records += 1
-      open.isDone = true
-      this.#passDone()
+      sentLine.isDone = true
+      this.#advancePastAcknowledged()
     }
   }
 
@@ -72,13 +77,16 @@ export class WrittenRecords {
 
   /** The first line that may not have been written; the line after the last one when all have. */
   get line(): number {
-    return this.#lines[this.#firstOpen]?.line ?? this.#lastLine + 1
+    return this.#sentLines[this.#firstPendingIndex]?.line ?? this.#lastLine + 1
   }
 
-  /** `isFinal` means that no more records will be sent, so a partition without in-flight records has an exact count. */
+  /**
+   * Returns the progress of each partition. `isFinal` means that no more records will be sent. `unsureAfter` is null if the count is exact.
+   * Otherwise, more records may have been written after that many of this run, and the next run has to check.
+   */
   partitions(isFinal: boolean): ImportPosition['partitions'] {
-    const named = [...this.#partitions].filter(([, { records, sent }]) => !isFinal || records + sent > 0)
-    return named.map(([partition, { records, sum, sent, acknowledged, last }]) => ({
+    const listed = [...this.#partitions].filter(([, { records, sent }]) => !isFinal || records + sent > 0)
+    return listed.map(([partition, { records, sum, sent, acknowledged, last }]) => ({
       partition,
       records,
       sum,
@@ -87,17 +95,18 @@ export class WrittenRecords {
     }))
   }
 
-  #stateOf(partition: number): PartitionState {
-    const known = this.#partitions.get(partition) ?? { records: 0, sum: 0, sentSum: 0, sent: 0, acknowledged: 0 }
-    this.#partitions.set(partition, known)
-    return known
+  #getOrCreateState(partition: number): PartitionState {
+    const state = this.#partitions.get(partition) ?? { records: 0, sum: 0, sentSum: 0, sent: 0, acknowledged: 0 }
+    this.#partitions.set(partition, state)
+    return state
   }
 
-  #passDone(): void {
-    while (this.#lines[this.#firstOpen]?.isDone === true) this.#firstOpen += 1
-    if (this.#firstOpen < 10_000) return
-    this.#lines = this.#lines.slice(this.#firstOpen)
-    this.#firstOpen = 0
+  #advancePastAcknowledged(): void {
+    while (this.#sentLines[this.#firstPendingIndex]?.isDone === true) this.#firstPendingIndex += 1
+    // Acknowledged lines are removed in bulk, because that copies the array.
+    if (this.#firstPendingIndex < 10_000) return
+    this.#sentLines = this.#sentLines.slice(this.#firstPendingIndex)
+    this.#firstPendingIndex = 0
   }
 }
 

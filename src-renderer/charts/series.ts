@@ -60,22 +60,26 @@ export interface PlotBox {
   readonly height: number
 }
 
-const shortestMs = 30_000
-const fittedMaxMs = 900_000
+/** A range never shrinks below this length. */
+const shrunkRangeMinMs = 30_000
+/** A longer range is always shown in full. */
+const shrinkableRangeMaxMs = 900_000
 
 /**
- * The last `spanMs` before `toMs`. A short span shrinks to begin at the first point, so that the first minutes after a start fill
- * the chart.
+ * Returns the range of length `spanMs` that ends at `toMs`. A short range shrinks to begin at the first point (`firstMs`), so that the
+ * first minutes after a start fill the chart.
  */
 export function newestRange(toMs: number, spanMs: number, firstMs: number): TimeRange {
-  const knownMs = spanMs > fittedMaxMs ? spanMs : Math.max(shortestMs, toMs - firstMs)
-  return { fromMs: toMs - Math.min(spanMs, knownMs), toMs }
+  const fittedMs = spanMs > shrinkableRangeMaxMs ? spanMs : Math.max(shrunkRangeMinMs, toMs - firstMs)
+  return { fromMs: toMs - Math.min(spanMs, fittedMs), toMs }
 }
 
 /** If a line has the same colour as an earlier one, it gets the first unused colour of `palette`. */
 export function withDistinctColours(lines: readonly ChartSeries[], palette: readonly string[]): readonly ChartSeries[] {
-  const free = palette.filter(colour => lines.every(line => line.colour !== colour))
+  const unusedColours = palette.filter(colour => lines.every(line => line.colour !== colour))
   return lines.map((line, at) =>
-    lines.findIndex(({ colour }) => colour === line.colour) === at ? line : { ...line, colour: free.shift() ?? line.colour },
+    lines.findIndex(({ colour }) => colour === line.colour) === at
+      ? line
+      : { ...line, colour: unusedColours.shift() ?? line.colour },
   )
 }

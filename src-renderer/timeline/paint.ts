@@ -1,3 +1,5 @@
+// Paints the events of the timeline on a canvas. Each track (row) has marks, which stand for one event or for several that would overlap.
+// A mark is either a bar as long as its event lasted, or a point mark of fixed width. A `MarkBox` is a mark with its position and label.
 import { levelColours } from '../common/monitoring/timeline-kinds.ts'
 import type { MarkBox, TrackMark } from './track-marks.ts'
 
@@ -12,7 +14,7 @@ export interface TimelineBrush {
 export function createBrush(context: CanvasRenderingContext2D): TimelineBrush {
   const style = getComputedStyle(context.canvas)
   const known = new Map<string, string>()
-  context.font = fontOf(style)
+  context.font = formatFont(style)
   context.textBaseline = 'middle'
   const colour = (token: string) => {
     const value = known.get(token) ?? style.getPropertyValue(token)
@@ -22,9 +24,9 @@ export function createBrush(context: CanvasRenderingContext2D): TimelineBrush {
   return { context, colour }
 }
 
-const fontOf = (style: CSSStyleDeclaration): string => `12px ${style.fontFamily}`
+const formatFont = (style: CSSStyleDeclaration): string => `12px ${style.fontFamily}`
 
-const widthsMax = 5_000
+const cachedWidthsMax = 5_000
 
 /** Returns a function that measures text in a canvas's font and caches the widths. */
 export function textMeter(): (context: CanvasRenderingContext2D, text: string) => number {
@@ -35,7 +37,7 @@ export function textMeter(): (context: CanvasRenderingContext2D, text: string) =
     const known = widths.get(text)
     if (known !== undefined) return known
     const width = Math.ceil(context.measureText(text).width)
-    if (widths.size >= widthsMax) widths.clear()
+    if (widths.size >= cachedWidthsMax) widths.clear()
     widths.set(text, width)
     return width
   }
@@ -53,12 +55,12 @@ export interface Band {
   readonly heightPx: number
 }
 
-const momentPx = 8
-const tallestPx = 16
-const barPx = 18
+const pointHeightMinPx = 8
+const pointHeightMaxPx = 16
+const barHeightPx = 18
 const radiusPx = 3
-/** Shorter lines of uncertainty are not drawn, because the mark would hide them. */
-const sinceMinPx = 3
+/** If an event's exact time is unknown, an error bar starts at the earliest possible time (`sinceX`). The mark would hide a shorter one. */
+const errorBarMinPx = 3
 
 /** Fills a box except for its corner pixels. Rounded corners would take four times as long, which matters with a thousand marks. */
 function fillBox(context: CanvasRenderingContext2D, box: { x: number; y: number; widthPx: number; heightPx: number }): void {
@@ -71,10 +73,10 @@ function fillBox(context: CanvasRenderingContext2D, box: { x: number; y: number;
   context.fillRect(left + 1, top + height - 1, width - 2, 1)
 }
 
-/** Draws the bars first, then the point marks, then the labels. */
+/** Draws the bars, the point marks and the labels, in that order. Then outlines the marks that contain a `selected` event id. */
 export function paintMarks(brush: TimelineBrush, boxes: readonly MarkBox[], band: Band, selected: ReadonlySet<number>): void {
   for (const box of boxes) if (box.mark.isBar) paintBar(brush, box, band)
-  for (const box of boxes) if (!box.mark.isBar) paintMoment(brush, box, band)
+  for (const box of boxes) if (!box.mark.isBar) paintPointMark(brush, box, band)
   for (const box of boxes) if (box.label !== null) paintLabel(brush, box, band)
   if (selected.size > 0) for (const box of boxes) if (hasEvent(box.mark, selected)) paintOutline(brush, box, band)
 }
@@ -84,27 +86,28 @@ const hasEvent = ({ items }: TrackMark, ids: ReadonlySet<number>): boolean =>
   items.some(({ event }) => event !== null && ids.has(event.id))
 
 function paintBar({ context, colour }: TimelineBrush, { mark, x, widthPx }: MarkBox, band: Band): void {
-  const y = band.y + (band.heightPx - barPx) / 2
+  const y = band.y + (band.heightPx - barHeightPx) / 2
   context.fillStyle = colour(markColour(mark))
   context.globalAlpha = mark.level === 'info' ? 0.14 : 0.3
-  fillBox(context, { x, y, widthPx, heightPx: barPx })
+  fillBox(context, { x, y, widthPx, heightPx: barHeightPx })
   context.globalAlpha = 1
-  context.fillRect(Math.round(x), Math.round(y) + 1, 3, barPx - 2)
+  // The translucent bar gets a solid left edge.
+  context.fillRect(Math.round(x), Math.round(y) + 1, 3, barHeightPx - 2)
 }
 
 /** Problems are tallest. Other marks grow with the number of events that they represent. */
-const heightOf = ({ count, level }: TrackMark): number =>
-  level === 'info' ? Math.min(tallestPx - 4, momentPx + Math.log2(count)) : tallestPx
+const computePointHeight = ({ count, level }: TrackMark): number =>
+  level === 'info' ? Math.min(pointHeightMaxPx - 4, pointHeightMinPx + Math.log2(count)) : pointHeightMaxPx
 
-function paintMoment({ context, colour }: TimelineBrush, { mark, x, widthPx, sinceX }: MarkBox, band: Band): void {
-  const heightPx = heightOf(mark)
+function paintPointMark({ context, colour }: TimelineBrush, { mark, x, widthPx, sinceX }: MarkBox, band: Band): void {
+  const heightPx = computePointHeight(mark)
   context.fillStyle = colour(markColour(mark))
-  if (sinceX !== null && x - sinceX > sinceMinPx) paintSince(context, { fromX: sinceX, toX: x }, band)
+  if (sinceX !== null && x - sinceX > errorBarMinPx) paintErrorBar(context, { fromX: sinceX, toX: x }, band)
   fillBox(context, { x, y: band.y + (band.heightPx - heightPx) / 2, widthPx, heightPx })
 }
 
-/** Draws a line like an error bar: the event happened at some time between its start and the mark. */
-function paintSince(context: CanvasRenderingContext2D, { fromX, toX }: { fromX: number; toX: number }, band: Band): void {
+/** Draws a horizontal line up to the mark, with a vertical tick at its start. */
+function paintErrorBar(context: CanvasRenderingContext2D, { fromX, toX }: { fromX: number; toX: number }, band: Band): void {
   const middle = Math.round(band.y + band.heightPx / 2)
   context.fillRect(Math.round(fromX), middle, Math.round(toX - fromX), 1)
   context.fillRect(Math.round(fromX), middle - 4, 1, 9)
@@ -124,7 +127,7 @@ function paintLabel({ context, colour }: TimelineBrush, { mark, label, x, widthP
 }
 
 function paintOutline({ context, colour }: TimelineBrush, { mark, x, widthPx }: MarkBox, band: Band): void {
-  const heightPx = (mark.isBar ? barPx : heightOf(mark)) + 4
+  const heightPx = (mark.isBar ? barHeightPx : computePointHeight(mark)) + 4
   context.strokeStyle = colour('--accent')
   context.lineWidth = 2
   context.beginPath()

@@ -5,18 +5,22 @@ import type { CreateStreamsTopics } from '../server/handlers/88-streams-group-he
 import type { CreatableTopic, TopicCreators } from './topic-creation.ts'
 
 interface Attempt {
+  /** When the topic may be requested again. Infinite while a request for it is in flight. */
   readonly retryAtMs: number
-  /** Of the last attempt that has ended. */
+  /** Why the last completed attempt failed. */
   readonly failure: string | undefined
 }
 
 /** Later heartbeats request the rest. */
 const topicsPerRequestMax = 1_000
-/** A topic that is forgotten is merely requested again sooner. */
+/** Beyond this number, `setNewest` evicts the oldest attempts. Their topics are then merely requested again sooner. */
 const attemptsMax = 10_000
 const failureLengthMax = 500
 
-/** STR-04: creates the internal topics of streams groups in the background, once for all members that miss them. */
+/**
+ * STR-04: returns a function that creates the missing internal topics of a streams group in the background. However many members call
+ * it, each topic has one attempt at a time. It returns the failures of earlier attempts, each as `name (reason)`.
+ */
 export function streamsTopicCreation(creators: Pick<TopicCreators, 'createAll'>, clock: Clock): CreateStreamsTopics {
   const attempts = new Map<string, Attempt>()
   async function create(topics: readonly InternalTopic[], retryDelayMs: number): Promise<void> {
@@ -43,6 +47,7 @@ export function streamsTopicCreation(creators: Pick<TopicCreators, 'createAll'>,
 const toCreatable = ({ name, partitions, replicationFactor, topicConfigs }: InternalTopic): CreatableTopic => ({
   name,
   numPartitions: partitions,
+  // The broker's default is requested with 0 in a topology, but with -1 in CreateTopics.
   replicationFactor: replicationFactor === 0 ? -1 : replicationFactor,
   assignments: [],
   configs: topicConfigs.map(({ key, value }) => ({ name: key, value })),

@@ -1,3 +1,5 @@
+// Builds and checks the requests and responses that the nodes of the KRaft quorum exchange, all about the single metadata partition.
+// `Core` is this node's state. A message's `zero` has the default of every field.
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
 import type { Endpoint } from '../../kafka/env/network.ts'
 import { errorCode, type KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
@@ -10,8 +12,6 @@ import { fetchSnapshot } from '../../kafka/protocol/messages/59-fetch-snapshot.t
 import type { Core } from './core.ts'
 import { metadataTopic, metadataTopicId, type OffsetAndEpoch } from './ports.ts'
 import { type VoterListener, listenerNamed, type ReplicaKey, type Voter } from './voter-set.ts'
-
-/** The messages of the quorum, each about the single metadata partition. */
 
 const snapshotPieceBytes = 1024 * 1024
 const fetchBytesMax = 8 * 1024 * 1024
@@ -40,35 +40,39 @@ export const replicaKeyOf = (id: number, directoryId: string): ReplicaKey => ({
   directoryId: directoryId === zeroUuid ? undefined : directoryId,
 })
 
-/** Whether a request names this replica or none at all. A different directory means a disk that is gone. */
+/**
+ * Whether a request is addressed to this replica, or to no particular one (a negative id, or a zero directory id). A request with this
+ * node's id but another directory id is for a disk that the node no longer has.
+ */
 export const isMeant = (core: Core, voterId: number, directoryId: string): boolean =>
   (voterId < 0 || voterId === core.nodeId) && (directoryId === zeroUuid || directoryId === core.self.directoryId)
 
-const othersErrors: readonly number[] = [errorCode('INVALID_VOTER_KEY'), errorCode('INCONSISTENT_CLUSTER_ID')]
-/** Another node or another cluster answered. */
-export const isForAnother = (error: number | undefined): boolean => error !== undefined && othersErrors.includes(error)
+const wrongRecipientErrors: readonly number[] = [errorCode('INVALID_VOTER_KEY'), errorCode('INCONSISTENT_CLUSTER_ID')]
+/** Whether the error shows that a request has reached another node or cluster than the intended one. */
+export const isForAnother = (error: number | undefined): boolean => error !== undefined && wrongRecipientErrors.includes(error)
 
-/** Remembers the address of the leader that a response names. */
+/** Remembers the leader's address from a response. `false` marks it as second-hand. */
 export function learnLeader(core: Core, leaderId: number, endpoints: readonly (Endpoint & { readonly nodeId: number })[]): void {
   const found = endpoints.find(({ nodeId }) => nodeId === leaderId)
   if (found !== undefined) core.members.learn(leaderId, { host: found.host, port: found.port }, false)
 }
 
-/** Remembers the address that a leader gave of itself. */
+/** Remembers the address that a leader reports for itself. `true` marks it as first-hand. */
 export function learnOwnAddress(core: Core, leaderId: number, endpoints: readonly VoterListener[]): void {
   const found = listenerNamed(endpoints, core.members.listenerName) ?? endpoints[0]
   if (found !== undefined) core.members.learn(leaderId, { host: found.host, port: found.port }, true)
 }
 
+/** The partition's part of a response, with the leader and the epoch that this node knows. */
 export function partitionAnswer(core: Core, error: KafkaErrorName) {
   return { partitionIndex: 0, errorCode: errorCode(error), leaderId: core.leaderId() ?? -1, leaderEpoch: core.role.epoch }
 }
 
-/** The address of the known leader, for nodes that know none. */
+/** Returns the leader's address, if it is known. Responses include it, so that other nodes can find the leader. */
 export function leaderEndpoints(core: Core): { nodeId: number; host: string; port: number }[] {
   const leaderId = core.leaderId()
-  const own = leaderId === core.nodeId ? core.options.listeners?.[0] : undefined
-  const endpoint = leaderId === undefined ? undefined : (own ?? core.members.endpointsOf(leaderId, leaderId)[0])
+  const ownListener = leaderId === core.nodeId ? core.options.listeners?.[0] : undefined
+  const endpoint = leaderId === undefined ? undefined : (ownListener ?? core.members.endpointsOf(leaderId, leaderId)[0])
   return leaderId === undefined || endpoint === undefined ? [] : [{ nodeId: leaderId, host: endpoint.host, port: endpoint.port }]
 }
 
@@ -107,10 +111,11 @@ export function beginRequest(core: Core, voter: Voter): RequestOf<typeof beginQu
     clusterId: core.options.clusterId,
     voterId: voter.id,
     topics: [{ topicName: metadataTopic, partitions: [partition] }],
-    leaderEndpoints: namedEndpoint(core),
+    leaderEndpoints: listOwnListeners(core),
   }
 }
 
+/** `error` is the top-level error. Without `partitionError`, the response lists no partition. */
 export function beginResponse(
   core: Core,
   error: KafkaErrorName,
@@ -136,7 +141,7 @@ export function endRequest(core: Core, candidates: readonly ReplicaKey[]): Reque
     ...endQuorumEpoch.request.zero,
     clusterId: core.options.clusterId,
     topics: [{ topicName: metadataTopic, partitions: [partition] }],
-    leaderEndpoints: namedEndpoint(core),
+    leaderEndpoints: listOwnListeners(core),
   }
 }
 
@@ -150,7 +155,7 @@ export function endResponse(
   return { ...endQuorumEpoch.response.zero, errorCode: errorCode(error), topics, nodeEndpoints: leaderEndpoints(core) }
 }
 
-const namedEndpoint = (core: Core): readonly VoterListener[] => core.options.listeners ?? []
+const listOwnListeners = (core: Core): readonly VoterListener[] => core.options.listeners ?? []
 
 type FetchTopic = RequestOf<typeof fetch>['topics'][number]
 type FetchedTopic = ResponseOf<typeof fetch>['responses'][number]
@@ -179,11 +184,11 @@ export function fetchRequest(core: Core): RequestOf<typeof fetch> {
   }
 }
 
-/** `what` completes the empty response: with records, a divergence, or a snapshot to load first. */
+/** `partitionFields` holds the actual result: records, a diverging epoch, or the id of a snapshot that must be fetched first. */
 export function fetchResponse(
   core: Core,
   error: KafkaErrorName,
-  what: Partial<FetchedQuorumPartition>,
+  partitionFields: Partial<FetchedQuorumPartition>,
 ): ResponseOf<typeof fetch> {
   const partition: FetchedQuorumPartition = {
     partitionIndex: 0,
@@ -197,7 +202,7 @@ export function fetchResponse(
     abortedTransactions: null,
     preferredReadReplica: -1,
     records: null,
-    ...what,
+    ...partitionFields,
   }
   return {
     ...fetch.response.zero,

@@ -13,22 +13,26 @@ export type ConnectToPeer = (
 
 interface PeerConnectorOptions {
   readonly env: Pick<Env, 'network' | 'timers' | 'random' | 'digest'>
+  /** Logs the failed attempts to connect to each peer. */
   readonly failures: ConnectFailures
-  /** Called for each new connection, because stores and protocols change. */
+  /** Returns the TLS and SASL settings. Called for each new connection, because key stores and protocols can change at runtime. */
   security(): PeerSecurity
-  /** Tried when the handshake with `security` fails. */
+  /** Returns other settings to try if the peer rejects the TLS handshake or the authentication. */
   fallback?(): PeerSecurity | undefined
 }
 
-/** All requests to other nodes connect through this, so that they use the current stores and their failures are logged. */
+/** All requests to other nodes connect through this, so that they use the current key stores and their failures are logged. */
 export function peerConnector({ env, failures, fallback, security }: PeerConnectorOptions): ConnectToPeer {
   const open = (endpoint: Endpoint | undefined, options: ConnectionOptions): Promise<OutboundConnection> => {
     if (endpoint === undefined) return Promise.reject(new Error('it does not advertise this listener'))
-    const opening = openConnection(endpoint, { ...options, ...security() }, env)
-    const second = fallback?.()
-    if (second === undefined) return opening
-    return opening.catch((error: unknown) =>
-      isRejection(error) ? openConnection(endpoint, { ...options, ...second }, env).catch(() => opening) : opening,
+    const firstAttempt = openConnection(endpoint, { ...options, ...security() }, env)
+    const fallbackSecurity = fallback?.()
+    if (fallbackSecurity === undefined) return firstAttempt
+    // If the fallback fails too, the caller gets the error of the first attempt.
+    return firstAttempt.catch((error: unknown) =>
+      isRejection(error)
+        ? openConnection(endpoint, { ...options, ...fallbackSecurity }, env).catch(() => firstAttempt)
+        : firstAttempt,
     )
   }
   return ({ endpoint, nodeId }, options) => {

@@ -1,10 +1,13 @@
+// Decides how a follower reacts to a fetch response that it cannot simply append: a diverging log, an offset out of range, or an error.
 import { batchBaseOffset, batchLastOffset } from '../../kafka/records/batch-header.ts'
 import { batchEnd } from '../../kafka/records/batch-iterator.ts'
 import type { PartitionLog } from '../storage/partition-log.ts'
 
-/** What a follower does with responses that are not simply records: REPL-13, 14 and 16 as functions. */
-
-/** REPL-13: the offset to truncate to when the leader reports where the histories diverge. Never above the follower's own end. */
+/**
+ * REPL-13: returns the offset to truncate to when the leader reports a diverging epoch. `leader` is that epoch with its end offset in the
+ * leader's log. `own` is the follower's latest epoch that is not above it, or epoch -1 if there is none. If the two epochs differ, the
+ * follower truncates to the end of its own, and the next fetch checks again.
+ */
 export function truncationPoint(
   leader: { readonly epoch: number; readonly endOffset: number },
   own: { readonly epoch: number; readonly endOffset: number },
@@ -20,7 +23,7 @@ type OutOfRangeAction =
   | { readonly kind: 'restart'; readonly at: number }
   | { readonly kind: 'continue' }
 
-/** REPL-14: the follower's log end lies outside of the leader's log. */
+/** REPL-14: decides what to do after OFFSET_OUT_OF_RANGE. `restart` deletes the follower's whole log, and starts it again at `at`. */
 export function afterOutOfRange(
   leader: { readonly logStartOffset: number; readonly logEndOffset: number },
   ownLogEndOffset: number,
@@ -42,10 +45,15 @@ export function afterError(error: string): 'out-of-range' | 'wait' | 'back-off' 
   }
 }
 
-/** After DeleteRecords the leader's log may begin within a batch: a log that is still empty takes that batch whole. */
+/**
+ * After DeleteRecords, the leader's log may start in the middle of a batch, but a follower can only append whole batches. If the
+ * follower's log is empty and the first fetched batch starts before it, this moves the start of the log back to that batch.
+ */
 export function startWithWhole(log: PartitionLog, records: Uint8Array): void {
   const { logStartOffset, logEndOffset } = log
-  if (logStartOffset !== logEndOffset || batchEnd(records, 0) < 0) return
+  if (logStartOffset !== logEndOffset) return
+  const isFirstBatchIncomplete = batchEnd(records, 0) < 0
+  if (isFirstBatchIncomplete) return
   const baseOffset = batchBaseOffset(records, 0)
   if (baseOffset < logEndOffset && batchLastOffset(records, 0) >= logEndOffset) log.truncateFullyAndStartAt(baseOffset)
 }

@@ -1,13 +1,13 @@
-/**
- * The followers' progress, and what follows from it for ISR and high watermark: REPL-01..04, 07 and 09 as functions without
- * waiting or requests.
- */
+// The leader's rules for tracking its followers: when a follower is caught up, when it leaves or may join the ISR, and how far the
+// watermarks can advance.
+
+/** What the leader knows about one follower. */
 export interface ReplicaProgress {
   readonly brokerId: number
-  /** REPL-01: the follower's fetch offset; -1 until it fetched in this leader epoch. */
+  /** REPL-01: the follower's fetch offset; -1 until it has fetched in this leader epoch. */
   logEndOffset: number
   logStartOffset: number
-  /** Monotonic milliseconds. */
+  /** The last time, on the monotonic clock, at which the follower was known to have the leader's whole log. */
   lastCaughtUpMs: number
   lastFetchMs: number
   /** The leader's log end at `lastFetchMs`. */
@@ -15,6 +15,7 @@ export interface ReplicaProgress {
   brokerEpoch: number
 }
 
+/** A follower's fetch, as the leader has received it. `brokerEpoch` is -1 if the request has none. */
 export interface FetchSeen {
   readonly fetchOffset: number
   readonly logStartOffset: number
@@ -35,26 +36,29 @@ export function newProgress(brokerId: number, isInSync: boolean, nowMs: number):
   }
 }
 
-/** KIP-903: a fetch that was sent before its broker restarted says nothing about the broker's present log. */
-export function isOfEarlierLife(progress: ReplicaProgress, seen: FetchSeen): boolean {
-  return seen.brokerEpoch >= 0 && seen.brokerEpoch < progress.brokerEpoch
+/** KIP-903: whether the fetch was sent before its broker restarted. It then says nothing about the broker's current log. */
+export function isOfEarlierLife(progress: ReplicaProgress, followerFetch: FetchSeen): boolean {
+  return followerFetch.brokerEpoch >= 0 && followerFetch.brokerEpoch < progress.brokerEpoch
 }
 
-/** REPL-01, REPL-02. Changes `progress` in place, because it runs for every follower fetch. */
-export function noteFetch(progress: ReplicaProgress, seen: FetchSeen): void {
-  if (seen.fetchOffset >= seen.leaderLogEndOffset) {
-    progress.lastCaughtUpMs = Math.max(progress.lastCaughtUpMs, seen.nowMs)
-  } else if (seen.fetchOffset >= progress.leaderEndAtLastFetch) {
+/**
+ * REPL-01, REPL-02: updates `progress` in place. A follower that fetches at the leader's log end is caught up now. One that has only
+ * reached the log end of its previous fetch was caught up at the time of that fetch.
+ */
+export function noteFetch(progress: ReplicaProgress, followerFetch: FetchSeen): void {
+  if (followerFetch.fetchOffset >= followerFetch.leaderLogEndOffset) {
+    progress.lastCaughtUpMs = Math.max(progress.lastCaughtUpMs, followerFetch.nowMs)
+  } else if (followerFetch.fetchOffset >= progress.leaderEndAtLastFetch) {
     progress.lastCaughtUpMs = Math.max(progress.lastCaughtUpMs, progress.lastFetchMs)
   }
-  progress.logEndOffset = seen.fetchOffset
-  progress.logStartOffset = seen.logStartOffset
-  progress.leaderEndAtLastFetch = seen.leaderLogEndOffset
-  progress.lastFetchMs = seen.nowMs
-  progress.brokerEpoch = seen.brokerEpoch
+  progress.logEndOffset = followerFetch.fetchOffset
+  progress.logStartOffset = followerFetch.logStartOffset
+  progress.leaderEndAtLastFetch = followerFetch.leaderLogEndOffset
+  progress.lastFetchMs = followerFetch.nowMs
+  progress.brokerEpoch = followerFetch.brokerEpoch
 }
 
-/** REPL-02 for a follower that is still at the leader's end. */
+/** REPL-02: records that a follower is still at the leader's log end, and so is caught up now. */
 export function noteStillThere(progress: ReplicaProgress, nowMs: number): void {
   progress.lastCaughtUpMs = Math.max(progress.lastCaughtUpMs, nowMs)
   progress.lastFetchMs = nowMs
@@ -62,8 +66,8 @@ export function noteStillThere(progress: ReplicaProgress, nowMs: number): void {
 }
 
 /**
- * A replica that the controller removed from the ISR (failed disk, stopped broker) must not hold the high watermark back like one
- * that is about to join. It has to catch up again first.
+ * For a replica that the controller has removed from the ISR, for example after a disk failure. If it still counted as caught up, it would
+ * seem about to join the ISR, and would hold back the high watermark.
  */
 export function forgetCaughtUp(progress: ReplicaProgress): void {
   progress.lastCaughtUpMs = Number.NEGATIVE_INFINITY
@@ -87,14 +91,14 @@ export function outOfSync(
   })
 }
 
-/** REPL-04, as far as it concerns offsets. */
+/** REPL-04: whether a follower's log is long enough for it to join the ISR. The caller checks the other conditions. */
 export function hasReached(progress: ReplicaProgress, highWatermark: number, epochStartOffset: number): boolean {
   return progress.logEndOffset >= highWatermark && progress.logEndOffset >= epochStartOffset
 }
 
 /**
- * REPL-07: the offset up to which every counting replica has the log. A replica counts when it is in the maximal ISR or about to
- * join it (`mayJoin`).
+ * REPL-07: returns the offset to which the high watermark can advance. It is the lowest log end of the replicas that are about to join
+ * the ISR (`mayJoin`) or are in the maximal ISR, which includes the additions that the controller has not confirmed yet.
  */
 export function replicatedUpTo(
   leaderLogEndOffset: number,

@@ -5,7 +5,7 @@ import type { KafkaClient, RequestBody, RetryOptions, SendOptions } from '../kaf
 
 /** How long the controller may work on a request. The response may take a little longer. */
 export const controllerTimeoutMs = 20_000
-const answerTimeoutMs = controllerTimeoutMs + 5_000
+const responseTimeoutMs = controllerTimeoutMs + 5_000
 
 /**
  * A separate connection for changes. A broker answers the requests of a connection in order, so a request behind a long change
@@ -14,16 +14,15 @@ const answerTimeoutMs = controllerTimeoutMs + 5_000
 export const changesConnection = 'changes'
 
 /**
- * Sends a change to the controller (through any broker) and repeats it as long as nothing was changed: `codesOf` returns all
- * error codes of the response, and if all of them are retriable, the request is sent again. After a broken connection, the change
- * may have been made although its retry is refused (for example with TOPIC_ALREADY_EXISTS). Callers then show the result of the
- * retry.
+ * Sends a change to the controller, through any broker. The request is retried only if all error codes in the response are retriable,
+ * which means that nothing was changed. It is also retried after a broken connection. The first attempt may then have succeeded, so that
+ * callers get an error such as TOPIC_ALREADY_EXISTS.
  */
 export function controllerCall<Req, Res>(
   client: KafkaClient,
   api: Api<Req, Res>,
   body: RequestBody<Req>,
-  codesOf: (reply: Res) => readonly number[],
+  listErrorCodes: (reply: Res) => readonly number[],
   options: RetryOptions & Pick<SendOptions, 'versionMin'>,
 ): Promise<Res> {
   return client.retry(async () => {
@@ -32,22 +31,24 @@ export function controllerCall<Req, Res>(
       body,
       { to: 'controller' },
       {
-        timeoutMs: answerTimeoutMs,
+        timeoutMs: responseTimeoutMs,
         connectionName: changesConnection,
         versionMin: options.versionMin ?? 0,
         ...signalOf(options),
       },
     )
-    const codes = codesOf(reply)
+    const codes = listErrorCodes(reply)
     const [first] = codes
-    if (first !== undefined && first !== 0 && codes.every(isWorthRepeating)) {
+    if (first !== undefined && first !== 0 && codes.every(isSafeToRetry)) {
+      // Throwing a retriable error makes `client.retry` send the request again.
       throw new KafkaClientError(errorName(first), { api: api.name })
     }
     return reply
   }, options)
 }
 
-const isWorthRepeating = (code: number): boolean =>
+/** After REQUEST_TIMED_OUT, the controller may still be making the change. */
+const isSafeToRetry = (code: number): boolean =>
   code !== 0 && errorName(code) !== 'REQUEST_TIMED_OUT' && isRetriable(errorName(code))
 
 export function signalOf(options: RetryOptions): Pick<RetryOptions, 'signal'> {

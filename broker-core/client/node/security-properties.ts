@@ -25,49 +25,50 @@ export interface SecurityProperties extends TlsProperties {
   readonly 'sasl.oauthbearer.extensions'?: string
 }
 
-const names: ReadonlySet<string> = new Set(securityNames)
+const securityPropertyNames: ReadonlySet<string> = new Set(securityNames)
 
 /** Separates the security properties from the others. Throws INVALID_CONFIG. */
 export function withoutSecurity<P extends object>(
   given: P & SecurityProperties,
 ): { readonly rest: P; readonly security: Security } {
-  const rest = Object.entries(given).filter(([name]) => !names.has(name))
-  return { rest: Object.fromEntries(rest) as P, security: securityOf(given) }
+  const rest = Object.entries(given).filter(([name]) => !securityPropertyNames.has(name))
+  return { rest: Object.fromEntries(rest) as P, security: parseSecurity(given) }
 }
 
 const protocols: readonly string[] = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL']
 
-function securityOf(given: SecurityProperties): Security {
+function parseSecurity(given: SecurityProperties): Security {
   // A program in plain JavaScript may give any value.
-  const named: unknown = given['security.protocol'] ?? 'PLAINTEXT'
-  const protocol = String(named).toUpperCase()
+  const givenProtocol: unknown = given['security.protocol'] ?? 'PLAINTEXT'
+  const protocol = String(givenProtocol).toUpperCase()
   if (!protocols.includes(protocol))
     throw invalidConfig(`security.protocol must be one of ${protocols.join(', ')}, not "${protocol}".`)
-  // Otherwise a password or certificate would be ignored without notice.
-  const unused = Object.keys(given).find(
+  // A property that the protocol doesn't use is an error, so that a password or certificate is not ignored without notice.
+  const ignoredProperty = Object.keys(given).find(
     name => (name.startsWith('sasl.') && !protocol.startsWith('SASL')) || (name.startsWith('ssl.') && !protocol.endsWith('SSL')),
   )
-  if (unused !== undefined && names.has(unused))
-    throw invalidConfig(`${unused} has no effect with security.protocol=${protocol}.`)
+  if (ignoredProperty !== undefined && securityPropertyNames.has(ignoredProperty))
+    throw invalidConfig(`${ignoredProperty} has no effect with security.protocol=${protocol}.`)
   return {
     ...(protocol.endsWith('SSL') ? { tls: tlsOf(given) } : {}),
-    ...(protocol.startsWith('SASL') ? { sasl: saslOf(given) } : {}),
+    ...(protocol.startsWith('SASL') ? { sasl: parseSasl(given) } : {}),
   }
 }
 
-function saslOf(given: SecurityProperties): SaslCredentials {
+function parseSasl(given: SecurityProperties): SaslCredentials {
   const mechanism = given['sasl.mechanism'] ?? given['sasl.mechanisms']
   const token = given['sasl.login.callback.handler.class']
   switch (mechanism) {
     case 'OAUTHBEARER':
-      if (typeof token === 'function') return { mechanism, token: wrapTokenErrors(token), extensions: extensionsOf(given) }
+      if (typeof token === 'function')
+        return { mechanism, token: wrapTokenErrors(token), extensions: parseOAuthExtensions(given) }
       throw invalidConfig(
         'sasl.mechanism=OAUTHBEARER needs a function in sasl.login.callback.handler.class that resolves with a token.',
       )
     case 'PLAIN':
     case 'SCRAM-SHA-256':
     case 'SCRAM-SHA-512':
-      return { mechanism, ...userOf(given) }
+      return { mechanism, ...parseUser(given) }
     default:
       throw invalidConfig(
         `sasl.mechanism must be one of PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER, not "${mechanism ?? ''}".`,
@@ -76,8 +77,8 @@ function saslOf(given: SecurityProperties): SaslCredentials {
 }
 
 /**
- * As in Java's client, a first token that cannot be had is an error at once, because the settings are probably wrong. Later, the
- * identity provider is probably away for a moment, and the client tries again.
+ * As in Java's client, a failure to get the first token is fatal, because the settings are probably wrong. Once a token has been
+ * obtained, failures count as temporary, so that the client retries.
  */
 function wrapTokenErrors(token: () => Promise<string>): () => Promise<string> {
   let hasWorked = false
@@ -92,34 +93,36 @@ function wrapTokenErrors(token: () => Promise<string>): () => Promise<string> {
   }
 }
 
-const jaasExtension = 'extension_'
+const jaasExtensionPrefix = 'extension_'
 
-function extensionsOf(given: SecurityProperties): Readonly<Record<string, string>> {
+function parseOAuthExtensions(given: SecurityProperties): Readonly<Record<string, string>> {
   const options = Object.entries(parseJaas(given['sasl.jaas.config'] ?? '')?.options ?? {})
-  const inJaas = options.flatMap(([name, value]) =>
-    name.startsWith(jaasExtension) ? [[name.slice(jaasExtension.length), value] as const] : [],
+  const fromJaas = options.flatMap(([name, value]) =>
+    name.startsWith(jaasExtensionPrefix) ? [[name.slice(jaasExtensionPrefix.length), value] as const] : [],
   )
   const pairs = (given['sasl.oauthbearer.extensions'] ?? '').split(',').filter(pair => pair.trim() !== '')
-  const listed = pairs.map(pair => {
+  const fromProperty = pairs.map(pair => {
     const at = pair.indexOf('=')
     if (at < 1) throw invalidConfig(`sasl.oauthbearer.extensions must be name=value pairs, comma separated, not "${pair}".`)
     return [pair.slice(0, at).trim(), pair.slice(at + 1).trim()] as const
   })
-  return Object.fromEntries([...inJaas, ...listed])
+  return Object.fromEntries([...fromJaas, ...fromProperty])
 }
 
-function userOf(given: SecurityProperties): { readonly username: string; readonly password: string; readonly isToken?: true } {
+function parseUser(given: SecurityProperties): { readonly username: string; readonly password: string; readonly isToken?: true } {
   const jaas = given['sasl.jaas.config']
   const options = jaas === undefined ? {} : parseJaas(jaas)?.options
   const username = given['sasl.username'] ?? options?.['username']
   const password = given['sasl.password'] ?? options?.['password']
-  const token = options?.['tokenauth'] === 'true' ? { isToken: true as const } : {}
-  if (username !== undefined && password !== undefined) return { username, password, ...token }
-  if (jaas !== undefined) checkSyntax(jaas)
+  // With `tokenauth`, the user name and the password are those of a delegation token.
+  const tokenFlag = options?.['tokenauth'] === 'true' ? { isToken: true as const } : {}
+  if (username !== undefined && password !== undefined) return { username, password, ...tokenFlag }
+  // If a syntax error is why the credentials are missing, report that instead.
+  if (jaas !== undefined) checkJaasSyntax(jaas)
   throw invalidConfig('Signing in needs sasl.username and sasl.password, or both in sasl.jaas.config.')
 }
 
-function checkSyntax(jaas: string): void {
+function checkJaasSyntax(jaas: string): void {
   try {
     parseLoginModule(jaas)
   } catch (error) {

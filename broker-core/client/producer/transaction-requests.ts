@@ -1,3 +1,5 @@
+// The requests of a transactional producer. They depend on the version of the transaction protocol (KIP-890). With version 1, partitions
+// and offsets must be added to a transaction explicitly. With version 2 that is implicit, and each transaction ends with a new epoch.
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
 import type { TopicPartition } from '../../kafka/model/ids.ts'
 import { errorName } from '../../kafka/model/kafka-errors.ts'
@@ -12,7 +14,7 @@ import { type Identity, throwOnRefusal, type UsedTransactionVersion } from './pr
 
 /** Later versions are only used between brokers. */
 const addPartitionsVersionMax = 3
-/** TXN-22, TXN-23, TXN-26. */
+/** The versions of EndTxn and TxnOffsetCommit that each version of the transaction protocol uses (TXN-22, TXN-23, TXN-26). */
 const endVersions = { 1: { versionMax: 4 }, 2: { versionMin: 5 } } as const
 const offsetCommitVersions = { 1: { versionMax: 4 }, 2: { versionMin: 5, versionMax: 5 } } as const
 
@@ -34,7 +36,8 @@ export interface TransactionOwner extends Identity {
   readonly transactionVersion: UsedTransactionVersion
 }
 
-const coordinatorOf = (owner: TransactionOwner) => ({ to: 'coordinator', of: 'transaction', key: owner.transactionalId }) as const
+const toTransactionCoordinator = (owner: TransactionOwner) =>
+  ({ to: 'coordinator', of: 'transaction', key: owner.transactionalId }) as const
 
 /**
  * Adds partitions to the transaction, before their first record is sent. Waits while the previous transaction is still
@@ -51,13 +54,18 @@ export function addPartitionsToTransaction(
     v3AndBelowTransactionalId: transactionalId,
     v3AndBelowProducerId: producerId,
     v3AndBelowProducerEpoch: producerEpoch,
-    v3AndBelowTopics: groupByTopic(partitions).map(([name, some]) => ({ name, partitions: some.map(it => it.partition) })),
+    v3AndBelowTopics: groupByTopic(partitions).map(([name, topicPartitions]) => ({
+      name,
+      partitions: topicPartitions.map(it => it.partition),
+    })),
   }
   return client.retry(async () => {
-    const reply = await client.send(addPartitionsToTxn, body, coordinatorOf(owner), { versionMax: addPartitionsVersionMax })
+    const reply = await client.send(addPartitionsToTxn, body, toTransactionCoordinator(owner), {
+      versionMax: addPartitionsVersionMax,
+    })
     for (const { name, resultsByPartition } of reply.resultsByTopicV3AndBelow) {
       for (const { partitionIndex, partitionErrorCode } of resultsByPartition) {
-        // This partition was refused only because of another one, which has the actual error.
+        // This partition was rejected only because of another one, which has the actual error.
         if (errorName(partitionErrorCode) === 'OPERATION_NOT_ATTEMPTED') continue
         throwOnRefusal(partitionErrorCode, {
           api: addPartitionsToTxn.name,
@@ -71,14 +79,14 @@ export function addPartitionsToTransaction(
 }
 
 /**
- * Commits or aborts a transaction. Returns the identity for the next one. The coordinator recognizes a retry by its epoch
- * (TXN-24).
+ * Commits or aborts a transaction. Returns the producer id and epoch for the next one. Retrying is safe, because the coordinator
+ * recognizes a retry by its epoch (TXN-24).
  */
 export function endTransaction(client: KafkaClient, owner: TransactionOwner, committed: boolean): Promise<Identity> {
   const { transactionalId, producerId, producerEpoch, transactionVersion } = owner
   const body = { transactionalId, producerId, producerEpoch, committed }
   return client.retry(async () => {
-    const reply = await client.send(endTxn, body, coordinatorOf(owner), endVersions[transactionVersion])
+    const reply = await client.send(endTxn, body, toTransactionCoordinator(owner), endVersions[transactionVersion])
     throwOnRefusal(reply.errorCode, { api: endTxn.name, transactionalId })
     return transactionVersion === 1 ? { producerId, producerEpoch } : reply
   })
@@ -86,15 +94,19 @@ export function endTransaction(client: KafkaClient, owner: TransactionOwner, com
 
 /** Adds consumer offsets, which take effect when the transaction commits. The coordinator checks the group member (KIP-447). */
 export async function addOffsets(client: KafkaClient, owner: TransactionOwner, offsets: TransactionOffsets): Promise<void> {
-  if (owner.transactionVersion === 1) await announceOffsets(client, owner, offsets)
+  if (owner.transactionVersion === 1) await addGroupToTransaction(client, owner, offsets)
   await client.retry(() => commitOffsets(client, owner, offsets))
 }
 
-async function announceOffsets(client: KafkaClient, owner: TransactionOwner, { groupId }: TransactionOffsets): Promise<void> {
+async function addGroupToTransaction(
+  client: KafkaClient,
+  owner: TransactionOwner,
+  { groupId }: TransactionOffsets,
+): Promise<void> {
   const { transactionalId, producerId, producerEpoch } = owner
   await client.retry(async () => {
     const body = { transactionalId, producerId, producerEpoch, groupId }
-    const reply = await client.send(addOffsetsToTxn, body, coordinatorOf(owner))
+    const reply = await client.send(addOffsetsToTxn, body, toTransactionCoordinator(owner))
     throwOnRefusal(reply.errorCode, { api: addOffsetsToTxn.name, transactionalId })
   })
 }
@@ -110,6 +122,7 @@ async function commitOffsets(
     groupId,
     producerId: owner.producerId,
     producerEpoch: owner.producerEpoch,
+    // The request has fields for the group member since version 3.
     ...(version < 3 || member === undefined
       ? {}
       : {
@@ -117,10 +130,10 @@ async function commitOffsets(
           memberId: member.memberId,
           groupInstanceId: member.instanceId ?? null,
         }),
-    topics: groupByTopic(offsets).map(([name, some]) => ({
+    topics: groupByTopic(offsets).map(([name, topicOffsets]) => ({
       name,
       topicId: zeroUuid,
-      partitions: some.map(it => ({
+      partitions: topicOffsets.map(it => ({
         partitionIndex: it.partition,
         committedOffset: it.offset,
         committedLeaderEpoch: -1,
@@ -143,13 +156,13 @@ async function commitOffsets(
 
 /**
  * Whether the producer cannot be used any more after this error: a newer one has taken over its transactional id, or it has no
- * permission. After all others, it can abort the transaction and begin another one.
+ * permission. After any other error, it can abort the transaction and begin another one.
  */
 export function endsProducer(error: unknown): error is KafkaClientError {
-  return error instanceof KafkaClientError && finalErrors.has(error.code)
+  return error instanceof KafkaClientError && fatalErrors.has(error.code)
 }
 
-const finalErrors: ReadonlySet<string> = new Set([
+const fatalErrors: ReadonlySet<string> = new Set([
   'PRODUCER_FENCED',
   'TRANSACTIONAL_ID_AUTHORIZATION_FAILED',
   'CLUSTER_AUTHORIZATION_FAILED',

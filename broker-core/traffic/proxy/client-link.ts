@@ -1,3 +1,5 @@
+// The proxy's end of one client connection. It splits the incoming bytes into requests, passes them to a `ClientServer`, and writes the
+// replies. All connections share a memory budget for large frames: each such frame holds a reservation until it has been forwarded.
 import { WireFormatError } from '../../kafka/base/bytes/wire-format-error.ts'
 import { Fifo } from '../../kafka/base/fifo.ts'
 import type { CancelTimer, Timers } from '../../kafka/env/clock.ts'
@@ -20,8 +22,8 @@ export interface ClientServer {
   reading(isReading: boolean): void
   /** Reports that the proxy is closing the connection, for a reason that the user should see. */
   refused(reason: string): void
-  /** Called once, after the client has disconnected and its requests have been forwarded. `broken` is set for an unclean close. */
-  ended(end: ConnectionEnd, broken: Error | undefined): void
+  /** Called once, after the client has disconnected and its requests have been forwarded. `closeError` is set for an unclean close. */
+  ended(end: ConnectionEnd, closeError: Error | undefined): void
 }
 
 interface PendingRequest {
@@ -44,6 +46,7 @@ export class ClientLink {
   readonly #server: ClientServer
   readonly #timers: Timers
   readonly #reader: FrameReader
+  /** Requests that have been received, but not started. */
   readonly #waiting = new Fifo<PendingRequest>()
   readonly #inFlight = new Fifo<PendingRequest>()
   /** The reservations of responses that have not been sent yet. */
@@ -51,9 +54,10 @@ export class ClientLink {
   #inFlightBytes = 0
   #isWritable = true
   #isFirstRead = true
-  /** `left`: the client has closed, and its last requests are still being forwarded. `ending`: the proxy is closing. */
+  /** `left`: the client has disconnected, and its last requests are still being forwarded. `ending`: the proxy is closing the link. */
   #state: 'open' | 'left' | 'ending' | 'closed' = 'open'
-  #end: ConnectionEnd = { by: 'client' }
+  #endCause: ConnectionEnd = { by: 'client' }
+  /** Cancels the timeout for the first request, or later the one for closing the connection. */
   #cancelTimer: CancelTimer
 
   constructor(socket: Socket, server: ClientServer, budget: FrameBudget, timers: Timers) {
@@ -66,40 +70,42 @@ export class ClientLink {
       frameBytesMax: frameBytesMaxDefault,
       allocate: frameMemory,
       take: (frame, reservation) => this.#waiting.push({ frame, reservation }),
+      // The budget has revoked this connection's reservation.
       evicted: () => this.close('its large request has kept others waiting'),
     })
     socket.setHandlers({
       borrowsBytes: true,
       data: bytes => this.#read(bytes),
-      drained: () => this.#writable(true),
-      closed: error => this.#closed(error),
+      drained: () => this.#setWritable(true),
+      closed: error => this.#onSocketClosed(error),
     })
   }
 
   /** Closes the connection after replying to the requests in progress. */
   finish(error: unknown): void {
-    if (this.#state === 'left') this.#finished(undefined)
+    if (this.#state === 'left') this.#tearDown(undefined)
     if (this.#state !== 'open') return
     this.#stopReading()
     this.#state = 'ending'
+    // A failed placeholder request at the end of the queue closes the connection once the earlier replies have been sent.
     this.#inFlight.push({ frame: new Uint8Array(0), reservation: undefined, outcome: { error } })
     this.#advance()
   }
 
   /** Closes the connection immediately. */
   close(reason: string): void {
-    if (this.#end.by === 'client') this.#end = { by: 'broker', reason }
+    if (this.#endCause.by === 'client') this.#endCause = { by: 'broker', reason }
     this.#socket.destroy()
-    this.#finished(new Error(reason))
+    this.#tearDown(new Error(reason))
   }
 
   #read(bytes: Uint8Array): void {
     if (this.#state !== 'open') return
-    const other = this.#isFirstRead ? detectOtherProtocol(bytes) : undefined
+    const otherProtocol = this.#isFirstRead ? detectOtherProtocol(bytes) : undefined
     this.#isFirstRead = false
     try {
-      if (other?.reply !== undefined) this.#socket.write([other.reply])
-      if (other !== undefined) throw new WireFormatError(other.reason)
+      if (otherProtocol?.reply !== undefined) this.#socket.write([otherProtocol.reply])
+      if (otherProtocol !== undefined) throw new WireFormatError(otherProtocol.reason)
       this.#reader.push(bytes)
       this.#advance()
     } catch (error) {
@@ -109,18 +115,20 @@ export class ClientLink {
     }
   }
 
+  /** Sends the replies that are ready, and starts as many requests as possible. */
   #advance(): void {
     do this.#sendReplies()
-    while (this.#beginNext())
+    while (this.#tryStartNext())
+    // More bytes are read only while no request is waiting.
     if (this.#state === 'open') this.#reader.want(this.#waiting.length === 0)
-    else if (this.#state === 'left' && this.#waiting.length === 0) this.#finished(undefined)
+    else if (this.#state === 'left' && this.#waiting.length === 0) this.#tearDown(undefined)
   }
 
-  #beginNext(): boolean {
+  #tryStartNext(): boolean {
     if (this.#waiting.length === 0 || !this.#isWritable) return false
-    const count = this.#inFlight.length
-    if (count > 0 && (count >= inFlightMax || this.#inFlightBytes >= inFlightBytesMax || this.#server.isOneAtATime()))
-      return false
+    const inFlightCount = this.#inFlight.length
+    const isAtLimit = inFlightCount >= inFlightMax || this.#inFlightBytes >= inFlightBytesMax
+    if (inFlightCount > 0 && (isAtLimit || this.#server.isOneAtATime())) return false
     const request = this.#waiting.shift() as PendingRequest
     if (this.#state === 'open') this.#cancelTimer()
     this.#inFlight.push(request)
@@ -130,23 +138,23 @@ export class ClientLink {
   }
 
   #serve(request: PendingRequest): void {
-    const answered = (reply: ReplyChunks) => void (request.outcome = { reply })
-    const failed = (error: unknown): void => {
+    const onReply = (reply: ReplyChunks) => void (request.outcome = { reply })
+    const onError = (error: unknown): void => {
       request.outcome = { error }
       // Later requests must not take effect without this one.
       if (this.#state === 'open') this.#state = 'ending'
       this.#stopReading()
     }
     try {
-      const reply = this.#server.serve(request.frame, reservation => this.#keep(request, reservation))
-      if (reply instanceof Promise) void reply.then(answered, failed).then(() => this.#advance())
-      else answered(reply)
+      const reply = this.#server.serve(request.frame, reservation => this.#keepUntilReplied(request, reservation))
+      if (reply instanceof Promise) void reply.then(onReply, onError).then(() => this.#advance())
+      else onReply(reply)
     } catch (error) {
-      failed(error)
+      onError(error)
     }
   }
 
-  #keep(request: PendingRequest, reservation: Reservation): void {
+  #keepUntilReplied(request: PendingRequest, reservation: Reservation): void {
     if (this.#state === 'closed') return reservation.release()
     this.#reservations.add(reservation)
     request.replyReservations = [...(request.replyReservations ?? []), reservation]
@@ -158,62 +166,64 @@ export class ClientLink {
       this.#inFlight.shift()
       this.#inFlightBytes -= request.frame.length
       request.reservation?.release()
+      // Returns the frame's buffer to its pool.
       giveBackFrame(request.frame)
       this.#send(request.outcome.reply, request.replyReservations)
     }
   }
 
   #send(reply: ReplyChunks, reservations: readonly Reservation[] | undefined): void {
-    const sent = (): void => {
+    const onSent = (): void => {
       giveBackReply(reply ?? [])
       for (const reservation of reservations ?? []) if (this.#reservations.delete(reservation)) reservation.release()
     }
-    if (reply === undefined || this.#state === 'left') sent()
-    else if (!this.#socket.write(reply, sent)) this.#writable(false)
+    if (reply === undefined || this.#state === 'left') onSent()
+    else if (!this.#socket.write(reply, onSent)) this.#setWritable(false)
   }
 
-  #writable(isWritable: boolean): void {
+  #setWritable(isWritable: boolean): void {
     this.#isWritable = isWritable
     this.#server.reading(isWritable)
     if (isWritable) this.#advance()
   }
 
-  /** A TCP reset is forwarded as a reset, unless that would discard replies that the client has not received yet. */
+  /** Closes the connection after a failed request. A broker's TCP reset is passed on, unless that would discard unsent replies. */
   #fail(error: unknown): void {
-    if (this.#state === 'left') return this.#finished(undefined)
-    this.#end = { by: 'broker', reason: error instanceof Error ? error.message : String(error) }
+    if (this.#state === 'left') return this.#tearDown(undefined)
+    this.#endCause = { by: 'broker', reason: error instanceof Error ? error.message : String(error) }
     this.#state = 'ending'
     this.#stopReading()
     this.#dropInFlight()
     if (isReset(error) && this.#socket.bufferedBytes() === 0) resetSocket(this.#socket)
     else this.#socket.end()
-    this.#cutOffLater()
+    this.#scheduleForcedClose()
   }
 
-  #closed(error: NetworkError | undefined): void {
-    if (this.#state !== 'open') return this.#finished(undefined)
-    if (error !== undefined) return this.#finished(error)
+  #onSocketClosed(error: NetworkError | undefined): void {
+    if (this.#state !== 'open') return this.#tearDown(undefined)
+    if (error !== undefined) return this.#tearDown(error)
     // A producer with `acks=0` can disconnect right after writing, and its last requests must still reach the broker.
     this.#state = 'left'
     this.#reader.stop()
     this.#releaseReservations()
-    this.#cutOffLater()
-    this.#writable(true)
+    this.#scheduleForcedClose()
+    // Replies are discarded from now on, so a full socket must no longer hold up the waiting requests.
+    this.#setWritable(true)
   }
 
-  #cutOffLater(): void {
+  #scheduleForcedClose(): void {
     this.#cancelTimer()
     this.#cancelTimer = this.#timers.after(lingerMs, () => this.close('it did not end in time'))
   }
 
-  #finished(broken: Error | undefined): void {
+  #tearDown(closeError: Error | undefined): void {
     if (this.#state === 'closed') return
     this.#state = 'closed'
     this.#cancelTimer()
     this.#stopReading()
     this.#dropInFlight()
     this.#releaseReservations()
-    this.#server.ended(this.#end, broken)
+    this.#server.ended(this.#endCause, closeError)
   }
 
   #stopReading(): void {
@@ -250,6 +260,7 @@ const httpReply = new TextEncoder().encode(['HTTP/1.1 400 Bad Request', ...httpH
 
 /** Detects TLS and HTTP from the first bytes of a connection. As a frame size, each of these prefixes would mean hundreds of megabytes. */
 function detectOtherProtocol(bytes: Uint8Array): OtherProtocol | undefined {
+  // A TLS handshake record starts with its type, 0x16, and the major version 3.
   if (bytes[0] === 0x16 && bytes[1] === 0x03) return { reason: speaksTls }
   if (!/^(GET |POST|PUT |HEAD|DELE|OPTI|PATC|CONN|PRI )/.test(String.fromCharCode(...bytes.subarray(0, 4)))) return undefined
   return { reason: 'the client speaks HTTP, and this port is for Kafka clients', reply: httpReply }

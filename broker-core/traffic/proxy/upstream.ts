@@ -56,10 +56,12 @@ export class OtherClusterError extends Error {}
 export class Upstream {
   readonly #options: UpstreamOptions
   readonly #env: ProxyEnv
+  /** Limits the memory for large requests and responses, across all connections. */
   readonly #budget: FrameBudget
   readonly #addresses = new Map<number, Endpoint>()
   readonly #metadataCache = new Map<string, { readonly response: Promise<Metadata>; untilMs: number }>()
   readonly #pin: ClusterPin
+  /** The ports on which the proxy is listening. It must never connect to one of them, which would be a loop. */
   readonly #ownPorts: OwnPorts
   /** Addresses that are known not to lead back to the proxy. Used only while the proxy cannot send its own requests. */
   readonly #loopFreeAddresses = new Map<string, true>()
@@ -135,11 +137,11 @@ export class Upstream {
   }
 
   async #openToBroker(nodeId: number): Promise<BrokerLink> {
-    const before = this.#getAddress(nodeId)
-    const link = await this.#openForClient(before)
-    // Another broker of the cluster may have taken over that address. Its Metadata response has then updated the address.
+    const dialedAddress = this.#getAddress(nodeId)
+    const link = await this.#openForClient(dialedAddress)
+    // Opening the link has refreshed the addresses. If this broker has moved, the link leads to another broker, and is replaced.
     const address = this.#getAddress(nodeId)
-    if (isSameEndpoint(address, before)) return link
+    if (isSameEndpoint(address, dialedAddress)) return link
     link.end()
     return await this.#openForClient(address)
   }
@@ -187,6 +189,7 @@ export class Upstream {
     return entry.response
   }
 
+  /** Uses a connection of its own. With an empty list of topics, the response has only the brokers and the cluster id. */
   async #fetchMetadata(endpoint: Endpoint, topics: MetadataTopics): Promise<Metadata> {
     const link = await this.#connect(endpoint)
     const response = await this.#authenticateAndRun(link, () => this.#fetchVerifiedMetadata(link, topics))
@@ -221,6 +224,7 @@ export class Upstream {
         sasl !== undefined,
       )
     } catch (error) {
+      // A broker that requires SASL closes the connection at the first request after ApiVersions.
       throw error instanceof ConnectionLost ? new AuthenticationRequired(error.message, { cause: error }) : error
     } finally {
       connection.close()
@@ -251,6 +255,7 @@ export class Upstream {
     this.#rejectKnownMismatch(endpoint)
     const socket = await this.#env.network.connect(endpoint, {
       timeoutMs,
+      // The socket may reuse its buffer as soon as the data handler has returned.
       lendsBytes: 'until-returned',
       ...(await this.#loadTlsOptions()),
     })
@@ -293,6 +298,7 @@ export class Upstream {
     // The first cluster id that is seen becomes the pinned one.
     const expectedId = this.#pin.learn(foundId)
     if (foundId === expectedId) return response
+    // Another cluster at a bootstrap address means that the cluster has been replaced.
     const isReplacement = this.#options.bootstrap.some(it => isSameEndpoint(it, endpoint))
     const mismatch = { address: endpointText(endpoint), expectedId, foundId, isReplacement }
     // The mismatch is remembered, so that credentials are not sent to that address again.

@@ -20,23 +20,29 @@ export async function planLayout(
   signal: AbortSignal,
 ): Promise<TopicLayout> {
   const [{ topics }, { brokers }] = await Promise.all([fetchAllTopics(client, { signal }), describeCluster(client, { signal })])
-  const up = brokers.filter(broker => !broker.isFenced).map(({ nodeId, rack }) => ({ brokerId: nodeId, rack }))
-  if (request.replicationFactor > up.length)
+  const runningBrokers = brokers.filter(broker => !broker.isFenced).map(({ nodeId, rack }) => ({ brokerId: nodeId, rack }))
+  if (request.replicationFactor > runningBrokers.length)
     throw badInput(
       `${request.replicationFactor} replicas need ${request.replicationFactor} brokers`,
-      `Only ${up.length} are running.`,
+      `Only ${runningBrokers.length} are running.`,
     )
-  return { replicas: newTopicLayout(request.partitions, request.replicationFactor, leastLoadedFirst(up, [...topics.values()])) }
+  return {
+    replicas: newTopicLayout(
+      request.partitions,
+      request.replicationFactor,
+      leastLoadedFirst(runningBrokers, [...topics.values()]),
+    ),
+  }
 }
 
-/** If the replicas cannot be divided evenly, the first brokers get one more. */
+/** Returns the broker ids of each partition's replicas. If the replicas cannot be divided evenly, the first brokers get one more. */
 export function newTopicLayout(
   partitions: number,
   replicationFactor: number,
   brokers: readonly BrokerForPlan[],
 ): readonly (readonly number[])[] {
-  const empty = Array.from({ length: partitions }, (_, partition) => ({ topic: '', partition, replicas: [] }))
-  return balanceReplicas(empty, brokers, replicationFactor)
+  const unassignedPartitions = Array.from({ length: partitions }, (_, partition) => ({ topic: '', partition, replicas: [] }))
+  return balanceReplicas(unassignedPartitions, brokers, replicationFactor)
 }
 
 export function leastLoadedFirst(
@@ -47,8 +53,8 @@ export function leastLoadedFirst(
   for (const topic of topics)
     for (const partition of topic.partitions)
       for (const brokerId of partition.replicas) replicas.set(brokerId, (replicas.get(brokerId) ?? 0) + 1)
-  const load = (broker: BrokerForPlan) => replicas.get(broker.brokerId) ?? 0
-  return [...brokers].sort((a, b) => load(a) - load(b) || a.brokerId - b.brokerId)
+  const countReplicas = (broker: BrokerForPlan) => replicas.get(broker.brokerId) ?? 0
+  return [...brokers].sort((a, b) => countReplicas(a) - countReplicas(b) || a.brokerId - b.brokerId)
 }
 
 interface BrokerOutcome {
@@ -83,10 +89,11 @@ export async function createTopic(
   if (created === undefined)
     throw toClientError('UNKNOWN_SERVER_ERROR', 'the cluster did not confirm that the topic was created', { topic })
   if (created.error !== 'NONE') throw toClientError(created.error, created.message, { api: 'CreateTopics', topic })
-  const replicas = validateOnly ? null : await layoutOf(client, topic, signal)
+  const replicas = validateOnly ? null : await fetchReplicas(client, topic, signal)
   return {
     name: topic,
     topicId: validateOnly ? null : created.topicId,
+    // Older brokers report both numbers as -1. They are then taken from the replicas, or else from the request.
     partitionCount: created.partitions < 0 ? (replicas?.length ?? request.partitions) : created.partitions,
     replicationFactor:
       created.replicationFactor < 0 ? (replicas?.[0]?.length ?? request.replicationFactor ?? -1) : created.replicationFactor,
@@ -95,7 +102,11 @@ export async function createTopic(
 }
 
 /** Reads the replicas that the controller chose. Null if the broker does not know the new topic yet. */
-async function layoutOf(client: KafkaClient, topic: string, signal: AbortSignal): Promise<readonly (readonly number[])[] | null> {
+async function fetchReplicas(
+  client: KafkaClient,
+  topic: string,
+  signal: AbortSignal,
+): Promise<readonly (readonly number[])[] | null> {
   try {
     const { partitions } = await client.topic(topic, { signal, timeoutMs: 3_000 })
     return partitions.map(it => it.replicas)
@@ -121,15 +132,15 @@ export async function addPartitions(
 }
 
 /**
- * Deletes all records by moving the start of every partition to its current end (DeleteRecords). Throws the first error; other
- * partitions may be done.
+ * Deletes all records by moving the start of every partition to its current end (DeleteRecords). Throws the first error, even if
+ * other partitions have been emptied.
  */
 export async function emptyTopic(client: KafkaClient, topic: string, signal: AbortSignal): Promise<null> {
   const { partitions } = await client.topic(topic, { signal })
   const queries = partitions.map(({ partition }) => ({ topic, partition, at: 'latest' as const }))
   const ends = await listOffsets(client, queries, { signal })
-  const unknown = ends.find(it => it.error !== 'NONE')
-  if (unknown !== undefined) throw toClientError(unknown.error, '', { api: 'ListOffsets', topic })
+  const failedLookup = ends.find(it => it.error !== 'NONE')
+  if (failedLookup !== undefined) throw toClientError(failedLookup.error, '', { api: 'ListOffsets', topic })
   const deleted = await deleteRecords(
     client,
     ends.map(({ partition, offset }) => ({ topic, partition, beforeOffset: offset })),

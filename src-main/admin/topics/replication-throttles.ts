@@ -39,17 +39,18 @@ export interface ThrottleSources {
 }
 
 export function createReplicationThrottles(sources: ThrottleSources): ReplicationThrottles {
-  const { memory } = sources
+  const { memory: store } = sources
   const timers = new Map<string, NodeJS.Timeout>()
   const queues = new Map<string, Promise<unknown>>()
   let isStopped = false
-  const resourcesOf = (connection: string) => memory.read()[connection] ?? { topics: [], brokers: [] }
-  const remember = (connection: string, topics: ReadonlySet<string>, brokers: ReadonlySet<number>) => {
-    const { [connection]: _before, ...others } = memory.read()
+  const readResources = (connection: string) => store.read()[connection] ?? { topics: [], brokers: [] }
+  const saveResources = (connection: string, topics: ReadonlySet<string>, brokers: ReadonlySet<number>) => {
+    const { [connection]: _before, ...others } = store.read()
     const isEmpty = topics.size === 0 && brokers.size === 0
-    memory.write(isEmpty ? others : { ...others, [connection]: { topics: [...topics], brokers: [...brokers] } })
+    store.write(isEmpty ? others : { ...others, [connection]: { topics: [...topics], brokers: [...brokers] } })
   }
-  const serialize = <T>(connection: string, action: () => Promise<T>): Promise<T> => {
+  /** Runs the actions of a connection one after another, whether or not they fail. */
+  const runInOrder = <T>(connection: string, action: () => Promise<T>): Promise<T> => {
     const result = (queues.get(connection) ?? Promise.resolve()).then(action)
     queues.set(
       connection,
@@ -62,37 +63,47 @@ export function createReplicationThrottles(sources: ThrottleSources): Replicatio
     clearTimeout(timers.get(connection))
     const timer = setTimeout(() => {
       timers.delete(connection)
-      serialize(connection, () => settle(connection)).catch(() => checkLater(connection, retryAfterMs))
+      runInOrder(connection, () => settle(connection)).catch(() => checkLater(connection, retryAfterMs))
     }, afterMs)
     timer.unref()
     timers.set(connection, timer)
   }
   async function settle(connection: string): Promise<void> {
-    const { topics, brokers } = resourcesOf(connection)
+    const { topics, brokers } = readResources(connection)
     if (topics.length === 0 && brokers.length === 0) return
     const client = sources.client(connection)
     if ((await listReassignments(client)).length > 0) return checkLater(connection, checkEveryMs)
-    const left = await removeThrottles(client, topics, brokers)
-    remember(connection, new Set(), left)
-    if (left.size > 0) checkLater(connection, retryAfterMs)
+    const downBrokers = await removeThrottles(client, topics, brokers)
+    // No topic is throttled any more. Only the brokers that are down remain to be cleaned up.
+    saveResources(connection, new Set(), downBrokers)
+    if (downBrokers.size > 0) checkLater(connection, retryAfterMs)
   }
 
-  async function set(...[connection, partitions, bytesPerSecond, signal]: Parameters<ReplicationThrottles['set']>) {
+  async function set(connection: string, partitions: readonly MovingPartition[], bytesPerSecond: number, signal: AbortSignal) {
     const client = sources.client(connection)
-    const lists = throttledReplicas([...partitions, ...(await movingPartitions(client, signal))])
+    const replicasByTopic = throttledReplicas([...partitions, ...(await listMovingPartitions(client, signal))])
+    // An empty list of topics fetches only the brokers.
     const { brokers } = await client.refresh([], { signal })
-    const before = resourcesOf(connection)
-    remember(connection, new Set([...before.topics, ...lists.keys()]), new Set([...before.brokers, ...brokers.keys()]))
-    for (const [topic, replicas] of lists) await alter(client, 'topic', topic, throttleChanges.setReplicas(replicas), signal)
+    const before = readResources(connection)
+    // The resources are saved first, so that they are cleaned up even if one of the following changes fails.
+    saveResources(
+      connection,
+      new Set([...before.topics, ...replicasByTopic.keys()]),
+      new Set([...before.brokers, ...brokers.keys()]),
+    )
+    for (const [topic, replicas] of replicasByTopic)
+      await alter(client, 'topic', topic, throttleChanges.setReplicas(replicas), signal)
     const rates = throttleChanges.setRates(bytesPerSecond)
     for (const brokerId of brokers.keys()) await alter(client, 'broker', String(brokerId), rates, signal)
   }
 
-  for (const connection of Object.keys(memory.read())) checkLater(connection, checkEveryMs)
+  // Throttles may be left over from an earlier run of the app.
+  for (const connection of Object.keys(store.read())) checkLater(connection, checkEveryMs)
   return {
     // Check later, because the reassignment starts only after this, and an immediate check would find nothing moving.
-    set: (...request) => serialize(request[0], () => set(...request)).finally(() => checkLater(request[0], retryAfterMs)),
-    settle: connection => serialize(connection, () => settle(connection)),
+    set: (connection, ...request) =>
+      runInOrder(connection, () => set(connection, ...request)).finally(() => checkLater(connection, retryAfterMs)),
+    settle: connection => runInOrder(connection, () => settle(connection)),
     stop() {
       isStopped = true
       for (const timer of timers.values()) clearTimeout(timer)
@@ -100,8 +111,8 @@ export function createReplicationThrottles(sources: ThrottleSources): Replicatio
   }
 }
 
-/** The partitions that are already moving. They have to be in the new lists of their topics, too. */
-async function movingPartitions(client: KafkaClient, signal: AbortSignal): Promise<MovingPartition[]> {
+/** Setting a topic's throttled replicas replaces the whole list, so it must also include the partitions that are already moving. */
+async function listMovingPartitions(client: KafkaClient, signal: AbortSignal): Promise<MovingPartition[]> {
   const ongoing = await listReassignments(client, { signal })
   return ongoing.map(({ topic, partition, replicas, addingReplicas, removingReplicas }) => ({
     topic,
@@ -111,22 +122,23 @@ async function movingPartitions(client: KafkaClient, signal: AbortSignal): Promi
   }))
 }
 
-/** Returns the brokers that are down. Their settings can only be removed when they are back. */
+/** Removes the throttles, and returns the brokers that are down. Their settings can only be removed when they are back. */
 async function removeThrottles(
   client: KafkaClient,
   topics: readonly string[],
   brokers: readonly number[],
 ): Promise<ReadonlySet<number>> {
   const cluster = await describeCluster(client)
+  // Null fetches all topics.
   const metadata = await client.refresh(null)
-  const left = new Set<number>()
+  const downBrokers = new Set<number>()
   for (const brokerId of brokers) {
     const broker = cluster.brokers.find(it => it.nodeId === brokerId)
-    if (broker?.isFenced === true) left.add(brokerId)
+    if (broker?.isFenced === true) downBrokers.add(brokerId)
     else if (broker !== undefined) await alter(client, 'broker', String(brokerId), throttleChanges.removeRates)
   }
   for (const topic of topics) if (metadata.topics.has(topic)) await alter(client, 'topic', topic, throttleChanges.removeReplicas)
-  return left
+  return downBrokers
 }
 
 async function alter(

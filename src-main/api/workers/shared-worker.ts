@@ -48,7 +48,7 @@ export function createSharedWorker(options: SharedOptions): SharedWorker {
   let hasLostWorker = false
   const startWorker = () => {
     const worker = workers.take()
-    // Writing down each value is slow, so workers only do it once one has crashed.
+    // The guard tells the worker which values to skip, and whether to write down each value. That is slow, so it starts after a crash.
     const guard = crashingValues.guard(hasLostWorker)
     const endWorker = () => {
       link.detach()
@@ -73,6 +73,7 @@ export function createSharedWorker(options: SharedOptions): SharedWorker {
       limits,
       onLost,
     }
+    // The link carries the calls to the worker, with a separate port for each caller.
     const link: WorkerLink = workerLink(worker, linkOptions)
     return { link, end: () => void endWorker().then(() => crashingValues.discard(guard)) }
   }

@@ -8,7 +8,7 @@ import { defaultFolder } from './default-folder.ts'
 /** A running command notices within this time that its connection was made read-only. */
 const reloadAfterMs = 1_000
 
-/** Returns the guard of a saved connection, which writes to the app's audit log. */
+/** Returns the write guard of a saved connection. It rejects writes while the connection is read-only, and uses the app's audit log. */
 export function createSavedGuard(name: string, io: CommandIo): WriteGuard {
   let saved = savedConnection(name, io)
   if (saved.isLocal === true) return allowWrites
@@ -20,6 +20,7 @@ export function createSavedGuard(name: string, io: CommandIo): WriteGuard {
     saved = listSavedConnections(io).find(it => it.id === saved.id) ?? saved
     return saved
   }
+  // The audit log is only opened for its first entry.
   let log: AuditLog | undefined
   const add: AuditLog['add'] = entry => (log ??= openAuditLog(defaultFolder(io), io.printError)).add(entry)
   return createConnectionGuard({ getConnection, log: { add }, nowMs: Date.now })

@@ -18,7 +18,8 @@ function parseJson(text: string, path: string): unknown {
     return JSON.parse(text)
   } catch (error) {
     const { message } = error as Error
-    const { line, column } = positionIn(text, Number(/at position (\d+)/.exec(message)?.[1] ?? unexpectedAt(text)))
+    const { line, column } = toLineAndColumn(text, Number(/at position (\d+)/.exec(message)?.[1] ?? findUnexpectedToken(text)))
+    // Removes the end of V8's message, which is either `in JSON at position 7 …` or an excerpt like `, "{a"... is not valid JSON`.
     const reason = message
       .replace(/,? ?(in JSON )?at position.*$/s, '')
       .replace(/, (\.{3})?"[^]*"(\.{3})? is not valid JSON$/, '')
@@ -27,18 +28,18 @@ function parseJson(text: string, path: string): unknown {
 }
 
 /** V8 reports no position for an unexpected character. This finds it by binary search for the longest prefix without that error. */
-function unexpectedAt(text: string): number {
-  let good = 0
-  let bad = text.length + 1
-  while (bad - good > 1) {
-    const middle = Math.floor((good + bad) / 2)
-    if (hasUnexpected(text.slice(0, middle))) bad = middle
-    else good = middle
+function findUnexpectedToken(text: string): number {
+  let goodLength = 0
+  let badLength = text.length + 1
+  while (badLength - goodLength > 1) {
+    const middle = Math.floor((goodLength + badLength) / 2)
+    if (hasUnexpectedToken(text.slice(0, middle))) badLength = middle
+    else goodLength = middle
   }
-  return good
+  return goodLength
 }
 
-function hasUnexpected(text: string): boolean {
+function hasUnexpectedToken(text: string): boolean {
   try {
     JSON.parse(text)
     return false
@@ -47,9 +48,9 @@ function hasUnexpected(text: string): boolean {
   }
 }
 
-function positionIn(text: string, position: number): { readonly line: number; readonly column: number } {
-  const before = text.slice(0, position).split('\n')
-  return { line: before.length, column: (before.at(-1)?.length ?? 0) + 1 }
+function toLineAndColumn(text: string, position: number): { readonly line: number; readonly column: number } {
+  const linesUpToPosition = text.slice(0, position).split('\n')
+  return { line: linesUpToPosition.length, column: (linesUpToPosition.at(-1)?.length ?? 0) + 1 }
 }
 
 /**

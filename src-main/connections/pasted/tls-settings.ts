@@ -5,7 +5,8 @@ import { type ConnectionDraft, type NamedFile, type SettingHandler, createSetter
 
 type DraftFile = 'trustStore' | 'keyStore' | 'caFile' | 'certificateFile' | 'keyFile'
 
-const storeFileField =
+/** Creates the handler of a setting that gives a file's path or one of its passwords. An empty value is ignored. */
+const createFileSetter =
   (name: DraftFile, part: keyof NamedFile = 'path'): SettingHandler =>
   (value, draft) => {
     if (value !== '') draft[name][part] = value
@@ -13,7 +14,7 @@ const storeFileField =
   }
 
 /** Creates the handler of a setting that contains either a path or the PEM text itself. */
-const storePemOrPath =
+const createPemOrPathSetter =
   (name: DraftFile, set: (draft: ConnectionDraft, pem: string) => void): SettingHandler =>
   (value, draft, setting) => {
     if (pemBlocks(value).length > 0) set(draft, value)
@@ -30,9 +31,9 @@ function isPath(value: string, settingName: string): boolean {
   return !/\s/.test(value) || startsLikePath || isPathSetting
 }
 
-const storeCaCertificate = storePemOrPath('caFile', ({ security }, pem) => (security.caPem = pem))
-const storeClientCertificate = storePemOrPath('certificateFile', ({ security }, pem) => (security.certificatePem = pem))
-const storePrivateKey = storePemOrPath('keyFile', ({ secrets }, pem) => (secrets.keyPem = pem))
+const setCaCertificate = createPemOrPathSetter('caFile', ({ security }, pem) => (security.caPem = pem))
+const setClientCertificate = createPemOrPathSetter('certificateFile', ({ security }, pem) => (security.certificatePem = pem))
+const setPrivateKey = createPemOrPathSetter('keyFile', ({ secrets }, pem) => (secrets.keyPem = pem))
 
 const applyVerification: SettingHandler = (value, { security }) => {
   security.verify = !['false', '0', 'no', 'none', 'cert_none'].includes(value.toLowerCase())
@@ -64,43 +65,43 @@ export const tlsSettings: Readonly<Record<string, SettingHandler>> = {
   'enable.tls': applyTlsSwitch,
   'tls.enable.tls': applyTlsSwitch,
   'sasl.over.ssl': applyTlsSwitch,
-  'ssl.truststore.location': storeFileField('trustStore'),
-  'ssl.truststore.password': storeFileField('trustStore', 'password'),
+  'ssl.truststore.location': createFileSetter('trustStore'),
+  'ssl.truststore.password': createFileSetter('trustStore', 'password'),
   'ssl.truststore.type': checkStoreType,
-  'ssl.truststore.certificates': storeCaCertificate,
-  'ssl.keystore.location': storeFileField('keyStore'),
-  'ssl.keystore.password': storeFileField('keyStore', 'password'),
+  'ssl.truststore.certificates': setCaCertificate,
+  'ssl.keystore.location': createFileSetter('keyStore'),
+  'ssl.keystore.password': createFileSetter('keyStore', 'password'),
   'ssl.keystore.type': checkStoreType,
-  'ssl.keystore.certificate.chain': storeClientCertificate,
-  'ssl.keystore.key': storePrivateKey,
-  'ssl.key.password': storeFileField('keyStore', 'keyPassword'),
-  'ssl.password': storeFileField('keyStore', 'keyPassword'),
-  'ssl.ca': storeCaCertificate,
-  'ssl.ca.pem': storeCaCertificate,
-  'ssl.ca.location': storeCaCertificate,
-  'ssl.cafile': storeCaCertificate,
-  'tls.ca': storeCaCertificate,
-  'tls.ca.filepath': storeCaCertificate,
-  'tls.ca.crt': storeCaCertificate,
-  'kafka.trusted.cert': storeCaCertificate,
-  'ca.crt': storeCaCertificate,
-  'user.crt': storeClientCertificate,
-  'user.key': storePrivateKey,
-  'ssl.certificate.pem': storeClientCertificate,
-  'ssl.certificate.location': storeClientCertificate,
-  'ssl.certfile': storeClientCertificate,
-  'ssl.cert': storeClientCertificate,
-  'ssl.cert.location': storeClientCertificate,
-  'tls.cert': storeClientCertificate,
-  'tls.cert.filepath': storeClientCertificate,
-  'kafka.client.cert': storeClientCertificate,
-  'ssl.key.pem': storePrivateKey,
-  'ssl.key.location': storePrivateKey,
-  'ssl.keyfile': storePrivateKey,
-  'ssl.key': storePrivateKey,
-  'tls.key': storePrivateKey,
-  'tls.key.filepath': storePrivateKey,
-  'kafka.client.cert.key': storePrivateKey,
+  'ssl.keystore.certificate.chain': setClientCertificate,
+  'ssl.keystore.key': setPrivateKey,
+  'ssl.key.password': createFileSetter('keyStore', 'keyPassword'),
+  'ssl.password': createFileSetter('keyStore', 'keyPassword'),
+  'ssl.ca': setCaCertificate,
+  'ssl.ca.pem': setCaCertificate,
+  'ssl.ca.location': setCaCertificate,
+  'ssl.cafile': setCaCertificate,
+  'tls.ca': setCaCertificate,
+  'tls.ca.filepath': setCaCertificate,
+  'tls.ca.crt': setCaCertificate,
+  'kafka.trusted.cert': setCaCertificate,
+  'ca.crt': setCaCertificate,
+  'user.crt': setClientCertificate,
+  'user.key': setPrivateKey,
+  'ssl.certificate.pem': setClientCertificate,
+  'ssl.certificate.location': setClientCertificate,
+  'ssl.certfile': setClientCertificate,
+  'ssl.cert': setClientCertificate,
+  'ssl.cert.location': setClientCertificate,
+  'tls.cert': setClientCertificate,
+  'tls.cert.filepath': setClientCertificate,
+  'kafka.client.cert': setClientCertificate,
+  'ssl.key.pem': setPrivateKey,
+  'ssl.key.location': setPrivateKey,
+  'ssl.keyfile': setPrivateKey,
+  'ssl.key': setPrivateKey,
+  'tls.key': setPrivateKey,
+  'tls.key.filepath': setPrivateKey,
+  'kafka.client.cert.key': setPrivateKey,
   'ssl.endpoint.identification.algorithm': createSetter(
     ({ security }, value) => (security.verifyName = !['', 'none'].includes(value.toLowerCase())),
   ),

@@ -5,8 +5,8 @@ import { HttpError } from '../http/http-error.ts'
 import { parseResponse, type SubjectSchema } from './schema-reader.ts'
 import { subjectPath } from './subjects.ts'
 
-const registered = z.object({ id: z.number().int() })
-const found = z.object({ version: z.number().int() })
+const registerResponse = z.object({ id: z.number().int() })
+const lookupResponse = z.object({ version: z.number().int() })
 
 /** The request body for a schema. */
 export const schemaBody = ({ type, schema, references }: Omit<SubjectSchema, 'subject'>): object => ({
@@ -24,16 +24,16 @@ export async function registerSchema(
 ): Promise<RegisteredVersion> {
   const body = schemaBody(given)
   const path = subjectPath(given.subject)
-  const { id } = parseResponse(await client.request(`${path}/versions`, { method: 'POST', body, signal }), registered)
-  // The schema is registered even if this request fails.
+  const { id } = parseResponse(await client.request(`${path}/versions`, { method: 'POST', body, signal }), registerResponse)
+  // The response has only the id, so a second request looks up the version. If that fails, the schema is registered anyway.
   const version = await client.request(path, { method: 'POST', body, signal }).then(
-    text => parseResponse(text, found).version,
+    text => parseResponse(text, lookupResponse).version,
     () => null,
   )
   return { id, version }
 }
 
-/** Sets the compatibility level of a subject, or the registry's default if `subject` is null. Throws HttpError. */
+/** Sets the compatibility level of a subject, or the registry's default if `subject` is null. A null level removes it. Throws HttpError. */
 export async function setLevel(
   client: RegistryClient,
   { subject, level }: { readonly subject: string | null; readonly level: string | null },
@@ -52,8 +52,9 @@ export async function deleteSchemas(
   signal: AbortSignal,
 ): Promise<void> {
   const path = version === null ? subjectPath(subject) : `${subjectPath(subject)}/versions/${version}`
-  const softly = client.request(path, { method: 'DELETE', signal })
-  await (isPermanent ? softly.catch(ignoreMissing) : softly)
+  const softDelete = client.request(path, { method: 'DELETE', signal })
+  // Before a permanent delete, the soft delete may find nothing because it was done earlier.
+  await (isPermanent ? softDelete.catch(ignoreMissing) : softDelete)
   if (isPermanent) await client.request(`${path}?permanent=true`, { method: 'DELETE', signal })
 }
 

@@ -1,3 +1,5 @@
+// Opens the tunnel (SSH, SOCKS or kubectl) through which a connection reaches its brokers. Clients use it through a relay: a local socket
+// that worker processes can connect to as well. Mappings translate the addresses that brokers advertise to ones that can be reached.
 import { endpointText, parseAddressMapping, reachableEndpoint } from '../../../broker-core/kafka/env/address-mapping.ts'
 import { parseBootstrap } from '../../../broker-core/client/client-options.ts'
 import type { Environment } from '../../base/process/child-processes.ts'
@@ -11,11 +13,11 @@ import { type TunnelSecrets, type Tunnel, TunnelError } from './tunnel.ts'
 import { type Endpoint, NetworkError } from '../../../broker-core/kafka/env/network.ts'
 
 const timeoutMs = 10_000
-/** RFC 1928 and RFC 1929 have one byte for each length. */
+/** SOCKS5 has one byte for the length of a host, a user name or a password (RFC 1928 and RFC 1929). */
 const textBytesMax = 255
 
 /** A SOCKS5 proxy, with a separate connection for each stream. */
-function socksTunnel(settings: SocksSettings, password: string | null): Tunnel {
+function createSocksTunnel(settings: SocksSettings, password: string | null): Tunnel {
   const { host, port, username } = settings
   const name = `the SOCKS proxy ${endpointText(settings)}`
   return {
@@ -31,7 +33,7 @@ function socksTunnel(settings: SocksSettings, password: string | null): Tunnel {
         return socket.setNoDelay(true).setKeepAlive(true, 30_000)
       } catch (error) {
         // Pass on only the message, because the library's error object contains the password.
-        throw socksFailure((error as Error).message, name, destination)
+        throw toSocksError((error as Error).message, name, destination)
       }
     },
     retry: () => {},
@@ -39,7 +41,7 @@ function socksTunnel(settings: SocksSettings, password: string | null): Tunnel {
   }
 }
 
-function socksFailure(message: string, name: string, destination: Endpoint): NetworkError {
+function toSocksError(message: string, name: string, destination: Endpoint): NetworkError {
   const reason = /rejected connection - (\w+)/.exec(message)?.[1]
   if (reason === 'ConnectionRefused')
     return new NetworkError('refused', `${endpointText(destination)} refuses connections from ${name}`)
@@ -73,7 +75,7 @@ export function openTunnel(settings: TunnelOptions, secrets: TunnelSecrets, cont
   const mappings = settings.mappings.map(parseAddressMapping)
   if (settings.tunnel === null) return { forClients: { mappings, relay: null }, tunnel: undefined, close: () => {} }
   const bootstrapHosts = bootstrap.flatMap(tryParseBootstrap).map(it => reachableEndpoint(mappings, it).host)
-  const tunnel = tunnelOf(settings.tunnel, secrets, bootstrapHosts, environment)
+  const tunnel = createTunnel(settings.tunnel, secrets, bootstrapHosts, environment)
   const relay = openRelay(tunnel, tunnelName(settings.tunnel))
   return {
     forClients: { mappings, relay: relay.address },
@@ -85,7 +87,7 @@ export function openTunnel(settings: TunnelOptions, secrets: TunnelSecrets, cont
   }
 }
 
-/** The client reports an invalid address. */
+/** Ignores an invalid address, because the Kafka client reports it later. */
 function tryParseBootstrap(address: string): readonly Endpoint[] {
   try {
     return parseBootstrap(address)
@@ -94,7 +96,7 @@ function tryParseBootstrap(address: string): readonly Endpoint[] {
   }
 }
 
-function tunnelOf(
+function createTunnel(
   settings: TunnelSettings,
   secrets: TunnelSecrets,
   bootstrapHosts: readonly string[],
@@ -103,7 +105,7 @@ function tunnelOf(
   if (settings.kind === 'openssh') return openSshTunnel(settings, environment)
   if (settings.kind === 'ssh') return sshTunnel(settings, secrets, environment['SSH_AUTH_SOCK'])
   return settings.kind === 'socks'
-    ? socksTunnel(settings, secrets.socksPassword)
+    ? createSocksTunnel(settings, secrets.socksPassword)
     : kubectlTunnel(settings, bootstrapHosts, environment)
 }
 

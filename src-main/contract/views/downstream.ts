@@ -1,7 +1,10 @@
 import type { Verdict } from './findings.ts'
 import type { RecordRow } from './records.ts'
 
-/** Where a record's key, trace id or field appears in the topics that its consumers produce to. */
+/**
+ * The result of following a record downstream: from its topic, through its consumers, to the topics that they produce to. Records are
+ * matched by a link, which is a value that they share, such as the key, a trace id or a field.
+ */
 export interface Downstream {
   /** Null if the record is gone, or has no value to follow. `field` is null for the trace id. */
   readonly link: { readonly field: string | null; readonly value: string } | null
@@ -12,6 +15,7 @@ export interface Downstream {
   readonly hops: readonly DownstreamHop[]
 }
 
+/** One step downstream: `consumer` consumes the topic `from`, and produces to `topic`. */
 export interface DownstreamHop {
   readonly from: string
   /** The group that consumes `from`, or the client id of a consumer without a group. */
@@ -19,15 +23,15 @@ export interface DownstreamHop {
   /** A topic that the consumer produces to. Null if none is known, which does not mean that there is none. */
   readonly topic: string | null
   /**
-   * - `found`: the last of `rows` has the link and is committed, and no other source with that link was found
-   * - `missing`: the group has committed past the record, the search was complete, and neighbouring records do appear in the topic,
-   *   and no other output of the consumer has it
-   * - `pending`: only in an open transaction, or not found while the group has not committed past the record
-   * - `unknown`: anything else; `text` has the reason
+   * - `found`: `topic` has a committed record with the link, and no other source record with that link was found.
+   * - `missing`: a complete search found no match in any output of the consumer, although the group has committed past the record and
+   *   neighbouring records do appear in `topic`.
+   * - `pending`: the match is in an open transaction, or there is none yet and the group has not committed past the record.
+   * - `unknown`: anything else. `text` has the reason.
    */
   readonly outcome: 'found' | 'missing' | 'pending' | 'unknown'
   /** One sentence. */
   readonly text: string
-  /** The first committed match, or else the first in an open transaction, preceded by a few aborted ones. */
+  /** The matches in `topic`: a few aborted ones, followed by the first committed one, or else the first in an open transaction. */
   readonly rows: readonly RecordRow[]
 }

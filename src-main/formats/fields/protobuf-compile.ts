@@ -1,6 +1,7 @@
 // Compiles a Protobuf schema and a query into the plans with which `protobuf-walk.ts` searches a message without decoding it.
 // A query has field paths, whose values it needs, and search words ("needles"), which it looks for in the decoded JSON. For each field,
 // the compiler works out whether a path leads to it, and which needles its name, its values or its default could contain.
+// A set of needles is a bit mask, in which 0 means none. Paths that the walk cannot follow are left to the slower full decoder.
 // Example: for `message Order { int64 id = 1; string note = 2; }` and the path `id`, field 1 gets a `path` and field 2 is skipped.
 import { everyElement } from '../../shared/fields/field-path.ts'
 import { scalarWireType } from '../decoders/protobuf/proto-source.ts'
@@ -23,6 +24,7 @@ const base64Pattern = /^[a-z\d+/]*=*$/
 /** Plans are plain data rather than generated functions, because a schema from a registry must never become code. */
 export class ProtobufCompiler {
   readonly #needles: Needles
+  /** The needles that may start inside a JSON escape. A line break followed by "ote" is shown as `\note`, which contains "note". */
   readonly #escapeNeedles: number
   readonly #plans = new CompiledTypes<MessageType, MessagePlan>()
 
@@ -40,6 +42,7 @@ export class ProtobufCompiler {
     return plan
   }
 
+  /** Fills in the empty `plan`. */
   #compileMessage(plan: MessagePlan, type: MessageType, path: PathTree | undefined): void {
     const pathIntoFields = path !== undefined && canFollowPath(type, path) ? path : undefined
     const fullDecoderPath: PathTree = { ends: [], children: new Map() }
@@ -51,6 +54,7 @@ export class ProtobufCompiler {
       const fieldPlan = this.#compileField(field, fieldPath)
       if (fieldPath !== undefined && fieldPlan.needsFullDecoder) fullDecoderPath.children.set(field.name, fieldPath)
       this.#trackOccurrence(plan, fieldPlan, fieldPlan.needsFullDecoder ? undefined : fieldPath, assignedBits)
+      // `implied` is the default that the JSON shows for an absent field, as in proto3.
       const isShownEvenIfAbsent = field.implied !== undefined
       if (isShownEvenIfAbsent) {
         plan.needlesAlwaysShown |= fieldPlan.needlesAlwaysShown
@@ -59,6 +63,7 @@ export class ProtobufCompiler {
       plan.add(fieldPlan)
     }
     plan.isSupported = areUnique(type.fields.map(it => it.number))
+    // A path that cannot be followed into the fields is resolved on the whole decoded message.
     plan.wholeMessagePath = pathIntoFields === undefined ? path : undefined
     plan.fullDecoderPath = fullDecoderPath.children.size === 0 ? undefined : fullDecoderPath
     // The JSON shows an unknown field as numbers or hex digits, possibly with one of these labels.
@@ -101,6 +106,7 @@ export class ProtobufCompiler {
     return plan
   }
 
+  /** Completes the `plan` of a scalar or enum field. */
   #compileScalar(plan: FieldPlan, path: PathTree | undefined): void {
     const { type } = plan.field
     plan.path = path

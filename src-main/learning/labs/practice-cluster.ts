@@ -1,3 +1,5 @@
+// The practice cluster is the temporary cluster on which the interactive labs run. It appears in the app as a read-only connection.
+// A `ClusterHost` is the object that starts, stops and resets the brokers of a cluster.
 import { join } from 'node:path'
 import { lockFile } from '../../../broker-core/kafka/env/node/disk/disk-lock.ts'
 import { watched, type Watched } from '../../base/scheduling/watch.ts'
@@ -33,7 +35,7 @@ const quickProperties = {
 export interface PracticeConnection {
   /** Undefined while no lab is open. */
   readonly id: string | undefined
-  /** Undefined for all other connections. */
+  /** Returns the practice cluster's host if `connection` is the id of this connection, and otherwise undefined. */
   hostOf(connection: string): ClusterHost | undefined
   /** Replaces the connection. Each gets a new id, so that a link to a record never shows one of a later run at the same offset. */
   renew(host: ClusterHost): void
@@ -51,28 +53,29 @@ export interface PracticeCluster {
   close(): Promise<void>
 }
 
-const off: PracticeClusterView = { state: 'off', bootstrap: null, brokers: [], failure: null }
+const offView: PracticeClusterView = { state: 'off', bootstrap: null, brokers: [], failure: null }
 
 /** Real brokers in a temporary directory, so that labs cannot affect the local cluster. */
 export function createPracticeCluster(
   mainFolder: string,
   connection?: Pick<PracticeConnection, 'renew' | 'remove'>,
 ): PracticeCluster {
-  const view = watched(off)
-  let running: Promise<Running> | undefined
-  const connected = new WeakSet<ClusterHost>()
+  const view = watched(offView)
+  let running: Promise<RunningCluster> | undefined
+  const connectedHosts = new WeakSet<ClusterHost>()
   const renewConnection = (host: ClusterHost) => {
-    if (connected.has(host)) connection?.renew(host)
+    if (connectedHosts.has(host)) connection?.renew(host)
   }
-  const connect = (started: Running) => {
+  const connect = (started: RunningCluster) => {
     const { host } = started.cluster
-    connected.add(host)
+    connectedHosts.add(host)
     renewConnection(host)
+    // A reset or a restore replaces the cluster's data.
     host.onReplaced(() => renewConnection(host))
     return started
   }
-  const end = (started: Running) => {
-    connected.delete(started.cluster.host)
+  const disconnectAndStop = (started: RunningCluster) => {
+    connectedHosts.delete(started.cluster.host)
     connection?.remove(started.cluster.host)
     return started.end()
   }
@@ -82,34 +85,36 @@ export function createPracticeCluster(
     async open() {
       running ??= start(mainFolder, view).then(connect, (error: unknown) => {
         running = undefined
-        view.set({ ...off, state: 'failed', failure: messageOf(error) })
+        view.set({ ...offView, state: 'failed', failure: messageOf(error) })
         throw error
       })
       return (await running).cluster.host
     },
     async close() {
-      const ending = running
+      const clusterToClose = running
       running = undefined
-      await ending?.then(end, () => undefined)
-      if (running === undefined) view.set(off)
+      await clusterToClose?.then(disconnectAndStop, () => undefined)
+      // The cluster may have been opened again in the meantime.
+      if (running === undefined) view.set(offView)
     },
   }
 }
 
-interface Running {
+interface RunningCluster {
   readonly cluster: LocalCluster
   readonly end: () => Promise<void>
 }
 
-function start(mainFolder: string, view: Watched<PracticeClusterView>): Promise<Running> {
-  view.set({ ...off, state: 'starting' })
+function start(mainFolder: string, view: Watched<PracticeClusterView>): Promise<RunningCluster> {
+  view.set({ ...offView, state: 'starting' })
   return startInTemporaryData(data => startIn(data, mainFolder, view))
 }
 
-async function startIn(data: TemporaryData, mainFolder: string, view: Watched<PracticeClusterView>): Promise<Running> {
+async function startIn(data: TemporaryData, mainFolder: string, view: Watched<PracticeClusterView>): Promise<RunningCluster> {
   const threads = brokersInThreads(join(mainFolder, brokerThreadEntry))
   const stopWatching = new AbortController()
   try {
+    // Starts the brokers' threads early, so that they load their code while the cluster is being opened.
     threads.prepare(practiceBrokers)
     const cluster = await openLocalCluster(
       { dataDirectory: data.folder, brokers: practiceBrokers, port: 0, overrides: quickProperties },
@@ -131,15 +136,22 @@ async function startIn(data: TemporaryData, mainFolder: string, view: Watched<Pr
       await close()
       throw error
     })
-    void showBrokers(cluster.host, view, stopWatching.signal)
+    void mirrorBrokerStates(cluster.host, view, stopWatching.signal)
+    // Cleans up the temporary directories that earlier processes have left behind.
     void removeOrphanedData()
     return { cluster, end: close }
   } finally {
+    // Terminates only the prepared threads that no broker is using.
     threads.discard()
   }
 }
 
-async function showBrokers({ view: host }: ClusterHost, view: Watched<PracticeClusterView>, signal: AbortSignal): Promise<void> {
-  for await (const { bootstrap, brokers } of host.read(signal))
+/** Copies each change of the brokers' states to `view`, until the signal aborts. */
+async function mirrorBrokerStates(
+  { view: hostView }: ClusterHost,
+  view: Watched<PracticeClusterView>,
+  signal: AbortSignal,
+): Promise<void> {
+  for await (const { bootstrap, brokers } of hostView.read(signal))
     view.set({ state: 'ready', bootstrap, brokers: brokers.map(({ brokerId, state }) => ({ brokerId, state })), failure: null })
 }

@@ -1,3 +1,5 @@
+// Generates the `server.properties` with which Apache Kafka can run the local cluster, with one container for each node. A node has
+// a listener for clients, whose port is published on the host, and listeners for brokers and controllers within the containers' network.
 import type { BrokerEndpoint } from '../../../broker-core/broker/controller/image.ts'
 import { replicationProperties } from '../cluster-shape.ts'
 import type { ClusterUser } from '../security/client-files.ts'
@@ -14,6 +16,7 @@ interface KafkaSecurity {
   readonly administrator: ClusterUser
   /** The user for inter-broker and controller connections. */
   readonly own: ClusterUser
+  /** The secret key for delegation tokens. */
   readonly tokenKey: string | undefined
 }
 
@@ -40,22 +43,31 @@ export const nodeName = (nodeId: number): string => `kafka-${nodeId}`
 export const publishedBootstrap = ({ nodes }: KafkaCluster): string =>
   nodes.map(node => `${publishedHost}:${node.publishedPort}`).join()
 
-/** Indexed by their ids in the metadata. */
+/** Kafka's metadata stores a security protocol as its index in this list. */
 const protocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL']
 
-/** The client listener keeps its name, so that its listener-specific settings still apply. */
+/**
+ * Returns a node's advertised endpoints. The client listener is named after its protocol, as in the local cluster, so that its
+ * listener-specific settings still apply.
+ */
 export function endpointsOf({ security }: KafkaCluster, { nodeId, publishedPort }: KafkaNode) {
-  const [outer, inner] = security === undefined ? ['PLAINTEXT', 'PLAINTEXT'] : [securedListener, 'SASL_PLAINTEXT']
-  const inside = (listener: string, port: number): BrokerEndpoint => ({
+  const [clientProtocol, internalProtocol] =
+    security === undefined ? ['PLAINTEXT', 'PLAINTEXT'] : [securedListener, 'SASL_PLAINTEXT']
+  const createInternalEndpoint = (listener: string, port: number): BrokerEndpoint => ({
     listener,
     host: nodeName(nodeId),
     port,
-    securityProtocol: protocols.indexOf(inner),
+    securityProtocol: protocols.indexOf(internalProtocol),
   })
   return {
-    clients: { listener: outer, host: publishedHost, port: publishedPort, securityProtocol: protocols.indexOf(outer) },
-    internal: inside('INTERNAL', nodePorts.internal),
-    controller: inside('CONTROLLER', nodePorts.controller),
+    clients: {
+      listener: clientProtocol,
+      host: publishedHost,
+      port: publishedPort,
+      securityProtocol: protocols.indexOf(clientProtocol),
+    },
+    internal: createInternalEndpoint('INTERNAL', nodePorts.internal),
+    controller: createInternalEndpoint('CONTROLLER', nodePorts.controller),
   }
 }
 
@@ -70,16 +82,17 @@ export const kafkaProperties = (cluster: KafkaCluster, node: KafkaNode): Map<str
 /** The properties that the user cannot override. */
 export function fixedProperties(cluster: KafkaCluster, node: KafkaNode): Properties {
   const { clients, controller, internal } = endpointsOf(cluster, node)
-  const bound = { ...clients, host: internal.host, port: nodePorts.clients }
-  const listed = (...endpoints: BrokerEndpoint[]) =>
+  const clientsInContainer = { ...clients, host: internal.host, port: nodePorts.clients }
+  // A voter also gets the controller listener.
+  const formatListeners = (...endpoints: BrokerEndpoint[]) =>
     [...endpoints, ...(node.isVoter ? [controller] : [])].map(it => `${it.listener}://${it.host}:${it.port}`).join()
   const protocolMap = [clients, internal, controller].map(it => `${it.listener}:${protocols[it.securityProtocol]}`)
   return [
     ['node.id', String(node.nodeId)],
     ['process.roles', node.isVoter ? 'broker,controller' : 'broker'],
     ['log.dirs', nodeFiles.data],
-    ['listeners', listed(bound, internal)],
-    ['advertised.listeners', listed(clients, internal)],
+    ['listeners', formatListeners(clientsInContainer, internal)],
+    ['advertised.listeners', formatListeners(clients, internal)],
     ['listener.security.protocol.map', protocolMap.join()],
     ['inter.broker.listener.name', internal.listener],
     ['controller.listener.names', controller.listener],
@@ -97,21 +110,25 @@ function quorumProperty({ hasStaticVoters, nodes }: KafkaCluster): Properties[nu
 }
 
 /** Every listener requires authentication, even if the source cluster's plaintext listener does not. */
-function securityProperties({ administrator, own, tokenKey }: KafkaSecurity): Properties {
-  const scram = ['SCRAM-SHA-512', 'SCRAM-SHA-256']
-  const accepting = (listener: string, mechanisms: readonly string[], login: string): Properties => [
+function securityProperties({ administrator, own: brokerUser, tokenKey }: KafkaSecurity): Properties {
+  const scramMechanisms = ['SCRAM-SHA-512', 'SCRAM-SHA-256']
+  const listSaslProperties = (listener: string, mechanisms: readonly string[], jaasConfig: string): Properties => [
     [`listener.name.${listener}.sasl.enabled.mechanisms`, mechanisms.join()],
-    ...mechanisms.map((it): Properties[number] => [`listener.name.${listener}.${it.toLowerCase()}.sasl.jaas.config`, login]),
+    ...mechanisms.map((it): Properties[number] => [`listener.name.${listener}.${it.toLowerCase()}.sasl.jaas.config`, jaasConfig]),
   ]
   return [
     ['authorizer.class.name', standardAuthorizer],
-    ['super.users', `User:${administrator.name};User:${own.name}`],
+    ['super.users', `User:${administrator.name};User:${brokerUser.name}`],
     ['ssl.keystore.type', 'PEM'],
     ['ssl.keystore.location', nodeFiles.keyStore],
     ['sasl.mechanism.inter.broker.protocol', 'PLAIN'],
     ['sasl.mechanism.controller.protocol', 'PLAIN'],
-    ...accepting(securedListener.toLowerCase(), scram, 'org.apache.kafka.common.security.scram.ScramLoginModule required;'),
-    ...['internal', 'controller'].flatMap(listener => accepting(listener, ['PLAIN'], plainLogin(own))),
+    ...listSaslProperties(
+      securedListener.toLowerCase(),
+      scramMechanisms,
+      'org.apache.kafka.common.security.scram.ScramLoginModule required;',
+    ),
+    ...['internal', 'controller'].flatMap(listener => listSaslProperties(listener, ['PLAIN'], plainLogin(brokerUser))),
     ...(tokenKey === undefined ? [] : ([['delegation.token.secret.key', tokenKey]] satisfies Properties)),
   ]
 }

@@ -1,5 +1,6 @@
 // Produces the timeline events of the local cluster. Elections, ISR changes, topics and configs come from the metadata log, and the rest
-// from the brokers' log events. Both are exact and complete, so the sampler is not needed.
+// from the brokers' log events. Both are exact and complete, so the cluster need not be polled.
+// An ongoing event, such as a fault, has a span: a name by which a later report ends it.
 import { join } from 'node:path'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import { brokerDirectory } from '../../local-cluster/cluster-shape.ts'
@@ -31,6 +32,7 @@ export function reportShutdown(timeline: Timeline, nowMs: () => number): void {
 
 /** Reports a crash of the app's previous run, if there was one, and ends the events of the faults that the user had injected in it. */
 function concludePreviousRun(timeline: Timeline, host: ClusterHost, nowMs: () => number): void {
+  // `position` is how far the metadata log has been read. It is kept across runs of the app.
   const hasReadLogBefore = timeline.position !== undefined
   // A clean exit leaves an ongoing event that says that the cluster is off.
   const hasCrashed = hasReadLogBefore && !timeline.isOngoing(clusterOffSpan)

@@ -1,3 +1,5 @@
+// Finds the schemas that a topic's records use. A key or value (a "part") is framed if it names its schema, with a schema id in its first
+// bytes or in a header.
 import { readFraming, type Framing } from '../../formats/decoders/schemas/framings.ts'
 import { idIn } from '../../formats/decoders/schemas/schema-keys.ts'
 import type { MergedRecord } from '../reading/merge.ts'
@@ -7,7 +9,7 @@ import { versionsResponse, contextPrefix } from '../../connections/registry/sche
 import { registryConcurrencyMax } from '../../connections/registry/subjects.ts'
 import { fetchWholeList } from '../../connections/registry/paged-list.ts'
 
-/** Recent records rarely use more schemas than this. The limit is for values that only look framed, since each id costs a request. */
+/** Each id costs a request. Real records rarely use this many schemas, but binary values can look like countless ids by chance. */
 const idsMax = 200
 
 /** Maps schema ids to versions of a subject. Ids that the registry does not know are left out. */
@@ -17,7 +19,8 @@ export async function findVersionsByIds(
   ids: ReadonlySet<number>,
   signal: AbortSignal,
 ): Promise<ReadonlyMap<number, number>> {
-  const found = new Map<number, number>()
+  const versionsById = new Map<number, number>()
+  // A subject such as `:.shop:orders-value` is in the schema context `:.shop:`, which has ids of its own.
   const context = contextPrefix(subject)
   await mapConcurrently([...ids].slice(0, idsMax), registryConcurrencyMax, async id => {
     const query = `?deleted=true${context === '' ? '' : `&subject=${encodeURIComponent(context)}`}`
@@ -25,33 +28,34 @@ export async function findVersionsByIds(
       () => [],
     )
     const version = registered.find(it => it.subject === subject)?.version
-    if (version !== undefined) found.set(id, version)
+    if (version !== undefined) versionsById.set(id, version)
   })
-  return found
+  return versionsById
 }
 
 export interface RecordPartToCheck {
+  /** The record that the part belongs to. */
   readonly taken: MergedRecord
   readonly part: 'key' | 'value'
   readonly framing: Framing
   readonly bytes: Uint8Array
 }
 
-/** The keys and values that name a schema, in the order of the records. */
+/** Returns the framed keys and values, in the order of the records. `hasGlobalIds` is true if the ids are Apicurio's global ids. */
 export function findFramedParts(
-  taken: readonly MergedRecord[],
+  records: readonly MergedRecord[],
   {
     topic,
     parts,
     hasGlobalIds,
   }: { readonly topic: string; readonly parts: readonly ('key' | 'value')[]; readonly hasGlobalIds: boolean },
 ): readonly RecordPartToCheck[] {
-  return taken.flatMap(one =>
+  return records.flatMap(mergedRecord =>
     parts.flatMap(part => {
-      const bytes = one.record[part]
+      const bytes = mergedRecord.record[part]
       if (bytes === null) return []
-      const framing = readFraming(part, bytes, one.record.headers, topic, hasGlobalIds)
-      return framing === undefined ? [] : [{ taken: one, part, framing, bytes }]
+      const framing = readFraming(part, bytes, mergedRecord.record.headers, topic, hasGlobalIds)
+      return framing === undefined ? [] : [{ taken: mergedRecord, part, framing, bytes }]
     }),
   )
 }

@@ -2,10 +2,11 @@ import { isPlausibleTime } from '../../shared/time/record-time.ts'
 import type { DateStats, NumberStats } from '../../contract/views/stats.ts'
 import { detach } from './value-counts.ts'
 
+/** Matches `"2026-01-31"` or `"2026-01-31T14:03:00.5+01:00[Europe/Oslo]"`, with the quotes. Captures the date, the time and the offset. */
 const isoTime = /^"(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?) ?(Z|[+-]\d\d(?::?\d\d)?)?(?:\[[\w/+-]+\])?)?"$/
 const hyphen = 0x2d
 
-/** The earliest and the latest of the strings that are dates in ISO 8601. Those without a time zone are compared as UTC. */
+/** Tracks the earliest and the latest ISO 8601 date among a field's values. Those without a time zone are compared as UTC. */
 export class DateRange {
   #count = 0
   #earliest = ''
@@ -15,13 +16,15 @@ export class DateRange {
 
   /** Takes the JSON text of a string. */
   add(json: string): void {
+    // The hyphen after `"YYYY` rules out most other strings faster than the pattern would.
     const match = json.charCodeAt(5) === hyphen ? isoTime.exec(json) : null
     if (match === null) return
     const [, date, time = '00:00', zone = 'Z'] = match
+    // `Date.parse` needs an offset such as `+01` written as `+01:00`.
     const timeMs = Date.parse(`${date}T${time}${zone.length === 3 ? `${zone}:00` : zone}`)
     if (Number.isNaN(timeMs)) return
     this.#count += 1
-    // Within a millisecond, the further digits decide.
+    // Times in the same millisecond are compared as text. `detach` copies a string, so that it doesn't keep its whole record in memory.
     if (timeMs < this.#earliestMs || (timeMs === this.#earliestMs && json < this.#earliest)) {
       this.#earliestMs = timeMs
       this.#earliest = detach(json) as string
@@ -32,7 +35,7 @@ export class DateRange {
     }
   }
 
-  /** Without such strings, `numbers` give a range if they all look like milliseconds since 1970. */
+  /** If no date was added, the range comes from the field's `numbers`, provided that they all look like milliseconds since 1970. */
   summarize(numbers: NumberStats | null): { readonly dates?: DateStats } {
     if (this.#count > 0)
       return { dates: { count: this.#count, earliest: this.#earliest.slice(1, -1), latest: this.#latest.slice(1, -1) } }

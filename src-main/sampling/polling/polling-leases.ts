@@ -5,7 +5,10 @@ const windowLeaseMs = 60_000
 /** A script has no window that stays open, yet rates and findings need the polls between its calls. */
 const scriptLeaseMs = 900_000
 
-/** Tracks which connections are in use: during each call or stream that names them, and for a while afterwards. */
+/**
+ * Tracks which connections are in use, so that unused remote clusters need not be polled. Each API call or stream holds a lease
+ * on its connection. After the last one has ended, the lease lasts a while longer.
+ */
 export class PollingLeases {
   readonly #nowMs: () => number
   readonly #leases = new Map<string, { holders: number; untilMs: number }>()
@@ -14,7 +17,7 @@ export class PollingLeases {
     this.#nowMs = nowMs
   }
 
-  /** Returns a function that releases the lease. */
+  /** `transport` says where the call comes from, such as the UI or the CLI. Returns a function that releases the lease. */
   hold(connection: string, transport: Transport): () => void {
     for (const known of this.#leases.keys()) if (!this.isHeld(known)) this.#leases.delete(known)
     const lease = this.#leases.get(connection) ?? { holders: 0, untilMs: 0 }

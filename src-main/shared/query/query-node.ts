@@ -4,10 +4,13 @@ import type { RecordField } from '../fields/record-field.ts'
 export type QueryNode =
   | { readonly kind: 'and' | 'or'; readonly children: readonly QueryNode[] }
   | { readonly kind: 'not'; readonly child: QueryNode }
-  /** Each word or phrase must occur somewhere in the record. Adjacent words share a node, since `no key` matches a row's label too. */
+  /**
+   * Each word or phrase must occur somewhere in the record, or name a label that the list shows for it, such as `tombstone`.
+   * Adjacent words share a node, because a label can have two words, as in `no key`.
+   */
   | { readonly kind: 'words'; readonly words: readonly string[] }
   | { readonly kind: 'regex'; readonly pattern: string }
-  /** `is:poison` finds records that break their topic's format, and also those in which a field named `is` has that value. */
+  /** `is:poison` finds records that break their topic's format. `condition` also finds those whose field `is` equals `poison`. */
   | { readonly kind: 'poison'; readonly condition: Condition }
   | Condition
 
@@ -18,13 +21,17 @@ export interface Condition {
   readonly kind: 'condition'
   readonly field: RecordField
   readonly test: ValueTest
-  /** The spellings with which a record may contain the condition as text, such as `[['paid = true'], ['paid=true']]`. */
+  /**
+   * The spellings with which a record, such as a log line, may contain the condition as text. Each is a list of words or phrases that
+   * must all occur. Example: `[['paid = true'], ['paid=true']]`.
+   */
   readonly literals: readonly (readonly string[])[]
   readonly source: ConditionSource
   /** A message for the user if the operand has two readings, such as `1,500` as a list or as one number. */
   readonly ambiguity?: string
 }
 
+/** A range of characters in the text of a query. */
 export interface QuerySpan {
   readonly from: number
   /** Exclusive. */

@@ -28,7 +28,7 @@ interface ReplicaRequest {
   readonly broker: number | null
 }
 
-/** Finds the files of a replica. `files` is undefined if no files of the cluster are on this machine. */
+/** Finds the directory of a replica. `files` looks it up for one broker, and is undefined if the cluster is not on this machine. */
 export async function findLocalReplica(
   client: KafkaClient,
   { topic, partition, broker }: ReplicaRequest,
@@ -37,15 +37,15 @@ export async function findLocalReplica(
 ): Promise<LocalReplica> {
   const metadata = (await client.topic(topic, { signal })).partitions.find(it => it.partition === partition)
   if (metadata === undefined) throw notFound(`${topic} has no partition ${partition}`)
-  const copies = metadata.replicas
+  const localReplicas = metadata.replicas
     .flatMap(brokerId => {
       const directory = files?.(brokerId, topic, partition)?.directory
       return directory === undefined ? [] : [{ brokerId, isLeader: brokerId === metadata.leaderId, directory }]
     })
     .sort((a, b) => Number(b.isLeader) - Number(a.isLeader))
   return {
-    brokers: copies.map(({ brokerId, isLeader }) => ({ brokerId, isLeader })),
-    found: copies.find(copy => copy.brokerId === broker) ?? copies[0] ?? { reason: noFilesReason(files) },
+    brokers: localReplicas.map(({ brokerId, isLeader }) => ({ brokerId, isLeader })),
+    found: localReplicas.find(replica => replica.brokerId === broker) ?? localReplicas[0] ?? { reason: noFilesReason(files) },
   }
 }
 
@@ -63,9 +63,10 @@ export interface PartitionSources {
 
 type PartitionRequest = ParsedOf<'storage.partition'>
 
-const listedMax = 1_000
+/** Only this many of the newest leader epochs and producer state snapshots are listed. */
+const epochsAndSnapshotsMax = 1_000
 
-/** All segments of a partition, however many and however large. Reads only names, sizes and the small files next to them. */
+/** Lists all segments of a partition. It stays fast for large logs, because it reads only file names, sizes and the checkpoint files. */
 export async function readPartitionStorage(
   client: KafkaClient,
   request: PartitionRequest,
@@ -74,7 +75,7 @@ export async function readPartitionStorage(
   const { files, nowMs, signal } = sources
   const { topic, partition } = request
   const { brokers, found } = await findLocalReplica(client, request, files, signal)
-  if ('reason' in found) return { ...withoutFiles, asOfMs: nowMs(), reason: found.reason }
+  if ('reason' in found) return { ...emptyStorage, asOfMs: nowMs(), reason: found.reason }
   const { brokerId, directory } = found
   const [{ segments, removed, snapshots }, settings] = await Promise.all([
     listStoredFiles(directory),
@@ -97,12 +98,12 @@ export async function readPartitionStorage(
       modifiedMs: Math.round(modifiedMs),
       state: states[index] ?? 'sealed',
     })),
-    epochs: (readOr(join(directory, 'leader-epoch-checkpoint'), decodeEpochs) ?? []).slice(-listedMax),
-    snapshots: snapshots.slice(-listedMax),
+    epochs: (tryReadCheckpoint(join(directory, 'leader-epoch-checkpoint'), decodeEpochs) ?? []).slice(-epochsAndSnapshotsMax),
+    snapshots: snapshots.slice(-epochsAndSnapshotsMax),
   }
 }
 
-const withoutFiles = {
+const emptyStorage = {
   brokers: [],
   brokerId: null,
   directory: null,
@@ -144,7 +145,8 @@ export function checkpointReader(): (directory: string, topic: string, partition
   const cache = new Map<string, ReadonlyMap<string, number>>()
   const offsetsIn = (path: string) => {
     const offsets =
-      cache.get(path) ?? new Map(readOr(path, decodePartitionOffsets)?.map(it => [`${it.topic} ${it.partition}`, it.offset]))
+      cache.get(path) ??
+      new Map(tryReadCheckpoint(path, decodePartitionOffsets)?.map(it => [`${it.topic} ${it.partition}`, it.offset]))
     cache.set(path, offsets)
     return offsets
   }
@@ -160,7 +162,7 @@ export function checkpointReader(): (directory: string, topic: string, partition
 }
 
 /** Returns undefined if the file is missing or damaged. Brokers don't depend on these files, and rewrite them. */
-function readOr<T>(path: string, decode: (text: string) => T): T | undefined {
+function tryReadCheckpoint<T>(path: string, decode: (text: string) => T): T | undefined {
   try {
     return decode(readFileSync(path, 'utf8'))
   } catch (error) {

@@ -29,14 +29,17 @@ export const useDecoderChoices = (
 ): readonly [DecoderChoices, (choices: DecoderChoices) => void] =>
   useRemembered(decodersKey(connection, topic), automatic, isDecoderChoices)
 
-/** The title of a decoder, a schema or a chain of steps. */
+/**
+ * Returns the title of a decoder. Its name may be a chain of steps that are separated by `>`, such as `base64>gunzip>json`. The first step
+ * may unwrap a format of Kafka Streams, optionally with a window size, as in `windowed-5m>auto`.
+ */
 export function decoderTitle(name: string): string {
-  const streams = parseStreamsChoice(name)
-  if (streams === undefined) return name.split('>').map(titleOfStep).join(' › ')
-  const { layout, sizeMs, rest } = streams
+  const streamsStep = parseStreamsChoice(name)
+  if (streamsStep === undefined) return name.split('>').map(formatStep).join(' › ')
+  const { layout, sizeMs, rest: remainingSteps } = streamsStep
   const title = sizeMs === undefined ? streamsLayouts[layout] : `${streamsLayouts[layout]} (${formatWindowSize(sizeMs)})`
-  return rest === 'auto' ? title : `${title} › ${decoderTitle(rest)}`
+  return remainingSteps === 'auto' ? title : `${title} › ${decoderTitle(remainingSteps)}`
 }
 
-const titleOfStep = (step: string): string =>
+const formatStep = (step: string): string =>
   step === 'auto' ? 'Automatic' : (findDecoderInfo(step)?.title ?? step.replace(/^(schema|custom):/, ''))

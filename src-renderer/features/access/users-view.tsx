@@ -28,11 +28,15 @@ type OpenDialog =
   | { readonly kind: 'password'; readonly name: string | null }
   | { readonly kind: 'remove'; readonly name: string; readonly user: AccessUser }
 
-/** Lists the SCRAM users. */
+/**
+ * Lists the SCRAM users, with dialogs to add one, change a password and remove one. `users` is null if they cannot be listed.
+ * `cluster.readOnly` is the reason why changes are disabled, or undefined if they are allowed.
+ */
 export function UsersView({ cluster, users }: { readonly cluster: AccessCluster; readonly users: readonly AccessUser[] | null }) {
-  const [open, setOpen] = useState<OpenDialog | null>(null)
-  usePageAction({ kind: 'access', connection: cluster.connection }, 'add-user', () => setOpen({ kind: 'password', name: null }))
-  const close = () => setOpen(null)
+  const [dialog, setDialog] = useState<OpenDialog | null>(null)
+  // Lets other parts of the app, such as the command palette, open the dialog for a new user.
+  usePageAction({ kind: 'access', connection: cluster.connection }, 'add-user', () => setDialog({ kind: 'password', name: null }))
+  const close = () => setDialog(null)
   if (users === null) return <EmptyState title={words.unknown}>{words.unknownHint}</EmptyState>
   return (
     <>
@@ -44,42 +48,42 @@ export function UsersView({ cluster, users }: { readonly cluster: AccessCluster;
         rowKey={it => it.name}
         storageKey="access.users"
         initialSorting={{ column: 'name', descending: false }}
-        onOpen={({ name }) => cluster.readOnly === undefined && setOpen({ kind: 'password', name })}
+        onOpen={({ name }) => cluster.readOnly === undefined && setDialog({ kind: 'password', name })}
         rowMenu={user => [
           {
             label: words.changePassword,
             disabledReason: cluster.readOnly,
-            run: () => setOpen({ kind: 'password', name: user.name }),
+            run: () => setDialog({ kind: 'password', name: user.name }),
           },
           {
             label: texts.remove,
             tone: 'danger',
             disabledReason: cluster.readOnly,
-            run: () => setOpen({ kind: 'remove', name: user.name, user }),
+            run: () => setDialog({ kind: 'remove', name: user.name, user }),
           },
         ]}
         tools={
-          <Button disabledReason={cluster.readOnly} onClick={() => setOpen({ kind: 'password', name: null })}>
+          <Button disabledReason={cluster.readOnly} onClick={() => setDialog({ kind: 'password', name: null })}>
             {words.add}
           </Button>
         }
         empty={<EmptyState title={words.none}>{words.noneHint}</EmptyState>}
       />
-      {open?.kind === 'password' && <PasswordDialog cluster={cluster} name={open.name} onClose={close} />}
-      {open?.kind === 'remove' && (
+      {dialog?.kind === 'password' && <PasswordDialog cluster={cluster} name={dialog.name} onClose={close} />}
+      {dialog?.kind === 'remove' && (
         <ConfirmDialog
-          title={words.removeTitle(open.name)}
+          title={words.removeTitle(dialog.name)}
           isOpen
           onClose={close}
-          action={words.removeAction(open.name)}
+          action={words.removeAction(dialog.name)}
           run={async () => {
-            await bridge.call('access.removeUser', { connection: cluster.connection, user: open.name })
+            await bridge.call('access.removeUser', { connection: cluster.connection, user: dialog.name })
             await cluster.reload()
-            toast({ level: 'info', title: words.removed(open.name), detail: '' })
+            toast({ level: 'info', title: words.removed(dialog.name), detail: '' })
           }}
         >
           <p>{words.removeHint}</p>
-          <CommandPreview commands={[deleteUserCommand(open.user, cluster.server)]} />
+          <CommandPreview commands={[deleteUserCommand(dialog.user, cluster.server)]} />
         </ConfirmDialog>
       )}
     </>
@@ -93,9 +97,9 @@ interface PasswordProps {
 }
 
 function PasswordDialog({ cluster, name, onClose }: PasswordProps) {
-  const [typed, setTyped] = useState(name ?? '')
+  const [typedName, setTypedName] = useState(name ?? '')
   const [password, setPassword] = useState('')
-  const user = typed.trim()
+  const user = typedName.trim()
   const save = useAction(async () => {
     await bridge.call('access.setPassword', { connection: cluster.connection, user, password })
     await cluster.reload()
@@ -116,7 +120,7 @@ function PasswordDialog({ cluster, name, onClose }: PasswordProps) {
         </Button>
       }
     >
-      {name === null && <TextField label={words.name} value={typed} onChange={setTyped} mono />}
+      {name === null && <TextField label={words.name} value={typedName} onChange={setTypedName} mono />}
       <TextField
         label={words.password}
         hint={words.passwordHint}

@@ -4,6 +4,7 @@ import type { ProduceForm } from './produce-form.ts'
 import { parseCount, type ParsedNumber, parseRecordRate, parseWholeNumber } from '../../../src-main/shared/text/typed-number.ts'
 import { texts } from './texts.ts'
 
+/** How the transaction around the records ends. With `ask`, the user decides after they have been produced. */
 export type TransactionChoice = 'none' | 'commit' | 'abort' | 'ask'
 
 export type KeyOrValue = 'key' | 'value'
@@ -14,8 +15,9 @@ export interface BulkOptions {
   readonly rate: string
   readonly transaction: TransactionChoice
   readonly file: string
+  /** Makes the random values repeatable. */
   readonly seed: string
-  /** The parts to generate from their schema, if they have one. */
+  /** The parts of each record (key or value) to generate from their schema, if they have one. */
   readonly generate: readonly KeyOrValue[]
 }
 

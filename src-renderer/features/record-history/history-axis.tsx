@@ -25,8 +25,8 @@ interface HistoryAxisProps {
 }
 
 /**
- * Draws the history on one time axis, with a lane for the record, one for each consumer group and one for each other consumer.
- * The lists below the chart have the same information as text.
+ * Draws what has happened to one record on a time axis: when it was produced, delivered and committed. There is a lane for the record,
+ * one for each consumer group and one for each other consumer. The lists below the chart have the same information as text.
  */
 export function HistoryAxis({ history, groups, consumers }: HistoryAxisProps) {
   const timeZone = useTimeZone()

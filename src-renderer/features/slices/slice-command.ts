@@ -8,7 +8,10 @@ import { filterToDraft } from '../../common/query-box/query-draft.ts'
 type Option = readonly [name: string, value?: string | number]
 type Source = Pick<ConnectionView, 'kind' | 'name' | 'bootstrap' | 'security' | 'route' | 'registry'>
 
-/** Formats the request as the equivalent CLI command. */
+/**
+ * Formats a request for a slice (selected records of a cluster) as the equivalent CLI command, for example
+ * `brokerbench slice -b kafka:9092 --topic orders --newest 100`. The `span` says which records of each topic are taken.
+ */
 export function sliceCommand(
   { topics, span, filter, groups, masking, bytesPerSecond, target }: SliceRequest,
   source: Source,
@@ -34,14 +37,14 @@ export function sliceCommand(
 const optional = (name: string, value: string | null): Option[] => (value === null ? [] : [[name, value]])
 
 /** Prefers the bootstrap address, which works on any machine. Authentication and tunnels need the saved connection. */
-function sourceOptions({ kind, name, bootstrap, security, route, registry }: Source): Option[] {
+function sourceOptions({ kind, name, bootstrap, security, route: tunnel, registry }: Source): Option[] {
   if (kind === 'directory') return [['--directory', name]]
-  const isPlain = (security?.protocol ?? 'plaintext') === 'plaintext' && !route && !registry?.username
-  return isPlain ? [['-b', bootstrap.join(',')], ...optional('--registry', registry?.url ?? null)] : [['-c', name]]
+  const needsOnlyAddresses = (security?.protocol ?? 'plaintext') === 'plaintext' && !tunnel && !registry?.username
+  return needsOnlyAddresses ? [['-b', bootstrap.join(',')], ...optional('--registry', registry?.url ?? null)] : [['-c', name]]
 }
 
 function spanOptions(span: SliceSpan): Option[] {
-  const time = (ms: number | null) => (ms === null ? null : new Date(ms).toISOString())
+  const toIsoTime = (ms: number | null) => (ms === null ? null : new Date(ms).toISOString())
   switch (span.kind) {
     case 'all':
       return []
@@ -50,8 +53,9 @@ function spanOptions(span: SliceSpan): Option[] {
     case 'key':
       return [['--key', span.key]]
     case 'times':
-      return [...optional('--from', time(span.fromMs)), ...optional('--until', time(span.untilMs))]
+      return [...optional('--from', toIsoTime(span.fromMs)), ...optional('--until', toIsoTime(span.untilMs))]
     case 'offsets':
+      // Either end may be open, as in `100..`. If both are, no option is needed.
       return (span.first ?? span.last) === null ? [] : [['--offsets', `${span.first ?? ''}..${span.last ?? ''}`]]
   }
 }

@@ -8,6 +8,7 @@ import styles from './stable-height.module.css'
  */
 export function StableHeight({ children }: { readonly children: ReactNode }) {
   const box = useRef<HTMLDivElement>(null)
+  // Null while the height is not frozen, and 0 if the wrapper was empty when it was frozen.
   const [frozenPx, setFrozenPx] = useState<number | null>(null)
   useEffect(
     () =>

@@ -1,9 +1,12 @@
+// Builds the metadata records that the controller writes when a broker's state changes: it is fenced or unfenced, shuts down, or loses
+// a log directory. Each affected partition gets a change record, which includes the election of a new leader if one is needed.
 import type { ControllerState } from '../controller.ts'
 import type { BrokerRegistration, PartitionImage, TopicImage } from '../image.ts'
 import { type BrokerRegistrationChangeRecord, type MetadataRecord, noLeader } from '../metadata-records.ts'
 import { type ChangeContext, changeRecordFor, type WantedChange } from '../partition-change.ts'
 import { changeContext, partitionsWhere } from './decision.ts'
 
+/** For the flags `fenced` and `inControlledShutdown`, 0 means no change, 1 sets the flag, and -1 clears it. */
 export function registrationChange(
   broker: Pick<BrokerRegistration, 'brokerId' | 'brokerEpoch'>,
   change: Partial<BrokerRegistrationChangeRecord>,
@@ -27,33 +30,36 @@ export function fenceRecords(state: State, broker: BrokerRegistration): Metadata
   return [registrationChange(broker, { fenced: 1 }), ...withoutBroker(state, broker.brokerId)]
 }
 
-/** Partitions without a leader that this broker may lead get it as leader, or another one that is possible. */
+/** Unfences the broker, and tries to elect a leader for each leaderless partition of which it has a replica. */
 export function unfenceRecords(state: State, broker: BrokerRegistration): MetadataRecord[] {
   const records: MetadataRecord[] = [registrationChange(broker, { fenced: -1 })]
-  const waiting = partitionsWhere(
+  const leaderless = partitionsWhere(
     state.image,
     partition => partition.leader === noLeader && partition.replicas.includes(broker.brokerId),
   )
-  pushChanges(records, waiting, topic => changeContext(state, topic, { alive: broker.brokerId }))
+  // `alive` lets the election count the broker as unfenced, although the metadata image doesn't show that yet.
+  appendPartitionChanges(records, leaderless, topic => changeContext(state, topic, { alive: broker.brokerId }))
   return records
 }
 
 /** REPL-19: like fencing, but the broker continues to serve until no client needs it. */
 export function controlledShutdownRecords(state: State, broker: BrokerRegistration): MetadataRecord[] {
-  const first: MetadataRecord[] = broker.inControlledShutdown ? [] : [registrationChange(broker, { inControlledShutdown: 1 })]
-  return [...first, ...withoutBroker(state, broker.brokerId)]
+  const registrationRecords: MetadataRecord[] = broker.inControlledShutdown
+    ? []
+    : [registrationChange(broker, { inControlledShutdown: 1 })]
+  return [...registrationRecords, ...withoutBroker(state, broker.brokerId)]
 }
 
-/** LEAD-06: records that the broker had not flushed may be lost, so it is neither in sync nor eligible. */
+/** LEAD-06: removes the broker from every ISR and ELR (eligible leader replicas), because it may have lost unflushed records. */
 export function uncleanShutdownRecords(state: State, brokerId: number): MetadataRecord[] {
   const records: MetadataRecord[] = []
-  const touched = partitionsWhere(
+  const affected = partitionsWhere(
     state.image,
     partition => partition.isr.includes(brokerId) || partition.eligibleLeaderReplicas.includes(brokerId),
   )
-  pushChanges(
+  appendPartitionChanges(
     records,
-    touched,
+    affected,
     topic => changeContext(state, topic, { removed: brokerId }),
     partition => ({ isr: partition.isr.filter(replica => replica !== brokerId), uncleanShutdownReplicas: [brokerId] }),
   )
@@ -63,43 +69,47 @@ export function uncleanShutdownRecords(state: State, brokerId: number): Metadata
 /** Partition changes that remove `brokerId` from ISRs and leaderships. */
 export function withoutBroker(state: State, brokerId: number): MetadataRecord[] {
   const records: MetadataRecord[] = []
-  const touched = partitionsWhere(state.image, partition => partition.isr.includes(brokerId) || partition.leader === brokerId)
-  pushChanges(
+  const affected = partitionsWhere(state.image, partition => partition.isr.includes(brokerId) || partition.leader === brokerId)
+  appendPartitionChanges(
     records,
-    touched,
+    affected,
     topic => changeContext(state, topic, { removed: brokerId }),
     partition => ({ isr: partition.isr.filter(replica => replica !== brokerId) }),
   )
   return records
 }
 
-/** DISK-38: replicas in these directories cannot be read, so they are neither in sync nor eligible. */
+/** DISK-38: removes the broker's replicas in these directories from their ISR and ELR, as after an unclean shutdown. */
 export function offlineDirectoryRecords(state: State, brokerId: number, directoryIds: ReadonlySet<string>): MetadataRecord[] {
   const records: MetadataRecord[] = []
-  const isThere = (partition: PartitionImage): boolean => {
+  const isAffected = (partition: PartitionImage): boolean => {
     const directory = partition.directories[partition.replicas.indexOf(brokerId)]
-    const counts = partition.isr.includes(brokerId) || partition.eligibleLeaderReplicas.includes(brokerId)
-    return counts && directory !== undefined && directoryIds.has(directory)
+    const isInIsrOrElr = partition.isr.includes(brokerId) || partition.eligibleLeaderReplicas.includes(brokerId)
+    return isInIsrOrElr && directory !== undefined && directoryIds.has(directory)
   }
-  pushChanges(
+  appendPartitionChanges(
     records,
-    partitionsWhere(state.image, isThere),
+    partitionsWhere(state.image, isAffected),
     topic => changeContext(state, topic, { removed: brokerId }),
     partition => ({ isr: partition.isr.filter(replica => replica !== brokerId), uncleanShutdownReplicas: [brokerId] }),
   )
   return records
 }
 
-function pushChanges(
+/**
+ * Appends a record to `records` for each partition that changes. The context of a topic says which brokers may become leader.
+ * Without `requestChange`, only the election of a leader is attempted.
+ */
+function appendPartitionChanges(
   records: MetadataRecord[],
   partitions: Iterable<{ topic: TopicImage; partition: PartitionImage }>,
-  contextOf: (topic: TopicImage) => ChangeContext,
-  wantedOf: (partition: PartitionImage) => WantedChange = () => ({}),
+  createContext: (topic: TopicImage) => ChangeContext,
+  requestChange: (partition: PartitionImage) => WantedChange = () => ({}),
 ): void {
   let current: { topic: TopicImage; context: ChangeContext } | undefined
   for (const { topic, partition } of partitions) {
-    if (current?.topic !== topic) current = { topic, context: contextOf(topic) }
-    const record = changeRecordFor(partition, current.context, wantedOf(partition))
+    if (current?.topic !== topic) current = { topic, context: createContext(topic) }
+    const record = changeRecordFor(partition, current.context, requestChange(partition))
     if (record !== undefined) records.push(record)
   }
 }

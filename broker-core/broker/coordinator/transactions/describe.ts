@@ -6,14 +6,14 @@ export interface DescribedTransaction {
   readonly transactionalId: string
   readonly status: TransactionStatus
   readonly timeoutMs: number
-  /** Also after the end, until the next transaction begins. -1 if there was none yet. */
+  /** When the latest transaction began, even if it has ended. -1 if there has been none yet. */
   readonly startMs: number
   readonly producerId: number
   readonly producerEpoch: number
   readonly topics: readonly TopicPartitions[]
 }
 
-/** DescribeTransactions (KIP-664); undefined for an unknown id (TXN-16). */
+/** Describes a transaction for DescribeTransactions (KIP-664). Returns undefined for an unknown id (TXN-16). */
 export function describeTransactionIn(state: TransactionsState, transactionalId: string): DescribedTransaction | undefined {
   const transaction = state.get(transactionalId)
   if (transaction === undefined) return undefined
@@ -30,12 +30,13 @@ export function describeTransactionIn(state: TransactionsState, transactionalId:
 }
 
 export interface TransactionFilters {
-  /** Empty: all. */
+  /** An empty set matches all states. */
   readonly states: ReadonlySet<string>
+  /** An empty set matches all producers. */
   readonly producerIds: ReadonlySet<number>
-  /** Only transactions open for longer than this; negative for all (KIP-994). */
+  /** Matches only transactions that began longer ago than this (KIP-994). A negative value matches all. */
   readonly openLongerThanMs: number
-  /** The whole id must match; undefined for all (KIP-1152). */
+  /** Whether the whole id matches the request's pattern (KIP-1152). Always true if there is no pattern. */
   matches(transactionalId: string): boolean
 }
 
@@ -45,7 +46,7 @@ export interface TransactionListing {
   readonly status: TransactionStatus
 }
 
-/** ListTransactions: TXN-16. */
+/** Returns the transactions that pass all filters, for ListTransactions (TXN-16). */
 export function listTransactionsIn(state: TransactionsState, filters: TransactionFilters, nowMs: number): TransactionListing[] {
   const { states, producerIds, openLongerThanMs } = filters
   const listed: TransactionListing[] = []

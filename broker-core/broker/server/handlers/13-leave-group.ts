@@ -8,14 +8,15 @@ const severalMembersSince = 3
 /** LeaveGroup v0-5: GRP-08, GRP-10. */
 export function leaveGroupHandler(deps: { readonly groups: Pick<GroupCoordinator, 'leaveGroup'> }): Handler<typeof leaveGroup> {
   return handler(leaveGroup, async ({ groupId, memberId, members }, { apiVersion }) => {
-    const isSingle = apiVersion < severalMembersSince
-    const leaving = isSingle ? [{ memberId, groupInstanceId: null }] : members
+    const isSingleMemberVersion = apiVersion < severalMembersSince
+    const leaving = isSingleMemberVersion ? [{ memberId, groupInstanceId: null }] : members
     const reply = await deps.groups.leaveGroup({ groupId, members: leaving })
-    const error = isSingle && reply.error === 'NONE' ? (reply.members[0]?.error ?? 'NONE') : reply.error
+    // Those versions have no list of members in the response, so the member's error becomes the top-level error.
+    const error = isSingleMemberVersion && reply.error === 'NONE' ? (reply.members[0]?.error ?? 'NONE') : reply.error
     return {
       throttleTimeMs: 0,
       errorCode: errorCode(error),
-      members: isSingle ? [] : reply.members.map(member => ({ ...member, errorCode: errorCode(member.error) })),
+      members: isSingleMemberVersion ? [] : reply.members.map(member => ({ ...member, errorCode: errorCode(member.error) })),
     }
   })
 }

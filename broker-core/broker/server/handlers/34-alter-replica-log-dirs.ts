@@ -3,7 +3,7 @@ import { alterReplicaLogDirs } from '../../../kafka/protocol/messages/34-alter-r
 import { handler, type Handler } from '../handler.ts'
 
 interface AlterReplicaLogDirsDeps {
-  /** Begins a move to the `log.dirs` entry of that path, or cancels one. A port, because handlers do not use storage. */
+  /** Starts moving a replica to the log directory `path`. An ongoing move of that replica to another directory is cancelled. */
   move(path: string, topic: string, partition: number): KafkaErrorName
 }
 

@@ -8,8 +8,8 @@ import { handler, type Handler } from '../handler.ts'
 type Result = ResponseOf<typeof describeUserScramCredentials>['results'][number]
 
 /**
- * DescribeUserScramCredentials (50), SEC-07: mechanisms and iterations, never a key. Without a list, or with an empty one, all
- * users.
+ * DescribeUserScramCredentials (50), SEC-07: returns each user's mechanisms and iteration counts, but never a key. A request with a null
+ * or empty list of users describes all users.
  */
 export function describeUserScramCredentialsHandler(deps: {
   image(): MetadataImage
@@ -20,26 +20,26 @@ export function describeUserScramCredentialsHandler(deps: {
     const results = [...new Set(requested)].map(user => {
       const isRepeated = requested.filter(name => name === user).length > 1
       return isRepeated
-        ? refused(
+        ? toErrorResult(
             user,
             'DUPLICATE_RESOURCE',
             `Cannot describe SCRAM credentials for the same user twice in a single request: ${user}`,
           )
-        : found(user, byUser.get(user))
+        : describeUser(user, byUser.get(user))
     })
     return { throttleTimeMs: 0, errorCode: 0, errorMessage: null, results }
   })
 }
 
-function found(user: string, credentials: readonly ScramCredential[] | undefined): Result {
+function describeUser(user: string, credentials: readonly ScramCredential[] | undefined): Result {
   if (credentials === undefined) {
-    return refused(user, 'RESOURCE_NOT_FOUND', `Attempt to describe a user credential that does not exist: ${user}`)
+    return toErrorResult(user, 'RESOURCE_NOT_FOUND', `Attempt to describe a user credential that does not exist: ${user}`)
   }
   const credentialInfos = credentials.map(({ mechanism, iterations }) => ({ mechanism, iterations }))
   return { user, errorCode: 0, errorMessage: null, credentialInfos }
 }
 
-const refused = (user: string, error: 'DUPLICATE_RESOURCE' | 'RESOURCE_NOT_FOUND', errorMessage: string): Result => ({
+const toErrorResult = (user: string, error: 'DUPLICATE_RESOURCE' | 'RESOURCE_NOT_FOUND', errorMessage: string): Result => ({
   user,
   errorCode: errorCode(error),
   errorMessage,

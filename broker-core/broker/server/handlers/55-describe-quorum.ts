@@ -9,26 +9,28 @@ import { notController } from './decided.ts'
 
 type Response = ResponseOf<typeof describeQuorum>
 
-/** KIP-853: from this version on replicas have directories, and nodes their listeners. */
-const namesReplicasSince = 2
+/** KIP-853: from this version on, the response has the directory id of each replica and the listeners of each voter. */
+const kip853FieldsSince = 2
 
 /** DescribeQuorum (55), META-10: answered by the leader of the quorum, because only it knows the positions of the others. */
 export function describeQuorumHandler(raft: RaftNode): Handler<typeof describeQuorum> {
   return handler(describeQuorum, (request, { apiVersion }) => {
-    const namesReplicas = apiVersion >= namesReplicasSince
+    const hasKip853Fields = apiVersion >= kip853FieldsSince
     if (raft.leaderAndEpoch().leaderId !== raft.nodeId) return { ...notController, topics: [], nodes: [] }
     const topics = request.topics.map(topic => ({
       topicName: topic.topicName,
-      partitions: topic.partitions.map(({ partitionIndex }) => describe(raft, topic.topicName, partitionIndex, namesReplicas)),
+      partitions: topic.partitions.map(({ partitionIndex }) =>
+        describePartition(raft, topic.topicName, partitionIndex, hasKip853Fields),
+      ),
     }))
     const nodes = [...raft.membership().voters.values()].map(({ id, listeners }) => ({ nodeId: id, listeners }))
-    return { errorCode: 0, errorMessage: null, topics, nodes: namesReplicas ? nodes : [] }
+    return { errorCode: 0, errorMessage: null, topics, nodes: hasKip853Fields ? nodes : [] }
   })
 }
 
 type Partition = Response['topics'][number]['partitions'][number]
 
-function describe(raft: RaftNode, topic: string, partitionIndex: number, namesReplicas: boolean): Partition {
+function describePartition(raft: RaftNode, topic: string, partitionIndex: number, hasKip853Fields: boolean): Partition {
   if (topic !== metadataTopic || partitionIndex !== 0) {
     return {
       partitionIndex,
@@ -49,15 +51,15 @@ function describe(raft: RaftNode, topic: string, partitionIndex: number, namesRe
     leaderId,
     leaderEpoch,
     highWatermark,
-    currentVoters: voters.map(of => replica(of, namesReplicas)),
-    observers: observers.map(of => replica(of, namesReplicas)),
+    currentVoters: voters.map(progress => toReplicaState(progress, hasKip853Fields)),
+    observers: observers.map(progress => toReplicaState(progress, hasKip853Fields)),
   }
 }
 
-const replica = (of: QuorumReplicaProgress, namesReplicas: boolean): Partition['currentVoters'][number] => ({
-  replicaId: of.replicaId,
-  replicaDirectoryId: (namesReplicas ? of.directoryId : undefined) ?? zeroUuid,
-  logEndOffset: of.logEndOffset,
-  lastFetchTimestamp: of.lastFetchTimestampMs,
-  lastCaughtUpTimestamp: of.lastCaughtUpTimestampMs,
+const toReplicaState = (progress: QuorumReplicaProgress, hasKip853Fields: boolean): Partition['currentVoters'][number] => ({
+  replicaId: progress.replicaId,
+  replicaDirectoryId: (hasKip853Fields ? progress.directoryId : undefined) ?? zeroUuid,
+  logEndOffset: progress.logEndOffset,
+  lastFetchTimestamp: progress.lastFetchTimestampMs,
+  lastCaughtUpTimestamp: progress.lastCaughtUpTimestampMs,
 })

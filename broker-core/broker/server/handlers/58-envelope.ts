@@ -11,11 +11,11 @@ import { ConnectionMustClose } from '../connection-must-close.ts'
 import type { Dispatch, Reply } from '../dispatch.ts'
 import { handler, type Handler, type RequestContext } from '../handler.ts'
 
-/** Requests that brokers forward (KIP-590): administration that the active controller decides. */
-const forwardable: ReadonlySet<number> = new Set([
+/** The API keys of the admin requests that brokers forward to the active controller (KIP-590), such as CreateTopics (19). */
+const forwardableApiKeys: ReadonlySet<number> = new Set([
   19, 20, 30, 31, 33, 37, 38, 39, 40, 43, 44, 45, 46, 49, 51, 55, 57, 64, 67, 80, 81, 94,
 ])
-const sizeBytes = 4
+const sizePrefixBytes = 4
 
 /**
  * Envelope (58) at the controller: META-02. The request inside, including its header, is answered as if it had come on its own.
@@ -24,25 +24,34 @@ const sizeBytes = 4
  */
 export function envelopeHandler(deps: { dispatch(): Dispatch; isActive(): boolean }): Handler<typeof envelope> {
   return handler(envelope, async ({ clientHostAddress, requestData, requestPrincipal }, context) => {
-    if (!deps.isActive()) return refused('NOT_CONTROLLER')
-    if (requestData.length < 2 || !forwardable.has(getInt16(requestData, 0))) return refused('INVALID_REQUEST')
-    const user = requestPrincipal === null ? undefined : userIn(requestPrincipal)
-    if (user === undefined) return refused('PRINCIPAL_DESERIALIZATION_FAILURE')
-    // Anyone with ClusterAction can name any principal, so the envelope itself must have arrived on an internal connection.
+    if (!deps.isActive()) return toErrorResponse('NOT_CONTROLLER')
+    // A request starts with its API key, in two bytes.
+    if (requestData.length < 2 || !forwardableApiKeys.has(getInt16(requestData, 0))) return toErrorResponse('INVALID_REQUEST')
+    const user = requestPrincipal === null ? undefined : decodePrincipal(requestPrincipal)
+    if (user === undefined) return toErrorResponse('PRINCIPAL_DESERIALIZATION_FAILURE')
+    // Internal callers are super users. Anyone with ClusterAction can name the internal principal in an envelope, so that only counts if
+    // the envelope itself has arrived on an internal connection.
     const isInternal = context.isInternal === true && user.principal === internalPrincipal
     try {
-      const from = { ...caller(context), ...user, isInternal, isForwarded: true, remoteAddress: addressText(clientHostAddress) }
-      const reply = await deps.dispatch().handle(requestData, from)
-      return { responseData: withoutSize(reply), errorCode: 0 }
+      const originalCaller = {
+        ...pickConnectionFields(context),
+        ...user,
+        isInternal,
+        isForwarded: true,
+        remoteAddress: addressText(clientHostAddress),
+      }
+      const reply = await deps.dispatch().handle(requestData, originalCaller)
+      return { responseData: removeSizePrefix(reply), errorCode: 0 }
     } catch (error) {
-      if (error instanceof ConnectionMustClose) return refused('UNSUPPORTED_VERSION')
+      // Sent directly, this request would have closed its connection. The forwarding broker's connection has to stay open.
+      if (error instanceof ConnectionMustClose) return toErrorResponse('UNSUPPORTED_VERSION')
       throw error
     }
   })
 }
 
-/** Undefined when it cannot be read. */
-function userIn(bytes: Uint8Array): { principal: string; isByToken: boolean } | undefined {
+/** Returns undefined if the bytes are malformed. `isByToken` is true if the user has authenticated with a delegation token. */
+function decodePrincipal(bytes: Uint8Array): { principal: string; isByToken: boolean } | undefined {
   try {
     const { name, tokenAuthenticated, type } = decodeVersioned(defaultPrincipal, bytes)
     return { principal: `${type}:${name}`, isByToken: tokenAuthenticated }
@@ -52,12 +61,14 @@ function userIn(bytes: Uint8Array): { principal: string; isByToken: boolean } | 
   }
 }
 
-const refused = (error: 'NOT_CONTROLLER' | 'INVALID_REQUEST' | 'UNSUPPORTED_VERSION' | 'PRINCIPAL_DESERIALIZATION_FAILURE') => ({
+const toErrorResponse = (
+  error: 'NOT_CONTROLLER' | 'INVALID_REQUEST' | 'UNSUPPORTED_VERSION' | 'PRINCIPAL_DESERIALIZATION_FAILURE',
+) => ({
   responseData: null,
   errorCode: errorCode(error),
 })
 
-const caller = ({ connectionId, listener, principal, remoteAddress, isClosed }: RequestContext) => ({
+const pickConnectionFields = ({ connectionId, listener, principal, remoteAddress, isClosed }: RequestContext) => ({
   connectionId,
   listener,
   principal,
@@ -65,4 +76,4 @@ const caller = ({ connectionId, listener, principal, remoteAddress, isClosed }: 
   isClosed,
 })
 
-const withoutSize = (reply: Reply): Uint8Array => joinBytes(reply ?? []).subarray(sizeBytes)
+const removeSizePrefix = (reply: Reply): Uint8Array => joinBytes(reply ?? []).subarray(sizePrefixBytes)

@@ -1,3 +1,5 @@
+// The formats that classic consumers embed as opaque bytes in JoinGroup and SyncGroup. None of them has a flexible version.
+// An `ignorable` field is silently dropped when an older version is written.
 import { message } from '../message.ts'
 import { array } from '../schema/array.ts'
 import { int32, nullableBytes, nullableString, string } from '../schema/primitives.ts'
@@ -45,7 +47,7 @@ export const consumerProtocolAssignment = message({
 })
 
 /**
- * What members of the sticky assignor had before, in the user data of their subscriptions; without a version in front.
+ * A member's previous assignment, which the sticky assignor puts into the user data of its subscription. It has no version prefix.
  * - v1: generation
  */
 export const stickyAssignorUserData = message({

@@ -1,21 +1,24 @@
+// The primitive types of Kafka's protocol. A `Codec` describes a type in all versions of a message, and its `layout` returns the functions
+// that read and write it in one version (`Wire`). Flexible versions (KIP-482) use compact lengths, which are varints.
+// `zero` is the value of a field that is not on the wire, and `equals` tells whether a value is the field's default.
 import type { Reader } from '../../base/bytes/reader.ts'
 import { zeroUuid } from '../../base/bytes/uuid.ts'
 import type { Writer } from '../../base/bytes/writer.ts'
 import type { Codec, Layout, NullableCodec, Records, Wire } from './wire.ts'
 
-function same<T>(value: T, fallback: T): boolean {
+function isIdentical<T>(value: T, fallback: T): boolean {
   return value === fallback
 }
 
-function fixed<T>(zero: T, layout: Layout<T>): Codec<T> {
-  return { zero, layout: () => layout, equals: same }
+function createUnversionedCodec<T>(zero: T, layout: Layout<T>): Codec<T> {
+  return { zero, layout: () => layout, equals: isIdentical }
 }
 
 type Method = 'bool' | 'int8' | 'int16' | 'uint16' | 'int32' | 'int64' | 'int64Exact' | 'uuid'
 
-/** A value for which `Reader` and `Writer` each have a method. */
-function direct<T>(zero: T, method: Method, sizeBytesMin: number): Codec<T> {
-  return fixed(zero, {
+/** Creates the codec of a type that `Reader` and `Writer` each handle with a method of the given name. */
+function createMethodCodec<T>(zero: T, method: Method, sizeBytesMin: number): Codec<T> {
+  return createUnversionedCodec(zero, {
     sizeBytesMin,
     method,
     read: from => from[method]() as T,
@@ -23,28 +26,29 @@ function direct<T>(zero: T, method: Method, sizeBytesMin: number): Codec<T> {
   })
 }
 
-export const bool: Codec<boolean> = direct(false, 'bool', 1)
+export const bool: Codec<boolean> = createMethodCodec(false, 'bool', 1)
 
-export const int8: Codec<number> = direct(0, 'int8', 1)
+export const int8: Codec<number> = createMethodCodec(0, 'int8', 1)
 
-export const int16: Codec<number> = direct(0, 'int16', 2)
+export const int16: Codec<number> = createMethodCodec(0, 'int16', 2)
 
-export const uint16: Codec<number> = direct(0, 'uint16', 2)
+export const uint16: Codec<number> = createMethodCodec(0, 'uint16', 2)
 
-export const int32: Codec<number> = direct(0, 'int32', 4)
+export const int32: Codec<number> = createMethodCodec(0, 'int32', 4)
 
-/** Exact below 2^53; larger values are refused. */
-export const int64: Codec<number> = direct(0, 'int64', 8)
+/** Read as a number, which is exact below 2^53. Larger values are rejected. */
+export const int64: Codec<number> = createMethodCodec(0, 'int64', 8)
 
 /** All 64 bits as a bigint, for hashes and similar values. */
-export const int64Exact: Codec<bigint> = direct(0n, 'int64Exact', 8)
+export const int64Exact: Codec<bigint> = createMethodCodec(0n, 'int64Exact', 8)
 
 const LONG_MAX = 0x7fff_ffff_ffff_ffffn
 
 /** An int64 whose largest value says "no limit" and reads as Infinity. */
-export const int64OrInfinity: Codec<number> = fixed(0, {
+export const int64OrInfinity: Codec<number> = createUnversionedCodec(0, {
   sizeBytesMin: 8,
   read: from => {
+    // Checking the first byte avoids creating a bigint for ordinary values. `int64ExactAhead` reads without advancing.
     if (from.remaining() >= 8 && from.bytes[from.position] === 0x7f && from.int64ExactAhead() === LONG_MAX) {
       from.advance(8)
       return Number.POSITIVE_INFINITY
@@ -62,9 +66,9 @@ export const float64: Codec<number> = {
 const float64Layout: Layout<number> = { sizeBytesMin: 8, read: from => from.float64(), write: (to, value) => to.float64(value) }
 
 /** 22 characters of unpadded URL-safe base64. */
-export const uuid: Codec<string> = direct(zeroUuid, 'uuid', 16)
+export const uuid: Codec<string> = createMethodCodec(zeroUuid, 'uuid', 16)
 
-/** -1 means null; smaller lengths are refused. */
+/** -1 means null. Smaller lengths are rejected. */
 function readInt16Length(from: Reader): number {
   const length = from.int16()
   return length < -1 ? from.fail(`length ${length}`) : length
@@ -75,12 +79,12 @@ function readInt32Length(from: Reader): number {
   return length < -1 ? from.fail(`length ${length}`) : length
 }
 
-/** The length plus one, so that 0 means null. */
+/** The wire has the length plus one, and 0 for null. So this also returns -1 for null. */
 function readCompactLength(from: Reader): number {
   return from.unsignedVarint() - 1
 }
 
-function notNull(from: Reader): never {
+function failOnNull(from: Reader): never {
   return from.fail('null where it is not allowed')
 }
 
@@ -88,7 +92,7 @@ const shortString: Layout<string> = {
   sizeBytesMin: 2,
   read: from => {
     const length = readInt16Length(from)
-    return length < 0 ? notNull(from) : from.text(length)
+    return length < 0 ? failOnNull(from) : from.text(length)
   },
   write: (to, value) => to.shortString(value),
 }
@@ -96,7 +100,7 @@ const compactString: Layout<string> = {
   sizeBytesMin: 1,
   read: from => {
     const length = readCompactLength(from)
-    return length < 0 ? notNull(from) : from.text(length)
+    return length < 0 ? failOnNull(from) : from.text(length)
   },
   write: (to, value) => to.compactString(value),
 }
@@ -121,28 +125,32 @@ export const string: NullableCodec<string> = {
   zero: '',
   layout: wire => (wire.flexible ? compactString : shortString),
   nullableLayout: wire => (wire.flexible ? nullableCompactString : nullableShortString),
-  equals: same,
+  equals: isIdentical,
 }
 
-/** Never compact, whatever the version: the client id of request headers (WIRE-02). */
-export const classicNullableString: Codec<string | null> = { zero: '', layout: () => nullableShortString, equals: same }
+/** A string that is not compact even in flexible versions, as the client id in a request header is (WIRE-02). */
+export const classicNullableString: Codec<string | null> = { zero: '', layout: () => nullableShortString, equals: isIdentical }
 
 /** A prefix with the number of bytes that follow, or that marks null. */
-interface Prefix {
+interface LengthPrefix {
   readonly sizeBytes: number
   readonly read: (from: Reader) => number
   readonly write: (to: Writer, length: number) => void
 }
-const classicPrefix: Prefix = { sizeBytes: 4, read: readInt32Length, write: (to, length) => to.int32(length) }
-const compactPrefix: Prefix = { sizeBytes: 1, read: readCompactLength, write: (to, length) => to.unsignedVarint(length + 1) }
-const prefixOf = (wire: Wire): Prefix => (wire.flexible ? compactPrefix : classicPrefix)
+const classicPrefix: LengthPrefix = { sizeBytes: 4, read: readInt32Length, write: (to, length) => to.int32(length) }
+const compactPrefix: LengthPrefix = {
+  sizeBytes: 1,
+  read: readCompactLength,
+  write: (to, length) => to.unsignedVarint(length + 1),
+}
+const choosePrefix = (wire: Wire): LengthPrefix => (wire.flexible ? compactPrefix : classicPrefix)
 
-function bytesLayout(prefix: Prefix): Layout<Uint8Array> {
+function bytesLayout(prefix: LengthPrefix): Layout<Uint8Array> {
   return {
     sizeBytesMin: prefix.sizeBytes,
     read: from => {
       const length = prefix.read(from)
-      return length < 0 ? notNull(from) : from.view(length)
+      return length < 0 ? failOnNull(from) : from.view(length)
     },
     write: (to, value) => {
       prefix.write(to, value.length)
@@ -151,7 +159,7 @@ function bytesLayout(prefix: Prefix): Layout<Uint8Array> {
   }
 }
 
-function nullableBytesLayout(prefix: Prefix): Layout<Uint8Array | null> {
+function nullableBytesLayout(prefix: LengthPrefix): Layout<Uint8Array | null> {
   return {
     sizeBytesMin: prefix.sizeBytes,
     read: from => {
@@ -167,11 +175,11 @@ function nullableBytesLayout(prefix: Prefix): Layout<Uint8Array | null> {
 
 const noBytes = new Uint8Array(0)
 
-/** Reading returns views on the frame, so copy what must live longer. */
+/** Reading returns a view into the received frame. Copy it if it has to outlive the frame. */
 export const bytes: NullableCodec<Uint8Array> = {
   zero: noBytes,
-  layout: wire => bytesLayout(prefixOf(wire)),
-  nullableLayout: wire => nullableBytesLayout(prefixOf(wire)),
+  layout: wire => bytesLayout(choosePrefix(wire)),
+  nullableLayout: wire => nullableBytesLayout(choosePrefix(wire)),
   equals: sameBytes,
 }
 
@@ -179,13 +187,13 @@ function sameBytes(value: Uint8Array, fallback: Uint8Array): boolean {
   return value === fallback || (value.length === fallback.length && value.every((byte, index) => byte === fallback[index]))
 }
 
-function recordsLayout(prefix: Prefix, nullable: boolean): Layout<Records | null> {
+function recordsLayout(prefix: LengthPrefix, nullable: boolean): Layout<Records | null> {
   return {
     sizeBytesMin: prefix.sizeBytes,
     read: from => {
       const length = prefix.read(from)
       if (length >= 0) return { chunks: [from.view(length)], sizeBytes: length }
-      return nullable ? null : notNull(from)
+      return nullable ? null : failOnNull(from)
     },
     write: (to, value) => {
       if (value === null && !nullable) prefix.write(to, 0)
@@ -196,25 +204,25 @@ function recordsLayout(prefix: Prefix, nullable: boolean): Layout<Records | null
 }
 
 function recordsCodec(isNullable: (version: number) => boolean): Codec<Records | null> {
-  return { zero: null, layout: wire => recordsLayout(prefixOf(wire), isNullable(wire.version)), equals: same }
+  return { zero: null, layout: wire => recordsLayout(choosePrefix(wire), isNullable(wire.version)), equals: isIdentical }
 }
 
-/** Record batches as opaque bytes. Null is refused when reading, and means no bytes when writing. */
+/** Record batches as opaque bytes. Null is rejected when reading, and is written as zero bytes. */
 export const records: Codec<Records | null> = recordsCodec(() => false)
 export const nullableRecords: Codec<Records | null> = recordsCodec(() => true)
 
-/** Adds null to a codec from version `since` on; earlier versions refuse null. The zero value stays that of `codec`. */
+/** Adds null to a codec from version `since` on; earlier versions reject null. The zero value stays that of `codec`. */
 export function nullable<T>(codec: NullableCodec<T>, range: { since?: number } = {}): Codec<T | null> {
   const since = range.since ?? 0
   return {
     zero: codec.zero,
-    layout: wire => (wire.version >= since ? codec.nullableLayout(wire) : refuseNull(codec.layout(wire))),
+    layout: wire => (wire.version >= since ? codec.nullableLayout(wire) : widenToNullable(codec.layout(wire))),
     equals: (value, fallback) => (value === null || fallback === null ? value === fallback : codec.equals(value, fallback)),
   }
 }
 
-function refuseNull<T>(layout: Layout<T>): Layout<T | null> {
-  // A layout without a form for null refuses it, like every value of a wrong type.
+function widenToNullable<T>(layout: Layout<T>): Layout<T | null> {
+  // Only the type changes. The layout still rejects null at runtime, as it does any other value of a wrong type.
   return layout
 }
 

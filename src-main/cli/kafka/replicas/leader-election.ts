@@ -27,12 +27,12 @@ export const leaderElection = command({
     if (type === undefined) throw new UsageFailure('Missing required option(s): election-type')
     if (type !== 'PREFERRED' && type !== 'UNCLEAN')
       throw new UsageFailure(`Cannot parse argument '${given['election-type']}' of option election-type`)
-    const partitions = partitionsIn(context)
+    const partitions = selectPartitions(context)
     const configFile = given['command-config'] ?? given['admin.config']
     const client = await context.connect(configFile === undefined ? {} : { configFile })
     const outcomes = await electLeaders(client, partitions, { unclean: type === 'UNCLEAN' }).catch((error: unknown) => {
-      const isRefused = error instanceof KafkaClientError && error.code === 'CLUSTER_AUTHORIZATION_FAILED'
-      if (!isRefused) throw error
+      const isUnauthorized = error instanceof KafkaClientError && error.code === 'CLUSTER_AUTHORIZATION_FAILED'
+      if (!isUnauthorized) throw error
       throw new CommandFailure(
         'Not authorized to perform leader election',
         undefined,
@@ -40,22 +40,23 @@ export const leaderElection = command({
       )
     })
     if (given.json) await io.write(`${JSON.stringify(outcomes, null, 2)}\n`)
-    const name = (it: TopicPartition) => `${it.topic}-${it.partition}`
-    const named = (error: string) => outcomes.filter(it => it.error === error).map(name)
-    const done = named('NONE')
-    const notNeeded = named('ELECTION_NOT_NEEDED')
-    if (!given.json && done.length > 0)
-      await io.write(`Successfully completed leader election (${type}) for partitions ${done.join(', ')}\n`)
+    const formatPartition = (it: TopicPartition) => `${it.topic}-${it.partition}`
+    const listNamesWithError = (error: string) => outcomes.filter(it => it.error === error).map(formatPartition)
+    const elected = listNamesWithError('NONE')
+    const notNeeded = listNamesWithError('ELECTION_NOT_NEEDED')
+    if (!given.json && elected.length > 0)
+      await io.write(`Successfully completed leader election (${type}) for partitions ${elected.join(', ')}\n`)
     if (!given.json && notNeeded.length > 0)
       await io.write(`Valid replica already elected for partitions ${notNeeded.join(', ')}\n`)
     const failed = outcomes.filter(it => it.error !== 'NONE' && it.error !== 'ELECTION_NOT_NEEDED')
-    for (const it of failed) io.printError(`Error completing leader election (${type}) for partition: ${name(it)}: ${it.message}`)
+    for (const it of failed)
+      io.printError(`Error completing leader election (${type}) for partition: ${formatPartition(it)}: ${it.message}`)
     if (failed.length > 0) throw new CommandFailure(`${failed.length} replica(s) could not be elected`)
   },
 })
 
-/** Null means all partitions. */
-function partitionsIn({ given, io }: Context): readonly TopicPartition[] | null {
+/** Returns the partitions that the command's options (`given`) select. Null means all partitions. */
+function selectPartitions({ given, io }: Context): readonly TopicPartition[] | null {
   const { topic, partition, 'all-topic-partitions': all, 'path-to-json-file': path } = given
   if ([topic !== undefined, all, path !== undefined].filter(Boolean).length !== 1)
     throw new UsageFailure(

@@ -18,9 +18,9 @@ import { notSampled, type SpreadSample, type UsualFormats } from './usual-format
 export interface PoisonCheck {
   /** Samples the topic, unless its formats are known. Never rejects. */
   loadUsualFormats(): Promise<UsualFormats>
-  /** Checks a key or value of a prepared record. Until `loadUsualFormats` has resolved, most verdicts are unknown. */
+  /** `decoding.prepare` must have loaded the record's schemas. Until `loadUsualFormats` has resolved, most verdicts are unknown. */
   checkFormat(part: 'key' | 'value', bytes: Uint8Array, context: RecordContext): FormatVerdict
-  /** Classifies a key or value of a prepared record on its own, without regard to the topic's usual format. */
+  /** Classifies a key or value on its own, without regard to the topic's usual format. Its schemas must have been loaded too. */
   classify(part: 'key' | 'value', bytes: Uint8Array, context: RecordContext): PartClass
 }
 
@@ -35,6 +35,7 @@ type CreateDecoding = (choice: DecodingChoice, format: TopicFormat) => PartDecod
 /** With these decoders, the user has not said which exact format the topic has, so records are still compared with its usual format. */
 const decodersKeepingUsualFormat: ReadonlySet<string> = new Set(['auto', 'hex', 'avro', 'protobuf'])
 
+/** Creates a topic's decoding (the functions that decode its records with the chosen decoders), and extends it with the check. */
 export function addPoisonCheck(
   choice: DecodingChoice,
   format: TopicFormat,
@@ -81,7 +82,9 @@ function checkPart(
   if (bytes.length === 0 || hasInternalDecoder(choice.topic)) return undefined
   const chosenDecoder = choice[part]
   if (!decodersKeepingUsualFormat.has(chosenDecoder)) return checkChosenDecoder(choice, decoding, checked)
+  // Kafka Streams adds bytes of its own, such as a window. Such a part is valid, although it fits no other format.
   if (isWrappedByStreams(choice, decoding, checked)) return undefined
+  // If decoding has already recognized the schema id of this part, it knows the decoder.
   const cachedDecoder = decoding.shortcuts[part].findEnvelope(bytes, context.headers)?.decoder
   const schemaCheck = checkFramedPart(choice, checked, cachedDecoder)
   const verdict = checkUsualFormat(usualFormats[part], schemaCheck, checked)
@@ -92,7 +95,10 @@ function checkPart(
   return mustBeDecodable ? (checkChosenDecoder(choice, decoding, checked) ?? verdict) : verdict
 }
 
-/** `schemaCheck` is the result of checking the part against the schema that it names. It is undefined if the part has no schema id. */
+/**
+ * `schemaCheck` is the result of checking the part against the schema that it names. It is undefined if the part has no schema id.
+ * In a `framed` topic, most records have a schema id. In a `partly-framed` topic, only some do.
+ */
 function checkUsualFormat(usualFormat: UsualFormat, schemaCheck: FramedPart | undefined, checked: CheckedPart): FormatVerdict {
   const { part } = checked
   const jsonPoison = usualFormat.kind === 'json' ? findJsonPoison(schemaCheck, checked) : undefined
@@ -113,7 +119,6 @@ function findJsonPoison(schemaCheck: FramedPart | undefined, { part, bytes }: Ch
   return { problem: `is not valid JSON ${message}`, basis, charIndex }
 }
 
-/** In a `framed` topic, most records have a schema id. In a `partly-framed` topic, only some do. */
 function checkPartWithSchemaId(usualFormat: UsualFormat, schemaCheck: FramedPart, checked: CheckedPart): FormatVerdict {
   if (schemaCheck.state === 'valid') return undefined
   const isIdLikely = isSchemaIdLikelyReal(schemaCheck, checked)

@@ -1,3 +1,5 @@
+// A lab experiment that runs on real brokers. `run` reports its steps to the `stage`, which shows them, and `conclude` picks the correct
+// one of the `choices`.
 import { KafkaProducer } from '../../../../broker-core/client/producer/producer.ts'
 import { nodeEnv } from '../../../../broker-core/kafka/env/node/node-env.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
@@ -43,6 +45,7 @@ export const retryOrder = experiment({
     },
   ],
   why: 'A producer does not wait for one acknowledgement before it sends the next request. If a request fails, others may already be in flight.',
+  // The rules and documents that this behaviour is based on.
   basis: ['IDEM-04', 'PROD-03', 'KIP-98', 'ProducerConfig'],
 
   async run(stage: Stage, { isIdempotent, inFlight }: Settings): Promise<readonly string[]> {
@@ -59,41 +62,47 @@ export const retryOrder = experiment({
     stage.atEnd(() => producer.close())
     const send = (value: string) => producer.send({ topic, value })
     await send(orders[0])
-    await stage.report({ actor: 'Broker', to: 'Producer', text: `${orders[0]} is stored`, tone: 'good' }, () => picture(stage))
+    await stage.report({ actor: 'Broker', to: 'Producer', text: `${orders[0]} is stored`, tone: 'good' }, () => drawLog(stage))
 
     // Delay the error, so that the producer has sent everything else by then.
     await stage.brokers.faults.add({ topic, api: 'Produce', delay: '50ms', count: 1 })
     await stage.brokers.faults.add({ topic, api: 'Produce', error: 'CORRUPT_MESSAGE', count: 1 })
-    const names = new Map<number, string>()
-    let third: Promise<unknown> | undefined
+    const orderByBatchId = new Map<number, string>()
+    let thirdSend: Promise<unknown> | undefined
     producer.observe(event => {
       if (event.type === 'requestSent')
         for (const { batch } of event.batches) {
-          const isAgain = names.has(batch)
-          const name = names.get(batch) ?? orders[names.size + 1] ?? ''
-          names.set(batch, name)
+          const isRetry = orderByBatchId.has(batch)
+          // A new batch holds the next order. Order 1 was sent before this observer was added, hence the + 1.
+          const name = orderByBatchId.get(batch) ?? orders[orderByBatchId.size + 1] ?? ''
+          orderByBatchId.set(batch, name)
           stage.report({
             actor: 'Producer',
             to: 'Broker',
-            text: isAgain ? `${name} again` : name,
-            ...(isAgain ? { tone: 'warn' } : {}),
+            text: isRetry ? `${name} again` : name,
+            ...(isRetry ? { tone: 'warn' } : {}),
           })
           // Send order 3 now, while the response for order 2 is certain to be outstanding.
-          third ??= send(orders[2])
+          thirdSend ??= send(orders[2])
         }
       if (event.type === 'batchRetried')
         stage.report({
           actor: 'Broker',
           to: 'Producer',
-          text: `${names.get(event.batch) ?? ''}: ${event.error.code}`,
+          text: `${orderByBatchId.get(event.batch) ?? ''}: ${event.error.code}`,
           tone: 'bad',
         })
       if (event.type === 'batchAcknowledged')
-        stage.report({ actor: 'Broker', to: 'Producer', text: `${names.get(event.batch) ?? ''} is stored`, tone: 'good' })
+        stage.report({
+          actor: 'Broker',
+          to: 'Producer',
+          text: `${orderByBatchId.get(event.batch) ?? ''} is stored`,
+          tone: 'good',
+        })
     })
     await send(orders[1])
-    await third
-    await stage.report({ actor: 'Broker', text: 'All orders are stored' }, () => picture(stage))
+    await thirdSend
+    await stage.report({ actor: 'Broker', text: 'All orders are stored' }, () => drawLog(stage))
     return (await storedRecords(stage, topic)).map(({ value }) => value)
   },
 
@@ -103,7 +112,7 @@ export const retryOrder = experiment({
   },
 })
 
-const picture = async (stage: Stage): Promise<Picture> => [
+const drawLog = async (stage: Stage): Promise<Picture> => [
   {
     label: 'Log',
     tiles: (await logEntries(stage, topic)).map(({ value, record }) => ({

@@ -1,3 +1,5 @@
+// A lab experiment that runs on real brokers. `run` reports its steps to the `stage`, which shows each received order as a tile, and
+// `conclude` picks the correct one of the `choices`.
 import { waitFor } from '../../../base/scheduling/wait-for.ts'
 import type { Picture, PictureTile } from '../../../contract/views/labs.ts'
 import { experiment, type Stage } from './experiment.ts'
@@ -52,23 +54,29 @@ export const twoGroups = experiment({
         stage.report({ actor: program, text: `${program} gets ${values.join(' and ')}`, tone: 'good', picture: picture() })
       }),
     )
-    const share = groups[0] === groups[1] ? 1 : 2
-    await waitFor(stage, 'the partitions', () => members.every(member => member.partitions().length === share) || undefined)
+    const partitionsPerMember = groups[0] === groups[1] ? 1 : 2
+    // `waitFor` polls until its callback returns anything but undefined.
+    await waitFor(
+      stage,
+      'the partitions',
+      () => members.every(member => member.partitions().length === partitionsPerMember) || undefined,
+    )
     const producer = stage.producer({ 'linger.ms': 0 })
     for (const [index, value] of orders.entries()) {
       await producer.send({ topic, partition: index % 2, value })
       stage.report({ actor: 'Customers', text: `Order ${value}` })
     }
-    const expected = orders.length * share
-    await waitFor(stage, 'all orders', () => [...received.values()].flat().length === expected || undefined)
+    // With separate groups, each order is delivered twice.
+    const expectedDeliveries = orders.length * partitionsPerMember
+    await waitFor(stage, 'all orders', () => [...received.values()].flat().length === expectedDeliveries || undefined)
     return received
   },
 
   conclude(received) {
     const counts = [...received].map(([program, values]) => `${program} got ${values.length}`)
-    const least = Math.min(...[...received.values()].map(values => values.length))
+    const fewestReceived = Math.min(...[...received.values()].map(values => values.length))
     return {
-      choice: least === orders.length ? 'all' : least === 0 ? 'none' : 'half',
+      choice: fewestReceived === orders.length ? 'all' : fewestReceived === 0 ? 'none' : 'half',
       text: `Of ${orders.length} orders, ${counts.join(' and ')}.`,
     }
   },

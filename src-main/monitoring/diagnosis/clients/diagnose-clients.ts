@@ -1,3 +1,5 @@
+// Runs all checks on the client activity that the brokers have observed. The activity consists of tables, whose rows each refer to a client
+// by its key. A check returns drafts, which `toFindings` ranks and merges into findings.
 import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
 import type { DiagnosisScope, Finding } from '../../../contract/views/findings.ts'
@@ -22,7 +24,7 @@ import { differentPartitioners, hotKey, keySpread } from './producer-keys.ts'
 import { checkPoisonRecords } from './redeliveries.ts'
 import { streamsStatuses } from './streams-groups.ts'
 
-/** Without this, a list without problems would look like proof that there were none. */
+/** Reports that some activity was evicted or could not be read. Otherwise, no findings would look like proof that all is well. */
 const missingActivity: Check = ({ activity }) =>
   activity.forgotten === 0
     ? []
@@ -76,9 +78,12 @@ const checks: readonly Check[] = [
   missingActivity,
 ]
 
-export function createClientContext(all: ClientActivity, known: Omit<ClientContext, 'activity' | 'clientOf'>): ClientContext {
-  const clients = listApplications(all)
-  return { ...known, activity: restrictTo(all, clients), clientOf: row => clients.get(row.client) as ObservedClient }
+export function createClientContext(
+  fullActivity: ClientActivity,
+  known: Omit<ClientContext, 'activity' | 'clientOf'>,
+): ClientContext {
+  const clients = listApplications(fullActivity)
+  return { ...known, activity: restrictTo(fullActivity, clients), clientOf: row => clients.get(row.client) as ObservedClient }
 }
 
 /** Finds what applications do wrong, based on their requests. Yields after each check, so that the caller can pause in between. */
@@ -86,7 +91,7 @@ export function* checkClients(context: ClientContext): Generator<Draft[]> {
   for (const check of checks) yield check(context).map(draft => mentionFaults(draft, context.activity))
 }
 
-/** The findings about clients alone, as a proxy reports them. */
+/** Runs only the checks of clients, as a proxy does, and returns their findings. */
 export const doctorFindings = (
   activity: ClientActivity,
   topics: ClientContext['topics'],
@@ -116,29 +121,34 @@ function mentionFaults(draft: Draft, { faultHits }: ClientActivity): Draft {
 
 /** The clients other than Brokerbench's own, by key. An evicted client is still listed if it received errors. */
 function listApplications({ clients, errors }: ClientActivity): ReadonlyMap<string, ObservedClient> {
+  // An error row repeats its client's identity. The other fields of an evicted client are copied from any client, with empty counts.
   const template = clients[0]
   const evicted = template === undefined ? [] : errors.map(it => ({ ...template, ...it.identity, apis: [], connections: 0 }))
-  const never = { total: 0, seconds: 0, firstMs: 0, lastMs: 0 }
-  const counts = Object.fromEntries(Object.keys(template?.counts ?? {}).map(name => [name, never])) as ObservedClient['counts']
+  const zeroCount = { total: 0, seconds: 0, firstMs: 0, lastMs: 0 }
+  const counts = Object.fromEntries(
+    Object.keys(template?.counts ?? {}).map(name => [name, zeroCount]),
+  ) as ObservedClient['counts']
+  // Later entries win in the map, so a client that is still tracked replaces its placeholder.
   const all = [...evicted.map(it => ({ ...it, counts, lastMs: 0, lastClosing: null })), ...clients]
   return new Map(all.filter(client => !isOurOwn(client)).map(client => [client.key, client]))
 }
 
 function restrictTo(activity: ClientActivity, clients: ReadonlyMap<string, ObservedClient>): ClientActivity {
-  const theirs = <Row extends { readonly client: string }>(rows: readonly Row[]) => rows.filter(row => clients.has(row.client))
+  const keepRowsOfClients = <Row extends { readonly client: string }>(rows: readonly Row[]) =>
+    rows.filter(row => clients.has(row.client))
   return {
     ...activity,
     clients: [...clients.values()],
-    produced: theirs(activity.produced),
-    producers: theirs(activity.producers),
-    errors: theirs(activity.errors),
-    faultHits: theirs(activity.faultHits),
-    consumed: theirs(activity.consumed),
-    members: theirs(activity.members),
-    offsets: theirs(activity.offsets),
-    groupIncidents: theirs(activity.groupIncidents),
-    metadataRequests: theirs(activity.metadataRequests),
-    commits: theirs(activity.commits),
-    transactionalIds: theirs(activity.transactionalIds),
+    produced: keepRowsOfClients(activity.produced),
+    producers: keepRowsOfClients(activity.producers),
+    errors: keepRowsOfClients(activity.errors),
+    faultHits: keepRowsOfClients(activity.faultHits),
+    consumed: keepRowsOfClients(activity.consumed),
+    members: keepRowsOfClients(activity.members),
+    offsets: keepRowsOfClients(activity.offsets),
+    groupIncidents: keepRowsOfClients(activity.groupIncidents),
+    metadataRequests: keepRowsOfClients(activity.metadataRequests),
+    commits: keepRowsOfClients(activity.commits),
+    transactionalIds: keepRowsOfClients(activity.transactionalIds),
   }
 }

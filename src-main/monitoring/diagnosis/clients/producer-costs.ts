@@ -1,5 +1,6 @@
 // Hints about producers that work correctly but wastefully: a new producer for each record, and no compression. Each check turns the
-// activity that the brokers have observed into drafts of findings, with the cost now and after the fix.
+// activity that the brokers have observed into drafts of findings, with the cost now and after the fix (`cured`).
+// A `Count` has the `total` of some event, and the number of `seconds` in which it occurred. A row is one client's activity of one kind.
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
 import type { ProducerActivity } from '../../../../broker-core/traffic/producers.ts'
 import { type Count, perActiveSecond } from '../../../../broker-core/traffic/tally.ts'

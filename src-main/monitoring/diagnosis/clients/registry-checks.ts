@@ -1,3 +1,4 @@
+// Turns the errors that the schema registry has returned to applications into drafts of findings.
 import { unescape } from 'node:querystring'
 import type { RegistryFailure } from '../../../../broker-core/traffic/registry-errors.ts'
 import { registryAdviceFor, unknownSchemaIdFix } from '../error-table.ts'
@@ -6,18 +7,29 @@ import type { OddRecord } from '../records/odd-records.ts'
 import { asSentence, formatTimes, joinSentences } from '../wording.ts'
 import { type ClientContext, toOccurrences } from './client-context.ts'
 
-/** Clients probe for settings, newer APIs and a first version, and clean up subjects that may not exist. */
-const isProbe = ({ code, method, path }: RegistryFailure): boolean =>
-  String(code).startsWith('404') &&
-  (method === 'DELETE' || !/\/(subjects|schemas)\b/.test(path) || /\/(compatibility|associations)\//.test(path))
+/** Whether a "not found" error (404, or a code such as 40401) is a normal part of how clients work. */
+function isProbe({ code, method, path }: RegistryFailure): boolean {
+  if (!String(code).startsWith('404')) return false
+  // Clients clean up subjects that may not exist.
+  if (method === 'DELETE') return true
+  const probesSettingOrApi = !/\/(subjects|schemas)\b/.test(path) || path.includes('/associations/')
+  // A compatibility check finds nothing as long as a subject has no version.
+  return probesSettingOrApi || path.includes('/compatibility/')
+}
 
-/** The schema that a request by id did not find, named as in `Format`. */
+const subjectNotFound = 40401
+const schemaNotFound = 40403
+
+/** Returns a name such as `schema 7` if a request for a schema by its id or GUID has found none. */
 export function findMissedSchema({ code, path }: RegistryFailure): string | undefined {
-  const id = code === 40403 ? /\/schemas\/(?:ids|guids)\/([^/]+)/.exec(path)?.[1] : undefined
+  const id = code === schemaNotFound ? /\/schemas\/(?:ids|guids)\/([^/]+)/.exec(path)?.[1] : undefined
   return id && `schema ${id}`
 }
 
-/** HTTP requests carry no client id, so these findings name only the subject and its topic. */
+/**
+ * HTTP requests carry no client id, so these findings name only the subject and its topic. `oddRecords` are the unusual records at which
+ * consumers have stopped, which have findings of their own.
+ */
 export const checkRegistry = (
   failures: readonly RegistryFailure[],
   topics: ClientContext['topics'],
@@ -28,28 +40,29 @@ export const checkRegistry = (
     const advice = registryAdviceFor(code, message)
     if (advice === undefined || isProbe(failure)) return []
     const subject = unescape(/\/subjects\/([^/]+)/.exec(path)?.[1] ?? '')
-    const unknownId = findMissedSchema(failure)
-    // The finding about the record has the same fix, and also names the consumer.
-    if (unknownId !== undefined && oddRecords.some(it => it.unknownSchema === unknownId && !it.isCandidate)) return []
+    const missingSchema = findMissedSchema(failure)
+    // Skip the error if a consumer has certainly stopped at a record with this id (a candidate is only a guess). The finding about that
+    // record has the same fix, and also names the consumer.
+    if (missingSchema !== undefined && oddRecords.some(it => it.unknownSchema === missingSchema && !it.isCandidate)) return []
     // Most keys have no schema, so clients check whether there is one.
-    const isOptional = code === 40401 && method === 'GET' && subject.endsWith('-key')
+    const isOptional = code === subjectNotFound && method === 'GET' && subject.endsWith('-key')
     const topic = subject.replace(/-(key|value)$/, '')
     return {
       id: 'registry-error',
-      sharedCause: unknownId === undefined ? `${code} ${subject}` : 'unknown id',
+      sharedCause: missingSchema === undefined ? `${code} ${subject}` : 'unknown id',
       role: isOptional ? 'advice' : 'error',
       level: isOptional ? 'hint' : 'risk',
       harmless: 'This is harmless if the application expects this response.',
       sentence:
-        unknownId === undefined
+        missingSchema === undefined
           ? `Registry error${subject && ` for ${subject}`}: ${advice.cause}.`
-          : `An application requests ${unknownId}, which the registry does not have.`,
+          : `An application requests ${missingSchema}, which the registry does not have.`,
       evidence: joinSentences(
         `${method} ${path} failed ${formatTimes(count.total)} with error ${code}.`,
-        // The message about malformed JSON quotes the request.
+        // The message of error 400 (malformed JSON) is left out, because it quotes the request.
         code !== 400 && `The registry said: ${asSentence(message)}`,
       ),
-      cure: unknownId === undefined ? advice.fix : unknownSchemaIdFix,
+      cure: missingSchema === undefined ? advice.fix : unknownSchemaIdFix,
       about: topics.has(topic) ? { kind: 'topic', topic } : { kind: 'cluster' },
       topics: topics.has(topic) ? [topic] : [],
       ...toOccurrences(count),

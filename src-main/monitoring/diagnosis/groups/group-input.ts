@@ -7,38 +7,41 @@ import type { LagTotal } from './lag-points.ts'
 import type { GroupProgress } from './progress.ts'
 import { type Draft } from '../finding.ts'
 
-/** Records that a member of a share group held for too long. */
+/** Counts the records that a member of a share group held for longer than their acquisition lock. */
 export interface LostLocks {
   readonly groupId: string
   readonly memberId: string
+  /** Records whose lock expired while the member held them. */
   readonly expired: number
+  /** Acknowledgements that were rejected, because the member no longer held the record. */
   readonly refused: number
 }
 
-interface Counted extends LostLocks {
+interface TrackedCounts extends LostLocks {
   /** The counts before the current incident began. */
   readonly before: Pick<LostLocks, 'expired' | 'refused'>
+  /** When either count last rose. */
   readonly roseMs: number
 }
 
 /** An incident in a share group is over when it has not recurred for this long. */
 export const incidentWindowMs = 30_000
-const none = { expired: 0, refused: 0 }
+const zeroCounts = { expired: 0, refused: 0 }
 
 /** Leaders only report cumulative counts. This tracks when they rose, for the members in the latest responses. */
 export class LockHistory {
-  #counted = new Map<string, Counted>()
+  #trackedCounts = new Map<string, TrackedCounts>()
 
   /** Returns the recently lost locks of each member and partition. Counts that are seen for the first time are treated as new. */
   lately(partitions: readonly PartitionInFlight[], nowMs: number): LostLocks[] {
-    const earlier = this.#counted
-    this.#counted = new Map()
-    for (const { groupId, topic, partition, workers } of partitions)
-      for (const { memberId, expired, refused } of workers.filter(it => it.expired + it.refused > 0)) {
+    const earlier = this.#trackedCounts
+    this.#trackedCounts = new Map()
+    for (const { groupId, topic, partition, workers: members } of partitions)
+      for (const { memberId, expired, refused } of members.filter(it => it.expired + it.refused > 0)) {
         const key = JSON.stringify([groupId, topic, partition, memberId])
-        this.#counted.set(key, counted({ groupId, memberId, expired, refused }, earlier.get(key), nowMs))
+        this.#trackedCounts.set(key, updateCounts({ groupId, memberId, expired, refused }, earlier.get(key), nowMs))
       }
-    return [...this.#counted.values()]
+    return [...this.#trackedCounts.values()]
       .filter(it => nowMs - it.roseMs < incidentWindowMs)
       .map(({ groupId, memberId, expired, refused, before }) => ({
         groupId,
@@ -49,27 +52,31 @@ export class LockHistory {
   }
 }
 
-function counted(now: LostLocks, last: Counted | undefined, nowMs: number): Counted {
+function updateCounts(current: LostLocks, previous: TrackedCounts | undefined, nowMs: number): TrackedCounts {
   // A new leader counts from zero.
-  if (last === undefined || now.expired < last.expired || now.refused < last.refused)
-    return { ...now, before: none, roseMs: nowMs }
-  if (now.expired === last.expired && now.refused === last.refused) return last
-  const wasOver = nowMs - last.roseMs >= incidentWindowMs
-  return { ...now, before: wasOver ? { expired: last.expired, refused: last.refused } : last.before, roseMs: nowMs }
+  if (previous === undefined || current.expired < previous.expired || current.refused < previous.refused)
+    return { ...current, before: zeroCounts, roseMs: nowMs }
+  if (current.expired === previous.expired && current.refused === previous.refused) return previous
+  const wasOver = nowMs - previous.roseMs >= incidentWindowMs
+  return {
+    ...current,
+    before: wasOver ? { expired: previous.expired, refused: previous.refused } : previous.before,
+    roseMs: nowMs,
+  }
 }
 
 /** The input of a group's diagnosis. Only `detail` is required; each other field allows more findings. */
 export interface GroupInput {
   readonly detail: GroupDetail
-  /** An earlier sample, for callers without `progress`. */
+  /** An earlier sample to compare `detail` with, for callers that don't track `progress`. */
   readonly earlier?: GroupDetail | undefined
   /** The history of all samples up to `detail`. */
   readonly progress?: GroupProgress | undefined
-  /** The recent totals of the lag, oldest first. Without them, only a clear difference between the rates shows a trend. */
+  /** The recent totals of the lag, oldest first. Without them, a trend is only inferred from the produce and consume rates. */
   readonly totals?: readonly LagTotal[] | undefined
-  /** Only available for the local cluster. */
+  /** What the brokers have observed about clients. Only available for the local cluster. */
   readonly clientActivity?: ClientActivity | undefined
-  /** What the checks of clients have found about this group. */
+  /** What the checks of clients have found about this group, as drafts of findings. */
   readonly clientDrafts?: readonly Draft[] | undefined
   /** Only available for a share group of the local cluster. */
   readonly shareGroup?: ShareGroupActivity | undefined
@@ -85,7 +92,7 @@ export interface GroupInput {
 
 /** The state of a share group, as reported by the leaders of its partitions. */
 export interface ShareGroupActivity {
-  /** Their `runs` are only needed while a partition is at its limit of records in flight. */
+  /** Their `runs` (ranges of offsets in the same state) are only needed while a partition is at its limit of records in flight. */
   readonly partitions: readonly PartitionInFlight[]
   readonly lostLocks: readonly LostLocks[]
   /** Records that were dropped longer ago do not count. */

@@ -10,7 +10,7 @@ import { groupDraft } from './group-draft.ts'
 
 /** An unconsumed record is at risk once it has reached this share of its retention time. */
 const riskyRetentionFraction = 0.9
-/** Brokers check for expired segments every five minutes. */
+/** Brokers check for expired segments every five minutes. This allows for two such checks. */
 const deletionDelayMaxMs = 600_000
 
 export function checkPastEnd(context: GroupContext): Draft[] {

@@ -131,6 +131,7 @@ class AvroSampler {
  * invalid defaults, such as `""` for a UUID.
  */
 function hasUsableDefault(record: AvroRecord, field: AvroField): boolean {
+  // `fallback` is the field's `default` in the schema.
   if (field.fallback === undefined) return false
   const defaultValue = convertDefault(field.type, field.fallback)
   if (defaultValue === undefined || defaultValue === null) return false

@@ -20,7 +20,10 @@ export function encodeVarint(value: number | bigint): Uint8Array {
 /** Zigzag encoding maps 0, -1, 1, -2 and so on to 0, 1, 2, 3, so that small negative numbers stay short. */
 export const encodeZigzag = (value: bigint): Uint8Array => encodeVarint((value << 1n) ^ (value >> 63n))
 
-/** Masks a little-endian float of four or eight bytes, as Avro and Protobuf write them. Returns undefined if its field (`node`) is kept. */
+/**
+ * Masks a little-endian float of four or eight bytes, as Avro and Protobuf write them. `node` is its field, whose `visitValue` returns
+ * the replacement for a value. Returns undefined if the value is to stay unchanged.
+ */
 export function maskFloat(bytes: Buffer, node: FieldNode): Buffer | undefined {
   const isFloat32 = bytes.length === 4
   const number = isFloat32 ? shortestFloat32(bytes.readFloatLE()) : bytes.readDoubleLE()

@@ -6,6 +6,7 @@ import { findPrivacySignInValue, freeTextSign } from './private-values.ts'
 
 const emailAddressName = /.@/u
 const nameWithoutLetters = /^\P{L}*$/u
+/** At least 16 hex digits or hyphens, including a decimal digit. */
 const hashName = /^(?=.*\d)[\da-f-]{16,}$/iu
 /** GitHub's `+1` and `-1`, and the `$` and `_` of converted XML. */
 const symbolicFieldName = /^(?:[+-]1|[$_])$/
@@ -18,31 +19,57 @@ export function isClearlyData(name: string): boolean {
 
 /** Whether a name is data however many records have it: an email address, a UUID, a hash, or a number that looks private. */
 export function isPrivateName(name: string): boolean {
+  // A sign is a pattern that suggests private data. Merely looking like free text is not enough here.
   const sign = findPrivacySignInValue(name)
   return splitAtHexIds(name) !== undefined || (sign !== undefined && sign !== freeTextSign)
 }
 
+/** The keywords of JSON-LD, OData, Logstash, Serilog and converted XML, such as `@type`. */
+const atOrHashKeyword =
+  /^[@#](?:id|type|context|graph|value|language|class|timestamp|version|metadata|odata\.\w+|xmlns|text|[tmlx]|mt)$/
+
+/** The keywords that start with a dollar sign. */
+const dollarKeywords = [
+  // Common fields, with an optional prefix, as in analytics events: `$oid`, `$current_url`.
+  /^\$(?:\w+_)?(?:o?id|uuid|type|date|time|timestamp|url|name|version)$/,
+  // MongoDB's types: `$numberLong`.
+  /^\$(?:number[A-Z]\w+|binary|regex|regularExpression|options|m(?:in|ax)Key|code|db)$/,
+  // MongoDB's operators: `$set`, `$gte`.
+  /^\$(?:v|(?:un)?set|inc|push|pull|and|or|in|eq|ne|[gl]te?)$/,
+  // JSON Schema and Json.NET: `$ref`, `$values`.
+  /^\$(?:ref|schema|defs|comment|values?)$/,
+]
+
+/** Whether a name is a handle or a channel, such as `@ada`, `#general` or `$ada`, rather than a keyword. */
+function isHandle(name: string): boolean {
+  if (/^[@#]/.test(name)) return !atOrHashKeyword.test(name)
+  return /^\$./.test(name) && !dollarKeywords.some(pattern => pattern.test(name))
+}
+
 const dataNamePatterns = [
-  // Handles and channels (`@ada`, `#general`), but not the keywords of JSON-LD, OData, Logstash, Serilog and converted XML (`@type`).
-  /^[@#](?!(?:id|type|context|graph|value|language|class|timestamp|version|metadata|odata\.\w+|xmlns|text|[tmlx]|mt)$)/,
-  // Handles with a dollar sign (`$ada`), but not the keywords of MongoDB, JSON Schema, Json.NET and analytics (`$oid`, `$ref`).
-  /^\$(?!(?:(?:\w+_)?(?:o?id|uuid|type|date|time|timestamp|url|name|version)|number[A-Z]\w+|binary|regex|regularExpression|options|m(?:in|ax)Key|code|db|v|(?:un)?set|inc|push|pull|and|or|in|eq|ne|[gl]te?|ref|schema|defs|comment|values?)$)./,
-  // Paths, URLs and files.
-  /[/\\]|\.(?:pem|crt|key|pub|txt|log|md|csv|json|xml|ya?ml|html?|pdf|docx?|xlsx?|png|jpe?g|gif|mp[34]|zip|gz)$/i,
-  // Ids: three digits (`user123`) unless they name a standard (`sha256`), letters between digits (`a1b2`), or a phone prefix (`+44`).
-  /(?<!\d|(?:sha|aes|iso|rfc)[-_]?|(?:^|[^a-z])x(?=509))\d{3}|\d[a-z]+\d|^\+\d\d/i,
+  // Paths and URLs.
+  /[/\\]/,
+  // File names.
+  /\.(?:pem|crt|key|pub|txt|log|md|csv|json|xml|ya?ml|html?|pdf|docx?|xlsx?|png|jpe?g|gif|mp[34]|zip|gz)$/i,
+  // Ids with three or more digits (`user123`), unless the digits belong to a standard (`sha256`, `iso-8601`, `x509`).
+  /(?<!\d|(?:sha|aes|iso|rfc)[-_]?|(?:^|[^a-z])x(?=509))\d{3}/i,
+  // Ids with letters between digits (`a1b2`).
+  /\d[a-z]+\d/i,
+  // Phone numbers (`+44`).
+  /^\+\d\d/,
 ]
 
 /** Whether a name in JSON is a handle, an address, a file name or an id. */
 export const looksLikeData = (name: string): boolean =>
-  isClearlyData(name) || dataNamePatterns.some(pattern => pattern.test(name))
+  isClearlyData(name) || isHandle(name) || dataNamePatterns.some(pattern => pattern.test(name))
 
 /** Dotted names that are not data: Java classes (`com.acme.Order`), OData annotations and Matrix events (`m.room.message`). */
 const namespacedName = /^(?:com|org|io|net)\.\w+\.|^(?:@odata|m\.room)\./
 
-/** Whether a name has a dot, a space or the like. `ada.lovelace` and `Ada Lovelace` have the same form as `http.method` and `First Name`. */
+/** Whether a name has a dot, a space or the like. That fits both data (`ada.lovelace`) and field names (`http.method`, `First Name`). */
 export const isCompoundName = (name: string): boolean => /.[^\p{L}\p{M}\d_$-]/u.test(name) && !namespacedName.test(name)
 
+/** Matches the last word in camel case (`Id`), or else the last run of letters (`ID`). Any non-letters may follow. */
 const lastWordPattern = /(?<word>\p{Lu}?[\p{Ll}\p{M}]+|\p{L}+)\P{L}*$/u
 
 /** Returns `id` for `customerId`, `customer_id` and `ID2`. */
@@ -78,6 +105,7 @@ const fieldEnding = /^(?:u?u?ids?|name|type|status|version|timestamp|time|date|a
 /** Matches `ada.name` and `example.at`. After a single dot, any word may be the end of a handle or a domain. */
 const handleOrDomain = /^[^.]+\.[a-z]+$/
 
+/** Whether a name ends in a word that only a field name would end in, as `Order Date` does. */
 export const hasFieldEnding = (name: string): boolean => !handleOrDomain.test(name) && fieldEnding.test(findLastWord(name))
 
 /** The value of such a field often names another field, as in `{"type": "card", "card": {…}}`. */

@@ -1,3 +1,5 @@
+// Opens a bundle: a ZIP archive with a slice (selected records) of a cluster. It has a table of contents, and pieces: archive entries
+// that each hold consecutive record batches of one partition. `orDamaged` turns an error in reading an entry into "the bundle is damaged".
 import type { Entry } from 'yauzl'
 import { crc32c } from '../../../../broker-core/kafka/env/node/codecs/checksum.ts'
 import { nodeCompression } from '../../../../broker-core/kafka/env/node/codecs/compression.ts'
@@ -31,6 +33,7 @@ export async function openBundle(path: string): Promise<Slice> {
       contents,
       bytes: sumPieceBytes(pieces),
       async *batchesOf(topic, partition) {
+        // `restoreCodecs` compresses each batch again with the codec that it had in the source cluster.
         for (const piece of piecesOf(topic, partition))
           yield await orDamaged(path, piece.path, async () => restoreCodecs(await readPiece(archive, piece), codecs))
       },
@@ -46,15 +49,15 @@ async function readTable(archive: Archive): Promise<TableOfContents> {
   const { entries, fileBytes, path } = archive
   const entry = entries.get(contentsPath) as Entry
   if (entry.uncompressedSize > contentsBytesMax || !mayUnpackTo(fileBytes, entry.uncompressedSize))
-    throw tooLarge(archive, entry.uncompressedSize)
+    throw createTooLargeError(archive, entry.uncompressedSize)
   const read = async () =>
     JSON.parse(new TextDecoder().decode(await readEntry(archive.zip, entry))) as { format?: unknown } | null
   const json = await orDamaged(path, contentsPath, read)
   checkFormat(path, json?.format)
   const { data, error } = tableOfContents.safeParse(json)
   if (data === undefined) throw damaged(path, `${contentsPath} has no valid ${error.issues[0]?.path.join('.').slice(0, 200)}`)
-  const contradiction = findInconsistency(data)
-  if (contradiction !== undefined) throw damaged(path, contradiction)
+  const inconsistency = findInconsistency(data)
+  if (inconsistency !== undefined) throw damaged(path, inconsistency)
   return data
 }
 
@@ -69,7 +72,7 @@ function checkFormat(path: string, format: unknown): void {
 const storedBytesMax = ({ bytes }: BundlePiece): number => 1.01 * bytes + 1_024
 
 function checkPieces(archive: Archive, pieces: readonly BundlePiece[]): void {
-  if (!mayUnpackTo(archive.fileBytes, sumPieceBytes(pieces))) throw tooLarge(archive, sumPieceBytes(pieces))
+  if (!mayUnpackTo(archive.fileBytes, sumPieceBytes(pieces))) throw createTooLargeError(archive, sumPieceBytes(pieces))
   for (const piece of pieces) {
     const entry = archive.entries.get(piece.path)
     if (entry === undefined) throw damaged(archive.path, `${JSON.stringify(piece.path)} is missing`)
@@ -77,7 +80,10 @@ function checkPieces(archive: Archive, pieces: readonly BundlePiece[]): void {
   }
 }
 
-/** On Node 20, the limit counts every block of zstd as 128 KiB, but mixed data is split into blocks of as little as 8 KiB. */
+/**
+ * Added to a piece's size to get the limit for decompressing it. On Node 20, the output size is estimated as 128 KiB for each zstd block,
+ * although a block may hold as little as 8 KiB. Without the slack, valid pieces would be rejected.
+ */
 const slackBytes = 134_217_728
 
 async function readPiece(archive: Archive, piece: BundlePiece): Promise<Uint8Array> {
@@ -88,8 +94,8 @@ async function readPiece(archive: Archive, piece: BundlePiece): Promise<Uint8Arr
   return bytes
 }
 
-function tooLarge({ fileBytes, isWrapped, path }: Archive, unpackedBytes: number): FailureError {
+function createTooLargeError({ fileBytes, isWrapped: isInOuterArchive, path }: Archive, unpackedBytes: number): FailureError {
   const times = Math.round(unpackedBytes / fileBytes).toLocaleString('en')
-  const hint = isWrapped ? 'Unpack the outer archive, and open the bundle in it.' : foreignBundleHint
+  const hint = isInOuterArchive ? 'Unpack the outer archive, and open the bundle in it.' : foreignBundleHint
   return badInput(`${path} would unpack to ${times} times its size, so it was not opened`, hint)
 }

@@ -17,19 +17,22 @@ export interface ExperimentRun {
   readonly failure?: Failure
 }
 
-/** Tracks the latest run of each variant, newest last. Closing the page stops the active run. */
+/**
+ * Runs a lab experiment in its variants (sets of settings, identified by index). `runs` has the latest run of each variant, newest last.
+ * Closing the page stops the active run.
+ */
 export function useRuns(experiment: string) {
   const [runs, setRuns] = useState<readonly ExperimentRun[]>([])
-  /** The variants that are being run one after another; empty in between. */
+  /** The variants that `start` is running one after another. Empty while nothing is running. */
   const [series, setSeries] = useState<readonly number[]>([])
-  const abort = useRef<AbortController | undefined>(undefined)
+  const activeController = useRef<AbortController | undefined>(undefined)
   const lastId = useRef(0)
-  useEffect(() => () => abort.current?.abort(), [])
+  useEffect(() => () => activeController.current?.abort(), [])
 
   const start = useCallback(
     async (...variants: readonly number[]) => {
-      abort.current?.abort()
-      const controller = (abort.current = new AbortController())
+      activeController.current?.abort()
+      const controller = (activeController.current = new AbortController())
       setSeries(variants)
       setRuns(all => all.filter(run => !variants.includes(run.variant)))
       for (const variant of variants) {
@@ -39,15 +42,16 @@ export function useRuns(experiment: string) {
           setRuns(all => all.map(run => (run.id === id ? next(run) : run)))
         if (!(await followRun({ experiment, variant }, controller.signal, update))) break
       }
-      if (abort.current === controller) setSeries([])
+      // A later call of `start` may have replaced this series.
+      if (activeController.current === controller) setSeries([])
     },
     [experiment],
   )
-  const stop = useCallback(() => abort.current?.abort(), [])
+  const stop = useCallback(() => activeController.current?.abort(), [])
   return { runs, series, start, stop }
 }
 
-/** Resolves with false if the run was stopped or has failed. */
+/** Starts a run, and applies its steps and its outcome with `update`. Resolves with false if the run was stopped or has failed. */
 async function followRun(
   request: InputOf<'labs.runExperiment'>,
   signal: AbortSignal,

@@ -1,3 +1,5 @@
+// The state of the search in a topic's Messages view. A draft is the text in the search field. Submitting it creates a filter, and a scan
+// then reads the topic for hits. Scans are kept in a shared store, by a `key` that names the connection and the topic.
 import { useEffect, useMemo, useState } from 'react'
 import { create } from 'zustand'
 import { appendColumnPaths } from '../../../../src-main/shared/fields/column-path.ts'
@@ -35,7 +37,7 @@ export interface Searching {
   readonly setSearch: (search: Search) => void
   /** Starts a search from the current position, even if it repeats the previous one. An invalid query only fills the field. */
   readonly submit: (draft: QueryDraft) => void
-  /** The filter of the submitted search, while the field still contains it, and of a link's chip. */
+  /** The filter of the submitted query, as long as the field still contains it, combined with that of a link (`search.linked`). */
   readonly submittedFilter: ScanFilter | null
   readonly fieldFilters: readonly FieldValueFilter[]
   readonly setFieldFilters: (filters: readonly FieldValueFilter[]) => void
@@ -47,20 +49,22 @@ export interface Searching {
 }
 
 export interface SearchInput {
+  /** The initial state. */
   readonly opening: { readonly search: Search; readonly fieldFilters?: readonly FieldValueFilter[] }
+  /** What the view reads, and how it decodes it. */
   readonly context: ReadContext
-  /** The stored columns, which the hits need too. */
+  /** The fields that the table shows as columns. The scan has to read them for each hit. */
   readonly fields: readonly string[]
   /** In the live view, the filter applies to new records instead of starting a scan. */
   readonly isLive: boolean
   readonly onLeaveLive: () => void
 }
 
-const useRequested = create<{ readonly key: string; readonly draft: QueryDraft | null }>(() => ({ key: '', draft: null }))
+const useRequestedSearch = create<{ readonly key: string; readonly draft: QueryDraft | null }>(() => ({ key: '', draft: null }))
 
 /** Requests a search in a topic's Messages view, as `Find same key` in a row's menu does. */
 export const requestScan = (connection: string, topic: string, draft: QueryDraft): void =>
-  useRequested.setState({ key: scanKey(connection, topic), draft })
+  useRequestedSearch.setState({ key: scanKey(connection, topic), draft })
 
 export const hitsChoices = [1_000, 10_000, 100_000] as const
 const noFilters: readonly FieldValueFilter[] = []
@@ -70,35 +74,41 @@ const isOptions = (value: unknown): value is typeof defaultOptions =>
 export const useSearchOptions = () => useRemembered('scan.options', defaultOptions, isOptions)
 
 /** Holds the search field's state. The scan is derived from the field and the read context, so a change to either restarts it. */
-export function useSearch({ opening, context, fields, isLive, onLeaveLive }: SearchInput): Searching {
+export function useSearch({ opening: initial, context, fields, isLive, onLeaveLive }: SearchInput): Searching {
   const key = scanKey(context.connection, context.topic)
-  const [search, setSearch] = useState(opening.search)
-  const [fieldFilters, setFieldFilters] = useState(opening.fieldFilters ?? noFilters)
-  const [history, keep] = useSearchHistory()
+  const [search, setSearch] = useState(initial.search)
+  const [fieldFilters, setFieldFilters] = useState(initial.fieldFilters ?? noFilters)
+  const [history, setHistory] = useSearchHistory()
   const [{ hitsMax }] = useSearchOptions()
   const timeZone = useTimeZone()
   const submit = (draft: QueryDraft) => {
     setSearch({ ...search, ...searchFor(draft, Date.now()) })
     if (!canSearch(draft)) return
     clearScan(key)
-    keep(withRecentSearch(history, key, draft))
+    setHistory(withRecentSearch(history, key, draft))
   }
-  const requested = useRequested(state => (state.key === key ? state.draft : null))
+  // Picks up a search that another component has requested with `requestScan`.
+  const requestedDraft = useRequestedSearch(state => (state.key === key ? state.draft : null))
   useEffect(() => {
-    if (requested === null) return
-    useRequested.setState({ draft: null })
-    submit(requested)
+    if (requestedDraft === null) return
+    useRequestedSearch.setState({ draft: null })
+    submit(requestedDraft)
     if (isLive) onLeaveLive()
   })
-  const searched = useMemo(() => activeSearch(search), [search])
+  const submittedQuery = useMemo(() => activeSearch(search), [search])
+  // Links from earlier releases may have a search that cannot be written as a query. It is kept apart from the search field.
   const { linked } = search
   const submittedFilter = useMemo(() => {
-    const chip = readReleasedLink(linked)
-    const zoned = chip?.kind === 'text' || chip?.kind === 'path' ? { ...chip, timeZone } : chip
-    return combineFilters([searched && draftToFilter(searched, { timeZone, nowMs: searched.nowMs }), zoned])
-  }, [searched, linked, timeZone])
+    const linkFilter = readReleasedLink(linked)
+    const linkFilterWithZone =
+      linkFilter?.kind === 'text' || linkFilter?.kind === 'path' ? { ...linkFilter, timeZone } : linkFilter
+    return combineFilters([
+      submittedQuery && draftToFilter(submittedQuery, { timeZone, nowMs: submittedQuery.nowMs }),
+      linkFilterWithZone,
+    ])
+  }, [submittedQuery, linked, timeZone])
   const filter = useMemo(() => combineFilters([submittedFilter, ...fieldFilters]), [submittedFilter, fieldFilters])
-  const queryFields = useMemo(() => listFields(searched?.text ?? ''), [searched?.text])
+  const queryFields = useMemo(() => listFields(submittedQuery?.text ?? ''), [submittedQuery?.text])
   const request = useMemo(
     () => (filter === null || isLive ? null : { ...context, filter, hitsMax, fields: appendColumnPaths(fields, queryFields) }),
     [filter, isLive, context, hitsMax, fields, queryFields],
@@ -115,21 +125,21 @@ export function extendSearch({ search: { draft }, submit }: Searching, term: str
 }
 
 /**
- * Returns the scan for exactly this request. Without a request, `keepsHits` cancels the last scan instead of clearing it, so that a typo
- * loses no hits.
+ * Starts the scan for this request unless it has been started, and returns its state. Without a request, the last scan is cleared. With
+ * `keepsHits` it is only cancelled, so that an accidental keystroke in the field loses no hits.
  */
 function useScan(key: string, request: ScanRequest | null, keepsHits: boolean): ScanResult | null {
-  const isShown = useIsActiveTab()
-  const last = useScanRuns(state => state.runs.get(key))
+  const isActiveTab = useIsActiveTab()
+  const lastRun = useScanRuns(state => state.runs.get(key))
   const id = useMemo(() => JSON.stringify(request), [request])
-  const lastRequest = last?.request
+  const lastRequest = lastRun?.request
   const isStarted = useMemo(() => JSON.stringify(lastRequest) === id, [lastRequest, id])
   useEffect(() => {
     if (request === null) (keepsHits ? cancelScan : clearScan)(key)
     // Only the active tab starts scans: few are retained, so hidden tabs would keep evicting each other's.
-    else if (!isStarted && isShown) startScan(request)
-  }, [key, request, keepsHits, isStarted, isShown])
-  const state = isStarted && last !== undefined ? last.state : startedScan
+    else if (!isStarted && isActiveTab) startScan(request)
+  }, [key, request, keepsHits, isStarted, isActiveTab])
+  const state = isStarted && lastRun !== undefined ? lastRun.state : startedScan
   return useMemo(() => {
     if (request === null) return null
     const isRunning = state.phase.kind === 'running'

@@ -30,9 +30,12 @@ export function formatHeaderField(batch: BatchDetail, { name, value }: BytesFiel
   if (name === 'crc') return crcText(value)
   if (name === 'attributes') {
     const flags = batch.flags.map(flag => words.flags[flag])
-    return [...(batch.codec === 'none' && flags.length > 0 ? [] : [formatCodec(batch.codec)]), ...flags].join(', ')
+    // "Not compressed" is only shown if there is nothing else to show.
+    const showsCodec = batch.codec !== 'none' || flags.length === 0
+    return (showsCodec ? [formatCodec(batch.codec), ...flags] : flags).join(', ')
   }
   if (name === 'baseTimestamp' || name === 'maxTimestamp') return timeText(value)
+  // Without idempotence, the producer id, the producer epoch and the base sequence are -1.
   if (value === -1 && /^(producer|baseSequence)/.test(name)) return words.none
   return formatCount(value)
 }

@@ -1,3 +1,5 @@
+// The geometry of the treemap that shows disk usage. Each topic is a rectangle (a group) that is divided into its partitions (its parts).
+// All other files form one more group. Also finds the area under the pointer, and the one to which an arrow key moves the selection.
 import { hierarchy, treemap } from 'd3-hierarchy'
 import type { DirectoryEntry } from '../../../../src-main/contract/views/directories.ts'
 import type { PartitionUsage, TopicDiskUsage } from './directory-content.ts'
@@ -23,18 +25,20 @@ export function findAdjacentArea(
   const { x, y } = directions[key]
   const start = findMiddle(from)
   const distances = parts.flatMap(area => {
-    const to = findMiddle(area)
-    const ahead = (to.x - start.x) * x + (to.y - start.y) * y
-    const aside = (to.x - start.x) * y + (to.y - start.y) * x
+    const middle = findMiddle(area)
+    // Either `x` or `y` is 0, so each sum picks the distance along one axis.
+    const forwardPx = (middle.x - start.x) * x + (middle.y - start.y) * y
+    const sidewaysPx = (middle.x - start.x) * y + (middle.y - start.y) * x
+    const isInDirection = area !== from && forwardPx > 1 && isAhead(area, from, { x, y })
     // Sideways distance counts double, so that the selection stays in its row or column.
-    return area === from || ahead <= 1 || !isAhead(area, from, { x, y }) ? [] : [{ area, distance: ahead + 2 * Math.abs(aside) }]
+    return isInDirection ? [{ area, distance: forwardPx + 2 * Math.abs(sidewaysPx) }] : []
   })
   return distances.toSorted((a, b) => a.distance - b.distance)[0]?.area ?? from
 }
 
 const findMiddle = ({ x, y, width, height }: SpaceArea) => ({ x: x + width / 2, y: y + height / 2 })
 
-/** Whether `area` starts beyond the edge of `from` in this direction. */
+/** Whether `area` starts beyond the edge of `from` in this direction, with a tolerance of one pixel. */
 function isAhead(area: SpaceArea, from: SpaceArea, { x, y }: { readonly x: number; readonly y: number }): boolean {
   if (x > 0) return area.x >= from.x + from.width - 1
   if (x < 0) return area.x + area.width <= from.x + 1
@@ -51,20 +55,21 @@ export interface SpaceArea {
   readonly sizeBytes: number
   /** The color name: the rank of a large topic, `topic`, `internal`, or the kind of another file. */
   readonly tone: string
-  /** The fraction that brokers will remove soon, from 0 to 1. */
+  /** The fraction of the size, from 0 to 1, in files that brokers will remove soon (`.deleted`, `.cleaned` and `.swap`). */
   readonly leftoverShare: number
   readonly isGroup: boolean
   readonly topic: string | undefined
   readonly partition: PartitionUsage | undefined
 }
 
-interface Part {
+/** The input for d3: the root (depth 0), a group (depth 1) or a part (depth 2). Only parts have a size, which d3 adds up. */
+interface TreeNode {
   readonly name: string
   readonly sizeBytes: number
   readonly tone: string
   readonly topic?: string
   readonly partition?: PartitionUsage
-  readonly parts?: readonly Part[]
+  readonly parts?: readonly TreeNode[]
 }
 
 const titlePx = 17
@@ -78,15 +83,20 @@ export function layoutTreemap(
   others: readonly DirectoryEntry[],
   { widthPx, heightPx }: { readonly widthPx: number; readonly heightPx: number },
 ): SpaceArea[] {
-  const root: Part = { name: '', sizeBytes: 0, tone: '', parts: [...topics.map(topicPart), ...otherPart(others)] }
-  const sized = hierarchy(root, part => part.parts)
+  const root: TreeNode = {
+    name: '',
+    sizeBytes: 0,
+    tone: '',
+    parts: [...topics.map(createTopicNode), ...createOtherFilesNodes(others)],
+  }
+  const sized = hierarchy(root, node => node.parts)
     .sum(({ parts, sizeBytes }) => (parts === undefined ? sizeBytes : 0))
     .sort((a, b) => (b.value ?? 0) - (a.value ?? 0))
-  const placed = treemap<Part>()
+  const laidOut = treemap<TreeNode>()
     .size([widthPx, heightPx])
     .paddingInner(node => (node.depth === 0 ? gapPx * 2 : 1))
     .paddingTop(({ depth, x0, x1, y0, y1 }) => (depth === 1 && hasTitle(x1 - x0, y1 - y0) ? titlePx : 0))(sized)
-  return placed
+  return laidOut
     .descendants()
     .filter(({ depth, value = 0 }) => depth > 0 && value > 0)
     .map(({ x0, x1, y0, y1, value = 0, depth, data }) => ({
@@ -110,8 +120,8 @@ export const isInternalTopicName = (topic: string): boolean => internalTopic.tes
 /** This many of the largest topics get their own color. */
 const colouredMax = 6
 
-const topicPart = ({ topic, partitions }: TopicDiskUsage, index: number): Part => {
-  const tone = isInternalTopicName(topic) ? 'internal' : index < colouredMax ? `topic-${index}` : 'topic'
+const createTopicNode = ({ topic, partitions }: TopicDiskUsage, sizeRank: number): TreeNode => {
+  const tone = isInternalTopicName(topic) ? 'internal' : sizeRank < colouredMax ? `topic-${sizeRank}` : 'topic'
   return {
     name: topic,
     sizeBytes: 0,
@@ -127,7 +137,7 @@ const topicPart = ({ topic, partitions }: TopicDiskUsage, index: number): Part =
   }
 }
 
-const otherPart = (others: readonly DirectoryEntry[]): Part[] =>
+const createOtherFilesNodes = (others: readonly DirectoryEntry[]): TreeNode[] =>
   others.length === 0
     ? []
     : [
@@ -136,7 +146,7 @@ const otherPart = (others: readonly DirectoryEntry[]): Part[] =>
           sizeBytes: 0,
           tone: 'other',
           parts: others.map(entry => ({
-            name: otherName(entry),
+            name: formatEntryName(entry),
             sizeBytes: entry.sizeBytes,
             tone: otherTones[entry.kind] ?? 'other',
           })),
@@ -151,7 +161,7 @@ const otherTones: Partial<Record<DirectoryEntry['kind'], string>> = {
 }
 
 /** Omits the random suffix in the folder names of moving, deleted and stray replicas. */
-const otherName = ({ name, kind, topic, partition }: DirectoryEntry): string =>
+const formatEntryName = ({ name, kind, topic, partition }: DirectoryEntry): string =>
   topic === null || kind === 'partition' ? name : `${topic}-${partition} (${texts.map.states[kind] ?? kind})`
 
 /** Returns the innermost area at a point. */

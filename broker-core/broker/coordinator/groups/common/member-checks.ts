@@ -1,5 +1,5 @@
 // Validates the sender of a heartbeat in a consumer group (KIP-848) or a streams group: the group's size limit, the instance id of a
-// static member, and the member epoch. Ids such as CG-09 refer to docs/rules.
+// static member, and the member epoch. A member sends `joinEpoch` (0) to join, and a negative epoch to leave.
 
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
 import { membersPerGroupMax } from '../settings.ts'

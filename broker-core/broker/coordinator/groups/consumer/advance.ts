@@ -1,9 +1,11 @@
+// Moves a member of a consumer group (KIP-848) towards its target assignment. The draft is a working copy of the group, which collects
+// the changes and the timers that result from one request.
 import { type TopicIdPartitions, noTarget } from '../common/members.ts'
 import { reconcile } from '../common/reconcile.ts'
 import { findPartitionOwner } from './consumer-group.ts'
 import type { ConsumerDraft } from './draft.ts'
 
-/** CG-05: the member's next step towards its target, after it reported its partitions (null: it did not). */
+/** CG-05: moves a member one step towards its target. `reported` lists the partitions that it owns, or is null if it has sent none. */
 export function reconcileMember(
   draft: ConsumerDraft,
   memberId: string,
@@ -12,7 +14,7 @@ export function reconcileMember(
 ): void {
   const { group } = draft
   const member = draft.member(memberId)
-  const next = reconcile({
+  const nextProgress = reconcile({
     progress: member,
     target: group.targets.get(memberId) ?? noTarget,
     targetEpoch: group.targetEpoch,
@@ -23,9 +25,10 @@ export function reconcileMember(
       return owner !== undefined && owner !== memberId
     },
   })
-  if (next === member) return
-  draft.putProgress(memberId, next)
-  draft.revocationTimer(memberId, next.state === 'unrevoked' ? member.rebalanceTimeoutMs : undefined)
+  if (nextProgress === member) return
+  draft.putProgress(memberId, nextProgress)
+  // A member that still has to revoke partitions must do so within its rebalance timeout. Otherwise, undefined cancels that timer.
+  draft.revocationTimer(memberId, nextProgress.state === 'unrevoked' ? member.rebalanceTimeoutMs : undefined)
 }
 
 /** Whether a partition that the member waits for has become free. */

@@ -1,3 +1,5 @@
+// Stores the description of a streams group's topology (KIP-1331), which a member uploads so that StreamsGroupDescribe can return it.
+// A decision lists the changes to persist (`draft.emit`) and the replies to send. The `ticket` identifies the request that is answered.
 import { unlessMalformed } from '../../../../kafka/base/bytes/wire-format-error.ts'
 import { decodeVersioned, encodeVersioned, message, type MessageOf } from '../../../../kafka/protocol/message.ts'
 import { bytes } from '../../../../kafka/protocol/schema/primitives.ts'
@@ -8,20 +10,20 @@ import type { DescriptionCommand } from './commands.ts'
 import { StreamsDraft } from './draft.ts'
 import type { StreamsGroup } from './streams-group.ts'
 
-const storedDescription = message({ name: 'TopologyDescription', versions: [0, 0], flexibleSince: 0, body: topologyDescription })
+const descriptionSchema = message({ name: 'TopologyDescription', versions: [0, 0], flexibleSince: 0, body: topologyDescription })
 
-export type TopologyDescription = MessageOf<typeof storedDescription>
+export type TopologyDescription = MessageOf<typeof descriptionSchema>
 
-/** Half of the default size of a record, which also holds the topology. */
+/** Half of the default limit for a record, because the description shares its record with the topology. */
 const descriptionBytesMax = 512 * 1024
 
 export const encodeDescription = (description: TopologyDescription): Uint8Array =>
-  encodeVersioned(storedDescription, 0, description)
+  encodeVersioned(descriptionSchema, 0, description)
 
 export const decodeDescription = (stored: Uint8Array): TopologyDescription | undefined =>
-  unlessMalformed(() => decodeVersioned(storedDescription, stored))
+  unlessMalformed(() => decodeVersioned(descriptionSchema, stored))
 
-/** StreamsGroupTopologyDescriptionUpdate: STR-11. */
+/** STR-11: handles StreamsGroupTopologyDescriptionUpdate. The reply is an error, or undefined on success. */
 export function decideDescription(group: StreamsGroup | undefined, command: DescriptionCommand): GroupDecision {
   const { ticket, groupId, description } = command
   if (group?.topology === undefined)
@@ -33,14 +35,14 @@ export function decideDescription(group: StreamsGroup | undefined, command: Desc
     return answer(ticket, { error: 'INVALID_REQUEST', message: `The group has topology epoch ${topology.epoch}.` })
   const draft = new StreamsDraft(group)
   if (description.length > descriptionBytesMax) {
-    // The stored description may be that of an earlier version of the application.
+    // Writing the topology alone removes the stored description, which may be that of an earlier version of the application.
     if (group.description !== undefined) draft.emit({ kind: 'streams-topology', groupId, topology })
     draft.setInMemory({ isDescriptionRejected: true })
     const tooLarge = `The description has ${description.length} bytes, and the limit is ${descriptionBytesMax}.`
     draft.reply(ticket, { error: 'STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED', message: tooLarge })
   } else {
-    const isStored = group.description !== undefined && bytes.equals(group.description, description)
-    if (!isStored) draft.emit({ kind: 'streams-topology', groupId, topology, description })
+    const isAlreadyStored = group.description !== undefined && bytes.equals(group.description, description)
+    if (!isAlreadyStored) draft.emit({ kind: 'streams-topology', groupId, topology, description })
     draft.reply(ticket, undefined)
   }
   return draft.decision()

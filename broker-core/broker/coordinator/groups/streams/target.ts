@@ -1,5 +1,7 @@
-// Maintains the group epoch and the task assignment of a streams group (KIP-1071). A heartbeat calls three steps in order, on a draft
-// of the group: `refreshStreamsEpoch`, `updateStreamsTarget` and `reconcileStreamsMember`. Ids such as STR-05 refer to docs/rules.
+// Maintains the group epoch and the task assignment of a streams group (KIP-1071). A heartbeat calls three steps in order:
+// `refreshStreamsEpoch`, `updateStreamsTarget` and `reconcileStreamsMember`. A target is the assignment that a member should end up with.
+// The steps change a draft, which is a working copy of the group: `draft.emit` applies a change to `draft.group`, and collects it for
+// the coordinator's log. `draft.setInMemory` is for state that is not persisted.
 
 import { listItemsOf } from '../../../../kafka/model/config-value.ts'
 import { listTopologyTopics } from '../../../../kafka/protocol/streams-group-parts.ts'
@@ -75,13 +77,17 @@ export function updateStreamsTarget(
   if (epoch <= targetEpoch) return undefined
   const delayingSetting = findDelayingSetting(draft.group, nowMs, context)
   if (delayingSetting !== undefined) return delayingSetting
-  const threads = [...members.values()].map(member => ({ ...member, previousTarget: targets.get(member.memberId) ?? noTarget }))
+  // Each member is one stream thread of the application.
+  const streamThreads = [...members.values()].map(member => ({
+    ...member,
+    previousTarget: targets.get(member.memberId) ?? noTarget,
+  }))
   const subtopologies = [...resolved.subtopologies.values()].map(subtopology => ({
     ...subtopology,
     isStateful: subtopology.stateChangelogTopics.length > 0,
   }))
   const standbyCount = streamsSetting(context, groupId, 'num.standby.replicas')
-  for (const [memberId, target] of assignTasks(threads, subtopologies, standbyCount))
+  for (const [memberId, target] of assignTasks(streamThreads, subtopologies, standbyCount))
     if (!sameTarget(targets.get(memberId), target)) draft.emit({ kind: 'streams-target', groupId, memberId, target })
   draft.emit({ kind: 'streams-target-epoch', groupId, epoch, timestampMs: nowMs })
   if (initialDelaySinceMs !== undefined) draft.setInMemory({ initialDelaySinceMs: undefined })
@@ -93,6 +99,7 @@ function findDelayingSetting(group: StreamsGroup, nowMs: number, context: GroupC
     setting: 'initial.rebalance.delay.ms' | 'assignment.interval.ms',
     sinceMs: number | undefined,
   ): boolean => {
+    // `targetSinceMs` is 0 until the first target has been computed.
     const hasStarted = sinceMs !== undefined && sinceMs > 0
     // A start in the future means that the clock was set back. That must not prolong the wait.
     return hasStarted && sinceMs <= nowMs && nowMs < sinceMs + streamsSetting(context, group.groupId, setting)

@@ -17,19 +17,19 @@ interface ZlibWithZstd {
   readonly constants: { readonly ZSTD_c_compressionLevel?: number }
 }
 
-/** zstd of the runtime; undefined where it has none (Node 20, Electron with Node 20). */
-export function builtInZstd(from: ZlibWithZstd = zlib as ZlibWithZstd): Zstd | undefined {
-  const { zstdCompressSync, zstdDecompressSync, constants } = from
+/** Returns the zstd codec of `node:zlib`, or undefined if the runtime has none, as in Node 20. */
+export function builtInZstd(zlibModule: ZlibWithZstd = zlib as ZlibWithZstd): Zstd | undefined {
+  const { zstdCompressSync, zstdDecompressSync, constants } = zlibModule
   if (zstdCompressSync === undefined || zstdDecompressSync === undefined) return undefined
-  const levelName = constants.ZSTD_c_compressionLevel ?? 100
+  const levelParameterId = constants.ZSTD_c_compressionLevel ?? 100
   return {
-    compress: (bytes, level) => zstdCompressSync(bytes, { params: { [levelName]: level } }),
-    // Node 22 stops after the first frame, and does not notice that a frame is cut off.
+    compress: (bytes, level) => zstdCompressSync(bytes, { params: { [levelParameterId]: level } }),
+    // The input is split into frames here, because Node 22 stops after the first frame, and does not notice a truncated one.
     decompress(bytes, maxBytes) {
-      let leftBytes = maxBytes
+      let remainingBytes = maxBytes
       const parts = findZstdFrames(bytes).frames.map(frame => {
-        const part = zstdDecompressSync(frame.bytes, { maxOutputLength: Math.max(1, leftBytes) })
-        leftBytes -= part.length
+        const part = zstdDecompressSync(frame.bytes, { maxOutputLength: Math.max(1, remainingBytes) })
+        remainingBytes -= part.length
         return part
       })
       return parts.length === 1 ? parts[0]! : Buffer.concat(parts)
@@ -37,19 +37,20 @@ export function builtInZstd(from: ZlibWithZstd = zlib as ZlibWithZstd): Zstd | u
   }
 }
 
-/** zstd of a package. Its decoder accepts no limit, so block sizes are added up first. */
+/** Returns the zstd codec of an npm package. It cannot limit its output, so an upper bound for that size is checked beforehand. */
 export function packagedZstd(codec: () => ZstdCodec = fastestCodecs.zstd): Zstd {
   return {
     compress: (bytes, level) => codec().compress(bytes, level),
     decompress(bytes, maxBytes) {
-      const bound = findZstdFrames(bytes).frames.reduce((sum, frame) => sum + frame.bound, 0)
-      if (bound > maxBytes + zstdBlockBytesMax) throw new DecompressionLimitError(maxBytes)
-      return codec().decompress(bytes, bound)
+      const outputBytesMax = findZstdFrames(bytes).frames.reduce((sum, frame) => sum + frame.bound, 0)
+      // The bound counts each compressed block as full, although the last one rarely is. So one block is allowed on top of the limit.
+      if (outputBytesMax > maxBytes + zstdBlockBytesMax) throw new DecompressionLimitError(maxBytes)
+      return codec().decompress(bytes, outputBytesMax)
     },
   }
 }
 
-/** Compresses at the usual level, if possible in a thread of the runtime, so that this one can go on. */
+/** Compresses at zstd's default level, 3. If possible, it does so in a background thread, so that the calling thread is not blocked. */
 export async function zstdInBackground(bytes: Uint8Array): Promise<Uint8Array> {
   const { zstdCompress } = zlib as ZlibWithZstd
   if (zstdCompress !== undefined) return await promisify(zstdCompress)(bytes)

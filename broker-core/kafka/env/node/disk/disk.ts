@@ -1,3 +1,6 @@
+// The broker's `Disk` on top of `node:fs`. Two things make it more than a thin wrapper:
+// - Snapshots of the local cluster share files with it through hard links. Such a file is copied before it is changed ("unshared").
+// - Another program, such as a virus scanner on Windows, may lock a file for a moment. Some calls then wait and retry.
 import * as fs from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { bytesAfter } from '../../../base/bytes/bytes-after.ts'
@@ -14,8 +17,9 @@ const openFlags = {
 /** Background removals run one after the other, so that thousands of them do not occupy Node's whole thread pool. */
 let removals: Promise<void> = Promise.resolve()
 
-let isDurable = true
+let areSyncsEnabled = true
 
+/** How long to wait for a locked file. `withLockWait` overrides it temporarily. */
 let lockWait: LockWait = { timeoutMs: 2_000 }
 
 /**
@@ -23,12 +27,12 @@ let lockWait: LockWait = { timeoutMs: 2_000 }
  * its start. A killed broker loses nothing, because its writes are in the page cache.
  */
 export function skipDiskSyncs(): void {
-  isDurable = false
+  areSyncsEnabled = false
 }
 
-/** The file system of this machine. On Windows, Node accepts `/` between parts. */
+/** The file system of this machine. Paths may use `/` on Windows too, because Node accepts it. */
 export const nodeDisk: Disk = {
-  open: diskFile,
+  open: openFile,
   exists: path => fs.existsSync(path),
   list: path => withDiskErrors(path, () => fs.readdirSync(path)),
   isDirectory: path => fs.statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false,
@@ -59,12 +63,12 @@ export const nodeDisk: Disk = {
     return removed.catch((error: unknown) => Promise.reject(diskError(path, error)))
   },
   syncDirectory(path) {
-    // Windows opens no directories, and its file system keeps renames in its own journal.
-    if (process.platform !== 'win32') withDiskErrors(path, () => syncDescriptor(path))
+    // Windows cannot open a directory to sync it, and its file system journals renames anyway.
+    if (process.platform !== 'win32') withDiskErrors(path, () => syncPath(path))
   },
   space: path =>
     withDiskErrors(path, () => {
-      const { bsize, blocks, bavail } = fs.statfsSync(nearestExisting(path))
+      const { bsize, blocks, bavail } = fs.statfsSync(findNearestExistingPath(path))
       return { totalBytes: bsize * blocks, freeBytes: bsize * bavail }
     }),
   lock: path => lockFile(path),
@@ -74,12 +78,12 @@ export const nodeDisk: Disk = {
     return limit === undefined ? undefined : Number(limit)
   },
   withLockWait(wait, work) {
-    const outer = lockWait
+    const previousWait = lockWait
     lockWait = wait
     try {
       return work()
     } finally {
-      lockWait = outer
+      lockWait = previousWait
     }
   },
 }
@@ -100,13 +104,14 @@ function retryWhileBusy<T>(path: string, waits: boolean, call: () => T): T {
       if (!isBusy(error) || !waits || lockWait.timeoutMs === 0 || timedOutPaths.has(path)) throw error
       if (waitedMs === noticeAfterMs) lockWait.onWaiting?.(path)
       if (waitedMs >= lockWait.timeoutMs) timedOutPaths.add(path)
+      // Sleeps synchronously.
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, busyRetryMs)
     }
   }
 }
 
-function syncDescriptor(path: string, flags = fs.constants.O_RDONLY): void {
-  if (!isDurable) return
+function syncPath(path: string, flags = fs.constants.O_RDONLY): void {
+  if (!areSyncsEnabled) return
   const fd = fs.openSync(path, flags)
   try {
     fs.fsyncSync(fd)
@@ -115,19 +120,19 @@ function syncDescriptor(path: string, flags = fs.constants.O_RDONLY): void {
   }
 }
 
-/** The volume of a directory that does not exist yet. */
-function nearestExisting(path: string): string {
+/** Returns the path or its nearest existing ancestor, so that the volume of a directory can be found before it is created. */
+function findNearestExistingPath(path: string): string {
   let at = path
   while (!fs.existsSync(at) && join(at, '..') !== at) at = join(at, '..')
   return at
 }
 
-/** Gives the name a file of its own with the same content. After a crash it has the one or the other. */
-function copyInPlace(path: string, close: () => void): void {
+/** Replaces a file with a copy that has no other hard link. The rename is atomic, so a crash leaves either the original or the copy. */
+function replaceWithCopy(path: string, close: () => void): void {
   const copy = `${path}.own.tmp`
   try {
     fs.copyFileSync(path, copy, fs.constants.COPYFILE_FICLONE)
-    syncDescriptor(copy, fs.constants.O_RDWR)
+    syncPath(copy, fs.constants.O_RDWR)
     close()
     fs.renameSync(copy, path)
   } finally {
@@ -136,28 +141,28 @@ function copyInPlace(path: string, close: () => void): void {
   nodeDisk.syncDirectory(dirname(path))
 }
 
-function diskFile(path: string, mode: keyof typeof openFlags): DiskFile {
-  // A write can go to a copy of the file, but a read can only wait.
+function openFile(path: string, mode: keyof typeof openFlags): DiskFile {
+  // Only opening for reading waits for a locked file. A caller that wants to write can replace the file instead.
   let fd = retryWhileBusy(path, mode === 'read', () => fs.openSync(path, openFlags[mode], 0o644))
   let isOpen = true
-  /** Appends ask only once: they must stay one system call. */
-  let isOwn = false
+  /** Only the first write checks for hard links, so that later appends take a single system call. */
+  let isUnshared = false
   const close = (): void => {
     if (isOpen) fs.closeSync(fd)
     isOpen = false
   }
-  function makeOwn(): void {
+  function unshare(): void {
     if (mode !== 'read' && fs.fstatSync(fd).nlink > 1) {
-      copyInPlace(path, close)
+      replaceWithCopy(path, close)
       fd = fs.openSync(path, openFlags.write)
       isOpen = true
     }
-    isOwn = true
+    isUnshared = true
   }
   function resize(sizeBytes: number): void {
     const { nlink, size } = fs.fstatSync(fd)
     if (nlink > 1 && size === sizeBytes) return
-    if (nlink > 1) makeOwn()
+    if (nlink > 1) unshare()
     fs.ftruncateSync(fd, sizeBytes)
   }
   return {
@@ -165,18 +170,19 @@ function diskFile(path: string, mode: keyof typeof openFlags): DiskFile {
     size: () => withDiskErrors(path, () => fs.fstatSync(fd).size),
     readAt: (into, position) => withDiskErrors(path, () => readFully(fd, into, position)),
     writeAt(chunks, position) {
-      if (!isOwn) withDiskErrors(path, makeOwn)
+      if (!isUnshared) withDiskErrors(path, unshare)
       withDiskErrors(path, () => writeFully(fd, chunks, position))
     },
     resize: sizeBytes => withDiskErrors(path, () => resize(sizeBytes)),
     sync() {
-      if (isDurable) withDiskErrors(path, () => fs.fdatasyncSync(fd))
+      if (areSyncsEnabled) withDiskErrors(path, () => fs.fdatasyncSync(fd))
     },
     syncInBackground: () =>
       new Promise((resolve, reject) => {
-        if (!isDurable) return resolve()
+        if (!areSyncsEnabled) return resolve()
         fs.fdatasync(fd, error => {
           if (error === null || error === undefined) resolve()
+          // The file was closed before the sync could run.
           else if (systemCodeOf(error) === 'EBADF' && !isOpen) resolve()
           else reject(diskError(path, error))
         })
@@ -195,11 +201,16 @@ function readFully(fd: number, into: Uint8Array, position: number): number {
   return at
 }
 
-/** One system call, and more only if the system wrote just a part (a nearly full disk). */
+/** Normally takes one system call. It needs more only after a partial write, as on a nearly full disk. */
 function writeFully(fd: number, chunks: readonly Uint8Array[], position: number): void {
-  const [only] = chunks
+  const [firstChunk] = chunks
   // The common case, a leader's append, allocates nothing. If only a part was written, all of it is written again below.
-  if (chunks.length === 1 && only !== undefined && fs.writeSync(fd, only, 0, only.length, position) === only.length) return
+  if (
+    chunks.length === 1 &&
+    firstChunk !== undefined &&
+    fs.writeSync(fd, firstChunk, 0, firstChunk.length, position) === firstChunk.length
+  )
+    return
   let rest: readonly Uint8Array[] = chunks.filter(chunk => chunk.length > 0)
   let at = position
   while (rest.length > 0) {

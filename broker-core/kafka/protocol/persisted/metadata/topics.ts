@@ -1,3 +1,4 @@
+// The records about topics and partitions in KRaft's metadata log. `key` is the record's type, and `tag` marks a tagged field.
 import { message } from '../../message.ts'
 import { array } from '../../schema/array.ts'
 import { int32, int8, nullable, string, uuid } from '../../schema/primitives.ts'
@@ -16,7 +17,7 @@ export const topicRecord = message({
 })
 
 /**
- * A partition was created; also the whole state of a partition in snapshots.
+ * A partition was created. Snapshots also use this record for the whole state of a partition.
  * - v1: directories (KIP-858)
  * - v2: eligibleLeaderReplicas, lastKnownElr (KIP-966)
  */
@@ -56,6 +57,7 @@ export const partitionChangeRecord = message({
     partitionId: field(int32, { default: -1 }),
     topicId: uuid,
     isr: field(nullable(array(int32)), { default: null, tag: 0 }),
+    // -2 means no change, because -1 means no leader.
     leader: field(int32, { default: -2, tag: 1 }),
     replicas: field(nullable(array(int32)), { default: null, tag: 2 }),
     removingReplicas: field(nullable(array(int32)), { default: null, tag: 3 }),
