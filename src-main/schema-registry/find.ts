@@ -1,3 +1,5 @@
+// Looks up versions, schemas and settings in the schema registry. A context is a namespace with its own subjects and schema ids:
+// `:.shop:orders-value` is the bare subject `orders-value` in the context `.shop`. A name without that prefix is in the default context.
 import { registryCodes, RegistryError } from './registry-error.ts'
 import type { StoredVersion } from './storage/records.ts'
 import type { RegistryView } from './storage/registry-state.ts'
@@ -45,6 +47,7 @@ export function findVersion(state: RegistryView, subject: string, requested: str
     const found = find(name)
     if (found !== undefined) return found
   }
+  // If the whole subject is missing, this call throws the more specific error.
   listVersions(state, subject, withDeleted)
   throw new RegistryError(registryCodes.versionNotFound, `Version ${number === 'latest' ? -1 : number} not found.`)
 }
@@ -56,37 +59,41 @@ export const inAnyContext = (state: RegistryView, subject: string): readonly str
     : [subject]
 
 /**
- * Each context has its own ids. The subject determines the context. Without one, the default context is searched first, then all
- * others.
+ * Returns the versions that have this schema id, from the context of `subject`. Its bare name may be empty. If it has a name but no
+ * context, the first context in which that subject has the id wins, starting with the default context.
  */
 export function schemasWithId(state: RegistryView, id: number, subject: string): readonly StoredVersion[] {
   const context = contextOfSubject(subject)
-  const bare = bareSubject(subject)
-  const own = state.withId(context, id)
-  const has = (versions: readonly StoredVersion[]) => versions.some(it => bareSubject(it.subject) === bare)
-  if (has(own)) return own
-  if (context === defaultContext && bare !== '')
-    for (const other of state.contexts()) if (has(state.withId(other, id))) return state.withId(other, id)
-  if (own.length === 0 || (context !== defaultContext && bare !== ''))
+  const bareName = bareSubject(subject)
+  const versionsInContext = state.withId(context, id)
+  const includesSubject = (versions: readonly StoredVersion[]) => versions.some(it => bareSubject(it.subject) === bareName)
+  if (includesSubject(versionsInContext)) return versionsInContext
+  if (context === defaultContext && bareName !== '')
+    for (const otherContext of state.contexts())
+      if (includesSubject(state.withId(otherContext, id))) return state.withId(otherContext, id)
+  // No version of the subject has the id. Other subjects of the context will do, unless the request names both a context and a subject.
+  const isFullyQualified = context !== defaultContext && bareName !== ''
+  if (versionsInContext.length === 0 || isFullyQualified)
     throw new RegistryError(registryCodes.schemaNotFound, `Schema ${id} not found`)
-  return own
+  return versionsInContext
 }
 
-/** Returns the subject's settings, or else its context's, or else the global ones. The levels are not merged. */
+/** Returns the subject's settings, or else its context's, or else the global ones. Settings of different scopes are not merged. */
 export function settingsFor(
   state: RegistryView,
   subject: string | null,
 ): SubjectSettings & { readonly compatibilityLevel: CompatibilityLevel } {
-  const found = scopesOf(subject)
+  const found = listScopes(subject)
     .map(it => state.settingsOf(it))
     .find(it => it !== undefined)
   return { ...found, compatibilityLevel: found?.compatibilityLevel ?? defaultLevel }
 }
 
 export const modeFor = (state: RegistryView, subject: string | null): Mode =>
-  scopesOf(subject)
+  listScopes(subject)
     .map(it => state.modeOf(it))
     .find(it => it !== undefined) ?? defaultMode
 
-const scopesOf = (subject: string | null): readonly (string | null)[] =>
+/** Lists the scopes in which a setting is looked up, the most specific first. Null is the scope of the registry's top-level settings. */
+const listScopes = (subject: string | null): readonly (string | null)[] =>
   subject === null ? [null, globalContext] : [subject, contextScope(subject), globalContext]

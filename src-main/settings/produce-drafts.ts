@@ -1,3 +1,4 @@
+// Stores the user's unsent input in the produce form as one draft per cluster and topic, in a JSON file.
 import { dirname } from 'node:path'
 import { z } from 'zod'
 import { readJsonFile, writeJsonFile } from './json-file.ts'
@@ -8,7 +9,7 @@ const draftsMax = 50
 const totalCharsMax = 1_048_576
 
 /** The most recently edited draft comes first. */
-const file = z.object({
+const fileSchema = z.object({
   version: z.literal(1),
   drafts: z.array(z.object({ cluster: z.string(), topic: z.string(), text: z.string() })),
 })
@@ -17,32 +18,41 @@ export interface ProduceDrafts {
   read(cluster: string, topic: string): string | null
   /** Null deletes the draft. */
   write(cluster: string, topic: string, text: string | null): void
+  /** Deletes all drafts of a cluster. */
   forget(cluster: string): void
 }
 
+function keepWithinLimits<Draft extends { readonly text: string }>(newestFirst: readonly Draft[]): Draft[] {
+  let totalChars = 0
+  return newestFirst.slice(0, draftsMax).filter(draft => {
+    totalChars += draft.text.length
+    return totalChars <= totalCharsMax
+  })
+}
+
 export function openProduceDrafts(path: string, onProblem: (problem: string) => void): ProduceDrafts {
-  const shared = sharedValue({
+  // Other processes may write the file too, so `refresh` and `change` work on its current content.
+  const draftsFile = sharedValue({
     folder: dirname(path),
-    read: () => readJsonFile(path, file, { version: 1, drafts: [] }, onProblem),
+    read: () => readJsonFile(path, fileSchema, { version: 1, drafts: [] }, onProblem),
     write: value => writeJsonFile(path, value),
     onUnsaved: error => onProblem(`the draft could not be saved: ${error.message}`),
   })
   return {
     read(cluster, topic) {
-      shared.refresh()
-      return shared.value.drafts.find(it => it.cluster === cluster && it.topic === topic)?.text ?? null
+      draftsFile.refresh()
+      return draftsFile.value.drafts.find(it => it.cluster === cluster && it.topic === topic)?.text ?? null
     },
     write(cluster, topic, text) {
-      shared.change(({ version, drafts }) => {
+      draftsFile.change(({ version, drafts }) => {
         const others = drafts.filter(it => it.cluster !== cluster || it.topic !== topic)
         const all = text === null ? others : [{ cluster, topic, text }, ...others]
-        let chars = 0
-        return { version, drafts: all.slice(0, draftsMax).filter(it => (chars += it.text.length) <= totalCharsMax) }
+        return { version, drafts: keepWithinLimits(all) }
       })
     },
     forget(cluster) {
-      if (shared.value.drafts.some(it => it.cluster === cluster))
-        shared.change(({ version, drafts }) => ({ version, drafts: drafts.filter(it => it.cluster !== cluster) }))
+      if (draftsFile.value.drafts.some(it => it.cluster === cluster))
+        draftsFile.change(({ version, drafts }) => ({ version, drafts: drafts.filter(it => it.cluster !== cluster) }))
     },
   }
 }

@@ -1,3 +1,5 @@
+// The banners and bands that the app shows around every page of a cluster. A connection's `kind` is `local` for the built-in cluster,
+// `foreign` for a remote one, `directory` for an opened log directory, and `practice` for the temporary cluster of a lab.
 import { useState, type CSSProperties } from 'react'
 import { Zap } from 'lucide-react'
 import { ClusterReplacedBanner } from '../common/cluster/cluster-replaced-banner.tsx'
@@ -22,27 +24,33 @@ import { useLatest } from '../bridge/use-stream.ts'
 
 /** A banner shown while the cluster is unreachable, since the page keeps showing stale data. */
 export function ConnectionLostBanner() {
-  const id = useCurrentConnection()
-  const connection = useConnection(id ?? '')
-  const { data: status } = useClusterStatus(id)
-  const state = useLocalState(id)
+  const connectionId = useCurrentConnection()
+  const connection = useConnection(connectionId ?? '')
+  const { data: status } = useClusterStatus(connectionId)
+  // Undefined unless this is the local cluster.
+  const localState = useLocalState(connectionId)
   const timeZone = useTimeZone()
   const isOverview = useTabs(tabs => tabs.tabs.find(tab => tab.id === tabs.activeId)?.route.kind === 'overview')
-  const cause = useDiagnosisSelector(id, it => it?.verdict?.finding?.id)
-  const sentence = useDiagnosisSelector(id, it => (cause === 'no-controller' ? it?.verdict?.main : undefined))
-  const change = status?.failure?.clusterChange
-  if (change !== undefined && connection?.kind === 'foreign')
-    return <ClusterReplacedBanner key={id} connection={connection} change={change} />
-  if (id !== null && sentence !== undefined)
+  const mainFindingId = useDiagnosisSelector(connectionId, it => it?.verdict?.finding?.id)
+  const noControllerHeadline = useDiagnosisSelector(connectionId, it =>
+    mainFindingId === 'no-controller' ? it?.verdict?.main : undefined,
+  )
+  // Set if the address now leads to a cluster with a different id.
+  const clusterChange = status?.failure?.clusterChange
+  if (clusterChange !== undefined && connection?.kind === 'foreign')
+    return <ClusterReplacedBanner key={connectionId} connection={connection} change={clusterChange} />
+  // The Overview page has the same headline, so it needs no banner.
+  if (connectionId !== null && noControllerHeadline !== undefined)
     return isOverview ? null : (
-      <Banner tone="bad" actions={<FindingLink connection={id} about={{ kind: 'cluster' }} isButton />}>
-        <strong>{sentence}</strong> {texts.lost.lastAnswer}
+      <Banner tone="bad" actions={<FindingLink connection={connectionId} about={{ kind: 'cluster' }} isButton />}>
+        <strong>{noControllerHeadline}</strong> {texts.lost.lastAnswer}
       </Banner>
     )
   // Sampling also fails when a single broker is unresponsive. For the local cluster, the diagnosis distinguishes that from an outage.
-  if (state !== undefined && cause !== 'unreachable') return null
+  if (localState !== undefined && mainFindingId !== 'unreachable') return null
   if (status === undefined || status.reachable || connection === undefined || connection.kind === 'directory') return null
-  const why = status.failure?.message
+  const failureMessage = status.failure?.message
+  const wasEverReached = status.asOfMs > 0
   return (
     <Banner
       tone="bad"
@@ -50,8 +58,8 @@ export function ConnectionLostBanner() {
         connection.kind === 'foreign' && <Button onClick={() => openPage({ kind: 'connections' })}>{texts.lost.check}</Button>
       }
     >
-      <strong>{status.asOfMs > 0 ? texts.lost.since(formatTime(status.asOfMs, timeZone, 'minute')) : texts.lost.never}</strong>{' '}
-      {status.asOfMs > 0 && texts.lost.lastAnswer} {why}
+      <strong>{wasEverReached ? texts.lost.since(formatTime(status.asOfMs, timeZone, 'minute')) : texts.lost.never}</strong>{' '}
+      {wasEverReached && texts.lost.lastAnswer} {failureMessage}
     </Banner>
   )
 }
@@ -74,9 +82,9 @@ export function ReadOnlyBand() {
   const [isConfirming, setConfirming] = useState(false)
   if (connection === undefined || connection.kind === 'local') return null
   const { id, name, readOnly, bootstrap, kind } = connection
-  const set = (next: boolean) => bridge.call('connections.update', { connection: id, readOnly: next })
-  const lock = () =>
-    void set(true).catch((error: unknown) =>
+  const setReadOnly = (isReadOnly: boolean) => bridge.call('connections.update', { connection: id, readOnly: isReadOnly })
+  const makeReadOnly = () =>
+    void setReadOnly(true).catch((error: unknown) =>
       toast({ level: 'error', title: texts.band.notLocked, detail: failureOf(error).message }),
     )
   return (
@@ -90,13 +98,13 @@ export function ReadOnlyBand() {
       <span className="grow" />
       <span>{readOnly ? texts.band.readOnly : texts.band.writable}</span>
       {kind === 'foreign' && readOnly && <Button onClick={() => setConfirming(true)}>{texts.band.allow}</Button>}
-      {kind === 'foreign' && !readOnly && <Button onClick={lock}>{texts.band.lock}</Button>}
+      {kind === 'foreign' && !readOnly && <Button onClick={makeReadOnly}>{texts.band.lock}</Button>}
       <ConfirmDialog
         title={texts.band.question(name)}
         isOpen={isConfirming}
         onClose={() => setConfirming(false)}
         action={texts.band.action(name)}
-        run={() => set(false)}
+        run={() => setReadOnly(false)}
       >
         {texts.band.what(bootstrap.join(', '))}
       </ConfirmDialog>
@@ -112,20 +120,22 @@ export function FaultBand() {
   const connection = useCurrentConnection()
   useFaultSubscription(connection)
   const { faults = [], run } = useFaults(connection)
-  const on = faults.filter(isOn)
+  const activeFaults = faults.filter(isOn)
   const scenario = run?.phase === 'ended' ? undefined : run
   const page = scenario === undefined ? 'faults' : 'scenarios'
   const isPageOpen = useTabs(({ tabs, activeId }) => tabs.find(tab => tab.id === activeId)?.route.kind === page)
-  if (connection === null || (on.length === 0 && scenario === undefined)) return null
-  const count = on.length === 1 ? 'Active fault:' : `${on.length} active faults:`
-  const sentences = on.map(({ sentence }) => sentence).join(' ') || scenario?.title
+  if (connection === null || (activeFaults.length === 0 && scenario === undefined)) return null
+  const faultsHeading = activeFaults.length === 1 ? 'Active fault:' : `${activeFaults.length} active faults:`
+  const sentences = activeFaults.map(({ sentence }) => sentence).join(' ') || scenario?.title
   return (
     <section className={styles.faultBand} aria-label="Active faults">
       <Zap size={14} className="warn" aria-hidden />
       <span className="cut" role="status" title={sentences}>
-        <strong>{on.length === 0 ? 'Running scenario:' : count}</strong> {sentences}
+        <strong>{activeFaults.length === 0 ? 'Running scenario:' : faultsHeading}</strong> {sentences}
       </span>
-      {on.length > 0 && <span className="muted">{timeLeft(Math.max(...on.map(({ leftMs }) => leftMs)))}</span>}
+      {activeFaults.length > 0 && (
+        <span className="muted">{timeLeft(Math.max(...activeFaults.map(({ leftMs }) => leftMs)))}</span>
+      )}
       <span className="grow" />
       {!isPageOpen && (
         <Button tone="quiet" onClick={() => openPage({ kind: page, connection })}>
@@ -133,7 +143,7 @@ export function FaultBand() {
         </Button>
       )}
       {scenario === undefined ? (
-        <Button onClick={() => endFaults(connection)}>{on.length === 1 ? 'End the fault' : 'End all faults'}</Button>
+        <Button onClick={() => endFaults(connection)}>{activeFaults.length === 1 ? 'End the fault' : 'End all faults'}</Button>
       ) : (
         <Button onClick={stopScenario}>Stop the scenario</Button>
       )}

@@ -81,11 +81,11 @@ export function useEditor(
   options: EditorOptions,
 ): { readonly host: RefObject<HTMLDivElement | null>; readonly editor: CodeEditor | undefined } {
   const host = useRef<HTMLDivElement>(null)
-  const first = useRef(options)
+  const initialOptions = useRef(options)
   const [editor, setEditor] = useState<CodeEditor | undefined>(undefined)
   useLayoutEffect(() => {
     if (monaco === undefined || host.current === null) return undefined
-    const created = monaco.editor.create(host.current, { ...commonOptions, model: null, ...first.current })
+    const created = monaco.editor.create(host.current, { ...commonOptions, model: null, ...initialOptions.current })
     setEditor(created)
     return () => {
       setEditor(undefined)

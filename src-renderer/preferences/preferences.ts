@@ -24,25 +24,26 @@ export function setPreferences(patch: Patch): void {
   void bridge.call('settings.write', patch).catch(() => undefined)
 }
 
-const unwritten = new Map<string, string | null>()
-let timer: ReturnType<typeof setTimeout> | undefined
+const unsavedUiState = new Map<string, string | null>()
+let flushTimer: ReturnType<typeof setTimeout> | undefined
 
-/** Persists a piece of UI state, such as a table's columns. Null deletes it. Writes are debounced. */
+/** Persists a piece of UI state, such as a table's columns, in `preferences.window`. Null deletes it. Writes are debounced. */
 export function saveUiState(key: string, value: string | null): void {
   usePreferences.setState(state => {
     const { [key]: _before, ...others } = state.preferences.window
     return { preferences: { ...state.preferences, window: value === null ? others : { ...others, [key]: value } } }
   })
-  unwritten.set(key, value)
-  clearTimeout(timer)
-  timer = setTimeout(flushUiState, writeAfterMs)
+  unsavedUiState.set(key, value)
+  clearTimeout(flushTimer)
+  flushTimer = setTimeout(flushUiState, writeAfterMs)
 }
 
 function flushUiState(): void {
-  clearTimeout(timer)
-  const patch = Object.fromEntries(unwritten)
-  unwritten.clear()
+  clearTimeout(flushTimer)
+  const patch = Object.fromEntries(unsavedUiState)
+  unsavedUiState.clear()
   void bridge.call('settings.write', { window: patch }).catch(() => undefined)
 }
 
-globalThis.addEventListener?.('pagehide', () => unwritten.size > 0 && flushUiState())
+// Save pending changes when the window closes. Unit tests run without `addEventListener`.
+globalThis.addEventListener?.('pagehide', () => unsavedUiState.size > 0 && flushUiState())

@@ -22,14 +22,15 @@ import { useAxisCanvas, useAxisView } from './use-axis-canvas.ts'
 import { useTimelineEvents } from './use-timeline-events.ts'
 
 /** How many events are listed for screen readers, which cannot read the canvas. */
-const namedMax = 8
-const sizes = { max: 1_000, steps: 1 } as const
-const marksPx = 24
-const timesPx = 18
-const endPx = 12
+const announcedEventsMax = 8
+/** At most `max` events are loaded. The strip has no histogram, so a single bucket (`steps`) of event counts suffices. */
+const requestLimits = { max: 1_000, steps: 1 } as const
+const marksHeightPx = 24
+const timesHeightPx = 18
+const rightMarginPx = 12
 const tickSpacePx = 130
 /** The time in which the strip moves by about one pixel. */
-const tickMs = 4_000
+const repaintIntervalMs = 4_000
 
 interface RecentStripProps {
   readonly connection: string
@@ -39,8 +40,8 @@ interface RecentStripProps {
   readonly isCard?: boolean
 }
 
-const everything: TimelineFilter = {}
-const none: ReadonlySet<number> = new Set()
+const noFilter: TimelineFilter = {}
+const noSelection: ReadonlySet<number> = new Set()
 
 /**
  * A one-line strip of the last hour's events. Links to the timeline with the same filter. Not shown for opened directories,
@@ -50,10 +51,11 @@ export const RecentStrip = memo(function RecentStrip(props: RecentStripProps) {
   return useConnection(props.connection)?.kind === 'directory' ? null : <Strip {...props} />
 })
 
-function Strip({ connection, filter = everything, isCard = false }: RecentStripProps) {
+function Strip({ connection, filter = noFilter, isCard = false }: RecentStripProps) {
+  // The period is fixed when the strip mounts. It reaches far into the future, so that a later reload includes the new events.
   const [period] = useState(() => ({ fromMs: Math.max(0, Date.now() - hourMs), toMs: Date.now() + 14 * dayMs }))
-  const { kinds, ...others } = filter
-  const { events } = useTimelineEvents({ connection, ...others, ...kindsFilter(kinds) }, period, sizes)
+  const { kinds, ...subjectFilter } = filter
+  const { events } = useTimelineEvents({ connection, ...subjectFilter, ...kindsFilter(kinds) }, period, requestLimits)
   const items = useMemo(() => events.map(itemOf), [events])
   const route = { kind: 'timeline', connection, filter } as const
   return (
@@ -66,10 +68,10 @@ function Strip({ connection, filter = everything, isCard = false }: RecentStripP
           <span className="visually-hidden">
             {texts.recent.summary(
               events.length,
-              events.slice(-namedMax).map(({ text }) => text),
+              events.slice(-announcedEventsMax).map(({ text }) => text),
             )}
           </span>
-          <Picture items={items} onOpen={atMs => openPage(atMs === null ? route : { ...route, atMs })} />
+          <StripCanvas items={items} onOpen={atMs => openPage(atMs === null ? route : { ...route, atMs })} />
         </>
       )}
       <PageLink route={route}>
@@ -82,48 +84,53 @@ function Strip({ connection, filter = everything, isCard = false }: RecentStripP
   )
 }
 
-interface PictureProps {
+interface StripCanvasProps {
   readonly items: readonly AxisItem[]
   /** Called with the time of the clicked mark, or with null if the click missed all marks. */
   readonly onOpen: (atMs: number | null) => void
 }
 
-/** Hidden from screen readers, because the timeline has the same events as a list. */
-function Picture({ items, onOpen }: PictureProps) {
-  const view = useAxisView(hourMs, tickMs)
-  const [box, fullPx] = useWidth()
-  const widthPx = Math.max(1, fullPx - endPx)
+/**
+ * Draws the events along the time axis. Events that would overlap are merged into one mark, and a box is a mark's position in pixels.
+ * The canvas is hidden from screen readers, because the timeline has the same events as a list.
+ */
+function StripCanvas({ items, onOpen }: StripCanvasProps) {
+  const view = useAxisView(hourMs, repaintIntervalMs)
+  const [containerRef, fullWidthPx] = useWidth()
+  const widthPx = Math.max(1, fullWidthPx - rightMarginPx)
   const timeZone = useTimeZone()
+  // Each paint stores its boxes here, so that the mouse handlers can find the mark under the pointer.
   const boxes = useRef<readonly MarkBox[]>([])
-  const widthOf = useMemo(() => textMeter(), [])
+  const measureText = useMemo(() => textMeter(), [])
   const marks = useMemo(() => trackMarks(items, hourMs / widthPx), [items, widthPx])
   const nowMs = useNow(60_000)
+  // The strip has room for only one label, which goes to the most urgent event.
   const mainEvent = useMemo(() => pickMainEvent(items, nowMs), [items, nowMs])
   const paint = (brush: TimelineBrush, { range }: AxisState) => {
     const scale = { range, widthPx, nowMs: Date.now() }
     paintTimes(brush, range, widthPx, timeZone)
-    const labels = { textOf: markText, widthOf: (text: string) => widthOf(brush.context, text) }
+    const labels = { textOf: markText, widthOf: (text: string) => measureText(brush.context, text) }
     const labelled = markBoxes(marks, scale, labels)
     boxes.current =
       mainEvent === undefined ? labelled : withOneLabel(labelled, mainEvent, labels.widthOf(mainEvent.text), widthPx)
-    paintMarks(brush, boxes.current, { y: 0, heightPx: marksPx }, none)
+    paintMarks(brush, boxes.current, { y: 0, heightPx: marksHeightPx }, noSelection)
   }
-  const canvas = useAxisCanvas(view, { widthPx: fullPx, heightPx: marksPx + timesPx }, paint)
-  const markAt = (event: MouseEvent<HTMLElement>) =>
+  const canvas = useAxisCanvas(view, { widthPx: fullWidthPx, heightPx: marksHeightPx + timesHeightPx }, paint)
+  const findMarkAt = (event: MouseEvent<HTMLElement>) =>
     boxAt(boxes.current, event.clientX - event.currentTarget.getBoundingClientRect().left)?.mark
-  const describe = (event: MouseEvent<HTMLElement>) => {
-    const mark = markAt(event)
+  const showTooltip = (event: MouseEvent<HTMLElement>) => {
+    const mark = findMarkAt(event)
     event.currentTarget.title = mark === undefined ? '' : markText(mark)
   }
   return (
     <div
-      ref={box}
+      ref={containerRef}
       className={styles.recentPicture}
-      style={{ height: marksPx + timesPx }}
+      style={{ height: marksHeightPx + timesHeightPx }}
       aria-hidden
-      onMouseMove={describe}
+      onMouseMove={showTooltip}
       onClick={event => {
-        const mark = markAt(event)
+        const mark = findMarkAt(event)
         onOpen(mark === undefined ? null : mainItem(mark.items).atMs)
       }}
     >
@@ -132,20 +139,21 @@ function Picture({ items, onOpen }: PictureProps) {
   )
 }
 
+/** Draws the time axis with its labelled ticks, and a line at the right end for the current time. */
 function paintTimes({ context, colour }: TimelineBrush, range: AxisState['range'], widthPx: number, timeZone: string): void {
   const scale = { range, widthPx }
   const textOf = (atMs: number) => tickText(atMs, range, timeZone)
   const xOf = (atMs: number) => xOfTime(atMs, scale)
   const ticks = timeTicks(range, timeZone, Math.max(2, widthPx / tickSpacePx))
   context.fillStyle = colour('--line')
-  context.fillRect(0, marksPx, widthPx + endPx, 1)
+  context.fillRect(0, marksHeightPx, widthPx + rightMarginPx, 1)
   context.fillStyle = colour('--faint')
   context.textAlign = 'center'
   for (const atMs of ticksThatFit(ticks, textOf, { xOf, widthPx })) {
-    context.fillRect(Math.round(xOf(atMs)), marksPx, 1, 3)
-    context.fillText(textOf(atMs), xOf(atMs), marksPx + timesPx / 2 + 2)
+    context.fillRect(Math.round(xOf(atMs)), marksHeightPx, 1, 3)
+    context.fillText(textOf(atMs), xOf(atMs), marksHeightPx + timesHeightPx / 2 + 2)
   }
   context.textAlign = 'start'
   context.fillStyle = colour('--accent')
-  context.fillRect(widthPx, 0, 1, marksPx)
+  context.fillRect(widthPx, 0, 1, marksHeightPx)
 }

@@ -1,3 +1,5 @@
+// Validates a node's `listeners` and `advertised.listeners`, and derives the addresses that it binds and advertises. What cannot work
+// throws ConfigError. What works here but not in Kafka is reported through `notices.kafkaRefuses`.
 import { listItemsOf } from '../../kafka/model/config-value.ts'
 import { wrongValue, type ConfigNotices } from './config-error.ts'
 import { protocolMap } from './security-protocol.ts'
@@ -32,18 +34,22 @@ export interface NodeRoles {
   readonly isController: boolean
 }
 
+/** The unparsed values of the broker's properties. */
 export interface ListenerProperties {
   readonly listeners: string
+  /** `advertised.listeners` */
   readonly advertised: string | undefined
+  /** `controller.listener.names` */
   readonly controllerNames: string
+  /** `listener.security.protocol.map` */
   readonly securityMap: string | undefined
   /** `inter.broker.listener.name` */
   readonly betweenBrokers: string | undefined
   /** `security.inter.broker.protocol`, which names the listener where `inter.broker.listener.name` does not. */
   readonly protocolBetweenBrokers?: string | undefined
   /**
-   * The host name of the container that the node runs in. There, as in Kafka, a listener without a host binds every address, because a
-   * published port arrives at the container's own address, and it is advertised under this name.
+   * The host name of the container that the node runs in. In a container, a listener without a host is advertised under this name. As
+   * in Kafka, it also binds every address, because connections to a published port arrive at the container's own address.
    */
   readonly containerName?: string | undefined
 }
@@ -51,9 +57,9 @@ export interface ListenerProperties {
 const loopback = '127.0.0.1'
 const isLoopback = (host: string): boolean => host === '' || host === 'localhost' || host === '::1' || host.startsWith('127.')
 /** Addresses to listen on that no other machine can connect to. */
-const isEvery = (host: string): boolean => host === '0.0.0.0' || host === '::'
+const isWildcardHost = (host: string): boolean => host === '0.0.0.0' || host === '::'
 
-const namesIn = (list: string): string[] => listItemsOf(list.toUpperCase())
+const parseNames = (list: string): string[] => listItemsOf(list.toUpperCase())
 
 /** Parses `NAME://HOST:PORT,…`; names are upper case, as Kafka compares them. */
 function parseListeners(property: string, text: string): ListenerConfig[] {
@@ -71,10 +77,10 @@ function parseListeners(property: string, text: string): ListenerConfig[] {
 /** Throws ConfigError for listeners that cannot be served as configured. */
 export function checkListeners(properties: ListenerProperties, roles: NodeRoles, notices: ConfigNotices): void {
   const all = parseListeners('listeners', properties.listeners)
-  refuseRepeated(all)
+  rejectDuplicates(all)
   reportUnmapped(all, properties, notices)
-  const controllers = namesIn(properties.controllerNames)
-  const isUnused = ({ name }: ListenerConfig) => !(controllers.includes(name) ? roles.isController : roles.isBroker)
+  const controllerNames = parseNames(properties.controllerNames)
+  const isUnused = ({ name }: ListenerConfig) => !(controllerNames.includes(name) ? roles.isController : roles.isBroker)
   for (const { name } of all.filter(isUnused)) {
     const message = `listener ${name} has no purpose with these process.roles: remove it, or add the role`
     notices.kafkaRefuses({ name: 'listeners', message })
@@ -84,47 +90,52 @@ export function checkListeners(properties: ListenerProperties, roles: NodeRoles,
 /** The listeners for clients, beginning with the one that brokers use among themselves. Throws ConfigError. */
 export function clientListeners(properties: ListenerProperties, notices: ConfigNotices): ClientListener[] {
   const all = parseListeners('listeners', properties.listeners)
-  const controllers = namesIn(properties.controllerNames)
-  const clients = all.filter(({ name }) => !controllers.includes(name))
+  const controllerNames = parseNames(properties.controllerNames)
+  const clients = all.filter(({ name }) => !controllerNames.includes(name))
   const advertised =
     properties.advertised === undefined ? undefined : parseListeners('advertised.listeners', properties.advertised)
-  const unknown = advertised?.find(({ name }) => !all.some(listener => listener.name === name))
-  if (unknown !== undefined)
-    throw wrongValue('advertised.listeners', `advertised.listeners names ${unknown.name}, which is not among listeners`)
+  const unknownAdvertised = advertised?.find(({ name }) => !all.some(listener => listener.name === name))
+  if (unknownAdvertised !== undefined)
+    throw wrongValue('advertised.listeners', `advertised.listeners names ${unknownAdvertised.name}, which is not among listeners`)
   const { containerName } = properties
   const listeners = clients.map(listener => {
-    const found = withAdvertised(
-      named(listener, containerName),
-      advertised?.map(it => named(it, containerName)),
+    const resolved = withAdvertised(
+      withDefaultHost(listener, containerName),
+      advertised?.map(it => withDefaultHost(it, containerName)),
       notices,
     )
-    return containerName === undefined ? found : { ...found, listener: { ...listener, host: bindHostInContainer(listener) } }
+    return containerName === undefined
+      ? resolved
+      : { ...resolved, listener: { ...listener, host: bindHostInContainer(listener) } }
   })
-  const first = betweenBrokers(listeners, properties, notices)
-  return first === undefined ? listeners : [first, ...listeners.filter(listener => listener !== first)]
+  const interBrokerListener = findInterBrokerListener(listeners, properties, notices)
+  return interBrokerListener === undefined
+    ? listeners
+    : [interBrokerListener, ...listeners.filter(listener => listener !== interBrokerListener)]
 }
 
-const named = (listener: ListenerConfig, host = ''): ListenerConfig => ({ ...listener, host: listener.host || host })
+const withDefaultHost = (listener: ListenerConfig, host = ''): ListenerConfig => ({ ...listener, host: listener.host || host })
 
-/** Java takes 0.0.0.0 for the addresses of IPv6 too, so that `localhost` works whichever address it stands for. */
-const bindHostInContainer = ({ host }: ListenerConfig): string => (isEvery(host) ? '' : host)
+/** Turns a wildcard into the empty host, which binds IPv4 and IPv6. Java does so for 0.0.0.0 too, so `localhost` works with either. */
+const bindHostInContainer = ({ host }: ListenerConfig): string => (isWildcardHost(host) ? '' : host)
 
-function refuseRepeated(listeners: readonly ListenerConfig[]): void {
+function rejectDuplicates(listeners: readonly ListenerConfig[]): void {
   for (const [index, { name, host, port }] of listeners.entries()) {
-    const before = listeners.slice(0, index)
-    if (before.some(other => other.name === name))
+    const earlier = listeners.slice(0, index)
+    if (earlier.some(other => other.name === name))
       throw wrongValue('listeners', `listeners has ${name} twice: each needs its own name`)
-    const isTaken =
-      port !== 0 && before.some(other => other.port === port && (other.host === host || isEvery(host) || host === ''))
-    if (isTaken) throw wrongValue('listeners', `listeners has port ${port} twice: each needs its own port`)
+    const isPortTaken =
+      port !== 0 && earlier.some(other => other.port === port && (other.host === host || isWildcardHost(host) || host === ''))
+    if (isPortTaken) throw wrongValue('listeners', `listeners has port ${port} twice: each needs its own port`)
   }
 }
 
 function reportUnmapped(listeners: readonly ListenerConfig[], properties: ListenerProperties, notices: ConfigNotices): void {
   const map = protocolMap(properties.securityMap)
   for (const { name } of listeners) {
-    const isLeftToUs = properties.securityMap === undefined && namesIn(properties.controllerNames).includes(name)
-    if (map.has(name) || isLeftToUs) continue
+    // As in Kafka, a controller listener defaults to PLAINTEXT if there is no map.
+    const hasDefaultProtocol = properties.securityMap === undefined && parseNames(properties.controllerNames).includes(name)
+    if (map.has(name) || hasDefaultProtocol) continue
     const message = `No security protocol defined for listener ${name}: add ${name}:PLAINTEXT to listener.security.protocol.map`
     notices.kafkaRefuses({
       name: properties.securityMap === undefined ? 'listeners' : 'listener.security.protocol.map',
@@ -133,34 +144,43 @@ function reportUnmapped(listeners: readonly ListenerConfig[], properties: Listen
   }
 }
 
-/** In Kafka an empty host means every address. Here this applies only if clients get an address that other machines can reach. */
+/**
+ * Pairs a listener with its advertised address. In Kafka, an empty host binds every address. Here it binds only the loopback address,
+ * unless the advertised address is one that other machines can reach.
+ */
 function withAdvertised(
   listener: ListenerConfig,
   advertised: readonly ListenerConfig[] | undefined,
   notices: ConfigNotices,
 ): ClientListener {
   const { host, name, port } = listener
-  const given = advertised?.find(other => other.name === name)
+  const ownAdvertised = advertised?.find(other => other.name === name)
   if (advertised !== undefined) {
-    if (given !== undefined && isEvery(given.host)) notices.kafkaRefuses(unreachable(given, 'advertised.listeners'))
-    const bindHost = host === '' && isLoopback(given?.host ?? '') ? loopback : host
-    return { listener: { ...listener, host: bindHost }, advertised: given && { ...given, host: given.host || loopback } }
+    if (ownAdvertised !== undefined && isWildcardHost(ownAdvertised.host))
+      notices.kafkaRefuses(describeUnreachable(ownAdvertised, 'advertised.listeners'))
+    const bindHost = host === '' && isLoopback(ownAdvertised?.host ?? '') ? loopback : host
+    return {
+      listener: { ...listener, host: bindHost },
+      advertised: ownAdvertised && { ...ownAdvertised, host: ownAdvertised.host || loopback },
+    }
   }
-  if (isEvery(host)) notices.kafkaRefuses(unreachable(listener, 'listeners'))
+  // Without `advertised.listeners`, the listener advertises its own address, with loopback in place of an empty or wildcard host.
+  if (isWildcardHost(host)) notices.kafkaRefuses(describeUnreachable(listener, 'listeners'))
   if (host === '')
     notices.warn(
       `${name}://:${port} has no host, so it only listens on ${loopback}; for other machines set advertised.listeners=${name}://HOST:${port}`,
     )
-  const own = { ...listener, host: host === '' || isEvery(host) ? loopback : host }
-  return { listener: host === '' ? own : listener, advertised: own }
+  const concreteListener = { ...listener, host: host === '' || isWildcardHost(host) ? loopback : host }
+  return { listener: host === '' ? concreteListener : listener, advertised: concreteListener }
 }
 
-const unreachable = ({ host, name, port }: ListenerConfig, property: string) => ({
+const describeUnreachable = ({ host, name, port }: ListenerConfig, property: string) => ({
   name: property,
   message: `clients cannot connect to ${host}: set advertised.listeners=${name}://HOST:${port} with an address that they can reach`,
 })
 
-function betweenBrokers(
+/** Returns the configured inter-broker listener, or else the one named PLAINTEXT. Unless a name is given, the first one is the fallback. */
+function findInterBrokerListener(
   listeners: readonly ClientListener[],
   { betweenBrokers: name, protocolBetweenBrokers }: ListenerProperties,
   notices: ConfigNotices,
@@ -168,8 +188,8 @@ function betweenBrokers(
   const property = 'inter.broker.listener.name'
   const advertised = listeners.filter(listener => listener.advertised !== undefined)
   const names = advertised.map(({ listener }) => listener.name)
-  const wanted = (name ?? protocolBetweenBrokers ?? 'PLAINTEXT').trim().toUpperCase()
-  const found = advertised.find(({ listener }) => listener.name === wanted)
+  const requestedName = (name ?? protocolBetweenBrokers ?? 'PLAINTEXT').trim().toUpperCase()
+  const found = advertised.find(({ listener }) => listener.name === requestedName)
   if (found !== undefined || listeners.length === 0) return found
   if (name !== undefined)
     throw wrongValue(property, `${property} must be one of the advertised listeners ${names.join(', ')}: ${name}`)
@@ -182,30 +202,35 @@ function betweenBrokers(
 }
 
 /**
- * The listener of the quorum. Other nodes get the first host found in: advertised.listeners, listeners, the voters, the clients'
- * address, the container's name. That comes last, because it changes when the container is created again.
+ * Returns the listener of the controller quorum. Its advertised host is the first usable one among: advertised.listeners, listeners,
+ * this node's entry in controller.quorum.voters (`ownVoter`), the host that is advertised to clients, and the container's name. The
+ * container's name comes last, because it changes when the container is recreated.
  */
 export function controllerListener(
   properties: ListenerProperties,
-  own: { readonly host: string; readonly port: number } | undefined,
+  ownVoter: { readonly host: string; readonly port: number } | undefined,
   clientHost: string | undefined,
 ): ControllerListener {
-  const names = namesIn(properties.controllerNames)
-  const listed = parseListeners('listeners', properties.listeners).filter(({ name }) => names.includes(name))
-  if (listed.length > 1)
+  const names = parseNames(properties.controllerNames)
+  const controllerListeners = parseListeners('listeners', properties.listeners).filter(({ name }) => names.includes(name))
+  if (controllerListeners.length > 1)
     throw wrongValue(
       'controller.listener.names',
-      `only one controller listener is supported, not ${listed.length}: keep one of ${names.join(', ')}`,
+      `only one controller listener is supported, not ${controllerListeners.length}: keep one of ${names.join(', ')}`,
     )
-  const [listener = { name: names[0] ?? 'CONTROLLER', host: own?.host ?? loopback, port: own?.port ?? 0 }] = listed
+  const listener = controllerListeners[0] ?? {
+    name: names[0] ?? 'CONTROLLER',
+    host: ownVoter?.host ?? loopback,
+    port: ownVoter?.port ?? 0,
+  }
   const advertised = parseListeners('advertised.listeners', properties.advertised ?? '').find(
     ({ name }) => name === listener.name,
   )
-  const known = [advertised?.host, listener.host, own?.host, clientHost, properties.containerName].find(
-    host => host !== undefined && host !== '' && !isEvery(host),
+  const firstUsableHost = [advertised?.host, listener.host, ownVoter?.host, clientHost, properties.containerName].find(
+    host => host !== undefined && host !== '' && !isWildcardHost(host),
   )
-  const host = known ?? loopback
-  const bindHostOutside = listener.host === '' && isLoopback(host) ? loopback : listener.host
-  const bindHost = properties.containerName === undefined ? bindHostOutside : bindHostInContainer(listener)
+  const host = firstUsableHost ?? loopback
+  const bindHostWithoutContainer = listener.host === '' && isLoopback(host) ? loopback : listener.host
+  const bindHost = properties.containerName === undefined ? bindHostWithoutContainer : bindHostInContainer(listener)
   return { name: listener.name, host, port: listener.port, bindHost, advertisedPort: advertised?.port || undefined }
 }

@@ -1,3 +1,5 @@
+// The interfaces (ports) through which the KRaft consensus code reaches the outside world: the metadata log, the stored election state
+// and the other nodes. A broker implements them with files and connections, and the simulation tests implement them in memory.
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
 import type { fetch } from '../../kafka/protocol/messages/01-fetch.ts'
 import type { vote } from '../../kafka/protocol/messages/52-vote.ts'
@@ -15,7 +17,7 @@ import type { KRaftVersionRange, ReplicaKey } from './voter-set.ts'
 export const metadataTopic = '__cluster_metadata'
 export const metadataTopicId = 'AAAAAAAAAAAAAAAAAAAAAQ'
 
-/** Identifies a snapshot, or a position in a log: everything below `endOffset`, whose last record is of `epoch`. */
+/** Identifies a snapshot, or a position in a log. It covers the records below `endOffset`, the last of which has the leader `epoch`. */
 export interface OffsetAndEpoch {
   readonly endOffset: number
   readonly epoch: number
@@ -37,9 +39,8 @@ export interface RaftRecords {
 }
 
 /**
- * The metadata log as the quorum needs it. It is a port because consensus knows neither batches nor files.
- * `metadata-log/raft-log.ts` stores it in files; the simulation keeps it in memory and forgets what was not flushed. All calls
- * are synchronous.
+ * The metadata log, without the details of its batch format and files. `metadata-log/raft-log.ts` stores it in files; the simulation
+ * keeps it in memory and forgets what was not flushed. All calls are synchronous.
  */
 export interface RaftLog {
   /** The first offset that can be read; everything below it is in the latest snapshot. */
@@ -47,31 +48,31 @@ export interface RaftLog {
   readonly endOffset: number
   /** The epoch of the last record. For an empty log the epoch of the latest snapshot, or 0 without one. */
   readonly lastEpoch: number
-  /** Everything below it survives a loss of power. flush() moves it to `endOffset`. */
+  /** Everything below this offset survives a loss of power. flush() moves it to `endOffset`. */
   readonly flushedOffset: number
   /** For the leader: appends one atomic batch and returns its last offset. */
   appendValues(values: readonly Uint8Array[], epoch: number): number
   /** For the leader: appends control records as one atomic batch and returns the last offset. */
   appendControl(records: readonly ControlRecord[], epoch: number): number
-  /** The records about the quorum itself from `fromOffset` on. */
+  /** Returns the membership records from `fromOffset` on, which are those that change the set of voters or kraft.version. */
   readMembership(fromOffset: number): readonly MembershipRecord[]
   /** For followers: appends bytes as the leader sent them, beginning at `endOffset`, up to the first partial or damaged batch. */
   appendRecords(records: RaftRecords): void
-  /** Whole batches from the one that contains `fromOffset`. At least one if there is any, whatever `maxBytes` says. */
+  /** Returns whole batches, starting with the one that contains `fromOffset`. The first is returned even if it exceeds `maxBytes`. */
   readRecords(fromOffset: number, maxBytes: number): RaftRecords
   /**
-   * Decoded batches from the one that contains `fromOffset`, with base offsets below `belowOffset`. About `maxBytes`, and at
-   * least one.
+   * Returns decoded batches whose base offsets are below `belowOffset`, starting with the one that contains `fromOffset`. It reads
+   * about `maxBytes`, but at least one batch.
    */
   readBatches(fromOffset: number, belowOffset: number, maxBytes: number): readonly RaftBatch[]
   /**
-   * The largest known epoch at or below `epoch`, with its end offset, including the epoch of the latest snapshot. Epoch -1 when
-   * there is none.
+   * Returns the largest known epoch at or below `epoch`, with its end offset. The epoch of the latest snapshot counts as known. If
+   * there is none, the returned epoch is -1.
    */
   endOffsetOfEpoch(epoch: number): OffsetAndEpoch
   /** Removes everything at and above `offset`. */
   truncateTo(offset: number): void
-  /** Tells the log up to where it is committed, to be stored and shown. */
+  /** Tells the log that everything below `offset` is committed, so that it can store and report its high watermark. */
   advanceHighWatermark(offset: number): void
   /** Blocks until everything appended is durable. */
   flush(): void
@@ -80,7 +81,7 @@ export interface RaftLog {
   writeSnapshot(id: OffsetAndEpoch, content: SnapshotContent): void
   /** Values of the records in a snapshot, in order. */
   readSnapshotValues(id: OffsetAndEpoch): readonly Uint8Array[]
-  /** The records about the quorum itself in a snapshot; empty with kraft.version 0. */
+  /** Returns the membership records in a snapshot. There are none with kraft.version 0. */
   readSnapshotMembership(id: OffsetAndEpoch): readonly MembershipChange[]
   /** A piece of the snapshot file for a follower that is behind; undefined when the file no longer exists. */
   readSnapshotBytes(id: OffsetAndEpoch, position: number, maxBytes: number): { bytes: Uint8Array; sizeBytes: number } | undefined
@@ -90,6 +91,7 @@ export interface RaftLog {
 }
 
 export interface SnapshotReceiver {
+  /** The number of bytes received so far. */
   readonly position: number
   append(bytes: Uint8Array): void
   /**
@@ -100,11 +102,12 @@ export interface SnapshotReceiver {
   abort(): void
 }
 
-/** First record of a leader. */
+/** The first record that a new leader writes. */
 export interface LeaderChange {
   readonly kind: 'leader-change'
   readonly leaderId: number
   readonly voters: readonly ReplicaKey[]
+  /** The voters that voted for the leader. */
   readonly granting: readonly ReplicaKey[]
 }
 
@@ -124,22 +127,22 @@ export interface SnapshotContent {
 /** The state that must survive a restart; otherwise a node could vote twice in one epoch. */
 export interface ElectionState {
   readonly epoch: number
-  /** -1: unknown. */
+  /** -1 if the leader is unknown. */
   readonly leaderId: number
-  /** Undefined: nobody. */
+  /** The candidate that this node has voted for in this epoch, or undefined if it has not voted. */
   readonly voted: ReplicaKey | undefined
 }
 
-/** The file `quorum-state`: data_version 0 with kraft.version 0, else 1. `save` returns once the state is durable. */
+/** The file `quorum-state`. Its data_version is 0 with kraft.version 0, and otherwise 1. `save` returns once the state is durable. */
 export interface QuorumStateStore {
   load(): ElectionState | undefined
   save(state: ElectionState, kraftVersion: number): void
 }
 
 /**
- * Requests to other nodes, implemented by `peers/raft-peers.ts`. It is a port because consensus owns no connections. Each request
- * rejects with PeerFailure when there is no response. `RaftNode.endpointsOf` gives the addresses of a node. Ids below -1 are
- * bootstrap servers, of which only the address is known (`bootstrapId`).
+ * Sends requests to other nodes, and is implemented by `peers/raft-peers.ts`. Each request rejects with PeerFailure when there is no
+ * response. `RaftNode.endpointsOf` gives the addresses of a node. Ids below -1 stand for bootstrap servers, of which only the address
+ * is known (see `bootstrapId`).
  */
 export interface RaftPeers {
   vote(nodeId: number, request: RequestOf<typeof vote>): Promise<ResponseOf<typeof vote>>
@@ -152,7 +155,7 @@ export interface RaftPeers {
   removeRaftVoter(nodeId: number, request: RequestOf<typeof removeRaftVoter>): Promise<ResponseOf<typeof removeRaftVoter>>
   /** The levels of kraft.version that the node at this address supports (ApiVersions); undefined when it names none. */
   kraftVersionsAt(endpoint: Endpoint): Promise<KRaftVersionRange | undefined>
-  /** Another node answered in the place of `nodeId`, so the next request tries another of its addresses. */
+  /** Reports that a different node has responded at the address of `nodeId`. The next request then tries another of its addresses. */
   misdirected(nodeId: number): void
 }
 
@@ -174,7 +177,7 @@ export class PeerFailure extends Error {
   }
 }
 
-/** For `catch`: returns how a peer failed. Any other error is a bug and is thrown on. */
+/** For `catch`: returns how a peer failed. Any other error is a bug and is rethrown. */
 export function failureKind(failure: unknown): PeerFailureKind {
   if (failure instanceof PeerFailure) return failure.kind
   throw failure

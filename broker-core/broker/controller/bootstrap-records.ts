@@ -7,14 +7,16 @@ import { emptyImage } from './image.ts'
 import type { MetadataRecord } from './metadata-records.ts'
 
 /**
- * The first records of a new cluster, written by its first active controller: those that its directory was formatted with,
- * otherwise the features of the newest release. With eligible leader replicas they include what LEAD-08 requires.
+ * Returns the metadata records that the first active controller of a new cluster writes: those that its directory was formatted with,
+ * or else the feature levels of the newest release. If they enable eligible leader replicas (ELR), records are added for the
+ * cluster-wide `min.insync.replicas` that ELR requires (LEAD-08).
  */
 export function bootstrapRecords(
-  formatted: readonly MetadataRecord[] | undefined,
+  formattedRecords: readonly MetadataRecord[] | undefined,
   defaults: ControllerDefaults,
 ): MetadataRecord[] {
-  const records = formatted ?? featureRecords(newClusterLevels())
+  const records = formattedRecords ?? featureRecords(newClusterLevels())
+  // This temporary image only shows what the records enable, so its cluster id and log position are placeholders.
   const image = evolveImage(emptyImage(''), records, { offset: 0, epoch: 0 })
   return [...records, ...(hasElrFeature(image) ? elrConfigRecords({ image, defaults }) : [])]
 }

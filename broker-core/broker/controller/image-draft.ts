@@ -1,3 +1,5 @@
+// Replays records of the metadata log on a metadata image, which is an immutable snapshot of the cluster's brokers, topics and configs.
+// A draft collects the changes, and then builds the next image. The previous image is never modified.
 import { assert } from '../../kafka/base/assert.ts'
 import { ShardedMap, type ShardedMapEdit } from '../../kafka/base/sharded-map.ts'
 import { resourceTypes } from '../../kafka/model/config-values.ts'
@@ -27,8 +29,8 @@ import {
 import type { ClientQuotaRecord, ConfigRecord, MetadataRecord, PartitionChangeRecord, RecordOfType } from './metadata-records.ts'
 
 /**
- * Applies records in order and returns the next image and what changed. A record about something that does not exist is an
- * assertion, because the log contains only checked decisions.
+ * `apply` takes the records in log order, and `finish` returns the next image and what changed. A record about a topic, partition or
+ * broker that does not exist fails an assertion, because the controller validates every change before it writes it.
  */
 export interface ImageDraft {
   apply(record: MetadataRecord): void
@@ -51,19 +53,24 @@ export function evolveImage(
   return draft.finish(position).next
 }
 
-/** Maps are copied (or edited in shards) at their first change; everything else is shared with the previous image. */
+/**
+ * Copies on write: each optional map is undefined until its first change, and is otherwise shared with the previous image. Methods such
+ * as `ownBrokers` return the draft's own copy. The large maps are `ShardedMap`s, of which an edit copies only the shards that change.
+ */
 class Draft {
   private readonly previous: MetadataImage
   private brokers: Map<number, BrokerRegistration> | undefined
   private features: Map<string, number> | undefined
   private quotas: Map<string, QuotaImage> | undefined
   private controllers: Map<number, ControllerRegistration> | undefined
+  /** The topics by name, and below by id. */
   private byName: ShardedMapEdit<string, TopicImage> | undefined
   private byId: ShardedMapEdit<string, TopicImage> | undefined
   private configs: ShardedMapEdit<string, ReadonlyMap<string, string>> | undefined
   private scramCredentials: Map<string, ScramCredential> | undefined
   private accessControlEntries: Map<string, RecordOfType<'AccessControlEntryRecord'>> | undefined
   private delegationTokens: Map<string, RecordOfType<'DelegationTokenRecord'>> | undefined
+  /** "Open" configs and topics are mutable copies of those that records have changed. `finish` moves them into the maps above. */
   private readonly openConfigs = new Map<string, Map<string, string>>()
   private readonly openTopics = new Map<string, { name: string; topicId: string; partitions: PartitionImage[] }>()
   private readonly changedTopicIds = new Set<string>()
@@ -165,7 +172,7 @@ class Draft {
     const { previous } = this
     for (const [topicId, topic] of this.openTopics) this.putTopic(topicId, topic)
     for (const [key, values] of this.openConfigs) {
-      this.configs ??= editOf(previous.configs)
+      this.configs ??= startEdit(previous.configs)
       if (values.size === 0) this.configs.delete(key)
       else this.configs.set(key, values)
     }
@@ -197,22 +204,23 @@ class Draft {
   }
 
   private putTopic(topicId: string, topic: TopicImage): void {
-    this.byName ??= editOf(this.previous.topicsByName)
-    this.byId ??= editOf(this.previous.topicsById)
+    this.byName ??= startEdit(this.previous.topicsByName)
+    this.byId ??= startEdit(this.previous.topicsById)
     this.byName.set(topic.name, topic)
     this.byId.set(topicId, topic)
   }
 
+  /** Returns the mutable copy of a topic, which is created on first use. */
   private openTopic(topicId: string): { name: string; topicId: string; partitions: PartitionImage[] } {
-    let open = this.openTopics.get(topicId)
-    if (open === undefined) {
+    let mutableTopic = this.openTopics.get(topicId)
+    if (mutableTopic === undefined) {
       const topic = this.byId?.get(topicId) ?? this.previous.topicsById.get(topicId)
       assert(topic !== undefined, `metadata: record about the unknown topic ${topicId}`)
-      open = { name: topic.name, topicId, partitions: [...topic.partitions] }
-      this.openTopics.set(topicId, open)
+      mutableTopic = { name: topic.name, topicId, partitions: [...topic.partitions] }
+      this.openTopics.set(topicId, mutableTopic)
       this.changedTopicIds.add(topicId)
     }
-    return open
+    return mutableTopic
   }
 
   private changePartition(record: PartitionChangeRecord): void {
@@ -225,12 +233,13 @@ class Draft {
   private removeTopic(topicId: string): void {
     const topic = this.openTopics.get(topicId) ?? this.previous.topicsById.get(topicId)
     assert(topic !== undefined, `metadata: removal of the unknown topic ${topicId}`)
-    this.byName ??= editOf(this.previous.topicsByName)
-    this.byId ??= editOf(this.previous.topicsById)
+    this.byName ??= startEdit(this.previous.topicsByName)
+    this.byId ??= startEdit(this.previous.topicsById)
     this.openTopics.delete(topicId)
     this.changedTopicIds.delete(topicId)
     if (this.byName.get(topic.name)?.topicId === topicId) this.byName.delete(topic.name)
     if (this.byId.delete(topicId)) this.deletedTopics.push(topic)
+    // An empty map makes `finish` delete the topic's configs.
     this.openConfigs.set(configKey(resourceTypes.topic, topic.name), new Map())
   }
 
@@ -255,12 +264,13 @@ class Draft {
     else this.quotas.set(key, { entity: record.entity, values })
   }
 
+  /** Clears the eligible leader replicas (ELR, KIP-966) of one topic, or of all topics if the name is empty. */
   private clearElr(topicName: string): void {
     const topics = topicName === '' ? [...this.previous.topicsById.values()] : [this.previous.topicsByName.get(topicName)]
     for (const topic of topics) {
       if (topic === undefined || !topic.partitions.some(hasElr)) continue
-      const open = this.openTopic(topic.topicId)
-      open.partitions = open.partitions.map(partition =>
+      const mutableTopic = this.openTopic(topic.topicId)
+      mutableTopic.partitions = mutableTopic.partitions.map(partition =>
         hasElr(partition) ? { ...partition, eligibleLeaderReplicas: [], lastKnownElr: [] } : partition,
       )
     }
@@ -286,7 +296,7 @@ class Draft {
   }
 }
 
-function editOf<K extends string | number, V>(map: ReadonlyMap<K, V>): ShardedMapEdit<K, V> {
+function startEdit<K extends string | number, V>(map: ReadonlyMap<K, V>): ShardedMapEdit<K, V> {
   if (map instanceof ShardedMap) return map.edit()
   const edit = new ShardedMap<K, V>().edit()
   for (const [key, value] of map) edit.set(key, value)

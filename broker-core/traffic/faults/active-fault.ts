@@ -1,3 +1,5 @@
+// The runtime state of an injected fault, which the brokers' threads share through atomic operations. A hit is one request or write that
+// the fault has affected. A fault's `count` limits its hits, and its `group` restricts it to the clients of one consumer group.
 import { murmur2 } from '../../kafka/base/bytes/hashes.ts'
 import type { Clock, Timers } from '../../kafka/env/clock.ts'
 import type { Fault } from './fault.ts'
@@ -7,8 +9,8 @@ export interface ActiveFault {
   readonly id: number
   readonly fault: Fault
   /**
-   * The hit count, the ended flag and, with `group`, the hashes of its client ids. Threads share this memory, so `count` limits their hits
-   * together, and a partition leader knows the members that only the coordinator has seen.
+   * Shared memory with the layout `[hit count, is over, client id hash, client id hash, …]`. Only a fault with `group` has the hashes.
+   * Through them, a partition leader recognizes the group's members, although only the coordinator has seen them join.
    */
   readonly cells: Int32Array
 }
@@ -16,14 +18,15 @@ export interface ActiveFault {
 const hitsCell = 0
 const overCell = 1
 const firstClientCell = 2
-/** Further clients of a group are hit only in the requests that name it. */
+/** Beyond this many client ids, a fault hits the group's other clients only in the requests that contain the group id. */
 const groupClientsMax = 1_000
 
 export const faultCellsBytes = ({ group }: Fault): number => 4 * (firstClientCell + (group === undefined ? 0 : groupClientsMax))
 
-/** Never 0, which marks a free cell. */
+/** The hash is never 0, because 0 marks a free cell. */
 const hashClientId = (clientId: string): number => murmur2(new TextEncoder().encode(clientId)) || 1
 
+/** Stores the client id's hash in the first free cell, unless it is already there. */
 export function addGroupClient({ cells }: ActiveFault, clientId: string): void {
   const hash = hashClientId(clientId)
   for (let cell = firstClientCell; cell < cells.length; cell++) {
@@ -47,6 +50,7 @@ export function markOver({ cells }: ActiveFault): void {
 /** Counts one hit. Returns false if no hits are left, in which case the fault must not be applied. */
 export function takeHit(active: ActiveFault): boolean {
   const countMax = active.fault.count ?? 2 ** 31 - 1
+  // Retry if another thread has counted a hit in the meantime.
   for (let hits = countHits(active); hits < countMax && !isOver(active); hits = countHits(active))
     if (Atomics.compareExchange(active.cells, hitsCell, hits, hits + 1) === hits) return true
   return false
@@ -64,9 +68,9 @@ export async function delayByFault(
   active: ActiveFault,
   forMs: number,
   { clock, timers }: { readonly clock: Clock; readonly timers: Timers },
-  isGone: () => boolean,
+  isDisconnected: () => boolean,
 ): Promise<void> {
   const endMs = clock.monotonicMs() + forMs
-  for (let leftMs = forMs; leftMs > 0 && !isOver(active) && !isGone(); leftMs = endMs - clock.monotonicMs())
+  for (let leftMs = forMs; leftMs > 0 && !isOver(active) && !isDisconnected(); leftMs = endMs - clock.monotonicMs())
     await new Promise<void>(resolve => timers.after(Math.min(leftMs, pollIntervalMs), resolve))
 }

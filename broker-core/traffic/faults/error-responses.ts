@@ -1,3 +1,5 @@
+// Builds the error response that an injected fault returns. Many APIs report errors for each topic, partition or group, so the response
+// must repeat the entries of the request, each with the error code and with placeholder values in its other fields.
 import type { Api, RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
 import { produce } from '../../kafka/protocol/messages/00-produce.ts'
 import { listOffsets } from '../../kafka/protocol/messages/02-list-offsets.ts'
@@ -20,73 +22,78 @@ import { deleteGroups } from '../../kafka/protocol/messages/42-delete-groups.ts'
 import { incrementalAlterConfigs } from '../../kafka/protocol/messages/44-incremental-alter-configs.ts'
 import { uuid } from '../../kafka/protocol/schema/primitives.ts'
 
-interface Failed {
+interface ErrorFields {
   readonly errorCode: number
   readonly errorMessage: null
 }
 
-type Refuse<A extends Api> = (request: RequestOf<A>, failed: Failed, version: number) => Partial<ResponseOf<A>>
+type BuildErrorResponse<A extends Api> = (request: RequestOf<A>, error: ErrorFields, version: number) => Partial<ResponseOf<A>>
 
-const refusing = <A extends Api>(api: A, refuse: Refuse<A>): [Api, Refuse<Api>] => [api, refuse]
+/** Creates an entry of `buildersByApi`, with the request and response types of that API. */
+const forApi = <A extends Api>(api: A, build: BuildErrorResponse<A>): [Api, BuildErrorResponse<Api>] => [api, build]
 
-const unwritten = { baseOffset: -1, logAppendTimeMs: -1, logStartOffset: -1, recordErrors: [] }
+const notAppended = { baseOffset: -1, logAppendTimeMs: -1, logStartOffset: -1, recordErrors: [] }
 const noLeader = { leaderId: -1, leaderEpoch: -1 }
 const noNode = { nodeId: -1, host: '', port: -1 }
 const noGroup = { groupState: '', protocolType: '', protocolData: '', members: [], authorizedOperations: -(2 ** 31) }
 const noTopic = { topicId: uuid.zero, topicConfigErrorCode: 0, numPartitions: -1, replicationFactor: -1, configs: null }
 
 /** Builds the entries of a response from those of its request. Fields that the response does not have are ignored when it is encoded. */
-const each = <Part, More>(parts: readonly Part[], more: More): (Part & More)[] => parts.map(part => ({ ...part, ...more }))
-const eachPartition = <Topic extends { readonly partitions: readonly object[] }, More>(topics: readonly Topic[], more: More) =>
+const withFields = <Part, Fields>(parts: readonly Part[], fields: Fields): (Part & Fields)[] =>
+  parts.map(part => ({ ...part, ...fields }))
+const withPartitionFields = <Topic extends { readonly partitions: readonly object[] }, Fields>(
+  topics: readonly Topic[],
+  fields: Fields,
+) =>
   topics.map(topic => ({
     ...(topic as Omit<Topic, 'partitions'>),
-    partitions: each<Topic['partitions'][number], More>(topic.partitions, more),
+    partitions: withFields<Topic['partitions'][number], Fields>(topic.partitions, fields),
   }))
 
 /** The APIs whose error is more than a top-level field of the response. */
-const refusals = new Map([
-  refusing(produce, ({ topicData }, failed) => ({
+const buildersByApi = new Map([
+  forApi(produce, ({ topicData }, error) => ({
     responses: topicData.map(topic => ({
       ...topic,
-      partitionResponses: each(topic.partitionData, { ...failed, ...unwritten, currentLeader: noLeader }),
+      partitionResponses: withFields(topic.partitionData, { ...error, ...notAppended, currentLeader: noLeader }),
     })),
   })),
-  refusing(listOffsets, ({ topics }, failed) => ({
-    topics: eachPartition(topics, { ...failed, timestamp: -1, offset: -1, leaderEpoch: -1 }),
+  forApi(listOffsets, ({ topics }, error) => ({
+    topics: withPartitionFields(topics, { ...error, timestamp: -1, offset: -1, leaderEpoch: -1 }),
   })),
-  refusing(offsetCommit, ({ topics }, failed) => ({ topics: eachPartition(topics, failed) })),
-  refusing(txnOffsetCommit, ({ topics }, failed) => ({ topics: eachPartition(topics, failed) })),
-  refusing(deleteRecords, ({ topics }, failed) => ({ topics: eachPartition(topics, { ...failed, lowWatermark: -1 }) })),
-  refusing(offsetForLeaderEpoch, ({ topics }, failed) => ({
-    topics: eachPartition(topics, { ...failed, leaderEpoch: -1, endOffset: -1 }),
+  forApi(offsetCommit, ({ topics }, error) => ({ topics: withPartitionFields(topics, error) })),
+  forApi(txnOffsetCommit, ({ topics }, error) => ({ topics: withPartitionFields(topics, error) })),
+  forApi(deleteRecords, ({ topics }, error) => ({ topics: withPartitionFields(topics, { ...error, lowWatermark: -1 }) })),
+  forApi(offsetForLeaderEpoch, ({ topics }, error) => ({
+    topics: withPartitionFields(topics, { ...error, leaderEpoch: -1, endOffset: -1 }),
   })),
-  refusing(addPartitionsToTxn, ({ v3AndBelowTopics }, { errorCode }) => ({
+  forApi(addPartitionsToTxn, ({ v3AndBelowTopics }, { errorCode }) => ({
     errorCode,
     resultsByTopicV3AndBelow: v3AndBelowTopics.map(({ name, partitions }) => ({
       name,
       resultsByPartition: partitions.map(partitionIndex => ({ partitionIndex, partitionErrorCode: errorCode })),
     })),
   })),
-  refusing(findCoordinator, ({ coordinatorKeys }, failed, version) =>
-    version < 4 ? { ...failed, ...noNode } : { coordinators: coordinatorKeys.map(key => ({ key, ...failed, ...noNode })) },
+  forApi(findCoordinator, ({ coordinatorKeys }, error, version) =>
+    version < 4 ? { ...error, ...noNode } : { coordinators: coordinatorKeys.map(key => ({ key, ...error, ...noNode })) },
   ),
-  refusing(joinGroup, ({ memberId }, { errorCode }) => ({ errorCode, memberId, protocolName: '' })),
-  refusing(describeGroups, ({ groups }, failed) => ({ groups: groups.map(groupId => ({ groupId, ...failed, ...noGroup })) })),
-  refusing(deleteGroups, ({ groupsNames }, failed) => ({ results: groupsNames.map(groupId => ({ groupId, ...failed })) })),
-  refusing(createTopics, ({ topics }, failed) => ({ topics: topics.map(({ name }) => ({ name, ...failed, ...noTopic })) })),
-  refusing(deleteTopics, ({ topics, topicNames }, failed) => ({
-    responses: each([...topics, ...topicNames.map(name => ({ name, topicId: uuid.zero }))], failed),
+  forApi(joinGroup, ({ memberId }, { errorCode }) => ({ errorCode, memberId, protocolName: '' })),
+  forApi(describeGroups, ({ groups }, error) => ({ groups: groups.map(groupId => ({ groupId, ...error, ...noGroup })) })),
+  forApi(deleteGroups, ({ groupsNames }, error) => ({ results: groupsNames.map(groupId => ({ groupId, ...error })) })),
+  forApi(createTopics, ({ topics }, error) => ({ topics: topics.map(({ name }) => ({ name, ...error, ...noTopic })) })),
+  forApi(deleteTopics, ({ topics, topicNames }, error) => ({
+    responses: withFields([...topics, ...topicNames.map(name => ({ name, topicId: uuid.zero }))], error),
   })),
-  refusing(createPartitions, ({ topics }, failed) => ({ results: each(topics, failed) })),
-  refusing(createAcls, ({ creations }, failed) => ({ results: creations.map(() => failed) })),
-  refusing(deleteAcls, ({ filters }, failed) => ({ filterResults: filters.map(() => ({ ...failed, matchingAcls: [] })) })),
-  refusing(describeConfigs, ({ resources }, failed) => ({ results: each(resources, { ...failed, configs: [] }) })),
-  refusing(alterConfigs, ({ resources }, failed) => ({ responses: each(resources, failed) })),
-  refusing(incrementalAlterConfigs, ({ resources }, failed) => ({ responses: each(resources, failed) })),
+  forApi(createPartitions, ({ topics }, error) => ({ results: withFields(topics, error) })),
+  forApi(createAcls, ({ creations }, error) => ({ results: creations.map(() => error) })),
+  forApi(deleteAcls, ({ filters }, error) => ({ filterResults: filters.map(() => ({ ...error, matchingAcls: [] })) })),
+  forApi(describeConfigs, ({ resources }, error) => ({ results: withFields(resources, { ...error, configs: [] }) })),
+  forApi(alterConfigs, ({ resources }, error) => ({ responses: withFields(resources, error) })),
+  forApi(incrementalAlterConfigs, ({ resources }, error) => ({ responses: withFields(resources, error) })),
 ])
 
 /** Builds a response that fails everything in the request with this error code. */
 export function buildInjectedError(api: Api, version: number, request: unknown, errorCode: number): Record<string, unknown> {
-  const refuse = refusals.get(api)
-  return { ...api.response.zero, ...(refuse?.(request, { errorCode, errorMessage: null }, version) ?? { errorCode }) }
+  const build = buildersByApi.get(api)
+  return { ...api.response.zero, ...(build?.(request, { errorCode, errorMessage: null }, version) ?? { errorCode }) }
 }

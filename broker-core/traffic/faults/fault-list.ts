@@ -1,3 +1,5 @@
+// The registry of injected faults. A fault either disturbs matching requests, for example with a delay or an error, and counts each as a
+// hit, or it is a state, such as a paused broker. It ends when its duration is over, when its hits reach its `count`, or on removal.
 import type { CancelTimer, Clock, Timers } from '../../kafka/env/clock.ts'
 import type { ClientActivity } from '../client-activity.ts'
 import { type ActiveFault, addGroupClient, faultCellsBytes, countHits, markOver } from './active-fault.ts'
@@ -9,6 +11,7 @@ import { type Fault, FaultRefused, isSecurityFault, faultDurationMs } from './fa
 export interface FaultStatus {
   readonly id: number
   readonly fault: Fault
+  /** Describes the fault to the user. */
   readonly sentence: string
   readonly startedAtMs: number
   /** How many requests or writes the fault has affected. Null for a fault that is a state, such as a pause. */
@@ -57,14 +60,15 @@ interface FaultListOptions {
 interface Entry {
   readonly active: ActiveFault
   readonly startedAtMs: number
-  /** Undefined until the fault is in effect everywhere. Its duration counts from then. */
+  /** When the fault expires, on the monotonic clock. Undefined until it is in effect everywhere, since its duration counts from then. */
   endsMs?: number
   ended: FaultStatus['ended']
   warning?: string | undefined
 }
 
-// At the first limit, new faults are rejected. At the second, the oldest ended fault is dropped.
+/** Beyond this many active faults, new ones are rejected. */
 const activeMax = 100
+/** Beyond this many ended faults, the oldest is dropped from the list. */
 const endedMax = 50
 /** Hit counts must be polled, because other threads increment them without a notification. */
 const pollIntervalMs = 50
@@ -86,20 +90,20 @@ export class FaultList implements Faults {
     return this.#activeEntries().map(entry => entry.active)
   }
 
-  async add(given: unknown): Promise<FaultStatus> {
-    const { fault, warning } = validateFault(given)
+  async add(input: unknown): Promise<FaultStatus> {
+    const { fault, warning } = validateFault(input)
     const entry: Entry = { ...this.#createEntry(fault), warning }
     this.#entries.push(entry)
     this.#notify(entry)
     this.#endExpired()
     try {
-      await Promise.all([this.#options.begin(entry.active, this.active()), this.#findClients(entry)])
+      await Promise.all([this.#options.begin(entry.active, this.active()), this.#matchKnownClients(entry)])
     } catch (error) {
       await this.remove(entry.active.id)
       throw error
     }
     entry.endsMs = this.#options.clock.monotonicMs() + faultDurationMs(entry.active.fault)
-    return this.#statusOf(entry)
+    return this.#toStatus(entry)
   }
 
   async findWarning(fault: Fault): Promise<string | undefined> {
@@ -108,7 +112,7 @@ export class FaultList implements Faults {
 
   list(): FaultStatus[] {
     this.#endExpired()
-    return this.#entries.map(entry => this.#statusOf(entry))
+    return this.#entries.map(entry => this.#toStatus(entry))
   }
 
   async remove(id: number): Promise<void> {
@@ -129,7 +133,8 @@ export class FaultList implements Faults {
     return this.#entries.filter(entry => entry.ended === null)
   }
 
-  async #findClients(entry: Entry): Promise<void> {
+  /** Adds a warning to the entry if no known client matches it, and tells a fault with `group` the client ids of that group. */
+  async #matchKnownClients(entry: Entry): Promise<void> {
     const { fault } = entry.active
     if (!selectsClients(fault)) return
     const activity = await this.#options.activity()
@@ -150,18 +155,19 @@ export class FaultList implements Faults {
 
   async #removeAll(entries: readonly Entry[]): Promise<void> {
     this.#endExpired()
+    // Marking a fault as over releases the requests that it is still delaying, even if it has already ended by its count.
     for (const entry of entries) markOver(entry.active)
     for (const entry of entries) this.#end(entry, 'removal')
     this.#endExpired()
     await Promise.all(this.#undoing)
   }
 
+  /** Ends the faults whose count or duration is used up, and schedules the next check while any fault is active. */
   #endExpired(): void {
     const { clock, timers } = this.#options
     for (const entry of this.#activeEntries()) {
       if (countHits(entry.active) === entry.active.fault.count) this.#end(entry, 'count')
-      // The monotonic clock does not advance while the computer is asleep.
-      else if (clock.monotonicMs() >= (entry.endsMs ?? Number.POSITIVE_INFINITY) || isLongPast(entry, clock.nowMs()))
+      else if (clock.monotonicMs() >= (entry.endsMs ?? Number.POSITIVE_INFINITY) || isOverdueByWallClock(entry, clock.nowMs()))
         this.#end(entry, 'time')
     }
     this.#cancelPoll?.()
@@ -171,10 +177,13 @@ export class FaultList implements Faults {
   #end(entry: Entry, by: 'time' | 'count' | 'removal'): void {
     if (entry.ended !== null) return
     entry.ended = { atMs: this.#options.clock.nowMs(), by }
+    // A fault that has used up its count keeps delaying the requests that it has already hit.
     if (by !== 'count') markOver(entry.active)
-    const forgotten = this.#entries.filter(other => other.ended !== null && other !== entry).slice(0, 1 - endedMax)
-    for (const { active } of forgotten) markOver(active)
-    this.#entries = this.#entries.filter(other => !forgotten.includes(other))
+    const otherEnded = this.#entries.filter(other => other.ended !== null && other !== entry)
+    // Keep this entry and the newest `endedMax - 1` others.
+    const evicted = otherEnded.slice(0, 1 - endedMax)
+    for (const { active } of evicted) markOver(active)
+    this.#entries = this.#entries.filter(other => !evicted.includes(other))
     const undoing = Promise.resolve(this.#options.end(entry.active, this.active()))
     this.#undoing.add(undoing)
     void undoing.then(() => this.#undoing.delete(undoing))
@@ -182,10 +191,10 @@ export class FaultList implements Faults {
   }
 
   #notify(entry: Entry): void {
-    for (const listener of [...this.#listeners]) listener(this.#statusOf(entry))
+    for (const listener of [...this.#listeners]) listener(this.#toStatus(entry))
   }
 
-  #statusOf({ active, startedAtMs, endsMs, ended, warning }: Entry): FaultStatus {
+  #toStatus({ active, startedAtMs, endsMs, ended, warning }: Entry): FaultStatus {
     const { id, fault } = active
     const isState =
       isSecurityFault(fault) || (fault.cut ?? fault.pause ?? fault.kill ?? fault.stop ?? fault.coordinator) !== undefined
@@ -202,5 +211,6 @@ export const joinWarnings = (...warnings: readonly (string | undefined)[]): stri
 
 const selectsClients = ({ client, group }: Fault): boolean => client !== undefined || group !== undefined
 
-const isLongPast = ({ startedAtMs, active }: Entry, nowMs: number): boolean =>
+/** The monotonic clock stops while the computer is asleep, so a fault also expires once the wall clock is a minute past its end. */
+const isOverdueByWallClock = ({ startedAtMs, active }: Entry, nowMs: number): boolean =>
   nowMs > startedAtMs + faultDurationMs(active.fault) + 60_000

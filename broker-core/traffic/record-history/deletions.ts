@@ -9,11 +9,12 @@ import type { Author } from './authors.ts'
 import { extendRun, findTopicKeyByName, OffsetRuns, type PartitionKey, type Run, type TopicLookup } from './offset-runs.ts'
 
 const runsMax = 2_000
-/** Deletion runs are never continued, so they can all be stored under the same key. */
+/** `OffsetRuns` uses this key to find a client's newest run and continue it. Deletions are never continued, so one key serves all. */
 const sourceKey = 0
 
 export class DeletionTracker {
   readonly runs = new OffsetRuns<Author | null>(runsMax)
+  /** The callbacks that see each DeleteRecords request and its response. An `Exchange` is one such request with its client. */
   readonly observers: readonly ApiObserver[] = [
     observe(deleteRecords, {
       requested: exchange => this.#onDeleteRequest(exchange),
@@ -69,6 +70,7 @@ export class DeletionTracker {
         const offset = offsets.get(partition) ?? 0
         const effect = classifyDeletion(offset, errorCode)
         if (effect === 'none') continue
+        // If the effect is unknown, the run has no client, and covers all offsets that may have been deleted.
         const author = effect === 'known' ? exchange.client.identity : null
         const reportedEnd = effect === 'known' ? lowWatermark : Number.MAX_SAFE_INTEGER
         const run = this.#startDeletion({ topicKey, partition }, { author }, nowMs)

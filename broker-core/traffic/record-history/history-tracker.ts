@@ -30,6 +30,7 @@ export interface TrafficHistory {
   /** The batches that a broker has rejected in a Produce request. */
   readonly rejections: readonly RejectedBatch[]
   readonly members: readonly ObservedMembership[]
+  /** True if `members` is incomplete, because some were dropped to limit memory. */
   readonly hasEvictedMembers: boolean
   /** The `acks` values of the recorded appends to the selected partition. Only `selectHistory` fills this in. */
   readonly acks: readonly number[]
@@ -68,22 +69,25 @@ export function selectHistory(history: TrafficHistory, { topic, topicId, positio
   }
 }
 
-/** Keeps the runs that contain the record. Each consumer's first run is kept too, without its times, to show who fetched the partition. */
+/** Keeps the runs that contain the record. Each consumer's first run is kept too, to show who fetched the partition. */
 function selectDeliveries(runs: readonly Run<Delivery>[], containsRecord: (run: Run<Delivery>) => boolean): Run<Delivery>[] {
   const selected: Run<Delivery>[] = []
   const seenFetchers = new Set<Delivery['fetcher']>()
   for (const run of runs) {
     if (containsRecord(run)) selected.push(run)
+    // `spans` has the times at which the run's offsets were fetched. They are only needed for a run with the record.
     else if (!seenFetchers.has(run.source.fetcher)) selected.push({ ...run, spans: [] })
     seenFetchers.add(run.source.fetcher)
   }
   return selected
 }
 
+/** Combines the trackers of all kinds of events. `authors` records who has produced which offsets, and `deliveries` who fetched them. */
 export class HistoryTracker {
   readonly authors: AuthorTracker
   readonly deliveries: DeliveryTracker
   readonly rejections: RejectionTracker
+  /** The callbacks through which the trackers see requests and their responses. */
   readonly observers: readonly ApiObserver[]
   readonly #members: MemberTracker
   readonly #commits: CommitTracker

@@ -1,6 +1,6 @@
 // Lists the topics of a cluster, either once or as a stream of changes for the UI. The stream splits each update into parts of a few
 // hundred topics, so that the UI stays responsive. The sampler polls metadata and offsets in the background; configs and sizes come from
-// a cache, which is refreshed here.
+// a cache of topic details, which is refreshed here. A large cluster is one whose polling has a traffic budget (`budget.isLimited`).
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { formatDuration, plural } from '../../shared/text/numbers.ts'
@@ -67,6 +67,7 @@ export async function listTopicSummaries(
   const { client, sampler, topicDetails } = monitor
   const { topics } = await fetchAllTopics(client, { signal, timeoutMs: 10_000 })
   const listedTopics = sortTopics(topics).filter(topic => includeInternal || !isInternal(topic))
+  // The sampler's `asOfMs` is 0 until its first poll, which provides the record counts.
   const isUnsampled = listedTopics.length > 0 && sampler.now.value.asOfMs === 0
   await Promise.all([
     topicDetails.refresh(topics, cacheMaxAgeMs, listTimeoutMs),
@@ -89,6 +90,7 @@ function describeGaps(topics: readonly TopicSummary[], client: KafkaClient): str
   return gaps
 }
 
+/** Sorts by name. The result is cached for each map of topics. */
 const sortTopics = oncePer((topics: Topics) => [...topics.values()].sort((a, b) => (a.name < b.name ? -1 : 1)))
 
 /** Remembers which summaries the UI has, so that an update contains only the topics whose metadata, offsets or details have changed. */

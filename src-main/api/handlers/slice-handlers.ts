@@ -1,3 +1,5 @@
+// The API handlers for slices. A slice is an extract of a cluster's topics. Taking one reads it either into a bundle, which is a file that
+// can be opened later, or into a staging folder, from which it is imported into the local cluster (`workbench.host`) at once.
 import { stat } from 'node:fs/promises'
 import { emitted, newest } from '../../base/calls/emitted.ts'
 import type { HandlersOf } from '../../base/calls/handlers.ts'
@@ -23,28 +25,31 @@ import { streamWithinLimit, getRegistries, getWorkerPool } from '../worker-pool.
 import type { Workbench } from '../workbench.ts'
 
 type TakeRequest = ParsedOf<'slices.take'>
-type Names = ParsedOf<'slices.open'>['names']
+/** The topics' names in the local cluster, by their names in the slice. A topic without an entry keeps its name. */
+type TopicRenames = ParsedOf<'slices.open'>['names']
 
 /** A dedicated worker reads each slice into a file or folder. The main process then imports it. */
 export function sliceHandlers(workbench: Workbench): HandlersOf<'slices'> {
   const { host } = workbench
   const { resolvePath } = getWorkerPool(workbench)
-  const enter = limitConcurrency(jobsMax, `${jobsMax} slices are already being taken`)
-  const limited = <Item>(items: () => AsyncIterable<Item>) => streamWithinLimit(enter, items, describeWorkerCrash)
+  const acquireSlot = limitConcurrency(jobsMax, `${jobsMax} slices are already being taken`)
+  const runAsJob = <Item>(items: () => AsyncIterable<Item>) => streamWithinLimit(acquireSlot, items, describeWorkerCrash)
   const findExisting = async (names: readonly string[]) =>
-    host === undefined ? [] : await findExistingTopics(localTarget(workbench).client, names)
+    host === undefined ? [] : await findExistingTopics(getLocalTarget(workbench).client, names)
   return {
     async 'slices.preview'(request, { signal }) {
       const { workers, connection } = createReader(workbench, request)
-      const leave = enter()
-      const preview = await workers.call('slices.preview', { ...request, connection }, signal).finally(leave)
+      const releaseSlot = acquireSlot()
+      const preview = await workers.call('slices.preview', { ...request, connection }, signal).finally(releaseSlot)
       return { ...preview, takenNames: await findExisting(preview.topics.map(it => it.name)) }
     },
     async *'slices.take'(request, { signal }) {
       const { target } = request
-      if (target.kind === 'local') return yield* limited(() => takeIntoCluster(workbench, request, target.names, signal))
+      if (target.kind === 'local') return yield* runAsJob(() => takeIntoCluster(workbench, request, target.names, signal))
       const path = resolvePath(target.path)
-      yield* limited(() => withUnfinishedFile(path, () => read(workbench, { ...request, target: { ...target, path } }, signal)))
+      yield* runAsJob(() =>
+        withUnfinishedFile(path, () => readSlice(workbench, { ...request, target: { ...target, path } }, signal)),
+      )
     },
     async 'slices.inspect'(request) {
       const path = resolvePath(request.path)
@@ -59,20 +64,23 @@ export function sliceHandlers(workbench: Workbench): HandlersOf<'slices'> {
       }
     },
     'slices.open': ({ path, names }, { signal }) =>
-      limited(() => runImport(workbench, () => openBundle(resolvePath(path)), { names, signal, before: noProgress })),
+      runAsJob(() => runImport(workbench, () => openBundle(resolvePath(path)), { names, signal, before: noProgress })),
   }
 }
 
 const describeWorkerCrash = (error: unknown): unknown =>
   error instanceof WorkerLost ? refused(`the slice was not taken: ${error.message}`) : error
 
-function localTarget(workbench: Workbench): ImportTarget {
+function getLocalTarget(workbench: Workbench): ImportTarget {
   const { host, clusters } = workbench
   if (host === undefined) throw refused('this window has no local cluster', 'Write a bundle instead.')
   return { host, client: clusters.client(localConnection), registry: getRegistries(workbench).find(localConnection)?.client }
 }
 
-/** Workers read a snapshot like an opened directory, under the name of a connection that only they know. */
+/**
+ * Returns the workers that read a slice, and the connection that they read from. For a snapshot of the local cluster, that is a made-up
+ * connection that only these workers know, and which points to the snapshot's log directory.
+ */
 function createReader(workbench: Workbench, { connection, snapshot }: Pick<TakeRequest, 'connection' | 'snapshot'>) {
   const { host } = workbench
   const { workerOptions } = getWorkerPool(workbench)
@@ -84,10 +92,10 @@ function createReader(workbench: Workbench, { connection, snapshot }: Pick<TakeR
     directory: snapshotFolder(host.shape.dataDirectory, snapshot),
     bootstrap: `${directoryEndpoint.host}:${directoryEndpoint.port}`,
     security: {},
-    // A snapshot from before a reset has a different cluster id.
+    // The pin expects no particular cluster id, because a snapshot from before a reset has a different one.
     pin: { advice: 'Try again.' },
     registry: null,
-    // A worker may be reused after the name has been given to another snapshot.
+    // A new edition makes a reused worker reconnect, because the name may belong to another snapshot by now.
     edition: Date.now(),
   }
   return {
@@ -96,29 +104,34 @@ function createReader(workbench: Workbench, { connection, snapshot }: Pick<TakeR
   }
 }
 
-function read(workbench: Workbench, request: TakeRequest, signal: AbortSignal): AsyncIterable<SliceProgress> {
+function readSlice(workbench: Workbench, request: TakeRequest, signal: AbortSignal): AsyncIterable<SliceProgress> {
   const { workers, connection } = createReader(workbench, request)
   // With `writes`, a lost worker is not replaced. A replacement would read everything from the source again.
   return workers.stream('slices.take', () => ({ ...request, connection }), { signal, writes: true })
 }
 
-async function* takeIntoCluster(workbench: Workbench, request: TakeRequest, names: Names, signal: AbortSignal) {
-  const target = localTarget(workbench)
-  await checkImport(target, { topics: (request.topics ?? []).map(topic => localName(names, topic)), groups: [] })
+async function* takeIntoCluster(workbench: Workbench, request: TakeRequest, names: TopicRenames, signal: AbortSignal) {
+  const target = getLocalTarget(workbench)
+  await checkImport(target, { topics: (request.topics ?? []).map(topic => toLocalName(names, topic)), groups: [] })
   const stagingFolder = newStagingFolder(target.host.shape.dataDirectory)
   try {
-    let before = noProgress
-    for await (before of read(workbench, { ...request, stagingFolder }, signal)) if (before.report === null) yield before
-    yield* runImport(workbench, () => openStaged(stagingFolder), { names, signal, before })
+    let readProgress = noProgress
+    for await (const progress of readSlice(workbench, { ...request, stagingFolder }, signal)) {
+      readProgress = progress
+      // The last item has the final report. It is held back, because the import is still to come.
+      if (progress.report === null) yield progress
+    }
+    yield* runImport(workbench, () => openStaged(stagingFolder), { names, signal, before: readProgress })
   } finally {
     await discardPath(stagingFolder, { recursive: true })
   }
 }
 
-const localName = (names: Names, topic: string): string => (Object.hasOwn(names, topic) ? names[topic] : undefined) ?? topic
+const toLocalName = (names: TopicRenames, topic: string): string =>
+  (Object.hasOwn(names, topic) ? names[topic] : undefined) ?? topic
 
 interface ImportOptions {
-  readonly names: Names
+  readonly names: TopicRenames
   readonly signal: AbortSignal
   /** The last progress report of the reading phase. */
   readonly before: SliceProgress
@@ -127,34 +140,42 @@ interface ImportOptions {
 function runImport(
   workbench: Workbench,
   open: () => Promise<Slice>,
-  { names, signal, before }: ImportOptions,
+  { names, signal, before: readProgress }: ImportOptions,
 ): AsyncIterable<SliceProgress> {
-  const target = localTarget(workbench)
-  const startMs = performance.now() - before.tookMs
-  const run = async (emit: (progress: SliceProgress) => void, both: AbortSignal) => {
+  const target = getLocalTarget(workbench)
+  const startMs = performance.now() - readProgress.tookMs
+  const run = async (emit: (progress: SliceProgress) => void, workSignal: AbortSignal) => {
     const slice = await open()
-    // The report of the reading phase has the unreviewed names that the stored one omits.
-    const { masked, masking } = before.report ?? slice.contents
+    // Prefer the masking report of the reading phase. The stored one omits JSON property names that may be private data.
+    const { masked, masking } = readProgress.report ?? slice.contents
     const summary = summarizeSlice({ ...slice.contents, masked, masking })
-    const topics = summary.topics.map(topic => ({ ...topic, name: localName(names, topic.name) }))
+    const topics = summary.topics.map(topic => ({ ...topic, name: toLocalName(names, topic.name) }))
     const recordsTotal = topics.reduce((sum, it) => sum + it.records, 0)
-    const report = (now: Partial<SliceProgress>) =>
-      emit({ ...before, phase: 'placing', recordsTotal, tookMs: performance.now() - startMs, report: null, ...now })
-    report({ records: 0, fraction: 0 })
+    const emitProgress = (changes: Partial<SliceProgress>) =>
+      emit({ ...readProgress, phase: 'placing', recordsTotal, tookMs: performance.now() - startMs, report: null, ...changes })
+    emitProgress({ records: 0, fraction: 0 })
     const sampler = workbench.monitors.find(localConnection)?.sampler
+    // The imported records must not show up as a burst in the topics' produce rates.
     const resumeRates = sampler?.ignoreGrowth(topics.map(({ name }) => name))
-    const notes = await importSlice(slice, target, { names, signal: both, onProgress: report })
+    const notes = await importSlice(slice, target, { names, signal: workSignal, onProgress: emitProgress })
       .finally(resumeRates)
       .finally(() => slice.close())
-    // An import slows a poll down, and the sampler then backs off, so the new groups would appear late.
+    // Poll now. The import has slowed the polls down and made the sampler back off, so the new groups would otherwise appear late.
     sampler?.sampleNow()
-    const all = [...(before.report?.notes ?? []), ...notes]
-    report({ phase: 'done', records: recordsTotal, fraction: 1, report: { ...summary, topics, bundle: null, notes: all } })
-  }
-  const replaced = workbench.clusters.untilReplaced(localConnection)
-  const runUntilReplaced: typeof run = (emit, both) =>
-    run(emit, AbortSignal.any([both, replaced])).catch((error: unknown) => {
-      throw replaced.aborted ? cancelled(replaced) : error
+    const allNotes = [...(readProgress.report?.notes ?? []), ...notes]
+    emitProgress({
+      phase: 'done',
+      records: recordsTotal,
+      fraction: 1,
+      report: { ...summary, topics, bundle: null, notes: allNotes },
     })
+  }
+  // This signal cancels the import if the local cluster is replaced meanwhile, for example by a reset.
+  const clusterReplaced = workbench.clusters.untilReplaced(localConnection)
+  const runUntilReplaced: typeof run = (emit, workSignal) =>
+    run(emit, AbortSignal.any([workSignal, clusterReplaced])).catch((error: unknown) => {
+      throw clusterReplaced.aborted ? cancelled(clusterReplaced) : error
+    })
+  // Turns the emitted progress into a stream. A slow reader gets only the newest item.
   return emitted(signal, runUntilReplaced, newest)
 }

@@ -47,9 +47,11 @@ export interface LinkOptions {
   readonly onThrottle?: ((connection: string, throttleTimeMs: number) => void) | undefined
   /** The connections that calls have used so far. They are sent to every new worker, because a call may continue an earlier one. */
   readonly usedConnections?: Set<string>
-  /** The values that workers stored for their successors. */
+  /** Named values that a worker asks the main process to `remember`, so that the worker that replaces it receives them. */
   readonly survivingValues?: Map<string, unknown>
+  /** The limits beyond which a worker counts as lost. */
   readonly limits?: WatchLimits | undefined
+  /** The main process's cache for scans, to which the worker gets access. */
   readonly cache?: CacheAccess | undefined
   /** How many stream items the worker may send before the caller has read them. */
   readonly bufferedItemsMax?: number | undefined
@@ -65,6 +67,7 @@ export function workerLink(worker: WorkerProcess, options: LinkOptions): WorkerL
   const sourceSender = createSourceSender(options, post)
   const pendingCalls = trackPendingCalls(worker)
   const receive = (port: string, message: ToWindow) => {
+    // Apart from the greeting and the items of a stream, every message is the final one of a call or stream.
     const endsCall = message.kind !== 'hello' && message.kind !== 'item'
     if (endsCall) pendingCalls.remove()
     clientsByPort.get(port)?.receive(message)
@@ -92,7 +95,8 @@ export function workerLink(worker: WorkerProcess, options: LinkOptions): WorkerL
   if (options.cache !== undefined) stopListeners.push(serveCache(worker, options.cache))
   post({ kind: 'guard', guard, hasCache: options.cache !== undefined })
   for (const [name, value] of survivingValues) post({ kind: 'remembered', name, value })
-  const newClient = (port: string) =>
+  // A port's client turns calls into messages. `call` starts a call, and `open` starts a stream.
+  const createClient = (port: string) =>
     bridgeClient(message => {
       if (message.kind === 'call' || message.kind === 'open') pendingCalls.add()
       post({ kind: 'port', port, message })
@@ -100,7 +104,7 @@ export function workerLink(worker: WorkerProcess, options: LinkOptions): WorkerL
   const prepareClient = (port: string, input: unknown): BridgeClient => {
     if (failure !== undefined) throw failure
     sourceSender.sendForCall(input)
-    const client = clientsByPort.get(port) ?? newClient(port)
+    const client = clientsByPort.get(port) ?? createClient(port)
     clientsByPort.set(port, client)
     return client
   }
@@ -175,7 +179,7 @@ function createSourceSender(options: LinkOptions, post: (message: ToWorker) => v
     sentJsonByConnection.set(connection, json)
   }
   const updateConnections = (connections: readonly string[]) => {
-    for (const connection of connections) sendIfChanged(connection, sourceIfKnown(connection, sourceOf))
+    for (const connection of connections) sendIfChanged(connection, findSource(connection, sourceOf))
   }
   return {
     /** Sends the connections that a call needs, and updates those of earlier calls. */
@@ -198,7 +202,7 @@ function createSourceSender(options: LinkOptions, post: (message: ToWorker) => v
 /** The local cluster's credentials can change at any time, and so can the state of a connection that has reached a wrong cluster. */
 function mayChangeDuringCall(connection: string, sourceOf: LinkOptions['sourceOf']): boolean {
   if (connection === localConnection) return true
-  const wrongClusters = sourceIfKnown(connection, sourceOf)?.pin.mismatches ?? []
+  const wrongClusters = findSource(connection, sourceOf)?.pin.mismatches ?? []
   return wrongClusters.length > 0
 }
 
@@ -206,14 +210,14 @@ function mayChangeDuringCall(connection: string, sourceOf: LinkOptions['sourceOf
 function updatePin(message: Extract<FromWorker, { kind: 'cluster-id' | 'mismatch' }>, { sourceOf, pinOf }: LinkOptions): void {
   const { connection, edition } = message
   // The edition goes up when the connection is edited, so this ignores what the worker has found with older settings.
-  const isOutdated = sourceIfKnown(connection, sourceOf)?.edition !== edition
+  const isOutdated = findSource(connection, sourceOf)?.edition !== edition
   if (isOutdated) return
   const pin = pinOf?.(connection)
   if (message.kind === 'mismatch') pin?.mismatches?.add(message.mismatch)
   else pin?.learn(message.clusterId)
 }
 
-function sourceIfKnown(connection: string, sourceOf: LinkOptions['sourceOf']): RecordSource | null {
+function findSource(connection: string, sourceOf: LinkOptions['sourceOf']): RecordSource | null {
   try {
     return sourceOf(connection)
   } catch {

@@ -21,14 +21,16 @@ import { timedOut } from './verdicts/verdict.ts'
 interface Options extends Pick<RunOptions, 'name' | 'scenario' | 'brokers' | 'registry' | 'loadSource'>, CommandOptions {
   readonly command: readonly string[]
   readonly group: string
+  /** Kills the application's processes if this process dies. */
   readonly guard: Guard
   /** Whether to restart the application after a crash. */
   readonly restarts: boolean
+  /** The number of the application's first instance, which it finds in BROKERBENCH_INSTANCE. The default is 1. */
   readonly instance?: number
 }
 
 const restartsMax = 20
-/** Frameworks connect some time before they start working. */
+/** Frameworks connect some time before they start working. After this long, a connected application is assumed to be working. */
 const workTimeoutMs = 10_000
 const workingApis = new Set(['Produce', 'Fetch', 'ShareFetch'])
 
@@ -40,9 +42,10 @@ export class ApplicationRun {
   readonly #options: Options
   readonly #run: ScenarioRun
   readonly #application: ScenarioApplication
+  /** The user's shell commands for results outside Kafka: --reset clears what the application has stored, and --result prints it. */
   readonly #commands: UserCommands
-  /** How the application exited, if it did so before the timeline began. */
-  #earlyExit: string | undefined
+  /** How the application exited, such as "with status 1", if it did so before the timeline began. */
+  #earlyExitText: string | undefined
   /** Describes the latest crash after which the application was not restarted. */
   #finalCrashSentence: string | undefined
   #restartCount = 0
@@ -66,7 +69,10 @@ export class ApplicationRun {
     this.ended = this.#run.ended
   }
 
-  /** What the run has shown about the application, from which a baseline can be derived. Undefined until the run is evaluated. */
+  /**
+   * What the run has shown about the application, with the `lines` that --result printed. For a run without faults, this yields the
+   * baseline that other runs are compared with. Undefined until the run is evaluated.
+   */
   get observed(): BaselineRun | undefined {
     const { evidence } = this.#run
     return evidence && { evidence, lines: this.#options.commands.result === undefined ? undefined : this.#commands.lines }
@@ -79,7 +85,7 @@ export class ApplicationRun {
 
   stop(reason: string): void {
     this.#run.stop(reason)
-    // A graceful stop may be waiting for an application that ignores it.
+    // End the application too, because the run may be waiting for it to exit after a stop signal that it ignores.
     void this.#application.end()
   }
 
@@ -95,9 +101,10 @@ export class ApplicationRun {
   /** An application that crashed and stayed down fails an implicit expectation. */
   #addCrashFailure(view: ScenarioRunView): ScenarioRunView {
     if (this.isSkipped || this.#finalCrashSentence === undefined) return view
-    // A correct application can also crash, by a timeout, if the computer is overloaded. `review` takes that into account.
+    // On an overloaded computer, a timeout can crash a correct application too. `review` then makes the failure inconclusive.
     const verdict = this.#run.overload.review(timedOut(this.#finalCrashSentence))
     const failure = { title: 'The application keeps running', ...verdict }
+    // This recomputes the outcome from the expectations. The second argument would be the reason why the run did not finish.
     return withOutcome({ ...view, expectations: [failure, ...view.expectations] }, undefined)
   }
 
@@ -117,6 +124,7 @@ export class ApplicationRun {
     this.wasStarted = true
     await this.#waitUntilWorking(tools)
     this.#say('The application has connected.')
+    // Before the scenario's feeds produce any input, check that --reset has left no results behind.
     if (scenario.feeds.length > 0) await this.#commands.checkEmpty(tools.signal)
   }
 
@@ -126,10 +134,10 @@ export class ApplicationRun {
     const startMs = Date.now()
     let connectedAtMs: number | undefined
     const isWorking = async (): Promise<boolean> => {
-      const earlyExit = this.#earlyExit
+      const earlyExitText = this.#earlyExitText
       const nowMs = Date.now()
       const clients = await this.#listApplicationClients()
-      if (earlyExit !== undefined) throw new Error(`the application exited ${earlyExit} before the timeline began`)
+      if (earlyExitText !== undefined) throw new Error(`the application exited ${earlyExitText} before the timeline began`)
       if (clients.length > 0) connectedAtMs ??= nowMs
       else if (nowMs - startMs > startTimeoutMs)
         throw new Error(
@@ -151,12 +159,13 @@ export class ApplicationRun {
   /** Records an exit, and returns whether to restart the application. */
   #onExit(exit: ApplicationExit): boolean {
     const { phase, elapsedMs } = this.#run.view()
-    if (phase === 'preparing') this.#earlyExit = exit.how
+    if (phase === 'preparing') this.#earlyExitText = exit.how
     if (phase === 'preparing' || phase === 'ended') return false
     const sentence = describeExit(exit, elapsedMs)
     if (this.#shouldRestart(exit)) {
       this.#say(`${sentence} Restarting it.`)
       this.#restartCount += 1
+      // This spares the new process the wait for the session timeout of the old one.
       this.#run.expireSessions()
       this.#run.notes.push(sentence)
       return true

@@ -1,3 +1,5 @@
+// A shim is a small script that has the name of one of Kafka's tools, such as kafka-topics.sh, and runs Brokerbench's version of it. The
+// tools that Brokerbench lacks ("absent" ones) get a shim too, which runs Kafka's own script or explains that there is none.
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve, win32 } from 'node:path'
 import { removePathSync } from '../../base/files/file-operations.ts'
@@ -6,28 +8,32 @@ import { command } from '../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../shell/failure.ts'
 import { commandNames } from '../commands.ts'
 
-const marker = 'a command of Brokerbench'
+/** Every shim has this comment, by which it is recognized later. */
+const shimMarker = 'a command of Brokerbench'
 
 export const installShims = command({
   summary:
     "Writes kafka-topics.sh, kafka-topics and all the others into a folder, so that scripts which call Kafka's tools run unchanged.",
   options: {},
   examples: ['~/bin/kafka'],
+  // The command needs no cluster.
   isLocal: true,
   async run({ rest, io }) {
-    const [given, ...others] = rest
-    if (given === undefined || others.length > 0) throw new UsageFailure('install-shims needs one folder')
-    const folder = resolve(given)
-    const isForeign = ({ file }: Shim) =>
-      existsSync(join(folder, file)) && !readFileSync(join(folder, file), 'utf8').includes(marker)
-    const batch = process.platform === 'win32' ? { folder, profile: io.environment('USERPROFILE') } : undefined
-    const files = commandNames.kafka.flatMap(name => shimsOf(name, io.program, batch))
-    const foreign = files.find(isForeign)
-    if (foreign !== undefined)
-      throw new CommandFailure(`${join(folder, foreign.file)} was not written by Brokerbench: choose another folder`)
-    const absent = commandNames.absent.flatMap(name => absentShimsOf(name, io.program, batch)).filter(shim => !isForeign(shim))
-    writeAll(folder, [...files, ...absent])
-    if (batch !== undefined && !files.every(({ content = '' }) => isAscii(content)))
+    const [folderArgument, ...extraArguments] = rest
+    if (folderArgument === undefined || extraArguments.length > 0) throw new UsageFailure('install-shims needs one folder')
+    const folder = resolve(folderArgument)
+    const wouldOverwriteOtherFile = ({ file }: Shim) =>
+      existsSync(join(folder, file)) && !readFileSync(join(folder, file), 'utf8').includes(shimMarker)
+    const batchLocation = process.platform === 'win32' ? { folder, profile: io.environment('USERPROFILE') } : undefined
+    const shims = commandNames.kafka.flatMap(name => shimsOf(name, io.program, batchLocation))
+    const conflict = shims.find(wouldOverwriteOtherFile)
+    if (conflict !== undefined)
+      throw new CommandFailure(`${join(folder, conflict.file)} was not written by Brokerbench: choose another folder`)
+    const absentShims = commandNames.absent
+      .flatMap(name => absentShimsOf(name, io.program, batchLocation))
+      .filter(shim => !wouldOverwriteOtherFile(shim))
+    writeAll(folder, [...shims, ...absentShims])
+    if (batchLocation !== undefined && !shims.every(({ content = '' }) => isAscii(content)))
       io.printError(
         `warning: cmd may misread the non-ASCII path of Brokerbench (${io.program.join(' ')}). Choose a folder next to it.`,
       )
@@ -35,6 +41,7 @@ export const installShims = command({
   },
 })
 
+/** Returns the shell command that puts the folder first on the PATH. It escapes the characters that are special within its quotes. */
 export const formatPathCommand = (folder: string, isWindows = process.platform === 'win32'): string =>
   isWindows
     ? `set "PATH=${folder};%PATH%"\nOr in PowerShell: $env:PATH = '${folder.replace(/['‘’]/g, '$&$&')};' + $env:PATH`
@@ -42,17 +49,18 @@ export const formatPathCommand = (folder: string, isWindows = process.platform =
 
 interface Shim {
   readonly file: string
-  /** Undefined: the file must not exist. */
+  /** Undefined if the file is to be deleted instead of written. */
   readonly content: string | undefined
 }
 
 /** Returns the name of Kafka's script for a command. */
-const fileNameOf = (name: string): string => (/^(connect-|trogdor$)/.test(name) ? name : `kafka-${name}`)
+const toScriptName = (name: string): string => (/^(connect-|trogdor$)/.test(name) ? name : `kafka-${name}`)
 
-/** The directories that a batch file can refer to without spelling them out. */
+/** The directories that a Windows batch file can refer to without spelling them out. */
 interface BatchLocation {
   /** The folder of the file itself. */
   readonly folder: string
+  /** The user's home directory, from USERPROFILE. */
   readonly profile: string | undefined
 }
 
@@ -60,6 +68,7 @@ const isAscii = (text: string): boolean => /^\p{ASCII}*$/u.test(text)
 
 /** cmd reads a batch file in the console's code page, so the non-ASCII part of a path must come from a variable. */
 function toBatchPath(path: string, { folder, profile }: BatchLocation): string {
+  // Each spelling is a variable and the rest of the path. `%~dp0` is the batch file's own folder. The first in ASCII wins.
   const spellings = [
     ['', path],
     ['%USERPROFILE%\\', profile === undefined ? path : win32.relative(profile, path)],
@@ -69,36 +78,41 @@ function toBatchPath(path: string, { folder, profile }: BatchLocation): string {
   return `${variable}${rest.replaceAll('%', '%%')}`
 }
 
-/** `batch` is given on Windows. `program` is the executable that runs Brokerbench's commands, followed by its first arguments. */
-export function shimsOf(name: string, program: readonly string[], batch?: BatchLocation): readonly Shim[] {
-  if (batch !== undefined) {
-    const line = `@${program.map(part => `"${toBatchPath(part, batch)}"`).join(' ')} ${name} %*`
-    return [{ file: `${fileNameOf(name)}.bat`, content: `@rem ${marker}\r\n@setlocal DisableDelayedExpansion\r\n${line}\r\n` }]
+/** `batchLocation` is given on Windows. `program` is the executable that runs Brokerbench's commands, followed by its first arguments. */
+export function shimsOf(name: string, program: readonly string[], batchLocation?: BatchLocation): readonly Shim[] {
+  if (batchLocation !== undefined) {
+    const line = `@${program.map(part => `"${toBatchPath(part, batchLocation)}"`).join(' ')} ${name} %*`
+    return [
+      { file: `${toScriptName(name)}.bat`, content: `@rem ${shimMarker}\r\n@setlocal DisableDelayedExpansion\r\n${line}\r\n` },
+    ]
   }
   const quoted = program.map(shellQuoted).join(' ')
-  const content = `#!/bin/sh\n# ${marker}\nexec ${quoted} ${name} "$@"\n`
-  return [`${fileNameOf(name)}.sh`, fileNameOf(name)].map(file => ({ file, content }))
+  const content = `#!/bin/sh\n# ${shimMarker}\nexec ${quoted} ${name} "$@"\n`
+  return [`${toScriptName(name)}.sh`, toScriptName(name)].map(file => ({ file, content }))
 }
 
 /**
  * The shim of an unsupported command must not hide Kafka's own script. It runs that script if it is on the PATH, and otherwise explains
  * why the command is missing. Windows gets no such shims.
  */
-export function absentShimsOf(name: string, program: readonly string[], batch?: BatchLocation): readonly Shim[] {
-  return shimsOf(name, program, batch).map(({ file, content = '' }) => ({
+export function absentShimsOf(name: string, program: readonly string[], batchLocation?: BatchLocation): readonly Shim[] {
+  return shimsOf(name, program, batchLocation).map(({ file, content = '' }) => ({
     file,
-    content: batch === undefined ? content.replace(/^exec /m, () => `${delegateScript(file)}exec `) : undefined,
+    content: batchLocation === undefined ? content.replace(/^exec /m, () => `${buildDelegationScript(file)}exec `) : undefined,
   }))
 }
 
-/** Shims are recognized by their second line, so that two shim folders don't call each other forever. */
-const delegateScript = (file: string): string => `set -f
+/**
+ * Returns shell code that runs the first script with this name on the PATH that is not a shim. It recognizes shims by their second line,
+ * so that two shim folders don't call each other forever.
+ */
+const buildDelegationScript = (file: string): string => `set -f
 IFS=:
 for folder in $PATH; do
   other="$folder/${file}"
   [ -f "$other" ] && [ -x "$other" ] || continue
   { read -r line; read -r line; } <"$other"
-  [ "$line" = '# ${marker}' ] || exec "$other" "$@"
+  [ "$line" = '# ${shimMarker}' ] || exec "$other" "$@"
 done
 `
 

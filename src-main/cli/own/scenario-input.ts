@@ -1,3 +1,6 @@
+// Reads the input records that the user supplies for a failure scenario, instead of the generated ones. --records names a JSON Lines file
+// or a bundle, which is a file with a slice of a cluster: record batches and their schemas. --schema names a subject, whose latest schema
+// encodes the JSON values of the file, or generates values if there is no file.
 import { join } from 'node:path'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import { batchIsControl, batchIsTransactional, batchProducerId } from '../../../broker-core/kafka/records/batch-header.ts'
@@ -28,14 +31,17 @@ export interface ScenarioInput {
   readonly size: number
   /** Copies the schemas, with their ids, into the registry of a temporary cluster. */
   registerSchemas(registry: HttpAddress, folder: string): Promise<void>
-  /** Call it once the application has started, since that may register the schema. */
+  /**
+   * Call it once the application has started, since the application may register the schema. `link` names the field that identifies an
+   * input record in the output, such as `value.id`. Generated values are unique in that field.
+   */
   createSource(registry: HttpAddress, link: ScenarioLink | undefined): Promise<InputSource>
 }
 
 interface FileContents {
   readonly records: readonly InputRecord[]
   readonly schemas: readonly SlicedSchema[]
-  /** Whether the values still have to be encoded if there is a schema. */
+  /** True for JSON Lines, whose values --schema can encode. The values of a bundle are already encoded. */
   readonly isText: boolean
 }
 
@@ -47,31 +53,32 @@ const bytesMax = 64 * 1_048_576
 export async function readScenarioInput(options: ScenarioOptions['input'], topic: string): Promise<ScenarioInput | undefined> {
   const { recordsFile, subject, registryUrl } = options
   if (recordsFile === undefined && subject === undefined) return undefined
-  const file = recordsFile === undefined ? undefined : await explaining(recordsFile, () => readFile(recordsFile, topic))
+  const file = recordsFile === undefined ? undefined : await withErrorPrefix(recordsFile, () => readFile(recordsFile, topic))
   if (file?.isText === false && subject !== undefined) throw new Error('a bundle has its own schemas: leave out --schema')
-  const copied =
+  const subjectSchemas =
     registryUrl === undefined || subject === undefined
       ? []
-      : await explaining(`--schema ${subject}`, () => readSubject(addressInUrl(registryUrl), subject))
+      : await withErrorPrefix(`--schema ${subject}`, () => readSubject(addressInUrl(registryUrl), subject))
   return {
     size: file?.records.length ?? Number.POSITIVE_INFINITY,
     async registerSchemas(registry, folder) {
+      // The importer logs its steps in the journal. The last argument keeps the subjects' names unchanged.
       const importer = new SchemaImporter(
         registryClient(registry),
         new ImportJournal(join(folder, 'schemas.jsonl')),
         name => name,
       )
-      await importer.run([...(file?.schemas ?? []), ...copied], new AbortController().signal)
+      await importer.run([...(file?.schemas ?? []), ...subjectSchemas], new AbortController().signal)
     },
     async createSource(registry, link) {
       if (subject === undefined) return toSource(file?.records ?? [])
       const hint =
         registryUrl === undefined ? ' (the application must register it at startup, unless you give --registry URL)' : ''
-      const { id, ...schema } = await explaining(`--schema ${subject}${hint}`, () => latestSchema(registry, subject))
+      const { id, ...schema } = await withErrorPrefix(`--schema ${subject}${hint}`, () => latestSchema(registry, subject))
       const encode = framedEncoder(id, schema)
       if (file !== undefined) return toSource(encodeValues(file.records, encode))
-      const linked = link?.input[0] === 'value' ? link.input.at(-1) : undefined
-      const createValue = createNumberedSamples(createSampleGenerator(schema), Date.now(), linked)
+      const linkedFieldName = link?.input[0] === 'value' ? link.input.at(-1) : undefined
+      const createValue = createNumberedSamples(createSampleGenerator(schema), Date.now(), linkedFieldName)
       return {
         size: Number.POSITIVE_INFINITY,
         recordAt: number => ({ value: encode(createValue(number)) }),
@@ -80,11 +87,11 @@ export async function readScenarioInput(options: ScenarioOptions['input'], topic
   }
 }
 
-async function explaining<T>(what: string, work: () => Promise<T>): Promise<T> {
+async function withErrorPrefix<T>(prefix: string, work: () => Promise<T>): Promise<T> {
   try {
     return await work()
   } catch (error) {
-    throw new Error(`${what}: ${messageOf(error)}`, { cause: error })
+    throw new Error(`${prefix}: ${messageOf(error)}`, { cause: error })
   }
 }
 
@@ -103,17 +110,17 @@ function encodeValues(records: readonly InputRecord[], encode: (json: string) =>
   })
 }
 
-/** The latest version of a subject, after the schemas that it references. */
+/** Returns the schemas that the latest version of a subject references, followed by that version itself. */
 async function readSubject(address: HttpAddress, subject: string): Promise<SlicedSchema[]> {
   const { id, registeredAs } = await latestSchema(address, subject)
   const schemas = new Map<string, SlicedSchema>()
   if (registeredAs === undefined) throw new Error(`the registry does not report the version of schema ${id}`)
-  await addVersion(registryClient(address), registeredAs, schemas)
+  await collectVersion(registryClient(address), registeredAs, schemas)
   return [...schemas.values()]
 }
 
-/** `latestSchema` has already rejected cyclic references. */
-async function addVersion(
+/** Adds a version to `schemas`, after those that it references. The recursion ends, because `latestSchema` has rejected cycles. */
+async function collectVersion(
   client: RegistryClient,
   { subject, version }: SlicedSchema['versions'][number],
   schemas: Map<string, SlicedSchema>,
@@ -121,7 +128,7 @@ async function addVersion(
   const key = `${version} ${subject}`
   if (schemas.has(key)) return
   const { id, type, schema, references } = await schemaVersion(client, { subject, version }, AbortSignal.timeout(30_000))
-  for (const reference of references) await addVersion(client, reference, schemas)
+  for (const reference of references) await collectVersion(client, reference, schemas)
   schemas.set(key, { id, type, schema, references: [...references], versions: [{ subject, version }] })
 }
 
@@ -131,13 +138,14 @@ async function readFile(path: string, topic: string): Promise<FileContents> {
   return contents
 }
 
-async function takeFirst<T extends InputRecord>(all: AsyncIterable<T>, share = 1): Promise<T[]> {
+/** Reads records until their count or size reaches the given fraction of `recordsMax` or `bytesMax`. */
+async function takeFirst<T extends InputRecord>(all: AsyncIterable<T>, fractionOfLimits = 1): Promise<T[]> {
   const records: T[] = []
   let bytes = 0
   for await (const record of all) {
     records.push(record)
     bytes += record.value?.length ?? 0
-    if (records.length >= recordsMax * share || bytes >= bytesMax * share) break
+    if (records.length >= recordsMax * fractionOfLimits || bytes >= bytesMax * fractionOfLimits) break
   }
   return records
 }
@@ -155,10 +163,10 @@ async function readJsonLines(path: string): Promise<FileContents> {
     for await (const { record } of file.records()) yield { key: record.key, value: record.value, headers: record.headers }
   }
   const records = await takeFirst(read())
-  const unclear = file.unclear()
-  // Lines that do not look like exported records at all are values.
-  if (unclear !== null && file.reading.fields?.value !== 'whole')
-    throw new Error(`${unclear}. Write each record as {"key": …, "value": …}`)
+  const ambiguity = file.unclear()
+  // If the lines do not look like exported records at all, each whole line is a value, and any ambiguity is irrelevant.
+  const isEachLineAValue = file.reading.fields?.value === 'whole'
+  if (ambiguity !== null && !isEachLineAValue) throw new Error(`${ambiguity}. Write each record as {"key": …, "value": …}`)
   return { records, schemas: [], isText: true }
 }
 
@@ -173,27 +181,34 @@ async function readBundle(path: string, name: string): Promise<FileContents> {
     for (const partition of topic.partitions.keys())
       partitions.push(await takeFirst(readCommitted(bundle, topic.name, partition), 1 / topic.partitions.length))
     // Taking one record from each partition in turn keeps the order of every key.
-    const inTurn = partitions
-      .flatMap(own => own.map((record, index) => ({ record, index })))
+    const interleaved = partitions
+      .flatMap(partitionRecords => partitionRecords.map((record, index) => ({ record, index })))
       .toSorted((a, b) => a.index - b.index)
-    return { records: inTurn.map(({ record: { key, value, headers } }) => ({ key, value, headers })), schemas, isText: false }
+    return {
+      records: interleaved.map(({ record: { key, value, headers } }) => ({ key, value, headers })),
+      schemas,
+      isText: false,
+    }
   } finally {
     await bundle.close()
   }
 }
 
+/** Yields non-transactional records at once, and the records of a transaction when its commit marker is reached. */
 async function* readCommitted(bundle: Slice, topic: string, partition: number): AsyncGenerator<RecordView> {
   const { compression } = nodeEnv()
-  const pending = new Map<number, RecordView[]>()
-  for await (const piece of bundle.batchesOf(topic, partition))
-    for (const batch of batchesIn(Uint8Array.from(piece))) {
+  const openTransactions = new Map<number, RecordView[]>()
+  for await (const chunk of bundle.batchesOf(topic, partition))
+    for (const batch of batchesIn(Uint8Array.from(chunk))) {
       const records = [...recordsOf(batch, compression)]
+      // The header functions take the batch's position within the bytes, which is 0 here.
       const producerId = batchProducerId(batch, 0)
       if (batchIsControl(batch, 0)) {
         // The key of a marker is a version and a type, both int16. Type 1 is a commit.
-        if (records[0]?.key?.[3] === 1) yield* pending.get(producerId) ?? []
-        pending.delete(producerId)
-      } else if (batchIsTransactional(batch, 0)) pending.set(producerId, [...(pending.get(producerId) ?? []), ...records])
+        if (records[0]?.key?.[3] === 1) yield* openTransactions.get(producerId) ?? []
+        openTransactions.delete(producerId)
+      } else if (batchIsTransactional(batch, 0))
+        openTransactions.set(producerId, [...(openTransactions.get(producerId) ?? []), ...records])
       else yield* records
     }
 }

@@ -2,7 +2,7 @@
 // decides which pasted settings are meant for Kafka. It first finds the Kafka addresses, and then accepts the settings that have a
 // name which Kafka's clients use, and whose prefix and section match those of an address.
 // Example: beside `events.bootstrap.servers`, `events.password` is in scope, `mail.password` is out of scope, and `events.color` is
-// unknown.
+// unknown. A setting's *location* is its prefix (`events`) and its section of the text, such as a Spring profile or a container.
 import type { Setting } from './connection-draft.ts'
 import { findKafkaLocations, findRegistryLocations, mentionsKafka } from './service-locations.ts'
 import { asKafkaSpecific, belongsTo, locate, type SettingLocation } from './setting-location.ts'
@@ -25,7 +25,7 @@ export interface ScopedSettings {
   readonly unused: readonly UnusedSetting[]
 }
 
-/** True for one of Java's own property names in a command's file. Such a setting is treated as Kafka's tools would treat it. */
+/** True for a property of Kafka's Java client in a `--command-config` file. Such a setting is treated as Kafka's tools would treat it. */
 type FollowsJavaRules = (setting: Setting) => boolean
 
 /** What the rules need to know about the text as a whole. */
@@ -118,6 +118,7 @@ function splitByScope(
   context: ScopeContext,
 ): Record<'inScope' | 'outOfScope', readonly KnownSetting[]> {
   const kafkaSettings = settings.filter(it => isMeantForKafka(it, context))
+  // The value of an expression, such as `os.environ['TLS']`, is unknown.
   const generalTlsSwitches = settings.filter(it => isTlsSwitch(it) && tlsHints.has(it.setting) && !it.setting.isExpression)
   const isProtocolDecided = kafkaSettings.some(decidesProtocol)
   const inScope = new Set(isProtocolDecided ? kafkaSettings : [...kafkaSettings, ...generalTlsSwitches])
@@ -133,6 +134,7 @@ function isMeantForKafka(knownSetting: KnownSetting, context: ScopeContext): boo
   if (kind === 'address') return true
   // If the text has bootstrap servers, a separate `host` or `port` is not needed, and may be another service's.
   if (context.hasAddress && isHostOrPort(knownSetting)) return false
+  // An implied prefix comes from a setting's surroundings: `sasl` for `username` in the ini section `[sasl]`.
   const isOutsideSections = setting.section === undefined && setting.impliedPrefix === undefined
   if (isOutsideSections && context.followsJavaRules(setting)) return true
   if (context.ambiguousSettings.has(knownSetting)) return false

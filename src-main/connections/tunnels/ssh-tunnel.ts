@@ -1,3 +1,5 @@
+// Tunnels connections through an SSH server, with the ssh2 library. The server may itself be reached through a jump host, as with `ssh -J`.
+// Each of the two is a hop, with its own credentials and host key.
 import type { Duplex } from 'node:stream'
 import type { Client, ConnectConfig, AnyAuthMethod, utils } from 'ssh2'
 import { createPrivateKey, type KeyObject } from 'node:crypto'
@@ -21,29 +23,30 @@ const windowsAgent = String.raw`\\.\pipe\openssh-ssh-agent`
 
 /** Reads a file whose path may begin with `~`. */
 async function readSshFile(path: string): Promise<string> {
-  const whole = path.replace(/^~(?=[/\\])/, () => homedir())
-  const found = await stat(whole)
-  if (!found.isFile() || found.size > fileBytesMax) throw new Error('it is not a file of at most 16 MiB')
-  return await readFile(whole, 'utf8')
+  const expandedPath = path.replace(/^~(?=[/\\])/, () => homedir())
+  const stats = await stat(expandedPath)
+  if (!stats.isFile() || stats.size > fileBytesMax) throw new Error('it is not a file of at most 16 MiB')
+  return await readFile(expandedPath, 'utf8')
 }
 
 /** Returns the authentication methods in the order in which they are tried. Throws TunnelError before anything is connected. */
-async function authenticationMethods(
+async function listAuthMethods(
   host: SshHost,
-  given: SshCredentials,
+  credentials: SshCredentials,
   parseKey: typeof utils.parseKey,
 ): Promise<AnyAuthMethod[]> {
   const { username, signIn } = host
-  if (signIn === 'key') return [{ type: 'publickey', username, key: await privateKey(host, given.passphrase, parseKey) }]
-  if (signIn === 'password') return passwordMethods(host, given.password)
-  const agent = given.agent || (process.platform === 'win32' ? windowsAgent : undefined)
+  if (signIn === 'key')
+    return [{ type: 'publickey', username, key: await readPrivateKey(host, credentials.passphrase, parseKey) }]
+  if (signIn === 'password') return listPasswordMethods(host, credentials.password)
+  const agent = credentials.agent || (process.platform === 'win32' ? windowsAgent : undefined)
   if (agent === undefined)
     throw new TunnelError('there is no SSH agent: SSH_AUTH_SOCK is not set. Start one, or choose a key file')
   return [{ type: 'agent', username, agent }]
 }
 
 /** Many servers accept a password only through keyboard-interactive. Other prompts get an empty response. */
-function passwordMethods({ username, host }: SshHost, password: string | null): AnyAuthMethod[] {
+function listPasswordMethods({ username, host }: SshHost, password: string | null): AnyAuthMethod[] {
   if (password === null) throw new TunnelError(`the SSH password of ${username} on ${host} is missing`)
   return [
     { type: 'password', username, password },
@@ -56,7 +59,7 @@ function passwordMethods({ username, host }: SshHost, password: string | null): 
   ]
 }
 
-async function privateKey({ keyFile, host }: SshHost, passphrase: string | null, parseKey: typeof utils.parseKey) {
+async function readPrivateKey({ keyFile, host }: SshHost, passphrase: string | null, parseKey: typeof utils.parseKey) {
   if (keyFile === null) throw new TunnelError(`no key file is set for ${host}`)
   const text = await readSshFile(keyFile).catch((error: NodeJS.ErrnoException) => {
     throw new TunnelError(
@@ -76,7 +79,7 @@ async function privateKey({ keyFile, host }: SshHost, passphrase: string | null,
   })
 }
 
-/** The library reads RSA and ECDSA keys only in their traditional PEM formats. */
+/** Converts a PKCS #8 key before parsing it, because ssh2 reads RSA and ECDSA keys only in the PEM formats PKCS #1 and SEC 1. */
 function parsePkcs8(text: string, passphrase: string | null, parseKey: typeof utils.parseKey): ReturnType<typeof parseKey> {
   let key: KeyObject
   try {
@@ -99,64 +102,68 @@ interface Hop {
   readonly knownHostsFile: string
 }
 
-const nameOf = ({ role, host }: Hop): string => `the ${role === 'jump' ? 'jump host' : 'SSH server'} ${endpointText(host)}`
+const describeHop = ({ role, host }: Hop): string => `the ${role === 'jump' ? 'jump host' : 'SSH server'} ${endpointText(host)}`
 
-/** One SSH session, with a channel for each stream. */
+/** Creates a tunnel that uses one SSH session, with a channel for each forwarded connection. */
 export function sshTunnel(settings: SshSettings, secrets: TunnelSecrets, agent: string | undefined): Tunnel {
   const knownHostsFile = settings.knownHostsFile ?? defaultKnownHosts
-  const hop = (role: SshHop, host: SshHost, password: string | null, passphrase: string | null): Hop => ({
+  const createHop = (role: SshHop, host: SshHost, password: string | null, passphrase: string | null): Hop => ({
     role,
     host,
     credentials: { password, passphrase, agent },
     knownHostsFile,
   })
-  const server = hop('server', settings.server, secrets.sshPassword, secrets.sshPassphrase)
-  const jump = settings.jump && hop('jump', settings.jump, secrets.jumpPassword, secrets.jumpPassphrase)
-  return restartingTunnel(async life => {
+  const server = createHop('server', settings.server, secrets.sshPassword, secrets.sshPassphrase)
+  const jump = settings.jump && createHop('jump', settings.jump, secrets.jumpPassword, secrets.jumpPassphrase)
+  // This callback starts a session whenever one is needed. Aborting `lifetime` ends the session, and a session that ends aborts it.
+  return restartingTunnel(async lifetime => {
     const client = await connectAndAuthenticate(
       server,
-      life,
-      jump === null ? undefined : await streamThrough(jump, server.host, life),
+      lifetime,
+      jump === null ? undefined : await openStreamThroughJumpHost(jump, server.host, lifetime),
     )
     return endpoint => forward(client, server, endpoint)
   })
 }
 
-async function streamThrough(jump: Hop, server: Endpoint, life: AbortController): Promise<Duplex> {
-  return await forward(await connectAndAuthenticate(jump, life), jump, server).catch((error: NetworkError) => {
+async function openStreamThroughJumpHost(jump: Hop, server: Endpoint, lifetime: AbortController): Promise<Duplex> {
+  return await forward(await connectAndAuthenticate(jump, lifetime), jump, server).catch((error: NetworkError) => {
     throw new TunnelError(error.detail)
   })
 }
 
-async function connectAndAuthenticate(hop: Hop, life: AbortController, stream?: Duplex): Promise<Client> {
+/** Opens an SSH session to the hop, over `stream` if it is given, and otherwise over a new TCP connection. */
+async function connectAndAuthenticate(hop: Hop, lifetime: AbortController, stream?: Duplex): Promise<Client> {
   const { default: ssh } = await import('ssh2')
-  const known = parseKnownHosts(await knownHostsText(hop.knownHostsFile), hop.host)
+  const knownKeys = parseKnownHosts(await readKnownHosts(hop.knownHostsFile), hop.host)
   const config: ConnectConfig = {
     ...timeouts,
     ...(stream === undefined ? { host: hop.host.host, port: hop.host.port } : { sock: stream }),
     username: hop.host.username,
-    authHandler: await authenticationMethods(hop.host, hop.credentials, ssh.utils.parseKey),
-    algorithms: { serverHostKey: hostKeyAlgorithms(known) },
+    authHandler: await listAuthMethods(hop.host, hop.credentials, ssh.utils.parseKey),
+    algorithms: { serverHostKey: hostKeyAlgorithms(knownKeys) },
   }
-  if (life.signal.aborted) throw new TunnelError(`the connection to ${nameOf(hop)} has ended`)
+  if (lifetime.signal.aborted) throw new TunnelError(`the connection to ${describeHop(hop)} has ended`)
   const client = new ssh.Client()
-  life.signal.addEventListener('abort', () => client.end().destroy())
-  await ready(client, config, hop, known)
-  return client.once('close', () => life.abort())
+  lifetime.signal.addEventListener('abort', () => client.end().destroy())
+  await connectUntilReady(client, config, hop, knownKeys)
+  return client.once('close', () => lifetime.abort())
 }
 
-/** Verifies the host key before any credentials are sent. */
-function ready(client: Client, config: ConnectConfig, hop: Hop, known: readonly KnownKey[]): Promise<void> {
+/** Connects, and resolves once the client is authenticated. The host key is verified before any credentials are sent. */
+function connectUntilReady(client: Client, config: ConnectConfig, hop: Hop, knownKeys: readonly KnownKey[]): Promise<void> {
   return new Promise((resolve, reject) => {
     const hostVerifier = (key: Buffer) => {
-      const refusal = hostKeyError(fingerprintOf(key), hop, known)
-      if (refusal !== undefined) reject(refusal)
-      return refusal === undefined
+      const keyError = findHostKeyError(fingerprintOf(key), hop, knownKeys)
+      if (keyError !== undefined) reject(keyError)
+      return keyError === undefined
     }
     // Servers reject a login in many ways, such as by disconnecting. So any failure after the handshake counts as a rejection.
     let isAuthenticating = false
     const fail = (error: SshError) =>
-      reject(isAuthenticating ? loginFailure(error, hop) : new TunnelError(`${nameOf(hop)} cannot be reached: ${error.message}`))
+      reject(
+        isAuthenticating ? toLoginError(error, hop) : new TunnelError(`${describeHop(hop)} cannot be reached: ${error.message}`),
+      )
     client.once('handshake', () => (isAuthenticating = true))
     client.on('error', fail).once('close', () => fail(new Error('it has closed the connection')))
     client.once('ready', () => resolve())
@@ -164,7 +171,7 @@ function ready(client: Client, config: ConnectConfig, hop: Hop, known: readonly 
   })
 }
 
-const knownHostsText = (path: string): Promise<string> =>
+const readKnownHosts = (path: string): Promise<string> =>
   readSshFile(path).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT' && path === defaultKnownHosts) return ''
     throw new TunnelError(
@@ -172,48 +179,57 @@ const knownHostsText = (path: string): Promise<string> =>
     )
   })
 
-function hostKeyError(fingerprint: string, hop: Hop, known: readonly KnownKey[]): TunnelError | undefined {
-  const verdict = verifyHostKey(fingerprint, known, hop.host.fingerprint)
-  const changed = `the key of ${nameOf(hop)} has changed to ${fingerprint}. Someone may be impersonating that host. If its administrator confirms the new key,`
+function findHostKeyError(fingerprint: string, hop: Hop, knownKeys: readonly KnownKey[]): TunnelError | undefined {
+  const verdict = verifyHostKey(fingerprint, knownKeys, hop.host.fingerprint)
+  const changed = `the key of ${describeHop(hop)} has changed to ${fingerprint}. Someone may be impersonating that host. If its administrator confirms the new key,`
   switch (verdict.kind) {
     case 'trusted':
       return undefined
     case 'unknown':
       return new TunnelError(
-        `the key of ${nameOf(hop)} is not known yet. If its fingerprint ${fingerprint} is correct, accept it in the connection test`,
+        `the key of ${describeHop(hop)} is not known yet. If its fingerprint ${fingerprint} is correct, accept it in the connection test`,
         { offer: { kind: 'host-key', hop: hop.role, fingerprint } },
       )
+    // The key differs from the one that the user has accepted in the connection settings.
     case 'not-the-accepted':
       return new TunnelError(`${changed} remove the old one in the connection settings`)
+    // The key differs from the one in the known_hosts file.
     case 'not-the-known':
       return new TunnelError(`${changed} remove line ${verdict.line} of ${hop.knownHostsFile}`)
     case 'revoked':
-      return new TunnelError(`the key of ${nameOf(hop)} is revoked in line ${verdict.line} of ${hop.knownHostsFile}`)
+      return new TunnelError(`the key of ${describeHop(hop)} is revoked in line ${verdict.line} of ${hop.knownHostsFile}`)
   }
 }
 
 type SshError = Error & { readonly level?: string }
 
-function loginFailure({ level, message }: SshError, hop: Hop): TunnelError {
+function toLoginError({ level, message }: SshError, hop: Hop): TunnelError {
   const { signIn, username, keyFile } = hop.host
   if (level === 'agent') return rejectedLogin(`the SSH agent cannot be used: ${message}`)
-  const what = { password: 'the password', key: `the key ${keyFile}`, agent: 'the keys of the SSH agent' }[signIn]
+  const credentialText = { password: 'the password', key: `the key ${keyFile}`, agent: 'the keys of the SSH agent' }[signIn]
   const cause = level === 'client-authentication' ? '' : `: ${message}`
-  return rejectedLogin(`${nameOf(hop)} does not accept ${what} for ${username}${cause}`)
+  return rejectedLogin(`${describeHop(hop)} does not accept ${credentialText} for ${username}${cause}`)
 }
 
-/** RFC 4254, 5.1. */
+/** The reason code with which a server forbids opening a channel (RFC 4254, section 5.1). */
 const administrativelyProhibited = 1
 
+/** Has the hop open a TCP connection to `endpoint`, and returns its stream. */
 function forward(client: Client, hop: Hop, endpoint: Endpoint): Promise<Duplex> {
   const opened = new Promise<Duplex>((resolve, reject) => {
     client.forwardOut('127.0.0.1', 0, endpoint.host, endpoint.port, (error, stream) => (error ? reject(error) : resolve(stream)))
   })
   return opened.catch(({ reason, message }: Error & { readonly reason?: unknown }) => {
-    const where = endpointText(endpoint)
-    if (typeof reason !== 'number') throw new TunnelError(`the connection to ${nameOf(hop)} has ended`)
+    const address = endpointText(endpoint)
+    // An error has a reason code only if the server has responded.
+    if (typeof reason !== 'number') throw new TunnelError(`the connection to ${describeHop(hop)} has ended`)
     if (reason === administrativelyProhibited)
-      throw new TunnelError(`${nameOf(hop)} does not forward to ${where}: see AllowTcpForwarding and PermitOpen in its settings`)
-    throw new NetworkError('unreachable', `${nameOf(hop)} cannot reach ${where}: ${message.replace(/^.*open failure: /, '')}`)
+      throw new TunnelError(
+        `${describeHop(hop)} does not forward to ${address}: see AllowTcpForwarding and PermitOpen in its settings`,
+      )
+    throw new NetworkError(
+      'unreachable',
+      `${describeHop(hop)} cannot reach ${address}: ${message.replace(/^.*open failure: /, '')}`,
+    )
   })
 }

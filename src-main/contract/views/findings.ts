@@ -58,7 +58,7 @@ interface FixSnippet {
   readonly text: string
 }
 
-/** The current cost, and the expected cost after the fix. */
+/** The traffic that an issue causes now, and the traffic expected after the fix. */
 export interface Cost {
   readonly unit: 'requests/s' | 'commits/s' | 'connections/s' | 'bytes/s'
   readonly now: number
@@ -117,7 +117,10 @@ export interface Diagnosis {
   readonly uncheckedGroups?: number
 }
 
-/** One item of the stream `findings.watch`. `keys` and `omitted` are only sent if the request sets `groupFindingsMax`. */
+/**
+ * One item of the stream `findings.watch`. `keys` and `omitted` are only sent if the request sets `groupFindingsMax`, which limits the
+ * number of findings about groups.
+ */
 export interface DiagnosisUpdate extends Diagnosis {
   /** The keys of all current findings, in order. If set, `findings` contains only those that changed since the previous item. */
   readonly keys?: readonly string[]

@@ -1,3 +1,5 @@
+// A lab teaches Kafka with an experiment on a practice cluster: the user predicts the outcome, and then watches it run. A run is drawn as a
+// sequence diagram with a lane for each actor, such as a producer or a broker. Records and partitions are drawn as small boxes, the tiles.
 import type { LocalBrokerState } from './local-cluster.ts'
 
 /** The cluster that labs run on. It is separate from others, and only runs while a lab is open. */
@@ -10,7 +12,7 @@ export interface PracticeClusterView {
 
 /** A question about Kafka that is answered by an experiment on real brokers. The texts may use terms from the glossary. */
 export interface ExperimentView {
-  /** Part of the page address. */
+  /** Identifies the experiment in the URL of its page. */
   readonly name: string
   readonly area: ExperimentArea
   readonly title: string
@@ -51,15 +53,15 @@ export interface ExperimentStep {
   readonly isLost?: boolean
   /** True if the actor goes down with this step, false if it comes back. */
   readonly isDown?: boolean
-  /** Records that actors get with this step, drawn as tiles on their lines. The first actor passes them on to the others. */
+  /** A record that these actors get with this step, drawn as a tile in each of their lanes. The first passes it on to the others. */
   readonly stored?: { readonly actors: readonly string[]; readonly record: string; readonly position?: LabPosition | undefined }
   /** The state after this step. Missing if it has not changed. */
   readonly picture?: Picture
-  /** The connection that has this step's records, until the next run starts. */
+  /** The id of the connection through which the UI can open this step's records, until the next run starts. */
   readonly connection?: string | undefined
 }
 
-/** Containers with their contents, such as partitions with records, or members with partitions. */
+/** A drawing of the cluster's state as rows of tiles, such as partitions with their records, or members with their partitions. */
 export type Picture = readonly PictureRow[]
 
 interface PictureRow {

@@ -5,7 +5,7 @@ export interface PastedConnection {
   /** The detected format, such as `a Java properties file`. */
   readonly form: string
   readonly bootstrap: readonly string[] | null
-  /** Only what the text contains. */
+  /** Only the fields that the text sets are present. */
   readonly security: { readonly [Field in keyof ConnectionSecurity]?: ConnectionSecurity[Field] | undefined }
   readonly secrets: {
     readonly password?: string | undefined
@@ -24,13 +24,13 @@ export interface PastedConnection {
   readonly sources: readonly SettingSource[]
   /** Connection settings that could not be used, with advice: one sentence each. */
   readonly problems: readonly string[]
-  /** Only for the CLI: the problems that do not stop a command. The UI finds them in `problems`. */
+  /** Set only for the CLI: the problems that do not stop a command. For the UI, these are included in `problems`. */
   readonly warnings?: readonly string[]
   /** The names of settings without effect here, such as those of producers and consumers. */
   readonly withoutEffect: readonly string[]
-  /** Unknown names. */
+  /** The names of settings that were not recognized. */
   readonly unknown: readonly string[]
-  /** Names such as `SMTP_USER`, which are outside the prefix or object that holds the Kafka address. */
+  /** The names of settings that seem to belong to another service, such as `SMTP_USER` next to `KAFKA_BROKERS`. */
   readonly outOfScope: readonly string[]
   /** Passwords of key stores that could not be read here. They are tried when the user selects the files. */
   readonly storePasswords: readonly string[]

@@ -7,6 +7,7 @@ import { badInput, refused } from '../../base/failures.ts'
 import { isInternal } from '../../base/internal-topics.ts'
 import type { TopicDefinition } from '../../contract/views/test-cluster.ts'
 
+/** Converts config values, which may be numbers or booleans, to strings. */
 export const toTexts = (values: RequestedTopic['configs'] = {}): Record<string, string> =>
   Object.fromEntries(Object.entries(values).map(([name, value]) => [name, String(value)]))
 
@@ -36,14 +37,15 @@ export async function createAll(
     for (const { name, partitions, replicationFactor } of results.filter(it => it.error === 'NONE'))
       created.push({ name, partitions, replicationFactor, configs: topics.find(it => it.name === name)?.configs ?? {} })
     const rejected = results.filter(it => it.error !== 'NONE')
-    const taken = rejected.filter(it => it.error === 'TOPIC_ALREADY_EXISTS').map(it => it.name)
-    const [fatal] = rejected.filter(it => !taken.includes(it.name) || ifExists === 'fail' || attempt === attemptsMax)
-    if (fatal !== undefined)
-      throw (taken.includes(fatal.name) ? refused : badInput)(
-        `could not create topic ${fatal.name}: ${fatal.message ?? fatal.error}`,
-      )
-    if (taken.length > 0) await deleteTopics(client, taken)
-    missing = missing.filter(topic => taken.includes(topic.name))
+    const existingNames = rejected.filter(it => it.error === 'TOPIC_ALREADY_EXISTS').map(it => it.name)
+    const mayReplace = ifExists !== 'fail' && attempt !== attemptsMax
+    const fatal = rejected.find(it => !(mayReplace && existingNames.includes(it.name)))
+    if (fatal !== undefined) {
+      const message = `could not create topic ${fatal.name}: ${fatal.message ?? fatal.error}`
+      throw existingNames.includes(fatal.name) ? refused(message) : badInput(message)
+    }
+    if (existingNames.length > 0) await deleteTopics(client, existingNames)
+    missing = missing.filter(topic => existingNames.includes(topic.name))
   }
   return created
 }
@@ -56,8 +58,8 @@ export const listApplicationTopics = async (client: KafkaClient, options?: Retry
 export async function describeAll(client: KafkaClient): Promise<TopicDefinition[]> {
   return await Promise.all(
     (await listApplicationTopics(client)).map(async ({ name, partitions }) => {
-      const own = (await describeTopicConfigs(client, name)).filter(config => config.source === 'topic')
-      const configs = Object.fromEntries(own.map(config => [config.name, config.value ?? '']))
+      const overrides = (await describeTopicConfigs(client, name)).filter(config => config.source === 'topic')
+      const configs = Object.fromEntries(overrides.map(config => [config.name, config.value ?? '']))
       return { name, partitions: partitions.length, replicationFactor: partitions[0]?.replicas.length ?? 1, configs }
     }),
   )

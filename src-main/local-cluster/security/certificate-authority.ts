@@ -1,3 +1,4 @@
+// Creates the certificate authority (CA) of the local cluster, and issues the brokers' TLS certificates with it.
 import { createPrivateKey, KeyObject, randomBytes, webcrypto } from 'node:crypto'
 import { isIP } from 'node:net'
 import type { Extension, JsonGeneralName } from '@peculiar/x509'
@@ -27,8 +28,8 @@ async function loadX509() {
 export async function newAuthority(nowMs: number): Promise<KeyAndCertificate> {
   const { BasicConstraintsExtension, KeyUsageFlags, KeyUsagesExtension } = await loadX509()
   const extensions = [
-    new BasicConstraintsExtension(true, undefined, true),
-    new KeyUsagesExtension(KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign, true),
+    new BasicConstraintsExtension(/* ca */ true, /* pathLength */ undefined, /* critical */ true),
+    new KeyUsagesExtension(KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign, /* critical */ true),
   ]
   return await issue({ commonName: authorityName, nowMs, lifeMs: authorityLifeMs, extensions, authority: undefined })
 }
@@ -41,8 +42,8 @@ export async function newServerCertificate(
 ): Promise<KeyAndCertificate> {
   const x509 = await loadX509()
   const extensions = [
-    new x509.BasicConstraintsExtension(false),
-    new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
+    new x509.BasicConstraintsExtension(/* ca */ false),
+    new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, /* critical */ true),
     new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth, x509.ExtendedKeyUsage.clientAuth]),
     new x509.SubjectAlternativeNameExtension(
       names.map((value): JsonGeneralName => ({ type: isIP(value) === 0 ? 'dns' : 'ip', value })),
@@ -63,7 +64,7 @@ interface CertificateRequest {
 /** Generates a key and its certificate (RFC 5280). */
 async function issue({ authority, commonName, extensions, lifeMs, nowMs }: CertificateRequest): Promise<KeyAndCertificate> {
   const x509 = await loadX509()
-  const { privateKey, publicKey } = await webcrypto.subtle.generateKey(p256, true, ['sign', 'verify'])
+  const { privateKey, publicKey } = await webcrypto.subtle.generateKey(p256, /* extractable */ true, ['sign', 'verify'])
   const subject = new x509.Name([{ CN: [commonName] }])
   const issuer = authority && new x509.X509Certificate(authority.certificatePem)
   const certificate = await x509.X509CertificateGenerator.create({
@@ -75,7 +76,7 @@ async function issue({ authority, commonName, extensions, lifeMs, nowMs }: Certi
     subject,
     issuer: issuer?.subjectName ?? subject,
     publicKey,
-    signingKey: authority === undefined ? privateKey : await signingKeyOf(authority),
+    signingKey: authority === undefined ? privateKey : await importSigningKey(authority),
     extensions: [
       ...extensions,
       // Python's strict verification requires both.
@@ -89,9 +90,11 @@ async function issue({ authority, commonName, extensions, lifeMs, nowMs }: Certi
   }
 }
 
-/** CAs that early releases created have RSA keys. */
-function signingKeyOf({ keyPem }: KeyAndCertificate): Promise<webcrypto.CryptoKey> {
+/** Imports a CA's private key for signing. It is a P-256 key, or an RSA key if an early release created the CA. */
+function importSigningKey({ keyPem }: KeyAndCertificate): Promise<webcrypto.CryptoKey> {
   const key = createPrivateKey(keyPem)
   const algorithm = key.asymmetricKeyType === 'rsa' ? rsa : p256
-  return webcrypto.subtle.importKey('pkcs8', key.export({ type: 'pkcs8', format: 'der' }), algorithm, false, ['sign'])
+  return webcrypto.subtle.importKey('pkcs8', key.export({ type: 'pkcs8', format: 'der' }), algorithm, /* extractable */ false, [
+    'sign',
+  ])
 }

@@ -1,5 +1,6 @@
-// Decides what has happened to the record in one group: for example, that it was delivered, is still waiting, or blocks the group.
-// The inputs are the group's committed offset and what the brokers have observed of it (`observe-group.ts`).
+// A record's history tells the user what has happened to one record. This file decides the outcome in one consumer group: for example,
+// that the record was delivered, is still waiting, or blocks the group. `state` has the group's committed offset, `observation` has what
+// the brokers saw of the group's fetches and commits, and `record.status` is the record's own state in the log, such as visible or aborted.
 import { formatCount } from '../../shared/text/numbers.ts'
 import type { GroupHistory, GroupOutcome, HistoryEvent } from '../../contract/views/record-history.ts'
 import { summarizeGroupOutcome } from './group-summary.ts'
@@ -17,7 +18,7 @@ export interface JudgedGroup {
   readonly history: GroupHistory
   /** The words to use if the history's headline is about this group. */
   readonly wording: Wording
-  /** The responses that are listed under this group. */
+  /** The Fetch responses with the record that are listed under this group, and so need no separate entry in the history. */
   readonly listedResponses: readonly RecordResponse[]
 }
 
@@ -32,6 +33,7 @@ export function judgeGroup(record: ObservedRecord, state: GroupState): JudgedGro
   const wording = chooseGroupWording(outcome, context)
   const isWaitingNormally = outcome === 'pending' && wording.tone === 'info'
   const etaMs = isWaitingNormally ? estimateWaitMs(context) : null
+  // The offset may hold a transaction marker, which no application receives.
   const isMarker = status.outcome === 'marker'
   const history = {
     group,
@@ -46,7 +48,7 @@ export function judgeGroup(record: ObservedRecord, state: GroupState): JudgedGro
   return { history, wording, listedResponses: observation.listedResponses }
 }
 
-/** A sink connector's group is named after it. */
+/** Whether the `consumer` that a dead-letter record names is this group. It may be a sink connector, whose group is `connect-NAME`. */
 export const isConsumerOf = (group: string, consumer: string | null): boolean =>
   consumer !== null && (group === consumer || group === `connect-${consumer}`)
 
@@ -55,11 +57,13 @@ function findOutcome(context: GroupHistoryContext): GroupOutcome {
   const { status, evidence } = record
   const deliveryOutcome = findDeliveryOutcome(observation)
   if (status.outcome === 'marker' || observation.isFiltered) return 'filtered'
+  // Without a usable committed offset, or if the log could not be read, only the observed deliveries are known.
   if (!canJudgeByCommit(context) || evidence.log === null) return deliveryOutcome ?? 'unknown'
   if (isCommittedPast && observation.wasReset) return 'reset-past'
   return findStuckOutcome(context) ?? deliveryOutcome ?? findOutcomeWithoutDelivery(context, evidence.log.startOffset)
 }
 
+/** Returns whether a stalled group is stuck on this record or on an earlier one. Undefined if no stall keeps it from the record. */
 function findStuckOutcome({
   record,
   state: { stall },
@@ -83,12 +87,13 @@ function findDeliveryOutcome({ deliveries }: GroupObservation): GroupOutcome | u
 function findOutcomeWithoutDelivery(context: GroupHistoryContext, logStartOffset: number): GroupOutcome {
   const { record, state, observation, isCommittedPast } = context
   const { status } = record
-  const startOffset = observation.connectionStartedAfterRecord?.firstOffset
+  const firstFetchedOffset = observation.connectionStartedAfterRecord?.firstOffset
   // A group that started at the beginning of the log has missed the record because of a deletion, and not because of its start.
-  const hasStartedAfter = startOffset !== undefined && startOffset > logStartOffset
+  const hasStartedAfter = firstFetchedOffset !== undefined && firstFetchedOffset > logStartOffset
   if (hasStartedAfter && (isCommittedPast || state.committedOffset === null)) return 'started-after'
   const isDeleted = status.deletedByMs !== null
   if (isDeleted && (!isCommittedPast || wasDeletedBeforeCommit(context))) return 'deleted-unread'
+  // Deliveries are counted as a range, because some may have gone unobserved. An upper bound of 0 proves that there was none.
   const isUndelivered = observation.deliveries.atMost === 0
   if (isCommittedPast) return isUndelivered ? 'skipped' : 'committed'
   const isFetchingPastRecord = observation.fetchOffsetPastRecord !== null && status.outcome === 'visible'
@@ -100,6 +105,7 @@ function wasDeletedBeforeCommit({ record: { status, offset, evidence }, state, o
   const hasJumpedOverDeletion = state.jumps.some(
     it => it.cause === 'deletion' && it.fromMs >= evidence.createdMs && it.from <= offset && offset < it.to,
   )
+  // The committed offset passed the record at `passedAfterMs` at the earliest, and the record was deleted at `deletedByMs` at the latest.
   const { passedAfterMs } = observation
   const wasCommittedAfterDeletion = passedAfterMs !== null && passedAfterMs >= (status.deletedByMs ?? Infinity)
   return hasJumpedOverDeletion || wasCommittedAfterDeletion

@@ -19,6 +19,7 @@ import type { Correction, TermDiagnosis } from './term-diagnosis.ts'
 /** Returns why a condition matches none or all of the records, or why it probably skips some by mistake. */
 export function diagnoseCondition(conditionCase: ConditionCase): TermDiagnosis | undefined {
   const { condition, watched, query } = conditionCase
+  // `source` locates the condition in the query text. In `total>=100`, its `subject` is `total>=` and the operand is `100`.
   const operand = query.text.slice(condition.source.operandFrom, condition.source.to)
   const context: ConditionContext = {
     ...conditionCase,
@@ -62,10 +63,11 @@ const restOfList = /^ [\p{L}\p{N}_.-]+(?:, ?[\p{L}\p{N}_.-]+)*(?=$|[\s)])/u
 /** The operators that accept a list: `:`, `!=`, `!==` and `<>`. */
 const listOperator = /(?::|!==?|<>)\s*$/
 
-/** A space ends a list, as in `level!=INFO, DEBUG`. */
+/** A space ends a list, so `level!=INFO, DEBUG` should be `level!=INFO,DEBUG`. */
 const checkSplitList: ConditionRule = context => {
   const { condition, query, typedCondition, operand } = context
   const { source } = condition
+  // A condition is "in a group" if it is one operand in parentheses, as in `status:(NEW OR PAID)`.
   if (!operand.endsWith(',') || isInGroup(condition) || !listOperator.test(source.subject)) return undefined
   const restOfListText = restOfList.exec(query.text.slice(source.to))?.[0]
   if (restOfListText === undefined) return undefined
@@ -76,6 +78,7 @@ const checkSplitList: ConditionRule = context => {
 /** Text such as `result is null` is parsed as a test for an absent field. If no record has that field, it was probably meant as text. */
 const checkUnknownAbsentField: ConditionRule = context => {
   const { condition, watched, field, typedCondition } = context
+  // `steps` is the path within a key or value, such as `customer.id`.
   const isJsonField = 'steps' in condition.field && condition.field.steps.length > 0
   if (condition.test.kind !== 'absent' || !isJsonField) return undefined
   const doesFieldOccur = watched.values.size > 0

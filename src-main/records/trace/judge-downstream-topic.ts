@@ -1,6 +1,8 @@
 // Decides whether a record has reached one output topic of an application that consumes it. The topic is searched for a later record with
 // the same trace ID, key or field. The outcome is `found`, `pending` while the application is still working on the record, `missing` if
 // every harmless explanation has been ruled out, and otherwise `unknown`.
+// The shared trace ID, key or field is the *link*. The user's record (`origin`) is followed from topic to topic, and each step is a *hop*:
+// a record that is found becomes the `followed` record of the next hop.
 import { formatDuration } from '../../shared/text/numbers.ts'
 import type { ApplicationMap, RecordClients } from '../../contract/views/applications.ts'
 import type { DownstreamHop } from '../../contract/views/downstream.ts'
@@ -11,7 +13,9 @@ import type { RecordLink } from './record-link.ts'
 import { clockSkewMs, readAround, type Scanner, search, type SearchResult, searchSince } from './downstream-search.ts'
 
 export interface DownstreamSources {
+  /** Which applications produce to and consume from which topics. */
   readonly map: Pick<ApplicationMap, 'applications' | 'uses' | 'watchedSinceMs' | 'asOfMs'>
+  /** Lists the groups that have committed past a record, and those that have not. */
   readonly listCommits: (record: PartitionPosition) => Omit<RecordClients, 'author'>
   readonly scan: Scanner['scan']
   /** Whether retention or compaction may have removed records from the time that these ranges cover. */
@@ -31,7 +35,7 @@ export interface DownstreamContext extends DownstreamSources {
   readonly origin: UpstreamRecord
 }
 
-/** A record that is followed, with the topics that led to it. */
+/** A record that is followed. `path` lists the topics from the origin's to this record's own. */
 export interface UpstreamRecord {
   readonly topic: string
   readonly row: RecordRow
@@ -117,14 +121,14 @@ export async function searchTopic(context: DownstreamContext, followed: Upstream
   const result = await searchSince(context, topic, link.toQuery(value), sinceMs, isOutput)
   const laterRows = result.rows.filter(row => row.timestampMs >= sinceMs)
   const abortedRows = laterRows.filter(row => row.transaction === 'aborted').slice(0, abortedShownMax)
-  const unjudged = { ...result, topic, sinceMs, abortedRows, match: undefined }
+  const withoutMatch = { ...result, topic, sinceMs, abortedRows, match: undefined }
 
   const outputRow = laterRows.find(isOutput)
-  if (outputRow !== undefined) return { ...unjudged, match: await judgeOutput(context, followed, unjudged, outputRow) }
+  if (outputRow !== undefined) return { ...withoutMatch, match: await judgeOutput(context, followed, withoutMatch, outputRow) }
   const openRow = laterRows.find(row => row.transaction === 'open')
-  if (openRow === undefined) return unjudged
+  if (openRow === undefined) return withoutMatch
   const text = `${topic} has the same ${nameLink(link)} only in an open transaction, which read_committed consumers cannot see yet.`
-  return { ...unjudged, match: { outcome: 'pending', text, rows: [...abortedRows, openRow] } }
+  return { ...withoutMatch, match: { outcome: 'pending', text, rows: [...abortedRows, openRow] } }
 }
 
 export const nameLink = ({ field }: RecordLink): string => field ?? 'trace ID'

@@ -10,7 +10,7 @@ import type { PartitionLag } from './partition-lag.ts'
 export interface PartitionLogs {
   /** The end offset. It must have been read after the committed offsets, or the lag would be too small. */
   end(at: TopicPartition): number | undefined
-  /** The earlier samples of the topic's end offsets, which tell when a record was appended. */
+  /** The earlier samples of the topic's end offsets, which tell when a record was appended, and can contradict its timestamp. */
   history(at: TopicPartition): (Pick<OffsetHistory, 'appendedAtMs'> & Partial<Pick<OffsetHistory, 'contradicts'>>) | undefined
   readonly partitionCount?: ((topic: string) => number) | undefined
   /** Returns the one object that all groups share for a partition, which saves memory. */
@@ -112,7 +112,7 @@ function findAppendedAtMs(
   const rememberedMs = firstRecordOffset === committed.offset ? committedRecordAtMs : undefined
   const timestampMs = fetchedTimestampMs ?? rememberedMs
   if (timestampMs === undefined) return undefined
-  // A timestamp that is later than a sample that already had the record would make a stuck group's records look new.
+  // Ignore the timestamp if the record was already in the log before that time. It would make a stuck group's records look new.
   const isImplausible = history?.contradicts?.(committed.partition, firstRecordOffset, timestampMs) === true
   return isImplausible ? undefined : timestampMs
 }

@@ -54,6 +54,7 @@ const backgroundTimeoutMs = 60_000
 const neverPolledMs = 0
 
 export interface PollerOptions extends Time {
+  /** Sends the poller's requests to the cluster. */
   readonly probe: Probe
   /** The budget to which the probe charges its traffic. */
   readonly budget?: PollingBudget
@@ -86,7 +87,9 @@ type Totals = Pick<RateSample, 'brokers'> & Pick<ClusterSample, 'lag' | 'records
 
 /** Owns everything that is known about a cluster's topics and groups, and updates it with each poll. */
 export class ClusterPoller {
+  /** The latest sample. Readers can watch it for changes. */
   readonly now = watched(emptySample)
+  // A feed keeps its newest items, and streams new ones to its readers.
   readonly rates = feed<RateSample>(liveSamplesMax)
   readonly events = feed<ClusterEvent>(eventsMax)
   readonly resets = feed<NoticedReset>(eventsMax)
@@ -98,9 +101,11 @@ export class ClusterPoller {
   readonly budget: PollingBudget
   readonly #reader: BatchReader
   readonly #options: PollerOptions
+  /** Aborts when polling ends for good. */
   readonly #stopped: AbortSignal
   readonly #schedule: Schedule
   readonly #lister: GroupLister
+  /** The requests that follow a poll without delaying it: for the members of groups, and the timestamps of unconsumed records. */
   readonly #followUps: FollowUps
   #pollingWithoutGapSinceMs = 0
   #isHistoryMemoryShort = false
@@ -160,7 +165,8 @@ export class ClusterPoller {
   /** Reads log start offsets for a topic's details. */
   async readStarts(partitions: readonly TopicPartition[]): Promise<void> {
     const { probe } = this.#options
-    // The probe charges all offset requests to 'backgroundOffsets', so the cost of these has to be moved.
+    // The traffic budget has an account for each purpose. The probe charges all offset requests to 'backgroundOffsets', so the
+    // estimated cost of these is moved to 'topicDetails'.
     this.#schedule.moveCharge('topicDetails', partitions.length * listOffsetsBytesPerPartition)
     await this.#reader.readStarts(partitions, {
       probe: this.budget.isLimited ? probe.inBackground : probe,
@@ -169,14 +175,14 @@ export class ClusterPoller {
   }
 
   async #readAndPublish(signal: AbortSignal): Promise<void> {
-    const wasLarge = this.budget.isLimited
+    const wasLargeCluster = this.budget.isLimited
     const [cluster, controllerId] = await this.#readMetadataAndGroups(signal)
     if (this.#isAfterGap()) this.#pollingWithoutGapSinceMs = this.#options.clock.nowMs()
-    this.#storeMetadata(cluster, wasLarge)
+    this.#storeMetadata(cluster, wasLargeCluster)
 
     const renewsTotals = this.#startTotalsIfDue()
     if (renewsTotals) this.#reassessClusterSize(cluster)
-    if (wasLarge) this.#lister.listInBackground(cluster, this.#stopped)
+    if (wasLargeCluster) this.#lister.listInBackground(cluster, this.#stopped)
 
     const { batch, unreadable } = this.#splitOffUnreadable(this.#schedule.planPoll(renewsTotals))
     const sampled = signal.aborted ? undefined : await this.#readOffsets(batch, signal)
@@ -224,11 +230,12 @@ export class ClusterPoller {
     return { atMs, hasOffsets: false, groupsFailure: pollTimeoutFailure }
   }
 
-  #storeMetadata(cluster: ListedTopics, wasLarge: boolean): void {
+  #storeMetadata(cluster: ListedTopics, wasLargeCluster: boolean): void {
     const { asOfMs: previousMs, failure: previousFailure } = this.now.value
     // If the previous poll listed all topics, any topic that it lacked has been created since then.
-    const hadAllTopics = !wasLarge && previousMs !== neverPolledMs && previousFailure === null
-    this.offsets.setMetadata(cluster, hadAllTopics ? previousMs : undefined)
+    const hadAllTopics = !wasLargeCluster && previousMs !== neverPolledMs && previousFailure === null
+    const newTopicsCreatedAfterMs = hadAllTopics ? previousMs : undefined
+    this.offsets.setMetadata(cluster, newTopicsCreatedAfterMs)
   }
 
   /** Starts reading the members of groups and the timestamps of records, and in a large cluster also the background batches. */
@@ -314,7 +321,7 @@ export class ClusterPoller {
     }
   }
 
-  /** The listeners do some work for each partition, which would block the process for a whole batch at once. */
+  /** Notifies the listeners of a few groups at a time. They do work for each partition, so a whole batch would block the process. */
   async #notifyInSlices(): Promise<void> {
     const pauseIfDue = createTimeSlicer(this.#options)
     while (this.groups.unreportedGroupCount > 0 && !this.#stopped.aborted) {
@@ -334,7 +341,7 @@ export class ClusterPoller {
     return runWithIdleTimeout({ timers, timeoutMs, countBytes: () => probe.transferredBytes() }, this.#stopped, work)
   }
 
-  /** In a large cluster, a group or topic with an old sample has just been waiting for its turn, unless polling was interrupted. */
+  /** Whether a group or topic that was last sampled at this time has merely been waiting for its turn, with no gap in polling since. */
   #wasQueuedSince(sampledAtMs: number): boolean {
     if (!this.budget.isLimited) return false
     return sampledAtMs >= this.#pollingWithoutGapSinceMs && !this.#isAfterGap()
@@ -388,7 +395,8 @@ export class ClusterPoller {
   #publishFailure(failure: Failure): void {
     const atMs = this.#options.clock.nowMs()
     if (!this.budget.isLimited) this.#reader.fail(this.groups.all, atMs)
-    this.#publish(atMs, [], { ...this.now.value, failure, lag: unknownLag, ...noConsumeRates })
+    const noBrokerRates: RateSample['brokers'] = []
+    this.#publish(atMs, noBrokerRates, { ...this.now.value, failure, lag: unknownLag, ...noConsumeRates })
   }
 
   #publish(atMs: number, brokers: RateSample['brokers'], next: ClusterSample): void {

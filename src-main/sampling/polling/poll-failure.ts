@@ -31,7 +31,7 @@ function describeNetworkError(error: unknown): string | undefined {
   return reason === undefined ? undefined : `${lastAttempt.context.broker ?? 'the broker'} ${reason}`
 }
 
-/** A poll is given up if next to nothing arrives for this long. */
+/** A poll times out if almost no bytes are transferred for this long. */
 export const pollTimeoutMs = 15_000
 
 export const pollTimeoutFailure: Failure = {

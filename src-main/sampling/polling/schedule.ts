@@ -30,7 +30,10 @@ const smallAgainBytes = 400_000
 /** A larger group is only sampled in the background, because it would delay everything else on screen. */
 export const foregroundOffsetsMax = 4_000
 
-/** Recomputing the cluster's totals visits every item. With 1 ms of interval for this many items, that takes about 1% of a CPU core. */
+/**
+ * Recomputing the cluster's totals, such as the lag of all groups, visits every item. Their interval grows by 1 ms for this many items,
+ * which keeps the cost at about 1% of a CPU core.
+ */
 const itemsPerMs = 2
 const totalsIntervalMaxMs = 12_000
 
@@ -46,7 +49,7 @@ const highestLagIntervalMs = 4_000
 /** The delay between a first and a second sample. Most clients commit every 5 s, so a healthy group has committed by then. */
 const secondSampleAfterMs = 7_000
 const backgroundIntervalMinMs = 5_000
-/** Smaller batches would spend the budget on framing. */
+/** Smaller batches would spend most of the budget on the overhead of their requests. */
 const backgroundBatchBytesMin = 500_000
 /** More groups and topics than this do not fit into the budget of one batch. */
 const backgroundBatchItemsMax = 3_000
@@ -130,7 +133,10 @@ export class Schedule {
     return batch.isEmpty ? undefined : batch.finish()
   }
 
-  /** The real traffic of all offset requests is charged to 'backgroundOffsets'. This moves an estimated share to another purpose. */
+  /**
+   * The budget has an account for each purpose, and the real traffic of all offset requests is charged to 'backgroundOffsets'. This
+   * moves an estimated share of it to another account.
+   */
   moveCharge(purpose: Purpose, bytes: number): void {
     this.#sources.budget.charge(purpose, bytes)
     this.#sources.budget.charge('backgroundOffsets', -bytes)
@@ -195,7 +201,10 @@ export class Schedule {
     )
   }
 
-  /** Returns groups whose time lag is unknown. Two samples only reveal it if they are close, so recently sampled groups come first. */
+  /**
+   * Returns groups for which the age of the oldest unconsumed record is unknown. It can only be derived from two samples that are close
+   * in time, so recently sampled groups come first.
+   */
   #listAwaitingLagAge(): TrackedGroup[] {
     const isDue = (group: TrackedGroup) =>
       group.needsSampleForLagAge && !isTooLargeForPoll(group) && this.#sampleAgeMs(group) >= secondSampleAfterMs

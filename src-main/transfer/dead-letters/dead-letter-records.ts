@@ -36,7 +36,7 @@ export const selectCommitted = (source: DeadLetterReader, selection: Partial<Rec
       isolation: 'read-committed',
       start: { kind: 'oldest' },
       untilMs: null,
-      // Makes a limit to the `newest` records count offsets instead of records, so that nothing has to be read twice.
+      // If `selection` asks for the newest N records, take the last N offsets. Counting actual records would mean reading them twice.
       isContiguous: true,
       ...selection,
     },
@@ -55,6 +55,7 @@ export const createChunkHandler =
       // Stack traces compress so well that one response could block the worker's event loop for seconds.
       await setImmediate()
     }
+    // Continue reading.
     return true
   }
 
@@ -81,7 +82,7 @@ export interface DeadLetterRecord extends DeadLetter {
 }
 
 export interface FoundDeadLetter extends DeadLetterRecord {
-  /** See `deadLetterId`. */
+  /** The partition, the offset and a checksum: see `deadLetterId` below. */
   readonly id: string
 }
 

@@ -1,5 +1,6 @@
 // Masks the records of one topic, after the survey (the first pass) has decided which fields are masked.
 // The decoder of each format walks a record, calls the `visit…` methods below for every value, and writes back their replacements.
+// It passes a `FieldNode`, which is the survey's entry for the value's field. A value that is not masked is "kept".
 // A record may be walked more than once:
 // - If `name` is masked in `{"name": "Ada", "error": "No account for Ada"}`, a second walk replaces the copy of `Ada` in `error`.
 // - If a key, value or header cannot be decoded, the record is masked again, with a placeholder (filler bytes) for that part.
@@ -44,6 +45,7 @@ interface TopicMaskerOptions {
 /** The second pass over a topic. It masks each record, checks the result, and counts what was masked and kept. */
 export class TopicMasker implements FieldVisitor {
   readonly survey: TopicSurvey
+  /** Whether times are shifted, and whether an unmaskable record is skipped or gets placeholders. */
   readonly #treatment: MaskingTreatment
   /** Zero unless times are shifted. */
   readonly #shiftDays: number
@@ -54,7 +56,7 @@ export class TopicMasker implements FieldVisitor {
   readonly #pseudonyms: Pseudonyms
   /** The hash functions with which producers may have chosen the partitions of the keys. */
   readonly #hashes: readonly KeyHash[]
-  /** Set for a preview, which shows the values that stay too. */
+  /** Set for a preview, which needs the text of every value, including the kept ones. */
   isPreview = false
   /** What has happened to each value of the current record. */
   #outcomes: MaskingOutcome[] = []
@@ -69,6 +71,7 @@ export class TopicMasker implements FieldVisitor {
   #usesPlaceholders = false
   /** Why parts became placeholders in that attempt. */
   #placeholderReasons: Unmaskable[] = []
+  /** The counts for the report. Each field's own counts are also attached to its node, as `node.tally`. */
   #tally = new TopicTally()
 
   constructor(survey: TopicSurvey, { domains, pseudonyms, hashes, treatment }: TopicMaskerOptions) {
@@ -99,7 +102,7 @@ export class TopicMasker implements FieldVisitor {
       masked = this.#maskWithCopies(record) as RecordParts
     }
     this.#countRecord()
-    // The outcomes are views of a fetch response, which they would keep in memory for each topic.
+    // Release the outcomes, because they point into the fetch response and would keep it in memory.
     if (!this.isPreview) this.#outcomes = []
     if (this.#changesPartition(record.key, masked.key, partition)) this.#tally.repartitionedKeys += 1
     return masked
@@ -133,6 +136,7 @@ export class TopicMasker implements FieldVisitor {
     return createTopicReport(this.survey.tree, this.#tally, this.#treatment, safeValues)
   }
 
+  /** Returns the replacement of a decoded value, or undefined to keep it. `constraint` is what a JSON Schema demands of the value. */
   visitValue(node: FieldNode, before: string, type: LeafType, constraint?: Constraint): string | undefined {
     const after = this.#mustMask(node, before, type)
       ? this.#findValidPseudonym(node, before, type, constraint)
@@ -151,7 +155,7 @@ export class TopicMasker implements FieldVisitor {
 
   /**
    * The fast path, which doesn't decode the value. It handles a masked value whose pseudonym is cached, and a kept value that
-   * needs no check. Returns false if the value needs `visitValue` instead.
+   * needs no check. A replacement is added to `splices`, the list of edits to `bytes`. Returns false if the value needs `visitValue`.
    */
   visitAscii(node: FieldNode, bytes: Buffer, from: number, to: number, type: AsciiType, splices: Splices): boolean {
     // A field has no tally until a record with that field has been counted.
@@ -314,6 +318,7 @@ export class TopicMasker implements FieldVisitor {
   #changesPartition(before: Uint8Array | null, after: Uint8Array | null, partition: number): boolean {
     const { partitionCount } = this.survey
     if (partitionCount <= 1 || before === after || !before || !after) return false
+    // Kafka Streams partitions a windowed key without its window.
     for (const hash of this.#hashes) {
       const partitionAfter = keyHashes[hash](withoutWindow(after)) % partitionCount
       if (partitionAfter === partition) continue
@@ -342,6 +347,7 @@ function putCachedPseudonym(
   return true
 }
 
+/** `rule` is the user's explicit rule for the field, if there is one. */
 const isMaskedByDefault = ({ isMasked, rule }: FieldNode): boolean => isMasked && rule === undefined
 const isKeptByRule = ({ isMasked, rule }: FieldNode): boolean => !isMasked && rule !== undefined
 

@@ -8,11 +8,11 @@ export interface Marks {
   /** False until the first response. */
   readonly isKnown: boolean
   readonly favourites: ReadonlySet<string>
-  /** By topic. */
+  /** The user's note on each topic that has one, by topic name. */
   readonly notes: ReadonlyMap<string, string>
 }
 
-/** The favourites and notes of a connection. They are the same in all windows. */
+/** Returns the user's marks on a connection's topics: which are favourites, and their notes. They are the same in all windows. */
 export function useTopicMarks(connection: string | null): Marks {
   const { data } = useLatest('marks.watch', connection === null ? null : { connection })
   return useMemo(

@@ -1,8 +1,10 @@
+// Converts between Kafka Connect's offsets and the text that the user sees and edits. Connect stores a partition and an offset as two JSON
+// objects. For a sink, they are `{"kafka_topic": "orders", "kafka_partition": 3}` and `{"kafka_offset": 1200}`. A source defines its own.
 import type { ConnectorOffset } from '../../../src-main/contract/views/connect.ts'
 import { parseWholeNumber } from '../../../src-main/shared/text/typed-number.ts'
 import { texts } from './texts.ts'
 
-const words = texts.offsets
+const offsetTexts = texts.offsets
 
 /** A sink's offset: the next record that it will consume. */
 export interface SinkOffset {
@@ -13,10 +15,10 @@ export interface SinkOffset {
 
 export function parseSinkOffset({ partition, offset }: ConnectorOffset): SinkOffset | undefined {
   const sinkPartition = parseObject(partition) as { kafka_topic?: unknown; kafka_partition?: unknown } | undefined
-  const next = (parseObject(offset) as { kafka_offset?: unknown } | undefined)?.kafka_offset
-  const { kafka_topic: topic, kafka_partition: number } = sinkPartition ?? {}
-  return typeof topic === 'string' && typeof number === 'number' && typeof next === 'number'
-    ? { topic, partition: number, offset: next }
+  const nextOffset = (parseObject(offset) as { kafka_offset?: unknown } | undefined)?.kafka_offset
+  const { kafka_topic: topic, kafka_partition: partitionNumber } = sinkPartition ?? {}
+  return typeof topic === 'string' && typeof partitionNumber === 'number' && typeof nextOffset === 'number'
+    ? { topic, partition: partitionNumber, offset: nextOffset }
     : undefined
 }
 
@@ -43,16 +45,17 @@ export function parseConnectorOffset(typed: ConnectorOffset, isSink: boolean): P
   const partition = typed.partition.trim()
   const offset = typed.offset.trim()
   if (!isSink) {
-    if (parseObject(partition) === undefined) return { problems: { partition: words.notObject } }
-    if (offset !== '' && parseObject(offset) === undefined) return { problems: { offset: words.notObject } }
+    if (parseObject(partition) === undefined) return { problems: { partition: offsetTexts.notObject } }
+    if (offset !== '' && parseObject(offset) === undefined) return { problems: { offset: offsetTexts.notObject } }
     return { partition, offset: offset === '' ? null : offset }
   }
-  const [, topic, number] = /^([\w.-]+)-(\d{1,9})$/.exec(partition) ?? []
-  if (topic === undefined) return { problems: { partition: words.sinkPartitionHint } }
-  const { value: next, ambiguity } = parseWholeNumber(offset)
-  if (offset !== '' && next === undefined) return { problems: { offset: ambiguity ?? words.notNumber } }
+  const [, topic, partitionDigits] = /^([\w.-]+)-(\d{1,9})$/.exec(partition) ?? []
+  if (topic === undefined) return { problems: { partition: offsetTexts.sinkPartitionHint } }
+  // `ambiguity` is the error message for a number whose separator can be read in two ways.
+  const { value: nextOffset, ambiguity } = parseWholeNumber(offset)
+  if (offset !== '' && nextOffset === undefined) return { problems: { offset: ambiguity ?? offsetTexts.notNumber } }
   return {
-    partition: JSON.stringify({ kafka_topic: topic, kafka_partition: Number(number) }),
-    offset: offset === '' ? null : JSON.stringify({ kafka_offset: next }),
+    partition: JSON.stringify({ kafka_topic: topic, kafka_partition: Number(partitionDigits) }),
+    offset: offset === '' ? null : JSON.stringify({ kafka_offset: nextOffset }),
   }
 }

@@ -1,3 +1,5 @@
+// The getting-started checklist of the Overview page. Its three steps are to start the sample shop, a demo application with its own topics
+// (`demo`), to open the messages of one of those topics (`look`), and to connect a client of your own (`connect`).
 import { useEffect, type ReactNode } from 'react'
 import { Check, X } from 'lucide-react'
 import type { SampleShopView } from '../../../src-main/contract/views/cluster.ts'
@@ -13,38 +15,44 @@ import styles from './first-steps.module.css'
 import { type StepName, showClientCode, useFirstSteps, type FirstStepsState } from './use-first-steps.ts'
 import { texts } from './texts.ts'
 
-const words = texts.firstSteps
+const stepTexts = texts.firstSteps
 
-/** Guides new users. Disappears once one of their own clients has produced a record, or when they dismiss it. */
+/** The card disappears once the user has a client or records of their own, or dismisses it. */
 export function FirstStepsCard({ connection }: { readonly connection: string }) {
   const shop = useLatest('sampleShop.watch', { connection }).data
   const steps = useFirstSteps(connection, shop)
-  const demo = shop !== undefined && shop.state === 'running' ? shop.topics : undefined
+  const demoTopics = shop !== undefined && shop.state === 'running' ? shop.topics : undefined
   useEffect(() => {
-    if (demo !== undefined && steps !== undefined && demo.join() !== steps.memory.demo.join()) steps.remember({ demo })
-  }, [demo, steps])
+    if (demoTopics === undefined || steps === undefined) return
+    // `steps.memory` survives restarts. It keeps the names of the shop's topics for the times when the shop is not running.
+    if (demoTopics.join() !== steps.memory.demo.join()) steps.remember({ demo: demoTopics })
+  }, [demoTopics, steps])
   if (steps === undefined || shop === undefined || !steps.isShown) return null
   return (
-    <section className={styles.card} aria-label={words.title}>
+    <section className={styles.card} aria-label={stepTexts.title}>
       <div className={styles.head}>
-        <h2>{words.title}</h2>
-        <span className="muted grow cut">{words.intro}</span>
-        <span className={classes('muted', styles.question)}>{words.ownCluster}</span>
-        <Button onClick={addConnection}>{words.connectOwn}</Button>
-        <IconButton label={words.dismiss} onClick={steps.hide}>
+        <h2>{stepTexts.title}</h2>
+        <span className="muted grow cut">{stepTexts.intro}</span>
+        <span className={classes('muted', styles.question)}>{stepTexts.ownCluster}</span>
+        <Button onClick={addConnection}>{stepTexts.connectOwn}</Button>
+        <IconButton label={stepTexts.dismiss} onClick={steps.hide}>
           <X aria-hidden />
         </IconButton>
       </div>
       <ol className={styles.steps}>
         <DemoStep connection={connection} steps={steps} shop={shop} />
-        <Step name="look" number={2} steps={steps} text={steps.done.look ? words.look.done : words.look.what}>
-          <Button tone={toneOf('look', steps)} disabled={!steps.done.demo} onClick={() => openOrders(connection, shop, steps)}>
-            {words.look.action}
+        <Step name="look" number={2} steps={steps} text={steps.done.look ? stepTexts.look.done : stepTexts.look.what}>
+          <Button
+            tone={chooseButtonTone('look', steps)}
+            disabled={!steps.done.demo}
+            onClick={() => openOrders(connection, shop, steps)}
+          >
+            {stepTexts.look.action}
           </Button>
         </Step>
-        <Step name="connect" number={3} steps={steps} text={words.connect.what}>
-          <Button tone={toneOf('connect', steps)} onClick={() => showClientCode(connection)}>
-            {words.connect.action}
+        <Step name="connect" number={3} steps={steps} text={stepTexts.connect.what}>
+          <Button tone={chooseButtonTone('connect', steps)} onClick={() => showClientCode(connection)}>
+            {stepTexts.connect.action}
           </Button>
         </Step>
       </ol>
@@ -52,7 +60,7 @@ export function FirstStepsCard({ connection }: { readonly connection: string }) 
   )
 }
 
-const toneOf = (name: StepName, { next }: FirstStepsState) => (next === name ? 'primary' : 'plain')
+const chooseButtonTone = (name: StepName, { next }: FirstStepsState) => (next === name ? 'primary' : 'plain')
 
 function openOrders(connection: string, shop: SampleShopView, { memory, remember }: FirstStepsState): void {
   const topics = shop.topics.length > 0 ? shop.topics : memory.demo
@@ -75,10 +83,10 @@ function DemoStep({ connection, steps, shop }: DemoStepProps) {
   const isDone = steps.done.demo
   const topicCount = shop.topics.length > 0 ? shop.topics.length : steps.memory.demo.length
   return (
-    <Step name="demo" number={1} steps={steps} text={isDone ? words.demo.done(topicCount) : words.demo.what}>
+    <Step name="demo" number={1} steps={steps} text={isDone ? stepTexts.demo.done(topicCount) : stepTexts.demo.what}>
       {!isDone && (
         <Button tone="primary" disabled={shop.state !== 'absent'} onClick={() => void start()}>
-          {shop.state === 'absent' ? words.demo.action : words.demo.busy}
+          {shop.state === 'absent' ? stepTexts.demo.action : stepTexts.demo.busy}
         </Button>
       )}
       {failure !== undefined && <FailureText failure={failure} />}

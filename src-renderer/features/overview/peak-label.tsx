@@ -1,3 +1,4 @@
+// The label on the lag chart of the Overview page that points out the largest peak: "billing reached a lag of 1,204. What happened".
 import { useEffect } from 'react'
 import { ChevronRight } from 'lucide-react'
 import { useCall } from '../../bridge/use-call.ts'
@@ -9,41 +10,44 @@ import type { GroupLagLine } from '../../../src-main/contract/views/groups.ts'
 import { formatLag } from '../../../src-main/contract/lag.ts'
 import { fromLagPoint, toLinePoints } from '../../charts/lag-points.ts'
 
-/** Lag forms a sawtooth between commits. A peak must stand out from the lower quartile of those teeth. */
+/** A peak must be at least this many records, and at least this factor above the usual lag. */
 const peakMin = { records: 100, factor: 2.5 }
-const toothMs = 10_000
+/** Lag rises and falls with every commit. So the usual lag is the lower quartile of the maximums of time buckets of this length. */
+const bucketMs = 10_000
 
 /** Returns the highest visible point, if it stands out. */
 export function findLargestPeak(points: readonly ChartPoint[], { fromMs, toMs }: TimeRange): ChartPoint | undefined {
   const valueOf = (point: ChartPoint | undefined) => point?.value ?? 0
-  const teeth = new Map<number, number>()
+  const maxLagByBucket = new Map<number, number>()
   let highest: ChartPoint | undefined
   for (const point of points) {
     if (point.value === null) continue
-    const tooth = Math.floor(point.atMs / toothMs)
-    teeth.set(tooth, Math.max(teeth.get(tooth) ?? 0, point.value))
+    const bucket = Math.floor(point.atMs / bucketMs)
+    maxLagByBucket.set(bucket, Math.max(maxLagByBucket.get(bucket) ?? 0, point.value))
     if (point.atMs >= fromMs && point.atMs <= toMs && point.value > valueOf(highest)) highest = point
   }
-  const usual = [...teeth.values()].sort((a, b) => a - b)[teeth.size >> 2] ?? 0
-  return valueOf(highest) >= Math.max(peakMin.records, usual * peakMin.factor) ? highest : undefined
+  const sortedMaximums = [...maxLagByBucket.values()].sort((a, b) => a - b)
+  const usualLag = sortedMaximums[Math.floor(sortedMaximums.length / 4)] ?? 0
+  return valueOf(highest) >= Math.max(peakMin.records, usualLag * peakMin.factor) ? highest : undefined
 }
 
 /** Returns the group with the highest lag around that time, and that lag. */
 export function findPeakGroup(lines: readonly GroupLagLine[], atMs: number, withinMs: number) {
-  const near = lines.flatMap(line =>
+  const nearbyPoints = lines.flatMap(line =>
     toLinePoints(line).flatMap(point =>
       Math.abs(point.atMs - atMs) <= withinMs && (point.value ?? 0) > 0 ? { ...point, group: line.group } : [],
     ),
   )
-  const [highest] = near.sort((a, b) => (b.value ?? 0) - (a.value ?? 0))
+  const [highest] = nearbyPoints.sort((a, b) => (b.value ?? 0) - (a.value ?? 0))
   return highest && { group: highest.group, lag: fromLagPoint(highest) }
 }
 
 /** A growing peak moves with every sample, so its group is looked up at most once per this interval. */
-const stepMs = 5_000
+const reloadIntervalMs = 5_000
 /** The stored lag history has one sample every 15 s. */
-const storedAroundMs = 15_000
-const liveMs = 840_000
+const storedSampleIntervalMs = 15_000
+/** The live lag history covers 15 minutes. A peak is looked up there if it is less than 14 minutes old, and otherwise on disk. */
+const liveHistoryMs = 840_000
 
 interface PeakLabelProps {
   readonly connection: string
@@ -59,21 +63,27 @@ export function PeakLabel(props: PeakLabelProps) {
 }
 
 function Label({ connection, points, range, onOpen, atMs }: PeakLabelProps & { readonly atMs: number }) {
-  const isLive = (points.at(-1)?.atMs ?? 0) - atMs < liveMs
-  const period = isLive ? {} : { fromMs: atMs - 2 * storedAroundMs, toMs: atMs + storedAroundMs }
-  const isFresh = (points.at(-1)?.atMs ?? 0) - atMs < 3 * stepMs
+  const latestPointMs = points.at(-1)?.atMs ?? 0
+  const isLive = latestPointMs - atMs < liveHistoryMs
+  // A request without a period returns the live history.
+  const period = isLive ? {} : { fromMs: atMs - 2 * storedSampleIntervalMs, toMs: atMs + storedSampleIntervalMs }
+  const isRecentPeak = latestPointMs - atMs < 3 * reloadIntervalMs
+  // The response has one line for each group, with at most `max` points.
   const { data, reload } = useCall('groups.lagLines', { connection, ...period, max: 450 })
   const lines = useLast(data)
-  const step = Math.floor((isFresh ? (points.at(-1)?.atMs ?? 0) : atMs) / stepMs)
-  useEffect(() => void reload(), [step, reload])
-  const most = findPeakGroup(lines ?? [], atMs, isLive ? stepMs : storedAroundMs)
-  if (most === undefined) return null
-  const share = (atMs - range.fromMs) / (range.toMs - range.fromMs)
-  const position = share > 0.6 ? { right: `${(1 - share) * 100}%` } : { left: `${share * 100}%` }
+  // The lines are reloaded whenever this number changes: regularly while the peak is recent, and afterwards only if the peak moves.
+  const reloadStep = Math.floor((isRecentPeak ? latestPointMs : atMs) / reloadIntervalMs)
+  useEffect(() => void reload(), [reloadStep, reload])
+  // The last argument is how far from the peak's time a group's sample may be.
+  const peakGroup = findPeakGroup(lines ?? [], atMs, isLive ? reloadIntervalMs : storedSampleIntervalMs)
+  if (peakGroup === undefined) return null
+  const fractionOfWidth = (atMs - range.fromMs) / (range.toMs - range.fromMs)
+  // Near the right edge, the label extends to the left of the peak.
+  const position = fractionOfWidth > 0.6 ? { right: `${(1 - fractionOfWidth) * 100}%` } : { left: `${fractionOfWidth * 100}%` }
   return (
     <div className={styles.peakPlot} style={{ right: axisPx }}>
       <button type="button" className={styles.peak} style={position} onClick={() => onOpen(atMs)}>
-        <b className="cut">{most.group}</b> <b>reached a lag of {formatLag(most.lag)}.</b>{' '}
+        <b className="cut">{peakGroup.group}</b> <b>reached a lag of {formatLag(peakGroup.lag)}.</b>{' '}
         <span className="accent">What happened</span>
         <ChevronRight size={12} className="accent" aria-hidden />
       </button>

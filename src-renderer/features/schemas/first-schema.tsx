@@ -9,9 +9,9 @@ import { SubjectHead, useSubjectTopic } from './subject-head.tsx'
 import styles from './subject.module.css'
 import { texts } from './texts.ts'
 
-const words = texts.subject
+const subjectTexts = texts.subject
 
-const types = (['AVRO', 'JSON', 'PROTOBUF'] as const).map(value => ({ value, label: texts.types[value] }))
+const typeOptions = (['AVRO', 'JSON', 'PROTOBUF'] as const).map(value => ({ value, label: texts.types[value] }))
 
 interface FirstSchemaProps {
   readonly connection: string
@@ -22,20 +22,23 @@ interface FirstSchemaProps {
 /** Creates a subject's first schema. The draft is inferred from the topic's newest JSON records, or else starts as an example. */
 export function FirstSchema({ connection, subject, onRegistered }: FirstSchemaProps) {
   const [type, setType] = useState<SchemaType>('AVRO')
-  const [edited, setEdited] = useState<Partial<Record<SchemaType, SchemaDraft | null>>>({})
-  const use = useSubjectTopic(connection, subject)
+  // Each schema type has its own draft, so that switching the type loses no edits.
+  const [editedDrafts, setEditedDrafts] = useState<Partial<Record<SchemaType, SchemaDraft | null>>>({})
+  // The topic that the subject is named after, if it exists: for `orders-value`, the topic `orders` and the part `value`.
+  const subjectTopic = useSubjectTopic(connection, subject)
   const { data, failure } = useCall(
     'records.inferSchemas',
-    use === undefined ? null : { connection, topic: use.topic, part: use.part ?? 'value' },
+    subjectTopic === undefined ? null : { connection, topic: subjectTopic.topic, part: subjectTopic.part ?? 'value' },
   )
-  const isWaiting = use !== undefined && data === undefined && failure === undefined
-  const inferred = inferredText(type, data ?? null)
-  const first = { connection, type, schema: inferred ?? texts.draft.examples[type], isFormatted: true }
-  const outline = useCall('registry.outline', isWaiting ? null : first)
+  const isInferring = subjectTopic !== undefined && data === undefined && failure === undefined
+  const inferredSchema = pickInferredSchema(type, data ?? null)
+  const initialSchema = { connection, type, schema: inferredSchema ?? texts.draft.examples[type], isFormatted: true }
+  // This call pretty-prints the schema, and the resulting `text` becomes the draft.
+  const outline = useCall('registry.outline', isInferring ? null : initialSchema)
   return (
     <>
-      <SubjectHead connection={connection} subject={subject} facts={words.notThere}>
-        <Select label={words.type} value={type} options={types} onChange={setType} />
+      <SubjectHead connection={connection} subject={subject} facts={subjectTexts.notThere}>
+        <Select label={subjectTexts.type} value={type} options={typeOptions} onChange={setType} />
       </SubjectHead>
       <Loaded state={outline}>
         {({ text }) => (
@@ -43,14 +46,17 @@ export function FirstSchema({ connection, subject, onRegistered }: FirstSchemaPr
             connection={connection}
             subject={subject}
             version={1}
+            // There is no earlier version to compare with.
             base={undefined}
             onRegistered={onRegistered}
-            draft={edited[type] ?? { type, schema: text, references: [] }}
-            onChange={draft => setEdited({ ...edited, [type]: draft })}
+            draft={editedDrafts[type] ?? { type, schema: text, references: [] }}
+            onChange={draft => setEditedDrafts({ ...editedDrafts, [type]: draft })}
           >
             {() => (
               <p className={styles.origin}>
-                {inferred === undefined ? words.example : words.inferred(data?.values ?? 0, use?.topic ?? '')}
+                {inferredSchema === undefined
+                  ? subjectTexts.example
+                  : subjectTexts.inferred(data?.values ?? 0, subjectTopic?.topic ?? '')}
               </p>
             )}
           </DraftView>
@@ -61,5 +67,5 @@ export function FirstSchema({ connection, subject, onRegistered }: FirstSchemaPr
 }
 
 /** Protobuf schemas cannot be inferred, because JSON records don't contain field numbers. */
-const inferredText = (type: SchemaType, inferred: InferredSchemas | null): string | undefined =>
+const pickInferredSchema = (type: SchemaType, inferred: InferredSchemas | null): string | undefined =>
   ({ AVRO: inferred?.avro, JSON: inferred?.json, PROTOBUF: undefined })[type]

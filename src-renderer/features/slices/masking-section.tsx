@@ -1,3 +1,5 @@
+// The masking section of the form that takes a slice, which is an extract of a cluster's topics. Masking replaces all values with
+// pseudonyms, except in the fields that the user chooses to keep.
 import { useState } from 'react'
 import { leftOutText } from '../../../src-main/shared/wording/copy-text.ts'
 import { useCall } from '../../bridge/use-call.ts'
@@ -14,7 +16,7 @@ import { buildMasking, type SliceForm, type SliceSpan } from './slice-form.ts'
 import styles from './slices.module.css'
 import { texts } from './texts.ts'
 
-const words = texts.masking
+const maskingTexts = texts.masking
 const previewedFieldsMax = 40
 
 interface MaskingSectionProps {
@@ -24,26 +26,27 @@ interface MaskingSectionProps {
   readonly span: SliceSpan | null
   /** The heading of the previewed record before masking: the cluster that it comes from. */
   readonly source: SliceSide
-  /** The heading of the record after masking: the local topic or the bundle that it goes to. */
+  /** The heading of the record after masking: the local topic or the bundle file that it goes to. */
   readonly targetOf: (topic: string) => SliceSide
 }
 
 /** Selects the fields to keep in each topic, and previews a record before and after masking. */
 export function MaskingSection({ form, onChange, span, source, targetOf }: MaskingSectionProps) {
   const { connection, topics, isMasked, keptFields, confirmedNames } = form
+  // Null while masking is turned off.
   const masking = buildMasking(form)
   const [chosenTopic, setChosenTopic] = useState('')
   const previewedTopic = topics.includes(chosenTopic) ? chosenTopic : topics[0]
   if (previewedTopic === undefined) return null
   return (
-    <section className={styles.masking} aria-label={words.title}>
+    <section className={styles.masking} aria-label={maskingTexts.title}>
       <div className={styles.tags}>
         <Checkbox label={<b>{anonymizeTexts.label}</b>} checked={isMasked} onChange={isOn => onChange({ isMasked: isOn })} />
         <span className="muted grow">{anonymizeTexts.hint}</span>
-        {topics.length > 1 && <span className="muted">{words.preview}</span>}
+        {topics.length > 1 && <span className="muted">{maskingTexts.preview}</span>}
         {topics.length > 1 && (
           <Select
-            label={words.preview}
+            label={maskingTexts.preview}
             value={previewedTopic}
             options={topics.map(value => ({ value, label: value }))}
             onChange={setChosenTopic}
@@ -52,11 +55,12 @@ export function MaskingSection({ form, onChange, span, source, targetOf }: Maski
       </div>
       {masking !== null &&
         topics.map(topic => (
-          <Line key={`${connection} ${topic}`} name={topics.length === 1 ? words.keep : words.keepIn(topic)}>
+          <Line key={`${connection} ${topic}`} name={topics.length === 1 ? maskingTexts.keep : maskingTexts.keepIn(topic)}>
             <KeptFields
               sample={span && { connection, topic, span }}
               kept={keptFields.get(topic) ?? []}
               onChange={fields => onChange({ keptFields: new Map(keptFields).set(topic, fields) })}
+              // `keepSafe` keeps the values that look safe, such as enums and booleans. This dialog lists them for review.
               listsSafeValues
               keepSafe={form.keepSafe}
               onKeepSafe={keepSafe => onChange({ keepSafe })}
@@ -69,6 +73,7 @@ export function MaskingSection({ form, onChange, span, source, targetOf }: Maski
             />
           </Line>
         ))}
+      {/* The treatment says whether times are shifted, and what happens to records that cannot be masked. */}
       {masking !== null && <TreatmentFields value={form.treatment} onChange={treatment => onChange({ treatment })} />}
       <Preview
         key={`${connection} ${previewedTopic}`}
@@ -100,7 +105,7 @@ function Preview({
   if (failure !== undefined) return <FailureText failure={failure} />
   if (preview === undefined) return null
   const [record] = preview.records
-  const privateFieldWarnings = preview.looksPrivate.map(it => words.looksPrivate(it.field, it.reason))
+  const privateFieldWarnings = preview.looksPrivate.map(it => maskingTexts.looksPrivate(it.field, it.reason))
   const warnings = [...privateFieldWarnings, ...preview.leftOut.map(leftOutText), ...preview.warnings]
   return (
     <>

@@ -28,6 +28,7 @@ export const texts = {
     remove: (what: string) => `Remove filter: ${what}`,
   },
 
+  /** The headline that summarizes the visible period. */
   sentence: {
     quiet: 'Nothing happened in this period.',
     events: (count: number) => `${plural(count, 'event')} in this period.`,
@@ -38,6 +39,7 @@ export const texts = {
     stored: (count: number) => `${plural(count, 'event')} stored`,
   },
 
+  /** The controls that choose the period. The keys of `last` are durations in milliseconds. */
   range: {
     name: 'Period',
     last: { '300000': '5 min', '900000': '15 min', '3600000': '1 h', '86400000': '1 day' },
@@ -55,6 +57,7 @@ export const texts = {
     unmark: 'Clear selection',
   },
 
+  /** The chart that shows the events along the time axis. */
   stage: {
     name: 'Events over time',
     role: 'timeline',
@@ -74,6 +77,7 @@ export const texts = {
     period: (span: string) => `Selected: ${span}`,
   },
 
+  /** The card with the details of the selected event. */
   event: {
     name: 'Event',
     show: 'Show on the axis',
@@ -98,7 +102,9 @@ export const texts = {
     filtered: 'No event matches the filter',
     showAll: 'Show all events',
   },
+  /** The note for a remote cluster. */
   foreign: 'This cluster is polled, so times are approximate. It does not report retention, compaction or disk events.',
+  /** An event that was merged from many may not list all its topics or groups, so the filter cannot tell whether it matches. */
   uncertain: (count: number) =>
     `The filter hides ${plural(count, 'merged event')} about many topics or groups, which may include this one.`,
   unreachable: (reason: string) => `The cluster is not responding, so new events may be missing: ${reason}`,

@@ -1,4 +1,5 @@
-// The controller's decisions about requested and automatic leader elections. Ids such as LEAD-02 refer to docs/rules.
+// The controller's decisions about requested and automatic leader elections. A decision changes nothing itself: it returns the metadata
+// records to write, and the reply. A `Refusal` is a Kafka error with its message.
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { electLeaders } from '../../../kafka/protocol/messages/43-elect-leaders.ts'
 import type { ControllerState, ControllerDecision } from '../controller.ts'
@@ -14,7 +15,8 @@ type PartitionResult = Response['replicaElectionResults'][number]['partitionResu
 const electionsByType: Readonly<Record<number, Election | undefined>> = { 0: 'preferred', 1: 'unclean' }
 
 /**
- * ElectLeaders (43): LEAD-02 and LEAD-03. Without a list of partitions, the response contains only those that needed an election.
+ * Handles ElectLeaders, for preferred (LEAD-02) and unclean (LEAD-03) elections. If the request lists no partitions, the response
+ * contains only those that needed an election.
  */
 export function decideElectLeaders(state: ControllerState, request: Request): ControllerDecision<Response> {
   const election = electionsByType[request.electionType]
@@ -71,6 +73,7 @@ function electLeader(
   const hasLeader = partition.leader >= 0
   if (election === 'preferred' && partition.leader === partition.replicas[0]) return refusal('ELECTION_NOT_NEEDED')
   if (election === 'unclean' && hasLeader) return refusal('ELECTION_NOT_NEEDED')
+  // This runs the election, and returns a PartitionChangeRecord, or undefined if nothing would change.
   const record = changeRecordFor(partition, changeContext(state, topic, { election }))
   const isElected = record !== undefined && record.leader !== leaderUnchanged && record.leader >= 0
   if (election === 'preferred') {
@@ -79,10 +82,10 @@ function electLeader(
   return isElected ? record : refusal('ELIGIBLE_LEADERS_NOT_AVAILABLE')
 }
 
-/** Changes in one round of automatic balancing; more follow in the next round. */
+/** The most leader changes in one round of automatic balancing. The rest follow in the next round. */
 const balanceChangesMax = 1000
 
-/** LEAD-02: returns leadership to the preferred replicas that are in sync and alive. */
+/** Builds the records that move leadership back to the preferred replicas that are in sync and alive (LEAD-02). */
 export function balanceRecords(state: ControllerState): MetadataRecord[] {
   const records: MetadataRecord[] = []
   const needsPreferredElection = (partition: PartitionImage): boolean => {

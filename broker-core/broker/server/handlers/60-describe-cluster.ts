@@ -12,19 +12,20 @@ type Node = Response['brokers'][number]
 
 interface DescribeClusterDeps {
   image(): MetadataImage
+  /** Returns a random number that is at least 0 and less than 1. */
   fraction(): number
   /** Defined on the controller's listener: the voters and their leader (KIP-919). */
   readonly controllers?: { leaderId(): number; nodes(): readonly { nodeId: number; host: string; port: number }[] }
 }
 
-const brokersWanted = 1
-const controllersWanted = 2
+const brokerEndpointType = 1
+const controllerEndpointType = 2
 
-/** DescribeCluster v0-2: META-10. Each listener lists its own kind of node. */
+/** Handles DescribeCluster v0-2 (META-10). A broker's listener lists only brokers, and a controller's listener only controllers. */
 export function describeClusterHandler(deps: DescribeClusterDeps): Handler<typeof describeCluster> {
   return handler(describeCluster, (request, context) => {
-    const served = deps.controllers === undefined ? brokersWanted : controllersWanted
-    if (request.endpointType !== served) return refused(request)
+    const servedType = deps.controllers === undefined ? brokerEndpointType : controllerEndpointType
+    if (request.endpointType !== servedType) return rejectEndpointType(request)
     const { controllers } = deps
     const image = deps.image()
     return {
@@ -33,26 +34,28 @@ export function describeClusterHandler(deps: DescribeClusterDeps): Handler<typeo
       errorMessage: null,
       endpointType: request.endpointType,
       clusterId: image.clusterId,
+      // As in Kafka, a broker names a random live broker as the controller, so that clients send their admin requests there.
       controllerId: controllers === undefined ? anyLiveBroker(image, deps.fraction()) : controllers.leaderId(),
-      brokers: controllers === undefined ? brokersOf(image, request, context) : controllers.nodes().map(controllerNode),
+      brokers: controllers === undefined ? listBrokers(image, request, context) : controllers.nodes().map(toControllerNode),
       clusterAuthorizedOperations: request.includeClusterAuthorizedOperations ? clusterOperations : operationsNotRequested,
     }
   })
 }
 
-function brokersOf(image: MetadataImage, request: Request, context: RequestContext): Node[] {
+function listBrokers(image: MetadataImage, request: Request, context: RequestContext): Node[] {
   const nodes: Node[] = []
   for (const broker of image.brokers.values()) {
     if (broker.fenced && !request.includeFencedBrokers) continue
     const endpoint = broker.endpoints.find(candidate => candidate.listener === context.listener)
     if (endpoint === undefined) continue
+    // `hostAlias` is set if this client reaches all brokers under another host name than their advertised one.
     const host = context.hostAlias ?? endpoint.host
     nodes.push({ brokerId: broker.brokerId, host, port: endpoint.port, rack: broker.rack, isFenced: broker.fenced })
   }
   return nodes
 }
 
-const controllerNode = (node: { nodeId: number; host: string; port: number }): Node => ({
+const toControllerNode = (node: { nodeId: number; host: string; port: number }): Node => ({
   brokerId: node.nodeId,
   host: node.host,
   port: node.port,
@@ -60,8 +63,8 @@ const controllerNode = (node: { nodeId: number; host: string; port: number }): N
   isFenced: false,
 })
 
-function refused(request: Request): Response {
-  const isKnown = request.endpointType === brokersWanted || request.endpointType === controllersWanted
+function rejectEndpointType(request: Request): Response {
+  const isKnown = request.endpointType === brokerEndpointType || request.endpointType === controllerEndpointType
   return {
     ...describeCluster.response.zero,
     errorCode: errorCode(isKnown ? 'MISMATCHED_ENDPOINT_TYPE' : 'UNSUPPORTED_ENDPOINT_TYPE'),

@@ -3,19 +3,19 @@ import { alterShareGroupOffsets } from '../../../kafka/protocol/messages/91-alte
 import { handler, type Handler } from '../handler.ts'
 import { shareErrorFields } from './share-errors.ts'
 
-/** AlterShareGroupOffsets v0 (KIP-932): SH-11. */
+/** Handles AlterShareGroupOffsets v0 (KIP-932), which sets the start offsets of a share group that has no members (SH-11). */
 export function alterShareGroupOffsetsHandler(deps: {
   readonly groups: Pick<GroupCoordinator, 'alterShareOffsets'>
 }): Handler<typeof alterShareGroupOffsets> {
   return handler(alterShareGroupOffsets, async request => {
-    const answer = await deps.groups.alterShareOffsets(request.groupId, request.topics)
-    const responses = (answer.error === 'NONE' ? answer.topics : []).map(topic => ({
+    const result = await deps.groups.alterShareOffsets(request.groupId, request.topics)
+    const responses = (result.error === 'NONE' ? result.topics : []).map(topic => ({
       ...topic,
       partitions: topic.partitions.map(partition => ({
         partitionIndex: partition.partitionIndex,
         ...shareErrorFields(partition),
       })),
     }))
-    return { throttleTimeMs: 0, ...shareErrorFields(answer), responses }
+    return { throttleTimeMs: 0, ...shareErrorFields(result), responses }
   })
 }

@@ -1,4 +1,7 @@
 // Fits a failure scenario to the user's application, using its baseline: what runs without faults have shown about it.
+// A scenario has feeds, which produce the input records, faults, and expectations, which are checked at the end. The baseline names the
+// application's `input` and `output` topics. Its `result` is `one-to-one` (one output record for each input record), `endless-producer`
+// (no input, and no end of output), or otherwise the expected content of each part of the result, such as an output topic.
 // Example: for an application without transactions, a scenario that fails EndTxn is skipped with "The application uses no transactions."
 import { hasProcessGroups } from '../../../base/process/child-processes.ts'
 import { type Expectation, type PlannedFault, type Scenario, signalledFaults } from '../scenario.ts'
@@ -30,7 +33,7 @@ export function adaptScenario(scenario: Scenario, baseline: ScenarioBaseline): S
     : 'None of its expectations applies to this kind of application.'
 }
 
-/** The `keys` expectation, that every input reaches the output, has its own guarantee. Without one, the scenario's guarantee decides. */
+/** Whether duplicates fail the scenario. Its `keys` expectation (every input reaches the output) decides that, if it has one. */
 const expectsExactlyOnce = ({ expectations, countsDuplicates }: Scenario): boolean =>
   expectations.find(it => it.kind === 'keys')?.isExactlyOnce ?? countsDuplicates
 
@@ -46,6 +49,7 @@ function addResultComparison(
   return {
     ...scenario,
     inputSize,
+    // `settleMs` is how long the baseline's result kept changing after the input had ended.
     timeoutMs: Math.max(scenario.timeoutMs, 2 * settleMs),
     expectations: [...scenario.expectations, { kind: 'result', input, topics, isExactlyOnce, parts }],
   }
@@ -98,7 +102,7 @@ function removeInapplicable(scenario: Scenario, baseline: ScenarioBaseline): Sce
     ...scenario,
     // The description must not mention an output topic that the application does not have.
     about: output === undefined ? scenario.about.replace(/, and produces to \S+$/, '.') : scenario.about,
-    // An application that remembers what it has processed would skip the records of its baseline.
+    // The input continues after the records that the baseline used, because an application that deduplicates would skip those.
     usedRecords: result === 'one-to-one' ? inputSize : 0,
     feeds: input === undefined ? [] : scenario.feeds,
     faults: scenario.faults.filter(fault => findFaultSkipReason(fault, baseline) === undefined),
@@ -113,7 +117,7 @@ function removeInapplicable(scenario: Scenario, baseline: ScenarioBaseline): Sce
 function adaptExpectation(expectation: Expectation, baseline: ScenarioBaseline): Expectation | undefined {
   const { input, output, group, commits, areOutputsTraceable, result } = baseline
   const { kind } = expectation
-  // The members of a share group process and acknowledge records in any order.
+  // The members of a share group acknowledge records in any order, so lag (the kind `group`), early commits and order are not checked.
   if (group === 'share' && ['group', 'committed-early', 'reordered'].includes(kind)) return undefined
   // Lag and early commits are both judged by committed offsets.
   if ('group' in expectation && !commits) return undefined
@@ -123,6 +127,7 @@ function adaptExpectation(expectation: Expectation, baseline: ScenarioBaseline):
   if (kind === 'committed-early' || kind === 'reordered')
     return areOutputsTraceable ? { ...expectation, mayDropInputs: true } : undefined
   const isSink = input !== undefined && output === undefined
+  // These are about the records that the application produces, and a sink produces none.
   if (kind === 'lost' || kind === 'dropped' || kind === 'writable') return isSink ? undefined : expectation
   // Comparing the result covers the other kinds. The lag would be misleading, since the rest of a fixed input arrives at once.
   return undefined

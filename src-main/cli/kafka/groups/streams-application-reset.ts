@@ -1,3 +1,4 @@
+// The equivalent of Kafka's kafka-streams-application-reset.sh, with the same output. The application id is also the group id.
 import { describeGroup } from '../../../../broker-core/client/admin/describe-group.ts'
 import { alterGroupOffsets, committedOffsets } from '../../../../broker-core/client/admin/group-offsets.ts'
 import { removeMembers } from '../../../../broker-core/client/admin/groups.ts'
@@ -43,6 +44,7 @@ export const streamsApplicationReset = command({
     if (id === undefined) throw new UsageFailure('Missing required option(s) [application-id]')
     const configFile = given['command-config'] ?? given['config-file']
     const client = await context.connect({
+      // Null loads the metadata of all topics, among which the internal ones are found.
       topics: null,
       ...(given['bootstrap-server'] === undefined && given.connection === undefined ? { bootstrap: 'localhost:9092' } : {}),
       ...(configFile === undefined ? {} : { configFile }),
@@ -50,9 +52,9 @@ export const streamsApplicationReset = command({
     await requireNoMembers(context, client, id)
     if (given['dry-run'])
       await io.write('----Dry run displays the actions which will be performed when running Streams Reset Tool----\n')
-    const status = await resetOffsets(context, client, id)
+    const exitStatus = await resetOffsets(context, client, id)
     await deleteInternalTopics(context, client, id)
-    return status
+    return exitStatus
   },
 })
 
@@ -75,68 +77,68 @@ async function requireNoMembers({ given, io }: Context, client: KafkaClient, id:
   )
 }
 
-const listOf = (input: string | undefined): readonly string[] => (input ?? '').split(',').filter(name => name !== '')
-const shown = (names: readonly string[]): string => `[${names.join(', ')}]`
+const splitList = (input: string | undefined): readonly string[] => (input ?? '').split(',').filter(name => name !== '')
+const formatList = (names: readonly string[]): string => `[${names.join(', ')}]`
 
+/** Resets the input topics to the target and the intermediate topics to their end. Returns the exit status: 1 if a topic is missing. */
 async function resetOffsets({ given, io }: Context, client: KafkaClient, id: string): Promise<number> {
-  const inputs = listOf(given['input-topics'])
-  const between = listOf(given['intermediate-topics'])
-  if (inputs.length + between.length === 0) {
+  const inputs = splitList(given['input-topics'])
+  const intermediates = splitList(given['intermediate-topics'])
+  if (inputs.length + intermediates.length === 0) {
     await io.write('No input or intermediate topics specified. Skipping seek.\n')
     return 0
   }
-  if (inputs.length > 0) await io.write(`Reset-offsets for input topics ${shown(inputs)}\n`)
-  if (between.length > 0) await io.write(`Seek-to-end for intermediate topics ${shown(between)}\n`)
+  if (inputs.length > 0) await io.write(`Reset-offsets for input topics ${formatList(inputs)}\n`)
+  if (intermediates.length > 0) await io.write(`Seek-to-end for intermediate topics ${formatList(intermediates)}\n`)
   const isKnown = (name: string) => client.cluster().topics.get(name)?.error === 'NONE'
-  const missing = [...inputs, ...between].filter(name => !isKnown(name))
-  const notFound = (kind: string, label: string, names: readonly string[]): string =>
+  const isMissing = (name: string) => !isKnown(name)
+  const missing = [...inputs, ...intermediates].filter(isMissing)
+  const formatMissingTopics = (kind: string, label: string, names: readonly string[]): string =>
     names.length === 0
       ? ''
       : `Following ${kind} topics are not found, skipping them\n${names.map(it => `${label}${it}\n`).join('')}`
-  await io.write(
-    notFound(
-      'input',
-      'Topic: ',
-      inputs.filter(name => !isKnown(name)),
-    ),
-  )
-  await io.write(
-    notFound(
-      'intermediate',
-      'Topic:',
-      between.filter(name => !isKnown(name)),
-    ),
-  )
-  if (missing.length === inputs.length + between.length) return 1
-  const planned = await plan({ given, io }, client, id, inputs.filter(isKnown))
-  const ends = await offsetRanges(client, parsePartitions(client, between.filter(isKnown)))
-  if (planned.length > 0) await io.write(`Following input topics offsets will be reset to (for consumer group ${id})\n`)
-  for (const it of planned) await io.write(`Topic: ${it.topic} Partition: ${it.partition} Offset: ${it.offset}\n`)
-  if (ends.length > 0) {
-    const names = ends.map(it => `Topic: ${it.topic}\n`).join('')
+  await io.write(formatMissingTopics('input', 'Topic: ', inputs.filter(isMissing)))
+  // Kafka's tool prints no space after this label.
+  await io.write(formatMissingTopics('intermediate', 'Topic:', intermediates.filter(isMissing)))
+  if (missing.length === inputs.length + intermediates.length) return 1
+  const inputOffsets = await planInputOffsets({ given, io }, client, id, inputs.filter(isKnown))
+  const intermediateEnds = await offsetRanges(client, parsePartitions(client, intermediates.filter(isKnown)))
+  if (inputOffsets.length > 0) await io.write(`Following input topics offsets will be reset to (for consumer group ${id})\n`)
+  for (const it of inputOffsets) await io.write(`Topic: ${it.topic} Partition: ${it.partition} Offset: ${it.offset}\n`)
+  if (intermediateEnds.length > 0) {
+    const names = intermediateEnds.map(it => `Topic: ${it.topic}\n`).join('')
     await io.write(`Following intermediate topics offsets will be reset to end (for consumer group ${id})\n${names}`)
   }
-  const all = [...planned, ...ends.map(({ topic, partition, endOffset: offset }) => ({ topic, partition, offset }))]
-  if (!given['dry-run'] && all.length > 0) for (const outcome of await alterGroupOffsets(client, id, all)) expectDone(outcome)
+  const newOffsets = [
+    ...inputOffsets,
+    ...intermediateEnds.map(({ topic, partition, endOffset: offset }) => ({ topic, partition, offset })),
+  ]
+  if (!given['dry-run'] && newOffsets.length > 0)
+    for (const outcome of await alterGroupOffsets(client, id, newOffsets)) expectDone(outcome)
   await io.write('Done.\n')
   return missing.length === 0 ? 0 : 1
 }
 
-async function plan({ given, io }: Pick<Context, 'given' | 'io'>, client: KafkaClient, id: string, topics: readonly string[]) {
-  const target = targetOf(given)
+async function planInputOffsets(
+  { given, io }: Pick<Context, 'given' | 'io'>,
+  client: KafkaClient,
+  id: string,
+  topics: readonly string[],
+) {
+  const target = chooseResetTarget(given)
   const topicPartitions = parsePartitions(client, topics)
   if (target.kind !== 'file')
     return await planOffsets(client, { group: id, topicPartitions, target, committed: await committedOffsets(client, id) })
   const rows = readResetRows(decodeText(io.readFile(target.path)).text, target.path, [id])
-  const rowOf = ({ topic, partition }: TopicPartition) => {
+  const findRow = ({ topic, partition }: TopicPartition) => {
     const row = rows.find(it => it.topic === topic && it.partition === partition)
     if (row === undefined) throw new CommandFailure(`${target.path} has no offset for ${topic}-${partition}`)
     return row
   }
-  return await clampOffsets(client, topicPartitions.map(rowOf))
+  return await clampOffsets(client, topicPartitions.map(findRow))
 }
 
-function targetOf(given: Context['given']): ResetTarget {
+function chooseResetTarget(given: Context['given']): ResetTarget {
   const names = ['to-earliest', 'to-latest', 'to-offset', 'shift-by', 'to-datetime', 'by-duration', 'from-file'] as const
   const isGiven = names.some(name => given[name] !== undefined && given[name] !== false)
   return isGiven ? resetTarget({ ...given, 'to-current': false }, Date.now()) : { kind: 'earliest' }
@@ -144,20 +146,23 @@ function targetOf(given: Context['given']): ResetTarget {
 
 /** True if the name matches those that Kafka Streams gives to its internal topics. */
 export function isTopicOfApplication(name: string, applicationId: string): boolean {
-  const ends = /(-changelog|-repartition|-subscription-registration-topic|-subscription-response-topic)$/
-  const foreignKeys = /.-KTABLE-FK-JOIN-SUBSCRIPTION-(REGISTRATION|RESPONSE)-\d+-topic$/
-  return name.startsWith(`${applicationId}-`) && (ends.test(name) || foreignKeys.test(name))
+  const suffixPattern = /(-changelog|-repartition|-subscription-registration-topic|-subscription-response-topic)$/
+  const foreignKeyJoinPattern = /.-KTABLE-FK-JOIN-SUBSCRIPTION-(REGISTRATION|RESPONSE)-\d+-topic$/
+  return name.startsWith(`${applicationId}-`) && (suffixPattern.test(name) || foreignKeyJoinPattern.test(name))
 }
 
 async function deleteInternalTopics({ given, io }: Context, client: KafkaClient, id: string): Promise<void> {
-  const found = [...client.cluster().topics.keys()].filter(name => isTopicOfApplication(name, id)).sort()
-  const named = listOf(given['internal-topics'])
-  if (named.some(name => !found.includes(name)))
+  const internalTopics = [...client.cluster().topics.keys()].filter(name => isTopicOfApplication(name, id)).sort()
+  const requestedTopics = splitList(given['internal-topics'])
+  if (requestedTopics.some(name => !internalTopics.includes(name)))
     throw new CommandFailure(
       'Invalid topic specified in the --internal-topics option. Ensure that the topics specified are all internal topics. Do a dry run without the --internal-topics option to see the list of all internal topics that can be deleted.',
     )
-  const chosen = named.length > 0 ? named : found
-  await io.write(`Deleting ${named.length > 0 ? 'specified' : 'inferred'} internal topics ${shown(chosen)}\n`)
-  if (!given['dry-run'] && chosen.length > 0) for (const outcome of await deleteTopics(client, chosen)) expectDone(outcome)
+  const topicsToDelete = requestedTopics.length > 0 ? requestedTopics : internalTopics
+  await io.write(
+    `Deleting ${requestedTopics.length > 0 ? 'specified' : 'inferred'} internal topics ${formatList(topicsToDelete)}\n`,
+  )
+  if (!given['dry-run'] && topicsToDelete.length > 0)
+    for (const outcome of await deleteTopics(client, topicsToDelete)) expectDone(outcome)
   await io.write('Done.\n')
 }

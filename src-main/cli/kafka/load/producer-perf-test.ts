@@ -1,3 +1,4 @@
+// The equivalent of Kafka's kafka-producer-perf-test.sh.
 import { randomUUID } from 'node:crypto'
 import { KafkaProducer } from '../../../../broker-core/client/producer/producer.ts'
 import { type NextFraction, seededRandom } from '../../../base/random.ts'
@@ -15,7 +16,7 @@ interface Latencies {
   readonly maxMs: number
   add(tookMs: number, bytes: number): void
   averageMs(): number
-  quantileMs(share: number): number
+  quantileMs(quantile: number): number
 }
 
 /** Higher latencies are counted in the last bucket. */
@@ -48,9 +49,10 @@ export function latencies(sinceMs: number): Latencies {
       maxMs = Math.max(maxMs, tookMs)
     },
     averageMs: () => (count === 0 ? 0 : sumMs / count),
-    quantileMs(share) {
-      let left = Math.ceil(count * share)
-      const bucket = buckets.findIndex(times => (left -= times) <= 0)
+    quantileMs(quantile) {
+      // Find the bucket in which the running total of samples reaches the quantile.
+      let samplesLeft = Math.ceil(count * quantile)
+      const bucket = buckets.findIndex(samples => (samplesLeft -= samples) <= 0)
       return count === 0 ? 0 : bucket / 10
     },
   }
@@ -89,84 +91,90 @@ export const producerPerfTest = command({
     if (topic === undefined || count === undefined || throughput === undefined)
       throw new UsageFailure('arguments --topic, --num-records and --throughput are required')
     const random = seededRandom(given['random-seed'] ?? 0)
-    const keyOf = keys(context, random)
-    const valueOf = values(context, random)
+    const keyAt = createKeyGenerator(context, random)
+    const valueAt = createValueGenerator(context, random)
     const file = given['command-config'] ?? given['producer.config']
-    const all = new Map(commandProperties(io, file, [...given['producer-props'], ...given['command-property']]))
-    const durationMs = transactionDurationMs(context, all)
-    const { properties, options: connecting } = producerProperties(all, io)
-    const connection = { properties: connectionProperties(all), options: connecting }
+    const givenProperties = new Map(commandProperties(io, file, [...given['producer-props'], ...given['command-property']]))
+    const transactionMs = configureTransactions(context, givenProperties)
+    const { properties, options: connectOptions } = producerProperties(givenProperties, io)
+    const connection = { properties: connectionProperties(givenProperties), options: connectOptions }
     const client = await context.connect({ topics: [topic], ...connection })
     await ensureTopic(client, topic)
-    const warmup = given['warmup-records'] ?? 0
+    const warmupCount = given['warmup-records'] ?? 0
+    // `total` measures all records, `steadyState` those after the warm-up, and `window` those since the last progress report.
     const total = latencies(performance.now())
-    let steady = warmup === 0 ? total : undefined
+    let steadyState = warmupCount === 0 ? total : undefined
     let window = latencies(performance.now())
-    let failed = 0
+    let failedCount = 0
     const producer = new KafkaProducer(properties, client)
-    const transactions = durationMs === undefined ? undefined : timedTransactions(producer, durationMs)
+    const transactions = transactionMs === undefined ? undefined : timedTransactions(producer, transactionMs)
+    // `send` waits while too many records are unacknowledged, and `pace` waits to stay within the throughput.
     const send = boundedSend(producer)
     const pace = pacer(throughput)
-    const reportMs = given['reporting-interval'] ?? 5_000
+    const reportIntervalMs = given['reporting-interval'] ?? 5_000
     for (let sent = 0; sent < count && !io.signal.aborted; sent++) {
-      if (sent === warmup) steady ??= latencies(performance.now())
+      if (sent === warmupCount) steadyState ??= latencies(performance.now())
       await transactions?.next()
-      const value = valueOf(sent)
+      const value = valueAt(sent)
       const startedAtMs = performance.now()
-      const isSteady = sent >= warmup
-      await send({ topic, key: keyOf(sent), value }, error => {
-        if (error !== undefined) return void failed++
+      const isSteady = sent >= warmupCount
+      await send({ topic, key: keyAt(sent), value }, error => {
+        if (error !== undefined) return void failedCount++
         const tookMs = performance.now() - startedAtMs
         total.add(tookMs, value.length)
         window.add(tookMs, value.length)
-        if (isSteady && steady !== total) steady?.add(tookMs, value.length)
+        if (isSteady && steadyState !== total) steadyState?.add(tookMs, value.length)
       })
       await pace(sent + 1, io.signal)
-      if (performance.now() - window.sinceMs < reportMs) continue
-      await io.write(`${reportOf(window)}.\n`)
+      if (performance.now() - window.sinceMs < reportIntervalMs) continue
+      await io.write(`${formatReport(window)}.\n`)
       window = latencies(performance.now())
     }
     await transactions?.end()
     await producer.close()
-    await io.write(finalReport(total))
-    if (steady !== undefined && steady !== total) await io.write(`Steady state: ${finalReport(steady)}`)
-    if (failed > 0) throw new CommandFailure(`${failed} of ${count} records were not acknowledged`)
+    await io.write(formatFinalReport(total))
+    if (steadyState !== undefined && steadyState !== total) await io.write(`Steady state: ${formatFinalReport(steadyState)}`)
+    if (failedCount > 0) throw new CommandFailure(`${failedCount} of ${count} records were not acknowledged`)
   },
 })
 
-const durationDefaultMs = 3_000
+const defaultTransactionMs = 3_000
 
-/** Undefined without transactions. Sets the transactional id in the properties, as Kafka's tool chooses it. */
-function transactionDurationMs({ given }: Context, properties: Map<string, string>): number | undefined {
+/**
+ * Returns the duration of each transaction, or undefined if transactions are not used. Also sets `transactional.id` in `properties`: to
+ * --transactional-id, or to a random id if there is only a duration, as Kafka's tool does.
+ */
+function configureTransactions({ given }: Context, properties: Map<string, string>): number | undefined {
   const { 'transactional-id': id, 'transaction-duration-ms': durationMs } = given
   if (durationMs !== undefined && durationMs <= 0) throw new UsageFailure('--transaction-duration-ms should be greater than zero')
   if (id !== undefined) properties.set('transactional.id', id)
   const isTransactional = properties.has('transactional.id')
   if (!isTransactional && durationMs === undefined) return undefined
   if (!isTransactional) properties.set('transactional.id', `performance-producer-${randomUUID()}`)
-  return durationMs ?? durationDefaultMs
+  return durationMs ?? defaultTransactionMs
 }
 
 /** Commits each transaction when it has lasted long enough, and begins the next one. */
 function timedTransactions(producer: KafkaProducer, durationMs: number) {
-  let sinceMs: number | undefined
+  // Undefined while no transaction is open.
+  let openedAtMs: number | undefined
   const end = async (): Promise<void> => {
-    if (sinceMs !== undefined) await producer.commitTransaction()
-    sinceMs = undefined
+    if (openedAtMs !== undefined) await producer.commitTransaction()
+    openedAtMs = undefined
   }
   return {
     end,
     /** Call it before each record. */
     async next(): Promise<void> {
-      if (sinceMs !== undefined && performance.now() - sinceMs >= durationMs) await end()
-      if (sinceMs !== undefined) return
+      if (openedAtMs !== undefined && performance.now() - openedAtMs >= durationMs) await end()
+      if (openedAtMs !== undefined) return
       producer.beginTransaction()
-      sinceMs = performance.now()
+      openedAtMs = performance.now()
     },
   }
 }
 
-function keys({ given }: Context, random: NextFraction): (index: number) => Uint8Array | null {
+function createKeyGenerator({ given }: Context, random: NextFraction): (index: number) => Uint8Array | null {
   const { 'record-key-range': range } = given
   const kind = given['key-distribution']?.toLowerCase() ?? 'none'
   if (!['none', 'range', 'random'].includes(kind))
@@ -180,33 +188,35 @@ function keys({ given }: Context, random: NextFraction): (index: number) => Uint
   return index => Buffer.from(String(kind === 'range' ? index % range : Math.floor(random() * range)))
 }
 
-function values({ given, io }: Context, random: NextFraction): (index: number) => Uint8Array {
-  const { 'record-size': size, 'payload-file': path, 'payload-monotonic': isCounting } = given
-  if ([size !== undefined, path !== undefined, isCounting].filter(Boolean).length !== 1)
+function createValueGenerator({ given, io }: Context, random: NextFraction): (index: number) => Uint8Array {
+  const { 'record-size': size, 'payload-file': path, 'payload-monotonic': isMonotonic } = given
+  if ([size !== undefined, path !== undefined, isMonotonic].filter(Boolean).length !== 1)
     throw new UsageFailure('one of the arguments --record-size --payload-file --payload-monotonic is required')
-  if (isCounting) return index => Buffer.from(String(index))
+  if (isMonotonic) return index => Buffer.from(String(index))
   if (path !== undefined) {
     const delimiter = (given['payload-delimiter'] ?? '\n').replaceAll('\\n', '\n').replaceAll('\\t', '\t')
-    const all = Buffer.from(io.readFile(path))
+    const payloads = Buffer.from(io.readFile(path))
       .toString('utf8')
       .split(delimiter)
       .filter(it => it !== '')
-    if (all.length === 0) throw new CommandFailure(`${path} contains no values`)
-    return () => Buffer.from(all[Math.floor(random() * all.length)] ?? '')
+    if (payloads.length === 0) throw new CommandFailure(`${path} contains no values`)
+    return () => Buffer.from(payloads[Math.floor(random() * payloads.length)] ?? '')
   }
   if (size === undefined || size < 1) throw new UsageFailure('--record-size should be greater than zero')
   // Random letters, as in Kafka's tool, so that compression ratios can be compared.
-  const letters = new Uint8Array(size + 4_096).map(() => 65 + Math.floor(random() * 26))
-  return index => letters.subarray(index % 4_096, (index % 4_096) + size)
+  // Each value is a slice of one buffer of the letters A to Z, and starts one byte later than the previous value.
+  const startPositions = 4_096
+  const letters = new Uint8Array(size + startPositions).map(() => 65 + Math.floor(random() * 26))
+  return index => letters.subarray(index % startPositions, (index % startPositions) + size)
 }
 
-function reportOf(window: Latencies): string {
-  const seconds = Math.max(1, performance.now() - window.sinceMs) / 1_000
-  const speed = `${(window.count / seconds).toFixed(1)} records/sec (${(window.bytes / 1_048_576 / seconds).toFixed(2)} MB/sec)`
-  return `${window.count} records sent, ${speed}, ${window.averageMs().toFixed(1)} ms avg latency, ${window.maxMs.toFixed(1)} ms max latency`
+function formatReport(histogram: Latencies): string {
+  const seconds = Math.max(1, performance.now() - histogram.sinceMs) / 1_000
+  const speed = `${(histogram.count / seconds).toFixed(1)} records/sec (${(histogram.bytes / 1_048_576 / seconds).toFixed(2)} MB/sec)`
+  return `${histogram.count} records sent, ${speed}, ${histogram.averageMs().toFixed(1)} ms avg latency, ${histogram.maxMs.toFixed(1)} ms max latency`
 }
 
-function finalReport(all: Latencies): string {
-  const [p50, p95, p99, p999] = [0.5, 0.95, 0.99, 0.999].map(share => Math.round(all.quantileMs(share)))
-  return `${reportOf(all)}, ${p50} ms 50th, ${p95} ms 95th, ${p99} ms 99th, ${p999} ms 99.9th.\n`
+function formatFinalReport(histogram: Latencies): string {
+  const [p50, p95, p99, p999] = [0.5, 0.95, 0.99, 0.999].map(quantile => Math.round(histogram.quantileMs(quantile)))
+  return `${formatReport(histogram)}, ${p50} ms 50th, ${p95} ms 95th, ${p99} ms 99th, ${p999} ms 99.9th.\n`
 }

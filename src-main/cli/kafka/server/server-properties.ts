@@ -21,22 +21,25 @@ export interface ServerProperties {
   readonly io: Pick<CommandIo, 'environment' | 'readFile'>
 }
 
-/** Whether this process runs in the container image, where a broker behaves as in apache/kafka. */
+/** Whether this process runs in Brokerbench's container image, where a broker behaves as in the apache/kafka image. */
 export const isInImage = (environment: CommandIo['environment']): boolean => environment('BROKERBENCH_IMAGE') === '1'
 
-/** Like apache/kafka, the image turns every variable into a property, including these, which are only meant for its scripts. */
+/**
+ * Like apache/kafka, the image turns `KAFKA_*` environment variables into properties. These, such as `ssl.keystore.filename` and
+ * `jmx.port`, are meant for the start scripts of apache/kafka and not for the broker, so they are dropped.
+ */
 const imageScriptProperty =
   /^(ssl\.(keystore|truststore|key)\.(filename|credentials)$|(jmx|log4j|tools\.log4j)\.|initial\.controllers$)/
 
 /** Kafka does not start without these, although our own clusters have defaults for most of them. */
-const required = ['process.roles', 'node.id', 'controller.listener.names'] as const
+const requiredProperties = ['process.roles', 'node.id', 'controller.listener.names'] as const
 
 /** Returns the problems for which Kafka would reject the file, in Kafka's wording, even though our broker could start. */
 function findKafkaProblems(values: ReadonlyMap<string, string>): ConfigProblem[] {
-  const problems: ConfigProblem[] = required
+  const problems: ConfigProblem[] = requiredProperties
     .filter(name => !values.has(name) && !(name === 'node.id' && values.has('broker.id')))
     .map(name => ({ name, message: `Missing required configuration "${name}" which has no default value` }))
-  const listOf = (name: string) => (values.get(name) ?? '').split(',').map(it => it.trim())
+  const readList = (name: string) => (values.get(name) ?? '').split(',').map(it => it.trim())
   const isGiven = (name: string) => (values.get(name) ?? '').trim() !== ''
   if (values.has('controller.listener.names') && !isGiven('controller.listener.names'))
     problems.push({ name: 'controller.listener.names', message: 'controller.listener.names must not be empty' })
@@ -49,9 +52,9 @@ function findKafkaProblems(values: ReadonlyMap<string, string>): ConfigProblem[]
     const message = 'Only one of inter.broker.listener.name and security.inter.broker.protocol should be set'
     problems.push({ name: 'security.inter.broker.protocol', message })
   }
-  const listeners = listOf('listeners').map(it => it.replace(/:.*/, '').toUpperCase())
-  const isServed = listOf('controller.listener.names').some(name => listeners.includes(name.toUpperCase()))
-  if (isGiven('controller.listener.names') && listOf('process.roles').includes('controller') && !isServed) {
+  const listenerNames = readList('listeners').map(it => it.replace(/:.*/, '').toUpperCase())
+  const hasControllerListener = readList('controller.listener.names').some(name => listenerNames.includes(name.toUpperCase()))
+  if (isGiven('controller.listener.names') && readList('process.roles').includes('controller') && !hasControllerListener) {
     const message = `controller.listener.names must contain at least one value appearing in the 'listeners' configuration when running the KRaft controller role`
     problems.push({ name: 'controller.listener.names', message })
   }
@@ -64,31 +67,35 @@ function findKafkaProblems(values: ReadonlyMap<string, string>): ConfigProblem[]
  */
 export function serverConfig(properties: ServerProperties, warn: (message: string) => void): BrokerConfig {
   const { text } = decodeText(properties.content)
-  return isInImage(properties.io.environment) ? imageConfig(text, properties, warn) : checkedConfig(text, properties, warn)
+  return isInImage(properties.io.environment)
+    ? buildImageConfig(text, properties, warn)
+    : buildCheckedConfig(text, properties, warn)
 }
 
 /**
- * Compose gives a variable an empty value when `${NAME}` is not set. In the image, an empty value that would stop the start therefore
- * counts as not given, except in settings about security.
+ * Docker Compose gives a variable an empty value when `${NAME}` is not set. So if an empty value is rejected in the image, this removes
+ * its line and tries again. Security settings are never removed.
  */
-function imageConfig(text: string, properties: ServerProperties, warn: (message: string) => void): BrokerConfig {
+function buildImageConfig(text: string, properties: ServerProperties, warn: (message: string) => void): BrokerConfig {
   const warnings: string[] = []
   try {
-    return checkedConfig(text, properties, message => warnings.push(message), hostname())
+    return buildCheckedConfig(text, properties, message => warnings.push(message), hostname())
   } catch (error) {
-    const names = error instanceof ConfigError ? error.problems.map(({ name }) => name) : []
+    const rejectedNames = error instanceof ConfigError ? error.problems.map(({ name }) => name) : []
     const lines = text.split('\n')
-    const empty = names.find(name => lines.includes(`${name}=`) && !/ssl\.|sasl\.|security\./.test(name))
-    if (empty === undefined) throw error
+    const emptyName = rejectedNames.find(name => lines.includes(`${name}=`) && !/ssl\.|sasl\.|security\./.test(name))
+    if (emptyName === undefined) throw error
+    // Discard the warnings of this attempt, because the next attempt repeats them.
     warnings.length = 0
-    warn(`${empty} is empty and ignored`)
-    return imageConfig(lines.map(line => (line === `${empty}=` ? '' : line)).join('\n'), properties, warn)
+    warn(`${emptyName} is empty and ignored`)
+    return buildImageConfig(lines.map(line => (line === `${emptyName}=` ? '' : line)).join('\n'), properties, warn)
   } finally {
     for (const message of warnings) warn(message)
   }
 }
 
-function checkedConfig(
+/** Builds the configuration, or throws all its problems in one ConfigError. `containerName` is the host name, if running in the image. */
+function buildCheckedConfig(
   text: string,
   { file, overrides, io }: ServerProperties,
   warn: (message: string) => void,
@@ -96,24 +103,28 @@ function checkedConfig(
 ): BrokerConfig {
   const lines = parsePropertyLines(text)
   if (containerName !== undefined) for (const name of lines.keys()) if (imageScriptProperty.test(name)) lines.delete(name)
-  const values = new Map([...[...lines].map(([name, { value }]) => [name, value] as const), ...Object.entries(overrides)])
-  const positionOf = (name: string): string => {
+  const fileEntries = [...lines].map(([name, { value }]) => [name, value] as const)
+  const values = new Map([...fileEntries, ...Object.entries(overrides)])
+  const locateSetting = (name: string): string => {
     if (Object.hasOwn(overrides, name)) return `--override ${name}`
     const line = lines.get(name)?.line
     return line === undefined ? file : `${file}:${line}`
   }
-  const refused = findKafkaProblems(values)
+  const kafkaProblems = findKafkaProblems(values)
   try {
-    const all = new Map([...values, ...loginsOfJaasFile(values, io, warn)])
-    const config = brokerConfig(all, warn, problem => refused.push(problem), containerName)
+    const valuesWithLogins = new Map([...values, ...loginsOfJaasFile(values, io, warn)])
+    // The callback receives further values that our broker would accept but Kafka rejects.
+    const config = brokerConfig(valuesWithLogins, warn, problem => kafkaProblems.push(problem), containerName)
+    // This call only validates the coordinators' settings: it throws ConfigError for an unknown assignor, for example.
     if (config.isBroker) coordinatorSettings(config)
-    if (refused.length > 0) throw new ConfigError('', refused)
+    // The message is empty because the `catch` block writes it.
+    if (kafkaProblems.length > 0) throw new ConfigError('', kafkaProblems)
     return config
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error
-    const isNew = ({ name }: ConfigProblem) => !refused.some(other => other.name === name)
-    const problems = [...refused, ...error.problems.filter(isNew)]
-    const messages = problems.map(({ name, message }) => `${positionOf(name)}: ${message}`)
+    const isNew = ({ name }: ConfigProblem) => !kafkaProblems.some(other => other.name === name)
+    const problems = [...kafkaProblems, ...error.problems.filter(isNew)]
+    const messages = problems.map(({ name, message }) => `${locateSetting(name)}: ${message}`)
     throw new ConfigError(messages.length === 0 ? `${file}: ${error.message}` : messages.join('\n'), problems)
   }
 }

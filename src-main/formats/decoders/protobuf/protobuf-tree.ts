@@ -24,6 +24,7 @@ export const protobufTree = structuredDecoder({
     return { reason: `looks like Protobuf with the fields ${fieldNumbers.slice(0, 5).join(', ')} (no schema)`, text }
   },
   read: bytes => guessMessage(bytes).text,
+  // Spans are the byte ranges of the fields, so that the UI can highlight them.
   spans: bytes => locateProtobufFields(bytes),
 })
 

@@ -6,7 +6,7 @@ export interface SchemaReference {
   readonly version: number
 }
 
-/** A schema that another schema references. In a list, its own references come before it. */
+/** A schema that another schema references. Lists of these are in dependency order: each comes after the schemas that it references. */
 export interface ReferencedSchema {
   readonly name: string
   readonly schema: string
@@ -24,31 +24,32 @@ export const referenceDepthMax = 20
 const referencedCharsMax = 8_388_608
 
 /**
- * Loads all directly and indirectly referenced schemas, once each and in dependency order. Rejects on a cycle, on too many schemas, and,
- * naming the reference, when `read` fails.
+ * Loads all directly and indirectly referenced schemas, once each and in dependency order. Rejects if the references form a cycle or
+ * exceed a limit, or if `read` fails.
  */
 export async function resolveReferences(
   references: readonly SchemaReference[],
   read: (subject: string, version: number) => Promise<FetchedSchema>,
 ): Promise<readonly ReferencedSchema[]> {
   const resolved = new Map<string, ReferencedSchema>()
-  let chars = 0
-  const visit = async (reference: SchemaReference, above: readonly string[]): Promise<void> => {
-    const version = versionNameOf(reference)
-    if (above.includes(version)) throw new Error(`its references form a cycle: ${[...above, version].join(' → ')}`)
+  let totalChars = 0
+  const visit = async (reference: SchemaReference, ancestors: readonly string[]): Promise<void> => {
+    const version = formatVersionName(reference)
+    if (ancestors.includes(version)) throw new Error(`its references form a cycle: ${[...ancestors, version].join(' → ')}`)
     if (resolved.has(version)) return
-    if (above.length >= referenceDepthMax) throw new Error(`its references are nested more than ${referenceDepthMax} levels deep`)
-    const { schema, references: below } = await read(reference.subject, reference.version).catch(error => {
+    if (ancestors.length >= referenceDepthMax)
+      throw new Error(`its references are nested more than ${referenceDepthMax} levels deep`)
+    const { schema, references: ownReferences } = await read(reference.subject, reference.version).catch(error => {
       throw new Error(`reference "${reference.name}" (${version}) cannot be read: ${(error as Error).message}`)
     })
-    for (const next of below) await visit(next, [...above, version])
-    chars += schema.length
+    for (const next of ownReferences) await visit(next, [...ancestors, version])
+    totalChars += schema.length
     resolved.set(version, { name: reference.name, schema })
-    if (resolved.size > referencesMax || chars > referencedCharsMax)
+    if (resolved.size > referencesMax || totalChars > referencedCharsMax)
       throw new Error(`it refers to more than ${referencesMax} schemas or ${referencedCharsMax / 1_048_576} MiB of them`)
   }
   for (const reference of references) await visit(reference, [])
   return [...resolved.values()]
 }
 
-const versionNameOf = ({ subject, version }: SchemaReference): string => `${subject} version ${version}`
+const formatVersionName = ({ subject, version }: SchemaReference): string => `${subject} version ${version}`

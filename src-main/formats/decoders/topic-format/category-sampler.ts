@@ -53,6 +53,7 @@ export class CategorySampler {
   readonly #guesses = new Map<Category, Guess>()
   readonly #sizesBeingSampled = new SizeSet(fixedSizes)
   #isSamplingEncodedText = true
+  /** The sizes whose values were guessed to be numbers or UUIDs. A guess for ordinary text or bytes has no decoder. */
   #sizesWithDecoder = new SizeSet([])
   readonly #sampledCounts = new Map<Category, number>()
   /** An uncertain guess is checked once against the topic's oldest records, so that it depends less on the range being read. */
@@ -64,7 +65,7 @@ export class CategorySampler {
     this.#part = part
   }
 
-  /** The sizes whose guess has a decoder, or that have no guess yet, as the mask of a `SizeSet`. */
+  /** The sizes at which a value may be a number, because their guess has a decoder or there is no guess yet. It is a `SizeSet`'s mask. */
   get possibleNumberSizes(): number {
     return new SizeSet(fixedSizes.filter(size => this.#sizesWithDecoder.has(size) || !this.#guesses.has(size))).mask
   }
@@ -187,6 +188,7 @@ const hasNonZeroByte = (bytes: Uint8Array): boolean => bytes.some(byte => byte !
 
 /** Whether the bytes may be text in an encoding other than UTF-8. */
 function mayBeEncodedText(bytes: Uint8Array): boolean {
+  // Confluent's wire format starts with a zero byte.
   const mayHaveSchemaId = bytes[0] === 0
   // For up to 24 bytes, a loop rules out ASCII faster than the native check below.
   if (mayHaveSchemaId || (bytes.length <= 24 && isAscii(bytes))) return false

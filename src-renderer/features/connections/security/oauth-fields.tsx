@@ -1,3 +1,5 @@
+// The OAUTHBEARER fields of the connection dialog. Which ones appear depends on the token source: a token endpoint, a command, a cloud
+// provider's CLI and so on. `draft` is the form's unsaved state, and `problems` has the error message of each invalid field.
 import { useState } from 'react'
 import { type AssertionSettings, listTokenFiles } from '../../../../src-main/contract/views/app.ts'
 import { Checkbox, TextArea, TextField } from '../../../widgets/controls/fields.tsx'
@@ -85,6 +87,7 @@ export function OauthFields(props: FieldsProps) {
   )
 }
 
+/** Asks for permission to use the local files that the settings name. Their content is sent, so a pasted configuration cannot allow it. */
 function FileConsent({ draft, change, problems }: FieldsProps) {
   const files = listTokenFiles(buildOauthSettings(draft))
   if (files.length === 0) return null
@@ -106,10 +109,10 @@ function FileConsent({ draft, change, problems }: FieldsProps) {
 
 /** Collapsed by default, because these settings are rarely needed. */
 function AdvancedOauthFields({ draft, change, problems }: Pick<FieldsProps, 'draft' | 'change' | 'problems'>) {
-  const isSet = draft.extensions !== '' || draft.tokenCaPem !== '' || draft.tokenAudience !== '' || draft.urlencodesHeader
-  const [isOpen, setOpen] = useState(isSet)
+  const hasValues = draft.extensions !== '' || draft.tokenCaPem !== '' || draft.tokenAudience !== '' || draft.urlencodesHeader
+  const [isOpen, setOpen] = useState(hasValues)
   return (
-    <details className={styles.more} open={isOpen || isSet} onToggle={event => setOpen(event.currentTarget.open)}>
+    <details className={styles.more} open={isOpen || hasValues} onToggle={event => setOpen(event.currentTarget.open)}>
       <summary>{usesEndpoint(draft.tokenFrom) ? dialogTexts.signIn.moreEndpoint : dialogTexts.signIn.more}</summary>
       <div className={styles.pair}>
         <TextField
@@ -150,9 +153,11 @@ function AdvancedOauthFields({ draft, change, problems }: Pick<FieldsProps, 'dra
   )
 }
 
+/** The token, password or private key that the source needs. A token or key can also be read from a file. */
 function OauthSecretFields({ draft, change, problems, storedSecrets }: FieldsProps) {
   const { tokenFrom: source } = draft
-  const isKey = usesAssertion(source) && draft.oauthFile.trim() === ''
+  // Without a key file, the secret field takes the key itself. With one, it takes the file's passphrase.
+  const isPrivateKey = usesAssertion(source) && draft.oauthFile.trim() === ''
   return (
     <div className={styles.pair}>
       {source === 'password' ? (
@@ -172,46 +177,51 @@ function OauthSecretFields({ draft, change, problems, storedSecrets }: FieldsPro
         />
       )}
       <SecretField
-        label={isKey ? oauthTexts.key : labelSecret(source)}
+        label={isPrivateKey ? oauthTexts.key : chooseSecretLabel(source)}
         value={draft.oauthSecret}
         isStored={storedSecrets?.oauthSecret === true && draft.savedTokenFrom === source}
         onChange={oauthSecret => change({ oauthSecret })}
         error={problems.oauthSecret}
-        {...(isKey ? { rows: 2 } : {})}
+        {...(isPrivateKey ? { rows: 2 } : {})}
       />
     </div>
   )
 }
 
-function labelSecret(source: TokenSource): string {
+function chooseSecretLabel(source: TokenSource): string {
   if (usesAssertion(source)) return oauthTexts.passphrase
   return source === 'password' ? dialogTexts.signIn.password : oauthTexts.sources[source].label
 }
 
+/** The claims and the algorithm of the assertion, which is a JWT that the client signs and sends to the token endpoint. */
 function AssertionFields({ draft: { assertion }, change }: FieldsProps) {
-  const words = oauthTexts.assertion
-  const set = (patch: Partial<AssertionSettings>) => change({ assertion: { ...assertion, ...patch } })
+  const assertionTexts = oauthTexts.assertion
+  const changeAssertion = (patch: Partial<AssertionSettings>) => change({ assertion: { ...assertion, ...patch } })
   return (
     <details className={styles.more}>
-      <summary>{words.title}</summary>
+      <summary>{assertionTexts.title}</summary>
       <div className={styles.pair}>
         {(['issuer', 'subject', 'audience', 'templateFile'] as const).map(field => (
           <TextField
             key={field}
-            label={words[field]}
+            label={assertionTexts[field]}
             value={assertion[field] ?? ''}
-            onChange={text => set({ [field]: text === '' ? null : text })}
+            onChange={text => changeAssertion({ [field]: text === '' ? null : text })}
             placeholder={dialogTexts.signIn.none}
           />
         ))}
         <div className={styles.choices}>
           <Select
-            label={words.algorithm}
+            label={assertionTexts.algorithm}
             value={assertion.algorithm}
             options={algorithms}
-            onChange={algorithm => set({ algorithm })}
+            onChange={algorithm => changeAssertion({ algorithm })}
           />
-          <Checkbox label={words.includesId} checked={assertion.includesId} onChange={includesId => set({ includesId })} />
+          <Checkbox
+            label={assertionTexts.includesId}
+            checked={assertion.includesId}
+            onChange={includesId => changeAssertion({ includesId })}
+          />
         </div>
       </div>
     </details>

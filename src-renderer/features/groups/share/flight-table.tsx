@@ -1,3 +1,5 @@
+// The table of a share group's in-flight records. Each row is a record that a member has acquired (the row has a `lock`), that is waiting
+// to be redelivered, or that was recently archived after a rejection or too many deliveries (the row has a `drop`).
 import { useMemo } from 'react'
 import { formatCount } from '../../../../src-main/shared/text/numbers.ts'
 import type { PartitionPosition } from '../../../../src-main/contract/views/findings.ts'
@@ -13,43 +15,46 @@ import { type FlightRow, buildFlightRows } from './flight.ts'
 import { texts } from './texts.ts'
 import styles from './share.module.css'
 
-const words = texts.table
+const tableTexts = texts.table
+/** Deliveries are drawn as one dot for each allowed attempt, unless the delivery limit is higher than this. */
 const dotsMax = 10
 const keyCharsMax = 200
 
-const recordName = (row: PartitionPosition): string => `${partitionName(row)} @ ${formatCount(row.offset)}`
+const formatRecordName = (row: PartitionPosition): string => `${partitionName(row)} @ ${formatCount(row.offset)}`
 
 /** Fetches one record's key. The list is virtualized, so only visible rows do this. */
-function Key({ connection, topic, partition, offset }: PartitionPosition & { readonly connection: string }) {
+function KeyCell({ connection, topic, partition, offset }: PartitionPosition & { readonly connection: string }) {
   const [{ key: keyDecoder }] = useDecoderChoices(connection, topic)
+  // The value is not shown, so it gets a decoder that needs no schema.
   const { data, failure } = useCall('records.detail', { connection, topic, partition, offset, keyDecoder, valueDecoder: 'hex' })
   if (data === undefined)
     return (
       failure && (
         <span className="muted" title={failure.message}>
-          {words.keyUnknown}
+          {tableTexts.keyUnknown}
         </span>
       )
     )
   const text = data.key?.text?.slice(0, keyCharsMax)
   return text === undefined ? (
-    <span className="muted">{data.key === null ? words.noKey : words.keyUnknown}</span>
+    <span className="muted">{data.key === null ? tableTexts.noKey : tableTexts.keyUnknown}</span>
   ) : (
     <span title={text}>{text}</span>
   )
 }
 
-function lockText({ lock, drop }: FlightRow): string {
-  if (lock !== undefined) return words.lockAge(lock.ageMs, lock.ageMs + lock.leftMs)
-  return drop === undefined ? words.waits : words.dropped(drop.agoMs) + words.deadLetters[drop.deadLetter]
+function formatLock({ lock, drop }: FlightRow): string {
+  if (lock !== undefined) return tableTexts.lockAge(lock.ageMs, lock.ageMs + lock.leftMs)
+  return drop === undefined ? tableTexts.waits : tableTexts.dropped(drop.agoMs) + tableTexts.deadLetters[drop.deadLetter]
 }
 
-function Lock(row: FlightRow) {
+/** Shows how much of the lock's duration has passed. `comesBack` marks a record that has been delivered three or more times. */
+function LockCell(row: FlightRow) {
   const { lock } = row
   if (lock === undefined)
     return (
-      <span className={styles.unlocked} title={lockText(row)}>
-        {lockText(row)}
+      <span className={styles.unlocked} title={formatLock(row)}>
+        {formatLock(row)}
       </span>
     )
   return (
@@ -57,12 +62,12 @@ function Lock(row: FlightRow) {
       <span className={styles.meter} data-failing={row.comesBack} aria-hidden>
         <i style={{ width: `${(100 * lock.ageMs) / (lock.ageMs + lock.leftMs)}%` }} />
       </span>
-      {lockText(row)}
+      {formatLock(row)}
     </>
   )
 }
 
-const Deliveries = ({ deliveryCount, limit, comesBack, drop }: FlightRow) => (
+const DeliveriesCell = ({ deliveryCount, limit, comesBack, drop }: FlightRow) => (
   <>
     <span className={styles.dots} data-failing={comesBack || drop !== undefined} aria-hidden>
       {Array.from({ length: limit > dotsMax ? 0 : limit }, (_, at) => (
@@ -74,19 +79,29 @@ const Deliveries = ({ deliveryCount, limit, comesBack, drop }: FlightRow) => (
 )
 
 const buildColumns = (connection: string): readonly Column<FlightRow>[] => [
-  { id: 'record', title: words.record, widthPx: 170, grows: true, mono: true, value: recordName },
+  { id: 'record', title: tableTexts.record, widthPx: 170, grows: true, mono: true, value: formatRecordName },
   {
     id: 'key',
-    title: words.key,
+    title: tableTexts.key,
     widthPx: 110,
     mono: true,
+    // Each cell loads its own key, so the table has no values to filter or sort by.
     isUnfiltered: true,
     value: () => null,
-    render: ({ topic, partition, offset }) => <Key connection={connection} topic={topic} partition={partition} offset={offset} />,
+    render: ({ topic, partition, offset }) => (
+      <KeyCell connection={connection} topic={topic} partition={partition} offset={offset} />
+    ),
   },
-  { id: 'worker', title: words.worker, widthPx: 100, mono: true, value: row => row.worker },
-  { id: 'lock', title: words.lock, widthPx: 210, mono: true, value: row => row.lock?.ageMs ?? null, render: Lock },
-  { id: 'deliveries', title: words.deliveries, widthPx: 130, mono: true, value: row => row.deliveryCount, render: Deliveries },
+  { id: 'worker', title: tableTexts.worker, widthPx: 100, mono: true, value: row => row.worker },
+  { id: 'lock', title: tableTexts.lock, widthPx: 210, mono: true, value: row => row.lock?.ageMs ?? null, render: LockCell },
+  {
+    id: 'deliveries',
+    title: tableTexts.deliveries,
+    widthPx: 130,
+    mono: true,
+    value: row => row.deliveryCount,
+    render: DeliveriesCell,
+  },
 ]
 
 interface FlightTableProps {
@@ -99,20 +114,20 @@ interface FlightTableProps {
 }
 
 export function FlightTable({ connection, partitions, members, isComplete, onOpen }: FlightTableProps) {
-  const { rows, leftOut } = useMemo(() => buildFlightRows(partitions, members), [partitions, members])
+  const { rows, leftOut: omittedCount } = useMemo(() => buildFlightRows(partitions, members), [partitions, members])
   const columns = useMemo(() => buildColumns(connection), [connection])
   return (
     <DataTable
-      name={words.name}
-      rowNoun={words.rowNoun}
+      name={tableTexts.name}
+      rowNoun={tableTexts.rowNoun}
       rows={rows}
       columns={columns}
-      rowKey={row => (row.drop === undefined ? recordName(row) : `${recordName(row)} dropped`)}
+      rowKey={row => (row.drop === undefined ? formatRecordName(row) : `${formatRecordName(row)} dropped`)}
       storageKey="share-flight"
       onOpen={onOpen}
-      rowMenu={row => [{ label: words.open, hint: 'Enter', run: () => onOpen(row) }]}
-      tools={leftOut > 0 && <span className="muted">{words.leftOut(leftOut)}</span>}
-      empty={<EmptyState title={isComplete ? words.none : words.noneKnown} />}
+      rowMenu={row => [{ label: tableTexts.open, hint: 'Enter', run: () => onOpen(row) }]}
+      tools={omittedCount > 0 && <span className="muted">{tableTexts.leftOut(omittedCount)}</span>}
+      empty={<EmptyState title={isComplete ? tableTexts.none : tableTexts.noneKnown} />}
     />
   )
 }

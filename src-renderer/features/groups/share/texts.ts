@@ -2,16 +2,20 @@ import { formatCount, formatDuration, plural, pluralRate } from '../../../../src
 
 /** UI text for the share group views. */
 export const texts = {
-  facts: (members: number, topics: readonly string[]) =>
-    members === 0
-      ? 'share group, no members'
-      : `share group, ${plural(members, 'member')}${topics.length === 0 ? '' : ` ${members === 1 ? 'consumes' : 'consume'} ${topics.join(', ')}`}`,
+  /** Summarizes a group: `share group, 2 members consume orders`. */
+  facts: (members: number, topics: readonly string[]) => {
+    if (members === 0) return 'share group, no members'
+    const verb = members === 1 ? 'consumes' : 'consume'
+    const consumedTopics = topics.length === 0 ? '' : ` ${verb} ${topics.join(', ')}`
+    return `share group, ${plural(members, 'member')}${consumedTopics}`
+  },
   flight: 'In flight',
   settings: 'Settings',
   moveStart: 'Reset start offsets…',
   onlyLocal:
     'This cluster reports a share group’s members, start offsets and lag. Only the local cluster shows which member holds each record and how often it was delivered.',
 
+  /** The states of a record, and below, their explanations. */
   statuses: { held: 'Acquired', done: 'Acknowledged', waiting: 'Available', dropped: 'Archived', empty: 'No record' },
   hints: {
     held: 'Delivered and locked',
@@ -22,6 +26,7 @@ export const texts = {
   unit: (count: number | null) => (count === 1 ? 'record' : 'records'),
   partly: (count: number) => `${plural(count, 'partition')} ${count === 1 ? 'is' : 'are'} unknown and not counted.`,
 
+  // The chart with one strip for each partition. Each cell of a strip shows the state of one or more records.
   strips: 'Records from the start offset onwards',
   unknown: 'Unknown: the leader is not responding, or no member has fetched from this partition yet.',
   allDone: (offset: number) => `All records before offset ${formatCount(offset)} are done, and none are waiting.`,
@@ -41,9 +46,10 @@ export const texts = {
     keyUnknown: 'not readable',
     worker: 'Member',
     lock: 'Locked for',
-    lockAge: (ageMs: number, allMs: number) => `${(ageMs / 1_000).toFixed(1)} of ${Math.round(allMs / 1_000)} s`,
+    lockAge: (ageMs: number, durationMs: number) => `${(ageMs / 1_000).toFixed(1)} of ${Math.round(durationMs / 1_000)} s`,
     waits: 'waiting for a member',
     dropped: (agoMs: number) => `dropped ${formatDuration(Math.max(1, Math.round(agoMs / 1_000)) * 1_000)} ago`,
+    /** Follows `dropped`, and says whether the record was copied to the dead-letter topic. */
     deadLetters: { none: '', waiting: ', dead letter pending', written: ', dead letter', lost: ', dead letter lost' },
     deliveries: 'Delivered',
     open: 'Open record',
@@ -52,6 +58,7 @@ export const texts = {
     noneKnown: 'In-flight records are unknown',
   },
 
+  /** The list of the group's members. */
   workers: {
     name: 'Members',
     rate: (perSecond: number | null) => (perSecond === null ? '—' : pluralRate(perSecond, 'record')),

@@ -1,3 +1,4 @@
+// The React contexts that connect the list of records with what surrounds it: the time histogram, and the inspector of the selected record.
 import { createContext, type RefObject } from 'react'
 
 /** The times of the rows on screen, and their order. */

@@ -6,16 +6,18 @@ import { liveRowsMax, type Live } from './use-live.ts'
 import { texts } from '../texts.ts'
 import styles from '../scan/scan.module.css'
 
-/** Shows how many records arrived, how many of them are shown, and how many are kept. */
+/** The status line of the live view, which tails a topic. It has the pause button, and shows how many records have arrived. */
 export function LiveStatus({ live }: { readonly live: Live }) {
+  // `buffer` keeps filling during a pause, while `shown` stays as it was when the pause began.
   const { buffer, isPaused, setPaused, shown } = live
   useScreenKeys([{ key: ' ', label: isPaused ? texts.live.resumeKey : texts.live.pauseKey, run: () => setPaused(!isPaused) }])
-  const state = isPaused
+  const stateText = isPaused
     ? texts.live.paused(buffer.seenTotal - shown.seenTotal)
     : buffer.isReady
       ? texts.live.running
       : texts.live.starting
-  const tooFast = texts.live.tooFast(buffer.lastShown, buffer.lastSeen)
+  // At high rates, only some records are shown: `lastShown` of the `lastSeen` that arrived in the latest update.
+  const tooFastText = texts.live.tooFast(buffer.lastShown, buffer.lastSeen)
   return (
     <div className={styles.line} role="group" aria-label={texts.live.name}>
       <Button onClick={() => setPaused(!isPaused)}>
@@ -23,12 +25,12 @@ export function LiveStatus({ live }: { readonly live: Live }) {
         {isPaused ? texts.live.resume : texts.live.pause} <kbd>Space</kbd>
       </Button>
       <Status tone={buffer.problem !== null ? 'bad' : isPaused ? 'warn' : buffer.isReady ? 'good' : 'muted'}>
-        {buffer.problem === null ? state : texts.live.interrupted}
+        {buffer.problem === null ? stateText : texts.live.interrupted}
       </Status>
       <span title={texts.live.kept(liveRowsMax, buffer.heldBytes)}>{texts.live.received(buffer.seenTotal)}</span>
       {buffer.lastShown < buffer.lastSeen && (
-        <span className="warn cut" title={tooFast}>
-          {tooFast}
+        <span className="warn cut" title={tooFastText}>
+          {tooFastText}
         </span>
       )}
     </div>

@@ -9,20 +9,25 @@ export interface RelatedSearch {
 
 const shownCharsMax = 40
 
-/** Lists the searches of all topics that a record offers: first by the trace id in its headers, then by other headers, then by its key. */
+/**
+ * Lists the entries of a record's context menu that search all topics for related records: first by the trace id in its headers, then by
+ * other headers, then by its key. Empty and truncated values are left out.
+ */
 export function listRelatedSearches({ headers, key, timestampMs }: RecordRow): readonly RelatedSearch[] {
+  // A record without a timestamp has -1.
   const aroundMs = timestampMs < 0 ? null : timestampMs
-  const start = (name: string, text: string, where: TraceSearch['in']): RelatedSearch => ({
+  const createSearch = (name: string, text: string, where: TraceSearch['in']): RelatedSearch => ({
     label: `${name}: ${text.length > shownCharsMax ? `${text.slice(0, shownCharsMax)}…` : text}`,
     search: { text, in: where, aroundMs },
   })
-  const named = headers.flatMap(({ name, value }) => {
+  const headerValues = headers.flatMap(({ name, value }) => {
     if (value === null || value.truncated || value.text === '') return []
-    const traceId = parseTraceId(name, value.text)
-    return [{ isTrace: traceId !== undefined, start: start(name, traceId ?? value.text, 'headers') }]
+    return [{ name, text: value.text, traceId: parseTraceId(name, value.text) }]
   })
-  const traces = named.filter(({ isTrace }) => isTrace)
-  const others = named.filter(({ isTrace }) => !isTrace)
-  const byKey = key === null || key.truncated || key.text === '' ? [] : [start('key', key.text, 'key')]
-  return [...[...traces, ...others].map(one => one.start), ...byKey]
+  const byTraceId = headerValues.flatMap(({ name, traceId }) =>
+    traceId === undefined ? [] : createSearch(name, traceId, 'headers'),
+  )
+  const byOtherHeader = headerValues.filter(it => it.traceId === undefined).map(it => createSearch(it.name, it.text, 'headers'))
+  const byKey = key === null || key.truncated || key.text === '' ? [] : [createSearch('key', key.text, 'key')]
+  return [...byTraceId, ...byOtherHeader, ...byKey]
 }

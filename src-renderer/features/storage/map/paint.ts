@@ -1,3 +1,5 @@
+// Drawing primitives for the storage map, the canvas that shows a partition's segments and batches as boxes. A tone names the kind of data
+// in a box, such as `active` or `aborted`, and selects its color from the theme.
 /** A canvas context, with access to the current theme's colors and fonts. */
 export interface Paint {
   readonly context: CanvasRenderingContext2D
@@ -12,17 +14,17 @@ export function prepareCanvas(canvas: HTMLCanvasElement | null): Paint | undefin
   const context = canvas?.getContext('2d')
   if (!canvas || !context || canvas.clientWidth === 0) return undefined
   const { clientWidth: widthPx, clientHeight: heightPx } = canvas
-  const density = devicePixelRatio
-  const width = Math.round(widthPx * density)
-  const height = Math.round(heightPx * density)
+  const pixelRatio = devicePixelRatio
+  const width = Math.round(widthPx * pixelRatio)
+  const height = Math.round(heightPx * pixelRatio)
   if (canvas.width !== width || canvas.height !== height) Object.assign(canvas, { width, height })
-  context.setTransform(density, 0, 0, density, 0, 0)
+  context.setTransform(pixelRatio, 0, 0, pixelRatio, 0, 0)
   context.clearRect(0, 0, widthPx, heightPx)
   const style = getComputedStyle(canvas)
-  const known = new Map<string, string>()
+  const valuesByName = new Map<string, string>()
   const colour = (name: string): string => {
-    const value = known.get(name) ?? style.getPropertyValue(`--${name}`).trim()
-    known.set(name, value)
+    const value = valuesByName.get(name) ?? style.getPropertyValue(`--${name}`).trim()
+    valuesByName.set(name, value)
     return value
   }
   return { context, widthPx, heightPx, colour }
@@ -44,16 +46,18 @@ export function drawBox({ context, colour }: Paint, box: Box, tone: string): voi
   context.beginPath()
   context.roundRect(x, y, width, height, width > 8 ? radiusPx : Math.min(1, width / 3))
   context.fill()
-  const hatch = hatches[tone]
-  if (hatch !== undefined) drawHatch(context, box, colour(hatch))
+  const hatchColour = hatchColours[tone]
+  if (hatchColour !== undefined) drawHatch(context, box, colour(hatchColour))
 }
 
 /** The hatch color for each tone. Hatching marks data that consumers don't receive, or soon won't. */
-const hatches: Readonly<Record<string, string>> = { deletable: 'tone-due', damaged: 'bad', aborted: 'tone-transactional' }
+const hatchColours: Readonly<Record<string, string>> = { deletable: 'tone-due', damaged: 'bad', aborted: 'tone-transactional' }
 
-export const isHatched = (tone: string): boolean => tone in hatches
+export const isHatched = (tone: string): boolean => tone in hatchColours
 
-/** Draws diagonal lines, so that color is not the only distinction. */
+const hatchSpacingPx = 7
+
+/** Draws diagonal lines within the current path, so that color is not the only distinction. */
 function drawHatch(context: CanvasRenderingContext2D, { x, y, width, height }: Box, colour: string): void {
   context.save()
   context.clip()
@@ -61,7 +65,7 @@ function drawHatch(context: CanvasRenderingContext2D, { x, y, width, height }: B
   context.lineWidth = 1.5
   context.beginPath()
   const firstX = Math.max(x, 0) - height
-  for (let at = firstX - (firstX % 7); at < Math.min(x + width, context.canvas.width); at += 7) {
+  for (let at = firstX - (firstX % hatchSpacingPx); at < Math.min(x + width, context.canvas.width); at += hatchSpacingPx) {
     context.moveTo(at, y + height)
     context.lineTo(at + height, y)
   }
@@ -69,8 +73,8 @@ function drawHatch(context: CanvasRenderingContext2D, { x, y, width, height }: B
   context.restore()
 }
 
-export function drawOutline({ context, colour }: Paint, { x, y, width, height }: Box, name: string, lineWidth = 1.5): void {
-  context.strokeStyle = colour(name)
+export function drawOutline({ context, colour }: Paint, { x, y, width, height }: Box, colourName: string, lineWidth = 1.5): void {
+  context.strokeStyle = colour(colourName)
   context.lineWidth = lineWidth
   context.beginPath()
   const inset = lineWidth / 2
@@ -92,7 +96,7 @@ export function drawText(paint: Paint, text: string, { x, y, width }: Omit<Box, 
   const { context, colour } = paint
   const { sizePx = 11, mono = false, align = 'start' } = style
   context.font = `${sizePx}px ${colour(mono ? 'font-mono' : 'font-ui')}`
-  const shown = fittingText(text, width, part => context.measureText(part).width)
+  const shown = truncateToFit(text, width, part => context.measureText(part).width)
   if (shown === '') return
   if (style.background !== undefined) {
     context.fillStyle = colour(style.background)
@@ -105,19 +109,20 @@ export function drawText(paint: Paint, text: string, { x, y, width }: Omit<Box, 
 }
 
 /** Draws the first of these texts that fits. It never truncates, because a truncated number is a wrong number. */
-export function drawFirstThatFits(paint: Paint, texts: readonly string[], room: Omit<Box, 'height'>, style: TextStyle): void {
+export function drawFirstThatFits(paint: Paint, texts: readonly string[], box: Omit<Box, 'height'>, style: TextStyle): void {
   const { context, colour } = paint
   const { sizePx = 11, mono = false } = style
   context.font = `${sizePx}px ${colour(mono ? 'font-mono' : 'font-ui')}`
-  const fitting = texts.find(text => context.measureText(text).width <= room.width)
-  if (fitting !== undefined) drawText(paint, fitting, room, style)
+  const fitting = texts.find(text => context.measureText(text).width <= box.width)
+  if (fitting !== undefined) drawText(paint, fitting, box, style)
 }
 
 const charactersMin = 3
 
-function fittingText(text: string, widthPx: number, widthOf: (text: string) => number): string {
-  const whole = widthOf(text)
-  if (whole <= widthPx) return text
-  const count = Math.floor((text.length * widthPx) / whole) - 1
+function truncateToFit(text: string, widthPx: number, widthOf: (text: string) => number): string {
+  const fullWidthPx = widthOf(text)
+  if (fullWidthPx <= widthPx) return text
+  // Estimate how many characters fit, and leave room for the ellipsis.
+  const count = Math.floor((text.length * widthPx) / fullWidthPx) - 1
   return count < charactersMin ? '' : `${text.slice(0, count)}…`
 }

@@ -12,49 +12,59 @@ import { movedFraction, computeMoveProgress, type Move, type MoveProgress } from
 import styles from '../topics.module.css'
 import { texts } from '../texts.ts'
 
-const words = texts.reassignment
+const reassignmentTexts = texts.reassignment
 
 /** A reassignment that was started from this view. */
 export interface StartedReassignment {
   readonly atMs: number
   readonly moves: readonly Move[]
+  /** The replication throttle in bytes per second, or null for none. */
   readonly throttle: number | null
 }
 
 export interface ReassignmentsPanelProps {
   readonly connection: string
   readonly detail: TopicDetail
+  /** When `detail` was loaded. */
   readonly detailAsOfMs: number
   readonly started: StartedReassignment | null
+  /** Why the connection allows no changes, or undefined if it does. */
   readonly readOnly: string | undefined
   readonly onReload: () => void
   readonly onClose: () => void
 }
 
-const shownMax = 100
+const shownPartitionsMax = 100
+/** For this long after a reassignment starts, responses may not reflect it yet. */
+const settleMs = 300
 
 /** Shows the progress of the topic's reassignments. Renders nothing if there are none. */
 export function ReassignmentsPanel(props: ReassignmentsPanelProps) {
   const { connection, detail, started } = props
-  const [seen, setSeen] = useState<{ readonly atMs: number; readonly all: readonly ReassignmentView[] }>({ atMs: 0, all: [] })
-  useStream('topics.reassignments', { connection }, all => setSeen({ atMs: Date.now(), all }))
-  const ongoing = seen.all.filter(it => it.topic === detail.name)
-  const sinceMs = (started?.atMs ?? 0) + settleMs
-  const isFresh = seen.atMs > sinceMs && props.detailAsOfMs > sinceMs
+  // The cluster's ongoing reassignments of all topics, and when they were received.
+  const [reported, setReported] = useState<{ readonly atMs: number; readonly all: readonly ReassignmentView[] }>({
+    atMs: 0,
+    all: [],
+  })
+  useStream('topics.reassignments', { connection }, all => setReported({ atMs: Date.now(), all }))
+  const ongoing = reported.all.filter(it => it.topic === detail.name)
+  const settledAtMs = (started?.atMs ?? 0) + settleMs
+  const isFresh = reported.atMs > settledAtMs && props.detailAsOfMs > settledAtMs
+  // A move that is not ongoing, but lacks its target replicas, is `not as planned` if the data is fresh, and `reading back` until then.
   const progress = computeMoveProgress({ moves: started?.moves ?? [], ongoing, partitions: detail.partitions, isFresh })
-  const moving = progress.filter(it => it.phase === 'moving' || it.phase === 'reading back').length
-  useReloadWhenDone(moving, props.onReload)
+  const movingCount = progress.filter(it => it.phase === 'moving' || it.phase === 'reading back').length
+  useReloadWhenDone(movingCount, props.onReload)
   if (progress.length === 0) return null
   return (
-    <section aria-label={words.title}>
+    <section aria-label={reassignmentTexts.title}>
       <Banner
         tone={progress.some(it => it.phase === 'not as planned') ? 'warn' : 'info'}
-        actions={<Actions {...props} moving={moving} ongoing={ongoing} />}
+        actions={<Actions {...props} moving={movingCount} ongoing={ongoing} />}
       >
-        {headline(progress, moving)}
+        {formatHeadline(progress, movingCount)}
       </Banner>
       <div className={styles.progress} tabIndex={-1}>
-        {progress.slice(0, shownMax).map(it => (
+        {progress.slice(0, shownPartitionsMax).map(it => (
           <ProgressLine key={it.partition} progress={it} />
         ))}
       </div>
@@ -62,46 +72,43 @@ export function ReassignmentsPanel(props: ReassignmentsPanelProps) {
   )
 }
 
-/** For this long after a reassignment starts, responses may not reflect it yet. */
-const settleMs = 300
-
-function headline(progress: readonly MoveProgress[], moving: number): string {
-  const failed = progress.filter(it => it.phase === 'not as planned').length
-  if (moving > 0) return words.moving(moving, progress.length)
-  if (failed > 0) return words.failed(failed)
-  return words.done(progress.length)
+function formatHeadline(progress: readonly MoveProgress[], movingCount: number): string {
+  const failedCount = progress.filter(it => it.phase === 'not as planned').length
+  if (movingCount > 0) return reassignmentTexts.moving(movingCount, progress.length)
+  if (failedCount > 0) return reassignmentTexts.failed(failedCount)
+  return reassignmentTexts.done(progress.length)
 }
 
-function useReloadWhenDone(moving: number, reload: () => void): void {
-  const isMoving = moving > 0
+function useReloadWhenDone(movingCount: number, reload: () => void): void {
+  const isMoving = movingCount > 0
   useEffect(() => {
     if (!isMoving) reload()
   }, [isMoving, reload])
 }
 
 function Actions(props: ReassignmentsPanelProps & { readonly moving: number; readonly ongoing: readonly ReassignmentView[] }) {
-  const { connection, detail, moving, ongoing, readOnly } = props
+  const { connection, detail, moving: movingCount, ongoing, readOnly } = props
   const [isConfirming, setConfirming] = useState(false)
   const cancel = async () => {
     const partitions = ongoing.map(({ topic, partition }) => ({ topic, partition }))
     await bridge.call('topics.cancelReassignment', { connection, partitions })
-    toast({ level: 'info', title: words.cancelled, detail: words.cancelledDetail(detail.name) })
+    toast({ level: 'info', title: reassignmentTexts.cancelled, detail: reassignmentTexts.cancelledDetail(detail.name) })
     props.onReload()
   }
-  if (moving === 0) return <Button onClick={props.onClose}>{words.close}</Button>
+  if (movingCount === 0) return <Button onClick={props.onClose}>{reassignmentTexts.close}</Button>
   return (
     <>
       <Button disabledReason={readOnly} disabled={ongoing.length === 0} onClick={() => setConfirming(true)}>
-        {words.cancel}
+        {reassignmentTexts.cancel}
       </Button>
       <ConfirmDialog
-        title={words.cancelTitle}
+        title={reassignmentTexts.cancelTitle}
         isOpen={isConfirming}
         onClose={() => setConfirming(false)}
-        action={words.cancel}
+        action={reassignmentTexts.cancel}
         run={cancel}
       >
-        {words.cancelEffect(ongoing.length)}
+        {reassignmentTexts.cancelEffect(ongoing.length)}
       </ConfirmDialog>
     </>
   )
@@ -121,7 +128,7 @@ function ProgressLine({ progress }: { readonly progress: MoveProgress }) {
       </span>
       <div
         role="progressbar"
-        aria-label={words.partition(progress.partition)}
+        aria-label={reassignmentTexts.partition(progress.partition)}
         aria-valuemin={0}
         aria-valuemax={100}
         {...(percent === undefined ? {} : { 'aria-valuenow': percent })}
@@ -130,7 +137,9 @@ function ProgressLine({ progress }: { readonly progress: MoveProgress }) {
         <i style={{ width: `${percent ?? 0}%` }} />
       </div>
       <span className="muted number">
-        {progress.totalBytes === null ? '' : words.of(formatBytes(progress.doneBytes), formatBytes(progress.totalBytes))}
+        {progress.totalBytes === null
+          ? ''
+          : reassignmentTexts.of(formatBytes(progress.doneBytes), formatBytes(progress.totalBytes))}
       </span>
       <Status tone={tones[progress.phase]}>{progress.phase}</Status>
     </>
