@@ -22,7 +22,8 @@ import type { WrongPort } from './wrong-ports.ts'
 
 /**
  * The observed activity of all clients, as plain data. It covers either the last few seconds or all time, except that `grownTopics`,
- * `topologies` and `access` always cover all time. Rows refer to their client by key; an evicted client is missing from `clients`.
+ * `topologies` and `access` always cover all time. Rows refer to their client by key. Tables have a size limit and evict rows beyond it,
+ * so that client may be missing from `clients`.
  */
 export interface ClientActivity {
   readonly asOfMs: number
@@ -38,6 +39,7 @@ export interface ClientActivity {
   readonly produced: readonly ProducedTopic[]
   readonly producers: readonly ProducerActivity[]
   readonly errors: readonly ClientError[]
+  /** The requests that an injected fault has affected. */
   readonly faultHits: readonly FaultHits[]
   /** Topics whose partition count was increased. */
   readonly grownTopics: readonly string[]
@@ -137,6 +139,7 @@ function mergeProducedTopics(row: ProducedTopic, otherRow: ProducedTopic): Produ
     it => String(it.partition),
     mergeRowsWithOneCount,
   )
+  // A gzip trial measures how well the start of one batch compresses. The larger trial is kept.
   const gzipTrial = pickGreater(sample.gzipTrial, otherSample.gzipTrial, trial => trial?.bytes ?? 0)
   const oldestBatch = pickGreater(row.oldestBatch, otherRow.oldestBatch, batch => batch?.ageMs ?? 0)
   return {

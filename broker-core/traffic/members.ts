@@ -69,6 +69,7 @@ export interface ObservedMember {
   readonly counts: Counts<(typeof memberCountNames)[number]>
 }
 
+/** `changelogs` is only set in a streams group. */
 type AssignedPartition = TopicPartition & Pick<AssignedTopic, 'changelogs'>
 
 interface OwnedPartition extends AssignedPartition {
@@ -116,6 +117,7 @@ export interface Ownership extends OwnedPartition {
 }
 
 type MemberFields = Omit<ObservedMember, 'client' | 'counts' | 'disconnectedMs'>
+/** The mutable form of an ObservedMember. `tallies` are the running counters from which its `counts` are read. */
 type MemberRow = { -readonly [Name in keyof MemberFields]: MemberFields[Name] } & {
   client: Client
   connection: Connection
@@ -161,6 +163,7 @@ export class MemberTracker {
   constructor(names: TopicNames, topologies: StreamsTopologies) {
     this.#topicNames = names
     this.observers = [
+      // `requested` is called when a request arrives, and `answered` with its response. An exchange is a request with its sender.
       observe(joinGroup, {
         requested: exchange => this.#onJoinRequest(exchange),
         answered: (...args) => this.#onJoinResponse(...args),
@@ -172,6 +175,7 @@ export class MemberTracker {
     ]
   }
 
+  /** Lists the members. The scope `recent` leaves out those whose last request is older than their retention time. */
   activity(scope: Scope, nowMs: number): ObservedMember[] {
     const isWithinRetention = (row: MemberRow) => nowMs - row.lastMs < getRetentionMs(row)
     return this.table.rows(scope, nowMs, isWithinRetention).map(({ client, connection, tallies, ...row }) => ({
@@ -344,6 +348,7 @@ export class MemberTracker {
     const previousCount = row.topics?.length ?? 0
     if (row.topics?.toSorted().join() !== topics?.toSorted().join()) row.topicsSinceMs = nowMs
     row.topics = topics?.map(topic => (topic.length > topicNameLengthMax ? truncateText(topic) : topic)) ?? null
+    // `grew` tells the table how much weight the row has gained.
     this.table.grew(Math.max(0, (topics?.length ?? 0) - previousCount))
   }
 

@@ -1,3 +1,6 @@
+// Tracks transactional producers from their requests and responses: when each instance got its epoch, and when one was fenced. This
+// reveals two producers that share a transactional id. The table has one row for each client and transactional id.
+// Its counts can be read for a scope, which is either the last few seconds (`recent`) or `all` time.
 import { errorCode } from '../kafka/model/kafka-errors.ts'
 import type { ResponseOf } from '../kafka/protocol/api.ts'
 import { produce } from '../kafka/protocol/messages/00-produce.ts'
@@ -22,11 +25,11 @@ export interface TransactionalIdActivity {
   /** The producer's `transaction.timeout.ms`. Null if this broker has not seen its InitProducerId. */
   readonly timeoutMs: number | null
   readonly counts: Counts<(typeof countNames)[number]>
-  /** The most recent epochs assigned to new instances, regardless of the scope. Epoch bumps of a running instance are not included. */
+  /** The most recent epochs that were assigned to new instances, in any scope. Epoch bumps of a running instance are not included. */
   readonly claims: readonly EpochUse[]
   /**
-   * When new instances most recently had to wait for the abort of an open transaction. The coordinator fences its producer then, before it
-   * assigns an epoch to the new instance.
+   * The most recent times at which a new instance had to wait for an open transaction to be aborted. The coordinator fences the old
+   * producer at that time, before it assigns an epoch to the new instance.
    */
   readonly abortsMs: readonly number[]
   /** The most recent epochs that were rejected as fenced. */
@@ -39,9 +42,9 @@ interface EpochUse {
   readonly atMs: number
 }
 
-type Identity = Omit<EpochUse, 'atMs'> & { readonly transactionalId: string | null }
+type ProducerIdentity = Omit<EpochUse, 'atMs'> & { readonly transactionalId: string | null }
 
-interface IdRow {
+interface TransactionalIdRow {
   readonly client: Client
   readonly transactionalId: string
   /** The connection of the most recent InitProducerId. Null if this broker has only fenced the producer. */
@@ -55,26 +58,29 @@ interface IdRow {
 }
 
 const rowsMax = 10_000
+/** The length limit of `claims`, `abortsMs` and `fencings`. */
 const epochsMax = 8
+/** Listing the rows of the scope `all` does not depend on the time. */
+const unusedNowMs = 0
 const fencedCodes = [errorCode('PRODUCER_FENCED'), errorCode('INVALID_PRODUCER_EPOCH')]
 const concurrentTransactions = errorCode('CONCURRENT_TRANSACTIONS')
 const isFenced = (result: { readonly errorCode: number } | undefined): boolean => fencedCodes.includes(result?.errorCode ?? 0)
 
 export class TransactionalIdTracker {
-  readonly table = new ActivityTable<IdRow>(rowsMax)
+  readonly table = new ActivityTable<TransactionalIdRow>(rowsMax)
   readonly observers: readonly ApiObserver[] = [
-    observe(initProducerId, { answered: (...seen) => this.#initialized(...seen) }),
-    observe(produce, { answered: (...seen) => this.#produced(...seen) }),
-    observe(addPartitionsToTxn, { answered: (...seen) => this.#addedPartitions(...seen) }),
+    observe(initProducerId, { answered: (...args) => this.#onInitProducerId(...args) }),
+    observe(produce, { answered: (...args) => this.#onProduce(...args) }),
+    observe(addPartitionsToTxn, { answered: (...args) => this.#onAddPartitions(...args) }),
     observe(addOffsetsToTxn, {
       answered: (exchange, response, nowMs) => {
-        if (isFenced(response)) this.#fenced(exchange, exchange.request, nowMs)
+        if (isFenced(response)) this.#recordFencing(exchange, exchange.request, nowMs)
       },
     }),
     observe(endTxn, {
-      // An instance that aborts while it shuts down has lost nothing.
+      // Only a fenced commit counts. An instance that is fenced while it aborts, as during its shutdown, has lost nothing.
       answered: (exchange, response, nowMs) => {
-        if (isFenced(response) && exchange.request.committed) this.#fenced(exchange, exchange.request, nowMs)
+        if (isFenced(response) && exchange.request.committed) this.#recordFencing(exchange, exchange.request, nowMs)
       },
     }),
   ]
@@ -91,6 +97,7 @@ export class TransactionalIdTracker {
         counts,
         claims: row.claims,
         abortsMs: row.abortsMs,
+        // Only the newest fencings fall into the scope: as many as were counted in it.
         fencings: counts.fenced.total === 0 ? [] : row.fencings.slice(-counts.fenced.total),
       }
     })
@@ -98,44 +105,46 @@ export class TransactionalIdTracker {
 
   /** Returns the transactional ids of connected producers. */
   connected(): string[] {
-    return [...new Set(this.table.rows('all', 0).flatMap(row => (isConnected(row) ? [row.transactionalId] : [])))]
+    return [...new Set(this.table.rows('all', unusedNowMs).flatMap(row => (isConnected(row) ? [row.transactionalId] : [])))]
   }
 
   /** Resets the counters. Connected producers are kept, because they send InitProducerId only once. */
   resetCounts(): void {
-    for (const row of this.table.rows('all', 0))
+    for (const row of this.table.rows('all', unusedNowMs))
       if (isConnected(row)) Object.assign(row.tallies, newTallies(countNames))
-      else this.table.delete(keyOf(row.client, row.transactionalId))
+      else this.table.delete(toRowKey(row.client, row.transactionalId))
   }
 
-  #initialized(
+  #onInitProducerId(
     exchange: Exchange<typeof initProducerId>,
     response: ResponseOf<typeof initProducerId> | undefined,
     nowMs: number,
   ): void {
     const { client, connection, request } = exchange
     if (request.transactionalId === null) return
-    const row = this.#rowOf(client, request.transactionalId, nowMs)
+    const row = this.#touchRow(client, request.transactionalId, nowMs)
     row.connection = connection
     row.timeoutMs = request.transactionTimeoutMs
     row.tallies.inits.add(nowMs)
+    // A running instance sends its producer id to bump its epoch. A new instance sends -1.
     if (request.producerId >= 0) return
-    if (response?.errorCode === 0) row.claims = withEpoch(row.claims, response, nowMs)
-    // Keeps the first of the instance's retries.
-    else if (response?.errorCode === concurrentTransactions && !isWaiting(row))
+    if (response?.errorCode === 0) row.claims = appendEpoch(row.claims, response, nowMs)
+    // The instance retries until the open transaction is aborted. Only its first attempt is recorded.
+    else if (response?.errorCode === concurrentTransactions && !isWaitingForAbort(row))
       row.abortsMs = [...row.abortsMs, nowMs].slice(-epochsMax)
   }
 
-  #produced(exchange: Exchange<typeof produce>, response: ResponseOf<typeof produce> | undefined, nowMs: number): void {
+  #onProduce(exchange: Exchange<typeof produce>, response: ResponseOf<typeof produce> | undefined, nowMs: number): void {
     const { topicData, transactionalId } = exchange.request
     if (transactionalId === null || !response?.responses.some(it => it.partitionResponses.some(isFenced))) return
+    // The producer id and epoch are not fields of the request, but of each batch header.
     const batch = topicData[0]?.partitionData[0]?.records?.chunks[0]
     if (batch === undefined || batch.length < batchHeaderBytes) return
     const identity = { transactionalId, producerId: batchProducerId(batch, 0), producerEpoch: batchProducerEpoch(batch, 0) }
-    this.#fenced(exchange, identity, nowMs)
+    this.#recordFencing(exchange, identity, nowMs)
   }
 
-  #addedPartitions(
+  #onAddPartitions(
     exchange: Exchange<typeof addPartitionsToTxn>,
     response: ResponseOf<typeof addPartitionsToTxn> | undefined,
     nowMs: number,
@@ -143,33 +152,43 @@ export class TransactionalIdTracker {
     const results = response?.resultsByTopicV3AndBelow.flatMap(it => it.resultsByPartition) ?? []
     if (!results.some(it => fencedCodes.includes(it.partitionErrorCode))) return
     const { v3AndBelowProducerEpoch: producerEpoch, v3AndBelowProducerId: producerId } = exchange.request
-    this.#fenced(exchange, { transactionalId: exchange.request.v3AndBelowTransactionalId, producerId, producerEpoch }, nowMs)
+    this.#recordFencing(
+      exchange,
+      { transactionalId: exchange.request.v3AndBelowTransactionalId, producerId, producerEpoch },
+      nowMs,
+    )
   }
 
-  /** A request that was still in flight when its producer disconnected is no evidence of a second instance. */
-  #fenced({ client, connection }: Exchange, identity: Identity, nowMs: number): void {
+  /** Ignores a request that was still in flight when its producer disconnected, because that is no evidence of a second instance. */
+  #recordFencing({ client, connection }: Exchange, identity: ProducerIdentity, nowMs: number): void {
     if (identity.transactionalId === null || connection.closedMs !== null) return
-    const row = this.#rowOf(client, identity.transactionalId, nowMs)
+    const row = this.#touchRow(client, identity.transactionalId, nowMs)
     row.tallies.fenced.add(nowMs)
-    row.fencings = withEpoch(row.fencings, identity, nowMs)
+    row.fencings = appendEpoch(row.fencings, identity, nowMs)
   }
 
-  #rowOf(client: Client, transactionalId: string, nowMs: number): IdRow {
-    const key = keyOf(client, transactionalId)
+  /** Finds or creates a row, and updates the time of its last use. */
+  #touchRow(client: Client, transactionalId: string, nowMs: number): TransactionalIdRow {
+    const key = toRowKey(client, transactionalId)
     const row = this.table.get(key) ?? this.table.add(key, newRow(client, transactionalId, nowMs))
     row.lastMs = nowMs
     return row
   }
 }
 
-const keyOf = (client: Client, transactionalId: string): string => `${client.id} ${transactionalId}`
-const isWaiting = ({ abortsMs, claims }: IdRow): boolean => (abortsMs.at(-1) ?? -1) > (claims.at(-1)?.atMs ?? -1)
-const isConnected = (row: IdRow): boolean => row.connection?.closedMs === null
+const toRowKey = (client: Client, transactionalId: string): string => `${client.id} ${transactionalId}`
+/** Whether a new instance has begun to wait for an abort, and has not been assigned an epoch since. */
+const isWaitingForAbort = ({ abortsMs, claims }: TransactionalIdRow): boolean =>
+  (abortsMs.at(-1) ?? -1) > (claims.at(-1)?.atMs ?? -1)
+const isConnected = (row: TransactionalIdRow): boolean => row.connection?.closedMs === null
 
-const withEpoch = (uses: readonly EpochUse[], { producerEpoch, producerId }: Omit<EpochUse, 'atMs'>, atMs: number): EpochUse[] =>
-  [...uses, { producerId, producerEpoch, atMs }].slice(-epochsMax)
+const appendEpoch = (
+  uses: readonly EpochUse[],
+  { producerEpoch, producerId }: Omit<EpochUse, 'atMs'>,
+  atMs: number,
+): EpochUse[] => [...uses, { producerId, producerEpoch, atMs }].slice(-epochsMax)
 
-const newRow = (client: Client, transactionalId: string, lastMs: number): IdRow => ({
+const newRow = (client: Client, transactionalId: string, lastMs: number): TransactionalIdRow => ({
   client,
   transactionalId,
   connection: null,

@@ -1,13 +1,16 @@
+// Works out which ACL a request lacked. A broker's authorization error names only the resource type, so the operation is derived from the
+// API. For example, TOPIC_AUTHORIZATION_FAILED for a Fetch means that Read on the topic is missing.
 import { KafkaClientError, type ClientErrorCode, type ErrorContext } from '../../broker-core/client/client-error.ts'
 
-interface Resource {
+interface ResourceType {
   readonly noun: string
+  /** The field of the error's context that has the name of the resource. The cluster has no name. */
   readonly nameIn?: 'topic' | 'group' | 'transactionalId'
-  /** The APIs that need each operation. A broker's error code only names the resource type. */
+  /** The APIs that need each ACL operation. */
   readonly apis: Readonly<Record<string, readonly string[]>>
 }
 
-const resources: Readonly<Partial<Record<ClientErrorCode, Resource>>> = {
+const resourceTypesByError: Readonly<Partial<Record<ClientErrorCode, ResourceType>>> = {
   TOPIC_AUTHORIZATION_FAILED: {
     noun: 'topic',
     nameIn: 'topic',
@@ -67,9 +70,11 @@ export const isDenial = (error: unknown): error is KafkaClientError =>
 
 /** The permission that a denied request lacked, such as "Read on the topic orders". Undefined if it cannot be derived. */
 export function missingPermission(code: ClientErrorCode, context: ErrorContext): string | undefined {
-  const resource = resources[code]
-  const [operation] = Object.entries(resource?.apis ?? {}).find(([, apis]) => apis.includes(context.api ?? '')) ?? []
-  if (resource === undefined || operation === undefined) return undefined
+  const resource = resourceTypesByError[code]
+  if (resource === undefined) return undefined
+  const operations = Object.keys(resource.apis)
+  const operation = operations.find(it => resource.apis[it]?.includes(context.api ?? ''))
+  if (operation === undefined) return undefined
   const name = resource.nameIn === undefined ? undefined : context[resource.nameIn]
   return `${operation} on the ${resource.noun}${name === undefined ? '' : ` ${name}`}`
 }

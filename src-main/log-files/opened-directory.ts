@@ -1,3 +1,6 @@
+// Lists the topics and partitions in a folder that the user has opened, without a running broker. The folder is a log directory, contains
+// several of them, or is a single partition. Each log directory is a *root*. For a single partition, the root is its parent folder, and
+// `only` is the partition's folder name.
 import { join } from 'node:path'
 import { zeroUuid } from '../../broker-core/kafka/base/bytes/uuid.ts'
 import {
@@ -32,6 +35,7 @@ export interface DirectoryTopic {
   readonly name: string
   readonly topicId: string
   readonly partitions: readonly { readonly partition: number; readonly files: PartitionFiles }[]
+  /** By partition number. */
   readonly filesOf: ReadonlyMap<number, PartitionFiles>
 }
 
@@ -39,8 +43,8 @@ export interface DirectoryTopic {
 export function openDirectoryFiles(path: string): OpenedDirectory {
   const roots = findLogRoots(path)
   const meta = parseMetaProperties(readTextIfPresent(join(roots[0]?.path ?? path, 'meta.properties')) ?? '')
-  const known = new Map<string, Replica>()
-  const topics = cached(() => topicsIn(roots, known), refreshAfterMs)
+  const replicaCache = new Map<string, Replica>()
+  const topics = cacheForAWhile(() => listTopics(roots, replicaCache), refreshAfterMs)
   if (topics().size === 0) throw new LogDirectoryError(emptyReason(path, roots))
   return {
     path,
@@ -56,16 +60,16 @@ export function openDirectoryFiles(path: string): OpenedDirectory {
 const refreshAfterMs = 2_000
 
 /** Listing 20,000 partitions blocks the thread for seconds, so the list is cached for this multiple of the time it took. */
-const pauseFactor = 20
+const cacheTimeFactor = 20
 
-function cached<T>(load: () => T, forMs: number): () => T {
-  let cached: { readonly value: T; readonly untilMs: number } | undefined
+function cacheForAWhile<T>(load: () => T, minimumMs: number): () => T {
+  let entry: { readonly value: T; readonly untilMs: number } | undefined
   return () => {
     const startMs = performance.now()
-    if (cached !== undefined && startMs <= cached.untilMs) return cached.value
+    if (entry !== undefined && startMs <= entry.untilMs) return entry.value
     const value = load()
     const endMs = performance.now()
-    cached = { value, untilMs: endMs + Math.max(forMs, (endMs - startMs) * pauseFactor) }
+    entry = { value, untilMs: endMs + Math.max(minimumMs, (endMs - startMs) * cacheTimeFactor) }
     return value
   }
 }
@@ -78,50 +82,55 @@ interface Replica {
 }
 
 /**
- * If several directories contain the same partition, the most recent replica is used. `known` caches replicas by directory, because there
- * can be tens of thousands.
+ * Lists the topics of all roots. If several have the same partition, the most recent replica is used. Updates `replicaCache`, which keeps
+ * the replicas by path between calls, because there can be tens of thousands.
  */
-function topicsIn(roots: readonly LogRoot[], known: Map<string, Replica>): ReadonlyMap<string, DirectoryTopic> {
+function listTopics(roots: readonly LogRoot[], replicaCache: Map<string, Replica>): ReadonlyMap<string, DirectoryTopic> {
+  // By folder name, such as `orders-0`.
   const replicas = new Map<string, Replica>()
-  const found = new Set<string>()
+  const existingDirectories = new Set<string>()
   for (const { path, only } of roots) {
-    const starts = cached(() => startOffsets(path), refreshAfterMs)
+    const getStartOffsets = cacheForAWhile(() => readStartOffsets(path), refreshAfterMs)
     for (const name of only === undefined ? foldersIn(path) : [only]) {
       const directory = join(path, name)
-      const replica = known.get(directory) ?? replicaIn(directory, name, { starts, isAlone: only !== undefined })
+      const replica =
+        replicaCache.get(directory) ?? readReplica(directory, name, { starts: getStartOffsets, isAlone: only !== undefined })
       if (replica === undefined) continue
-      known.set(directory, replica)
-      found.add(directory)
+      replicaCache.set(directory, replica)
+      existingDirectories.add(directory)
       const other = replicas.get(name)
       if (other === undefined || isAhead(replica.files, other.files)) replicas.set(name, replica)
     }
   }
-  for (const directory of known.keys()) if (!found.has(directory)) known.delete(directory)
-  return byTopic([...replicas.values()])
+  for (const directory of replicaCache.keys()) if (!existingDirectories.has(directory)) replicaCache.delete(directory)
+  return groupByTopic([...replicas.values()])
 }
 
 interface ReplicaContext {
+  /** Returns the log start offsets of the root, by `topic partition`. */
   readonly starts: () => ReadonlyMap<string, number>
-  /** Whether only this folder was opened. It can then also be a deleted, stray or moving replica. */
+  /** Whether the user has opened only this partition's folder. Only then is a folder with a suffix such as `-delete` or `-stray` listed. */
   readonly isAlone: boolean
 }
 
 /** Returns undefined if the folder is not a partition. An unreadable partition is still listed. */
-function replicaIn(directory: string, name: string, { starts, isAlone }: ReplicaContext): Replica | undefined {
+function readReplica(directory: string, name: string, { starts: getStartOffsets, isAlone }: ReplicaContext): Replica | undefined {
   const parsed = parsePartitionDirectoryName(name)
   if (parsed === undefined || (parsed.suffix !== undefined && !isAlone)) return undefined
-  if (namesIn(directory) !== undefined && !isPartition(directory)) return undefined
+  const isReadable = namesIn(directory) !== undefined
+  if (isReadable && !isPartition(directory)) return undefined
   const { topic, partition } = parsed
   const topicId = parsePartitionMetadata(readTextIfPresent(join(directory, partitionMetadataName)) ?? '') ?? zeroUuid
-  return { topic, partition, topicId, files: partitionFiles(directory, () => starts().get(`${topic} ${partition}`)) }
+  return { topic, partition, topicId, files: partitionFiles(directory, () => getStartOffsets().get(`${topic} ${partition}`)) }
 }
 
-function byTopic(replicas: readonly Replica[]): ReadonlyMap<string, DirectoryTopic> {
+function groupByTopic(replicas: readonly Replica[]): ReadonlyMap<string, DirectoryTopic> {
   const topics = groupedBy(replicas, it => it.topic)
-  return new Map([...topics].sort(([a], [b]) => (a < b ? -1 : 1)).map(([name, some]) => [name, topicOf(name, some)]))
+  const sortedByName = [...topics].sort(([a], [b]) => (a < b ? -1 : 1))
+  return new Map(sortedByName.map(([name, topicReplicas]) => [name, toDirectoryTopic(name, topicReplicas)]))
 }
 
-function topicOf(name: string, replicas: Replica[]): DirectoryTopic {
+function toDirectoryTopic(name: string, replicas: Replica[]): DirectoryTopic {
   replicas.sort((a, b) => a.partition - b.partition)
   return {
     name,
@@ -132,10 +141,14 @@ function topicOf(name: string, replicas: Replica[]): DirectoryTopic {
 }
 
 /** Compares end offsets first. Size alone would mislead, because a broker that was down has also missed retention and compaction. */
-const isAhead = (one: PartitionFiles, other: PartitionFiles): boolean =>
-  (endOf(one) - endOf(other) || bytesIn(one.directory) - bytesIn(other.directory)) > 0
+function isAhead(one: PartitionFiles, other: PartitionFiles): boolean {
+  const offsetDifference = readEndOffset(one) - readEndOffset(other)
+  if (offsetDifference !== 0) return offsetDifference > 0
+  return measureLogBytes(one.directory) > measureLogBytes(other.directory)
+}
 
-function endOf(files: PartitionFiles): number {
+/** Returns -1 if the files cannot be read. */
+function readEndOffset(files: PartitionFiles): number {
   try {
     return files.endOffset()
   } catch (error) {
@@ -144,11 +157,12 @@ function endOf(files: PartitionFiles): number {
   }
 }
 
-const bytesIn = (directory: string): number =>
+const measureLogBytes = (directory: string): number =>
   (namesIn(directory) ?? []).reduce((sum, name) => sum + (name.endsWith('.log') ? fileSizeOf(join(directory, name)) : 0), 0)
 
 /** Reads `log-start-offset-checkpoint`. Records before these offsets are deleted, even if their segment still exists. */
-function startOffsets(root: string): Map<string, number> {
+function readStartOffsets(root: string): Map<string, number> {
+  // After a line with the version and one with the count, each line is `topic partition offset`.
   const [, , ...lines] = (readTextIfPresent(join(root, 'log-start-offset-checkpoint')) ?? '').split('\n')
   const entries = lines.map(line => /^(\S+) (\d+) (\d+)$/.exec(line.trim())).filter(match => match !== null)
   return new Map(entries.map(([, topic, partition, offset]) => [`${topic} ${partition}`, Number(offset)]))

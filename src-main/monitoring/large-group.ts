@@ -24,14 +24,23 @@ export async function waitForFirstSample({ client, sampler }: ConnectionMonitor,
 }
 
 /** Whether the group is still waiting for its first sample. That only happens in a large cluster, which is sampled piece by piece. */
-const isAwaitingFirstSample = ({ sampler }: Pick<ConnectionMonitor, 'sampler'>, group: string): boolean =>
-  sampler.budget.isLimited && sampler.now.value.failure === null && sampler.group(group)?.now.asOfMs === null
+function isAwaitingFirstSample({ sampler }: Pick<ConnectionMonitor, 'sampler'>, group: string): boolean {
+  const isLargeCluster = sampler.budget.isLimited
+  if (!isLargeCluster) return false
+  const hasLastPollSucceeded = sampler.now.value.failure === null
+  return hasLastPollSucceeded && sampler.group(group)?.now.asOfMs === null
+}
 
+/** Counts the partitions with a committed offset, and those without one. */
 const isLarge = ({ lags, uncommitted }: GroupLag): boolean => lags.partitions.length + uncommitted.length > wholePartitionsMax
 
-/** Describes a group from its last sample, if it is too large to be requested at each refresh, or if its size is still unknown. */
+/**
+ * Describes a group from its last sample, if it is too large to be requested at each refresh, or if its size is still unknown. Returns
+ * undefined for any other group.
+ */
 export async function describeLargeGroup(monitor: ConnectionMonitor, group: string): Promise<GroupDetail | undefined> {
   const { sampler } = monitor
+  // The sampler knows three things about a group: its entry in ListGroups, its lag (`tracker.now`), and its members (`description`).
   const listedGroup = sampler.listed(group)
   const tracker = sampler.group(group)
   if (listedGroup === undefined || tracker === undefined) return undefined
@@ -58,7 +67,10 @@ interface CachedDetail {
   readonly detail: Promise<GroupDetail>
 }
 
-/** Returns the cache of one group's last detail. A large group is sampled rarely, while its page is refreshed often. */
+/**
+ * Returns the cache for a group's last detail, one per tracker. It pays off because a large group is sampled rarely, while its page is
+ * refreshed often.
+ */
 const getCache = oncePer((_tracker: GroupLagTracker): { last?: CachedDetail } => ({}))
 
 /** Rebuilds the detail only if the sampler has new offsets or new members, in which case it has replaced the objects compared here. */

@@ -1,3 +1,5 @@
+// Keeps a value in a file that several processes may change, such as the settings. Each change is a function, which is applied to the
+// file's latest content under a lock. If the write fails, the change stays in memory as unsaved, and is applied again at the next write.
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { lockFile } from '../../broker-core/kafka/env/node/disk/disk-lock.ts'
@@ -7,11 +9,13 @@ import { isOutOfSpace } from '../base/files/file-errors.ts'
 import { FileLockedError, sleepSync } from '../base/files/file-operations.ts'
 import { inBackground } from '../base/scheduling/time.ts'
 
-/** A value in a file that several processes may change, such as the settings. */
 export interface SharedValue<T> {
-  /** As of the last `change` or `refresh`. */
+  /** The value as of the last `change` or `refresh`. */
   readonly value: T
-  /** `change` receives the file's current content and must replace only its own part. It may be applied repeatedly. If it throws, nothing changes. */
+  /**
+   * Changes and saves the value. The function receives the file's current content, and must leave the parts that it does not own as they
+   * are. It may be called several times. If it throws, nothing changes.
+   */
   change(change: (before: T) => T): void
   /** Reloads what other processes have written. Keeps the current value if the file cannot be read, or if a local change is unsaved. */
   refresh(): void
@@ -36,30 +40,32 @@ const unsavedMax = 100
 /** Reads the file immediately, and again before every write. Throws what `read` throws. */
 export function sharedValue<T>(file: SharedFile<T>): SharedValue<T> {
   let value = file.read()
-  let unsaved: readonly Change<T>[] = []
+  let unsavedChanges: readonly Change<T>[] = []
   const { timers = nodeTimers } = file
   let cancelRetry: CancelTimer | undefined
-  function withUnsaved(stored: T): T {
+  function applyUnsavedChanges(stored: T): T {
     try {
-      return unsaved.reduce((before, change) => change(before), stored)
+      return unsavedChanges.reduce((before, change) => change(before), stored)
     } catch {
-      // They no longer apply to what another process has saved.
+      // The unsaved changes do not fit what another process has written since. Fall back to the value in memory, which includes them.
       return value
     }
   }
-  function save(change: Change<T>): Error | undefined {
+  /** Writes the unsaved changes and then `change` to the file, and updates `value`. Returns the error if that fails. */
+  function trySave(change: Change<T>): Error | undefined {
     cancelRetry?.()
     try {
       value = withSettingsLock(file.folder, () => {
-        const next = change(withUnsaved(file.read()))
+        const next = change(applyUnsavedChanges(file.read()))
         file.write(next)
         return next
       })
-      unsaved = []
+      unsavedChanges = []
       return undefined
     } catch (error) {
+      // These errors are temporary. The retry makes no change of its own, and only writes the unsaved ones.
       if (error instanceof FileLockedError || isOutOfSpace(error))
-        cancelRetry = timers.after(retryIntervalMs, () => save(same => same), inBackground)
+        cancelRetry = timers.after(retryIntervalMs, () => trySave(unchanged => unchanged), inBackground)
       return error as Error
     }
   }
@@ -70,35 +76,35 @@ export function sharedValue<T>(file: SharedFile<T>): SharedValue<T> {
     change(change) {
       // Try the change first, so that an error from `change` is thrown before the file is touched.
       const next = change(value)
-      const error = save(change)
+      const error = trySave(change)
       if (error === undefined) return
       value = next
-      unsaved = unsaved.length < unsavedMax ? [...unsaved, change] : [() => next]
+      unsavedChanges = unsavedChanges.length < unsavedMax ? [...unsavedChanges, change] : [() => next]
       file.onUnsaved(error)
     },
     refresh() {
       try {
-        if (unsaved.length === 0) value = file.read()
+        if (unsavedChanges.length === 0) value = file.read()
       } catch {
-        // The next change reports it.
+        // Keep the current value. If the file stays unreadable, the next change reports that.
       }
     },
   }
 }
 
-const tryEveryMs = 5
-const waitMaxMs = 1_000
+const lockRetryMs = 5
+const lockWaitMaxMs = 1_000
 
 /**
- * A write takes a few milliseconds, so a process that holds the lock longer has been suspended. Proceeding without the lock then risks
- * one lost change, whereas waiting would block this process too.
+ * Runs `action` under the folder's lock, or without it if the lock is not free within a second. A write takes a few milliseconds, so a
+ * process that holds the lock longer has been suspended. Proceeding risks one lost change, whereas waiting would block this process too.
  */
 export function withSettingsLock<T>(folder: string, action: () => T): T {
   mkdirSync(folder, { recursive: true, mode: 0o700 })
   const path = join(folder, 'settings.lock')
   let lock = lockFile(path)
-  for (let waitedMs = 0; lock === undefined && waitedMs < waitMaxMs; waitedMs += tryEveryMs) {
-    sleepSync(tryEveryMs)
+  for (let waitedMs = 0; lock === undefined && waitedMs < lockWaitMaxMs; waitedMs += lockRetryMs) {
+    sleepSync(lockRetryMs)
     lock = lockFile(path)
   }
   try {

@@ -53,6 +53,7 @@ export async function runTask<Progress>(options: TaskOptions<Progress>): Promise
   const id = (lastId += 1)
   const abort = new AbortController()
   const cancel = options.stop ?? (() => abort.abort())
+  // A task that was replaced or discarded is no longer in the list, although its operation may still be running.
   const isListed = () => useTasks.getState().tasks.some(task => task.id === id)
   useTasks.setState(({ tasks }) => ({ tasks: [...tasks, { id, key, title, cancel, fraction: null, detail: '' }] }))
   let state: TaskState<Progress> = { phase: 'running', progress: null, failure: null, cancel }

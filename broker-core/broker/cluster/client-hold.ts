@@ -55,7 +55,10 @@ export class ClientHold {
   }
 }
 
-/** Resolves when this broker's metadata has reached the offset that `clusterReady` gives, or after `clusterWaitMs`. */
+/**
+ * `clusterReady` resolves to a metadata offset once all brokers that start together are ready. This function resolves when this broker's
+ * metadata has reached that offset, or after `clusterWaitMs` at the latest.
+ */
 export function waitForCluster(
   clusterReady: Promise<number>,
   metadata: Pick<MetadataView, 'whenAtLeast'>,

@@ -1,3 +1,5 @@
+// Starts the group, transaction and share coordinators of one broker, and supplies what they need from outside: their partitions of the
+// internal topics, the metadata, producer ids from the controller, and connections to other brokers (`peers.ask` sends a request).
 import type { GroupCoordinator } from '../coordinator/groups/group-coordinator.ts'
 import type { ControllerChannel } from '../controller/controller-channel.ts'
 import type { MetadataView } from '../controller/image.ts'
@@ -35,28 +37,32 @@ import { listOffsets } from '../../kafka/protocol/messages/02-list-offsets.ts'
 
 const latestTimestamp = -1
 
-/** Asks each leader once, as a consumer would. */
-function partitionEnds(
+/**
+ * Returns a function that finds the high watermarks of a topic's partitions, with one ListOffsets request per leader, as a consumer would.
+ * Partitions whose request fails are left out.
+ */
+function createEndOffsetLookup(
   metadata: Pick<CoordinatorMetadata, 'partitionLeader'>,
   peers: Pick<ReturnType<typeof brokerPeers>, 'ask'>,
 ): CoordinatorPorts['partitionEnds'] {
-  async function endsAt(leaderId: number, name: string, indexes: readonly number[]) {
+  async function listEndOffsets(leaderId: number, name: string, indexes: readonly number[]) {
     const partitions = indexes.map(partitionIndex => ({ partitionIndex, currentLeaderEpoch: -1, timestamp: latestTimestamp }))
     const request = { replicaId: -1, isolationLevel: 0, topics: [{ name, partitions }], timeoutMs: 0 }
     const response = await peers.ask(leaderId, listOffsets, request).catch(() => undefined)
-    const answered = response?.topics.flatMap(topic => topic.partitions).filter(({ errorCode }) => errorCode === 0) ?? []
-    return answered.map(({ partitionIndex, offset }) => [partitionIndex, offset] as const)
+    const successfulPartitions =
+      response?.topics.flatMap(topic => topic.partitions).filter(({ errorCode }) => errorCode === 0) ?? []
+    return successfulPartitions.map(({ partitionIndex, offset }) => [partitionIndex, offset] as const)
   }
   return async (topic, partitions) => {
-    const leaderOf = (partition: number) => metadata.partitionLeader(topic, partition) ?? -1
-    const asked = [...new Set(partitions.map(leaderOf))].map(leaderId =>
-      endsAt(
+    const findLeader = (partition: number) => metadata.partitionLeader(topic, partition) ?? -1
+    const pendingLookups = [...new Set(partitions.map(findLeader))].map(leaderId =>
+      listEndOffsets(
         leaderId,
         topic,
-        partitions.filter(partition => leaderOf(partition) === leaderId),
+        partitions.filter(partition => findLeader(partition) === leaderId),
       ),
     )
-    return new Map((await Promise.all(asked)).flat())
+    return new Map((await Promise.all(pendingLookups)).flat())
   }
 }
 
@@ -65,9 +71,11 @@ interface CoordinationOptions {
   readonly connectToBroker: ConnectToPeer
   readonly settings: CoordinatorSettings
   readonly env: Env
+  /** Observes the broker's clients, and so knows which have disconnected. */
   readonly traffic: Traffic
   readonly metadata: MetadataView
   readonly channel: ControllerChannel
+  /** The broker's static and dynamic configs. */
   readonly layers: BrokerLayers
   readonly internalTopics: InternalTopics
   brokerEpoch(): number
@@ -75,20 +83,24 @@ interface CoordinationOptions {
 
 /** The coordinators of one broker, connected to its partitions, its metadata and the other brokers. */
 export interface Coordination extends Coordinators {
-  /** Checks transactional writes to the partitions that this broker leads. */
+  /** Verifies that a partition belongs to the producer's transaction before this broker appends to it (KIP-890). */
   readonly gate: TransactionGate
-  /** Reaches the share coordinators of all brokers. */
+  /** Reads and writes the state of share partitions, at whichever broker is their share coordinator. */
   readonly shareStore: ShareStateStore
-  /** Gives partitions of internal topics to their coordinator and takes them back; other partitions are ignored. */
+  /** Tells a coordinator that this broker has gained or lost the leadership of one of its partitions. Other topics are ignored. */
   leadershipChanged(change: LeadershipChange): void
-  /** See RunningBroker. */
+  /**
+   * Removes the group members whose connection has closed, without waiting for their sessions to expire. Returns the transactional ids of
+   * the producers that are still connected.
+   */
   releaseLostClients(): Promise<readonly string[]>
 }
 
 const peerTimeoutMs = 30_000
-/** A share coordinator answers within its write timeout; one that needs much longer is taken for lost. */
+/** A share coordinator responds within its write timeout. A request to it times out this much later. */
 const shareStateMarginMs = 2_000
-const shareStateLanes = 8
+/** A write waits for replication, and would hold up the requests behind it on a single connection. */
+const shareStateConnectionsPerBroker = 8
 /** After this time the lag of a share group is reported as unknown. */
 const partitionEndsTimeoutMs = 3_000
 const producerIdsTimeoutMs = 10_000
@@ -96,9 +108,11 @@ const producerIdsTimeoutMs = 10_000
 export function coordination(options: CoordinationOptions): Coordination {
   const { config, env, layers } = options
   const metadata = coordinatorMetadata(options.metadata)
-  const peers = brokerPeers(peerOptions(options, metadata, peerTimeoutMs))
-  const leaders = brokerPeers(peerOptions(options, metadata, partitionEndsTimeoutMs))
-  const shareStore = shareStoreOf(options, metadata, () => coordinators)
+  const peers = brokerPeers(createPeerOptions(options, metadata, peerTimeoutMs))
+  // End offsets are requested over separate connections, with a shorter timeout.
+  const endOffsetPeers = brokerPeers(createPeerOptions(options, metadata, partitionEndsTimeoutMs))
+  // The store and the coordinators need each other, so the store gets them through a function.
+  const shareStore = createShareStore(options, metadata, () => coordinators)
   const coordinators: Coordinators = startCoordinators(
     {
       nodeId: config.nodeId,
@@ -109,15 +123,15 @@ export function coordination(options: CoordinationOptions): Coordination {
       compression: env.compression,
       logger: env.logger,
       metadata,
-      producerIds: producerIdBlocks(options),
+      producerIds: createProducerIdAllocator(options),
       markers: { send: (nodeId, request) => peers.ask(nodeId, writeTxnMarkers, request) },
       internalTopics: options.internalTopics,
       shareStore,
-      partitionEnds: partitionEnds(metadata, leaders),
+      partitionEnds: createEndOffsetLookup(metadata, endOffsetPeers),
     },
     options.settings,
   )
-  const leaderships = new Map([
+  const leadershipByTopic = new Map([
     ['__consumer_offsets', coordinators.groups.leadership],
     ['__transaction_state', coordinators.transactions.leadership],
     ['__share_group_state', coordinators.shareState.leadership],
@@ -129,7 +143,7 @@ export function coordination(options: CoordinationOptions): Coordination {
       partitionLeader: (topic, partition) => metadata.partitionLeader(topic, partition),
       ask: (nodeId, request) => peers.ask(nodeId, addPartitionsToTxn, request),
     }),
-    // A dynamic setting in Kafka: a change applies at once, also to open transactions.
+    // Whether verification is enabled. The config is dynamic, so it is read each time, and a change also affects open transactions.
     () => brokerValue(layers, 'transaction.partition.verification.enable')?.trim().toLowerCase() !== 'false',
   )
   return {
@@ -137,26 +151,26 @@ export function coordination(options: CoordinationOptions): Coordination {
     gate,
     shareStore,
     async releaseLostClients() {
-      await Promise.all(options.traffic.takeLostMembers().map(member => leaveFor(member, coordinators.groups)))
+      await Promise.all(options.traffic.takeLostMembers().map(member => leaveOnBehalfOf(member, coordinators.groups)))
       return options.traffic.connectedTransactionalIds()
     },
     leadershipChanged({ replica, leaderEpoch, isLeader }) {
-      const leadership = leaderships.get(replica.topic)
+      const leadership = leadershipByTopic.get(replica.topic)
       if (leadership === undefined) return
       if (!isLeader) return leadership.resigned(replica.partition, leaderEpoch)
       const batchBytesMax = Number(effectiveTopicConfig(layers, replica.topic)['max.message.bytes'])
-      leadership.elected(coordinatorLog(replica, leaderEpoch, batchBytesMax))
+      leadership.elected(createCoordinatorLog(replica, leaderEpoch, batchBytesMax))
     },
     close() {
       shareStore.close()
       coordinators.close()
-      leaders.close()
+      endOffsetPeers.close()
       peers.close()
     },
   }
 }
 
-const peerOptions = (
+const createPeerOptions = (
   { config, connectToBroker }: CoordinationOptions,
   metadata: CoordinatorMetadata,
   requestTimeoutMs: number,
@@ -167,19 +181,21 @@ const peerOptions = (
   endpointOf: (nodeId: number) => metadata.endpoint(nodeId, config.listener.name),
 })
 
-function shareStoreOf(options: CoordinationOptions, metadata: CoordinatorMetadata, own: () => Coordinators) {
+function createShareStore(options: CoordinationOptions, metadata: CoordinatorMetadata, getLocalCoordinators: () => Coordinators) {
   const { config, env, settings } = options
   const peers = peerLanes(
-    peerOptions(options, metadata, settings.shareState.writeTimeoutMs + shareStateMarginMs),
-    shareStateLanes,
+    createPeerOptions(options, metadata, settings.shareState.writeTimeoutMs + shareStateMarginMs),
+    shareStateConnectionsPerBroker,
   )
   const store = routedStore({
     clock: env.clock,
     timers: env.timers,
     metadata,
-    createTopic: () => own().finder.ensureTopic('share'),
+    createTopic: () => getLocalCoordinators().finder.ensureTopic('share'),
     storeAt: nodeId =>
-      nodeId === config.nodeId ? own().shareState : remoteStore((api, request) => peers.ask(nodeId, api, request)),
+      nodeId === config.nodeId
+        ? getLocalCoordinators().shareState
+        : remoteStore((api, request) => peers.ask(nodeId, api, request)),
   })
   return {
     ...store,
@@ -190,7 +206,8 @@ function shareStoreOf(options: CoordinationOptions, metadata: CoordinatorMetadat
   }
 }
 
-const leavingMember = {
+/** In the heartbeat-based protocols, a member leaves by sending the member epoch -1. The other fields are left empty. */
+const leaveHeartbeatFields = {
   caller: { clientId: '', clientHost: '', apiVersion: 0 },
   memberEpoch: -1,
   instanceId: null,
@@ -203,16 +220,16 @@ const leavingMember = {
 }
 
 /** Makes a member leave its group when it can no longer do so itself. */
-async function leaveFor({ groupId, memberId, protocol }: LostMember, groups: GroupCoordinator): Promise<void> {
+async function leaveOnBehalfOf({ groupId, memberId, protocol }: LostMember, groups: GroupCoordinator): Promise<void> {
   if (protocol === 'classic') await groups.leaveGroup({ groupId, members: [{ memberId, groupInstanceId: null }] })
-  else if (protocol === 'share') await groups.shareHeartbeat({ ...leavingMember, groupId, memberId })
+  else if (protocol === 'share') await groups.shareHeartbeat({ ...leaveHeartbeatFields, groupId, memberId })
   else if (protocol === 'streams')
-    await groups.streamsHeartbeat({ ...heartbeatApis.streams.request.zero, ...leavingMember, groupId, memberId })
-  else await groups.consumerHeartbeat({ ...leavingMember, groupId, memberId })
+    await groups.streamsHeartbeat({ ...heartbeatApis.streams.request.zero, ...leaveHeartbeatFields, groupId, memberId })
+  else await groups.consumerHeartbeat({ ...leaveHeartbeatFields, groupId, memberId })
 }
 
-/** IDEM-01 */
-function producerIdBlocks({ brokerEpoch, channel, config, env }: CoordinationOptions): ProducerIdBlocks {
+/** Requests blocks of producer ids from the controller (IDEM-01). */
+function createProducerIdAllocator({ brokerEpoch, channel, config, env }: CoordinationOptions): ProducerIdBlocks {
   return {
     async allocate() {
       const request = { brokerId: config.nodeId, brokerEpoch: brokerEpoch() }
@@ -230,12 +247,13 @@ function producerIdBlocks({ brokerEpoch, channel, config, env }: CoordinationOpt
 const readBytesMax = 1024 * 1024
 
 /** A partition of an internal topic as its coordinator sees it, during one leader epoch. */
-function coordinatorLog(replica: Partition, leaderEpoch: number, batchBytesMax: number): FactLog {
+function createCoordinatorLog(replica: Partition, leaderEpoch: number, batchBytesMax: number): FactLog {
   const isStillLeader = () => replica.isLeader && replica.leaderEpoch === leaderEpoch
   return {
     partition: replica.partition,
     leaderEpoch,
     batchBytesMax,
+    // True if nothing has been appended since the local cluster was restored from a snapshot.
     isJustRestored: replica.log.isRestored(replica.log.logEndOffset - 1),
     get logStartOffset() {
       return replica.log.logStartOffset
@@ -246,25 +264,27 @@ function coordinatorLog(replica: Partition, leaderEpoch: number, batchBytesMax: 
     get highWatermark() {
       return replica.log.highWatermark
     },
+    /** Returns the error that an append would get now, or undefined if it would be accepted. */
     refusal() {
       if (replica.isOffline) return 'KAFKA_STORAGE_ERROR'
       if (!isStillLeader()) return 'NOT_LEADER_OR_FOLLOWER'
       return replica.isUnderMinIsr ? 'NOT_ENOUGH_REPLICAS' : undefined
     },
+    /** Returns the error that a transaction marker would get because the partition knows a newer epoch. */
     markerRefusal({ coordinatorEpoch, producerEpoch, producerId }) {
-      const known = replica.log.producers().find(producer => producer.producerId === producerId)
-      if (known === undefined) return undefined
-      if (producerEpoch < known.producerEpoch) return 'INVALID_PRODUCER_EPOCH'
-      return coordinatorEpoch < known.coordinatorEpoch ? 'TRANSACTION_COORDINATOR_FENCED' : undefined
+      const producerState = replica.log.producers().find(producer => producer.producerId === producerId)
+      if (producerState === undefined) return undefined
+      if (producerEpoch < producerState.producerEpoch) return 'INVALID_PRODUCER_EPOCH'
+      return coordinatorEpoch < producerState.coordinatorEpoch ? 'TRANSACTION_COORDINATOR_FENCED' : undefined
     },
     isZombie: ({ producerEpoch, producerId }) => producerEpoch < (replica.log.producerEpoch(producerId) ?? -1),
-    append: batch => appendedTo(replica, batch, leaderEpoch),
+    append: batch => appendBatch(replica, batch, leaderEpoch),
     read(fromOffset, maxBytes) {
-      const below = replica.log.logEndOffset
-      if (fromOffset >= below) return { chunks: [], nextOffset: fromOffset }
+      const logEndOffset = replica.log.logEndOffset
+      if (fromOffset >= logEndOffset) return { chunks: [], nextOffset: fromOffset }
       return replica.read({
         fromOffset,
-        belowOffset: below,
+        belowOffset: logEndOffset,
         maxBytes: Math.min(maxBytes, readBytesMax),
         atLeastOneBatch: true,
       })
@@ -273,16 +293,16 @@ function coordinatorLog(replica: Partition, leaderEpoch: number, batchBytesMax: 
       if (isStillLeader()) replica.deleteRecordsBefore(offset)
     },
     watchHighWatermark(listener) {
-      const moved = (): void => {
+      const onWatermarkMoved = (): void => {
         if (isStillLeader()) listener(replica.log.highWatermark)
       }
-      replica.watermarkMoved.join(moved)
-      return () => replica.watermarkMoved.leave(moved)
+      replica.watermarkMoved.join(onWatermarkMoved)
+      return () => replica.watermarkMoved.leave(onWatermarkMoved)
     },
   }
 }
 
-function appendedTo(replica: Partition, batch: Uint8Array, leaderEpoch: number): FactLogAppend {
+function appendBatch(replica: Partition, batch: Uint8Array, leaderEpoch: number): FactLogAppend {
   const outcome = replica.append(batch, { origin: 'coordinator', requiresIsr: true, expectedLeaderEpoch: leaderEpoch })
   return outcome.ok ? { ok: true, lastOffset: outcome.lastOffset } : { ok: false, error: outcome.error }
 }

@@ -1,6 +1,6 @@
 // Runs a broker whose components have been created. It starts in this order: serve the controller listener, register with the
 // controller, open the replicas, serve the client listeners. It ends by `stop` (a clean shutdown), by `kill` (like a crash), or
-// by a failure, which kills it. Ids such as DISK-38 refer to docs/rules.
+// by a failure, which kills it.
 
 import type { Dispatch } from '../server/dispatch.ts'
 import type { ConnectionLimits } from '../server/quotas/connection-limits.ts'
@@ -32,9 +32,11 @@ interface BrokerParts {
   readonly given: Map<string, string>
   readonly security: BrokerSecurity
   readonly env: Env
+  /** Receives the fatal errors of all parts. */
   readonly failure: BrokerFailure
   readonly storage: OpenStorage
   readonly listeners: ListenerPair
+  /** The broker's part in KRaft: its copy of the metadata, its registration and its controller. */
   readonly node: MetadataNode
   /** The replicas and their replication. */
   readonly data: DataPlane
@@ -42,7 +44,9 @@ interface BrokerParts {
   readonly coordination: Coordination
   /** The share partitions that this broker leads (KIP-932). */
   readonly shares: Shares
+  /** What the broker has observed about its clients. */
   readonly traffic: RunningBroker['traffic']
+  /** Returns the function that routes a listener's requests to their handlers. */
   readonly clientDispatch: (listener: string) => Dispatch
   readonly controllerDispatch: Dispatch
   readonly clientLimits: (listener: string) => ConnectionLimits
@@ -65,7 +69,10 @@ interface BrokerRun {
 const controlledShutdownMs = 1_500
 const progressEveryMs = 500
 
-/** Starts the parts of a broker in order, and returns the handle that stops them. */
+/**
+ * Starts the parts of a broker in order, and returns the handle that stops them. When several brokers start together, `clusterReady`
+ * resolves to a metadata offset once all are ready, and clients wait until this broker has applied that offset.
+ */
 export function runBroker(createdParts: BrokerParts, clusterReady: Promise<number> | undefined): BrokerRun {
   // Requests from clients are delayed until `admitClients`. Other brokers are served earlier.
   const clientHold = new ClientHold()

@@ -1,3 +1,5 @@
+// Repairs metadata logs that release 0.1.0 wrote. Apache Kafka does not start unless all records of a batch in the metadata log have
+// the same timestamp, but that release gave each control record its own.
 import type { Disk } from '../../kafka/env/disk.ts'
 import {
   batchBaseOffset,
@@ -12,12 +14,13 @@ import { recordsOf } from '../../kafka/records/record-reader.ts'
 import { readWhole, replaceWhole } from '../../kafka/env/whole-file.ts'
 
 /**
- * All records of a batch in the metadata log must have the same time, or Apache Kafka does not start. Release 0.1.0 gave each
- * control record its own time. Such a batch gets the time of its first record, so that every node repairs it to the same bytes;
- * offsets and epoch stay. A correct or damaged batch is returned unchanged.
+ * Gives all records of a control batch the timestamp of the first, so that every node repairs it to the same bytes. Offsets and epoch are
+ * kept. Returns the same array if the batch needs no repair, or is corrupt.
  */
 export function withOneTime(batch: Uint8Array, codecs: BatchCodecs): Uint8Array {
-  if (!batchIsControl(batch, 0) || batchRecordCount(batch, 0) < 2 || !batchCrcIsValid(batch, 0, codecs.crc32c)) return batch
+  // The 0 is the position of the batch in the bytes.
+  const mayNeedRepair = batchIsControl(batch, 0) && batchRecordCount(batch, 0) >= 2
+  if (!mayNeedRepair || !batchCrcIsValid(batch, 0, codecs.crc32c)) return batch
   const records = [...recordsOf(batch, codecs.compression)]
   const timestampMs = records[0]?.timestampMs ?? -1
   if (records.every(record => record.timestampMs === timestampMs)) return batch
@@ -33,14 +36,15 @@ export function withOneTime(batch: Uint8Array, codecs: BatchCodecs): Uint8Array 
 }
 
 /**
- * The bytes of a segment, with one time per batch. If anything changes, the file is replaced first, so that a crash leaves the
- * old or the new one. Batches may change their position, but Kafka rebuilds the indexes of this log at each start.
+ * Reads a segment file, and first repairs it on disk if necessary. The file is replaced atomically. The repair may move batches within the
+ * file, which is safe, because Kafka rebuilds the indexes of this log at each start.
  */
 export function readRepaired(directory: string, name: string, disk: Disk, codecs: BatchCodecs): Uint8Array {
   const bytes = readWhole(`${directory}/${name}`, disk)
   const batches = [...batchesIn(bytes)]
   const repaired = batches.map(batch => withOneTime(batch, codecs))
-  if (repaired.every((batch, at) => batch === batches[at])) return bytes
-  replaceWhole(directory, name, [...repaired, bytes.subarray(wholeBatchesBytes(bytes))], disk)
+  if (repaired.every((batch, index) => batch === batches[index])) return bytes
+  const incompleteTail = bytes.subarray(wholeBatchesBytes(bytes))
+  replaceWhole(directory, name, [...repaired, incompleteTail], disk)
   return readWhole(`${directory}/${name}`, disk)
 }

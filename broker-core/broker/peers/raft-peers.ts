@@ -23,132 +23,147 @@ interface RaftPeersOptions {
   readonly connect: ConnectToPeer
 }
 
+/**
+ * There is one connection to each node per purpose, so that slow requests do not block the others. `fetch` is for fetches, which wait at
+ * the leader. `join` is for adding and removing voters, which takes long. `vote` is for everything else.
+ */
 const purposes = ['fetch', 'vote', 'join'] as const
 type Purpose = (typeof purposes)[number]
 
-/**
- * Requests of the quorum to the controller listeners of other nodes. Three connections per node: one for fetches, which wait at
- * the leader, one for changes of the voters, which take long, and one for everything else.
- */
+/** Sends the requests of the KRaft quorum to the controller listeners of other nodes. */
 export function raftPeers(options: RaftPeersOptions): RaftPeers & { close(): void } {
-  const links = new Links(options)
-  async function ask<A extends Api>(nodeId: number, purpose: Purpose, api: A, request: RequestOf<A>): Promise<ResponseOf<A>> {
+  const connections = new PeerConnections(options)
+  async function sendRequest<A extends Api>(
+    nodeId: number,
+    purpose: Purpose,
+    api: A,
+    request: RequestOf<A>,
+  ): Promise<ResponseOf<A>> {
     try {
-      const connection = await links.to(nodeId, purpose)
+      const connection = await connections.to(nodeId, purpose)
       const version = connection.negotiatedVersion(api)
       if (version === undefined) {
         // Another broker's client listener may use the voter's old address by now.
-        links.misdirected(nodeId)
+        connections.misdirected(nodeId)
         throw new PeerFailure('disconnected', `node ${nodeId} does not serve ${api.name}`)
       }
       return await connection.call(api, version, request).catch((error: unknown) => {
-        const isTooOld = error instanceof WireFormatError && version < api.versions[1]
-        throw isTooOld ? new PeerFailure('unsupported', `node ${nodeId}, ${api.name} ${version}: ${error.message}`) : error
+        // A peer is too old if the request cannot be expressed in the negotiated version, and a newer version exists.
+        const newestVersion = api.versions[1]
+        const isPeerTooOld = error instanceof WireFormatError && version < newestVersion
+        throw isPeerTooOld ? new PeerFailure('unsupported', `node ${nodeId}, ${api.name} ${version}: ${error.message}`) : error
       })
     } catch (error) {
-      throw failureOf(error)
+      throw toPeerFailure(error)
     }
   }
   return {
-    vote: (nodeId, request) => ask(nodeId, 'vote', vote, request),
-    beginQuorumEpoch: (nodeId, request) => ask(nodeId, 'vote', beginQuorumEpoch, request),
-    endQuorumEpoch: (nodeId, request) => ask(nodeId, 'vote', endQuorumEpoch, request),
-    fetch: (nodeId, request) => ask(nodeId, 'fetch', fetch, request),
-    fetchSnapshot: (nodeId, request) => ask(nodeId, 'fetch', fetchSnapshot, request),
-    updateRaftVoter: (nodeId, request) => ask(nodeId, 'vote', updateRaftVoter, request),
-    addRaftVoter: (nodeId, request) => ask(nodeId, 'join', addRaftVoter, request),
-    removeRaftVoter: (nodeId, request) => ask(nodeId, 'join', removeRaftVoter, request),
+    vote: (nodeId, request) => sendRequest(nodeId, 'vote', vote, request),
+    beginQuorumEpoch: (nodeId, request) => sendRequest(nodeId, 'vote', beginQuorumEpoch, request),
+    endQuorumEpoch: (nodeId, request) => sendRequest(nodeId, 'vote', endQuorumEpoch, request),
+    fetch: (nodeId, request) => sendRequest(nodeId, 'fetch', fetch, request),
+    fetchSnapshot: (nodeId, request) => sendRequest(nodeId, 'fetch', fetchSnapshot, request),
+    updateRaftVoter: (nodeId, request) => sendRequest(nodeId, 'vote', updateRaftVoter, request),
+    addRaftVoter: (nodeId, request) => sendRequest(nodeId, 'join', addRaftVoter, request),
+    removeRaftVoter: (nodeId, request) => sendRequest(nodeId, 'join', removeRaftVoter, request),
+    /** Returns the supported range of `kraft.version`, which a node reports in the ApiVersions exchange of a new connection. */
     async kraftVersionsAt(endpoint) {
       try {
-        const connection = await links.open(endpoint)
+        const connection = await connections.open(endpoint)
         connection.close()
         return connection.apiRanges.features.get('kraft.version')
       } catch (error) {
-        throw failureOf(error)
+        throw toPeerFailure(error)
       }
     },
-    misdirected: nodeId => links.misdirected(nodeId),
-    close: () => links.close(),
+    misdirected: nodeId => connections.misdirected(nodeId),
+    close: () => connections.close(),
   }
 }
 
-class Links {
+/** Opens and reuses the connections to other nodes. If a node has several addresses, a failure moves on to the next one. */
+class PeerConnections {
   readonly #options: RaftPeersOptions
-  readonly #links = new Map<string, { readonly endpoint: Endpoint; readonly opening: Promise<OutboundConnection> }>()
-  /** By node: the last address at which no connection found it. The next attempt uses the address after it in the list. */
-  readonly #inVain = new Map<number, Endpoint>()
+  /** The key consists of the node id and the purpose, as in `2-fetch`. */
+  readonly #connections = new Map<string, { readonly endpoint: Endpoint; readonly opening: Promise<OutboundConnection> }>()
+  /** By node id: the last address at which the node could not be reached. */
+  readonly #lastFailedEndpoints = new Map<number, Endpoint>()
   #isClosed = false
 
   constructor(options: RaftPeersOptions) {
     this.#options = options
   }
 
-  /** Bootstrap servers have negative placeholder ids. */
+  /** Opens a connection that is not reused automatically. A negative `peerId` means that the id is unknown, as for a bootstrap server. */
   open(endpoint: Endpoint, peerId = -1): Promise<OutboundConnection> {
     const { connect, nodeId, requestTimeoutMs } = this.#options
     const peer = { nodeId: peerId < 0 ? undefined : peerId, endpoint }
     return connect(peer, { clientId: `raft-client-${nodeId}`, requestTimeoutMs, inFlightMax: 5 })
   }
 
+  /** Returns the connection to a node for this purpose, and opens it if necessary. */
   async to(nodeId: number, purpose: Purpose): Promise<OutboundConnection> {
     const key = `${nodeId}-${purpose}`
     const endpoints = this.#options.endpointsOf(nodeId)
-    const present = this.#links.get(key)
-    if (present !== undefined && endpoints.some(endpoint => isSameEndpoint(endpoint, present.endpoint))) return present.opening
-    // The old connection was opened before the node named this address.
-    this.#letGo(key)
-    const endpoint = this.#nextEndpointOf(nodeId)
+    const existing = this.#connections.get(key)
+    if (existing !== undefined && endpoints.some(endpoint => isSameEndpoint(endpoint, existing.endpoint))) return existing.opening
+    // If there is a connection, it leads to an address that the node no longer has.
+    this.#disconnect(key)
+    const endpoint = this.#findNextEndpoint(nodeId)
     if (endpoint === undefined || this.#isClosed) throw new PeerFailure('disconnected', `no endpoint of node ${nodeId}`)
     const opening = this.open(endpoint, nodeId)
-    this.#links.set(key, { endpoint, opening })
+    this.#connections.set(key, { endpoint, opening })
     const forget = () => {
-      if (this.#links.get(key)?.opening === opening) this.#links.delete(key)
+      if (this.#connections.get(key)?.opening === opening) this.#connections.delete(key)
     }
-    const failed = () => {
-      this.#notFound(nodeId, endpoint)
+    const onConnectFailure = () => {
+      this.#markFailed(nodeId, endpoint)
       forget()
     }
-    opening.then(connection => (this.#isClosed ? connection.close() : connection.closed.then(forget)), failed)
+    opening.then(connection => (this.#isClosed ? connection.close() : connection.closed.then(forget)), onConnectFailure)
     return opening
   }
 
-  /** With one address there is no alternative. A connection that is already closed says nothing about the present address. */
+  /** Called when a different node has responded at this node's address. Disconnects, so that the next request tries another address. */
   misdirected(nodeId: number): void {
-    const next = this.#nextEndpointOf(nodeId)
+    const next = this.#findNextEndpoint(nodeId)
+    // With only one address, there is no alternative to try.
     if (next === undefined || this.#options.endpointsOf(nodeId).length < 2) return
     const keys = purposes.map(purpose => `${nodeId}-${purpose}`)
-    const looked = keys.flatMap(key => this.#links.get(key)?.endpoint ?? [])
-    if (looked.some(endpoint => isSameEndpoint(endpoint, next))) this.#notFound(nodeId, next)
-    for (const key of keys) this.#letGo(key)
+    const endpointsInUse = keys.flatMap(key => this.#connections.get(key)?.endpoint ?? [])
+    // Without a connection to that address, the response came from an earlier one and says nothing against this one.
+    if (endpointsInUse.some(endpoint => isSameEndpoint(endpoint, next))) this.#markFailed(nodeId, next)
+    for (const key of keys) this.#disconnect(key)
   }
 
   close(): void {
     this.#isClosed = true
-    for (const key of [...this.#links.keys()]) this.#letGo(key)
+    for (const key of [...this.#connections.keys()]) this.#disconnect(key)
   }
 
-  #nextEndpointOf(nodeId: number): Endpoint | undefined {
+  /** Returns the address for the next connection: the node's first one, or the one after the last that failed, wrapping around. */
+  #findNextEndpoint(nodeId: number): Endpoint | undefined {
     const endpoints = this.#options.endpointsOf(nodeId)
-    const inVain = this.#inVain.get(nodeId)
-    const behind = inVain === undefined ? 0 : endpoints.findIndex(endpoint => isSameEndpoint(endpoint, inVain)) + 1
-    return endpoints[behind % Math.max(1, endpoints.length)]
+    const lastFailed = this.#lastFailedEndpoints.get(nodeId)
+    const nextIndex = lastFailed === undefined ? 0 : endpoints.findIndex(endpoint => isSameEndpoint(endpoint, lastFailed)) + 1
+    return endpoints[nextIndex % Math.max(1, endpoints.length)]
   }
 
-  /** Counts once for all connections to this address; otherwise two failures at a time would skip every other address. */
-  #notFound(nodeId: number, endpoint: Endpoint): void {
-    const next = this.#nextEndpointOf(nodeId)
-    if (next !== undefined && isSameEndpoint(next, endpoint)) this.#inVain.set(nodeId, endpoint)
+  /** Moves on to the next address, unless that has already happened. Otherwise two simultaneous failures could skip an address. */
+  #markFailed(nodeId: number, endpoint: Endpoint): void {
+    const next = this.#findNextEndpoint(nodeId)
+    if (next !== undefined && isSameEndpoint(next, endpoint)) this.#lastFailedEndpoints.set(nodeId, endpoint)
   }
 
-  #letGo(key: string): void {
-    const opening = this.#links.get(key)?.opening
-    this.#links.delete(key)
+  #disconnect(key: string): void {
+    const opening = this.#connections.get(key)?.opening
+    this.#connections.delete(key)
     opening?.then(connection => connection.close()).catch(() => undefined)
   }
 }
 
-/** A request that cannot be encoded is a bug here, not a failure of the other node. */
-function failureOf(error: unknown): Error {
+/** A WireFormatError is passed on unchanged: a request that cannot be encoded is a bug here, not a failure of the other node. */
+function toPeerFailure(error: unknown): Error {
   if (error instanceof PeerFailure || error instanceof WireFormatError) return error
   const reason = error instanceof Error ? error.message : String(error)
   return new PeerFailure(error instanceof RequestTimeout ? 'timeout' : 'disconnected', reason)

@@ -1,3 +1,6 @@
+// On a file system that ignores case, partition 0 of `Orders` and of `orders` would share a directory and mix their records. Such
+// topics are called twins here. They come from an earlier release, a copied data directory, or a controller whose file system tells
+// them apart.
 import type { Logger } from '../../kafka/env/logger.ts'
 import { partitionDirectoryName } from '../../kafka/model/file-names.ts'
 import type { MetadataImage, PartitionImage, TopicImage } from '../controller/image.ts'
@@ -12,19 +15,16 @@ interface CaseCollisionsOptions {
   readonly logger: Logger
 }
 
-/** Retention and compaction must leave a log alone while nobody knows whose records it has. */
+/** Turns off retention and compaction, for a log that may hold the records of either topic. */
 const keepEverything = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' }
 
-/**
- * DISK-41: keeps replicas offline whose directory would also be that of a topic whose name differs only in case. Such topics come
- * from an earlier release, a copied data directory, or a controller whose file system tells them apart.
- */
+/** Keeps a replica offline while its directory could also be that of a twin (DISK-41). */
 export class CaseCollisions {
   readonly #options: CaseCollisionsOptions
-  /** By directory name. Bounded by the number of replicas of this broker. */
+  /** The offline replicas, by directory name. Bounded by the number of replicas of this broker. */
   readonly #blocked = new Map<string, PartitionIdentity>()
-  /** Ids of the topics that an error has named. */
-  readonly #reported = new Set<string>()
+  /** The topics whose collision has been logged, so that it is logged only once. */
+  readonly #reportedTopicIds = new Set<string>()
 
   constructor(options: CaseCollisionsOptions) {
     this.#options = options
@@ -34,41 +34,47 @@ export class CaseCollisions {
     return this.#blocked.has(partitionDirectoryName(topic, partition))
   }
 
-  /** Returns true if the replica must not be opened until `release` names its topic. */
+  /** Returns true if the replica is blocked. It must then stay closed until `release` returns the id of its topic. */
   blockIfColliding(image: MetadataImage, { name: topic, topicId }: TopicImage, partition: PartitionImage): boolean {
     const { directories, logger, nodeId } = this.#options
     const replica = { topic, topicId, partition: partition.partition }
-    const twin = this.#findCollision(image, replica, partition)
+    const twin = this.#findCollidingTwin(image, replica, partition)
     if (twin === undefined) return this.isBlocked(topic, replica.partition)
     this.#blocked.set(partitionDirectoryName(topic, replica.partition), replica)
     for (const directory of directories.online) directory.log(topic, replica.partition)?.reconfigure(keepEverything)
-    if (!this.#reported.has(topicId)) logger.write('error', 'log.names-collide', { broker: nodeId, topic, twin: twin.name })
-    this.#reported.add(topicId).add(twin.topicId)
+    if (!this.#reportedTopicIds.has(topicId))
+      logger.write('error', 'log.names-collide', { broker: nodeId, topic, twin: twin.name })
+    this.#reportedTopicIds.add(topicId).add(twin.topicId)
     return true
   }
 
-  /** Ends the collisions that `image` no longer has. Returns the ids of their topics. Throws StorageFailure. */
+  /** Unblocks the replicas that no longer collide in `image`. Returns the ids of their topics. Throws StorageFailure. */
   release(image: MetadataImage): Set<string> {
     const { logger, nodeId } = this.#options
-    const released = new Set<string>()
-    const strays: string[] = []
+    const releasedTopicIds = new Set<string>()
+    const strayPaths: string[] = []
     for (const [name, replica] of this.#blocked) {
       const partition = image.topicsById.get(replica.topicId)?.partitions[replica.partition]
       const isAssigned = partition?.replicas.includes(nodeId) === true
-      if (isAssigned && this.#findCollision(image, replica, partition) !== undefined) continue
+      if (isAssigned && this.#findCollidingTwin(image, replica, partition) !== undefined) continue
       this.#blocked.delete(name)
-      released.add(replica.topicId)
-      // A follower would truncate its log if the leader has to start empty.
+      releasedTopicIds.add(replica.topicId)
+      // Only the leader may keep its log, or any replica while there is no leader (-1). A follower's log is set aside, because the
+      // follower would truncate it if the leader has to start empty.
       const mayKeepLog = isAssigned && (partition.leader === nodeId || partition.leader < 0)
-      strays.push(...this.#setAside(replica, mayKeepLog))
+      strayPaths.push(...this.#renameLogsToStray(replica, mayKeepLog))
     }
-    if (this.#blocked.size === 0) this.#reported.clear()
-    if (strays.length > 0) logger.write('warn', 'log.set-aside', { broker: nodeId, directory: strays[0], count: strays.length })
-    return released
+    if (this.#blocked.size === 0) this.#reportedTopicIds.clear()
+    if (strayPaths.length > 0)
+      logger.write('warn', 'log.set-aside', { broker: nodeId, directory: strayPaths[0], count: strayPaths.length })
+    return releasedTopicIds
   }
 
-  /** A shared broker is enough, even if it is another one: its mixed records may have been replicated to this one. */
-  #findCollision(
+  /**
+   * A twin collides if its partition with the same number has a replica on any of the same brokers. That need not be this broker, because
+   * mixed records may have been replicated here. The exception is when each has its own log in a different log directory.
+   */
+  #findCollidingTwin(
     image: MetadataImage,
     replica: PartitionIdentity,
     { partition, replicas }: PartitionImage,
@@ -76,20 +82,24 @@ export class CaseCollisions {
     if (!this.#options.directories.ignoresCase) return undefined
     return findCaseTwins(image, replica.topic).find(twin => {
       const sharesBroker = twin.partitions[partition]?.replicas.some(brokerId => replicas.includes(brokerId)) === true
-      const home = this.#findHome(replica)
-      const twinHome = this.#findHome({ topic: twin.name, topicId: twin.topicId, partition })
-      const areApart = home !== undefined && twinHome !== undefined && home !== twinHome
-      return sharesBroker && !areApart
+      const ownDirectory = this.#findLogDirectory(replica)
+      const twinDirectory = this.#findLogDirectory({ topic: twin.name, topicId: twin.topicId, partition })
+      const areInDifferentDirectories =
+        ownDirectory !== undefined && twinDirectory !== undefined && ownDirectory !== twinDirectory
+      return sharesBroker && !areInDifferentDirectories
     })
   }
 
   /** Returns the log directory in which a log has both the name and the id of the topic. */
-  #findHome({ topic, topicId, partition }: PartitionIdentity): LogDirectory | undefined {
+  #findLogDirectory({ topic, topicId, partition }: PartitionIdentity): LogDirectory | undefined {
     return this.#options.directories.online.find(directory => directory.log(topic, partition)?.topicId === topicId)
   }
 
-  /** Nothing is deleted, because the records may be those of either topic. Returns the new paths. */
-  #setAside({ topic, topicId, partition }: PartitionIdentity, mayKeepLog: boolean): string[] {
+  /**
+   * Renames the partition's logs to `…-stray`, and returns the new paths. They are not deleted, because the records may belong to either
+   * topic. With `mayKeepLog`, a log that has this topic's id stays in place.
+   */
+  #renameLogsToStray({ topic, topicId, partition }: PartitionIdentity, mayKeepLog: boolean): string[] {
     return this.#options.directories.online.flatMap(directory => {
       const isKept = mayKeepLog && directory.log(topic, partition)?.topicId === topicId
       return isKept ? [] : (directory.renameToStray(topic, partition) ?? [])

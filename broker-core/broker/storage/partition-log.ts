@@ -1,4 +1,4 @@
-// The interface through which the rest of the broker uses a partition's log. Ids such as DISK-38 refer to docs/rules.
+// The interface through which the rest of the broker uses a partition's log.
 
 import type { BatchRejection } from '../../kafka/records/batch-validation.ts'
 import type { MissingRange } from './recovery/missing-ranges.ts'
@@ -17,7 +17,7 @@ export interface PartitionLog {
   readonly logStartOffset: number
   readonly logEndOffset: number
   readonly highWatermark: number
-  /** TXN-30; equals the high watermark when no transaction is open below it. */
+  /** Equals the high watermark when no transaction is open below it (TXN-30). */
   readonly lastStableOffset: number
   readonly sizeBytes: number
   readonly latestEpoch: number | undefined

@@ -5,7 +5,7 @@ import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
 import { produce } from '../../kafka/protocol/messages/00-produce.ts'
 import { batchCompression } from '../../kafka/records/batch-header.ts'
 import { groupByTopic } from '../admin/group-by-topic.ts'
-import { KafkaClientError, ofLeader, withContext } from '../client-error.ts'
+import { KafkaClientError, ofLeader as toLeaderError, withContext } from '../client-error.ts'
 import type { KafkaClient, SendOptions } from '../kafka-client.ts'
 import type { UsedTransactionVersion } from './producer-identity.ts'
 
@@ -13,6 +13,7 @@ import type { UsedTransactionVersion } from './producer-identity.ts'
 export interface EncodedBatch {
   readonly topic: string
   readonly partition: number
+  /** The bytes of the batch. They are always set by the time it is sent. */
   readonly encoded: Uint8Array | undefined
   /** The number of earlier attempts. */
   readonly attempts: number
@@ -24,7 +25,7 @@ export type BatchResult =
   /** `hasNewLeader`: the response named a newer leader, so the retry need not wait (KIP-951). */
   | { readonly error: KafkaClientError; readonly hasNewLeader?: boolean }
 
-type Settle<Batch> = (batch: Batch, result: BatchResult) => void
+type OnResult<Batch> = (batch: Batch, result: BatchResult) => void
 
 /**
  * The size limit of a request. Kafka's clients also stay below 1 MiB, and Azure Event Hubs closes the connection at 1,046,528
@@ -35,12 +36,12 @@ const requestBytesMax = 1_000_000
 /** Newer versions require a topic id for every topic (KIP-516). */
 const lastVersionWithNames = 12
 /**
- * TXN-22, TXN-26: from version 12 on, partitions join the transaction automatically. Up to version 11, the producer has to add
- * them with AddPartitionsToTxn.
+ * The Produce versions to use at each level of `transaction.version` (KIP-890). From Produce v12 on, partitions join the transaction
+ * automatically. Up to v11, the producer has to add them with AddPartitionsToTxn (TXN-22, TXN-26).
  */
-const versionsOfTransactions = { 1: { versionMax: 11 }, 2: { versionMin: 12, versionMax: lastVersionWithNames } } as const
+const versionsByTransactionVersion = { 1: { versionMax: 11 }, 2: { versionMin: 12, versionMax: lastVersionWithNames } } as const
 
-/** KIP-110. Older brokers answer with UNKNOWN_SERVER_ERROR. */
+/** Older brokers reject zstd with UNKNOWN_SERVER_ERROR (KIP-110). */
 const firstVersionWithZstd = 7
 const isZstd = ({ encoded }: EncodedBatch): boolean => encoded !== undefined && batchCompression(encoded, 0) === 'zstd'
 
@@ -59,116 +60,133 @@ export async function sendProduceRequest<Batch extends EncodedBatch>(
   client: KafkaClient,
   { settings, nodeId, transactionVersion }: ProduceTarget,
   batches: readonly Batch[],
-  settle: Settle<Batch>,
+  onResult: OnResult<Batch>,
 ): Promise<void> {
-  const versions = settings.transactionalId === null ? undefined : versionsOfTransactions[transactionVersion]
-  const ids = new Map(batches.map(({ topic }) => [topic, client.cluster().topics.get(topic)?.topicId ?? zeroUuid]))
-  const withIds = settings.transactionalId === null && ![...ids.values()].includes(zeroUuid)
+  const transactionalVersions = settings.transactionalId === null ? undefined : versionsByTransactionVersion[transactionVersion]
+  const topicIdsByName = new Map(batches.map(({ topic }) => [topic, client.cluster().topics.get(topic)?.topicId ?? zeroUuid]))
+  const usesTopicIds = settings.transactionalId === null && ![...topicIdsByName.values()].includes(zeroUuid)
   const options: SendOptions = {
     connectionName: 'produce',
     timeoutMs: client.settings.requestTimeoutMs + 5_000,
     ...(batches.some(isZstd) && { versionMin: firstVersionWithZstd }),
-    ...(versions ?? { versionMax: withIds ? produce.versions[1] : lastVersionWithNames }),
+    ...(transactionalVersions ?? { versionMax: usesTopicIds ? produce.versions[1] : lastVersionWithNames }),
   }
-  const body = produceRequest(client, settings, batches, ids)
+  const body = buildProduceRequest(client, settings, batches, topicIdsByName)
   try {
     if (settings.acks === 0) {
       await client.sendOneWay(produce, body, { to: 'broker', nodeId }, options)
-      for (const batch of batches) settle(batch, { baseOffset: -1, appendTimeMs: -1 })
+      for (const batch of batches) onResult(batch, { baseOffset: -1, appendTimeMs: -1 })
       return
     }
-    settleReply(client, await client.send(produce, body, { to: 'broker', nodeId }, options), { nodeId, batches, ids }, settle)
+    const response = await client.send(produce, body, { to: 'broker', nodeId }, options)
+    reportResponse(client, response, { nodeId, batches, ids: topicIdsByName }, onResult)
   } catch (error) {
     if (!(error instanceof KafkaClientError)) throw error
     for (const batch of batches) {
       const { topic, partition } = batch
-      const failure = withContext(disconnectedBySize(error, batch) ?? ofLeader(error), { topic, partition })
+      const failure = withContext(detectOversizedRequest(error, batch) ?? toLeaderError(error), { topic, partition })
+      // `noteFailure` marks the partition's metadata as stale, so that it is refreshed before the retry.
       if (failure.retriable) client.noteFailure(failure)
-      settle(batch, { error: failure })
+      onResult(batch, { error: failure })
     }
   }
 }
 
-/** Detects brokers that close the connection, without an error, whenever a request is too large. */
-function disconnectedBySize(error: KafkaClientError, batch: EncodedBatch): KafkaClientError | undefined {
+/**
+ * Some brokers close the connection, without an error, whenever a request is too large. So if a large batch loses its connection after
+ * three earlier attempts, this returns MESSAGE_TOO_LARGE, which ends the retries.
+ */
+function detectOversizedRequest(error: KafkaClientError, batch: EncodedBatch): KafkaClientError | undefined {
   const bytes = batch.encoded?.length ?? 0
   if (error.code !== 'NETWORK_EXCEPTION' || batch.attempts < 3 || bytes <= requestBytesMax) return undefined
   const detail = `the broker ends the connection whenever it is sent these ${bytes} bytes at once; Azure Event Hubs takes less than 1,046,528`
   return new KafkaClientError('MESSAGE_TOO_LARGE', error.context, detail, error)
 }
 
-function produceRequest(
+function buildProduceRequest(
   client: KafkaClient,
   settings: ProduceTarget['settings'],
   batches: readonly EncodedBatch[],
-  ids: ReadonlyMap<string, string>,
+  topicIdsByName: ReadonlyMap<string, string>,
 ): RequestOf<typeof produce> {
-  const flat = batches.map(({ topic, partition, encoded }) => ({ topic, partition, bytes: encoded as Uint8Array }))
+  const partitionBatches = batches.map(({ topic, partition, encoded }) => ({ topic, partition, bytes: encoded as Uint8Array }))
   return {
     transactionalId: settings.transactionalId,
     acks: settings.acks,
     timeoutMs: client.settings.requestTimeoutMs,
-    topicData: groupByTopic(flat).map(([name, some]) => ({
+    topicData: groupByTopic(partitionBatches).map(([name, topicBatches]) => ({
       name,
-      topicId: ids.get(name) ?? zeroUuid,
-      partitionData: some.map(it => ({ index: it.partition, records: { chunks: [it.bytes], sizeBytes: it.bytes.length } })),
+      topicId: topicIdsByName.get(name) ?? zeroUuid,
+      partitionData: topicBatches.map(it => ({
+        index: it.partition,
+        records: { chunks: [it.bytes], sizeBytes: it.bytes.length },
+      })),
     })),
   }
 }
 
-type Reply = ResponseOf<typeof produce>
-type PartitionReply = Reply['responses'][number]['partitionResponses'][number]
+type ProduceResponse = ResponseOf<typeof produce>
+type PartitionResponse = ProduceResponse['responses'][number]['partitionResponses'][number]
 
-function settleReply<Batch extends EncodedBatch>(
+function reportResponse<Batch extends EncodedBatch>(
   client: KafkaClient,
-  reply: Reply,
+  response: ProduceResponse,
   request: { readonly nodeId: number; readonly batches: readonly Batch[]; readonly ids: ReadonlyMap<string, string> },
-  settle: Settle<Batch>,
+  onResult: OnResult<Batch>,
 ): void {
-  const { batches, ids, nodeId } = request
-  const names = new Map([...ids].map(([name, id]) => [id, name]))
-  const found = new Map<string, PartitionReply>()
-  for (const topic of reply.responses) {
-    const name = topic.name === '' ? (names.get(topic.topicId) ?? '') : topic.name
-    for (const it of topic.partitionResponses) found.set(partitionName(name, it.index), it)
+  const { batches, ids: topicIdsByName, nodeId } = request
+  const topicNamesById = new Map([...topicIdsByName].map(([name, id]) => [id, name]))
+  const responsesByPartition = new Map<string, PartitionResponse>()
+  for (const topic of response.responses) {
+    // Newer versions identify a topic by its id, and leave the name empty.
+    const name = topic.name === '' ? (topicNamesById.get(topic.topicId) ?? '') : topic.name
+    for (const it of topic.partitionResponses) responsesByPartition.set(partitionName(name, it.index), it)
   }
   for (const batch of batches) {
     const { topic, partition } = batch
-    const result = found.get(partitionName(topic, partition))
-    const before = knownLeader(client, batch)
-    if (result !== undefined) client.noteLeader({ topic, partition }, result.currentLeader, reply.nodeEndpoints)
-    const after = knownLeader(client, batch)
-    const hasNewLeader = after.leaderId >= 0 && after.leaderId !== nodeId && after.leaderEpoch > before.leaderEpoch
-    const settled = resultOf(client, nodeId, { topic, partition }, result)
-    settle(batch, 'error' in settled ? { ...settled, hasNewLeader } : settled)
+    const partitionResponse = responsesByPartition.get(partitionName(topic, partition))
+    const leaderBefore = findKnownLeader(client, batch)
+    // The response may name a newer leader, which then replaces the one in the client's metadata (KIP-951).
+    if (partitionResponse !== undefined)
+      client.noteLeader({ topic, partition }, partitionResponse.currentLeader, response.nodeEndpoints)
+    const leaderAfter = findKnownLeader(client, batch)
+    const hasNewLeader =
+      leaderAfter.leaderId >= 0 && leaderAfter.leaderId !== nodeId && leaderAfter.leaderEpoch > leaderBefore.leaderEpoch
+    const batchResult = toBatchResult(client, nodeId, { topic, partition }, partitionResponse)
+    onResult(batch, 'error' in batchResult ? { ...batchResult, hasNewLeader } : batchResult)
   }
 }
 
-function knownLeader(client: KafkaClient, at: { readonly topic: string; readonly partition: number }) {
+function findKnownLeader(client: KafkaClient, at: { readonly topic: string; readonly partition: number }) {
   return client.cluster().topics.get(at.topic)?.partitions[at.partition] ?? { leaderId: -1, leaderEpoch: -1 }
 }
 
-function resultOf(
+function toBatchResult(
   client: KafkaClient,
   nodeId: number,
   context: { readonly topic: string; readonly partition: number },
-  result: PartitionReply | undefined,
+  partitionResponse: PartitionResponse | undefined,
 ): BatchResult {
-  const error = errorName(result?.errorCode ?? -1)
-  if (result !== undefined && error === 'NONE') return { baseOffset: result.baseOffset, appendTimeMs: result.logAppendTimeMs }
+  // A partition that is missing from the response gets UNKNOWN_SERVER_ERROR (-1).
+  const error = errorName(partitionResponse?.errorCode ?? -1)
+  if (partitionResponse !== undefined && error === 'NONE')
+    return { baseOffset: partitionResponse.baseOffset, appendTimeMs: partitionResponse.logAppendTimeMs }
   // The broker already had the batch but no longer knows its offset.
   if (error === 'DUPLICATE_SEQUENCE_NUMBER') return { baseOffset: -1, appendTimeMs: -1 }
-  const failure = new KafkaClientError(error, { api: produce.name, ...context }, detailOf(result))
-  // If the response named the new leader, do not refresh the metadata, which may be older.
-  const { leaderId } = knownLeader(client, context)
+  const failure = new KafkaClientError(error, { api: produce.name, ...context }, describeError(partitionResponse))
+  // Mark the metadata as stale only if no other leader is known. A refresh could undo a newer leader that the response has named.
+  const { leaderId } = findKnownLeader(client, context)
   if (failure.retriable && (leaderId === nodeId || leaderId < 0)) client.noteFailure(failure)
   return { error: failure }
 }
 
-function detailOf(result: PartitionReply | undefined): string | null {
-  const [first] = result?.recordErrors ?? []
-  const which = first?.batchIndexErrorMessage ? `record ${first.batchIndex}: ${first.batchIndexErrorMessage}` : null
-  return which ?? result?.errorMessage ?? null
+function describeError(partitionResponse: PartitionResponse | undefined): string | null {
+  const [firstRecordError] = partitionResponse?.recordErrors ?? []
+  const recordErrorText = firstRecordError?.batchIndexErrorMessage
+    ? `record ${firstRecordError.batchIndex}: ${firstRecordError.batchIndexErrorMessage}`
+    : null
+  return recordErrorText ?? partitionResponse?.errorMessage ?? null
 }
 
+/** The batch header fields of a producer without idempotence. */
 export const notNumbered = { producerId: -1, producerEpoch: -1, baseSequence: -1 }

@@ -1,31 +1,34 @@
 import { type AnswerBatch, type FetchedBatch, isDamaged } from './fetched-batch.ts'
 
-interface Offsets {
+interface OffsetRange {
   readonly from: number
   /** Exclusive. */
   readonly to: number
 }
 
 /**
- * Brokers return whole batches, which may reach beyond the range that is being read. A reader that continues with the adjacent range of
- * the partition keeps them here, so that they are not fetched twice. Batches beyond `bytesMax` are dropped.
+ * A cache for a search that reads one partition range by range, forwards or backwards. Brokers return whole batches, which may reach
+ * beyond the current range. These spare batches are kept for the adjacent range, so that they are not fetched twice. Batches that would
+ * exceed `bytesMax` are not kept.
  */
 export class SpareBatches {
   readonly #bytesMax: number
   /** In order of offsets. */
   #batches: FetchedBatch[] = []
-  /** The first offset that is still to be read. */
-  #start = -1
+  /** The lowest offset of the partition that is still to be read, or -1 until `narrow` is called. */
+  #unreadFrom = -1
 
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax
   }
 
-  /** Keeps the batches that have offsets outside of the range. */
-  keep(received: readonly AnswerBatch[], { from, to }: Offsets): void {
+  /** Caches the received batches that have offsets outside of the range that is being read. */
+  keep(received: readonly AnswerBatch[], { from, to }: OffsetRange): void {
     let bytes = this.#batches.reduce((sum, it) => sum + it.bytes.length, 0)
     for (const batch of received) {
-      if (isDamaged(batch) || (batch.header.baseOffset >= from && batch.lastOffset < to)) continue
+      if (isDamaged(batch)) continue
+      const isInsideRange = batch.header.baseOffset >= from && batch.lastOffset < to
+      if (isInsideRange) continue
       bytes += batch.bytes.length
       if (bytes > this.#bytesMax) break
       // Copied, because a view would keep the whole response in memory.
@@ -34,31 +37,36 @@ export class SpareBatches {
     this.#batches.sort((a, b) => a.lastOffset - b.lastOffset)
   }
 
-  /** Drops the batches that have no offsets in the range. */
-  narrow({ from, to }: Offsets): void {
-    this.#start = from
+  /** Called after each range with the offsets that are still to be read. Drops the batches that have none of them. */
+  narrow({ from, to }: OffsetRange): void {
+    this.#unreadFrom = from
     this.#batches = this.#batches.filter(it => it.lastOffset >= from && it.header.baseOffset < to)
   }
 
   /** Returns the batch that contains the offset, and those that follow it without a gap. */
   from(offset: number): FetchedBatch[] {
-    const found: FetchedBatch[] = []
+    const consecutiveBatches: FetchedBatch[] = []
     for (const batch of this.#batches) {
-      const next = (found.at(-1)?.lastOffset ?? offset - 1) + 1
-      if (batch.header.baseOffset <= next && batch.lastOffset >= next) found.push(batch)
+      const previousBatch = consecutiveBatches.at(-1)
+      const nextOffset = previousBatch === undefined ? offset : previousBatch.lastOffset + 1
+      if (batch.header.baseOffset <= nextOffset && batch.lastOffset >= nextOffset) consecutiveBatches.push(batch)
     }
-    return found
+    return consecutiveBatches
   }
 
   /**
-   * Estimates the size of the rest of a range that ends at a spare batch, from the size of that batch's records. Undefined unless a batch
-   * is likely to start at `next`, because the broker would also send the records before it.
+   * Estimates the bytes between `next`, the next offset to fetch, and the following spare batch, from that batch's average record size.
+   * Returns undefined if `next` may be inside a batch, because the broker would then also send the records before it.
    */
-  estimateBytesBefore({ from, next }: Offsets & { readonly next: number }): number | undefined {
-    const following = this.#batches.find(it => it.header.baseOffset > next)
-    if (following === undefined || (next === from && from !== this.#start)) return undefined
-    const { baseOffset, lastOffsetDelta } = following.header
-    return ((baseOffset - next) * following.bytes.length) / (lastOffsetDelta + 1)
+  estimateBytesBefore({ from, next }: OffsetRange & { readonly next: number }): number | undefined {
+    const followingBatch = this.#batches.find(it => it.header.baseOffset > next)
+    // After a fetch, `next` is at a batch boundary. At the start of a range it may not be, unless that is the lowest unread offset.
+    const mayStartInsideBatch = next === from && from !== this.#unreadFrom
+    if (followingBatch === undefined || mayStartInsideBatch) return undefined
+    const { baseOffset, lastOffsetDelta } = followingBatch.header
+    const offsetsToFetch = baseOffset - next
+    const offsetsInBatch = lastOffsetDelta + 1
+    return (offsetsToFetch * followingBatch.bytes.length) / offsetsInBatch
   }
 
   /** The base offset of the first batch after the offset, or Infinity. */

@@ -29,13 +29,14 @@ export const doctor = command({
   errorStatus: 2,
   usageStatus: 2,
   async run(context) {
-    const { given, io, rest } = context
-    const failingLevels = parseFailingLevels(given['fail-on'])
+    const { given: options, io, rest: positionalArguments } = context
+    const failingLevels = parseFailingLevels(options['fail-on'])
     // A positional argument is probably an address or a directory without its option.
-    if (rest.length > 0) throw new UsageFailure(`write --bootstrap-server or --data before ${rest[0]}`)
-    const isNotIgnored = parseIgnored(given.ignore)
+    if (positionalArguments.length > 0)
+      throw new UsageFailure(`write --bootstrap-server or --data before ${positionalArguments[0]}`)
+    const isNotIgnored = parseIgnored(options.ignore)
     const cluster = await runningCluster(context)
-    const allFindings = await cluster.call(given.recent ? 'findings.recent' : 'findings.all', { connection: 'local' })
+    const allFindings = await cluster.call(options.recent ? 'findings.recent' : 'findings.all', { connection: 'local' })
     const findings = allFindings.map(toPublicFinding).filter(isNotIgnored)
     // The coverage says how many clients were checked. An app of an earlier release does not report it.
     const coverage = await cluster.call('findings.coverage', { connection: 'local' }).catch(() => null)
@@ -43,8 +44,8 @@ export const doctor = command({
     const ignoredCount = allFindings.length - findings.length
     const report = `${formatFindings(findings, ignoredCount)}${coverageLine}\n`
     // Return the status even if the output pipe was closed, for example by `head`.
-    await io.write(given.json ? `${withoutControls(JSON.stringify(findings))}\n` : report).catch(() => undefined)
-    if (given.json) io.printError(coverageLine)
+    await io.write(options.json ? `${withoutControls(JSON.stringify(findings))}\n` : report).catch(() => undefined)
+    if (options.json) io.printError(coverageLine)
     return findings.some(it => failingLevels.includes(it.level)) ? 1 : 0
   },
 })

@@ -1,6 +1,8 @@
+// Edits the source text of an Avro, JSON or Protobuf schema. Each function returns the new text. A range is a pair of positions in
+// the text, and `to` is exclusive.
 import type { NewField, SchemaField, SchemaType } from '../../contract/views/registry.ts'
 import { parseDocument } from '../decoders/protobuf/parse-document.ts'
-import type { DocumentMessage } from '../decoders/protobuf/proto-document.ts'
+import type { DocumentMessage, Reserved } from '../decoders/protobuf/proto-document.ts'
 import { itemsOf, type JsonTreeNode, parseJsonTree, memberOf, textOf } from '../json/json-tree.ts'
 import { formatSchemaJson } from './schema-fields.ts'
 
@@ -15,14 +17,17 @@ export function withoutPart(type: SchemaType, schema: string, { from, to }: Text
   const before = schema.slice(0, from).trimEnd()
   const after = schema.slice(to)
   if (type === 'PROTOBUF') return before + after
+  // In JSON, remove the comma before the part. The first item of a list has none, so remove the comma after it.
   return before.endsWith(',') ? before.slice(0, -1) + after : before + after.replace(/^\s*,/, '')
 }
 
 /** Inserts a field after a sibling, with the same indentation. */
 export function insertAfter(type: SchemaType, schema: string, sibling: TextRange, text: string): string {
-  const indent = /^[ \t]*/.exec(schema.slice(schema.lastIndexOf('\n', sibling.from) + 1))?.[0] ?? ''
-  // A comment on the same line stays with its field.
-  const at = sibling.to + (/^[ \t]*\/\/[^\r\n]*/.exec(schema.slice(sibling.to))?.[0].length ?? 0)
+  const lineStart = schema.lastIndexOf('\n', sibling.from) + 1
+  const indent = /^[ \t]*/.exec(schema.slice(lineStart))?.[0] ?? ''
+  // If the sibling is followed by a `//` comment on the same line, insert after that comment.
+  const trailingComment = /^[ \t]*\/\/[^\r\n]*/.exec(schema.slice(sibling.to))?.[0] ?? ''
+  const at = sibling.to + trailingComment.length
   return replaceRange(schema, { from: at, to: at }, `${type === 'PROTOBUF' ? '' : ','}\n${indent}${text}`)
 }
 
@@ -39,10 +44,11 @@ export function optionalAvroField(field: string): string {
   if (tree === undefined || type === undefined) return field
   const branches = (type.kind === 'array' ? type.items : [type]).filter(it => textOf(it) !== 'null')
   const union = `["null",${branches.map(it => textAt(field, it)).join()}]`
+  // The default is added at the end, so the position of `type` stays valid.
   return replaceRange(appendChild(field, tree, '"default":null'), type, union)
 }
 
-const types: Readonly<Record<NewField['type'], Readonly<Record<SchemaType, string>>>> = {
+const fieldTypeSyntax: Readonly<Record<NewField['type'], Readonly<Record<SchemaType, string>>>> = {
   text: { AVRO: '"string"', JSON: '{"type":"string"}', PROTOBUF: 'string' },
   integer: { AVRO: '"long"', JSON: '{"type":"integer"}', PROTOBUF: 'int64' },
   number: { AVRO: '"double"', JSON: '{"type":"number"}', PROTOBUF: 'double' },
@@ -52,18 +58,18 @@ const types: Readonly<Record<NewField['type'], Readonly<Record<SchemaType, strin
 /** Adds an optional field to the record, the object or the first message of a schema. Throws an Error if there is none. */
 export function withOptionalField(type: SchemaType, schema: string, field: NewField): string {
   const name = JSON.stringify(field.name)
-  const fieldType = types[field.type][type]
+  const fieldType = fieldTypeSyntax[field.type][type]
   if (type === 'PROTOBUF') return withProtoField(schema, `${fieldType} ${field.name}`)
   const tree = parseJsonTree(schema)
-  const list = memberOf(tree, type === 'AVRO' ? 'fields' : 'properties')
+  const container = memberOf(tree, type === 'AVRO' ? 'fields' : 'properties')
   if (type === 'AVRO') {
-    if (list?.kind !== 'array') throw new Error('the schema is not a record')
-    return formatSchemaJson(appendChild(schema, list, optionalAvroField(`{"name":${name},"type":${fieldType}}`)))
+    if (container?.kind !== 'array') throw new Error('the schema is not a record')
+    return formatSchemaJson(appendChild(schema, container, optionalAvroField(`{"name":${name},"type":${fieldType}}`)))
   }
   if (tree?.kind !== 'object') throw new Error('the schema is not an object')
   const member = `${name}:${fieldType}`
   return formatSchemaJson(
-    list?.kind === 'object' ? appendChild(schema, list, member) : appendChild(schema, tree, `"properties":{${member}}`),
+    container?.kind === 'object' ? appendChild(schema, container, member) : appendChild(schema, tree, `"properties":{${member}}`),
   )
 }
 
@@ -71,31 +77,44 @@ function withProtoField(schema: string, declaration: string): string {
   const { syntax, messages } = parseDocument(schema)
   const [message] = messages
   if (message === undefined) throw new Error('the schema has no message')
-  const line = `${(syntax?.[1] ?? 'proto2') === 'proto2' ? 'optional ' : ''}${declaration} = ${freeNumber(message)};`
-  const last = message.fields.at(-1)
-  if (last !== undefined) return insertAfter('PROTOBUF', schema, last.range, line)
-  const end = message.range.to - 1
-  return `${schema.slice(0, end).trimEnd()}\n  ${line}\n${schema.slice(end)}`
+  // `syntax` is a keyword with its value, such as ['syntax', 'proto3']. Only proto2, the default, requires a label on a field.
+  const isProto2 = (syntax?.[1] ?? 'proto2') === 'proto2'
+  const line = `${isProto2 ? 'optional ' : ''}${declaration} = ${findFreeFieldNumber(message)};`
+  const lastField = message.fields.at(-1)
+  if (lastField !== undefined) return insertAfter('PROTOBUF', schema, lastField.range, line)
+  const closingBraceAt = message.range.to - 1
+  return `${schema.slice(0, closingBraceAt).trimEnd()}\n  ${line}\n${schema.slice(closingBraceAt)}`
 }
 
-/** Field numbers reserved for Protobuf's implementation. */
+/** The range of field numbers that is reserved for Protobuf's implementation. */
 const reservedNumbers = [19_000, 19_999] as const
 
 /** Picks a number above all existing fields, because a gap may be a removed field that old records still contain. */
-function freeNumber({ fields, oneofs, reserved, extensions }: DocumentMessage): number {
-  const used = [...fields, ...oneofs.flatMap(oneof => oneof.fields)]
-  const taken = [reservedNumbers, ...reserved.flat(), ...extensions.flatMap(({ numbers }) => numbers)]
-    .flatMap(range => (typeof range === 'string' ? [] : [typeof range === 'number' ? ([range, range] as const) : range]))
+function findFreeFieldNumber({ fields, oneofs, reserved, extensions }: DocumentMessage): number {
+  const allFields = [...fields, ...oneofs.flatMap(oneof => oneof.fields)]
+  const forbiddenRanges = [reservedNumbers, ...reserved.flat(), ...extensions.flatMap(({ numbers }) => numbers)]
+    .flatMap(toNumberRanges)
     .sort(([a], [b]) => a - b)
-  const next = used.reduce((highest, { number }) => Math.max(highest, number), 0) + 1
-  return taken.reduce((number, [from, to]) => (number >= from && number <= to ? to + 1 : number), next)
+  let candidate = allFields.reduce((highest, { number }) => Math.max(highest, number), 0) + 1
+  for (const [from, to] of forbiddenRanges) {
+    if (candidate >= from && candidate <= to) candidate = to + 1
+  }
+  return candidate
+}
+
+/** A reservation is a field name, which blocks no number, or a single number, or an inclusive range. */
+function toNumberRanges(reservation: Reserved): (readonly [from: number, to: number])[] {
+  if (typeof reservation === 'string') return []
+  if (typeof reservation === 'number') return [[reservation, reservation]]
+  return [reservation]
 }
 
 /** Appends values to a JSON member that holds a list, such as `"symbols": ["OPEN"]`. */
 export function withValues(schema: string, member: TextRange, values: readonly string[]): string | undefined {
+  // A member is not valid JSON by itself, so it is parsed inside an object.
   const tree = parseJsonTree(`{${textAt(schema, member)}}`)
-  const [own] = tree?.kind === 'object' ? tree.members : []
-  if (own?.value.kind !== 'array') return undefined
-  const all = [...itemsOf(own.value).map(textOf), ...values]
-  return replaceRange(schema, member, `${JSON.stringify(own.name)}:${JSON.stringify(all)}`)
+  const [parsedMember] = tree?.kind === 'object' ? tree.members : []
+  if (parsedMember?.value.kind !== 'array') return undefined
+  const allValues = [...itemsOf(parsedMember.value).map(textOf), ...values]
+  return replaceRange(schema, member, `${JSON.stringify(parsedMember.name)}:${JSON.stringify(allValues)}`)
 }

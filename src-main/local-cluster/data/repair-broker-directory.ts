@@ -41,6 +41,7 @@ interface BrokerFiles {
   readonly brokerId: number
   readonly path: string
   readonly disk: ReadableDisk
+  /** The names of the files and folders in the directory. */
   readonly names: readonly string[]
   /** Undefined if the metadata log is missing or incomplete. */
   readonly logEnd: OffsetAndEpoch | undefined
@@ -61,7 +62,7 @@ export function repairBrokerDirectory(cluster: Cluster, brokerId: number): strin
   const startingBroker = brokers.find(broker => broker.brokerId === brokerId)
   const newestBroker = findNewestLog(brokers)
   if (isMetadataLost(cluster, brokers, newestBroker)) throw createMetadataLostError(cluster)
-  // Static voters have no log before their first start.
+  // With a static list of voters, the logs are empty until the cluster's first start.
   const isNewCluster = newestBroker?.logEnd.endOffset === 0 && !hasDynamicVoters(cluster)
   if (startingBroker === undefined || newestBroker === undefined || isNewCluster) return undefined
   const isFormatted = startingBroker.names.includes('meta.properties')
@@ -71,7 +72,8 @@ export function repairBrokerDirectory(cluster: Cluster, brokerId: number): strin
     copyMetadataLog(cluster, newestBroker, startingBroker)
     return `its metadata log was missing or incomplete, and was copied from broker ${newestBroker.brokerId}`
   }
-  if (isAtLeast(startingBroker.logEnd, newestBroker.logEnd)) return undefined
+  const isUpToDate = isAtLeast(startingBroker.logEnd, newestBroker.logEnd)
+  if (isUpToDate) return undefined
   return repairLaggingBroker(cluster, brokers, { ...startingBroker, logEnd: startingBroker.logEnd }, newestBroker)
 }
 
@@ -98,7 +100,7 @@ function repairLaggingBroker(
 
 function inspectDirectory({ dataDirectory }: Cluster, brokerId: number): BrokerFiles {
   const path = brokerDirectory(dataDirectory, brokerId)
-  // This view includes the renames and deletions that the broker had to postpone.
+  // A broker postpones renaming and deleting files that are locked. This view of the disk shows those changes as done.
   const disk = readSettled(path, nodeDisk)
   const names = disk.exists(path) ? disk.list(path) : []
   const marker = names.includes(cleanShutdownName) ? readWhole(`${path}/${cleanShutdownName}`, disk) : undefined
@@ -130,6 +132,7 @@ function isMetadataLost(cluster: Cluster, brokers: readonly BrokerFiles[], newes
   return lacksRegistration || (endOffset === 0 && hasPartitions)
 }
 
+/** Whether the voters are stored in the metadata log (KIP-853), rather than configured statically. */
 const hasDynamicVoters = ({ voterDirectoryIds = [] }: Cluster): boolean => voterDirectoryIds.length > 0
 
 /** False for the metadata log, and for directories with a suffix such as `-delete`. */

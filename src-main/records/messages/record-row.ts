@@ -5,7 +5,15 @@ import { sizeOf, type LogRecord, type RecordDamage } from '../../formats/log-rec
 import { markPoison } from './find-poison.ts'
 import { noColumns, type RowColumns } from './row-columns.ts'
 
-/** Builds the table row for a record. `runsBackwards` is set later by `markBackwards`, which sees the whole page. */
+const headerNameCharsMax = 400
+/** The estimated size of a row, and of each of its headers, apart from the previews. */
+const rowOverheadBytes = 200
+const headerOverheadBytes = 60
+
+/**
+ * Builds the table row for a record, with short previews of its key, value and headers. `columns` fills the optional columns that the user
+ * has added. `runsBackwards` flags an out-of-order timestamp, and is set later by `markBackwards`, which sees the whole page.
+ */
 export function recordRow(
   partition: number,
   record: LogRecord,
@@ -13,7 +21,7 @@ export function recordRow(
   columns: RowColumns = noColumns,
 ): RecordRow {
   if (record.damage !== undefined) return damagedRow(partition, record, record.damage, columns)
-  const shown = (part: Part, bytes: Uint8Array | null): Preview | null =>
+  const toPreview = (part: Part, bytes: Uint8Array | null): Preview | null =>
     bytes === null ? null : decoding.preview(part, bytes, record)
   return {
     partition,
@@ -21,11 +29,12 @@ export function recordRow(
     timestampMs: record.timestampMs,
     timestampType: record.timestampType,
     runsBackwards: false,
-    key: markPoison(shown('key', record.key), record, 'key', decoding),
-    value: markPoison(shown('value', record.value), record, 'value', decoding),
+    // `markPoison` flags a key or value that does not have its topic's format, such as invalid JSON in a JSON topic.
+    key: markPoison(toPreview('key', record.key), record, 'key', decoding),
+    value: markPoison(toPreview('value', record.value), record, 'value', decoding),
     headers: record.headers
       .slice(0, headersShownMax)
-      .map(header => ({ name: header.name.slice(0, headerNameCharsMax), value: shown('header', header.value) })),
+      .map(header => ({ name: header.name.slice(0, headerNameCharsMax), value: toPreview('header', header.value) })),
     headerCount: record.headers.length,
     sizeBytes: sizeOf(record),
     transaction: record.transaction,
@@ -35,9 +44,7 @@ export function recordRow(
   }
 }
 
-const headerNameCharsMax = 400
-
-/** Damaged bytes are not decoded, because they are not what the producer wrote. */
+/** Builds the row for a corrupt record. It shows the reason in place of the value, because the bytes are not what the producer wrote. */
 function damagedRow(partition: number, record: LogRecord, damage: RecordDamage, columns: RowColumns): RecordRow {
   const sizeBytes = sizeOf(record)
   return {
@@ -61,19 +68,20 @@ function damagedRow(partition: number, record: LogRecord, damage: RecordDamage, 
 
 /** Estimates an upper bound for the size of the record's row when it is sent to the UI. */
 export function rowBytes(record: LogRecord): number {
-  if (record.damage !== undefined) return 200 + record.damage.reason.length
-  const shown = (bytes: Uint8Array | null) => Math.min(bytes?.length ?? 0, previewCharsMax)
-  let bytes = 200 + shown(record.key) + shown(record.value)
-  for (const header of record.headers.slice(0, headersShownMax)) bytes += 60 + shown(header.value)
+  if (record.damage !== undefined) return rowOverheadBytes + record.damage.reason.length
+  const estimatePreviewBytes = (bytes: Uint8Array | null) => Math.min(bytes?.length ?? 0, previewCharsMax)
+  let bytes = rowOverheadBytes + estimatePreviewBytes(record.key) + estimatePreviewBytes(record.value)
+  for (const header of record.headers.slice(0, headersShownMax)) bytes += headerOverheadBytes + estimatePreviewBytes(header.value)
   return bytes
 }
 
 /** Marks rows whose timestamp is older than that of a preceding row from the same partition. */
 export function markBackwards(rows: readonly RecordRow[]): RecordRow[] {
-  const newest = new Map<number, number>()
+  const newestTimestampByPartition = new Map<number, number>()
   return rows.map(row => {
-    const before = newest.get(row.partition) ?? -1
-    newest.set(row.partition, Math.max(before, row.timestampMs))
-    return row.timestampMs >= 0 && row.timestampMs < before ? { ...row, runsBackwards: true } : row
+    const newestSoFarMs = newestTimestampByPartition.get(row.partition) ?? -1
+    newestTimestampByPartition.set(row.partition, Math.max(newestSoFarMs, row.timestampMs))
+    const hasTimestamp = row.timestampMs >= 0
+    return hasTimestamp && row.timestampMs < newestSoFarMs ? { ...row, runsBackwards: true } : row
   })
 }

@@ -15,6 +15,7 @@ export function describeTerm(term: Term, settings: QuerySettings): string {
       return `text “${term.word}”`
     case 'regex':
       return `text matches /${term.pattern}/`
+    // The term `is:poison` finds records that break their topic's format.
     case 'poison':
       return 'poison'
     case 'condition':
@@ -33,6 +34,7 @@ function describeTest(test: ValueTest, settings: QuerySettings): string {
       return 'has no value'
     case 'match':
       return describePattern(test.pieces)
+    // Each piece is the text between two `*` wildcards.
     case 'like':
       return `matches ${test.pieces.map(formatLikePiece).join('*')}`
     case 'regex':
@@ -57,7 +59,7 @@ function describeTest(test: ValueTest, settings: QuerySettings): string {
 const formatLikePiece = (characters: readonly (string | null)[]): string => characters.map(it => it ?? '_').join('')
 
 const equalityVerb = /^(?:is|=) /
-/** A verb such as `contains` or `matches`. Its stem is `contain` or `match`. */
+/** Matches a leading verb such as `contains` or `matches`. The stem is the verb without its `s`, or without `es` after `ch`. */
 const thirdPersonVerb = /^(?<stem>\w+?)(?:(?<=ch)e)?s /
 
 /** Turns `is A` into `is not A`, and `matches A` into `does not match A`. */
@@ -81,6 +83,7 @@ function describeComparison({ operator, operand }: Extract<ValueTest, { kind: 'c
   if (operator === '=') return `= ${formatOperand(operand)}`
   const isNumber = decimalOf(operand) !== undefined
   if (isNumber) return `${operator} ${operand}`
+  // An operand that is not a number is read as a time if possible, and otherwise compared as text.
   const timeMs = parseBound(operator, operand, settings)
   if (timeMs === undefined) return `${operator} “${operand}” as text`
   return `${operator} ${formatLocalTime(timeMs, settings.timeZone)}`

@@ -1,5 +1,5 @@
 // Stores the lag history of one connection as segments, each of which covers an hour or a day. A segment has one of four file types:
-// - `journal`: the current hour, appended after each poll, as in `2026-11-21T12.7.journal`.
+// - `journal`: the current hour, appended after each poll, as in `2026-11-21T12.7.journal`, where 7 is a sequence number.
 // - `samples`: a finished hour. `2026-11-21T12.7.samples` replaces that journal.
 // - `peaks`: an older day, downsampled. `2026-11-21.18.peaks` replaces the day's `samples` files up to number 18.
 // - `imported`: a day converted from a legacy file, which releases up to 0.3.0 wrote.
@@ -72,12 +72,12 @@ export class HistoryFolder {
     this.maintenance = this.recovery
   }
 
-  /** Lets `fill` add to the segment of this hour, and writes the additions to its journal. */
-  write(atMs: number, fill: (segment: MemorySegment) => void): void {
+  /** Calls `addSamples` with the in-memory segment of the hour of `atMs`, then appends what was added to that segment's journal. */
+  write(atMs: number, addSamples: (segment: MemorySegment) => void): void {
     if (this.abort.signal.aborted) return
     const period = formatHour(atMs)
     const journal = this.openJournal(period)
-    fill(journal.segment)
+    addSamples(journal.segment)
     try {
       const hasWritten = journal.flush()
       if (!hasWritten) return
@@ -232,7 +232,7 @@ export class HistoryFolder {
   private async replaceWithPeaks(hours: readonly SegmentName[]): Promise<void> {
     const lastHour = hours.at(-1) as SegmentName
     const day = toDay(lastHour.period)
-    // The new file would also count as replacing an hour that is still in memory, and that hour would be lost.
+    // Wait until all hours of the day are saved. The peaks file would count as replacing an unsaved hour too, and so lose it.
     const hasUnsavedHour = this.unsavedSegments.some(it => toDay(it.period) === day)
     if (hasUnsavedHour) return
     const segments = hours.map(it => this.openFile(it))

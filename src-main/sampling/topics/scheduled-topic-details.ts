@@ -34,6 +34,7 @@ class OnScreenBudget {
 
 export class ScheduledTopicDetails implements TopicDetails {
   readonly #sources: DetailsSources
+  /** Sends the requests, and caches the results in `entries`, one for each topic. A time in an entry is `neverMs` until the first read. */
   readonly #reader: TopicDetailsReader
   readonly #background: BackgroundDetails
   readonly #onScreenBudget = new OnScreenBudget()
@@ -46,6 +47,7 @@ export class ScheduledTopicDetails implements TopicDetails {
     this.#background = new BackgroundDetails(sources, this.#reader)
   }
 
+  /** Describes the details that could not be read, for the user. */
   get missing(): readonly string[] {
     const { failures, denied } = this.#reader
     const failedRequests = [...failures].map(([what, reason]) => `${what} (${reason})`)
@@ -68,7 +70,7 @@ export class ScheduledTopicDetails implements TopicDetails {
     return this.#reader.listDirectories()
   }
 
-  /** Also true until the topic's producers have been checked. */
+  /** Whether the topic has had transactional producers. Also true until its producers have been checked. */
   mayHaveTransactions(topic: TopicMetadata): boolean {
     const producersAtMs = this.#reader.entries.get(topic.name)?.producersAtMs ?? neverMs
     const wasChecked = producersAtMs !== neverMs
@@ -96,7 +98,10 @@ export class ScheduledTopicDetails implements TopicDetails {
     this.#background.prioritizeConfigs(this.#findEntries(topics))
   }
 
-  /** Uses the sampler's topics instead of the given ones, because the start offsets are stored with those. */
+  /**
+   * Reads the details that are older than `maxAgeMs`, and waits for them at most `withinMs`. `_topics` is ignored in favour of the topics
+   * of the sampler, which polls the cluster and stores the start offsets.
+   */
   async refresh(_topics: Topics, maxAgeMs: number, withinMs: number): Promise<void> {
     const { sampler, timers } = this.#sources
     const { cluster, failure, asOfMs } = sampler.now.value
@@ -142,6 +147,7 @@ export class ScheduledTopicDetails implements TopicDetails {
       .sort((a, b) => this.#ageMs(b.readForScreenAtMs) - this.#ageMs(a.readForScreenAtMs))
   }
 
+  /** Reads the details of as many due topics as the traffic budget allows. */
   async #readOnScreen(intervalMs: number): Promise<void> {
     const { clock } = this.#sources
     const reader = this.#reader

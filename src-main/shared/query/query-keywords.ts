@@ -3,12 +3,17 @@
 import { startsCondition } from './condition-lookahead.ts'
 import type { QueryCursor } from './query-cursor.ts'
 
+/** AND, OR or NOT, followed by a space, a parenthesis or the end of the query. */
 const uppercaseKeyword = /(?:AND|OR|NOT)(?=$|[\s()])/y
+/** A lowercase or symbolic keyword, followed by a space or an opening parenthesis. Anything may follow `!`. */
 const alternativeKeyword = /(?:and|or|not|&&|\|\|)(?=[\s(])|!/y
 const keywordsBySymbol: Readonly<Record<string, string>> = { '&&': 'AND', '||': 'OR', '!': 'NOT' }
 /** What may stand between a keyword and the next field: spaces, opening parentheses and negations. */
 const prefixBeforeField = /(?:[\s(!-]|not\s|NOT\s)*/y
-/** A minus before a digit is a sign, and two are the start of a command-line option. */
+/**
+ * A minus that negates the term right after it, as in `-status:PAID`. It does not count before a space or `)`, before a digit, where it is
+ * a sign, or before another minus, as in `--verbose`.
+ */
 const negatingMinus = /-(?=[^\s\d)-])/y
 const scriptStart = /js:/y
 
@@ -32,11 +37,12 @@ export function peekKeyword(
   if (spelling === undefined) return undefined
   const word = keywordsBySymbol[spelling] ?? spelling.toUpperCase()
   const end = cursor.at + spelling.length
+  // NOT only needs a condition after it. AND and OR also need an operand before them.
   const isKeyword = isBeforeCondition(cursor, isInValueGroup, end) && (word === 'NOT' || isAfterValue(cursor))
   return isKeyword ? { word, end } : undefined
 }
 
-/** Whether a condition follows this position. In a group of values, any value counts as one. */
+/** Whether a condition, such as `status:PAID`, follows this position. In a group of values, any value counts as one. */
 function isBeforeCondition(cursor: QueryCursor, isInValueGroup: boolean, at: number): boolean {
   const nextAt = at + (cursor.peek(prefixBeforeField, at)?.[0].length ?? 0)
   if (isInValueGroup) return !cursor.isBoundary(nextAt)
@@ -51,6 +57,7 @@ function isAfterValue({ text, at, tokens }: QueryCursor): boolean {
   return mayEndValue && !endsWithOpeningParenthesis.test(text.slice(0, at))
 }
 
+/** Consumes the next keyword if it is `word`, in any of its spellings. Returns whether it did. */
 export function takeKeyword(cursor: QueryCursor, isInValueGroup: boolean, word: string): boolean {
   const nextKeyword = peekKeyword(cursor, isInValueGroup)
   if (nextKeyword?.word !== word) return false

@@ -18,89 +18,100 @@ export async function* readJsonValues(file: TextFile): AsyncGenerator<TextLine, 
   splitter.end()
 }
 
+/** Matches a `[` that ends its line, or is followed by an object, an array or `]`. A line such as `[1, 2]` is a value by itself. */
+const enclosingArrayStart = /^\[\s*(?:[{[\]]|$)/
+
 /** True when the first line that is not empty is a whole value, and not part of an array. */
 async function isJsonLines(file: TextFile): Promise<boolean> {
   for await (const { text } of textLines(file)) {
-    const first = text.trim()
-    if (first === '') continue
-    if (/^\[\s*(?:[{[\]]|$)/.test(first)) return false
-    return !first.startsWith('{') || isWhole(first)
+    const firstLine = text.trim()
+    if (firstLine === '') continue
+    if (enclosingArrayStart.test(firstLine)) return false
+    return !firstLine.startsWith('{') || looksLikeWholeObject(firstLine)
   }
   return true
 }
 
-/** An invalid line that ends like an object counts as a whole value, so that the error names this line. */
-const isWhole = (text: string): boolean => text.endsWith('}') && text !== '}'
+/** Checks only the last character. A malformed line thus still counts as a whole value, and the parse error later names this line. */
+const looksLikeWholeObject = (text: string): boolean => text.endsWith('}') && text !== '}'
 
 interface SplitValue {
   readonly text: string
+  /** The line on which the value starts. */
   readonly number: number
 }
 
 /** Splits a stream of text into top-level JSON objects and arrays. If one array encloses everything, yields its elements. */
 class JsonSplitter {
   /** The parts of the current value from earlier chunks. */
-  #open: string[] = []
-  #openChars = 0
+  #pendingChunks: string[] = []
+  #pendingChars = 0
   /** Open brackets of the current value; 0 between two values. */
   #depth = 0
   #isInString = false
   #isEscaped = false
   #line = 1
-  #beganAt = 1
-  #wasReturn = false
-  #isInArray = false
-  #hasBegun = false
+  #valueStartLine = 1
+  #wasCarriageReturn = false
+  #isInEnclosingArray = false
+  #hasSeenBracket = false
 
+  /** Called at the end of the file. Throws BAD_INPUT if a value is unfinished. */
   end(): void {
-    if (this.#depth > 0) throw badInput(`line ${this.#beganAt}: the JSON that begins here is incomplete`)
+    if (this.#depth > 0) throw badInput(`line ${this.#valueStartLine}: the JSON that begins here is incomplete`)
   }
 
+  /** Consumes the next chunk of the file, and yields the values that end in it. */
   *take(text: string): Generator<SplitValue, void> {
-    let from = 0
+    let valueStart = 0
     for (let at = 0; at < text.length; at += 1) {
       const character = text[at] as string
       this.#countLine(character)
       if (this.#depth === 0) {
-        if (this.#begins(character, text, at)) from = at
-      } else if (this.#ends(character)) {
-        yield { text: [...this.#open, text.slice(from, at + 1)].join(''), number: this.#beganAt }
-        this.#open = []
-        this.#openChars = 0
+        const startsValue = this.#consumeBetweenValues(character, text, at)
+        if (startsValue) valueStart = at
+      } else if (this.#consumeInValue(character)) {
+        yield { text: [...this.#pendingChunks, text.slice(valueStart, at + 1)].join(''), number: this.#valueStartLine }
+        this.#pendingChunks = []
+        this.#pendingChars = 0
       }
     }
     if (this.#depth === 0) return
-    this.#open.push(text.slice(from))
-    this.#openChars += text.length
-    if (this.#openChars > valueCharsMax) throw badInput(`line ${this.#beganAt}: the value is too long for a record`)
+    this.#pendingChunks.push(text.slice(valueStart))
+    this.#pendingChars += text.length
+    if (this.#pendingChars > valueCharsMax) throw badInput(`line ${this.#valueStartLine}: the value is too long for a record`)
   }
 
+  /** Counts line breaks, with CR LF as one. Throws BAD_INPUT for a line break inside a string. */
   #countLine(character: string): void {
-    if (character === '\r' || (character === '\n' && !this.#wasReturn)) {
+    if (character === '\r' || (character === '\n' && !this.#wasCarriageReturn)) {
       if (this.#isInString) throw badInput(`line ${this.#line}: a quotation mark is never closed`)
       this.#line += 1
     }
-    this.#wasReturn = character === '\r'
+    this.#wasCarriageReturn = character === '\r'
   }
 
-  #begins(character: string, text: string, at: number): boolean {
+  /** Returns true if the character starts a value. `text` and `at` are only used for the error message. */
+  #consumeBetweenValues(character: string, text: string, at: number): boolean {
+    // Skip white space, commas and a byte order mark.
     if (/[\s,\uFEFF]/.test(character)) return false
-    const isEnclosingArray = character === '[' && !this.#hasBegun
-    if (isEnclosingArray || (character === ']' && this.#isInArray)) {
-      this.#isInArray = isEnclosingArray
-      this.#hasBegun = true
+    const opensEnclosingArray = character === '[' && !this.#hasSeenBracket
+    const closesEnclosingArray = character === ']' && this.#isInEnclosingArray
+    if (opensEnclosingArray || closesEnclosingArray) {
+      this.#isInEnclosingArray = opensEnclosingArray
+      this.#hasSeenBracket = true
       return false
     }
     if (character !== '{' && character !== '[')
       throw badInput(`line ${this.#line}: “${text.slice(at, at + 40).split(/[\r\n]/)[0]}” is not a JSON object`)
-    this.#hasBegun = true
-    this.#beganAt = this.#line
+    this.#hasSeenBracket = true
+    this.#valueStartLine = this.#line
     this.#depth = 1
     return true
   }
 
-  /** True for the last character of the current value. */
-  #ends(character: string): boolean {
+  /** Tracks strings and brackets. Returns true if the character ends the current value. */
+  #consumeInValue(character: string): boolean {
     if (this.#isInString) {
       if (this.#isEscaped) this.#isEscaped = false
       else if (character === '\\') this.#isEscaped = true

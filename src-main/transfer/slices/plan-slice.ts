@@ -1,3 +1,5 @@
+// Plans a slice, which is an extract of a cluster or a log directory that keeps the original offsets. Planning turns the user's selection,
+// such as "the newest 1,000 records", into one offset range for each partition.
 import { badInput, notFound } from '../../base/failures.ts'
 import { isReservedTopic } from '../../base/internal-topics.ts'
 import { formatCount } from '../../shared/text/numbers.ts'
@@ -5,7 +7,7 @@ import { type SliceContext, createNotes, type SliceSource } from './slice-source
 import type { ParsedOf } from '../../contract/contract.ts'
 import { FailureError } from '../../contract/failure.ts'
 import { findOpenTransactions, lookUpTopicOffsets } from '../../records/reading/offset-lookups.ts'
-import { parseHexKey, type SingleFilter } from '../../records/search/record-filter.ts'
+import { type Filter, parseHexKey, type SingleFilter } from '../../records/search/record-filter.ts'
 import { type RecordSelection, resolveSelection } from '../../records/search/record-selection.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import { TopicReader } from '../../records/reading/topic-reader.ts'
@@ -19,39 +21,47 @@ export interface SliceSelection extends Omit<RecordSelection, 'topic' | 'isolati
   readonly untilOffset?: number | null
 }
 
-/** Converts the selection of the contract's slice calls. Throws BAD_INPUT. */
+/** Converts the input of a slice call. Its `span` says which part of each partition to take. Throws BAD_INPUT. */
 export function toSliceSelection(
   input: Pick<ParsedOf<'slices.preview'>, 'topics' | 'partitions' | 'span' | 'filter'>,
 ): SliceSelection {
   const { topics, partitions, span, filter = null } = input
-  const all = { topics, partitions, filter, start: { kind: 'oldest' }, untilMs: null } as const
+  const wholeLog = { topics, partitions, filter, start: { kind: 'oldest' }, untilMs: null } as const
   switch (span.kind) {
     case 'all':
-      return all
+      return wholeLog
     case 'newest':
-      return { ...all, newest: span.records }
+      return { ...wholeLog, newest: span.records }
     case 'times':
       return {
-        ...all,
-        start: span.fromMs === null ? all.start : { kind: 'time', timestampMs: span.fromMs },
+        ...wholeLog,
+        start: span.fromMs === null ? wholeLog.start : { kind: 'time', timestampMs: span.fromMs },
         untilMs: span.untilMs,
       }
     case 'offsets':
       if ((span.first ?? 0) > (span.last ?? Infinity)) throw badInput('the span of offsets ends before it begins')
       return {
-        ...all,
+        ...wholeLog,
         start: { kind: 'offset', offset: span.first ?? 0 },
         untilOffset: span.last === null ? null : span.last + 1,
       }
     case 'key': {
       const key: SingleFilter = span.encoding === 'hex' ? parseHexKey(span.key) : { kind: 'key', text: span.key }
-      const others = filter === null ? [] : filter.kind === 'all' ? filter.filters : [filter]
-      return { ...all, filter: { kind: 'all', filters: [key, ...others] } }
+      return { ...wholeLog, filter: { kind: 'all', filters: [key, ...listConjuncts(filter)] } }
     }
   }
 }
 
-/** A slice keeps offsets, so each partition is one unbroken range. It ends at the last stable offset. */
+/** Returns the filters that must all match. A filter of the kind `all` is the AND of its parts. */
+function listConjuncts(filter: Filter | null): readonly SingleFilter[] {
+  if (filter === null) return []
+  return filter.kind === 'all' ? filter.filters : [filter]
+}
+
+/**
+ * Narrows the selection to one topic. A slice keeps offsets, so each partition is one unbroken range, up to the last stable offset at
+ * most.
+ */
 export const selectionIn = (topic: string, selection: SliceSelection): RecordSelection => ({
   ...selection,
   topic,
@@ -81,15 +91,15 @@ export async function resolveSliceTopics(
   { client, name, signal }: SliceContext,
   requested: SliceSelection['topics'],
 ): Promise<string[]> {
-  const internal = requested?.find(isReservedTopic)
-  if (internal !== undefined)
-    throw badInput(`${internal} is an internal topic`, 'A slice takes the positions of groups and the schemas by itself.')
+  const internalTopic = requested?.find(isReservedTopic)
+  if (internalTopic !== undefined)
+    throw badInput(`${internalTopic} is an internal topic`, 'A slice takes the positions of groups and the schemas by itself.')
   const { topics } = await client.refresh(requested, { signal })
   if (requested === null) return [...topics.keys()].filter(topic => !isReservedTopic(topic)).sort()
-  const missing = requested.find(
+  const missingTopic = requested.find(
     topic => (topics.get(topic)?.error ?? 'UNKNOWN_TOPIC_OR_PARTITION') === 'UNKNOWN_TOPIC_OR_PARTITION',
   )
-  if (missing !== undefined) throw notFound(`${name} has no topic ${missing}`)
+  if (missingTopic !== undefined) throw notFound(`${name} has no topic ${missingTopic}`)
   return [...new Set(requested)]
 }
 
@@ -101,9 +111,9 @@ export async function planTopics(
 ): Promise<PlannedTopic[]> {
   const planned: PlannedTopic[] = []
   for (const topic of topics) planned.push(await planTopic(context, topic, selection))
-  const absent = selection.partitions?.find(partition => planned.every(({ ranges }) => partition >= ranges.length))
-  if (absent !== undefined)
-    throw badInput(`there is no partition ${absent} in ${topics.length === 1 ? topics[0] : 'these topics'}`)
+  const unknownPartition = selection.partitions?.find(partition => planned.every(({ ranges }) => partition >= ranges.length))
+  if (unknownPartition !== undefined)
+    throw badInput(`there is no partition ${unknownPartition} in ${topics.length === 1 ? topics[0] : 'these topics'}`)
   return planned
 }
 
@@ -111,33 +121,46 @@ async function planTopic(context: SliceContext, name: string, sliceSelection: Sl
   const { client, signal, directory, note } = context
   const metadata = (await client.topic(name, { signal })).partitions
   const hasLeader = (partition: number) => (metadata[partition]?.leaderId ?? -1) >= 0
-  const all = [...metadata.keys()]
-  const selected = all.filter(partition => sliceSelection.partitions?.includes(partition) ?? true)
-  // In a cluster, the lookups wait for a leader. In a directory, a partition without one just isn't there.
-  const partitions = selected.filter(partition => directory === null || hasLeader(partition))
-  if (partitions.length < selected.length)
-    note(`These partitions of ${name} are not in the directory, and empty: ${selected.filter(it => !hasLeader(it)).join(', ')}.`)
+  const allPartitions = [...metadata.keys()]
+  const selectedPartitions = allPartitions.filter(partition => sliceSelection.partitions?.includes(partition) ?? true)
+  // In a log directory, a partition without a leader has no files, and is skipped. In a cluster, the lookups wait for a leader.
+  const partitions = selectedPartitions.filter(partition => directory === null || hasLeader(partition))
+  if (partitions.length < selectedPartitions.length)
+    note(
+      `These partitions of ${name} are not in the directory, and empty: ${selectedPartitions.filter(it => !hasLeader(it)).join(', ')}.`,
+    )
   const selection = selectionIn(name, { ...sliceSelection, partitions })
-  const open = await findOpenTransactions(context, name, partitions)
-  const { ranges, known, unreadable } = await resolveSelection(selection, {
+  const openTransactions = await findOpenTransactions(context, name, partitions)
+  const {
+    ranges,
+    known: knownTopic,
+    unreadable: readProblem,
+  } = await resolveSelection(selection, {
     client,
     signal,
     decoding: context.decodingOf?.(name),
   })
-  if (unreadable !== null) throw new FailureError({ code: 'UNREACHABLE', message: `${name} ${unreadable}` })
+  if (readProblem !== null) throw new FailureError({ code: 'UNREACHABLE', message: `${name} ${readProblem}` })
   const planned = new Map(ranges.map(({ partition, fromOffset: from, toOffset: to }) => [partition, { partition, from, to }]))
-  for (const { partition, offset } of open)
-    if (planned.get(partition)?.to === offset && (sliceSelection.untilOffset ?? Infinity) > offset)
+  for (const { partition, offset } of openTransactions) {
+    const endsAtTransaction = planned.get(partition)?.to === offset
+    const wasMoreRequested = (sliceSelection.untilOffset ?? Infinity) > offset
+    if (endsAtTransaction && wasMoreRequested)
       note(`${name}-${partition} ends before offset ${formatCount(offset)}, where a transaction begins that is still open.`)
-  // The other partitions are empty, but keep their end offsets.
-  const others = all.filter(partition => !planned.has(partition) && hasLeader(partition))
-  const ends = await lookUpTopicOffsets(context, selection, others, 'latest')
-  for (const [index, partition] of others.entries())
-    planned.set(partition, { partition, from: ends[index] ?? 0, to: ends[index] ?? 0 })
-  return { name, topicId: known.id, ranges: all.map(partition => planned.get(partition) ?? { partition, from: 0, to: 0 }) }
+  }
+  // Each remaining partition gets an empty range at its end offset, so that the slice preserves that offset.
+  const unplannedPartitions = allPartitions.filter(partition => !planned.has(partition) && hasLeader(partition))
+  const endOffsets = await lookUpTopicOffsets(context, selection, unplannedPartitions, 'latest')
+  for (const [index, partition] of unplannedPartitions.entries())
+    planned.set(partition, { partition, from: endOffsets[index] ?? 0, to: endOffsets[index] ?? 0 })
+  return {
+    name,
+    topicId: knownTopic.id,
+    ranges: allPartitions.map(partition => planned.get(partition) ?? { partition, from: 0, to: 0 }),
+  }
 }
 
-/** Estimates what a slice would contain. The caller fills in `takenNames`, which depends on the local cluster. */
+/** Estimates what a slice would contain. The caller fills in `takenNames`, the topics that already exist in the local cluster. */
 export async function previewSlice(selection: SliceSelection, source: SliceSource, signal: AbortSignal): Promise<SlicePreview> {
   const notes = createNotes()
   const context = { ...source, signal, note: notes.add }
@@ -152,23 +175,28 @@ export async function previewSlice(selection: SliceSelection, source: SliceSourc
       bytesAbout: await estimateBytes(context, topic),
     })
   }
+  // Without a list of names (null), this finds all groups that have committed offsets in these topics.
   const groups = (await readGroups(context, names, null)).map(({ name, kind }) => ({ name, kind }))
   return { topics, groups, takenNames: [], notes: notes.all() }
 }
 
 const sampleBytes = 65_536
 
-/** Samples the middle of the largest range, because compaction thins out the start the most. */
+/**
+ * Estimates the size of a topic's ranges from a sample, or returns null if that cannot be read. The sample is from the middle of the
+ * largest range, because compaction thins out the start the most.
+ */
 async function estimateBytes({ client, signal }: SliceContext, { name: topic, ranges }: PlannedTopic): Promise<number | null> {
-  const [largest] = ranges.toSorted((a, b) => b.to - b.from - (a.to - a.from))
-  if (largest === undefined || largest.from === largest.to) return 0
-  const offset = Math.floor((largest.from + largest.to) / 2)
+  const [largestRange] = ranges.toSorted((a, b) => b.to - b.from - (a.to - a.from))
+  if (largestRange === undefined || largestRange.from === largestRange.to) return 0
+  const offset = Math.floor((largestRange.from + largestRange.to) / 2)
   try {
     const reader = new TopicReader(client, { topic, isolation: 'read-committed' })
-    const { batches, nextOffset } = await reader.readBatches(largest.partition, offset, { bytesMax: sampleBytes, signal })
-    const [first] = batches
-    if (first === undefined) return null
-    const firstOffset = Math.min(offset, 'header' in first ? first.header.baseOffset : first.firstOffset)
+    const { batches, nextOffset } = await reader.readBatches(largestRange.partition, offset, { bytesMax: sampleBytes, signal })
+    const [firstBatch] = batches
+    if (firstBatch === undefined) return null
+    // The first batch may start before the requested offset. A corrupt batch has no header.
+    const firstOffset = Math.min(offset, 'header' in firstBatch ? firstBatch.header.baseOffset : firstBatch.firstOffset)
     const bytes = batches.reduce((sum, batch) => sum + batch.bytes.length, 0)
     return Math.round((bytes / (nextOffset - firstOffset)) * offsetsIn(ranges))
   } catch (error) {

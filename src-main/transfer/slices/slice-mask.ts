@@ -1,5 +1,6 @@
 // Masks the records of a slice (an extract of a cluster), which is stored as whole record batches. Masking needs two passes: a survey
 // first reads all selected records to learn their fields, and each batch is then rewritten with pseudonyms in place of private values.
+// Masking can also shift timestamps (`moveTimestamp`).
 import type { BatchCodecs } from '../../../broker-core/kafka/records/batch-writer.ts'
 import { batchBaseOffset } from '../../../broker-core/kafka/records/batch-header.ts'
 import { openRecords } from '../../../broker-core/kafka/records/record-reader.ts'
@@ -20,13 +21,14 @@ import type { SliceSource, SliceContext } from './slice-source.ts'
 import { buildSchema } from './source-schemas.ts'
 import { hasSchemasTopic, readStoredRegistry } from './stored-schemas.ts'
 
-/** Reads the slice once to survey it. Rejects rules that match nothing before any record is written. */
+/** Reads the slice once to survey it. Throws if a masking rule of the request matches nothing, before any record is written. */
 export async function createSliceMask(source: MaskSource, request: MaskRequest, { topics, read }: SliceScan): Promise<SliceMask> {
   const codecs = source.client.env
   const scanTopic: TopicScan = (topic, addToSurvey) =>
     read(topic, async ({ partition, batches }) => {
       await addToSurvey(batches.flatMap(batch => readRecords(batch, partition, codecs)))
     })
+  // This runs the survey, by calling `scanTopic`, and creates a masker for each topic.
   const masker = await openMasker(source, request, topics, scanTopic)
   // All topics shift their timestamps by the same amount, so any of their maskers will do for `moveTimestamp`.
   const [firstTopicMasker] = masker.topics.values()
@@ -42,9 +44,11 @@ export async function createSliceMask(source: MaskSource, request: MaskRequest, 
 async function maskBatch(batch: Uint8Array, partition: number, masker: TopicMasker, codecs: BatchCodecs): Promise<Uint8Array> {
   const { decoding } = masker.survey.parts
   const hasDataRecords = countDataRecords(batch) > 0
+  // Masking is synchronous, so the schemas of the batch's records are loaded first.
   if (decoding.needsSchemas) await decoding.prepare(readRecords(batch, partition, codecs))
   const maskRecord: Rewrite = record => {
     const masked = masker.mask(record, partition)
+    // A record that cannot be masked is left out of the slice.
     if (masked instanceof Unmaskable) return 'dropped'
     const { key, value, headers } = masked
     // If the masker has returned the record's own array, the headers need not be written again.
@@ -82,18 +86,18 @@ export async function openMaskSource(
   signal: AbortSignal,
   schemaSources: SchemaSources = { schemas: source.registry === null ? undefined : registrySchemas(source.registry) },
 ): Promise<MaskSource> {
-  // The `_schemas` topic is read with the functions of a slice, which need its context. Their notes are discarded.
+  // The functions that read `_schemas` need a SliceContext. Their notes for the user are not needed here, and are discarded.
   const context = { name: 'the source', directory: null, ...source, signal, note: () => undefined }
   const usesSchemasTopic = source.registry === null && (await hasSchemasTopic(context))
   return {
     client: source.client,
     signal,
-    schemas: usesSchemasTopic ? { ...schemaSources, schemas: storedSchemas(context) } : schemaSources,
+    schemas: usesSchemasTopic ? { ...schemaSources, schemas: createTopicSchemaStore(context) } : schemaSources,
   }
 }
 
 /** Reads the `_schemas` topic lazily, when a record first references a schema. */
-function storedSchemas(context: SliceContext): Schemas {
+function createTopicSchemaStore(context: SliceContext): Schemas {
   let registry: ReturnType<typeof readStoredRegistry> | undefined
   return schemaStore(
     async key => {

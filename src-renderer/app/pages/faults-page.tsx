@@ -10,19 +10,22 @@ import { FaultDialog, type FaultStart } from '../../features/faults/fault-dialog
 import { FaultTiles, LiveFaults } from '../../features/faults/live-faults.tsx'
 import { texts } from '../../features/faults/texts.ts'
 
-/** Shows faults and their effect on the cluster. */
+/** Lists the faults that the user has injected into a cluster, such as a paused broker, and lets the user add and end them. */
 export function FaultsPage({ connection }: { readonly connection: string }) {
   const kind = useConnection(connection)?.kind
   const isLocal = kind === 'local'
+  // Faults for an external (`foreign`) cluster are injected by a proxy in front of it. Null means that the proxy is not running.
   const proxy = useProxy(connection)
   const { faults, failure } = useFaults(connection)
+  // The form and the initial values of the dialog that adds a fault, or null while it is closed.
   const [dialog, setDialog] = useState<FaultStart | null>(null)
   const route = { kind: 'faults', connection } as const
+  // Other pages can open the dialog. If they name a broker, it offers to pause that broker, and otherwise to inject an error.
   usePageAction(route, 'add-fault', broker =>
     setDialog(broker === '' ? { form: 'error' } : { form: 'pause', entered: { broker } }),
   )
   usePageAction(route, 'add-security-fault', () => setDialog({ form: 'deny' }))
-  const close = () => setDialog(null)
+  const closeDialog = () => setDialog(null)
   if (kind === 'foreign' && proxy === null)
     return (
       <Page label={texts.title}>
@@ -54,7 +57,9 @@ export function FaultsPage({ connection }: { readonly connection: string }) {
         )}
         <FaultTiles isLocal={isLocal} onOpen={setDialog} />
       </Stack>
-      {dialog !== null && <FaultDialog connection={connection} isLocal={isLocal} {...dialog} onAdded={close} onClose={close} />}
+      {dialog !== null && (
+        <FaultDialog connection={connection} isLocal={isLocal} {...dialog} onAdded={closeDialog} onClose={closeDialog} />
+      )}
     </Page>
   )
 }

@@ -1,9 +1,11 @@
+// The autocomplete list of the query box. It suggests fields and values from the loaded records, and from the topic's schemas.
 import { useState } from 'react'
 import type { RecordRow } from '../../../src-main/contract/views/records.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { completeQuery, type Suggestion } from './complete-query.ts'
 import { collectFields, type SchemaExamples } from './known-fields.ts'
 
+/** The topic whose schemas are used for suggestions. */
 export interface SchemaSource {
   readonly connection: string
   readonly topic: string
@@ -14,29 +16,36 @@ export interface Suggestions {
   readonly options: readonly Suggestion[]
   /** -1 until the user moves into the list. */
   readonly activeIndex: number
+  /**
+   * Opens the list with the completions at the caret. Between two terms, there are none unless `listsAll` is set, which lists all fields.
+   */
   readonly open: (text: string, caret: number, listsAll?: boolean) => void
   readonly close: () => void
   readonly move: (step: 1 | -1) => void
 }
 
-const closed = { options: [], activeIndex: -1 }
+const closedList = { options: [], activeIndex: -1 }
 
-/** The rows are sampled for each keystroke and not for each render, because the live view changes them with every frame. */
+/**
+ * Fields are collected from `rows` when `open` is called, and not on each render, because the live view changes the rows on every frame.
+ */
 export function useSuggestions(rows: readonly RecordRow[], source: SchemaSource | undefined): Suggestions {
-  const [list, setList] = useState<Pick<Suggestions, 'options' | 'activeIndex'>>(closed)
-  const examples = useSchemaExamples(source)
+  const [list, setList] = useState<Pick<Suggestions, 'options' | 'activeIndex'>>(closedList)
+  const schemaExamples = useSchemaExamples(source)
   const { options, activeIndex } = list
   return {
     options,
     activeIndex,
     open: (text, caret, listsAll) =>
-      setList({ ...closed, options: completeQuery(text, caret, collectFields(rows, examples), listsAll) }),
-    close: () => setList(closed),
+      setList({ ...closedList, options: completeQuery(text, caret, collectFields(rows, schemaExamples), listsAll) }),
+    close: () => setList(closedList),
     move: step => setList({ options, activeIndex: Math.max(-1, Math.min(options.length - 1, activeIndex + step)) }),
   }
 }
 
+/** Returns an example key and value, generated from the topic's schemas in the registry. */
 function useSchemaExamples(source: SchemaSource | undefined): SchemaExamples {
+  // `useCall` makes no call while its input is null.
   const topic = source === undefined ? null : { connection: source.connection, topic: source.topic }
   const { data: schemas } = useCall('records.topicSchemas', topic)
   const toRequest = (subject: string | undefined) =>

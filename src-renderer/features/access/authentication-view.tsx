@@ -6,9 +6,12 @@ import styles from './access.module.css'
 import { summarizeClient } from './client-summary.ts'
 import { localTexts } from './local-texts.ts'
 
-const words = localTexts.authentication
+const labels = localTexts.authentication
 
-/** Shows how each client fared on the secured listener, which matters most during a security fault. */
+/**
+ * Lists the clients of the local cluster's TLS and SASL listener, with their authentication status. A button leads to injecting a security
+ * fault, such as an expired certificate, whose effect then shows here.
+ */
 export function AuthenticationView({
   connection,
   activity,
@@ -16,38 +19,46 @@ export function AuthenticationView({
   readonly connection: string
   readonly activity: LocalPermissions
 }) {
+  const { clients, rehearsal: injectedFault } = activity
   return (
     <div className={styles.part}>
-      <h2>{words.clients}</h2>
-      {activity.clients.length === 0 ? (
-        <p className="muted">{words.noClients}</p>
+      <h2>{labels.clients}</h2>
+      {clients.length === 0 ? (
+        <p className="muted">{labels.noClients}</p>
       ) : (
-        <Clients clients={activity.clients} injected={activity.rehearsal} />
+        <ClientTable clients={clients} injected={injectedFault} />
       )}
-      <p className="muted">{words.hint}</p>
+      <p className="muted">{labels.hint}</p>
       <div>
-        <Button onClick={() => openWithAction({ kind: 'faults', connection }, 'add-security-fault')}>{words.addFault}</Button>
+        <Button onClick={() => openWithAction({ kind: 'faults', connection }, 'add-security-fault')}>{labels.addFault}</Button>
       </div>
     </div>
   )
 }
 
-const sortKeyOf = ({ clientId, host, refusal, user }: ClientView): string =>
-  JSON.stringify([clientId === '', clientId, user, host, clientId === '' ? refusal?.reason : ''])
+/**
+ * Sorts and identifies the rows. A client that was rejected before it identified itself has no client id. Such clients come last, and are
+ * told apart by the reason for their rejection.
+ */
+function toSortKey({ clientId, host, refusal: rejection, user }: ClientView): string {
+  const isUnnamed = clientId === ''
+  return JSON.stringify([isUnnamed, clientId, user, host, isUnnamed ? rejection?.reason : ''])
+}
 
-function Clients({
+function ClientTable({
   clients,
-  injected,
+  injected: injectedFault,
 }: {
   readonly clients: readonly ClientView[]
+  /** The security fault that is active, or else the most recent one. */
   readonly injected: InjectedFaultView | null
 }) {
   const nowMs = useNow(1_000)
   return (
-    <table className={styles.table} aria-label={words.clients}>
+    <table className={styles.table} aria-label={labels.clients}>
       <thead>
         <tr>
-          {[words.application, words.user, words.connections, words.status].map(title => (
+          {[labels.application, labels.user, labels.connections, labels.status].map(title => (
             <th key={title} scope="col">
               {title}
             </th>
@@ -56,13 +67,13 @@ function Clients({
       </thead>
       <tbody>
         {clients
-          .toSorted((a, b) => sortKeyOf(a).localeCompare(sortKeyOf(b)))
+          .toSorted((a, b) => toSortKey(a).localeCompare(toSortKey(b)))
           .map(client => {
-            const { text, tone } = summarizeClient(client, injected, nowMs)
+            const { text, tone } = summarizeClient(client, injectedFault, nowMs)
             return (
-              <tr key={sortKeyOf(client)}>
+              <tr key={toSortKey(client)}>
                 <th scope="row">
-                  {client.clientId || words.unnamed}
+                  {client.clientId || labels.unnamed}
                   <div>{client.host}</div>
                 </th>
                 <td className={styles.whole}>{client.user}</td>

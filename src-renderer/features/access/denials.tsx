@@ -16,59 +16,63 @@ import { findCompanion, type AclProposal, proposeAcls, listOpenDenials } from '.
 import { localTexts } from './local-texts.ts'
 import type { AccessCluster } from './use-access.ts'
 
-const words = localTexts.denials
+const labels = localTexts.denials
 
-const keyOf = ({ host, operation, principal, resource, resourceType }: RefusalView): string =>
+const toDenialKey = ({ host, operation, principal, resource, resourceType }: RefusalView): string =>
   JSON.stringify([principal, operation, resourceType, resource, host])
 
-const clientKey = ({ clientId, host, refusal, user }: ClientView): string =>
+const toClientKey = ({ clientId, host, refusal, user }: ClientView): string =>
   JSON.stringify([host, clientId, user, refusal?.reason])
 
-const signInsMax = 3
+const lockedOutClientsMax = 3
 
 interface DenialsProps {
   readonly cluster: AccessCluster
   readonly acls: readonly AccessRuleView[]
+  /** The clients and the denials that the local cluster's brokers have seen. */
   readonly activity: LocalPermissions
 }
 
 /** Shows unresolved authorization denials with the ACLs that would fix them, and clients that failed to authenticate. */
 export function Denials({ acls, cluster, activity }: DenialsProps) {
-  const [ignored, setIgnored] = useState<ReadonlySet<string>>(new Set())
-  const ignore = (key: string) => setIgnored(new Set([...ignored, key]))
+  const [ignoredKeys, setIgnoredKeys] = useState<ReadonlySet<string>>(new Set())
+  const ignore = (key: string) => setIgnoredKeys(new Set([...ignoredKeys, key]))
   const nowMs = useNow(1_000)
-  const [first, ...rest] = listOpenDenials(activity.refused, acls).filter(denial => !ignored.has(keyOf(denial)))
-  const lockedOut = activity.clients.filter(
-    client => isLockedOut(client, activity.rehearsal, nowMs) && !ignored.has(clientKey(client)),
+  const { refused: denials, rehearsal: injectedFault } = activity
+  // Only one denial is shown at a time. The others are counted.
+  const [shownDenial, ...otherDenials] = listOpenDenials(denials, acls).filter(denial => !ignoredKeys.has(toDenialKey(denial)))
+  // A client is locked out if it has recently failed to authenticate.
+  const lockedOutClients = activity.clients.filter(
+    client => isLockedOut(client, injectedFault, nowMs) && !ignoredKeys.has(toClientKey(client)),
   )
-  const hidden = rest.length + Math.max(0, lockedOut.length - signInsMax)
-  if (first === undefined && lockedOut.length === 0) return null
+  const hiddenCount = otherDenials.length + Math.max(0, lockedOutClients.length - lockedOutClientsMax)
+  if (shownDenial === undefined && lockedOutClients.length === 0) return null
   return (
-    <section className={styles.refusals} aria-label={words.label}>
-      {first !== undefined && (
+    <section className={styles.refusals} aria-label={labels.label}>
+      {shownDenial !== undefined && (
         <Denial
-          key={keyOf(first)}
+          key={toDenialKey(shownDenial)}
           cluster={cluster}
           acls={acls}
           activity={activity}
-          denial={first}
-          onIgnore={() => ignore(keyOf(first))}
+          denial={shownDenial}
+          onIgnore={() => ignore(toDenialKey(shownDenial))}
         />
       )}
-      {lockedOut
+      {lockedOutClients
         .toSorted((a, b) => (a.refusal?.firstMs ?? 0) - (b.refusal?.firstMs ?? 0))
-        .slice(0, signInsMax)
+        .slice(0, lockedOutClientsMax)
         .map(client => (
-          <div key={clientKey(client)} className={styles.shutOut}>
+          <div key={toClientKey(client)} className={styles.shutOut}>
             <p className="grow">
-              <b>{words.rejectedClient(client)}</b> {summarizeClient(client, null, nowMs).text}
+              <b>{labels.rejectedClient(client)}</b> {summarizeClient(client, null, nowMs).text}
             </p>
-            <Button tone="quiet" onClick={() => ignore(clientKey(client))}>
-              {words.ignore}
+            <Button tone="quiet" onClick={() => ignore(toClientKey(client))}>
+              {labels.ignore}
             </Button>
           </div>
         ))}
-      {hidden > 0 && <p className="muted">{words.more(hidden)}</p>}
+      {hiddenCount > 0 && <p className="muted">{labels.more(hiddenCount)}</p>}
     </section>
   )
 }
@@ -78,84 +82,92 @@ interface DenialProps extends DenialsProps {
   readonly onIgnore: () => void
 }
 
+/**
+ * Shows one denied operation, with a button for each proposed set of ACLs, and the equivalent CLI commands.
+ *
+ * A consumer needs both a topic and a group, but is denied only one at a time. The other one is called the companion. The user can edit
+ * its name, which is `*` if the client has not requested it yet.
+ */
 function Denial({ acls, cluster, denial, onIgnore, activity }: DenialProps) {
   const timeZone = useTimeZone()
-  const [typed, setTyped] = useState<string>()
+  const [typedCompanionName, setTypedCompanionName] = useState<string>()
   const companion = findCompanion(denial, activity.refused, acls)
-  const offers = proposeAcls(
+  const proposals = proposeAcls(
     denial,
     activity.refused,
-    companion && { ...companion, resource: typed?.trim() ?? companion.resource },
+    companion && { ...companion, resource: typedCompanionName?.trim() ?? companion.resource },
   )
-  const isMinor = ({ kind }: AclProposal) => kind === 'exact' && offers.length > 1
-  const allow = useAction(async (offer: AclProposal) => {
+  // An `exact` proposal allows only the denied operation. It is secondary to those that allow all that a consumer or producer needs.
+  const isSecondary = ({ kind }: AclProposal) => kind === 'exact' && proposals.length > 1
+  const { isDenied: matchesDenyAcl } = denial
+  const allow = useAction(async (proposal: AclProposal) => {
     const existing = new Set(acls.map(aclKey))
-    const add = offer.acls.filter(it => !existing.has(aclKey(it)))
-    await cluster.change({ add })
-    const undo = { label: words.undo, run: () => void cluster.change({ remove: add }) }
-    toast({ level: 'info', title: words.allowed, detail: '', action: undo })
+    const newAcls = proposal.acls.filter(it => !existing.has(aclKey(it)))
+    await cluster.change({ add: newAcls })
+    const undo = { label: labels.undo, run: () => void cluster.change({ remove: newAcls }) }
+    toast({ level: 'info', title: labels.allowed, detail: '', action: undo })
   })
   return (
     <div className={styles.refusal}>
       <div>
-        <h2>{words.title(denial.principal, denial.operation, denial.resourceType, denial.resource)}</h2>
+        <h2>{labels.title(denial.principal, denial.operation, denial.resourceType, denial.resource)}</h2>
         <p className="muted">
-          {words.detail(
+          {labels.detail(
             denial.count,
-            formatTime(denial.firstMs, timeZone, 'time').slice(0, 8),
-            words.client(denial.clientId, denial.host),
+            formatTime(denial.firstMs, timeZone, 'time').slice(0, 'hh:mm:ss'.length),
+            labels.client(denial.clientId, denial.host),
           )}{' '}
-          {offers.length > 1 && words.describeHint}
+          {proposals.length > 1 && labels.describeHint}
         </p>
         <div className={styles.buttons}>
-          {offers.map(offer => (
+          {proposals.map(proposal => (
             <Button
-              key={offer.kind}
-              tone={isMinor(offer) ? 'quiet' : 'primary'}
+              key={proposal.kind}
+              tone={isSecondary(proposal) ? 'quiet' : 'primary'}
               disabled={allow.isRunning}
-              disabledReason={cluster.readOnly ?? (denial.isDenied ? words.blockedByDenyAcl : undefined)}
-              onClick={() => void allow.run(offer)}
+              disabledReason={cluster.readOnly ?? (matchesDenyAcl ? labels.blockedByDenyAcl : undefined)}
+              onClick={() => void allow.run(proposal)}
             >
-              {isMinor(offer) ? words.onlyDescribe : words.allowButtons[offer.kind]}
+              {isSecondary(proposal) ? labels.onlyDescribe : labels.allowButtons[proposal.kind]}
             </Button>
           ))}
           <Button tone="quiet" onClick={onIgnore}>
-            {words.ignore}
+            {labels.ignore}
           </Button>
           {allow.failure !== undefined && <FailureText failure={allow.failure} />}
         </div>
-        {companion !== undefined && !denial.isDenied && (
+        {companion !== undefined && !matchesDenyAcl && (
           <div className={styles.companion}>
             <TextField
-              label={words.relatedResources[companion.resourceType]}
-              {...(companion.resource === '*' ? { hint: words.unknownResourceHint(companion.resourceType) } : {})}
-              value={typed ?? companion.resource}
-              onChange={setTyped}
+              label={labels.relatedResources[companion.resourceType]}
+              {...(companion.resource === '*' ? { hint: labels.unknownResourceHint(companion.resourceType) } : {})}
+              value={typedCompanionName ?? companion.resource}
+              onChange={setTypedCompanionName}
               mono
             />
           </div>
         )}
       </div>
       <div className={styles.proposal}>
-        {denial.isDenied ? (
-          <b>{words.blockedByDenyAcl}</b>
+        {matchesDenyAcl ? (
+          <b>{labels.blockedByDenyAcl}</b>
         ) : (
-          <Proposals offers={offers.filter(it => !isMinor(it))} server={cluster.server} />
+          <Proposals offers={proposals.filter(it => !isSecondary(it))} server={cluster.server} />
         )}
       </div>
     </div>
   )
 }
 
-const Proposals = ({ offers, server }: { readonly offers: readonly AclProposal[]; readonly server: string }) => (
+const Proposals = ({ offers: proposals, server }: { readonly offers: readonly AclProposal[]; readonly server: string }) => (
   <>
-    {offers.map(({ acls, kind }) => (
+    {proposals.map(({ acls, kind }) => (
       <CommandPreview
         key={kind}
-        title={words.previewTitle(words.allowButtons[kind])}
+        title={labels.previewTitle(labels.allowButtons[kind])}
         commands={[formatAclCommands(acls, server)]}
       />
     ))}
-    <p className="muted">{words.nothingElse}</p>
+    <p className="muted">{labels.nothingElse}</p>
   </>
 )

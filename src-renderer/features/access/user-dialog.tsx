@@ -27,10 +27,14 @@ export function UserDialog({ isSuperUser, onClose, principal, acls, topics }: Us
     () => listResources(filterAclsByPrincipal(acls, principals), topics, search.trim()),
     [acls, principals, topics, search],
   )
+  // A verdict is the result of evaluating the ACLs for one resource: the allowed operations, and the ACLs that match.
   const { byUser, failure } = useVerdicts(acls, principals, resources)
-  const verdicts = byUser?.get(principal)
-  const permissions = useMemo(() => listPermissions(resources, verdicts, search.trim() !== ''), [resources, verdicts, search])
-  const hasNoPermissions = verdicts !== undefined && permissions.length === 0 && search.trim() === ''
+  const findVerdict = byUser?.get(principal)
+  const permissions = useMemo(
+    () => listPermissions(resources, findVerdict, search.trim() !== ''),
+    [resources, findVerdict, search],
+  )
+  const hasNoPermissions = findVerdict !== undefined && permissions.length === 0 && search.trim() === ''
   return (
     <Dialog
       title={texts.user.title(principal)}
@@ -59,26 +63,29 @@ export function UserDialog({ isSuperUser, onClose, principal, acls, topics }: Us
   )
 }
 
+/** A resource's type and name, which the ACLs are evaluated for, with the title that the table shows. */
 interface TitledResource extends MatrixResource {
   readonly title: string
 }
 
 /** Lists existing topics and the resources named in ACLs. The search text is included even if no such resource exists yet. */
 function listResources(acls: readonly AccessRuleView[], topics: readonly string[], search: string): readonly TitledResource[] {
-  // A prefix is evaluated with a name that starts with it but that no literal ACL can match.
-  const nameOf = ({ pattern, resource }: AccessRuleView) => (pattern === 'PREFIXED' ? `${resource}\0` : resource)
-  const named = acls.map(acl => ({ type: acl.resourceType, title: formatResourceName(acl), name: nameOf(acl) }))
-  const typed = search === '' ? [] : ['TOPIC', 'GROUP'].map(type => ({ type, title: search, name: search }))
-  const all = [...topics.map(name => ({ type: 'TOPIC', title: name, name })), ...typed, ...named]
-  return [...new Map(all.filter(({ title }) => title.includes(search)).map(it => [`${it.type} ${it.title}`, it])).values()]
+  // A prefix stands for many resources. Appending a NUL character gives a name that has the prefix, but matches no literal ACL.
+  const toEvaluatedName = ({ pattern, resource }: AccessRuleView) => (pattern === 'PREFIXED' ? `${resource}\0` : resource)
+  const aclResources = acls.map(acl => ({ type: acl.resourceType, title: formatResourceName(acl), name: toEvaluatedName(acl) }))
+  const searchedResources = search === '' ? [] : ['TOPIC', 'GROUP'].map(type => ({ type, title: search, name: search }))
+  const allResources = [...topics.map(name => ({ type: 'TOPIC', title: name, name })), ...searchedResources, ...aclResources]
+  const matchingResources = allResources.filter(({ title }) => title.includes(search))
+  const uniqueResources = new Map(matchingResources.map(it => [`${it.type} ${it.title}`, it]))
+  return [...uniqueResources.values()]
 }
 
 /** Resources without a matching ACL are listed only while searching. */
-const listPermissions = (resources: readonly TitledResource[], verdicts: Verdicts | undefined, isSearch: boolean) =>
+const listPermissions = (resources: readonly TitledResource[], findVerdict: Verdicts | undefined, isSearching: boolean) =>
   resources.flatMap(resource => {
-    const verdict = verdicts?.(resource)
+    const verdict = findVerdict?.(resource)
     const acls = verdict?.acls() ?? []
-    return verdict === undefined || (acls.length === 0 && !isSearch) ? [] : [{ ...resource, allowed: verdict.allowed, acls }]
+    return verdict === undefined || (acls.length === 0 && !isSearching) ? [] : [{ ...resource, allowed: verdict.allowed, acls }]
   })
 
 const PermissionRows = ({ permissions }: { readonly permissions: ReturnType<typeof listPermissions> }) => (

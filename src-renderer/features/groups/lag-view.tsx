@@ -28,6 +28,7 @@ const fittedRowsMax = 16
 interface LagViewProps {
   readonly connection: string
   readonly detail: GroupDetail
+  /** The group's lag history, which is updated live. */
   readonly feed: LagFeed
   readonly diagnosis: GroupDiagnosis | undefined
 }
@@ -39,6 +40,7 @@ export function LagView({ connection, detail, feed, diagnosis }: LagViewProps) {
     () => buildPartitionRows(detail, growth, feed.history, diagnosis),
     [detail, growth, feed.history, diagnosis],
   )
+  // The headline links to the record that the group will consume next. This one is set only if the group has no members.
   const oldestWaitingRecord = findOldestWaitingRecord(detail)
   const isLongList = rows.length > fittedRowsMax
   return (
@@ -90,7 +92,10 @@ function findNextRecord({ summary, partitions }: GroupDetail): PartitionPosition
   return worstPartition !== undefined && hasLag(worstPartition) ? findResumePosition(worstPartition) : undefined
 }
 
-/** Returns the oldest waiting record of a group without members. If a record crashed its consumer, that is the likeliest one. */
+/**
+ * Returns the oldest unconsumed record of a group without members, if it is certain which one that is. If the consumer has crashed on a
+ * record, this is the likeliest cause.
+ */
 function findOldestWaitingRecord({ summary, partitions, members, abridged }: GroupDetail): PartitionPosition | undefined {
   // The detail of a very large group is abridged, and may not have its members or its time lag yet.
   const isIncomplete = abridged !== undefined && (summary.memberCount === null || summary.lagMs === null)

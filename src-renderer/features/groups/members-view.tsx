@@ -74,6 +74,7 @@ function describeMemberProblem({ state, standing: stalled, stalledPartitions }: 
   if (state === 'gone') return 'Gone.'
   if (state === 'silent') return 'Silent.'
   if (state !== 'stuck') return ''
+  // For a very large group, `stalled` lists only one partition, and `stalledPartitions` is the full count.
   const sinceMs = stalled.reduce((latest, partition) => Math.max(latest, partition.sinceMs), 0)
   const stalledCount = stalledPartitions ?? stalled.length
   return `No commits on ${plural(stalledCount, 'partition')} for ${formatWholeSeconds(nowMs - sinceMs)}.`
@@ -95,6 +96,7 @@ const MemberHealth = ({ tone, problem, lastHeartbeat }: MemberRow) => (
   </>
 )
 
+/** Columns with a `spare` number are hidden in a narrow table, lowest number first. */
 const memberColumns: readonly Column<MemberRow>[] = [
   { id: 'clientId', title: memberTexts.clientId, widthPx: 160, mono: true, value: ({ clientId }) => clientId },
   {

@@ -1,3 +1,5 @@
+// The sample shop is the app's built-in demo application. The user can pause its consumers, for example to reset the offsets of their
+// group, which is only possible while it has no members.
 import { useState } from 'react'
 import { bridge, failureOf } from '../../bridge/bridge.ts'
 import { useLatest } from '../../bridge/use-stream.ts'
@@ -6,23 +8,26 @@ import { Button } from '../../widgets/controls/button.tsx'
 import { Banner, FailureText } from '../../widgets/display/states.tsx'
 import { texts } from './texts.ts'
 
+const idleState = { failure: undefined, isChanging: false }
+
 export interface ShopConsumersSwitch {
-  /** Undefined if the group does not belong to a running sample shop. */
+  /** True while the shop's consumers are running, and false while they are paused. Undefined if the group is not one of a running shop. */
   readonly isReading: boolean | undefined
   readonly failure: Failure | undefined
   readonly isChanging: boolean
+  /** Resumes the consumers if `isReading` is true, and otherwise pauses them. */
   readonly change: (isReading: boolean) => void
 }
 
 /** Pauses and resumes the sample shop's consumers, if the group belongs to the shop. */
 export function useShopConsumers(connection: string, group: string): ShopConsumersSwitch {
   const { data: shop } = useLatest('sampleShop.watch', { connection })
-  const [state, setState] = useState<{ failure: Failure | undefined; isChanging: boolean }>(idle)
+  const [state, setState] = useState<{ failure: Failure | undefined; isChanging: boolean }>(idleState)
   const change = async (isReading: boolean) => {
     setState({ failure: undefined, isChanging: true })
     try {
       await bridge.call('sampleShop.read', { connection, isReading })
-      setState(idle)
+      setState(idleState)
     } catch (error) {
       setState({ failure: failureOf(error), isChanging: false })
     }
@@ -31,8 +36,7 @@ export function useShopConsumers(connection: string, group: string): ShopConsume
   return { ...state, isReading: belongsToShop ? shop.isReading : undefined, change: isReading => void change(isReading) }
 }
 
-const idle = { failure: undefined, isChanging: false }
-
+/** The button that pauses or resumes the consumers. */
 export const ShopSwitch = ({ shop }: { readonly shop: ShopConsumersSwitch }) => (
   <>
     {shop.failure !== undefined && <FailureText failure={shop.failure} />}

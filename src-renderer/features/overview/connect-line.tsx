@@ -14,7 +14,7 @@ import { SubTabs } from '../../widgets/controls/tabs.tsx'
 import styles from './overview.module.css'
 import { texts } from './texts.ts'
 
-const words = texts.connect
+const labels = texts.connect
 
 /** Whether the example code dialog is open. Other pages can open it. */
 export const useClientCode = create<{ readonly isOpen: boolean }>(() => ({ isOpen: false }))
@@ -23,16 +23,18 @@ const setOpen = (isOpen: boolean) => useClientCode.setState({ isOpen })
 /** Shows the bootstrap address on one line, with links to example code for each language. */
 export function ConnectLine({ connection, bootstrap }: { readonly connection: string; readonly bootstrap: string }) {
   const snippets = useCall('cluster.snippets', { connection })
-  const [, choose] = useRemembered('overview.snippet', 'java', isText)
-  const secured = useLocalOf(connection)?.secured
+  // The dialog reads the same remembered preference, so setting it selects the dialog's tab.
+  const [, setLanguage] = useRemembered('overview.snippet', 'java', isText)
+  // The address of a local cluster's TLS and SASL listener, if it has one. If `bootstrap` is that address, it is shown only once.
+  const securedBootstrap = useLocalOf(connection)?.secured
   return (
-    <section className={styles.line} aria-label={words.title}>
-      <h2>{words.title}</h2>
-      {secured !== bootstrap && <Address bootstrap={bootstrap} copyLabel={words.copyAddress} />}
-      {secured !== undefined && (
-        <Address bootstrap={secured} copyLabel={words.copySecured}>
+    <section className={styles.line} aria-label={labels.title}>
+      <h2>{labels.title}</h2>
+      {securedBootstrap !== bootstrap && <Address bootstrap={bootstrap} copyLabel={labels.copyAddress} />}
+      {securedBootstrap !== undefined && (
+        <Address bootstrap={securedBootstrap} copyLabel={labels.copySecured}>
           <IconButton
-            label={words.secured}
+            label={labels.secured}
             onClick={() => openWithAction({ kind: 'access', connection }, 'show-client-settings')}
           >
             <Lock className="good" aria-hidden />
@@ -40,21 +42,21 @@ export function ConnectLine({ connection, bootstrap }: { readonly connection: st
         </Address>
       )}
       <span className="grow" />
-      <span className="muted">{words.codeFor}</span>
+      <span className="muted">{labels.codeFor}</span>
       {snippets.data?.map(({ id, title }) => (
         <button
           key={id}
           type="button"
           className={styles.textLink}
           onClick={() => {
-            choose(id)
+            setLanguage(id)
             setOpen(true)
           }}
         >
           {title}
         </button>
       ))}
-      <ClientCode connection={connection} />
+      <ClientCodeDialog connection={connection} />
     </section>
   )
 }
@@ -73,42 +75,49 @@ const Address = ({ bootstrap, children, copyLabel }: AddressProps) => (
     <code className="cut" title={bootstrap}>
       {bootstrap.split(',')[0]}
     </code>
-    <IconButton label={copyLabel} onClick={() => void copyText(bootstrap, words.addressCopied)}>
+    <IconButton label={copyLabel} onClick={() => void copyText(bootstrap, labels.addressCopied)}>
       <Copy aria-hidden />
     </IconButton>
   </span>
 )
 
 /** Shows example client code in the most recently selected language. */
-function ClientCode({ connection }: { readonly connection: string }) {
+function ClientCodeDialog({ connection }: { readonly connection: string }) {
   const isOpen = useClientCode(state => state.isOpen)
   const snippets = useCall('cluster.snippets', isOpen ? { connection } : null)
-  const [chosen, choose] = useRemembered('overview.snippet', 'java', isText)
+  const [language, setLanguage] = useRemembered('overview.snippet', 'java', isText)
   return (
-    <Dialog title={words.title} isOpen={isOpen} onClose={() => setOpen(false)} widthPx={820}>
+    <Dialog title={labels.title} isOpen={isOpen} onClose={() => setOpen(false)} widthPx={820}>
       <Loaded state={snippets} lines={4}>
-        {list => {
-          const shown = list.find(snippet => snippet.id === chosen) ?? list[0]
-          if (shown === undefined) return <p className="muted">{words.noSnippets}</p>
+        {snippetList => {
+          const selectedSnippet = snippetList.find(snippet => snippet.id === language) ?? snippetList[0]
+          if (selectedSnippet === undefined) return <p className="muted">{labels.noSnippets}</p>
           return (
             <>
               <div className={styles.snippetBar}>
                 <SubTabs
-                  label={words.language}
-                  tabs={list.map(({ id, title }) => ({ value: id, label: title }))}
-                  value={shown.id}
-                  onChange={choose}
+                  label={labels.language}
+                  tabs={snippetList.map(({ id, title }) => ({ value: id, label: title }))}
+                  value={selectedSnippet.id}
+                  onChange={setLanguage}
                 />
                 <span className="grow" />
-                <Button tone="primary" onClick={() => void copyText(shown.code, words.snippetCopied(shown.title))}>
+                <Button
+                  tone="primary"
+                  onClick={() => void copyText(selectedSnippet.code, labels.snippetCopied(selectedSnippet.title))}
+                >
                   <Copy aria-hidden />
-                  {words.copySnippet}
+                  {labels.copySnippet}
                 </Button>
               </div>
               <div className={styles.snippet}>
-                <CodeBlock label={words.snippet(shown.title)} code={shown.code} language={shown.language} />
+                <CodeBlock
+                  label={labels.snippet(selectedSnippet.title)}
+                  code={selectedSnippet.code}
+                  language={selectedSnippet.language}
+                />
               </div>
-              {shown.note !== null && <p className="muted">{shown.note}</p>}
+              {selectedSnippet.note !== null && <p className="muted">{selectedSnippet.note}</p>}
             </>
           )
         }}

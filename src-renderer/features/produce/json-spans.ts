@@ -1,13 +1,13 @@
 import { tokenize } from '../../../src-main/shared/json/json-scanner.ts'
 import type { TypedField } from '../../../src-main/shared/fields/value-types.ts'
 
-/** A field with the position of its value in the text. Of a list or an object, that is the opening bracket. */
+/** A field's path and type, with the position of its value in the text. For an array or an object, it covers only the opening bracket. */
 export interface FieldSpan extends TypedField {
   readonly from: number
   readonly to: number
 }
 
-const typesByStart: Readonly<Record<string, TypedField['type']>> = {
+const typesByFirstCharacter: Readonly<Record<string, TypedField['type']>> = {
   '"': 'string',
   '{': 'object',
   '[': 'array',
@@ -15,22 +15,28 @@ const typesByStart: Readonly<Record<string, TypedField['type']>> = {
   f: 'boolean',
 }
 
-/** The fields of valid JSON in the order of its text, with the paths that `typedFields` gives them. */
+/**
+ * Yields the fields of valid JSON in the order of the text, except those that are null. Paths are dotted and have no array indexes, so
+ * `{"items": [{"id": 1}]}` has the fields `items` and `items.id`.
+ */
 export function* fieldSpans(json: string): Generator<FieldSpan> {
-  const prefixes: string[] = []
-  let previous = ''
-  let path: string | undefined
+  // The path prefix inside each open object or array, such as `customer.`.
+  const prefixStack: string[] = []
+  let previousToken = ''
+  // Set only while the next token is the value of a field, that is, right after a colon.
+  let fieldPath: string | undefined
   for (const { token, at: from } of tokenize(json)) {
-    const prefix = prefixes.at(-1) ?? ''
+    const prefix = prefixStack.at(-1) ?? ''
     if (token === ':') {
-      path = prefix + (JSON.parse(previous) as string)
+      // The token before a colon is the quoted name of the field.
+      fieldPath = prefix + (JSON.parse(previousToken) as string)
       continue
     }
-    if (path !== undefined && token !== 'null')
-      yield { path, type: typesByStart[token.charAt(0)] ?? 'number', from, to: from + token.length }
-    if (token === '{' || token === '[') prefixes.push(path === undefined ? prefix : `${path}.`)
-    if (token === '}' || token === ']') prefixes.pop()
-    path = undefined
-    previous = token
+    if (fieldPath !== undefined && token !== 'null')
+      yield { path: fieldPath, type: typesByFirstCharacter[token.charAt(0)] ?? 'number', from, to: from + token.length }
+    if (token === '{' || token === '[') prefixStack.push(fieldPath === undefined ? prefix : `${fieldPath}.`)
+    if (token === '}' || token === ']') prefixStack.pop()
+    fieldPath = undefined
+    previousToken = token
   }
 }

@@ -17,9 +17,9 @@ import { Loaded } from '../../widgets/display/states.tsx'
 import styles from './history.module.css'
 import { texts } from './texts.ts'
 
-const words = texts.downstream
+const labels = texts.downstream
 const tonesByOutcome = { found: 'good', missing: 'warn', pending: 'info', unknown: 'muted' } as const
-/** The option for the trace id. It cannot clash with a field, whose name would be quoted if it had a space. */
+/** The dropdown option that matches by trace id. No field option can equal it, because a field name with a space would be quoted. */
 const traceIdOption = 'trace ID'
 const refreshMs = 5_000
 
@@ -37,23 +37,24 @@ export function DownstreamView({ connection, record, row }: DownstreamProps) {
   // `link` names the field to match by. Without it, the call matches by trace id.
   const input = { connection, ...record, ...(matchBy === traceIdOption ? {} : { link: matchBy }) }
   const state = useCall('trace.downstream', input, isPolling ? { refreshMs } : {})
-  // Even a `missing` output may still arrive: an application can commit a record before its producer has sent the output.
+  // Keep polling while an output is pending or missing. Even a missing one may still arrive:
+  // an application can commit a record before its producer has sent the output.
   const mayChange = state.data?.hops.some(hop => hop.outcome === 'pending' || hop.outcome === 'missing') ?? false
   if (isPolling !== mayChange) setPolling(mayChange)
   const listOptions = () => [...new Set([...defaultOptions, ...listIdentifyingFields(row)])].map(toOption)
   return (
-    <section aria-label={words.title}>
+    <section aria-label={labels.title}>
       <div className={styles.line}>
-        <h3>{words.title}</h3>
+        <h3>{labels.title}</h3>
         <SearchSelect
-          label={words.link(matchBy)}
+          label={labels.link(matchBy)}
           value={matchBy}
-          shown={words.by(matchBy)}
+          shown={labels.by(matchBy)}
           options={listOptions}
           typedOption={toOption}
           onChange={setMatchBy}
-          placeholder={words.findField}
-          nothing={words.noField}
+          placeholder={labels.findField}
+          nothing={labels.noField}
         />
       </div>
       <Loaded state={state} lines={2}>
@@ -66,6 +67,7 @@ export function DownstreamView({ connection, record, row }: DownstreamProps) {
 /** Returns the fields whose value could identify the record in another topic. */
 function listIdentifyingFields(row: RecordRow): string[] {
   const fields = [...collectFields([row])]
+  // `counts` has an entry for each value of a field. It is empty for objects and arrays, which cannot be matched.
   return fields.filter(([name, { counts }]) => counts.size > 0 && name !== 'partition').map(([name]) => name)
 }
 
@@ -77,6 +79,7 @@ function chooseSearchedPart(field: string | null): 'headers' | 'key' | 'any' {
 
 function Hops({ connection, row, downstream }: Omit<DownstreamProps, 'record'> & { readonly downstream: Downstream }) {
   const { link: identifier, hops, summary, tone } = downstream
+  // A hop's topic is null if the consumer is not known to produce to any.
   const hopsWithOutput = hops.filter(hop => hop.topic !== null)
   const consumersWithoutOutput = [...new Set(hops.filter(hop => hop.topic === null).map(hop => hop.consumer))]
   // A negative timestamp means that the record has none.
@@ -104,7 +107,7 @@ function Hops({ connection, row, downstream }: Omit<DownstreamProps, 'record'> &
         ))}
       </ol>
       {hopsWithOutput.length > 0 && consumersWithoutOutput.length > 0 && (
-        <p className="muted">{words.unknownOutputs(consumersWithoutOutput)}</p>
+        <p className="muted">{labels.unknownOutputs(consumersWithoutOutput)}</p>
       )}
       {identifier !== null && (
         <PageLink
@@ -115,7 +118,7 @@ function Hops({ connection, row, downstream }: Omit<DownstreamProps, 'record'> &
             search: { text: identifier.value, in: chooseSearchedPart(identifier.field), aroundMs },
           }}
         >
-          {words.searchAll(identifier.value)}
+          {labels.searchAll(identifier.value)}
         </PageLink>
       )}
     </>

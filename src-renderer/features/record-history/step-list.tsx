@@ -102,6 +102,7 @@ function Step({ step, cause, startMs, totalMs, colour, isSlowest, isSelected, on
         <span className={styles.axis}>
           <span
             className={styles.wait}
+            // The cause is certain if a header of the record names it. Otherwise it is inferred from the timestamps.
             data-named={step.isCauseFromHeader}
             data-slowest={isSlowest}
             style={{ left: `${startPercent}%`, width: `${endPercent - startPercent}%` }}

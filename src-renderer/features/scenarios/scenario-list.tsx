@@ -1,3 +1,5 @@
+// A scenario is a YAML file that tests an application: it injects faults into the local cluster, and then checks expectations, such as
+// that no record was lost. Its plan is a preview of what a run would do.
 import { type ReactNode, useState } from 'react'
 import type { ScenarioPlan, ScenarioProblem, ShippedScenarioView } from '../../../src-main/contract/views/scenarios.ts'
 import { bridge } from '../../bridge/bridge.ts'
@@ -15,45 +17,52 @@ import { texts } from './texts.ts'
 /** The contract's limit for the text of a scenario. */
 const textMax = 100_000
 
-interface Choice extends Partial<Pick<ShippedScenarioView, 'guarantee' | 'catches'>> {
+/** An entry of the list. Only built-in scenarios name the delivery `guarantee` that they test, and the bugs that each `catches`. */
+interface ScenarioChoice extends Partial<Pick<ShippedScenarioView, 'guarantee' | 'catches'>> {
   /** Null for a file that the user opened. */
   readonly name: string | null
   readonly title: string
   readonly about: string
+  /** The YAML source. */
   readonly text: string
+  /** The errors in a file that the user opened. */
   readonly problems?: readonly ScenarioProblem[]
 }
 
-async function readScenarioFile(file: File): Promise<Choice> {
+async function readScenarioFile(file: File): Promise<ScenarioChoice> {
   if (file.size > textMax) throw new Error(texts.tooLarge)
   const text = await file.text()
   return { name: null, title: file.name, about: '', text, problems: await bridge.call('scenarios.check', { text }) }
 }
 
-function scenarioRequest(choice: Choice | undefined) {
+/** Identifies a built-in scenario by its name, and a file by its text. Returns null if there is no valid scenario. */
+function toScenarioRequest(choice: ScenarioChoice | undefined) {
   if (choice === undefined || (choice.problems ?? []).length > 0) return null
   return choice.name === null ? { text: choice.text } : { name: choice.name }
 }
 
 /** Lets the user pick a built-in scenario or open a file, preview it and run it. `children` are further buttons. */
 export function ScenarioList({ children }: { readonly children: ReactNode }) {
-  const shipped = useCall('scenarios.list', undefined)
-  const [own, setOwn] = useState<Choice>()
-  const [name, setName] = useState<string | null>()
-  const choices: readonly Choice[] = [...(shipped.data ?? []), ...(own === undefined ? [] : [own])]
-  const chosen = choices.find(choice => choice.name === name) ?? choices[0]
+  const builtInScenarios = useCall('scenarios.list', undefined)
+  const [openedFile, setOpenedFile] = useState<ScenarioChoice>()
+  // Null selects the opened file. While it is undefined, the first scenario is selected.
+  const [selectedName, setSelectedName] = useState<string | null>()
+  const choices: readonly ScenarioChoice[] = [...(builtInScenarios.data ?? []), ...(openedFile === undefined ? [] : [openedFile])]
+  const selected = choices.find(choice => choice.name === selectedName) ?? choices[0]
+  // One action serves both opening and running, so that their failures are shown in one place.
   const action = useAction((act: () => Promise<void>) => act())
-  const open = async (file: File) => {
-    setOwn(await readScenarioFile(file))
-    setName(null)
+  const openFile = async (file: File) => {
+    setOpenedFile(await readScenarioFile(file))
+    setSelectedName(null)
   }
-  const request = scenarioRequest(chosen)
+  const request = toScenarioRequest(selected)
   const plan = useCall('scenarios.plan', request, { refreshMs: 2_000 })
+  // The obstacle is the reason why the scenario cannot run now.
   const canRun = request !== null && plan.data?.obstacle === null
-  const run = async () => {
+  const runSelected = async () => {
     if (canRun) await runScenario(request)
   }
-  const failure = action.failure ?? shipped.failure ?? plan.failure
+  const failure = action.failure ?? builtInScenarios.failure ?? plan.failure
   return (
     <>
       <Bar>
@@ -62,10 +71,10 @@ export function ScenarioList({ children }: { readonly children: ReactNode }) {
         </span>
         <Grow />
         {children}
-        <FileButton label={texts.file} accept=".yaml,.yml" onFile={file => void action.run(() => open(file))}>
+        <FileButton label={texts.file} accept=".yaml,.yml" onFile={file => void action.run(() => openFile(file))}>
           {texts.open}
         </FileButton>
-        <Button tone="primary" disabled={!canRun} onClick={() => void action.run(run)}>
+        <Button tone="primary" disabled={!canRun} onClick={() => void action.run(runSelected)}>
           {texts.run}
         </Button>
       </Bar>
@@ -78,18 +87,18 @@ export function ScenarioList({ children }: { readonly children: ReactNode }) {
         <div role="radiogroup" aria-label={texts.choose}>
           {choices.map(choice => (
             <label key={choice.name}>
-              <input type="radio" name="scenario" checked={choice === chosen} onChange={() => setName(choice.name)} />
+              <input type="radio" name="scenario" checked={choice === selected} onChange={() => setSelectedName(choice.name)} />
               {choice.title}
             </label>
           ))}
         </div>
-        {chosen !== undefined && <Chosen key={chosen.name} {...chosen} plan={plan.data} />}
+        {selected !== undefined && <ScenarioPreview key={selected.name} {...selected} plan={plan.data} />}
       </div>
     </>
   )
 }
 
-const Chosen = ({
+const ScenarioPreview = ({
   title,
   about,
   guarantee,
@@ -97,15 +106,15 @@ const Chosen = ({
   text,
   problems = [],
   plan,
-}: Choice & { readonly plan: ScenarioPlan | undefined }) => (
+}: ScenarioChoice & { readonly plan: ScenarioPlan | undefined }) => (
   <div>
     <h2>{title}</h2>
     {about !== '' && <p className={styles.prose}>{about}</p>}
-    <Details title={texts.guarantee} lines={guarantee === undefined ? [] : [guarantee]} />
-    <Details title={texts.catches} lines={catches} />
-    <Details title={texts.faults} lines={plan?.faults ?? []} />
-    <Details title={texts.expected} lines={plan?.expectations ?? []} />
-    {plan !== undefined && <Plan {...plan} />}
+    <TitledLines title={texts.guarantee} lines={guarantee === undefined ? [] : [guarantee]} />
+    <TitledLines title={texts.catches} lines={catches} />
+    <TitledLines title={texts.faults} lines={plan?.faults ?? []} />
+    <TitledLines title={texts.expected} lines={plan?.expectations ?? []} />
+    {plan !== undefined && <PlanSummary {...plan} />}
     {problems.map(({ line, message }) => (
       <p key={`${line} ${message}`} role="alert" className={styles.problem}>
         <span className="bad">
@@ -121,7 +130,7 @@ const Chosen = ({
   </div>
 )
 
-const Details = ({ title, lines }: { readonly title: string; readonly lines: readonly string[] }) =>
+const TitledLines = ({ title, lines }: { readonly title: string; readonly lines: readonly string[] }) =>
   lines.length > 0 && (
     <section aria-label={title} className={styles.problem}>
       <b>{title}</b>
@@ -129,7 +138,8 @@ const Details = ({ title, lines }: { readonly title: string; readonly lines: rea
     </section>
   )
 
-const Plan = ({ obstacle, steps, doubts }: ScenarioPlan) => (
+/** Shows what a run would do, or why it cannot start. `doubts` are reasons why the scenario could fail here, but not pass. */
+const PlanSummary = ({ obstacle, steps, doubts }: ScenarioPlan) => (
   <section aria-label={texts.plan} className={styles.problem}>
     <b>{texts.plan}</b>
     <p className={obstacle === null ? undefined : 'bad'}>{obstacle ?? steps.join(' ')}</p>

@@ -11,8 +11,8 @@ import { batchTexts } from './batch/batch-texts.ts'
 import styles from './storage.module.css'
 import { texts } from './texts.ts'
 
-const words = texts.beside
-type OtherDataTab = keyof typeof words.tabs
+const labels = texts.beside
+type OtherDataTab = keyof typeof labels.tabs
 
 interface OtherFilesProps {
   readonly partition: PartitionStorage
@@ -31,7 +31,7 @@ type RowsByTab = Readonly<Record<OtherDataTab, readonly Row[]>>
 /** Shows what brokers store besides records: indexes, producer snapshots, aborted transactions and leader epochs. */
 export function OtherFiles(props: OtherFilesProps) {
   const { partition, segment, window, onOffset, onBatch } = props
-  const [tab, onTab] = useState<OtherDataTab>('offsets')
+  const [tab, setTab] = useState<OtherDataTab>('offsets')
   const timeZone = useTimeZone()
   const rows: RowsByTab = {
     offsets: window.offsetEntries.map(it => ({ ...it })),
@@ -44,17 +44,18 @@ export function OtherFiles(props: OtherFilesProps) {
     epochs: partition.epochs.map(it => ({ ...it })),
     files: segment.files.map(it => ({ ...it })),
   }
-  const tabs = (Object.keys(words.tabs) as OtherDataTab[]).map(value => ({
+  const tabs = (Object.keys(labels.tabs) as OtherDataTab[]).map(value => ({
     value,
-    label: words.tabs[value],
+    label: labels.tabs[value],
     count: rows[value].length,
   }))
-  const none = tab === 'producers' && segment.producers !== null ? words.none.noProducers : words.none[tab]
+  const hasProducerSnapshot = segment.producers !== null
+  const emptyText = tab === 'producers' && hasProducerSnapshot ? labels.none.noProducers : labels.none[tab]
   return (
     <div className={styles.files}>
       <Section
-        title={words.title(segment.baseOffset)}
-        aside={<SubTabs label={words.views} tabs={tabs} value={tab} onChange={onTab} />}
+        title={labels.title(segment.baseOffset)}
+        aside={<SubTabs label={labels.views} tabs={tabs} value={tab} onChange={setTab} />}
       >
         {(segment.problems ?? []).map(problem => (
           <p key={problem} className="bad">
@@ -63,21 +64,22 @@ export function OtherFiles(props: OtherFilesProps) {
         ))}
         <DataTable
           key={tab}
-          name={words.tabs[tab]}
-          rowNoun={words.rowNouns[tab]}
+          name={labels.tabs[tab]}
+          rowNoun={labels.rowNouns[tab]}
           rows={rows[tab]}
           columns={buildColumns({ onOffset, onBatch })[tab]}
           rowKey={row => JSON.stringify(row)}
           storageKey={`storage-${tab}`}
           isFitted
-          empty={<p className={styles.note}>{none}</p>}
+          empty={<p className={styles.note}>{emptyText}</p>}
         />
       </Section>
     </div>
   )
 }
 
-const count = (id: string, title: string): Column<Row> => ({
+/** A column's `id` is the name of the row field that it shows. */
+const numberColumn = (id: string, title: string): Column<Row> => ({
   id,
   title,
   widthPx: 130,
@@ -86,7 +88,7 @@ const count = (id: string, title: string): Column<Row> => ({
   value: row => row[id] ?? null,
   render: row => formatCount(row[id] as number | null),
 })
-const text = (id: string, title: string): Column<Row> => ({
+const textColumn = (id: string, title: string): Column<Row> => ({
   id,
   title,
   widthPx: 180,
@@ -96,8 +98,8 @@ const text = (id: string, title: string): Column<Row> => ({
 })
 
 /** A numeric column whose values are links. */
-const link = (id: string, title: string, hint: string, open: (value: number) => void): Column<Row> => ({
-  ...count(id, title),
+const linkColumn = (id: string, title: string, hint: string, open: (value: number) => void): Column<Row> => ({
+  ...numberColumn(id, title),
   hint,
   render: row => {
     const value = row[id]
@@ -111,29 +113,29 @@ const link = (id: string, title: string, hint: string, open: (value: number) => 
 })
 
 function buildColumns({ onOffset, onBatch }: Pick<OtherFilesProps, 'onOffset' | 'onBatch'>) {
-  const offset = (id: string, title: string) => link(id, title, words.offsetHint, onOffset)
+  const offsetColumn = (id: string, title: string) => linkColumn(id, title, labels.offsetHint, onOffset)
   return {
     offsets: [
-      count('entry', words.entry),
-      offset('offset', words.offset),
-      link('position', words.position, words.batchHint, onBatch),
+      numberColumn('entry', labels.entry),
+      offsetColumn('offset', labels.offset),
+      linkColumn('position', labels.position, labels.batchHint, onBatch),
     ],
-    times: [count('entry', words.entry), text('time', words.time), offset('offset', words.offset)],
+    times: [numberColumn('entry', labels.entry), textColumn('time', labels.time), offsetColumn('offset', labels.offset)],
     aborted: [
-      count('producerId', words.producer),
-      offset('firstOffset', words.first),
-      offset('lastOffset', words.last),
-      offset('lastStableOffset', words.stable),
+      numberColumn('producerId', labels.producer),
+      offsetColumn('firstOffset', labels.first),
+      offsetColumn('lastOffset', labels.last),
+      offsetColumn('lastStableOffset', labels.stable),
     ],
     producers: [
-      count('producerId', words.producer),
-      count('producerEpoch', words.epoch),
-      count('lastSequence', words.sequence),
-      offset('lastOffset', words.last),
-      text('time', batchTexts.batch.columns.time),
-      offset('transactionFirstOffset', words.open),
+      numberColumn('producerId', labels.producer),
+      numberColumn('producerEpoch', labels.epoch),
+      numberColumn('lastSequence', labels.sequence),
+      offsetColumn('lastOffset', labels.last),
+      textColumn('time', batchTexts.batch.columns.time),
+      offsetColumn('transactionFirstOffset', labels.open),
     ],
-    epochs: [count('epoch', words.epoch), offset('startOffset', words.start)],
-    files: [text('name', words.file), count('sizeBytes', words.size)],
+    epochs: [numberColumn('epoch', labels.epoch), offsetColumn('startOffset', labels.start)],
+    files: [textColumn('name', labels.file), numberColumn('sizeBytes', labels.size)],
   } satisfies Readonly<Record<OtherDataTab, readonly Column<Row>[]>>
 }

@@ -1,6 +1,6 @@
 // The group coordinator's API for request handlers. Each partition of `__consumer_offsets` that this broker leads is a shard with its
 // own state machine, as in Kafka. This file turns each request into a command for the shard of its group, or into a read-only query.
-// Ids such as INT-02 refer to docs/rules.
+// `shards.ask` runs a command and `shards.query` a query. Their last argument turns an error of the shard into a response.
 
 import { uuidFromRandom } from '../../../kafka/base/bytes/uuid.ts'
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
@@ -83,8 +83,10 @@ export interface GroupCoordinator extends ShareRequests, StreamsRequests {
 }
 
 export function startGroupCoordinator(ports: CoordinatorPorts, settings: GroupSettings = defaultGroupSettings): GroupCoordinator {
+  // Counts the changes of topics, so that groups can tell when to check their subscriptions again.
   let metadataVersion = 0
   const context = { settings, metadata: ports.metadata, metadataVersion: () => metadataVersion }
+  // The state machine of the groups, wrapped so that rebalances are logged.
   const machine = watchedMachine(groupMachine(context), rebalanceWatch(ports.logger))
   const partitionOf = (groupId: string): number | undefined => {
     const topic = ports.metadata.topic('__consumer_offsets')
@@ -134,10 +136,7 @@ async function listGroups(shards: GroupShards, filters: GroupFilters): ReturnTyp
   return { error: isLoading ? 'COORDINATOR_LOAD_IN_PROGRESS' : 'NONE', groups }
 }
 
-/**
- * The last argument of `ask` and `query` turns an error of the shard, such as NOT_COORDINATOR, into a response. This one is for
- * responses that consist of only an error.
- */
+/** For requests whose response can be a bare error, such as NOT_COORDINATOR. */
 const errorAsReply = (error: KafkaErrorName): KafkaErrorName => error
 
 function createClassicHandlers(shards: GroupShards, ports: CoordinatorPorts) {

@@ -1,5 +1,6 @@
 // A coordinator changes its state before it appends the records, so it must know in advance whether its log would reject them.
 // This file predicts fencing errors, and translates the log's errors into those that a coordinator may return to clients.
+// A fact is one entry of the coordinator's log: a record, or the marker that ends a transaction.
 
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { FactLog } from '../ports.ts'
@@ -7,13 +8,14 @@ import type { FactBatches } from './fact-batches.ts'
 import type { PersistedFact, PersistedMarker } from './machine.ts'
 
 /**
- * Returns the error that the log would give for a record or transaction marker from a fenced producer or coordinator. Markers that
- * are still waiting in `batches` count as written.
+ * Returns the error that the log would give if this fact comes from a fenced producer or coordinator. Markers in `unwrittenBatches` count
+ * as written, because they will reach the log first.
  */
-export function findFencingError(fact: PersistedFact, batches: FactBatches, log: FactLog): KafkaErrorName | undefined {
-  const pendingMarker = fact.producer && batches.markerOf(fact.producer.producerId)
-  const refusal = pendingMarker && findMarkerFencingError(fact, pendingMarker)
-  if (refusal !== undefined) return refusal
+export function findFencingError(fact: PersistedFact, unwrittenBatches: FactBatches, log: FactLog): KafkaErrorName | undefined {
+  const pendingMarker = fact.producer && unwrittenBatches.markerOf(fact.producer.producerId)
+  const pendingMarkerError = pendingMarker && findMarkerFencingError(fact, pendingMarker)
+  if (pendingMarkerError !== undefined) return pendingMarkerError
+  // No unwritten marker fences this fact, so check it against the producer and coordinator epochs that the log already knows.
   if (fact.kind === 'marker') return log.markerRefusal({ ...fact.producer, ...fact })
   return fact.producer !== undefined && log.isZombie(fact.producer) ? 'INVALID_PRODUCER_EPOCH' : undefined
 }
@@ -22,8 +24,8 @@ export function findFencingError(fact: PersistedFact, batches: FactBatches, log:
 function findMarkerFencingError(fact: PersistedFact, pendingMarker: PersistedMarker): KafkaErrorName | undefined {
   const epoch = fact.producer?.producerEpoch ?? 0
   if (epoch < pendingMarker.producer.producerEpoch) return 'INVALID_PRODUCER_EPOCH'
-  const isSuperseded = fact.kind === 'marker' && fact.coordinatorEpoch < pendingMarker.coordinatorEpoch
-  return isSuperseded ? 'TRANSACTION_COORDINATOR_FENCED' : undefined
+  const isFromOlderCoordinator = fact.kind === 'marker' && fact.coordinatorEpoch < pendingMarker.coordinatorEpoch
+  return isFromOlderCoordinator ? 'TRANSACTION_COORDINATOR_FENCED' : undefined
 }
 
 /** The coordinator error for an error of its log, as in Kafka. */

@@ -1,3 +1,5 @@
+// The ACL checks of the controller listener. A check wraps the handler of one API: it either passes the request on with `next`, or
+// responds with an authorization error. `onCluster` creates a check that requires one operation on the cluster resource.
 import { aclOperation } from '../../../kafka/model/acls.ts'
 import { fetch } from '../../../kafka/protocol/messages/01-fetch.ts'
 import { vote } from '../../../kafka/protocol/messages/52-vote.ts'
@@ -24,14 +26,17 @@ import {
 } from './permission-check.ts'
 import { withClusterOperations } from './topics.ts'
 
-/** KIP-919: only administrators may learn where the controllers are. */
+/**
+ * Only administrators, who may Alter the cluster, can learn where the controllers are (KIP-919). `withClusterOperations` adds the user's
+ * authorized operations to the response.
+ */
 const describeControllersCheck = permissionCheck(describeCluster, ({ access, next, request }) =>
   mayOnCluster(access, aclOperation.alter)
     ? mapResponse(next(request), response => withClusterOperations(access, response))
     : errorResponse(describeCluster, clusterAuthorizationFailed),
 )
 
-/** What only the controller listener serves, or checks differently. Most of it is sent by other nodes. */
+/** The APIs that only the controller listener serves, or that it checks differently. Most of them are called by other nodes. */
 export const controllerChecks: readonly PermissionCheck[] = [
   describeControllersCheck,
   onCluster(fetch, 'clusterAction'),

@@ -1,3 +1,5 @@
+// The ACL checks of the share group APIs (KIP-932). A check wraps the handler of one API. It passes the authorized parts of a request on
+// with `next`, and adds authorization errors for the other parts to the response.
 import { aclOperation, aclResource } from '../../../kafka/model/acls.ts'
 import type { ResponseOf } from '../../../kafka/protocol/api.ts'
 import { shareGroupHeartbeat } from '../../../kafka/protocol/messages/76-share-group-heartbeat.ts'
@@ -19,21 +21,22 @@ import {
 } from './permission-check.ts'
 
 const { describe, read } = aclOperation
-const { group: ofGroup, topic: ofTopic } = aclResource
+const { group: groupResource, topic: topicResource } = aclResource
 
 const heartbeatCheck = permissionCheck(shareGroupHeartbeat, ({ access, next, request }) => {
-  if (!access.may(read, ofGroup, request.groupId)) return errorResponse(shareGroupHeartbeat, groupAuthorizationFailed)
-  const { refused } = splitByPermission(request.subscribedTopicNames ?? [], name => access.may(describe, ofTopic, name))
+  if (!access.may(read, groupResource, request.groupId)) return errorResponse(shareGroupHeartbeat, groupAuthorizationFailed)
+  const { refused } = splitByPermission(request.subscribedTopicNames ?? [], name => access.may(describe, topicResource, name))
   return refused.length > 0 ? errorResponse(shareGroupHeartbeat, topicAuthorizationFailed) : next(request)
 })
 
 type DescribedGroup = ResponseOf<typeof shareGroupDescribe>['groups'][number]
 
 const describeCheck = permissionCheck(shareGroupDescribe, ({ access, next, request }) => {
-  const { allowed, refused } = splitByPermission(request.groupIds, groupId => access.may(describe, ofGroup, groupId))
-  const seen = (group: DescribedGroup): DescribedGroup => {
+  const { allowed, refused } = splitByPermission(request.groupIds, groupId => access.may(describe, groupResource, groupId))
+  // A group is described only if the user may describe all its assigned topics. `withOperations` adds the authorized operations.
+  const hideIfTopicsDenied = (group: DescribedGroup): DescribedGroup => {
     const topics = group.members.flatMap(member => member.assignment.topicPartitions)
-    if (topics.every(({ topicName }) => access.may(describe, ofTopic, topicName))) return withOperations(access, group)
+    if (topics.every(({ topicName }) => access.may(describe, topicResource, topicName))) return withOperations(access, group)
     return {
       ...toDeniedGroupDescription(group.groupId),
       ...errorFields(topicAuthorizationFailed),
@@ -42,38 +45,47 @@ const describeCheck = permissionCheck(shareGroupDescribe, ({ access, next, reque
   }
   return mapResponse(next({ ...request, groupIds: allowed }), response => ({
     ...response,
-    groups: [...response.groups.map(seen), ...refused.map(toDeniedGroupDescription)],
+    groups: [...response.groups.map(hideIfTopicsDenied), ...refused.map(toDeniedGroupDescription)],
   }))
 })
 
 /** A topic that the user may not describe gets an error. A request for all offsets leaves such topics out instead. */
 const describeOffsetsCheck = permissionCheck(describeShareGroupOffsets, ({ access, next, request }) => {
-  const { allowed, refused } = splitByPermission(request.groups, ({ groupId }) => access.may(describe, ofGroup, groupId))
-  const named = allowed.map(group =>
-    splitByPermission(group.topics ?? [], ({ topicName }) => access.may(describe, ofTopic, topicName)),
+  const { allowed, refused } = splitByPermission(request.groups, ({ groupId }) => access.may(describe, groupResource, groupId))
+  const topicsByGroup = allowed.map(group =>
+    splitByPermission(group.topics ?? [], ({ topicName }) => access.may(describe, topicResource, topicName)),
   )
-  const groups = allowed.map((group, at) => ({ ...group, topics: group.topics && (named[at]?.allowed ?? []) }))
-  const unknown = { startOffset: -1, leaderEpoch: 0, lag: -1, ...errorFields(topicAuthorizationFailed) }
-  const errorsAt = (at: number) =>
-    (named[at]?.refused ?? []).map(({ topicName, partitions }) => ({
+  // `topics` is null in a request for all offsets of a group, and stays null.
+  const groups = allowed.map((group, groupIndex) => ({
+    ...group,
+    topics: group.topics && (topicsByGroup[groupIndex]?.allowed ?? []),
+  }))
+  const deniedPartitionFields = { startOffset: -1, leaderEpoch: 0, lag: -1, ...errorFields(topicAuthorizationFailed) }
+  const listDeniedTopics = (groupIndex: number) =>
+    (topicsByGroup[groupIndex]?.refused ?? []).map(({ topicName, partitions }) => ({
       topicName,
       topicId: zeroUuid,
-      partitions: partitions.map(partitionIndex => ({ partitionIndex, ...unknown })),
+      partitions: partitions.map(partitionIndex => ({ partitionIndex, ...deniedPartitionFields })),
     }))
+  // Leaving out a topic that the request did not name is not a denial, so it is not logged as one.
+  const isQuiet = true
   return mapResponse(next({ groups }), response => {
-    // The handler answers in the order of the request.
-    const answered = response.groups.map((group, at) => ({
+    // The response lists the groups in the order of the request, so their indexes match.
+    const allowedGroups = response.groups.map((group, groupIndex) => ({
       ...group,
-      topics: [...group.topics.filter(({ topicName }) => access.may(describe, ofTopic, topicName, true)), ...errorsAt(at)],
+      topics: [
+        ...group.topics.filter(({ topicName }) => access.may(describe, topicResource, topicName, isQuiet)),
+        ...listDeniedTopics(groupIndex),
+      ],
     }))
     const errors = refused.map(({ groupId }) => ({ groupId, topics: [], ...errorFields(groupAuthorizationFailed) }))
-    return { ...response, groups: [...answered, ...errors] }
+    return { ...response, groups: [...allowedGroups, ...errors] }
   })
 })
 
 const alterOffsetsCheck = permissionCheck(alterShareGroupOffsets, ({ access, next, request }) => {
-  if (!access.may(read, ofGroup, request.groupId)) return errorResponse(alterShareGroupOffsets, groupAuthorizationFailed)
-  const { allowed, refused } = splitByPermission(request.topics, ({ topicName }) => access.may(read, ofTopic, topicName))
+  if (!access.may(read, groupResource, request.groupId)) return errorResponse(alterShareGroupOffsets, groupAuthorizationFailed)
+  const { allowed, refused } = splitByPermission(request.topics, ({ topicName }) => access.may(read, topicResource, topicName))
   const errors = refused.map(({ topicName, partitions }) => ({
     topicName,
     topicId: zeroUuid,
@@ -86,9 +98,9 @@ const alterOffsetsCheck = permissionCheck(alterShareGroupOffsets, ({ access, nex
 })
 
 const deleteOffsetsCheck = permissionCheck(deleteShareGroupOffsets, ({ access, next, request }) => {
-  if (!access.may(aclOperation.delete, ofGroup, request.groupId))
+  if (!access.may(aclOperation.delete, groupResource, request.groupId))
     return errorResponse(deleteShareGroupOffsets, groupAuthorizationFailed)
-  const { allowed, refused } = splitByPermission(request.topics, ({ topicName }) => access.may(read, ofTopic, topicName))
+  const { allowed, refused } = splitByPermission(request.topics, ({ topicName }) => access.may(read, topicResource, topicName))
   const errors = refused.map(({ topicName }) => ({ topicName, topicId: zeroUuid, ...errorFields(topicAuthorizationFailed) }))
   return mapResponse(next({ ...request, topics: allowed }), response => ({
     ...response,

@@ -1,5 +1,5 @@
 // Handles OffsetCommit. Unknown topics and partitions get their errors here, and the other offsets go to the group coordinator. The
-// response has both kinds of results, in the order of the request. Ids such as OFF-07 refer to docs/rules.
+// response has both kinds of results, in the order of the request.
 
 import type { CommitReply, OffsetInCommit } from '../../coordinator/groups/commands.ts'
 import type { GroupCoordinator } from '../../coordinator/groups/group-coordinator.ts'
@@ -15,7 +15,7 @@ type TopicResponse = ResponseOf<typeof offsetCommit>['topics'][number]
 /** `errors[t][p]` is the error for the p-th partition of the request's t-th topic, or undefined if that partition exists. */
 type LookupErrors = readonly (readonly (KafkaErrorName | undefined)[])[]
 
-/** From this version on topics have ids (OFF-07). */
+/** From this version on, a request identifies topics by id instead of by name (OFF-07). */
 const topicIdsSince = 10
 
 /** OffsetCommit v2-10: OFF-01, OFF-02, OFF-05, OFF-07, OFF-08. */

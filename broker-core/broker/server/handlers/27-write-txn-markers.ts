@@ -5,7 +5,7 @@ import { writeTxnMarkers } from '../../../kafka/protocol/messages/27-write-txn-m
 import { handler, type Handler } from '../handler.ts'
 import type { TransactionGate } from '../transaction-gate.ts'
 
-type WireMarker = RequestOf<typeof writeTxnMarkers>['markers'][number]
+type RequestedMarker = RequestOf<typeof writeTxnMarkers>['markers'][number]
 
 export interface PartitionMarker {
   readonly producerId: number
@@ -17,14 +17,15 @@ export interface PartitionMarker {
 
 interface WriteTxnMarkersDeps {
   readonly groups: Pick<GroupCoordinator, 'endTransaction'>
+  /** Remembers which partitions the transaction coordinator has verified as part of an open transaction (KIP-890). */
   readonly gate: Pick<TransactionGate, 'invalidate'>
   /** Appends the marker at the leader and waits until it is replicated (TXN-12). */
   writeMarker(topic: string, partition: number, marker: PartitionMarker): Promise<KafkaErrorName>
 }
 
 /**
- * WriteTxnMarkers v1-2: TXN-12. For the offsets topic the group coordinator writes them, because they decide about its pending
- * offsets.
+ * Handles WriteTxnMarkers v1-2, with which a transaction coordinator has a commit or abort marker appended to each partition of a
+ * transaction (TXN-12). All markers are written concurrently, and each partition gets its own error code.
  */
 export function writeTxnMarkersHandler(deps: WriteTxnMarkersDeps): Handler<typeof writeTxnMarkers> {
   return handler(writeTxnMarkers, async request => ({
@@ -37,7 +38,7 @@ export function writeTxnMarkersHandler(deps: WriteTxnMarkersDeps): Handler<typeo
             partitions: await Promise.all(
               partitionIndexes.map(async partitionIndex => ({
                 partitionIndex,
-                errorCode: errorCode(await written(deps, marker, name, partitionIndex)),
+                errorCode: errorCode(await writeMarkerToPartition(deps, marker, name, partitionIndex)),
               })),
             ),
           })),
@@ -47,10 +48,17 @@ export function writeTxnMarkersHandler(deps: WriteTxnMarkersDeps): Handler<typeo
   }))
 }
 
-function written(deps: WriteTxnMarkersDeps, marker: WireMarker, topic: string, partition: number): Promise<KafkaErrorName> {
+function writeMarkerToPartition(
+  deps: WriteTxnMarkersDeps,
+  marker: RequestedMarker,
+  topic: string,
+  partition: number,
+): Promise<KafkaErrorName> {
   const { producerId, producerEpoch, coordinatorEpoch, transactionResult: committed, transactionVersion } = marker
+  // The transaction ends here, so the producer's next write to this partition must be verified again.
   deps.gate.invalidate(topic, partition, producerId)
   if (topic === '__consumer_offsets') {
+    // The group coordinator writes this marker itself, because it must also commit or drop the transaction's pending offsets.
     const producer = { producerId, producerEpoch }
     return deps.groups.endTransaction(partition, { producer, coordinatorEpoch, committed, transactionVersion })
   }

@@ -2,21 +2,25 @@ import { batchIsTransactional, batchLastOffset, batchProducerId } from '../../..
 import type { TransactionMarker } from '../producers/log-producers.ts'
 import type { AbortedTransaction } from '../segments/transaction-index.ts'
 
-interface Ongoing {
+/** An aborted transaction whose first offset has been reached, but whose abort marker has not. */
+interface OngoingAbort {
   readonly transaction: AbortedTransaction
   hasData: boolean
 }
 
 /**
- * Follows transactions while compaction reads the batches of a log in order: which data was aborted, and which markers belong to
- * a transaction without any data left (CLEAN-05).
+ * Tracks transactions while compaction reads the batches of a log in order, like Kafka's CleanedTransactionMetadata. It tells which data
+ * batches were aborted, and which markers may be removed because their transaction has no data left (CLEAN-05).
  */
 export class CleanedTransactions {
+  /** The aborted transactions from the transaction index, sorted by first offset. */
   readonly #aborted: AbortedTransaction[]
-  #nextAborted = 0
-  readonly #ongoingAborted = new Map<number, Ongoing>()
-  readonly #withCommittedData = new Set<number>()
-  /** Called for each aborted transaction that still has data or its marker: its entry goes to the rewritten index. */
+  #nextAbortedIndex = 0
+  /** By producer id. */
+  readonly #ongoingAborted = new Map<number, OngoingAbort>()
+  /** The ids of the producers that have had a batch of a transaction that is not aborted, since their last commit marker. */
+  readonly #producersWithCommittedData = new Set<number>()
+  /** Called for each aborted transaction that still had data, so that its entry is kept in the rewritten transaction index. */
   readonly #onKept: (transaction: AbortedTransaction) => void
 
   constructor(aborted: readonly AbortedTransaction[], onKept: (transaction: AbortedTransaction) => void) {
@@ -24,14 +28,14 @@ export class CleanedTransactions {
     this.#onKept = onKept
   }
 
-  /** True when the data batch belongs to an aborted transaction. */
+  /** Tracks the data batch at position `at` in `bytes`. Returns true if it belongs to an aborted transaction. */
   trackDataBatch(bytes: Uint8Array, at: number): boolean {
-    this.#beginUpTo(batchLastOffset(bytes, at))
+    this.#openAbortedUpTo(batchLastOffset(bytes, at))
     if (!batchIsTransactional(bytes, at)) return false
     const producerId = batchProducerId(bytes, at)
     const ongoing = this.#ongoingAborted.get(producerId)
     if (ongoing === undefined) {
-      this.#withCommittedData.add(producerId)
+      this.#producersWithCommittedData.add(producerId)
       return false
     }
     ongoing.hasData = true
@@ -39,13 +43,16 @@ export class CleanedTransactions {
   }
 
   /**
-   * True when the transaction had no data, so that its marker may be removed. `undefined` stands for a control batch that is
-   * already empty.
+   * Tracks a commit or abort marker. Returns true if its transaction had no data, so that the marker may be removed. `marker` is undefined
+   * for a control batch that is already empty.
    */
   trackMarker(marker: TransactionMarker | undefined): boolean {
     if (marker === undefined) return true
-    this.#beginUpTo(marker.offset)
-    if (!marker.isAbort) return !this.#withCommittedData.delete(marker.producerId)
+    this.#openAbortedUpTo(marker.offset)
+    if (!marker.isAbort) {
+      const hadData = this.#producersWithCommittedData.delete(marker.producerId)
+      return !hadData
+    }
     const ongoing = this.#ongoingAborted.get(marker.producerId)
     this.#ongoingAborted.delete(marker.producerId)
     if (ongoing === undefined || !ongoing.hasData) return true
@@ -53,9 +60,10 @@ export class CleanedTransactions {
     return false
   }
 
-  #beginUpTo(offset: number): void {
-    for (; this.#nextAborted < this.#aborted.length; this.#nextAborted++) {
-      const transaction = this.#aborted[this.#nextAborted]!
+  /** Marks the aborted transactions that begin at or before `offset` as ongoing. */
+  #openAbortedUpTo(offset: number): void {
+    for (; this.#nextAbortedIndex < this.#aborted.length; this.#nextAbortedIndex++) {
+      const transaction = this.#aborted[this.#nextAbortedIndex]!
       if (transaction.firstOffset > offset) return
       if (!this.#ongoingAborted.has(transaction.producerId)) {
         this.#ongoingAborted.set(transaction.producerId, { transaction, hasData: false })

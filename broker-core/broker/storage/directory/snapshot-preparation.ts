@@ -10,8 +10,9 @@ import type { StopFiles } from './log-directory-port.ts'
 import { formatCleanShutdown } from './meta-properties.ts'
 
 /**
- * Completes the index files on disk, and returns the other files that a clean shutdown would write: checkpoints, producer snapshots and
- * the marker. Writing them here would take a sync for each file, so the caller adds them to its copy instead.
+ * Completes the index files on disk. Returns the contents of the other files that a clean shutdown would write, by relative path:
+ * checkpoints, producer snapshots and the clean-shutdown marker. With them, the copy needs no recovery. Writing them here would take a
+ * sync for each file, so the caller adds them to its copy instead.
  */
 export function prepareLogsForSnapshot(
   logs: readonly Log[],
@@ -21,7 +22,8 @@ export function prepareLogsForSnapshot(
   const shutdownFiles = new Map(checkpoints)
   for (const log of logs) {
     const lastSegment = log.segments.active
-    // Once a segment has been appended to, its index files are preallocated, and must be trimmed to their used size.
+    // `isActive` is only true once the segment has been appended to. Its index files are then preallocated, and `seal` trims them to
+    // their used size. Opening them first fails early if another program has locked one.
     if (lastSegment.isActive) {
       lastSegment.open()
       lastSegment.seal()

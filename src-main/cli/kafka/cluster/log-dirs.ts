@@ -12,32 +12,35 @@ export const logDirs = command({
   },
   examples: ['--describe --topic-list orders'],
   async run(context) {
-    const { given, io } = context
-    if (!given.describe) throw new UsageFailure('Missing required argument "[describe]"')
+    const { given: options, io } = context
+    if (!options.describe) throw new UsageFailure('Missing required argument "[describe]"')
     const client = await context.connect()
-    const known = [...client.cluster().brokers.keys()].sort((a, b) => a - b)
-    const listed = (input: string | undefined) =>
+    const knownIds = [...client.cluster().brokers.keys()].sort((a, b) => a - b)
+    const splitAtCommas = (input: string | undefined) =>
       input
         ?.split(',')
         .map(part => part.trim())
         .filter(part => part !== '') ?? []
-    const requested = listed(given['broker-list']).map(Number)
-    const absent = requested.filter(id => !known.includes(id))
-    if (absent.length > 0)
+    const requestedIds = splitAtCommas(options['broker-list']).map(Number)
+    const unknownIds = requestedIds.filter(id => !knownIds.includes(id))
+    if (unknownIds.length > 0)
       throw new CommandFailure(
-        `ERROR: The given brokers do not exist from --broker-list: ${absent.join(',')}. Current existent brokers: ${known.join(',')}`,
+        `ERROR: The given brokers do not exist from --broker-list: ${unknownIds.join(',')}. Current existent brokers: ${knownIds.join(',')}`,
       )
-    const brokerIds = requested.length === 0 ? known : requested
-    const topics = listed(given['topic-list'])
-    const found = await describeLogDirectories(client, { brokerIds, ...(topics.length === 0 ? {} : { topics }) })
-    const brokers = brokerIds.map(id => ({ broker: id, logDirs: found.filter(it => it.brokerId === id).map(directoryJson) }))
-    const lines = given.json
+    const brokerIds = requestedIds.length === 0 ? knownIds : requestedIds
+    const topics = splitAtCommas(options['topic-list'])
+    const directories = await describeLogDirectories(client, { brokerIds, ...(topics.length === 0 ? {} : { topics }) })
+    const brokers = brokerIds.map(id => ({
+      broker: id,
+      logDirs: directories.filter(it => it.brokerId === id).map(directoryJson),
+    }))
+    const progressLines = options.json
       ? []
       : [
           'Querying brokers for log directories information',
           `Received log directory information from brokers ${brokerIds.join(',')}`,
         ]
-    await io.write(`${[...lines, JSON.stringify({ brokers, version: 1 })].join('\n')}\n`)
+    await io.write(`${[...progressLines, JSON.stringify({ brokers, version: 1 })].join('\n')}\n`)
   },
 })
 

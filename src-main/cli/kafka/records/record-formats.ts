@@ -20,6 +20,7 @@ export const formatOptions = {
   'value-deserializer': text('CLASS', 'like --key-deserializer, for values'),
 }
 
+/** Returns the function that prints each record. `given` holds the values of `formatOptions` from the command line. */
 export function selectFormat(given: ParsedArguments<typeof formatOptions>['given'], io: CommandIo): PrintRecord {
   const properties = new Map(
     commandProperties(io, given['formatter-config'], [...given.property, ...given['formatter-property']]),
@@ -36,8 +37,8 @@ export function recordFormatOf(className: string | undefined, properties: Readon
   const name = className?.split(/[.$]/).at(-1) ?? 'DefaultMessageFormatter'
   if (name === 'DefaultMessageFormatter' || name === 'LoggingMessageFormatter') return defaultFormat(properties)
   if (name === 'NoOpMessageFormatter') return () => {}
-  const internal = Object.hasOwn(internalFormats, name) ? internalFormats[name] : undefined
-  if (internal !== undefined) return internal
+  const internalFormat = Object.hasOwn(internalFormats, name) ? internalFormats[name] : undefined
+  if (internalFormat !== undefined) return internalFormat
   throw new UsageFailure(
     `--formatter ${className} is a Java class: only DefaultMessageFormatter, NoOpMessageFormatter and ${Object.keys(internalFormats).join(', ')} are supported`,
   )
@@ -48,22 +49,26 @@ interface InternalRecord {
   readonly value: unknown
 }
 
-const firstNumber = (bytes: Uint8Array): number => Buffer.from(bytes).readInt16BE(0)
+/** In internal topics, a key starts with the record type, and a value with its version. */
+const readLeadingInt16 = (bytes: Uint8Array): number => Buffer.from(bytes).readInt16BE(0)
 
-/** Prints a line of JSON for each record whose type is one of `types`. The type is the number at the start of the key. */
-const format =
+/** Creates a formatter that prints a line of JSON for each record whose type is one of `types`, and skips the other records. */
+const createJsonFormatter =
   (types: readonly number[], decode: (key: Uint8Array, value: Uint8Array | null) => InternalRecord | undefined): PrintRecord =>
   ({ key, value }, output) => {
-    if (key === null || key.length < 2 || !types.includes(firstNumber(key))) return
+    if (key === null || key.length < 2 || !types.includes(readLeadingInt16(key))) return
     const record = decode(key, value)
     if (record === undefined) return
-    const valueJson = value === null ? 'null' : `{"version":${firstNumber(value)},"data":${recordJson(record.value)}}`
-    output.addText(`{"key":{"type":${firstNumber(key)},"data":${recordJson(record.key)}},"value":${valueJson}}\n`)
+    const valueJson = value === null ? 'null' : `{"version":${readLeadingInt16(value)},"data":${recordJson(record.value)}}`
+    output.addText(`{"key":{"type":${readLeadingInt16(key)},"data":${recordJson(record.key)}},"value":${valueJson}}\n`)
   }
 
-/** Kafka's formatters for its internal topics, by class name. */
+/**
+ * Kafka's formatters for its internal topics, by class name. In `__consumer_offsets`, the record types 0 and 1 are offset commits, and 2
+ * is group metadata. In `__transaction_state`, 0 is the state of a transaction.
+ */
 const internalFormats: Readonly<Record<string, PrintRecord>> = {
-  OffsetsMessageFormatter: format([0, 1], decodeGroupRecord),
-  GroupMetadataMessageFormatter: format([2], decodeGroupRecord),
-  TransactionLogMessageFormatter: format([0], decodeTransactionRecord),
+  OffsetsMessageFormatter: createJsonFormatter([0, 1], decodeGroupRecord),
+  GroupMetadataMessageFormatter: createJsonFormatter([2], decodeGroupRecord),
+  TransactionLogMessageFormatter: createJsonFormatter([0], decodeTransactionRecord),
 }

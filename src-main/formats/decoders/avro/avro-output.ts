@@ -1,4 +1,4 @@
-/** Writes Avro data. */
+/** Writes the primitives of Avro's binary encoding to a buffer that grows as needed. */
 export class AvroOutput {
   #bytes = Buffer.allocUnsafe(256)
   #at = 0
@@ -11,6 +11,7 @@ export class AvroOutput {
     this.#at = value
   }
 
+  /** Returns a copy of the bytes written so far. */
   written(): Uint8Array {
     return Uint8Array.from(this.#bytes.subarray(0, this.#at))
   }
@@ -20,17 +21,22 @@ export class AvroOutput {
     this.#bytes[at] = value
   }
 
+  /**
+   * Writes an `int` or `long` as a zigzag varint. Zigzag moves the sign to the lowest bit, so 0, -1, 1, -2 become 0, 1, 2, 3. The result
+   * is written 7 bits at a time, lowest first, and the top bit of a byte (0x80) says that another one follows.
+   */
   long(value: number | bigint): void {
+    // The fast path: the zigzag form of a small number fits into the 32 bits of JavaScript's bit operators.
     if (typeof value === 'number' && value >= -(2 ** 30) && value < 2 ** 30) {
-      let rest = ((value << 1) ^ (value >> 31)) >>> 0
-      for (; rest >= 0x80; rest >>>= 7) this.byte((rest & 0x7f) | 0x80)
-      this.byte(rest)
+      let remainingBits = ((value << 1) ^ (value >> 31)) >>> 0
+      for (; remainingBits >= 0x80; remainingBits >>>= 7) this.byte((remainingBits & 0x7f) | 0x80)
+      this.byte(remainingBits)
       return
     }
-    const whole = BigInt(value)
-    let rest = BigInt.asUintN(64, (whole << 1n) ^ (whole >> 63n))
-    for (; rest >= 0x80n; rest >>= 7n) this.byte(Number(rest & 0x7fn) | 0x80)
-    this.byte(Number(rest))
+    const bigValue = BigInt(value)
+    let remainingBits = BigInt.asUintN(64, (bigValue << 1n) ^ (bigValue >> 63n))
+    for (; remainingBits >= 0x80n; remainingBits >>= 7n) this.byte(Number(remainingBits & 0x7fn) | 0x80)
+    this.byte(Number(remainingBits))
   }
 
   float(value: number): void {
@@ -43,11 +49,13 @@ export class AvroOutput {
     this.#bytes.writeDoubleLE(value, at)
   }
 
+  /** Writes raw bytes, without a length prefix. */
   bytes(value: Uint8Array): void {
     const at = this.#reserve(value.length)
     this.#bytes.set(value, at)
   }
 
+  /** Writes a string as UTF-8, preceded by its length in bytes. */
   text(value: string): void {
     const size = Buffer.byteLength(value)
     this.long(size)

@@ -3,7 +3,10 @@ import { type ProtoField, type ProtoFile, type ProtoScope, scalarWireType, type 
 import type { FieldType } from './proto-types.ts'
 import { defaultText } from './protobuf-scalars.ts'
 
-/** A scalar, an enum, a message, or a `missing` type, which no known file defines. */
+/**
+ * The type of a field's values: a scalar's name such as `int32`, or an object whose `kind` is enum, message or `missing`. A missing type
+ * is one that no known file defines.
+ */
 type ElementType = FieldType['type']
 
 const varintWire = 0
@@ -31,7 +34,7 @@ export const isRequiredField = (field: ProtoField): boolean =>
 export const isPackedField = (file: ProtoFile, field: ProtoField, type: ElementType): boolean =>
   field.label === 'repeated' && isPackable(type, findWireType(field, type)) && usesPackedEncoding(file, field)
 
-/** Only numbers, booleans and enums can be packed. A missing type may be a message. */
+/** Only numbers, booleans and enums can be packed. A missing type does not count, because it may be a message. */
 const isPackable = (type: ElementType, wireType: WireType): boolean =>
   !hasKind(type, 'missing') && wireType !== lengthDelimitedWire && wireType !== groupWire
 
@@ -42,10 +45,11 @@ function usesPackedEncoding({ syntax }: ProtoFile, field: ProtoField): boolean {
   return syntax !== 'proto2' && findFeature(field, 'repeated_field_encoding') !== 'EXPANDED'
 }
 
-/** Returns the JSON of a field that is absent from the bytes, or undefined if that means that it is unset. */
+/** Returns the JSON to show for a field that is absent from the bytes. Returns undefined if its absence means "not set". */
 export function formatAbsentValue(file: ProtoFile, field: ProtoField, type: ElementType): string | undefined {
   if (field.label === 'repeated') return '[]'
-  if (field.keyType !== undefined) return '{}'
+  const isMap = field.keyType !== undefined
+  if (isMap) return '{}'
   const hasPresence = hasKind(type, 'message') || hasKind(type, 'missing') || scalarHasPresence(file, field)
   return hasPresence ? undefined : defaultText(type)
 }
@@ -61,7 +65,8 @@ const hasKind = (type: ElementType, kind: 'message' | 'missing'): boolean => typ
 /** Returns an option of Protobuf Editions, such as `features.field_presence`, from the field or else the nearest enclosing scope. */
 function findFeature({ options, scope }: ProtoField, name: string): string | undefined {
   const key = `features.${name}`
-  let found = options.get(key)
-  for (let at: ProtoScope | undefined = scope; found === undefined && at !== undefined; at = at.outer) found = at.options.get(key)
-  return found
+  let value = options.get(key)
+  for (let enclosing: ProtoScope | undefined = scope; value === undefined && enclosing !== undefined; enclosing = enclosing.outer)
+    value = enclosing.options.get(key)
+  return value
 }

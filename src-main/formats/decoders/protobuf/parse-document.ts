@@ -17,6 +17,8 @@ import {
   type Visibility,
 } from './proto-document.ts'
 
+/** `depth` counts the messages that enclose a definition. */
+const topLevelDepth = 0
 const depthMax = 64
 /** What `tokens.peek()` returns after the last token. */
 const endOfFile = ''
@@ -58,7 +60,8 @@ class DocumentParser {
       else if (tokens.skip('package')) packageName = this.#parsePackage()
       else if (tokens.skip('import')) imports.push(this.#parseImport())
       else if (tokens.skip('service')) services.push(this.#parseService())
-      else if (!this.#tryParseDefinition(file, 0)) tokens.fail(`${JSON.stringify(word)} is not expected in a .proto file`)
+      else if (!this.#tryParseDefinition(file, topLevelDepth))
+        tokens.fail(`${JSON.stringify(word)} is not expected in a .proto file`)
     }
     return { ...file, syntax: this.#syntax, package: packageName, imports, services }
   }

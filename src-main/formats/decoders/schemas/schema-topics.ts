@@ -55,13 +55,14 @@ export function createTopicLookup(
       if (!byLooseName.has(key)) byLooseName.set(key, schema.decoder)
     }
   }
-  // This has to be fast, because it runs for every record of a search.
+  // This runs for every record of a search, so it returns early if no schema has a topic.
   return (topic, part) =>
     byLooseName.size === 0
       ? undefined
       : (byExactName.get(`${part} ${topic}`) ?? byLooseName.get(`${part} ${normalizeName(topic)}`))
 }
 
+/** A name that ends in `key` or `value`, as in `orders_value`, or in camel case, as in `ordersValue`. */
 const separatedPart = /^(?<topic>.+)[._-](?<part>key|value)$/i
 const camelCasePart = /^(?<topic>.*[a-z0-9])(?<part>Key|Value)$/
 

@@ -1,6 +1,7 @@
 // Reports groups that receive the same record again and again, as they do when the application fails on it (a poison pill).
 // Example: billing has committed offset 42 of orders-0, and its consumer has restarted and fetched offset 42 five more times.
-// That gives the finding "billing keeps retrying offset 42 of orders-0."
+// That is a retry loop, and gives the finding "billing keeps retrying offset 42 of orders-0."
+// A check returns drafts of findings. A draft with `harm` is a problem. Without it, it is a risk, and `harmless` says when to ignore it.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
 import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
@@ -50,7 +51,7 @@ function nameConsumer(context: ClientContext, { clients, consumed, groupId }: Re
 
 function describePoisonRecord(context: ClientContext, loop: RetryLoop, otherPartitionCount: number): Draft[] {
   const { clients, groupId, topic, partition, offset, times, sinceMs, lastMs } = loop
-  // An odd record has an unexpected format, and lies at or after the offset. A mere candidate is only a guess at the cause.
+  // Look for a record at or after the offset whose format is unexpected. If it is only a candidate, it may not be the cause.
   const oddRecord = context.oddRecords.at(loop)
   const certainCause = oddRecord?.isCandidate === false ? oddRecord : undefined
   // A tool that shows the same records on each run is not failing on them.
@@ -92,6 +93,7 @@ function describePoisonRecord(context: ClientContext, loop: RetryLoop, otherPart
  * application leaks consumers, but not in a crash loop, where each member disconnects before the next joins.
  */
 function findAccumulatedMembers(members: readonly ObservedMember[], sinceMs: number): readonly ObservedMember[] {
+  // `end` is null until a member leaves or is expelled, and `assigned` is null until its first assignment.
   const newMembers = members.filter(it => it.firstMs >= sinceMs && it.end === null && it.assigned !== null)
   const newestMs = newMembers.reduce((latest, it) => Math.max(latest, it.firstMs), sinceMs)
   return newMembers.filter(it => it.disconnectedMs === null || it.disconnectedMs > newestMs)

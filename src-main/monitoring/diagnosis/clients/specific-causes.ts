@@ -2,6 +2,8 @@
 // error code. It examines the client's other activity, and names the cause or dismisses the error as harmless.
 // Example: PRODUCER_FENCED becomes "Two producers have the same transactional id" if another producer has claimed that id, and "A
 // transaction timed out" if none has.
+// `activity` has tables of what the brokers have observed, from which the `rowsOf…` functions select. A result's `settings` are the
+// configs to recommend, for each client library.
 import type { KafkaErrorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { knownApis } from '../../../../broker-core/kafka/protocol/registry.ts'
 import type { ClientError } from '../../../../broker-core/traffic/client-errors.ts'
@@ -37,7 +39,7 @@ export interface SpecificCause extends Pick<ClientDraft, 'id' | 'settings'> {
   readonly harmless?: string
 }
 
-/** `harmless` if the error is expected in this situation, and undefined if nothing more specific is known. */
+/** `'harmless'` dismisses an error that is expected in this situation. Undefined means that nothing more specific is known. */
 type Explanation = SpecificCause | 'harmless' | undefined
 
 const explainers: Partial<Readonly<Record<KafkaErrorName, (error: ClientError, context: ClientContext) => Explanation>>> = {
@@ -226,6 +228,7 @@ function explainUnknownMember({ api, client, count, groupId, isMember }: ClientE
   if (!isConsumer) return 'harmless'
   // A member's last commit after leaving is rejected too, but only briefly.
   const wasMember = rowsOfGroup(activity.members, groupId).some(it => it.client === client)
+  // `count.seconds` is the number of distinct seconds in which the error occurred.
   const isBrief = count.total <= 2 || count.seconds < 2
   if (wasMember && isBrief) return undefined
   return {
@@ -248,6 +251,7 @@ function explainFencedProducer(
   // A producer that is only idempotent bumps its epoch and retries.
   if (transactionalId === null) return error === 'INVALID_PRODUCER_EPOCH' ? 'harmless' : undefined
   const rows = rowsOfTransactionalId(activity.transactionalIds, transactionalId)
+  // A successor is a producer that took over the id while an earlier instance was still sending requests.
   const successors = findSuccessors(rows)
   if (successors.length > 0)
     return {

@@ -1,3 +1,5 @@
+// Classifies the keys and values of records, so that the diagnosis can find one whose format differs from its neighbours'. A *framed*
+// key or value names a schema of the registry, in a header or in its first bytes (a zero byte and the id). All others are plain.
 import { isUtf8 } from 'node:buffer'
 import type { HttpAddress } from '../../../connections/http/http-address.ts'
 import { registrySchemas, registrySubjects } from '../../../connections/registry/registry-schemas.ts'
@@ -9,8 +11,17 @@ import type { Format, RecordFormats } from './odd-records.ts'
 
 /** This runs in the main process, so larger values are not parsed. */
 const parsedBytesMax = 65_536
-/** Other binary data can also begin with a zero byte. Registries count their ids from 1, or from 100,001. */
-const plausibleId = /^schema (\d{1,7}|.{36})$/
+/**
+ * Other binary data can also begin with a zero byte, so only a realistic id counts: a GUID of 36 characters, or a number of up to 7
+ * digits, because registries count from 1 or from 100,001. A framing's name is like `schema 5`.
+ */
+const plausibleSchemaName = /^schema (\d{1,7}|.{36})$/
+/** Apicurio's global ids are not considered here. */
+const hasGlobalIds = false
+/** Matches a control character other than a tab or a line break. */
+const controlCharacter = /[^\P{Cc}\t\n\r]/u
+/** Matches `{`, or `[` before an object, an array, a string or `]`. A log line such as `[INFO] …` does not count. */
+const jsonStart = /^\s*(\{|\[\s*[{["\]])/
 
 /** Reads the subjects of a registry, and returns a function that classifies records with its schemas. */
 export async function openFormatReader(registry: HttpAddress | null) {
@@ -20,8 +31,9 @@ export async function openFormatReader(registry: HttpAddress | null) {
     const bytes = record[part]
     if (bytes === null || bytes.length === 0) return { kind: bytes === null ? 'null' : 'empty' }
     const subject = `${topic}-${part}`
-    const framing = readHeaderFraming(part, record.headers, subject, false) ?? readPrefixFraming(bytes, subject, false)
-    if (framing === undefined || !plausibleId.test(framing.name)) return { kind: classifyPlain(bytes) }
+    const framing =
+      readHeaderFraming(part, record.headers, subject, hasGlobalIds) ?? readPrefixFraming(bytes, subject, hasGlobalIds)
+    if (framing === undefined || !plausibleSchemaName.test(framing.name)) return { kind: classifyPlain(bytes) }
     await schemas?.load([framing.schema])
     return { kind: 'framed', schema: framing.name, state: checkFramed(bytes, framing, schemas) }
   }
@@ -38,12 +50,16 @@ export async function openFormatReader(registry: HttpAddress | null) {
   return { subjects, readFormats }
 }
 
+/**
+ * Tries to decode a framed key or value. Returns `avro` for valid Avro, `unknown` if the registry has no such schema, and `mismatch` if
+ * the bytes don't fit the schema. `other` is for any other schema type, and for a check that could not be made.
+ */
 function checkFramed(bytes: Uint8Array, framing: Framing, schemas: Schemas | undefined) {
-  const found = schemas?.get(framing.schema)
-  if (!isSchema(found)) return found === 'missing' ? 'unknown' : 'other'
+  const lookup = schemas?.get(framing.schema)
+  if (!isSchema(lookup)) return lookup === 'missing' ? 'unknown' : 'other'
   try {
-    if (bytes.length <= parsedBytesMax) framedDecoder(framing, found, bytes).decode(bytes)
-    return found.type === 'AVRO' ? 'avro' : 'other'
+    if (bytes.length <= parsedBytesMax) framedDecoder(framing, lookup, bytes).decode(bytes)
+    return lookup.type === 'AVRO' ? 'avro' : 'other'
   } catch (error) {
     return error instanceof DecodeError ? 'mismatch' : 'other'
   }
@@ -52,8 +68,8 @@ function checkFramed(bytes: Uint8Array, framing: Framing, schemas: Schemas | und
 function classifyPlain(bytes: Uint8Array): Exclude<Format['kind'], 'framed'> {
   if (!isUtf8(bytes)) return 'binary data'
   const text = Buffer.from(bytes.subarray(0, parsedBytesMax)).toString('utf8')
-  if (/[^\P{Cc}\t\n\r]/u.test(text)) return 'binary data'
-  if (!/^\s*(\{|\[\s*[{["\]])/.test(text)) return 'text'
+  if (controlCharacter.test(text)) return 'binary data'
+  if (!jsonStart.test(text)) return 'text'
   try {
     if (bytes.length <= parsedBytesMax) JSON.parse(text)
     return 'JSON'

@@ -62,7 +62,9 @@ export function ResetDialog({ connection, group, onClose }: ResetProps) {
   // A group that doesn't exist yet can be given offsets too.
   const isNewGroup = detail.failure?.code === 'NOT_FOUND'
   const partitions = isNewGroup ? noPartitions : detailWithPartitions.data?.partitions
+  // The scope says which partitions to reset. Its default depends on the group's partitions, so all of them must be known.
   const form = isAbridged ? enteredForm : applyDefaultScope(enteredForm, partitions)
+  // The target is where to reset to, such as an offset or a time. The form keeps the typed text of each kind of target.
   const typedTarget = form.target === null ? '' : (form.texts[form.target] ?? '')
   const target = parseTarget(form.target, typedTarget, { timeZone, nowMs, group })
   const planInput = buildPlanInput({ connection, group }, form, partitions ?? noPartitions, target)
@@ -184,7 +186,10 @@ function useUpdatedPlan(detail: CallState<GroupDetail>, plan: CallState<ResetPla
   }, [outdatedAtMs, reload])
 }
 
-/** A plan is blocked while the group has members. So it is outdated if the first member has since joined, or the last one has left. */
+/**
+ * While the group has members, a plan cannot be applied, and `blocked` says why. So the plan is outdated if the first member has since
+ * joined, or the last one has left.
+ */
 function isPlanOutdated(plan: ResetPlan | undefined, detail: GroupDetail | undefined): boolean {
   if (plan === undefined || detail === undefined) return false
   // The members of an abridged detail can be older than the plan.
@@ -196,6 +201,7 @@ function isPlanOutdated(plan: ResetPlan | undefined, detail: GroupDetail | undef
 
 type ResetAction = RunnableAction<readonly [group: string, moves: ResetResult['undo'], options: { readonly isUndo: boolean }]>
 
+/** Returns the reason why the Apply button is disabled, or undefined if the plan can be applied. */
 function findNotReadyReason(plan: CallState<ResetPlan>, review: PlanReview | undefined, moveCount: number): string | undefined {
   if (plan.data === undefined) return plan.failure === undefined ? dialogTexts.planning : plan.failure.message
   if (review?.isAllowed === false) return review.text

@@ -17,24 +17,25 @@ import { hitsChoices, useSearchOptions, type Searching } from './use-search.ts'
 import { texts } from './texts.ts'
 import styles from './scan.module.css'
 
-const words = texts.scan
+const labels = texts.scan
 
 interface SearchFieldProps {
+  /** The state of the Messages view. */
   readonly messages: Messages
   /** Moves the focus to the rows. */
   readonly onArrowDown: () => void
 }
 
 /**
- * The search box of the Messages view. Typing filters the loaded rows, and Enter searches the topic from the chosen start. The
- * `draft` is the query in the box, and `submitted` is the query of the current search.
+ * The search box of the Messages view. Typing filters the loaded rows, and Enter starts a scan, which searches the whole topic from the
+ * chosen start. The `draft` is the query in the box, and `submitted` is the query of the current scan.
  */
 export function SearchField({ messages, onArrowDown }: SearchFieldProps) {
   const { context, searching, loadedRows, opensWithUnsubmittedQuery } = messages
   const { search, setSearch, submit } = searching
   const { draft } = search
   const input = useRef<HTMLTextAreaElement>(null)
-  useScreenKeys([{ key: '/', label: words.name, run: () => input.current?.select() }])
+  useScreenKeys([{ key: '/', label: labels.name, run: () => input.current?.select() }])
   useEffect(() => {
     if (opensWithUnsubmittedQuery) input.current?.focus()
   }, [opensWithUnsubmittedQuery])
@@ -45,11 +46,11 @@ export function SearchField({ messages, onArrowDown }: SearchFieldProps) {
     run: () => submit(recentSearch),
   }))
   const recentEntries =
-    recentSearches.length === 0 ? [] : [{ kind: 'group', label: words.recent, entries: recentSearches } as const]
+    recentSearches.length === 0 ? [] : [{ kind: 'group', label: labels.recent, entries: recentSearches } as const]
   return (
     <QueryBox
-      label={words.name}
-      placeholder={words.placeholder}
+      label={labels.name}
+      placeholder={labels.placeholder}
       value={draft}
       onChange={next => setSearch(withTyped(search, next))}
       onSubmit={() => submit(draft)}
@@ -62,7 +63,7 @@ export function SearchField({ messages, onArrowDown }: SearchFieldProps) {
       <MatchCount {...messages} />
       <SearchOrStopButton {...searching} />
       <Menu entries={[matchLimitEntry, ...recentEntries]} align="end">
-        <IconButton label={words.options}>
+        <IconButton label={labels.options}>
           <ChevronDown aria-hidden />
         </IconButton>
       </Menu>
@@ -70,29 +71,30 @@ export function SearchField({ messages, onArrowDown }: SearchFieldProps) {
   )
 }
 
+/** Returns the menu group in which the user chooses after how many matches a scan stops. */
 function useMatchLimitEntry(): MenuEntry {
   const [options, setOptions] = useSearchOptions()
   const entries = hitsChoices.map(hitsMax => ({
     kind: 'check' as const,
-    label: words.hits(hitsMax),
+    label: labels.hits(hitsMax),
     checked: options.hitsMax === hitsMax,
     run: () => setOptions({ ...options, hitsMax }),
   }))
-  return { kind: 'group', label: words.stopAfter, entries }
+  return { kind: 'group', label: labels.stopAfter, entries }
 }
 
 function SearchOrStopButton({ scan, search: { draft, submitted }, submit }: Searching) {
   if (scan?.isRunning === true)
     return (
       <Button key="stop" className={styles.action} onClick={() => cancelScan(scan.key)}>
-        {words.stop}
+        {labels.stop}
       </Button>
     )
   const isAlreadySubmitted = submitted !== null && isSameDraft(draft, submitted)
   if (isAlreadySubmitted || !canSearch(draft)) return null
   return (
-    <Button key="start" className={styles.action} title={words.startHint} onClick={() => submit(draft)}>
-      {words.start} <CornerDownLeft aria-hidden />
+    <Button key="start" className={styles.action} title={labels.startHint} onClick={() => submit(draft)}>
+      {labels.start} <CornerDownLeft aria-hidden />
     </Button>
   )
 }
@@ -102,18 +104,20 @@ function MatchCount(messages: Messages) {
   const { scan, rows, loadedRows, unsubmittedText } = messages
   // Show no count while only a part of the typed query is applied, since it would seem to be the count for all of it.
   if (!isWholeQueryApplied(messages)) return null
+  // `unsubmittedText` is what the user has typed but not submitted yet. It narrows the loaded rows down to `rows`.
   if (unsubmittedText === '') return scan !== null && renderScanCount(scan.state)
-  if (scan === null) return <CountLabel count={rows.length} unit={words.ofLoaded(loadedRows.length)} detail="" />
+  if (scan === null) return <CountLabel count={rows.length} unit={labels.ofLoaded(loadedRows.length)} detail="" />
   return (
     <CountLabel
       count={countMatches({ rows })}
-      unit={words.ofHits(countMatches(scan.state))}
-      detail={words.hitsFor(filterText(scan.request.filter))}
+      unit={labels.ofHits(countMatches(scan.state))}
+      detail={labels.hitsFor(filterText(scan.request.filter))}
     />
   )
 }
 
 function isWholeQueryApplied({ searching: { search }, scan, unsubmittedText, matching }: Messages): boolean {
+  // In these states, the rows still belong to the previous query, or could not be filtered at all.
   if (matching.state === 'outdated' || matching.state === 'unfiltered') return false
   const showsScanResult = scan !== null && unsubmittedText === ''
   const appliedText = showsScanResult ? (search.submitted?.text ?? '') : unsubmittedText
@@ -121,11 +125,12 @@ function isWholeQueryApplied({ searching: { search }, scan, unsubmittedText, mat
 }
 
 function renderScanCount(state: ScanState) {
-  // Before the first report, and after an error that came before it, nothing is known.
-  if (state.remaining === null && state.rows.length === 0) return null
+  // `remaining` is null until the scan first reports its progress.
+  const hasNoResultYet = state.remaining === null && state.rows.length === 0
+  if (hasNoResultYet) return null
   const isScanComplete = computeProgress(state) === 1
-  const detail = words.among(totals(state).scanned, isScanComplete)
-  return <CountLabel count={countMatches(state)} unit={words.found(countMatches(state), state.lostRows)} detail={detail} />
+  const detail = labels.among(totals(state).scanned, isScanComplete)
+  return <CountLabel count={countMatches(state)} unit={labels.found(countMatches(state), state.lostRows)} detail={detail} />
 }
 
 const CountLabel = ({ count, unit, detail }: { readonly count: number; readonly unit: string; readonly detail: string }) => (

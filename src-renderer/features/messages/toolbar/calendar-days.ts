@@ -1,3 +1,4 @@
+// Date arithmetic for the calendar in which the user picks a time. A day is a string such as `2026-11-01`.
 import { resolveLocalTime } from '../../../../src-main/shared/time/time-zone.ts'
 import { parseTime } from '../../../../src-main/shared/time/parse-time.ts'
 import { formatTime, timeFields } from '../../../widgets/display/time.ts'
@@ -13,23 +14,24 @@ export const findMonth = (ms: number, zone: string): Month => {
   return { year: Number(year), month: Number(month) }
 }
 
-export const monthsLater = ({ year, month }: Month, by: number): Month => {
-  const months = year * 12 + month - 1 + by
-  return { year: Math.floor(months / 12), month: (months % 12) + 1 }
+export const monthsLater = ({ year, month }: Month, count: number): Month => {
+  const monthsSinceYearZero = year * 12 + month - 1 + count
+  return { year: Math.floor(monthsSinceYearZero / 12), month: (monthsSinceYearZero % 12) + 1 }
 }
 
-/** Six weeks, starting on the Monday on or before the first of the month. Days have the form `2026-11-01`. */
+/** Returns the days of a month's calendar grid: six weeks, starting on the Monday on or before the first of the month. */
 export function daysOfMonth({ year, month }: Month): string[] {
-  const first = new Date(Date.UTC(year, month - 1, 1))
-  const weekday = (first.getUTCDay() + 6) % 7
-  return Array.from({ length: 42 }, (_, index) =>
-    new Date(Date.UTC(year, month - 1, 1 + index - weekday)).toISOString().slice(0, 10),
+  const firstOfMonth = new Date(Date.UTC(year, month - 1, 1))
+  // `getUTCDay` counts from Sunday.
+  const daysSinceMonday = (firstOfMonth.getUTCDay() + 6) % 7
+  return Array.from({ length: 6 * 7 }, (_, index) =>
+    new Date(Date.UTC(year, month - 1, 1 + index - daysSinceMonday)).toISOString().slice(0, 'YYYY-MM-DD'.length),
   )
 }
 
-export const formatDay = (ms: number, zone: string): string => formatTime(ms, zone).slice(0, 10)
+export const formatDay = (ms: number, zone: string): string => formatTime(ms, zone).slice(0, 'YYYY-MM-DD'.length)
 
-/** A day and a time of day in the time zone. An invalid time counts as midnight. */
+/** Returns the timestamp of a day and a time of day in a time zone. An invalid time counts as midnight. */
 export function momentOn(day: string, timeOfDay: string, zone: string): number {
   const parsed = parseTime(`${day} ${timeOfDay}`, { timeZone: zone, nowMs: 0 })
   if ('timestampMs' in parsed) return parsed.timestampMs

@@ -23,10 +23,12 @@ import { texts as savedViewTexts } from './texts.ts'
 import { summarizeView } from './view-route.ts'
 import { pageToView } from './view-state.ts'
 
-const words = savedViewTexts.save
+const labels = savedViewTexts.save
 
 interface SaveViewDialogProps {
+  /** The file that stores the saved views. */
   readonly file: SavedFileState
+  /** The state of the Messages page. */
   readonly messages: Messages
   readonly columns: ColumnsInView | null
   readonly onClose: () => void
@@ -37,6 +39,7 @@ interface SaveViewDialogProps {
  * only the query, which gives a plain search that applies to any topic.
  */
 export function SaveViewDialog({ file, messages, columns, onClose }: SaveViewDialogProps) {
+  // The saved view that the page is currently showing, if any.
   const [openView, setOpenView] = useOpenView()
   const [isOnlyQuery, setOnlyQuery] = useState(false)
   const fullView = buildViewFromPage(messages, columns)
@@ -45,26 +48,26 @@ export function SaveViewDialog({ file, messages, columns, onClose }: SaveViewDia
   const save = async (name: string) => {
     await bridge.call('saved.changeView', { before: findSavedView(name) ?? null, after: { ...view, name } })
     if (openView !== undefined && !isOnlyQuery) setOpenView({ ...openView, name })
-    toast({ level: 'info', title: words.saved(name), detail: file.path })
+    toast({ level: 'info', title: labels.saved(name), detail: file.path })
   }
   const describeReplacement = (name: string) => {
     const replacedView = findSavedView(name)
-    return replacedView && { action: words.replace, hint: words.replaces(shortenLabel(summarizeView(replacedView))) }
+    return replacedView && { action: labels.replace, hint: labels.replaces(shortenLabel(summarizeView(replacedView))) }
   }
   const unsavedFilterTexts = listUnsavedFilters(messages.searching).map(filterText)
   const needsNewFormat = !isOnlyQuery && isSharedInOldFormat(file)
   return (
     <NameDialog
-      title={words.title}
+      title={labels.title}
       initial={openView?.name ?? ''}
       describeReplacement={describeReplacement}
       run={save}
       onClose={onClose}
     >
       <Summary view={view} choice={messages.reading.choice} />
-      {fullView.query !== '' && <Checkbox label={words.onlyQuery} checked={isOnlyQuery} onChange={setOnlyQuery} />}
-      {unsavedFilterTexts.length > 0 && <p className="warn">{words.leftOut(unsavedFilterTexts.join(', '))}</p>}
-      {needsNewFormat && <p className="muted">{words.newFormat}</p>}
+      {fullView.query !== '' && <Checkbox label={labels.onlyQuery} checked={isOnlyQuery} onChange={setOnlyQuery} />}
+      {unsavedFilterTexts.length > 0 && <p className="warn">{labels.leftOut(unsavedFilterTexts.join(', '))}</p>}
+      {needsNewFormat && <p className="muted">{labels.newFormat}</p>}
     </NameDialog>
   )
 }
@@ -82,7 +85,8 @@ function isSharedInOldFormat({ isChosen: isSharedFile, views, searches }: SavedF
 }
 
 function buildViewFromPage({ context, reading, searching, loadedRows, fields }: Messages, columns: ColumnsInView | null) {
-  // Automatic columns are only known once there are rows. There are none if the user, or an open view, has chosen the columns.
+  // Columns are chosen automatically from the loaded rows, so they are unknown until there are rows. That does not apply if the user
+  // has added fields as columns, or if an open view has set the complete layout.
   const areColumnsKnown =
     columns !== null && (loadedRows.length > 0 || fields.length > 0 || columns.choice.layout.isComplete === true)
   return pageToView({
@@ -112,13 +116,13 @@ function Summary({ view, choice }: { readonly view: SavedView; readonly choice: 
     keyDecoder !== 'auto' && messagesTexts.view.keyAs(decoderTitle(keyDecoder)),
   )
   const facts: (readonly [string, ReactNode])[] = [
-    [words.topic, topic ?? savedViewTexts.menu.anyTopic],
-    [words.range, topic !== null && rangeText],
-    [words.records, recordsText],
-    [words.query, query !== '' && caseSensitive ? words.matchingCase(query) : query],
-    [words.columns, columns?.join(', ')],
-    [words.order, order && words.orderBy(order.by, order.descending)],
-    [words.decoders, decodersText],
+    [labels.topic, topic ?? savedViewTexts.menu.anyTopic],
+    [labels.range, topic !== null && rangeText],
+    [labels.records, recordsText],
+    [labels.query, query !== '' && caseSensitive ? labels.matchingCase(query) : query],
+    [labels.columns, columns?.join(', ')],
+    [labels.order, order && labels.orderBy(order.by, order.descending)],
+    [labels.decoders, decodersText],
   ]
   return <Facts facts={facts.filter(([, value]) => Boolean(value))} />
 }
@@ -132,6 +136,6 @@ function describeRelativeRange({ from, until }: SavedView, choice: StartChoice):
   const hasRelativeTime = relativeTimes.some(text => text === from || text === until)
   if (!hasRelativeTime) return undefined
   if (from !== null && until !== null) return messagesTexts.toolbar.range(from, until)
-  if (from !== null) return words.from(from)
-  return until === null ? undefined : words.until(until)
+  if (from !== null) return labels.from(from)
+  return until === null ? undefined : labels.until(until)
 }

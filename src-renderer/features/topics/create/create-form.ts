@@ -1,3 +1,4 @@
+// The state and validation of the form that creates a topic.
 import type { Failure } from '../../../../src-main/contract/failure.ts'
 import type { ConfigDefinition } from '../../../../src-main/contract/views/topics.ts'
 import { parseWholeNumber } from '../../../../src-main/shared/text/typed-number.ts'
@@ -5,7 +6,7 @@ import { configError } from '../../../common/configs/config-rules.ts'
 import { plainSetting } from '../../../common/configs/typed-setting.ts'
 import { texts } from '../texts.ts'
 
-const words = texts.name
+const nameMessages = texts.name
 
 /** Kafka's limit. */
 const topicNameMax = 249
@@ -17,33 +18,34 @@ interface NameCheck {
 
 /** Validates a name against Kafka's rules as the user types. */
 export function checkTopicName(name: string, existingTopics: readonly string[]): NameCheck {
-  const error = shapeError(name) ?? findNameCollision(name, existingTopics)
+  const error = findNameSyntaxError(name) ?? findNameCollision(name, existingTopics)
   if (error !== undefined) return { error }
-  if (name.includes('.') && name.includes('_')) return { warning: words.mixed }
+  // Such a name is valid, but could collide with another one in metrics.
+  if (name.includes('.') && name.includes('_')) return { warning: nameMessages.mixed }
   return {}
 }
 
-function shapeError(name: string): string | undefined {
-  if (name === '') return words.missing
-  if (name === '.' || name === '..') return words.dots
-  if (name.length > topicNameMax) return words.tooLong(topicNameMax, name.length)
+function findNameSyntaxError(name: string): string | undefined {
+  if (name === '') return nameMessages.missing
+  if (name === '.' || name === '..') return nameMessages.dots
+  if (name.length > topicNameMax) return nameMessages.tooLong(topicNameMax, name.length)
   const invalidCharacter = /[^A-Za-z0-9._-]/u.exec(name)?.[0]
   if (invalidCharacter === undefined) return undefined
-  const characterText = /\s/.test(invalidCharacter) ? words.aSpace : `“${invalidCharacter}”`
-  return words.notAllowed(characterText)
+  const characterText = /\s/.test(invalidCharacter) ? nameMessages.aSpace : `“${invalidCharacter}”`
+  return nameMessages.notAllowed(characterText)
 }
 
 function findNameCollision(name: string, existingTopics: readonly string[]): string | undefined {
-  if (existingTopics.includes(name)) return words.taken
-  const metric = metricName(name)
-  const collidingTopic = existingTopics.find(topic => metricName(topic) === metric)
-  return collidingTopic === undefined ? undefined : words.clash(collidingTopic)
+  if (existingTopics.includes(name)) return nameMessages.taken
+  const metricName = toMetricName(name)
+  const collidingTopic = existingTopics.find(topic => toMetricName(topic) === metricName)
+  return collidingTopic === undefined ? undefined : nameMessages.clash(collidingTopic)
 }
 
 /** Kafka's metrics replace dots with underscores, so brokers reject `a.b` if `a_b` exists. */
-const metricName = (name: string): string => name.replaceAll('.', '_')
+const toMetricName = (name: string): string => name.replaceAll('.', '_')
 
-const { numbers } = texts
+const numberMessages = texts.numbers
 
 /** The form's raw input. `configs` contains only the changed properties. */
 export interface CreateForm {
@@ -77,9 +79,9 @@ export function validateCreateForm(
   definitions: readonly ConfigDefinition[],
 ): FormErrors {
   const nameError = checkTopicName(form.name, existingTopics).error
-  const partitionsError = countError(form.partitions, partitionsMax)
+  const partitionsError = findCountError(form.partitions, partitionsMax)
   const replicationFactorError =
-    form.replicationFactor.trim() === '' ? undefined : countError(form.replicationFactor, replicationFactorMax)
+    form.replicationFactor.trim() === '' ? undefined : findCountError(form.replicationFactor, replicationFactorMax)
   const configErrors: Record<string, string> = {}
   for (const [config, value] of Object.entries(form.configs)) {
     const definition = definitions.find(candidate => candidate.name === config)
@@ -94,11 +96,12 @@ export function validateCreateForm(
   }
 }
 
-function countError(text: string, max: number): string | undefined {
+function findCountError(text: string, max: number): string | undefined {
+  // `ambiguity` is an error message for a text such as `1,500`, which can be read in two ways.
   const { value: count, ambiguity } = parseWholeNumber(text)
-  if (count === undefined) return ambiguity ?? numbers.whole
-  if (count < 1) return numbers.atLeastOne
-  return count > max ? numbers.atMost(max) : undefined
+  if (count === undefined) return ambiguity ?? numberMessages.whole
+  if (count < 1) return numberMessages.atLeastOne
+  return count > max ? numberMessages.atMost(max) : undefined
 }
 
 export const hasErrors = (errors: FormErrors): boolean =>
@@ -109,7 +112,7 @@ export const hasErrors = (errors: FormErrors): boolean =>
 export const topicPresets = {
   events: {},
   table: { 'cleanup.policy': 'compact' },
-  // Brokers delete only whole segments, and by default a segment spans seven days.
+  // Short retention also needs short segments, because brokers delete only whole ones, and by default a segment spans seven days.
   brief: { 'cleanup.policy': 'delete', 'retention.ms': '1 hour', 'segment.ms': '10 minutes' },
 } as const satisfies Readonly<Record<string, Readonly<Record<string, string>>>>
 export type TopicPreset = keyof typeof topicPresets
@@ -127,7 +130,7 @@ export const findTopicPreset = ({ configs }: CreateForm): TopicPreset | undefine
     return presetProperties.every(name => configs[name] === presetConfigs[name])
   })
 
-/** Builds the input for `topics.create`. */
+/** Builds the input for `topics.create`. `plainSetting` converts a value such as `1 hour` into the number that Kafka expects. */
 export function buildCreateInput(form: CreateForm): {
   partitions: number
   replicationFactor: number | null

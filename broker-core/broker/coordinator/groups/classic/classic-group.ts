@@ -1,3 +1,5 @@
+// The state of a group that uses the classic rebalance protocol (JoinGroup and SyncGroup), and the rules that read it. In this
+// protocol, a "protocol" is an assignor, such as `range`, with the member's metadata for it.
 import { assert } from '../../../../kafka/base/assert.ts'
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
 import type { Ticket } from '../../runtime/machine.ts'
@@ -6,7 +8,7 @@ import type { Ticket } from '../../runtime/machine.ts'
 export type ClassicState = 'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Dead'
 
 /** The possible next states. A new group is Empty. */
-const moves: Readonly<Record<ClassicState, readonly ClassicState[]>> = {
+const allowedTransitions: Readonly<Record<ClassicState, readonly ClassicState[]>> = {
   Empty: ['PreparingRebalance', 'Dead'],
   PreparingRebalance: ['CompletingRebalance', 'Empty', 'Dead'],
   CompletingRebalance: ['Stable', 'PreparingRebalance', 'Dead'],
@@ -49,18 +51,20 @@ export interface ClassicMember {
   readonly clientHost: string
   readonly rebalanceTimeoutMs: number
   readonly sessionTimeoutMs: number
-  /** In the order of the member's preference. After loading, only the selected one. */
+  /** In the order of the member's preference. After the group is loaded from the log, this has only the selected protocol. */
   readonly protocols: readonly ClassicProtocol[]
   readonly assignment: Uint8Array
-  /** It has never had a response to a JoinGroup; its session starts with the first one. */
+  /** True until the member's first JoinGroup response, which starts its session. */
   readonly isNew: boolean
+  /** Identifies the JoinGroup request while it is waiting for its response. */
   readonly joinTicket?: Ticket<JoinReply>
+  /** Identifies the SyncGroup request while it is waiting for its response. */
   readonly syncTicket?: Ticket<SyncReply>
 }
 
 /**
- * A group of the classic protocol as an immutable value. Members, generation, protocol, leader and assignments are stored.
- * Waiting requests are soft state: members send them again to a new coordinator.
+ * A group of the classic protocol as an immutable value. Members, generation, protocol, leader and assignments are written to the log.
+ * Waiting requests are kept only in memory, because members send them again to a new coordinator.
  */
 export interface ClassicGroup {
   readonly type: 'classic'
@@ -80,8 +84,9 @@ export interface ClassicGroup {
   readonly pendingMembers: ReadonlySet<string>
   /** Members that have not sent SyncGroup in this generation (GRP-07). */
   readonly pendingSync: ReadonlySet<string>
-  /** The present join phase is the first one of an empty group, which may be extended (GRP-01). */
+  /** True during the first rebalance of an empty group, which is delayed so that more members can join (GRP-01). */
   readonly isInitialRebalance: boolean
+  /** True if a member has joined during the current delay of that first rebalance. The delay is then extended. */
   readonly memberJoinedWhileDelayed: boolean
   /** Topics of all members in the selected protocol; undefined when they are unknown (not the consumer protocol). */
   readonly subscribedTopics: ReadonlySet<string> | undefined
@@ -107,30 +112,31 @@ export function emptyClassicGroup(groupId: string, nowMs: number): ClassicGroup 
   }
 }
 
+/** Returns the group in a new state. */
 export function movedTo(group: ClassicGroup, state: ClassicState, nowMs: number): ClassicGroup {
-  assert(moves[group.state].includes(state), `a classic group does not move from ${group.state} to ${state}`)
+  assert(allowedTransitions[group.state].includes(state), `a classic group does not move from ${group.state} to ${state}`)
   return { ...group, state, stateSinceMs: nowMs }
 }
 
-/** Compares the member in a request with the members of the group (GRP-12). */
+/** Returns the error for a request from an unknown or fenced member, or undefined if the member belongs to the group (GRP-12). */
 export function memberRefusal(
   group: ClassicGroup,
   identity: { readonly memberId: string; readonly groupInstanceId: string | null },
 ): KafkaErrorName | undefined {
   if (identity.groupInstanceId !== null) {
-    const present = group.staticMembers.get(identity.groupInstanceId)
-    if (present === undefined) return 'UNKNOWN_MEMBER_ID'
-    if (present !== identity.memberId) return 'FENCED_INSTANCE_ID'
+    const registeredMemberId = group.staticMembers.get(identity.groupInstanceId)
+    if (registeredMemberId === undefined) return 'UNKNOWN_MEMBER_ID'
+    if (registeredMemberId !== identity.memberId) return 'FENCED_INSTANCE_ID'
   }
   return group.members.has(identity.memberId) ? undefined : 'UNKNOWN_MEMBER_ID'
 }
 
-/** Protocols that every member supports. */
-function candidates(group: ClassicGroup): ReadonlySet<string> {
+/** Returns the names of the protocols that every member supports. */
+function findCommonProtocols(group: ClassicGroup): ReadonlySet<string> {
   let common: Set<string> | undefined
   for (const { protocols } of group.members.values()) {
-    const own = new Set(protocols.map(protocol => protocol.name))
-    common = common === undefined ? own : new Set([...common].filter(name => own.has(name)))
+    const supported = new Set(protocols.map(protocol => protocol.name))
+    common = common === undefined ? supported : new Set([...common].filter(name => supported.has(name)))
   }
   return common ?? new Set()
 }
@@ -148,7 +154,7 @@ export function supportsProtocols(group: ClassicGroup, protocolType: string, pro
  * GRP-04: the protocol with most votes among those that all members support. Each member votes for the one that it prefers most.
  */
 export function selectProtocol(group: ClassicGroup): string {
-  const common = candidates(group)
+  const common = findCommonProtocols(group)
   const votes = new Map<string, number>()
   for (const { protocols } of group.members.values()) {
     const vote = protocols.find(({ name }) => common.has(name))
@@ -170,12 +176,14 @@ export const noBytes = new Uint8Array(0)
 export function hasSameProtocols(member: ClassicMember, protocols: readonly ClassicProtocol[]): boolean {
   return (
     member.protocols.length === protocols.length &&
-    member.protocols.every((own, at) => own.name === protocols[at]?.name && sameBytes(own.metadata, protocols[at].metadata))
+    member.protocols.every(
+      (own, index) => own.name === protocols[index]?.name && haveSameBytes(own.metadata, protocols[index].metadata),
+    )
   )
 }
 
-function sameBytes(left: Uint8Array, right: Uint8Array): boolean {
-  return left.length === right.length && left.every((byte, at) => byte === right[at])
+function haveSameBytes(left: Uint8Array, right: Uint8Array): boolean {
+  return left.length === right.length && left.every((byte, index) => byte === right[index])
 }
 
 /** GRP-03: the longest of the members' rebalance timeouts. */
@@ -185,6 +193,7 @@ export function rebalanceTimeoutMs(group: ClassicGroup): number {
   return longest
 }
 
+/** Whether every member is waiting for a JoinGroup response, so that the join phase can end. */
 export function hasAllMembersJoined(group: ClassicGroup): boolean {
   if (group.pendingMembers.size > 0) return false
   for (const member of group.members.values()) if (member.joinTicket === undefined) return false
