@@ -28,7 +28,7 @@ export async function openLocalRegistry(
   options: RegistryOptions = {},
 ): Promise<LocalRegistry> {
   const registry = await openSchemaRegistry(port, options)
-  const end = new AbortController()
+  const closeController = new AbortController()
   const { promise: ready, resolve, reject } = deferred<void>()
   // Avoids an unhandled rejection if nobody waits for `ready`.
   ready.catch(() => undefined)
@@ -38,7 +38,7 @@ export async function openLocalRegistry(
     resolve()
   }
   void followCluster(registry, cluster, {
-    signal: end.signal,
+    signal: closeController.signal,
     onConnected,
     onLost: () => isConnected.set(false),
     onFailure: reject,
@@ -48,17 +48,21 @@ export async function openLocalRegistry(
     ready,
     checkpoint: registry.checkpoint,
     async caughtUp() {
-      for await (const is of isConnected.read(AbortSignal.timeout(caughtUpWithinMs))) if (is) return
+      // `read` yields the current value, and then each change.
+      for await (const hasConnected of isConnected.read(AbortSignal.timeout(caughtUpWithinMs))) if (hasConnected) return
     },
     async close() {
-      end.abort()
+      closeController.abort()
       resolve()
       await registry.close()
     },
   }
 }
 
-/** Opens the default registry on the first free port of the list. Returns undefined if all are in use. */
+/**
+ * Opens the registry on the first free port of the list. Returns undefined if all are in use. It is lazy: it creates its topic only
+ * at the first write.
+ */
 export async function openLocalRegistryAt(
   ports: readonly number[],
   cluster: Watched<LocalClusterView>,
@@ -74,24 +78,29 @@ interface FollowOptions {
   readonly onFailure: (error: Error) => void
 }
 
-/** Does not await a connection attempt, because one that started before the plain listener was closed takes a minute to fail. */
+/**
+ * Connects the registry whenever the cluster is running. Disconnects it when all brokers are down, or when the plaintext listener is
+ * closed or reopened, which changes whether it needs SASL.
+ */
 async function followCluster(
   registry: SchemaRegistry,
   cluster: Watched<LocalClusterView>,
   options: FollowOptions,
 ): Promise<void> {
-  let current: { readonly signsIn: boolean; readonly end: AbortController } | undefined
+  let connection: { readonly usesSasl: boolean; readonly abortController: AbortController } | undefined
   for await (const { state, brokers, onlySecured } of cluster.read(options.signal)) {
     const usesSasl = onlySecured !== undefined
-    if (current !== undefined && (current.signsIn !== usesSasl || brokers.every(broker => broker.state !== 'running'))) {
-      current.end.abort()
-      current = undefined
+    const areAllBrokersDown = brokers.every(broker => broker.state !== 'running')
+    if (connection !== undefined && (connection.usesSasl !== usesSasl || areAllBrokersDown)) {
+      connection.abortController.abort()
+      connection = undefined
       options.onLost()
       await registry.disconnect().catch(options.onFailure)
     }
-    if (current !== undefined || state !== 'running' || options.signal.aborted) continue
-    current = { signsIn: usesSasl, end: new AbortController() }
-    const signal = AbortSignal.any([options.signal, current.end.signal])
+    if (connection !== undefined || state !== 'running' || options.signal.aborted) continue
+    connection = { usesSasl, abortController: new AbortController() }
+    const signal = AbortSignal.any([options.signal, connection.abortController.signal])
+    // This is not awaited, because an attempt that started before the plaintext listener was closed takes a minute to fail.
     void connectWithRetries(() => registry.connect(cluster.value.bootstrap), { ...options, signal })
   }
 }

@@ -1,3 +1,5 @@
+// The URL formats of pages. A page's "choice" is the state that its URL carries, such as the selected group.
+// For example, the segments `billing/rebalance/1700000000000` are `{ group: 'billing', rebalanceMs: 1700000000000 }`.
 import { parseTimelineChoice, timelineParts, type TimelineChoice } from './timeline-route.ts'
 
 /** Converts a page's state to and from the URL segments that follow the page's name. */
@@ -7,7 +9,7 @@ export interface Address<Choice> {
   readonly read: (parts: readonly string[]) => Choice | undefined
 }
 
-const isNumber = (text: string | undefined): text is string => /^\d{1,15}$/.test(text ?? '')
+const isWholeNumber = (text: string | undefined): text is string => /^\d{1,15}$/.test(text ?? '')
 
 export interface OverviewChoice {
   /** The row of this broker is highlighted. */
@@ -15,7 +17,7 @@ export interface OverviewChoice {
 }
 export const overviewAddress: Address<OverviewChoice> = {
   write: ({ broker }) => (broker === undefined ? [] : ['broker', String(broker)]),
-  read: ([part, id]) => (part === 'broker' && isNumber(id) ? { broker: Number(id) } : {}),
+  read: ([keyword, id]) => (keyword === 'broker' && isWholeNumber(id) ? { broker: Number(id) } : {}),
 }
 
 export interface GroupChoice {
@@ -25,8 +27,10 @@ export interface GroupChoice {
 }
 export const groupAddress: Address<GroupChoice> = {
   write: ({ group, rebalanceMs }) => [group, ...(rebalanceMs === undefined ? [] : ['rebalance', String(rebalanceMs)])],
-  read: ([group, part, atMs]) =>
-    group === undefined ? undefined : { group, ...(part === 'rebalance' && isNumber(atMs) ? { rebalanceMs: Number(atMs) } : {}) },
+  read([group, keyword, atMs]) {
+    if (group === undefined) return undefined
+    return keyword === 'rebalance' && isWholeNumber(atMs) ? { group, rebalanceMs: Number(atMs) } : { group }
+  },
 }
 
 export interface SubjectChoice {
@@ -36,10 +40,11 @@ export interface SubjectChoice {
 }
 export const subjectAddress: Address<SubjectChoice> = {
   write: ({ subject, version }) => [subject, ...(version === undefined ? [] : ['version', String(version)])],
-  read: ([subject, part, version = '']) =>
-    subject === undefined
-      ? undefined
-      : { subject, ...(part === 'version' && /^[1-9]\d{0,9}$/.test(version) ? { version: Number(version) } : {}) },
+  read([subject, keyword, version = '']) {
+    if (subject === undefined) return undefined
+    const hasVersion = keyword === 'version' && /^[1-9]\d{0,9}$/.test(version)
+    return hasVersion ? { subject, version: Number(version) } : { subject }
+  },
 }
 
 export const connectorViews = ['tasks', 'settings', 'offsets'] as const
@@ -75,7 +80,7 @@ export const transactionsAddress: Address<{
 }> = {
   write: ({ chosen }) => (chosen === undefined ? [] : [chosen.transactionalId, String(chosen.atMs)]),
   read: ([transactionalId, atMs]) =>
-    transactionalId !== undefined && isNumber(atMs) ? { chosen: { transactionalId, atMs: Number(atMs) } } : {},
+    transactionalId !== undefined && isWholeNumber(atMs) ? { chosen: { transactionalId, atMs: Number(atMs) } } : {},
 }
 
 /** A text to search for in all topics. */
@@ -93,7 +98,7 @@ export interface HistoryTarget {
   /** Identifies a record that was lost with its leader, whose offset may since have been reused. */
   readonly leaderEpoch?: number
 }
-/** For example `key/C-1004`, or `record/orders/3/512404`. */
+/** The Trace page shows either a search, as in `key/C-1004`, or the history of one record, as in `record/orders/3/512404`. */
 export const traceAddress: Address<{ readonly search?: TraceSearch; readonly record?: HistoryTarget }> = {
   write({ search, record }) {
     if (record !== undefined) {
@@ -103,17 +108,17 @@ export const traceAddress: Address<{ readonly search?: TraceSearch; readonly rec
     return search === undefined ? [] : [search.in, search.text, ...(search.aroundMs === null ? [] : [String(search.aroundMs)])]
   },
   read(parts) {
-    const [where, text = '', aroundMs] = parts
-    if (where === 'record') return parseHistoryTarget(parts.slice(1))
-    if ((where !== 'headers' && where !== 'key' && where !== 'any') || text === '') return {}
-    return { search: { text, in: where, aroundMs: isNumber(aroundMs) ? Number(aroundMs) : null } }
+    const [kind, text = '', aroundMs] = parts
+    if (kind === 'record') return parseHistoryTarget(parts.slice(1))
+    if ((kind !== 'headers' && kind !== 'key' && kind !== 'any') || text === '') return {}
+    return { search: { text, in: kind, aroundMs: isWholeNumber(aroundMs) ? Number(aroundMs) : null } }
   },
 }
 
-function parseHistoryTarget([topic, partition, offset, part, epoch]: readonly string[]): { record?: HistoryTarget } {
-  if (!topic || !isNumber(partition) || !isNumber(offset)) return {}
+function parseHistoryTarget([topic, partition, offset, keyword, epoch]: readonly string[]): { record?: HistoryTarget } {
+  if (!topic || !isWholeNumber(partition) || !isWholeNumber(offset)) return {}
   const record = { topic, partition: Number(partition), offset: Number(offset) }
-  return { record: part === 'epoch' && isNumber(epoch) ? { ...record, leaderEpoch: Number(epoch) } : record }
+  return { record: keyword === 'epoch' && isWholeNumber(epoch) ? { ...record, leaderEpoch: Number(epoch) } : record }
 }
 
 export interface ClientsChoice {

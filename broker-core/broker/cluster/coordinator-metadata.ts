@@ -6,8 +6,8 @@ import { dynamicConfigs } from '../controller/topic-settings.ts'
 /** The part of this broker's metadata that coordinators need. */
 export function coordinatorMetadata(view: MetadataView): CoordinatorMetadata {
   return {
-    topic: name => reduced(view.image().topicsByName.get(name)),
-    topicById: topicId => reduced(view.image().topicsById.get(topicId)),
+    topic: name => toCoordinatorTopic(view.image().topicsByName.get(name)),
+    topicById: topicId => toCoordinatorTopic(view.image().topicsById.get(topicId)),
     topicNames: () => view.image().topicsByName.keys(),
     partitionLeader: (topic, partition) => view.image().topicsByName.get(topic)?.partitions[partition]?.leader,
     partitionRacks(topic, partition) {
@@ -21,16 +21,16 @@ export function coordinatorMetadata(view: MetadataView): CoordinatorMetadata {
     },
     groupConfig: groupId => dynamicConfigs(view.image(), resourceTypes.group, groupId),
     featureLevel: name => view.image().features.get(name) ?? 0,
-    watchTopics: listener => view.subscribe(delta => notify(delta, listener)),
+    watchTopics: listener => view.subscribe(delta => notifyOfTopicChanges(delta, listener)),
   }
 }
 
-function reduced(topic: TopicImage | undefined): CoordinatorTopic | undefined {
+function toCoordinatorTopic(topic: TopicImage | undefined): CoordinatorTopic | undefined {
   return topic && { name: topic.name, topicId: topic.topicId, partitionCount: topic.partitions.length }
 }
 
-/** Reports only what coordinators need: topics that were created, deleted or extended. */
-function notify(
+/** Reports only what coordinators need: topics that were created or deleted, or that got more partitions. */
+function notifyOfTopicChanges(
   { previous, next, changedTopicIds, deletedTopics }: MetadataDelta,
   listener: (change: TopicsChange) => void,
 ): void {
@@ -40,6 +40,6 @@ function notify(
     if (topic === undefined) continue
     if (previous.topicsById.get(topicId)?.partitions.length !== topic.partitions.length) changed.add(topic.name)
   }
-  const deleted = deletedTopics.flatMap(topic => reduced(topic) ?? [])
+  const deleted = deletedTopics.flatMap(topic => toCoordinatorTopic(topic) ?? [])
   if (changed.size > 0 || deleted.length > 0) listener({ changed, deleted })
 }

@@ -15,9 +15,9 @@ interface TopicCreationOptions {
   readonly metadata: MetadataView
   readonly logger: Logger
   readonly timeoutMs: number
-  /** The settings of each internal topic, whoever requests it. */
+  /** The settings of each internal topic. They apply even if a client, not a coordinator, causes its creation. */
   readonly internalTopics: readonly InternalTopicPlan[]
-  /** For topics that clients name; -1 leaves the value to the controller. */
+  /** The defaults for auto-created topics. -1 leaves a value to the controller. */
   readonly defaults: TopicDefaults
 }
 
@@ -26,21 +26,24 @@ export interface TopicDefaults {
   readonly replicationFactor: number
 }
 
-/** Creates topics on behalf of a broker: topics that a client names (META-01) and topics that coordinators write to (INT-01). */
+/** Creates topics on behalf of a broker: auto-created topics that a client requests (META-01), and internal topics (INT-01). */
 export interface TopicCreators {
   readonly internalTopics: InternalTopics
   /** Uses the defaults of this broker; internal topics get the settings of their coordinator (INT-01). Never rejects. */
   createByName(names: readonly string[]): Promise<ReadonlyMap<string, KafkaErrorName>>
-  /** With the defaults of the controller, and these settings. Never rejects. */
+  /** Creates a topic with these configs, and the controller's default partition count and replication factor. Never rejects. */
   createWith(name: string, configs: Readonly<Record<string, string>>): Promise<KafkaErrorName>
-  /** In one request. Resolves with the reason for each topic that does not exist afterwards. Never rejects. */
+  /** Creates the topics in one request. Resolves with the reason for each topic that does not exist afterwards. Never rejects. */
   createAll(topics: readonly CreatableTopic[]): Promise<ReadonlyMap<string, string>>
 }
 
 const reportedNamesMax = 1_000
 
-/** META-13: a Metadata response cannot say why a name is rejected, so the broker logs it: once, however often clients retry. */
-function createTwinReporter({ logger, metadata }: TopicCreationOptions): (topic: string, error: string) => void {
+/**
+ * META-13: a name is rejected if it differs from an existing topic's only in case. A Metadata response cannot give that reason, so the
+ * broker logs it, once per name.
+ */
+function createCaseCollisionReporter({ logger, metadata }: TopicCreationOptions): (topic: string, error: string) => void {
   const reported = new Set<string>()
   return (topic, error) => {
     if (reported.has(topic) || findCaseTwins(metadata.image(), topic).length === 0) return
@@ -50,35 +53,36 @@ function createTwinReporter({ logger, metadata }: TopicCreationOptions): (topic:
 }
 
 export function topicCreation(options: TopicCreationOptions): TopicCreators {
-  const onInvalidName = createTwinReporter(options)
-  /** One request per name at a time. Everyone who asks meanwhile gets the same response. */
-  const underWay = new Map<string, Promise<KafkaErrorName>>()
+  const onInvalidName = createCaseCollisionReporter(options)
+  /** Concurrent callers for the same topic share one request. */
+  const pendingByName = new Map<string, Promise<KafkaErrorName>>()
   const create = (topic: CreatableTopic): Promise<KafkaErrorName> => {
-    const present = underWay.get(topic.name)
-    if (present !== undefined) return present
-    const answer = ask(options, topic, onInvalidName).finally(() => underWay.delete(topic.name))
-    underWay.set(topic.name, answer)
-    return answer
+    const pending = pendingByName.get(topic.name)
+    if (pending !== undefined) return pending
+    const response = createOne(options, topic, onInvalidName).finally(() => pendingByName.delete(topic.name))
+    pendingByName.set(topic.name, response)
+    return response
   }
   const internalTopics: InternalTopics = {
     async ensure(plan) {
       if (options.metadata.image().topicsByName.has(plan.name)) return 'NONE'
-      const result = await create(plannedTopic(plan))
-      const isThere = options.metadata.image().topicsByName.has(plan.name)
-      if (isThere) return 'NONE'
+      const result = await create(topicFromPlan(plan))
+      const exists = options.metadata.image().topicsByName.has(plan.name)
+      if (exists) return 'NONE'
       options.logger.write('info', 'internal-topic.requested', { topic: plan.name, result })
       return 'COORDINATOR_NOT_AVAILABLE'
     },
   }
   return {
     internalTopics,
-    createWith: (name, configs) => create(plannedTopic({ name, partitionCount: -1, replicationFactor: -1, configs })),
+    createWith: (name, configs) => create(topicFromPlan({ name, partitionCount: -1, replicationFactor: -1, configs })),
     createAll: topics => createAll(options, topics),
     async createByName(names) {
-      const planOf = (name: string) => options.internalTopics.find(plan => plan.name === name)
-      const topicOf = (name: string, plan = planOf(name)) =>
-        plan === undefined ? topicWithDefaults(name, options.defaults) : plannedTopic(plan)
-      const results = await Promise.all(names.map(async name => [name, await create(topicOf(name))] as const))
+      const toCreatableTopic = (name: string) => {
+        const internalPlan = options.internalTopics.find(plan => plan.name === name)
+        return internalPlan === undefined ? topicWithDefaults(name, options.defaults) : topicFromPlan(internalPlan)
+      }
+      const results = await Promise.all(names.map(async name => [name, await create(toCreatableTopic(name))] as const))
       return new Map(results)
     },
   }
@@ -88,11 +92,11 @@ function sendCreateTopics(
   { controller, timeoutMs }: TopicCreationOptions,
   topics: readonly CreatableTopic[],
 ): Promise<ResponseOf<typeof createTopics>> {
-  const notController = (result: { errorCode: number }) => errorName(result.errorCode) === 'NOT_CONTROLLER'
+  const isNotController = (result: { errorCode: number }) => errorName(result.errorCode) === 'NOT_CONTROLLER'
   return controller.send(
     createTopics,
     { topics, timeoutMs, validateOnly: false },
-    { timeoutMs, isMisdirected: response => response.topics.some(notController) },
+    { timeoutMs, isMisdirected: response => response.topics.some(isNotController) },
   )
 }
 
@@ -106,15 +110,15 @@ async function createAll(options: TopicCreationOptions, topics: readonly Creatab
   }
 }
 
-async function ask(
+async function createOne(
   options: TopicCreationOptions,
   topic: CreatableTopic,
   onInvalidName: (topic: string, error: string) => void,
 ): Promise<KafkaErrorName> {
   try {
-    const answer = await sendCreateTopics(options, [topic])
-    const error = errorName(answer.topics[0]?.errorCode ?? -1)
-    if (error === 'INVALID_TOPIC_EXCEPTION') onInvalidName(topic.name, answer.topics[0]?.errorMessage ?? error)
+    const response = await sendCreateTopics(options, [topic])
+    const error = errorName(response.topics[0]?.errorCode ?? -1)
+    if (error === 'INVALID_TOPIC_EXCEPTION') onInvalidName(topic.name, response.topics[0]?.errorMessage ?? error)
     return error
   } catch (error) {
     options.logger.write('warn', 'topic.creation-failed', { topic: topic.name, error: String(error) })
@@ -130,7 +134,7 @@ const topicWithDefaults = (name: string, { numPartitions, replicationFactor }: T
   configs: [],
 })
 
-const plannedTopic = (plan: Omit<InternalTopicPlan, 'name'> & { readonly name: string }): CreatableTopic => ({
+const topicFromPlan = (plan: Omit<InternalTopicPlan, 'name'> & { readonly name: string }): CreatableTopic => ({
   name: plan.name,
   numPartitions: plan.partitionCount,
   replicationFactor: plan.replicationFactor,

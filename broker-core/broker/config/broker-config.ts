@@ -16,7 +16,7 @@ import { checkSecurity } from './security-checks.ts'
 import {
   brokerValueProblem,
   isDefaultValue,
-  togetherProblems,
+  togetherProblems as findCombinationProblems,
   unsupportedProblem,
 } from '../../kafka/model/broker-config-rules.ts'
 
@@ -28,11 +28,11 @@ export interface BrokerConfig {
   /** False for a node that is a controller only (`process.roles=controller`). */
   readonly isBroker: boolean
   /**
-   * The client listener that brokers use among themselves. Port 0 means any free port. For a node that is a controller only, its
-   * one listener.
+   * The inter-broker listener, which clients can use too. Port 0 means any free port. For a node that is a controller only, this is
+   * its controller listener.
    */
   readonly listener: ListenerConfig
-  /** The address that clients of this listener get. Port 0 stands for the real port. */
+  /** The address that clients of this listener get. Port 0 stands for the port that was actually bound. */
   readonly advertised: ListenerConfig
   readonly otherListeners: readonly ClientListener[]
   /** Undefined for a node that is a broker only (`process.roles=broker`): an observer of the quorum. */
@@ -43,7 +43,7 @@ export interface BrokerConfig {
   readonly bootstrapServers: readonly { readonly host: string; readonly port: number }[]
   readonly logDirectories: readonly string[]
   readonly rack: string | null
-  /** Undefined: taken from `meta.properties`, or derived from the voters when the directory is new. */
+  /** If undefined, the id is taken from `meta.properties`, or derived from the voters when the directory is new. */
   readonly clusterId: string | undefined
   /** The values as given, by Kafka's names, including unknown properties. */
   readonly given: ReadonlyMap<string, string>
@@ -56,9 +56,9 @@ interface VoterConfig {
 }
 
 /**
- * Reads Kafka's names. Throws ConfigError for values that no broker can start with and for features that are missing here. `warn`
- * receives unknown names and properties without effect; `kafkaRefuses` receives values that work here but not in Kafka (as a
- * warning unless given). `containerName` is the host name if the node runs in the image.
+ * Parses server properties. Throws ConfigError for invalid values, and for features that Brokerbench's broker does not have.
+ * `warn` is called for properties that are unknown or have no effect. `kafkaRefuses` is called for values that this broker accepts but
+ * Apache Kafka would reject, and warns by default. `containerName` is the host name if the node runs in Brokerbench's Docker image.
  */
 export function brokerConfig(
   properties: ReadonlyMap<string, string>,
@@ -67,75 +67,82 @@ export function brokerConfig(
   containerName?: string,
 ): BrokerConfig {
   const notices: ConfigNotices = { warn, kafkaRefuses }
-  const given = knownProperties(properties, notices)
-  const nodeId = integer(given, 'node.id', given.get('node.id'))
-  const text = (name: string, otherwise = '') => textOf(given, name) ?? otherwise
-  const bootstrapServers = endpointList('controller.quorum.bootstrap.servers', given)
-  const named = voterList(text('controller.quorum.voters'))
-  const roles = nodeRoles(text('process.roles', 'broker,controller'), nodeId, named)
-  const isAlone = named.length === 0 && bootstrapServers.length === 0
-  if (isAlone && !roles.isController)
+  const given = validateProperties(properties, notices)
+  const nodeId = parseNumber(given, 'node.id', given.get('node.id'))
+  const readText = (name: string, defaultValue = '') => readEffectiveText(given, name) ?? defaultValue
+  const bootstrapServers = parseEndpoints('controller.quorum.bootstrap.servers', given)
+  const staticVoters = parseVoters(readText('controller.quorum.voters'))
+  const roles = parseRoles(readText('process.roles', 'broker,controller'), nodeId, staticVoters)
+  const isStandalone = staticVoters.length === 0 && bootstrapServers.length === 0
+  if (isStandalone && !roles.isController)
     throw wrongValue(
       'process.roles',
       'a node with process.roles=broker needs controller.quorum.bootstrap.servers or controller.quorum.voters',
     )
-  if (!roles.isController && text('controller.quorum.auto.join.enable') === 'true')
+  if (!roles.isController && readText('controller.quorum.auto.join.enable') === 'true')
     throw wrongValue(
       'controller.quorum.auto.join.enable',
       'controller.quorum.auto.join.enable needs a controller among process.roles',
     )
   const listenerProperties: ListenerProperties = {
-    listeners: text('listeners'),
+    listeners: readText('listeners'),
     advertised: given.get('advertised.listeners'),
-    controllerNames: text('controller.listener.names', 'CONTROLLER'),
+    controllerNames: readText('controller.listener.names', 'CONTROLLER'),
     securityMap: given.get('listener.security.protocol.map'),
     betweenBrokers: given.get('inter.broker.listener.name'),
     protocolBetweenBrokers: given.get('security.inter.broker.protocol'),
     containerName,
   }
   checkListeners(listenerProperties, roles, notices)
-  const [client, ...otherListeners] = roles.isBroker ? clientListeners(listenerProperties, notices) : []
-  const own = named.find(voter => voter.nodeId === nodeId)
-  const controller = roles.isController ? controllerListener(listenerProperties, own, client?.advertised?.host) : undefined
-  const listener = client?.listener ?? (roles.isBroker ? undefined : controller)
+  const [mainListener, ...otherListeners] = roles.isBroker ? clientListeners(listenerProperties, notices) : []
+  const ownVoter = staticVoters.find(voter => voter.nodeId === nodeId)
+  const controllerEndpoint = roles.isController
+    ? controllerListener(listenerProperties, ownVoter, mainListener?.advertised?.host)
+    : undefined
+  const listener = mainListener?.listener ?? (roles.isBroker ? undefined : controllerEndpoint)
   if (listener === undefined) throw wrongValue('listeners', 'listeners names no listener for clients')
-  const served = [client?.listener, ...otherListeners.map(other => other.listener), controller].flatMap(one => one?.name ?? [])
-  checkSecurity(given, served, notices)
+  const allListeners = [mainListener?.listener, ...otherListeners.map(other => other.listener), controllerEndpoint]
+  const listenerNames = allListeners.flatMap(it => it?.name ?? [])
+  checkSecurity(given, listenerNames, notices)
   return {
     nodeId,
     isBroker: roles.isBroker,
     listener,
-    advertised: client?.advertised ?? listener,
+    advertised: mainListener?.advertised ?? listener,
     otherListeners,
-    controllerListener: controller,
-    voters: isAlone && controller !== undefined ? [{ nodeId, host: controller.host, port: controller.port }] : named,
+    controllerListener: controllerEndpoint,
+    // A node without any quorum settings is the only voter.
+    voters:
+      isStandalone && controllerEndpoint !== undefined
+        ? [{ nodeId, host: controllerEndpoint.host, port: controllerEndpoint.port }]
+        : staticVoters,
     bootstrapServers,
-    logDirectories: directoriesOf(given),
+    logDirectories: readCheckedDirectories(given),
     rack: given.get('broker.rack') ?? null,
     clusterId: given.get('cluster.id'),
     given,
   }
 }
 
-/** The effective value: the given one, otherwise the default. An empty text where Kafka's default is null. */
+/** Returns the given value, or else the default. Returns an empty string if Kafka's default is null. */
 export function configValue(config: BrokerConfig, name: string): string {
-  return textOf(config.given, name) ?? ''
+  return readEffectiveText(config.given, name) ?? ''
 }
 
 /** The effective number. Throws ConfigError when the text is not a number. */
 export function configNumber(config: BrokerConfig, name: string): number {
-  return integer(config.given, name, textOf(config.given, name) ?? undefined)
+  return parseNumber(config.given, name, readEffectiveText(config.given, name) ?? undefined)
 }
 
 export function configBoolean(config: BrokerConfig, name: string): boolean {
   return configValue(config, name) === 'true'
 }
 
-function textOf(given: ReadonlyMap<string, string>, name: string): string | null {
+function readEffectiveText(given: ReadonlyMap<string, string>, name: string): string | null {
   return given.get(name) ?? brokerConfigEntry(name)?.fallback ?? null
 }
 
-function integer(given: ReadonlyMap<string, string>, name: string, text: string | undefined): number {
+function parseNumber(given: ReadonlyMap<string, string>, name: string, text: string | undefined): number {
   if (text === undefined) throw wrongValue(name, `${name} is missing`)
   const value = Number(text)
   if (text.trim() === '' || !Number.isFinite(value))
@@ -143,7 +150,7 @@ function integer(given: ReadonlyMap<string, string>, name: string, text: string 
   return value
 }
 
-function voterList(text: string): VoterConfig[] {
+function parseVoters(text: string): VoterConfig[] {
   return text
     .split(',')
     .filter(part => part.trim() !== '')
@@ -155,8 +162,8 @@ function voterList(text: string): VoterConfig[] {
     })
 }
 
-function endpointList(name: string, given: ReadonlyMap<string, string>): { host: string; port: number }[] {
-  return (textOf(given, name) ?? '')
+function parseEndpoints(name: string, given: ReadonlyMap<string, string>): { host: string; port: number }[] {
+  return (readEffectiveText(given, name) ?? '')
     .split(',')
     .filter(part => part.trim() !== '')
     .map(part => {
@@ -167,11 +174,11 @@ function endpointList(name: string, given: ReadonlyMap<string, string>): { host:
 }
 
 /** Both the roles and the voters say what a node is, and they must agree. */
-function nodeRoles(text: string, nodeId: number, voters: readonly VoterConfig[]): NodeRoles {
-  const named = text.split(',').map(role => role.trim())
-  const unknown = named.find(role => role !== 'broker' && role !== 'controller')
+function parseRoles(text: string, nodeId: number, voters: readonly VoterConfig[]): NodeRoles {
+  const roleNames = text.split(',').map(role => role.trim())
+  const unknown = roleNames.find(role => role !== 'broker' && role !== 'controller')
   if (unknown !== undefined) throw wrongValue('process.roles', `process.roles must be broker, controller, or both: ${unknown}`)
-  const roles = { isBroker: named.includes('broker'), isController: named.includes('controller') }
+  const roles = { isBroker: roleNames.includes('broker'), isController: roleNames.includes('controller') }
   if (voters.length === 0 || roles.isController === voters.some(voter => voter.nodeId === nodeId)) return roles
   throw wrongValue(
     'controller.quorum.voters',
@@ -182,22 +189,22 @@ function nodeRoles(text: string, nodeId: number, voters: readonly VoterConfig[])
 }
 
 /** Throws ConfigError when other properties name directories that are not in `log.dirs`. */
-function directoriesOf(given: ReadonlyMap<string, string>): string[] {
-  const directories = logDirectories(given)
-  const cordonText = cordonProblem(given.get(cordonedDirectoriesProperty) ?? '', directories)
-  if (cordonText !== undefined) throw wrongValue(cordonedDirectoriesProperty, cordonText)
-  const metadata = given.get('metadata.log.dir')
-  if (metadata !== undefined && metadata !== directories[0])
+function readCheckedDirectories(given: ReadonlyMap<string, string>): string[] {
+  const directories = readLogDirectories(given)
+  const cordonMessage = cordonProblem(given.get(cordonedDirectoriesProperty) ?? '', directories)
+  if (cordonMessage !== undefined) throw wrongValue(cordonedDirectoriesProperty, cordonMessage)
+  const metadataDirectory = given.get('metadata.log.dir')
+  if (metadataDirectory !== undefined && metadataDirectory !== directories[0])
     throw wrongValue(
       'metadata.log.dir',
-      `metadata.log.dir must be the first directory of log.dirs, ${directories[0]}: ${metadata}`,
+      `metadata.log.dir must be the first directory of log.dirs, ${directories[0]}: ${metadataDirectory}`,
     )
   return directories
 }
 
-function logDirectories(given: ReadonlyMap<string, string>): string[] {
-  const text = given.get('log.dirs') ?? textOf(given, 'log.dir') ?? ''
-  // Kafka's lists cannot escape a comma. `metadata.log.dir` is a single path, so if it is the whole text, that is no list.
+function readLogDirectories(given: ReadonlyMap<string, string>): string[] {
+  const text = given.get('log.dirs') ?? readEffectiveText(given, 'log.dir') ?? ''
+  // Kafka's lists cannot escape a comma in a path. `metadata.log.dir` is always a single path, so a text that equals it is not split.
   if (text !== '' && text === given.get('metadata.log.dir')) return [text]
   const directories = listItemsOf(text)
   if (directories.length === 0) throw wrongValue('log.dirs', 'log.dirs is empty')
@@ -205,29 +212,29 @@ function logDirectories(given: ReadonlyMap<string, string>): string[] {
 }
 
 /**
- * A broker's properties with each value checked and written as Kafka writes it. Throws one ConfigError for all invalid values and
+ * Returns the properties with validated and normalized values. Throws one ConfigError for all invalid values and
  * missing features. Unknown names are kept, because they may belong to a plug-in.
  */
-function knownProperties(properties: ReadonlyMap<string, string>, notices: ConfigNotices): Map<string, string> {
-  const known = new Map<string, string>()
+function validateProperties(properties: ReadonlyMap<string, string>, notices: ConfigNotices): Map<string, string> {
+  const validated = new Map<string, string>()
   const problems: ConfigProblem[] = []
-  for (const [name, value] of withOneId(properties, notices)) {
+  for (const [name, value] of dropObsoleteProperties(properties, notices)) {
     const entry = brokerConfigEntry(name)
     if (entry === undefined) notices.warn(`${name} is unknown and ignored`)
-    const message = problemOf(name, value)
+    const message = findValueProblem(name, value)
     if (message !== undefined && isTolerated(name, value)) notices.kafkaRefuses({ name, message })
     else if (message !== undefined) problems.push({ name, message })
-    known.set(name, entry === undefined ? value : normalized(name, value.trim(), entry))
+    validated.set(name, entry === undefined ? value : normalizeValue(name, value.trim(), entry))
   }
   if (problems.length > 0) throw new ConfigError(problems.map(({ message }) => message).join('; '), problems)
-  const id = known.get('node.id') ?? known.get('broker.id')
-  if (id !== undefined) for (const name of ['node.id', 'broker.id']) known.set(name, id)
-  reportIgnored(known, notices)
-  for (const problem of togetherProblems(known)) notices.kafkaRefuses(problem)
-  return known
+  const id = validated.get('node.id') ?? validated.get('broker.id')
+  if (id !== undefined) for (const name of ['node.id', 'broker.id']) validated.set(name, id)
+  reportIgnored(validated, notices)
+  for (const problem of findCombinationProblems(validated)) notices.kafkaRefuses(problem)
+  return validated
 }
 
-function normalized(name: string, value: string, { type }: BrokerConfigEntry): string {
+function normalizeValue(name: string, value: string, { type }: BrokerConfigEntry): string {
   if (type === 'boolean') return value.toLowerCase()
   return isUnlimited(name, value) ? '-1' : value
 }
@@ -235,34 +242,34 @@ function normalized(name: string, value: string, { type }: BrokerConfigEntry): s
 /** Broker properties accept any negative time as "unlimited", topics only -1. */
 const isUnlimited = (name: string, value: string): boolean => name === 'log.retention.ms' && Number(value) < 0
 
-/** `broker.id` is an older name of `node.id`; when both are given, only `node.id` counts. */
-function withOneId(properties: ReadonlyMap<string, string>, notices: ConfigNotices): Map<string, string> {
+/** Drops `zookeeper.connect`. Also drops `broker.id`, the older name of `node.id`, if both are given. */
+function dropObsoleteProperties(properties: ReadonlyMap<string, string>, notices: ConfigNotices): Map<string, string> {
   const result = new Map(properties)
-  const older = properties.get('broker.id')
+  const brokerId = properties.get('broker.id')
   const nodeId = properties.get('node.id')
   if (result.delete('zookeeper.connect'))
     notices.warn('zookeeper.connect is ignored: the brokers keep their metadata themselves (KRaft)')
-  if (older !== undefined && nodeId !== undefined && older.trim() !== nodeId.trim())
-    notices.kafkaRefuses({ name: 'broker.id', message: `broker.id must be the same as node.id, ${nodeId}: ${older}` })
+  if (brokerId !== undefined && nodeId !== undefined && brokerId.trim() !== nodeId.trim())
+    notices.kafkaRefuses({ name: 'broker.id', message: `broker.id must be the same as node.id, ${nodeId}: ${brokerId}` })
   if (nodeId !== undefined) result.delete('broker.id')
   return result
 }
 
-const problemOf = (name: string, value: string): string | undefined =>
+const findValueProblem = (name: string, value: string): string | undefined =>
   isUnlimited(name, value) ? undefined : (brokerValueProblem(name, value) ?? unsupportedProblem(name, value))
 
-/** Small segments are useful in tests, and Kafka accepted them down to this size before 4.1. */
+/** Segments below Kafka's current minimum are tolerated, because they are useful in tests. Before 4.1, this was Kafka's minimum too. */
 const segmentBytesMin = 14
 const isTolerated = (name: string, value: string): boolean => name === 'log.segment.bytes' && Number(value) >= segmentBytesMin
 
-/** One line for each reason, however many properties a file repeats. */
-function reportIgnored(known: ReadonlyMap<string, string>, notices: ConfigNotices): void {
-  const names = new Map<string, string[]>()
-  for (const [name, value] of known) {
+/** Warns about the properties that are set but have no effect in this broker. Those with the same reason share one warning. */
+function reportIgnored(validated: ReadonlyMap<string, string>, notices: ConfigNotices): void {
+  const namesByReason = new Map<string, string[]>()
+  for (const [name, value] of validated) {
     const entry = brokerConfigEntry(name)
     if (entry?.withoutEffect === undefined || isDefaultValue(entry, value)) continue
-    names.set(entry.withoutEffect, [...(names.get(entry.withoutEffect) ?? []), name])
+    namesByReason.set(entry.withoutEffect, [...(namesByReason.get(entry.withoutEffect) ?? []), name])
   }
-  for (const [why, ignored] of names)
+  for (const [why, ignored] of namesByReason)
     notices.warn(`${ignored.join(', ')} ${ignored.length === 1 ? 'has' : 'have'} no effect here: ${why}`)
 }

@@ -20,7 +20,7 @@ import type {
 import type { MembershipChange } from '../consensus/voter-history.ts'
 import { batchesFrom, firstWhere, membershipFrom, openBatch, type RaftSegment, type StoredRaftBatch } from './raft-batches.ts'
 import { encodeControl } from './raft-control-records.ts'
-import { readRepaired, withOneTime } from './raft-log-repair.ts'
+import { readRepaired, withOneTime as repairTimestamps } from './raft-log-repair.ts'
 import { snapshotFiles, type SnapshotFiles } from './raft-snapshot-files.ts'
 
 interface RaftLogOptions {
@@ -36,9 +36,9 @@ interface RaftLogOptions {
 const segmentBytesMax = 8 * 1024 * 1024
 
 /**
- * The metadata log in Kafka's format: `<20 digits>.log` segments and snapshots. Everything above the latest snapshot also stays
- * in memory, so that reads need no file; snapshots after 20 MB bound its size. Opening checks every batch and cuts the log at the
- * first bad one: it was never flushed, so no node relied on it.
+ * Opens the KRaft metadata log, whose segments and snapshots are in Kafka's format. All batches after the latest snapshot also stay
+ * in memory, so that reads need no file. That memory is bounded, because a snapshot is taken after every 20 MB.
+ * Opening validates every batch, and truncates the log at the first bad one. That batch was never flushed, so no node relied on it.
  */
 export function openRaftLog(options: RaftLogOptions): RaftLog {
   options.disk.makeDirectory(options.directory)
@@ -68,19 +68,20 @@ class DiskRaftLog implements RaftLog {
 
   load(): void {
     const { directory, disk } = this.#options
-    const bases = baseOffsetsIn(disk.list(directory), '.log')
-    this.endOffset = bases[0] ?? 0
+    const baseOffsets = baseOffsetsIn(disk.list(directory), '.log')
+    this.endOffset = baseOffsets[0] ?? 0
     this.startOffset = this.endOffset
-    for (const base of bases) {
-      if (base === this.endOffset || this.#segments.length === 0) this.#loadSegment(base)
-      else disk.remove(this.#pathOf(base))
+    for (const baseOffset of baseOffsets) {
+      // A segment that does not continue the previous one follows a gap or a truncated batch, and is removed.
+      if (baseOffset === this.endOffset || this.#segments.length === 0) this.#loadSegment(baseOffset)
+      else disk.remove(this.#toSegmentPath(baseOffset))
     }
     const snapshot = this.#snapshots.latest()
     if (snapshot !== undefined) {
-      const isApart = snapshot.endOffset > this.endOffset || snapshot.endOffset < this.startOffset
+      const isOutsideLog = snapshot.endOffset > this.endOffset || snapshot.endOffset < this.startOffset
       // The leader's snapshot replaced a log that had diverged, and the process ended before the old log was removed.
-      const isForeign = snapshot.epoch > (this.#batches.at(-1)?.epoch ?? snapshot.epoch)
-      if (isApart || isForeign) this.#restartAt(snapshot.endOffset)
+      const hasLogDiverged = snapshot.epoch > (this.#batches.at(-1)?.epoch ?? snapshot.epoch)
+      if (isOutsideLog || hasLogDiverged) this.#restartAt(snapshot.endOffset)
       else this.#dropBelow(snapshot.endOffset)
     }
     if (this.#segments.length === 0) this.#openSegment(this.endOffset)
@@ -92,7 +93,7 @@ class DiskRaftLog implements RaftLog {
   appendValues(values: readonly Uint8Array[], epoch: number): number {
     const timestampMs = this.#options.clock.nowMs()
     const records = values.map(value => ({ timestampMs, key: null, value }))
-    this.#store(encodeBatch({ records, baseOffset: this.endOffset, leaderEpoch: epoch }, this.#options.codecs))
+    this.#appendBatch(encodeBatch({ records, baseOffset: this.endOffset, leaderEpoch: epoch }, this.#options.codecs))
     return this.endOffset - 1
   }
 
@@ -100,22 +101,25 @@ class DiskRaftLog implements RaftLog {
     const { clock, codecs } = this.#options
     const timestampMs = clock.nowMs()
     const encoded = records.map(record => encodeControl(record, timestampMs))
-    this.#store(encodeBatch({ records: encoded, control: true, baseOffset: this.endOffset, leaderEpoch: epoch }, codecs))
+    this.#appendBatch(encodeBatch({ records: encoded, control: true, baseOffset: this.endOffset, leaderEpoch: epoch }, codecs))
     return this.endOffset - 1
   }
 
+  /** Returns the control records that describe the quorum's voters. */
   readMembership(fromOffset: number): readonly MembershipRecord[] {
     return membershipFrom(this.#batches, fromOffset, this.#options.codecs)
   }
 
+  /** Appends the batches that a follower has fetched. Skips those that it already has, and stops at a corrupt one. */
   appendRecords(records: RaftRecords): void {
-    for (const batch of batchesIn(joined(records))) {
+    for (const batch of batchesIn(joinChunks(records))) {
       if (batchLastOffset(batch, 0) < this.endOffset) continue
       const baseOffset = batchBaseOffset(batch, 0)
       assert(baseOffset === this.endOffset, `raft-log: batch at ${baseOffset}, log ends at ${this.endOffset}`)
       if (!batchCrcIsValid(batch, 0, this.#options.codecs.crc32c)) return
-      // Its bytes are a view on a network frame, and the log lives longer than that.
-      this.#store(withOneTime(new Uint8Array(batch), this.#options.codecs))
+      // The batch is copied, because it is a view on a network frame, which the log outlives.
+      // Kafka requires one timestamp per batch in this log, but release 0.1.0 wrote several, so such batches are repaired.
+      this.#appendBatch(repairTimestamps(new Uint8Array(batch), this.#options.codecs))
     }
   }
 
@@ -130,8 +134,8 @@ class DiskRaftLog implements RaftLog {
 
   endOffsetOfEpoch(epoch: number): OffsetAndEpoch {
     // Epochs only rise along the log, so the last batch at or below `epoch` marks its end.
-    const at = firstWhere(this.#batches, batch => batch.epoch > epoch)
-    const last = this.#batches[at - 1]
+    const laterEpochIndex = firstWhere(this.#batches, batch => batch.epoch > epoch)
+    const last = this.#batches[laterEpochIndex - 1]
     if (last !== undefined) return { epoch: last.epoch, endOffset: last.lastOffset + 1 }
     const snapshot = this.#snapshots.latest()
     if (snapshot !== undefined && snapshot.epoch <= epoch) return { epoch: snapshot.epoch, endOffset: this.startOffset }
@@ -139,18 +143,18 @@ class DiskRaftLog implements RaftLog {
   }
 
   truncateTo(offset: number): void {
-    const at = firstWhere(this.#batches, batch => batch.lastOffset >= offset)
-    const cut = this.#batches[at]
-    if (cut === undefined) return
-    this.#batches = this.#batches.slice(0, at)
-    const removed = this.#segments.filter(each => each.baseOffset > cut.segment.baseOffset)
-    for (const segment of removed) this.#removeSegment(segment)
-    // Otherwise removed segments could come back after a loss of power, behind the records written in their place.
-    if (removed.length > 0) this.#options.disk.syncDirectory(this.#options.directory)
-    cut.segment.file.resize(cut.position)
-    cut.segment.file.sync()
-    cut.segment.sizeBytes = cut.position
-    this.endOffset = cut.baseOffset
+    const firstRemovedIndex = firstWhere(this.#batches, batch => batch.lastOffset >= offset)
+    const firstRemovedBatch = this.#batches[firstRemovedIndex]
+    if (firstRemovedBatch === undefined) return
+    this.#batches = this.#batches.slice(0, firstRemovedIndex)
+    const removedSegments = this.#segments.filter(segment => segment.baseOffset > firstRemovedBatch.segment.baseOffset)
+    for (const segment of removedSegments) this.#removeSegment(segment)
+    // Without this sync, the removed segments could reappear after a power failure, following the records that replaced theirs.
+    if (removedSegments.length > 0) this.#options.disk.syncDirectory(this.#options.directory)
+    firstRemovedBatch.segment.file.resize(firstRemovedBatch.position)
+    firstRemovedBatch.segment.file.sync()
+    firstRemovedBatch.segment.sizeBytes = firstRemovedBatch.position
+    this.endOffset = firstRemovedBatch.baseOffset
     this.flushedOffset = Math.min(this.flushedOffset, this.endOffset)
   }
 
@@ -160,7 +164,7 @@ class DiskRaftLog implements RaftLog {
 
   flush(): void {
     if (this.flushedOffset === this.endOffset) return
-    this.#active().file.sync()
+    this.#getActiveSegment().file.sync()
     this.flushedOffset = this.endOffset
   }
 
@@ -170,7 +174,7 @@ class DiskRaftLog implements RaftLog {
 
   writeSnapshot(id: OffsetAndEpoch, content: SnapshotContent): void {
     this.#snapshots.write(id, content)
-    if (this.#active().sizeBytes > 0) this.#roll()
+    if (this.#getActiveSegment().sizeBytes > 0) this.#roll()
     this.#dropBelow(id.endOffset)
     this.#snapshots.removeOld()
   }
@@ -202,18 +206,18 @@ class DiskRaftLog implements RaftLog {
     for (const segment of this.#segments) segment.file.close()
   }
 
-  #pathOf(baseOffset: number): string {
+  #toSegmentPath(baseOffset: number): string {
     return `${this.#options.directory}/${segmentFileName(baseOffset, '.log')}`
   }
 
-  #active(): RaftSegment {
+  #getActiveSegment(): RaftSegment {
     const segment = this.#segments.at(-1)
     assert(segment !== undefined, 'raft-log: an open log has a segment')
     return segment
   }
 
   #openSegment(baseOffset: number): RaftSegment {
-    const path = this.#pathOf(baseOffset)
+    const path = this.#toSegmentPath(baseOffset)
     const file = this.#options.disk.open(path, 'create')
     const segment: RaftSegment = { baseOffset, path, file, sizeBytes: file.size() }
     this.#segments.push(segment)
@@ -227,19 +231,19 @@ class DiskRaftLog implements RaftLog {
   }
 
   #roll(): void {
-    this.#active().file.sync()
+    this.#getActiveSegment().file.sync()
     this.#openSegment(this.endOffset)
     this.#options.disk.syncDirectory(this.#options.directory)
   }
 
-  #loadSegment(base: number): void {
+  #loadSegment(baseOffset: number): void {
     const { directory, disk, codecs } = this.#options
-    const bytes = readRepaired(directory, segmentFileName(base, '.log'), disk, codecs)
-    const segment = this.#openSegment(base)
+    const bytes = readRepaired(directory, segmentFileName(baseOffset, '.log'), disk, codecs)
+    const segment = this.#openSegment(baseOffset)
     let position = 0
     for (const batch of batchesIn(bytes)) {
       if (batchBaseOffset(batch, 0) !== this.endOffset || !batchCrcIsValid(batch, 0, codecs.crc32c)) break
-      this.#remember(batch, segment, position)
+      this.#cacheBatch(batch, segment, position)
       position += batch.length
     }
     if (position === segment.sizeBytes) return
@@ -248,7 +252,8 @@ class DiskRaftLog implements RaftLog {
     segment.sizeBytes = position
   }
 
-  #remember(bytes: Uint8Array, segment: RaftSegment, position: number): void {
+  /** Adds a batch to those in memory, and advances the end offset. */
+  #cacheBatch(bytes: Uint8Array, segment: RaftSegment, position: number): void {
     const stored = {
       baseOffset: batchBaseOffset(bytes, 0),
       lastOffset: batchLastOffset(bytes, 0),
@@ -258,15 +263,16 @@ class DiskRaftLog implements RaftLog {
     this.endOffset = stored.lastOffset + 1
   }
 
-  /** `bytes` are kept in memory without a copy. */
-  #store(bytes: Uint8Array): void {
-    if (this.#active().sizeBytes > segmentBytesMax) this.#roll()
-    const segment = this.#active()
+  /** Appends a batch to the active segment. `bytes` are also kept in memory without a copy, so the caller must not reuse them. */
+  #appendBatch(bytes: Uint8Array): void {
+    if (this.#getActiveSegment().sizeBytes > segmentBytesMax) this.#roll()
+    const segment = this.#getActiveSegment()
     segment.file.writeAt([bytes], segment.sizeBytes)
-    this.#remember(bytes, segment, segment.sizeBytes)
+    this.#cacheBatch(bytes, segment, segment.sizeBytes)
     segment.sizeBytes += bytes.length
   }
 
+  /** Discards the whole log, and continues with an empty one at `offset`. */
   #restartAt(offset: number): void {
     for (const segment of this.#segments) this.#removeSegment(segment)
     this.#batches = []
@@ -282,12 +288,13 @@ class DiskRaftLog implements RaftLog {
     this.startOffset = offset
     this.#batches = this.#batches.filter(batch => batch.lastOffset >= offset)
     const segments = this.#segments
+    // A segment ends where the next one begins.
     const isBelow = (index: number) => (segments[index + 1]?.baseOffset ?? Number.POSITIVE_INFINITY) <= offset
     for (const segment of segments.filter((_, index) => isBelow(index))) this.#removeSegment(segment)
   }
 }
 
-function joined({ chunks }: RaftRecords): Uint8Array {
-  const [only] = chunks
-  return only !== undefined && chunks.length === 1 ? only : joinBytes(chunks)
+function joinChunks({ chunks }: RaftRecords): Uint8Array {
+  const [firstChunk] = chunks
+  return firstChunk !== undefined && chunks.length === 1 ? firstChunk : joinBytes(chunks)
 }

@@ -7,7 +7,7 @@ import type { Header, ProducerRecord, RecordToSend } from './producer-types.ts'
 const encoder = new TextEncoder()
 const noHeaders: readonly EncodedHeader[] = []
 
-/** Throws errors of the serializers, and INVALID_RECORD for an invalid record. */
+/** Serializes a record's key, value and headers. Throws INVALID_RECORD if it has no topic, and passes on the serializers' errors. */
 export function encodeRecord<K, V>(
   { topic, key, value, headers, timestamp }: ProducerRecord<K, V>,
   serializers: Pick<ProducerValues<K, V>, 'key.serializer' | 'value.serializer'>,
@@ -29,10 +29,11 @@ export function withHeaderList<K, V>(record: RecordToSend<K, V>): ProducerRecord
   return { ...record, headers: listHeaders(headers) }
 }
 
+/** Headers may be given as a list, or as an object in which a key has one value or an array of values. */
 export function listHeaders(headers: NonNullable<RecordToSend['headers']>): readonly Header[] {
   if (Array.isArray(headers)) return headers
   return Object.entries(headers).flatMap(([key, value]) =>
-    (Array.isArray(value) ? value : [value]).map((one: Header['value']) => ({ key, value: one })),
+    (Array.isArray(value) ? value : [value]).map((singleValue: Header['value']) => ({ key, value: singleValue })),
   )
 }
 
@@ -41,6 +42,7 @@ const encodeHeader = ({ key, value }: Header): EncodedHeader => ({
   value: typeof value === 'string' ? encoder.encode(value) : value,
 })
 
+/** Wraps an error that a serializer has thrown. */
 export function notSerialized(topic: string, error: unknown): KafkaClientError {
   if (error instanceof KafkaClientError) return error
   const reason = error instanceof Error ? error.message : String(error)

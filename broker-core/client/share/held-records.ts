@@ -6,33 +6,37 @@ import { type AcknowledgeType, RecordDeserializationError, type ShareConsumerRec
 
 interface Acquired {
   readonly record: ShareRecord
+  /** The fetch result that contained the record. Acknowledgements are sent through it. */
   readonly from: SharedRecords
 }
 
-interface Given extends Acquired {
-  /** `renewed`: the renewal is sent. `lost`: it has failed. */
+interface Delivered extends Acquired {
+  /**
+   * An `AcknowledgeType` is the application's acknowledgement, which has not been sent yet. `open`: there is none so far.
+   * `renewed`: a renewal of the record's lock has been sent. `lost`: that renewal has failed.
+   */
   state: AcknowledgeType | 'open' | 'renewed' | 'lost'
 }
 
-interface Format<K, V> {
+interface Deserializers<K, V> {
   readonly key: Deserializer<K>
   readonly value: Deserializer<V>
 }
 
-const keyOf = ({ topic, partition, offset }: PartitionOffset): string => `${topic} ${partition} ${offset}`
+const toKey = ({ topic, partition, offset }: PartitionOffset): string => `${topic} ${partition} ${offset}`
 
 /**
- * The records that a share consumer holds: those that wait for the program, at most one response of each broker, and those that
- * it was given. Only a record that was given can be acknowledged.
+ * The records that a share consumer has acquired. They wait in a queue, which has at most one response of each broker, until a poll
+ * delivers them to the application. Only a delivered record can be acknowledged.
  */
 export class HeldRecords<K, V> {
-  readonly #format: Format<K, V>
-  /** The next one is the last. */
+  readonly #deserializers: Deserializers<K, V>
+  /** In reverse order, so that the next record can be popped from the end. */
   #waiting: Acquired[] = []
-  readonly #given = new Map<string, Given>()
+  readonly #delivered = new Map<string, Delivered>()
 
-  constructor(format: Format<K, V>) {
-    this.#format = format
+  constructor(deserializers: Deserializers<K, V>) {
+    this.#deserializers = deserializers
   }
 
   get hasWaiting(): boolean {
@@ -40,84 +44,88 @@ export class HeldRecords<K, V> {
   }
 
   add(fetched: readonly SharedRecords[]): void {
-    this.#queue(fetched.flatMap(from => from.records.map(record => ({ record, from }))))
+    this.#enqueueAtFront(fetched.flatMap(from => from.records.map(record => ({ record, from }))))
   }
 
-  /** Puts records before those that wait. */
-  #queue(first: readonly Acquired[]): void {
-    this.#waiting = this.#waiting.concat(first.toReversed())
+  #enqueueAtFront(records: readonly Acquired[]): void {
+    this.#waiting = this.#waiting.concat(records.toReversed())
   }
 
-  /** Gives out up to `max` records. One that cannot be deserialized is thrown when it is the first. */
+  /**
+   * Delivers up to `max` records, and stops before one that cannot be deserialized. If that is the very first one, it is marked for
+   * release, and RecordDeserializationError is thrown with its raw bytes.
+   */
   take(max: number): ShareConsumerRecord<K, V>[] {
     const taken: ShareConsumerRecord<K, V>[] = []
     for (let next = this.#waiting.at(-1); next !== undefined && taken.length < max; next = this.#waiting.at(-1)) {
       try {
-        taken.push(deserialized(next.record, this.#format))
+        taken.push(deserialize(next.record, this.#deserializers))
       } catch (error) {
         if (taken.length > 0) break
-        this.#give(next, 'release')
-        throw new RecordDeserializationError(deserialized(next.record, { key: bytes => bytes, value: bytes => bytes }), error)
+        this.#markDelivered(next, 'release')
+        throw new RecordDeserializationError(deserialize(next.record, { key: bytes => bytes, value: bytes => bytes }), error)
       }
-      this.#give(next, 'open')
+      this.#markDelivered(next, 'open')
     }
     return taken
   }
 
-  #give({ record, from }: Acquired, state: Given['state']): void {
+  /** Moves the next waiting record, which the caller passes, to the delivered ones. */
+  #markDelivered({ record, from }: Acquired, state: Delivered['state']): void {
     this.#waiting.pop()
-    this.#given.set(keyOf(record), { record, from, state })
+    this.#delivered.set(toKey(record), { record, from, state })
   }
 
-  /** False if the record is not held. A decision can be changed until it is handed over. */
-  decide(at: PartitionOffset, type: AcknowledgeType): boolean {
-    const given = this.#given.get(keyOf(at))
-    if (given !== undefined) given.state = type
-    return given !== undefined
+  /** Sets a record's acknowledgement, which can be changed until `handOver`. Returns false if the record is not held. */
+  decide(position: PartitionOffset, type: AcknowledgeType): boolean {
+    const delivered = this.#delivered.get(toKey(position))
+    if (delivered !== undefined) delivered.state = type
+    return delivered !== undefined
   }
 
-  /** Decides about a record, unless the program has given its last word on it. */
-  settle(at: PartitionOffset, type: 'accept' | 'release'): void {
-    const given = this.#given.get(keyOf(at))
-    if (given !== undefined && given.state !== 'accept' && given.state !== 'reject') given.state = type
+  /** Like `decide`, but keeps an `accept` or `reject` that the application has already set. */
+  settle(position: PartitionOffset, type: 'accept' | 'release'): void {
+    const delivered = this.#delivered.get(toKey(position))
+    if (delivered !== undefined && delivered.state !== 'accept' && delivered.state !== 'reject') delivered.state = type
   }
 
-  inState(state: Given['state']): readonly ShareRecord[] {
-    return [...this.#given.values()].flatMap(it => (it.state === state ? [it.record] : []))
+  inState(state: Delivered['state']): readonly ShareRecord[] {
+    return [...this.#delivered.values()].flatMap(it => (it.state === state ? [it.record] : []))
   }
 
-  /** Passes the decisions to the sessions, which send them with their next requests. */
+  /** Passes the acknowledgements to the share sessions, which send them with their next requests. */
   handOver(): void {
-    for (const [key, given] of this.#given) {
-      const { state } = given
+    for (const [key, delivered] of this.#delivered) {
+      const { state } = delivered
       if (state === 'open' || state === 'renewed' || state === 'lost') continue
-      given.from.acknowledge(given.record, state)
-      if (state === 'renew') given.state = 'renewed'
-      else this.#given.delete(key)
+      delivered.from.acknowledge(delivered.record, state)
+      if (state === 'renew') delivered.state = 'renewed'
+      else this.#delivered.delete(key)
     }
   }
 
-  acknowledgementFailed(at: PartitionOffset): void {
-    const given = this.#given.get(keyOf(at))
-    if (given?.state === 'renewed') given.state = 'lost'
+  acknowledgementFailed(position: PartitionOffset): void {
+    const delivered = this.#delivered.get(toKey(position))
+    if (delivered?.state === 'renewed') delivered.state = 'lost'
   }
 
-  /** Renewed records are given out again, as by Java's client. Lost ones may be with another member. */
+  /** Queues renewed records for another delivery, as the Java client does. Lost ones are dropped, since another member may have them. */
   requeueRenewed(): void {
-    const all = [...this.#given.values()]
-    this.#queue(all.filter(it => it.state === 'renewed'))
-    for (const { record, state } of all) if (state === 'renewed' || state === 'lost') this.#given.delete(keyOf(record))
+    const deliveredRecords = [...this.#delivered.values()]
+    this.#enqueueAtFront(deliveredRecords.filter(it => it.state === 'renewed'))
+    for (const { record, state } of deliveredRecords)
+      if (state === 'renewed' || state === 'lost') this.#delivered.delete(toKey(record))
   }
 
   clear(): void {
     this.#waiting = []
-    this.#given.clear()
+    this.#delivered.clear()
   }
 }
 
-function deserialized<K, V>(record: ShareRecord, format: Format<K, V>): ShareConsumerRecord<K, V> {
+function deserialize<K, V>(record: ShareRecord, deserializers: Deserializers<K, V>): ShareConsumerRecord<K, V> {
   const { topic, partition, offset, timestampMs: timestamp, headers, deliveryCount } = record
-  const key = record.key === null ? null : format.key(record.key, topic)
-  const value = record.value === null ? null : format.value(record.value, topic)
+  const key = record.key === null ? null : deserializers.key(record.key, topic)
+  const value = record.value === null ? null : deserializers.value(record.value, topic)
   return { topic, partition, offset, timestamp, key, value, headers, deliveryCount }
 }

@@ -1,3 +1,5 @@
+// Handles the calls that read dead-letter topics and replay their records. `plan` is the dry run of a replay, `send` the replay itself, and
+// `sent` lists what has been replayed. Short calls go to a shared worker process, and each long job gets a dedicated one.
 import type { HandlersOf } from '../../base/calls/handlers.ts'
 import { deferred } from '../../base/scheduling/async.ts'
 import { refused } from '../../base/failures.ts'
@@ -10,50 +12,53 @@ const jobsMax = 8
 export function deadLetterHandlers(workbench: Workbench): HandlersOf<'deadLetters'> {
   const { clusters } = workbench
   const { dedicatedWorkers, sharedWorker, forwardToSharedWorker } = getWorkerPool(workbench)
-  const enter = limitConcurrency(jobsMax, `${jobsMax} dead-letter topics are already being read or replayed`)
+  /** Throws if too many jobs are running. Otherwise returns a function that releases the slot. */
+  const acquireSlot = limitConcurrency(jobsMax, `${jobsMax} dead-letter topics are already being read or replayed`)
   /** Running replays, keyed only by topic name, because two connections may lead to the same cluster. */
-  const runs = new Map<string, { readonly signal: AbortSignal; readonly ended: Promise<void> }>()
+  const replaysByTopic = new Map<string, { readonly signal: AbortSignal; readonly ended: Promise<void> }>()
   /** A replay that was stopped may still be waiting for its last acknowledgements. */
-  const settled = async (topic: string) => {
-    const run = runs.get(topic)
-    if (run?.signal.aborted === true) await run.ended
+  const waitForStoppedReplay = async (topic: string) => {
+    const replay = replaysByTopic.get(topic)
+    if (replay?.signal.aborted === true) await replay.ended
   }
-  const enterIdle = (topic: string) => {
-    if (runs.has(topic)) throw refused(`a replay from ${topic} is already running`, 'Wait until it has finished, or stop it.')
-    return enter()
+  const acquireSlotUnlessReplaying = (topic: string) => {
+    if (replaysByTopic.has(topic))
+      throw refused(`a replay from ${topic} is already running`, 'Wait until it has finished, or stop it.')
+    return acquireSlot()
   }
   return {
     ...forwardToSharedWorker(['deadLetters.probe', 'deadLetters.detail']),
     async *'deadLetters.read'(request, { signal }) {
-      const leave = enter()
+      const releaseSlot = acquireSlot()
       try {
         yield* dedicatedWorkers.stream('deadLetters.read', () => request, { signal })
       } finally {
-        leave()
+        releaseSlot()
       }
     },
     async 'deadLetters.sent'(request, context) {
-      await settled(request.topic)
+      await waitForStoppedReplay(request.topic)
       return await sharedWorker.call('deadLetters.sent', request, context)
     },
     async 'deadLetters.plan'(request, { signal }) {
-      await settled(request.topic)
-      const leave = enterIdle(request.topic)
-      return await dedicatedWorkers.call('deadLetters.plan', request, signal).finally(leave)
+      await waitForStoppedReplay(request.topic)
+      const releaseSlot = acquireSlotUnlessReplaying(request.topic)
+      return await dedicatedWorkers.call('deadLetters.plan', request, signal).finally(releaseSlot)
     },
     async *'deadLetters.send'(request, context) {
+      // The replay also stops if the connection is made read-only.
       const signal = AbortSignal.any([context.signal, clusters.whileWritable(request.connection)])
-      const leave = enterIdle(request.topic)
-      const end = deferred<void>()
-      runs.set(request.topic, { signal, ended: end.promise })
+      const releaseSlot = acquireSlotUnlessReplaying(request.topic)
+      const replayEnd = deferred<void>()
+      replaysByTopic.set(request.topic, { signal, ended: replayEnd.promise })
       try {
         yield* dedicatedWorkers.stream('deadLetters.send', () => request, { signal, writes: true })
       } catch (error) {
         throw toWriteError(error, 'the replay')
       } finally {
-        runs.delete(request.topic)
-        end.resolve()
-        leave()
+        replaysByTopic.delete(request.topic)
+        replayEnd.resolve()
+        releaseSlot()
       }
     },
   }

@@ -1,3 +1,4 @@
+// Masking replaces the private values in records with pseudonyms. These calls propose which fields to mask, and preview the result.
 import type { Handlers } from '../../base/calls/handlers.ts'
 import { maskingSecret } from '../../settings/masking-secret.ts'
 import { previewMasking, proposeMasking } from '../../transfer/masking/preview-masking.ts'
@@ -5,10 +6,11 @@ import { openMaskSource } from '../../transfer/slices/slice-mask.ts'
 import { planTopics, toSliceSelection } from '../../transfer/slices/plan-slice.ts'
 import type { WorkerContext } from './worker-context.ts'
 
-/** Reads the masking secret. Only its path is sent between processes. */
+/** Reads the secret from which pseudonyms are derived. The worker reads it itself, so that only its path is sent between processes. */
 export const loadSourceSecret = ({ sources }: WorkerContext, connection: string): string =>
   maskingSecret(sources.get(connection).maskingSecretFile, name => process.env[name])
 
+/** Opens the connection's client and schemas, with which masking reads and decodes sample records. */
 async function openSampleSource({ sources }: WorkerContext, connection: string, signal: AbortSignal) {
   const { client, schemas } = await sources.open(connection)
   return await openMaskSource({ client, registry: sources.get(connection).registry }, signal, schemas)
@@ -19,9 +21,14 @@ export const maskingWorkerCalls = (context: WorkerContext) =>
   ({
     async 'masking.propose'({ connection, topic, span }, { signal }) {
       const source = await openSampleSource(context, connection, signal)
-      const slicing = { ...context.sources.get(connection), client: source.client, signal, note: () => undefined }
-      const [planned] = await planTopics(slicing, [topic], toSliceSelection({ topics: [topic], span, partitions: null }))
-      return await proposeMasking(source, planned ?? { name: topic })
+      // `span` selects the records, such as a time range. It is resolved to offsets as for a slice (an extract of a cluster).
+      const sliceContext = { ...context.sources.get(connection), client: source.client, signal, note: () => undefined }
+      const [topicWithOffsets] = await planTopics(
+        sliceContext,
+        [topic],
+        toSliceSelection({ topics: [topic], span, partitions: null }),
+      )
+      return await proposeMasking(source, topicWithOffsets ?? { name: topic })
     },
     async 'masking.preview'(request, { signal }) {
       const source = await openSampleSource(context, request.connection, signal)

@@ -10,13 +10,13 @@ interface UtilityPort {
   on(event: 'message', listener: (event: { readonly data: unknown }) => void): void
 }
 
-/** Returns the port of this process, which exits when its parent does. */
+/** Returns the port to the parent: Electron's in a utility process, or else Node's IPC channel. The worker exits when its parent does. */
 export function parentPort(): ParentPort {
-  const utility = (process as unknown as { readonly parentPort?: UtilityPort }).parentPort
-  if (utility !== undefined) {
+  const utilityPort = (process as unknown as { readonly parentPort?: UtilityPort }).parentPort
+  if (utilityPort !== undefined) {
     return {
-      post: message => utility.postMessage(message),
-      onMessage: listener => utility.on('message', ({ data }) => listener(data)),
+      post: message => utilityPort.postMessage(message),
+      onMessage: listener => utilityPort.on('message', ({ data }) => listener(data)),
     }
   }
   if (process.send === undefined) throw new Error('this file runs as a child process of Brokerbench')

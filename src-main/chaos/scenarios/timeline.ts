@@ -1,3 +1,7 @@
+// Plays a chaos scenario against the user's application. A scenario schedules faults, which hit the cluster or the application, and
+// feeds, which produce input records. A "poison" feed is one record that the application cannot parse.
+// "Work" is what the scenario's expectations need to see the application do, such as consuming or committing records. A fault tests
+// something only if there is work before and after it. Each fault or poison record is recorded as a `Disruption`, which is judged later.
 import { setTimeout as pause } from 'node:timers/promises'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { partitionName } from '../../../broker-core/kafka/model/ids.ts'
@@ -20,21 +24,29 @@ interface TimelineParts {
   readonly scenario: Scenario
   readonly tools: RunTools
   readonly client: KafkaClient
+  /** The brokers' record of the clients' requests. */
   readonly journal: Journal
+  /** Freezes the application's requests at a protocol event, such as just before a commit, so that a fault can begin at that moment. */
   readonly hold: RequestHold
   readonly application: ApplicationControl | undefined
   readonly source: InputSource | undefined
   /** How long the application may take to start. */
   readonly startTimeoutMs: number
+  /** Returns the requests that clients have sent so far. */
   history(): RequestHistory
+  /** Reports progress to the user. */
   say(line: string): void
 }
 
-const stepMs = 50
+const faultPollMs = 50
 const holdPollMs = 2
+const workPollMs = 100
+/** In place of the hash of a topic's name. */
+const anyTopic = 0
 /** After a fault, a client may wait for a request or session timeout, which is often 30 s. */
 const workTimeoutMinMs = 40_000
 
+/** Returns the faults as they are displayed before the run. */
 export const planFaults = ({ faults }: Scenario): ScenarioFaultView[] =>
   faults.map(({ atMs, untilMs, fault, application, trigger }) => ({
     fault: { ...fault },
@@ -52,12 +64,14 @@ export const planFaults = ({ faults }: Scenario): ScenarioFaultView[] =>
 export class ScenarioTimeline {
   readonly faults: ScenarioFaultView[]
   readonly disruptions: Disruption[] = []
+  /** The offsets of the poison records, by partition name. */
   readonly poison = new Map<string, number[]>()
   readonly clock: TimelineClock
   readonly feeder: Feeder
   readonly #parts: TimelineParts
   /** Once the application has failed to resume its work, the run cannot pass, and waiting again would only cost time. */
   #hasGivenUp = false
+  /** True from a fault on the application until the end of the next wait for work. Waits then also allow for its startup time. */
   #isStarting = false
 
   constructor(parts: TimelineParts) {
@@ -74,42 +88,47 @@ export class ScenarioTimeline {
     return Date.now() < application.exitedAtMs + startTimeoutMs + workTimeoutMinMs && !this.#hasWorked(application.exitedAtMs)
   }
 
-  /** Resolves when all faults are undone and all records acknowledged. `fail` gets the first error, and must abort the tools. */
+  /** Resolves when all faults are undone and all records acknowledged. `fail` gets the first error, and must abort `tools.signal`. */
   async play(fail: (error: unknown) => void): Promise<void> {
     const { scenario, tools } = this.#parts
-    const feeds = scenario.feeds.flatMap(it => ('poison' in it ? [] : [this.feeder.run(it, this.clock).catch(fail)]))
-    const active: { readonly untilMs: number; readonly ended: Promise<void> }[] = []
+    const runningFeeds = scenario.feeds.flatMap(it => ('poison' in it ? [] : [this.feeder.run(it, this.clock).catch(fail)]))
+    const startedFaults: { readonly untilMs: number; readonly ended: Promise<void> }[] = []
     try {
       const steps = [...scenario.faults, ...scenario.feeds.filter(it => 'poison' in it)].toSorted((a, b) => a.atMs - b.atMs)
       for (const step of steps) {
         await this.clock.reach(step.atMs)
         await this.clock.stopDuring(async () => {
           // On a busy computer, a broker may not be back in time. Faults that were planned apart must not overlap then.
-          await Promise.all(active.filter(it => it.untilMs <= step.atMs).map(it => it.ended))
-          const sinceMs = 'trigger' in step && step.trigger?.isFirst ? 0 : await this.#waitForQuietWork()
+          await Promise.all(startedFaults.filter(it => it.untilMs <= step.atMs).map(it => it.ended))
+          // A fault that is triggered by the application's very first request cannot wait for earlier work.
+          const isOnFirstRequest = 'trigger' in step && step.trigger?.isFirst
+          const sinceMs = isOnFirstRequest ? 0 : await this.#waitForUndisturbedWork()
           if ('poison' in step) return await this.#sendPoison(step, sinceMs)
-          const { ended } = await this.#begin(step, sinceMs)
-          active.push({ untilMs: step.untilMs, ended: ended.catch(fail) })
+          const { ended } = await this.#beginFault(step, sinceMs)
+          startedFaults.push({ untilMs: step.untilMs, ended: ended.catch(fail) })
         })
       }
       await this.clock.reach(scenario.lengthMs)
       await this.clock.stopDuring(async () => {
-        await Promise.all(active.map(it => it.ended))
+        await Promise.all(startedFaults.map(it => it.ended))
         this.clock.areFaultsOver = true
-        await this.#waitForQuietWork()
+        await this.#waitForUndisturbedWork()
       })
     } catch (error) {
       fail(error)
     }
     this.clock.hasEnded = true
-    await Promise.all([...feeds, ...active.map(it => it.ended)])
+    await Promise.all([...runningFeeds, ...startedFaults.map(it => it.ended)])
     tools.signal.throwIfAborted()
   }
 
-  /** Unless a fault is active, waits for work since the last one. Returns the time from which work counts as before the next fault. */
-  async #waitForQuietWork(): Promise<number> {
-    const overlapped = this.disruptions.find(it => it.untilMs === Number.POSITIVE_INFINITY)
-    if (overlapped !== undefined) return overlapped.sinceMs
+  /**
+   * Waits until the application has worked after the last disruption, and returns the time at which that one ended. If a disruption is
+   * still ongoing, returns its `sinceMs` without waiting, because overlapping faults share the undisturbed period before them.
+   */
+  async #waitForUndisturbedWork(): Promise<number> {
+    const ongoingDisruption = this.disruptions.find(it => it.untilMs === Number.POSITIVE_INFINITY)
+    if (ongoingDisruption !== undefined) return ongoingDisruption.sinceMs
     const sinceMs = Math.max(0, ...this.disruptions.map(it => it.untilMs))
     await this.#waitForWork(sinceMs)
     return sinceMs
@@ -128,12 +147,17 @@ export class ScenarioTimeline {
     return isDone
   }
 
-  async #waitUntil(isDone: () => boolean, needsCommit = false, everyMs = 2 * stepMs): Promise<boolean> {
+  /**
+   * Polls until `isDone`. Returns false after a timeout, if the application is not running, or if the run has given up. `needsCommit`
+   * extends the timeout, because commits can be far apart.
+   */
+  async #waitUntil(isDone: () => boolean, needsCommit = false, everyMs = workPollMs): Promise<boolean> {
     const { scenario, application, startTimeoutMs, tools } = this.#parts
     const timeoutMs = Math.max(scenario.timeoutMs, needsCommit ? slowCommitMs : workTimeoutMinMs)
     const untilMs = Date.now() + timeoutMs + (this.#isStarting ? startTimeoutMs : 0)
     while (!isDone()) {
-      if (this.#hasGivenUp || application?.isRunning === false || (Date.now() > untilMs && !this.isRestarting)) return false
+      if (this.#hasGivenUp || application?.isRunning === false) return false
+      if (Date.now() > untilMs && !this.isRestarting) return false
       await pause(everyMs, undefined, { signal: tools.signal })
     }
     return true
@@ -150,19 +174,23 @@ export class ScenarioTimeline {
     this.#parts.say(sentence)
   }
 
-  /** Resolves when a fault on the cluster is in effect, or when a fault on the application is over. */
-  async #begin(planned: PlannedFault, sinceMs: number): Promise<{ readonly ended: Promise<void> }> {
+  /**
+   * Resolves when a fault on the cluster is in effect, or when a fault on the application is over. `ended` resolves when the fault is over.
+   * A disruption's `miss` says why the fault did not hit the application.
+   */
+  async #beginFault(planned: PlannedFault, sinceMs: number): Promise<{ readonly ended: Promise<void> }> {
     const { scenario, hold, say, application } = this.#parts
     const index = scenario.faults.indexOf(planned)
     const sentence = this.faults[index]?.sentence ?? ''
-    const update = (to: Partial<ScenarioFaultView>) =>
+    const updateView = (to: Partial<ScenarioFaultView>) =>
       void (this.faults[index] = { ...(this.faults[index] as ScenarioFaultView), ...to })
     try {
-      const isTriggered = planned.trigger === undefined || (await this.#holdAt(planned.trigger))
+      const isTriggered = planned.trigger === undefined || (await this.#waitForTrigger(planned.trigger))
       const fromMs = Date.now()
       const disruption: Disruption = { sentence, planned, sinceMs, fromMs, untilMs: Number.POSITIVE_INFINITY, miss: undefined }
       this.disruptions.push(disruption)
-      if (!isTriggered || (planned.application !== undefined && application?.isRunning !== true)) {
+      const hasNoApplicationToHit = planned.application !== undefined && application?.isRunning !== true
+      if (!isTriggered || hasNoApplicationToHit) {
         const reason = application?.isRunning === false ? 'was not running' : 'sent no such request'
         Object.assign(disruption, {
           untilMs: fromMs,
@@ -171,39 +199,36 @@ export class ScenarioTimeline {
         return { ended: Promise.resolve() }
       }
       const { elapsedMs } = this.clock
-      update({ state: 'on', fromMs: elapsedMs, untilMs: elapsedMs + planned.untilMs - planned.atMs })
-      const end = (miss: string | undefined) => {
+      updateView({ state: 'on', fromMs: elapsedMs, untilMs: elapsedMs + planned.untilMs - planned.atMs })
+      const recordEnd = (miss: string | undefined) => {
         Object.assign(disruption, { untilMs: Date.now(), miss })
         say(`Ended: ${sentence}`)
       }
-      const finish = (played: Promise<string | undefined>) =>
-        played.then(end).finally(() => update({ state: 'ended', untilMs: this.clock.elapsedMs }))
+      const endAfter = (missOnceOver: Promise<string | undefined>) =>
+        missOnceOver.then(recordEnd).finally(() => updateView({ state: 'ended', untilMs: this.clock.elapsedMs }))
       if (planned.fault === undefined) {
         say(sentence)
-        await finish(this.#playOnApplication(planned.application, fromMs + planned.untilMs - planned.atMs))
+        await endAfter(this.#playOnApplication(planned.application, fromMs + planned.untilMs - planned.atMs))
         return { ended: Promise.resolve() }
       }
       const id = await this.#inject(planned.fault, planned)
       disruption.activeMs = Date.now()
       say(sentence)
-      return {
-        ended: finish(
-          this.#watch(id, planned.fault, planned, update).then(hits =>
-            hits === 0 ? `This fault never hit: ${sentence}` : undefined,
-          ),
-        ),
-      }
+      const describeMiss = (hits: number | null) => (hits === 0 ? `This fault never hit: ${sentence}` : undefined)
+      return { ended: endAfter(this.#waitForFaultEnd(id, planned.fault, planned, updateView).then(describeMiss)) }
     } finally {
       hold.release('proceed')
     }
   }
 
-  #holdAt({ event, topic }: Trigger): Promise<boolean> {
+  /** Waits until the brokers are holding the request that triggers a fault. Returns false if the application does not send one. */
+  #waitForTrigger({ event, topic }: Trigger): Promise<boolean> {
     const { hold } = this.#parts
-    hold.arm(event, topic === undefined ? 0 : nameHash(topic))
+    hold.arm(event, topic === undefined ? anyTopic : nameHash(topic))
     return this.#waitUntil(() => hold.isHolding, event.endsWith('commit'), holdPollMs)
   }
 
+  /** Resolves when the fault is over. If it missed the application, the result says why. */
   #playOnApplication(fault: ApplicationFault, untilMs: number): Promise<string | undefined> {
     const { application, client, hold, history, tools } = this.#parts
     this.#isStarting = true
@@ -219,39 +244,52 @@ export class ScenarioTimeline {
     })
   }
 
+  /** Starts a fault on the brokers, and returns its id. */
   async #inject(fault: Fault, { atMs, untilMs }: PlannedFault): Promise<number> {
     this.#parts.tools.signal.throwIfAborted()
     return (await this.#parts.tools.brokers.faults.add({ ...fault, for: `${untilMs - atMs}ms` })).id
   }
 
-  /** Waits for the end of a fault, and returns its hits. One that expires without a hit is repeated until the scenario's timeout. */
-  async #watch(firstId: number, fault: Fault, planned: PlannedFault, update: (to: Partial<ScenarioFaultView>) => void) {
+  /**
+   * Waits for the end of a fault on the cluster, and returns how many requests it has hit, or null if it does not count them.
+   * A fault that expires without a hit is injected again, until it is overdue.
+   */
+  async #waitForFaultEnd(
+    firstId: number,
+    fault: Fault,
+    planned: PlannedFault,
+    updateView: (to: Partial<ScenarioFaultView>) => void,
+  ) {
     const { tools, scenario, application } = this.#parts
     const { faults } = tools.brokers
     const fromMs = Date.now()
     const isOverdue = () => {
       const overtimeMs = Date.now() - fromMs - (planned.untilMs - planned.atMs)
-      // An application that is still recovering from an earlier fault sends nothing that this one could hit.
+      // An application that has not resumed its work gets more time, because it has sent nothing that this fault could hit.
       return overtimeMs > scenario.timeoutMs && (overtimeMs > workTimeoutMinMs || this.#hasWorked(fromMs))
     }
     let id = firstId
-    const status = () => faults.list().find(it => it.id === id)
+    const findStatus = () => faults.list().find(it => it.id === id)
     try {
-      for (; ; id = await this.#inject(fault, planned)) {
-        for (let now = status(); now?.ended === null; now = status()) {
-          update({ untilMs: this.clock.elapsedMs + now.leftMs, hits: now.hits })
-          await pause(stepMs, undefined, { signal: tools.signal })
-          if (id !== firstId && isOverdue() && status()?.hits === 0) return 0
+      for (;;) {
+        // `ended` is null while the fault is active.
+        for (let status = findStatus(); status?.ended === null; status = findStatus()) {
+          updateView({ untilMs: this.clock.elapsedMs + status.leftMs, hits: status.hits })
+          await pause(faultPollMs, undefined, { signal: tools.signal })
+          const isRepetition = id !== firstId
+          if (isRepetition && isOverdue() && findStatus()?.hits === 0) return 0
         }
-        const { ended, hits = null, sentence } = status() ?? {}
+        const { ended, hits = null, sentence } = findStatus() ?? {}
         if (ended?.by === 'removal') throw new Error(`somebody ended a fault early: ${sentence}`)
-        // A fault whose count is used up may still be delaying a response, which removing it would release.
+        // Only an expired fault is removed. One that has reached its request limit may still be delaying a response,
+        // which removing it would release.
         if (ended?.by === 'time') await faults.remove(id)
         if (hits !== 0 || this.#hasGivenUp || application?.isRunning === false || isOverdue()) return hits
+        id = await this.#inject(fault, planned)
       }
     } finally {
-      if (status()?.ended === null) await faults.remove(id)
-      update({ hits: status()?.hits ?? null })
+      if (findStatus()?.ended === null) await faults.remove(id)
+      updateView({ hits: findStatus()?.hits ?? null })
     }
   }
 }

@@ -15,17 +15,18 @@ export function confirmations(io: CommandIo): (question: string) => Promise<bool
  * bytes that are not UTF-8 stay unchanged.
  */
 export async function* inputLines(input: AsyncIterable<Uint8Array>, signal: AbortSignal): AsyncGenerator<string> {
-  let rest = ''
+  let unfinishedLine = ''
   for await (const chunk of untilAborted(input, signal)) {
-    const text = rest + Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength).toString('latin1')
+    const text = unfinishedLine + Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength).toString('latin1')
     // After a trailing \r, the \n may follow in the next chunk.
-    const whole = text.endsWith('\r') ? text.slice(0, -1) : text
-    const lines = whole.split(/\r\n|\n|\r/)
-    rest = (lines.pop() ?? '') + text.slice(whole.length)
+    const textToSplit = text.endsWith('\r') ? text.slice(0, -1) : text
+    const lines = textToSplit.split(/\r\n|\n|\r/)
+    const trailingCarriageReturn = text.slice(textToSplit.length)
+    unfinishedLine = (lines.pop() ?? '') + trailingCarriageReturn
     yield* lines
   }
-  if (signal.aborted || rest === '') return
-  yield rest.replace(/\r$/, '')
+  if (signal.aborted || unfinishedLine === '') return
+  yield unfinishedLine.replace(/\r$/, '')
 }
 
 /** Ends when the signal aborts, even while the stream waits for input. */
@@ -39,7 +40,9 @@ async function* untilAborted(input: AsyncIterable<Uint8Array>, signal: AbortSign
   }
 }
 
+/** Returns the original bytes of a line from `inputLines`. */
 export const bytesOfLine = (text: string): Uint8Array => Buffer.from(text, 'latin1')
+/** Decodes a line from `inputLines` as UTF-8. */
 export const textOfLine = (text: string): string => Buffer.from(text, 'latin1').toString('utf8')
-/** Converts a separator to the encoding of such a line. */
+/** Converts text, such as a key separator, to one character per byte, so that it can be searched for in a line from `inputLines`. */
 export const lineOfText = (text: string): string => Buffer.from(text, 'utf8').toString('latin1')

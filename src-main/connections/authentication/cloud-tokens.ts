@@ -1,8 +1,9 @@
+// Gets OAUTHBEARER tokens for Azure Event Hubs and Google's managed Kafka from the vendors' CLIs, to which the user has logged in.
 import { z } from 'zod'
 import { eventHubsAuthority, isGoogleKafkaHost } from './cloud-hosts.ts'
 import { type FreshToken, parseToken, runVendorCli } from './token-command.ts'
 
-/** Requests a Microsoft Entra token whose audience is the namespace, as Microsoft's callback handler does. */
+/** Requests a Microsoft Entra token whose audience is the Event Hubs namespace at `host`, as Microsoft's callback handler does. */
 export async function tokenFromAzureCli(host: string): Promise<FreshToken> {
   if (eventHubsAuthority(host) === undefined)
     throw new Error(`the Azure CLI only provides tokens for Event Hubs (NAMESPACE.servicebus.windows.net), not for ${host}`)
@@ -11,9 +12,9 @@ export async function tokenFromAzureCli(host: string): Promise<FreshToken> {
     args: ['account', 'get-access-token', '--output', 'json', '--resource', `https://${host}`],
     advice: 'install the Azure CLI and run “az login”',
   })
-  const found = parseToken(output)
-  if (found === undefined) throw new Error('az printed no access token')
-  return found
+  const token = parseToken(output)
+  if (token === undefined) throw new Error('az printed no access token')
+  return token
 }
 
 const gcloudOutput = z.object({
@@ -26,7 +27,7 @@ const gcloudOutput = z.object({
   }),
 })
 
-const googleLifetimeSeconds = 3_600
+const defaultGoogleLifetimeSeconds = 3_600
 
 /** Google's access token is valid for all of the user's cloud resources, so it must never reach another host. */
 export function checkGoogleHost(host: string): void {
@@ -49,17 +50,19 @@ export async function tokenFromGcloud(): Promise<FreshToken> {
   const { core, auth } = configuration.properties
   const nowSeconds = Math.floor(Date.now() / 1_000)
   const claims = {
-    exp: credential.token_expiry ? Math.floor(credential.token_expiry.getTime() / 1_000) : nowSeconds + googleLifetimeSeconds,
+    exp: credential.token_expiry
+      ? Math.floor(credential.token_expiry.getTime() / 1_000)
+      : nowSeconds + defaultGoogleLifetimeSeconds,
     iat: nowSeconds,
     scope: 'kafka',
-    // Of a delegation chain, the last account is the one that is impersonated.
+    // The setting may be a comma-separated delegation chain, whose last account is the one that is impersonated.
     sub: auth?.impersonate_service_account?.split(',').at(-1) || core.account,
   }
   const parts = [JSON.stringify({ typ: 'JWT', alg: 'GOOG_OAUTH2_TOKEN' }), JSON.stringify(claims), credential.access_token]
   return { token: parts.map(part => Buffer.from(part).toString('base64url')).join('.'), expiresInSeconds: undefined }
 }
 
-/** The parser's own error could quote the token. */
+/** Replaces the parser's error with a fixed message, because the original could quote the token. */
 function parseGcloudOutput(output: string): z.output<typeof gcloudOutput> {
   try {
     return gcloudOutput.parse(JSON.parse(output))

@@ -1,3 +1,4 @@
+// The schemas that validate the SASL settings of a connection.
 import { z } from 'zod'
 import { oauthMethods } from '../views/app.ts'
 
@@ -11,14 +12,18 @@ export const mechanism = z.enum(['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAU
 const claim = z.string().min(1).max(2_000)
 const filePath = z.string().min(1).max(4_096)
 
+/** How to create the signed JWT for a client assertion (KIP-1258) or the jwt-bearer grant (KIP-1139). */
 const assertion = z.object({
   algorithm: z.enum(['RS256', 'ES256']).default('RS256'),
   issuer: claim.nullable().default(null),
   subject: claim.nullable().default(null),
   audience: claim.nullable().default(null),
   lifetimeSeconds: z.int().min(0).default(300),
+  /** How far the `nbf` claim lies in the past. */
   notBeforeSeconds: z.int().min(0).default(60),
+  /** Whether the JWT gets a random `jti` claim. */
   includesId: z.boolean().default(false),
+  /** A JSON file with further fields for the JWT's header and payload. */
   templateFile: filePath.nullable().default(null),
 })
 
@@ -27,7 +32,7 @@ const assertion = z.object({
  * a command that prints a token, or another `method`.
  */
 export const oauth = z.object({
-  /** `file:` is the path of a file that contains the token. */
+  /** A `file:` URL names a file that contains the token. */
   tokenUrl: z
     .string()
     .max(2_000)
@@ -46,9 +51,12 @@ export const oauth = z.object({
   command: z.string().min(1).max(10_000).nullable().default(null),
   method: z.enum(oauthMethods).optional(),
   audience: claim.optional(),
+  /** A file with the token, the assertion or its private key. */
   file: filePath.optional(),
+  /** The user for the password grant. */
   user: claim.optional(),
   assertion: assertion.optional(),
+  /** URL-encodes the client id and secret in the Authorization header. */
   urlencodesHeader: z.boolean().optional(),
 })
 
@@ -86,6 +94,8 @@ export const kerberos = z.object({
   ticketCache: localPath,
   /** A `krb5.conf` to use instead of the system's. */
   configFile: localPath,
+  /** Uses the keytab only if the ticket cache has no valid ticket. */
   prefersTicketCache: z.boolean().optional(),
+  /** If the KDC does not know a host, uses its canonical name in the service principal. */
   resolvesAliases: z.boolean().optional(),
 })

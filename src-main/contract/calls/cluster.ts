@@ -1,3 +1,5 @@
+// The API through which the UI reads the state of a cluster. A `call` has one response, and a `stream` a series of items.
+// Each entry gives the type of the result, the schema of the input, and whether it writes to the cluster.
 import { z } from 'zod'
 import type {
   ClientSnippet,
@@ -19,11 +21,12 @@ const shopRate = z.object({ ordersPerSecond: z.number().min(0.1).max(5_000) })
 export const clusterCalls = {
   'cluster.overview': call<ClusterOverview>()(onConnection, { writes: false }),
   'cluster.features': call<ClusterFeatures>()(onConnection, { writes: false }),
+  /** Sample code and configuration for connecting clients to this cluster. */
   'cluster.snippets': call<readonly ClientSnippet[]>()(onConnection, { writes: false }),
   'cluster.status': stream<ClusterStatus>()(onConnection, { writes: false }),
-  /** Names the visible rows of a list. In a large cluster, they are sampled before the others for the next 12 s. */
+  /** Tells the app which groups and topics are on screen. In a large cluster, their metrics are polled first for the next 12 s. */
   'cluster.show': call<null>()(onConnection.extend({ groups: shownNames, topics: shownNames }), { writes: false }),
-  /** Null while no client is throttled. It is separate from the status, whose polls may have to wait too. */
+  /** Reports throttling by a quota, or null if there is none. It is not part of the status, because throttling can delay that too. */
   'cluster.quotaWait': stream<QuotaWait | null>()(onConnection, { writes: false }),
   /** The first item has the samples of the last 15 minutes, and each later item one new sample. */
   'cluster.rates': stream<readonly RateSample[]>()(onConnection, { writes: false }),
@@ -31,6 +34,7 @@ export const clusterCalls = {
   /** The first item has the latest events (at most 1,000), and each later item one new event. */
   'cluster.events': stream<readonly ClusterEvent[]>()(onConnection, { writes: false }),
 
+  // The sample shop is a built-in demo application that produces and consumes orders.
   'sampleShop.watch': stream<SampleShopView>()(onConnection, { writes: false }),
   'sampleShop.start': call<null>()(onConnection.extend({ ordersPerSecond: shopRate.shape.ordersPerSecond.default(20) }), {
     writes: true,

@@ -1,10 +1,13 @@
+// What the UI shows about chaos scenarios. A scenario is a YAML file that schedules faults on a timeline, such as a broker restart, and
+// lists expectations about the user's application, such as "Nothing acknowledged is lost". A run plays the faults and then checks those.
 import type { FaultFields } from './faults.ts'
 
+/** A scenario that comes with Brokerbench. */
 export interface ShippedScenarioView {
   /** Such as `rolling-restart`. */
   readonly name: string
   readonly title: string
-  /** What happens, and what it needs of the application. */
+  /** Describes what happens in the scenario, and what it requires of the application. */
   readonly about: string
   readonly guarantee: 'at-least-once' | 'exactly-once'
   /** The bugs that it is designed to find. */
@@ -13,38 +16,40 @@ export interface ShippedScenarioView {
   readonly text: string
 }
 
+/** A preview of a run, in sentences. */
 export interface ScenarioPlan {
   readonly faults: readonly string[]
   readonly expectations: readonly string[]
-  /** Why it cannot run now. `steps` and `doubts` are empty then. */
+  /** Why the scenario cannot run now, or null if it can. With an obstacle, `steps` and `doubts` are empty. */
   readonly obstacle: string | null
-  /** What it needs, and what it creates and writes. */
+  /** What the run needs, and what it will create and produce. */
   readonly steps: readonly string[]
-  /** Why it could fail here, but not pass. */
+  /** Why the faults may have too little effect on this cluster. If there are any doubts, the run can fail, but cannot pass. */
   readonly doubts: readonly string[]
 }
 
+/** An error in a scenario's YAML file. */
 export interface ScenarioProblem {
-  /** From 1. */
+  /** The first line is 1. */
   readonly line: number
   readonly message: string
 }
 
-/** Times count from the beginning of the timeline. */
+/** One fault of a run. Its times are relative to the beginning of the timeline. */
 export interface ScenarioFaultView {
   /** Empty for a fault on the application. */
   readonly fault: FaultFields
   readonly sentence: string
-  /** As planned, until it begins. */
+  /** The planned start, which is replaced by the actual one when the fault begins. */
   readonly fromMs: number
-  /** As planned, until it ends. */
+  /** The expected end, which is replaced by the actual one when the fault ends. */
   readonly untilMs: number
   readonly state: 'planned' | 'on' | 'ended'
-  /** Null before it begins, and for a fault that is a state, such as a pause. */
+  /** How many requests the fault has affected. Null before it begins, and for a fault that is a state, such as a paused broker. */
   readonly hits: number | null
 }
 
-/** Of the scenario's topics and their groups. Null is unknown: leave a gap. */
+/** The throughput of the scenario's topics, and the lag of their groups. Null means unknown, and leaves a gap in the chart. */
 export interface ScenarioSample {
   readonly atMs: number
   readonly writtenPerSecond: number | null
@@ -55,11 +60,13 @@ export interface ScenarioSample {
 /** How many records the application handled around one fault or poison record. */
 export interface WorkView {
   readonly fault: string
-  /** Since the previous fault. */
+  /** The records between the end of the previous fault and the start of this one. */
   readonly before: number
+  /** The records after the end of this fault. */
   readonly after: number
 }
 
+/** Why an expectation has failed. */
 export interface Explanation {
   /** What happened to the first few affected records. `position` is a partition and an offset, never a key. */
   readonly records: readonly { readonly position: string; readonly events: readonly string[] }[]
@@ -73,7 +80,7 @@ export interface ExpectationView {
   readonly title: string
   /** Shown as passed (`met`), failed (`missed`) and inconclusive (`unknown`). */
   readonly state: 'waiting' | 'met' | 'missed' | 'unknown'
-  /** One sentence. */
+  /** One sentence that justifies the state. */
   readonly evidence: string
   /** How many records the application produced, consumed or committed, whichever the expectation is about. Absent until it is evaluated. */
   readonly records?: number
@@ -82,15 +89,15 @@ export interface ExpectationView {
 }
 
 export interface ScenarioRunView {
-  /** Null for a text that is not shipped. */
+  /** The name of a shipped scenario. Null for the user's own. */
   readonly name: string | null
   readonly title: string
   readonly phase: 'preparing' | 'running' | 'judging' | 'ended'
-  /** Null until it has ended. `unknown`: it was stopped, could not run, or could not judge everything. */
+  /** Null until the run has ended. `unknown` means that it was stopped, could not run, or had an inconclusive expectation. */
   readonly outcome: 'met' | 'missed' | 'unknown' | null
-  /** The large sentence, and the paler one after it, which may be empty. */
+  /** A summary in a main sentence and a secondary one, which may be empty. */
   readonly headline: { readonly first: string; readonly second: string }
-  /** When the timeline began, since 1970. */
+  /** When the timeline began, in epoch milliseconds. */
   readonly startedAtMs: number | null
   readonly elapsedMs: number
   /** The length of the timeline. It grows if the run takes longer than planned. */
@@ -99,8 +106,8 @@ export interface ScenarioRunView {
   /** Oldest first, at most 600. */
   readonly samples: readonly ScenarioSample[]
   readonly expectations: readonly ExpectationView[]
-  /** What a correct application does; may be empty. */
+  /** Describes what a correct application does in this scenario. It may be empty. */
   readonly careful: string
-  /** Markdown, once it has ended. */
+  /** The report in Markdown. Null until the run has ended. */
   readonly report: string | null
 }

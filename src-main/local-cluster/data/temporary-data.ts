@@ -1,3 +1,4 @@
+// The data directories of temporary clusters. A running cluster locks its directory, so that abandoned ones can be recognized and removed.
 import { mkdtempSync } from 'node:fs'
 import { readdir, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -9,7 +10,7 @@ import { temporaryClusterPrefix as prefix } from '../../settings/directories.ts'
 
 export interface TemporaryData {
   readonly folder: string
-  /** Never throws. The next cluster removes what could not be removed here. */
+  /** Never throws. Whatever is left is removed by `removeOrphanedData` when a later cluster starts. */
   remove(): void
 }
 
@@ -26,7 +27,7 @@ const attemptsMax = 5
 const isPortTaken = (error: unknown): boolean =>
   hasReason(error, 'PORT_UNAVAILABLE') || (error as NodeJS.ErrnoException).code === 'EADDRINUSE'
 
-/** Starts a cluster in a new directory, and again in another one if it has lost a port. The directory of a failed start is removed. */
+/** Starts a cluster in a new directory, and retries in another one if a port was taken. The directory of a failed start is removed. */
 export async function startInTemporaryData<Cluster>(start: (data: TemporaryData) => Promise<Cluster>): Promise<Cluster> {
   for (let attempt = 1; ; attempt += 1) {
     const data = temporaryData()
@@ -41,11 +42,11 @@ export async function startInTemporaryData<Cluster>(start: (data: TemporaryData)
 
 const lockName = '.lock'
 
-/** Locks the folder for a process that runs no brokers, which would otherwise hold the lock. It is released when the process exits. */
+/** Brokers normally hold the folder's lock. A process that runs none calls this instead, and holds the lock until it exits. */
 export const lockTemporaryData = ({ folder }: TemporaryData) => lockFile(join(folder, lockName))
 
 /** A folder that is newer than this may belong to a cluster that has not locked it yet. */
-const youngMs = 60_000
+const gracePeriodMs = 60_000
 
 /**
  * Removes the directories of clusters whose process was killed. Directories that a running cluster has locked are kept. Never
@@ -58,8 +59,9 @@ export async function removeOrphanedData(parent = tmpdir()): Promise<void> {
 
 async function removeIfOrphaned(folder: string): Promise<void> {
   const { mtimeMs } = await stat(folder)
-  if (Date.now() - mtimeMs < youngMs) return
+  if (Date.now() - mtimeMs < gracePeriodMs) return
   const lock = lockFile(join(folder, lockName))
+  // A running cluster holds the lock.
   if (lock === undefined) return
   try {
     const content = (await readdir(folder)).filter(name => name !== lockName)
@@ -67,6 +69,7 @@ async function removeIfOrphaned(folder: string): Promise<void> {
   } finally {
     lock.release()
   }
-  // The lock file is removed only after the release. On Linux the lock is tied to the inode, which a new lock file of another cluster may reuse.
+  // The lock file is removed only after the release. On Linux the lock is tied to the inode,
+  // which a new lock file of another cluster may reuse.
   await removePath(folder, { recursive: true, waitMs: 0 })
 }

@@ -1,3 +1,7 @@
+// Converts what the local brokers log (a `HostEvent`, with a name and untyped fields) to reports for the cluster's timeline.
+// A report's `similar` says how a burst of events with the same key is combined into one, such as "12 new controllers".
+// An ongoing event, such as a broker being down, is reported twice: first with a name (`span`), and at its end with that name as
+// `endedSpan`. The second report's `ending` is appended to the event's text.
 import { plural } from '../../shared/text/numbers.ts'
 import { toBrokerNotice } from '../../local-cluster/brokers/broker-notice.ts'
 import type { HostEvent } from '../../local-cluster/host-events.ts'
@@ -17,7 +21,7 @@ import { refusalReason } from '../../local-cluster/security/secured-properties.t
 
 /** Reports an authentication or authorization failure. The text says who was denied what, and the reason says why. */
 export function fromRefusal({ event, fields, atMs, brokerId }: HostEvent): ReportedEvent {
-  const { text, reason } = event === 'access.refused' ? lacksPermission(fields) : authenticationFailed(fields)
+  const { text, reason } = event === 'access.refused' ? describeDenial(fields) : describeAuthenticationFailure(fields)
   const topic = String(fields['resourceType']).toLowerCase() === 'topic' ? String(fields['resource']) : null
   return {
     event: newEvent('broker', text, { isAccess: true, atMs, brokerId, level: 'warning', reason, topic }),
@@ -26,12 +30,12 @@ export function fromRefusal({ event, fields, atMs, brokerId }: HostEvent): Repor
   }
 }
 
-const lacksPermission = ({ client, clientId, operation, resource, resourceType, user }: HostEvent['fields']) => ({
+const describeDenial = ({ client, clientId, operation, resource, resourceType, user }: HostEvent['fields']) => ({
   text: `${user} was denied ${operation} on the ${String(resourceType).toLowerCase()} ${resource}`,
   reason: `the ACLs do not allow it (${clientId ? `client ${clientId} ` : ''}at ${client})`,
 })
 
-const authenticationFailed = ({ client, clientId, listener, reason, user }: HostEvent['fields']) => ({
+const describeAuthenticationFailure = ({ client, clientId, listener, reason, user }: HostEvent['fields']) => ({
   text: `${user || (clientId ? `Client ${clientId}` : 'A client')} failed to authenticate`,
   reason: `${refusalReason(String(listener), String(reason))} (at ${client}, on listener ${listener})`,
 })
@@ -42,11 +46,11 @@ export const faultSpanPrefix = 'fault '
 function fromFault({ fields: { id, sentence, broker, hasEnded, hits, isAccess }, atMs }: HostEvent): TimelineReport {
   const span = `${faultSpanPrefix}${id}`
   if (hasEnded === true) return { endedSpan: span, atMs, ending: hits === undefined ? '' : ` (${plural(Number(hits), 'hit')})` }
-  const about = { atMs, isOpen: true, level: 'warning', brokerId: broker === undefined ? null : Number(broker) } as const
+  const details = { atMs, isOpen: true, level: 'warning', brokerId: broker === undefined ? null : Number(broker) } as const
   const event = newEvent(
     'broker',
     `Fault: ${String(sentence).replace(/\.$/, '')}`,
-    isAccess === true ? { ...about, isAccess } : about,
+    isAccess === true ? { ...details, isAccess } : details,
   )
   return { event, similar: neverCombined, span }
 }
@@ -54,10 +58,10 @@ function fromFault({ fields: { id, sentence, broker, hasEnded, hits, isAccess },
 function fromReplacement({ fields, atMs }: HostEvent): ReportedEvent {
   const text = String(fields['summary']).replace(/^the/, 'The')
   const reason = 'the previous timeline and lag history were discarded'
-  return similar(newEvent('cluster', text, { atMs, reason }), 'replacements')
+  return makeCombinable(newEvent('cluster', text, { atMs, reason }), 'replacements')
 }
 
-/** Partitions whose last deletion or compaction is remembered. */
+/** The last deletion or compaction is remembered for at most this many partitions. */
 const partitionsMax = 10_000
 
 export const clusterOffSpan = 'cluster off'
@@ -65,32 +69,33 @@ const downSpan = (brokerId: number): string => `down ${brokerId}`
 
 /** Converts the local brokers' log events and state changes to timeline events. */
 export function createBrokerEventReader(): (event: HostEvent) => TimelineReport[] {
-  const lives = trackBrokerStates()
-  const controllers = trackController()
-  const isNew = deduplicateReplicaWork()
+  const readBrokerState = trackBrokerStates()
+  const readControllerChange = trackController()
+  const isFirstReplica = deduplicateReplicaWork()
   return event => {
     const { fields } = event
-    const topic = topicAndPartition(fields['partition'])
+    const partition = parsePartitionName(fields['partition'])
     switch (event.event) {
       case 'host.broker-state':
-        controllers(event)
-        return lives(event)
+        // This reports nothing, but tells the controller's tracker which brokers are running.
+        readControllerChange(event)
+        return readBrokerState(event)
       case 'broker.controlled-shutdown':
       case 'broker.stopped':
-        return lives(event)
+        return readBrokerState(event)
       // Ignored, because the failure is also reported as a change of the broker's state.
       case 'broker.failed':
         return []
       case 'controller.active':
-        return controllers(event)
+        return readControllerChange(event)
       case 'log.recovered':
-        return [recovered(event, topic)]
+        return [fromRecovery(event, partition)]
       case 'log.compacted':
-        return isNew(event, Number(fields['firstDirtyOffset'])) ? [compacted(event, topic)] : []
+        return isFirstReplica(event, Number(fields['firstDirtyOffset'])) ? [fromCompaction(event, partition)] : []
       case 'log.segments-deleted':
-        return isNew(event, Number(fields['upToOffset'])) ? [segmentsDeleted(event, topic)] : []
+        return isFirstReplica(event, Number(fields['upToOffset'])) ? [fromSegmentDeletion(event, partition)] : []
       case 'coordinator.rebalanced':
-        return [rebalanced(event)]
+        return [fromRebalance(event)]
       case 'transaction.lasts':
         return [fromLastingTransaction(event)]
       case 'transaction.ended':
@@ -105,15 +110,15 @@ export function createBrokerEventReader(): (event: HostEvent) => TimelineReport[
       case 'host.fault':
         return [fromFault(event)]
       default:
-        return problem(event, topic)
+        return fromProblem(event, partition)
     }
   }
 }
 
-/** Makes an event combinable. The combined text is a count followed by `many`, such as `12 new controllers`. */
-const similar = (event: NewEvent, many: string): ReportedEvent => ({
+/** Makes an event combinable. The combined text is a count followed by `pluralNoun`, such as `12 new controllers`. */
+const makeCombinable = (event: NewEvent, pluralNoun: string): ReportedEvent => ({
   event,
-  similar: { key: `${many} ${event.reason}`, text: count => `${count.toLocaleString('en-US')} ${many}` },
+  similar: { key: `${pluralNoun} ${event.reason}`, text: count => `${count.toLocaleString('en-US')} ${pluralNoun}` },
 })
 
 /** Reports new controllers, and what happened to the previous one. */
@@ -126,23 +131,28 @@ function trackController(): (event: HostEvent) => ReportedEvent[] {
       else running.delete(brokerId)
       return []
     }
-    const before = controllerId
+    const previousControllerId = controllerId
     controllerId = brokerId
-    if (before === undefined || before === brokerId)
-      return [similar(newEvent('cluster', `Broker ${brokerId} became the controller`, { atMs, brokerId }), 'new controllers')]
-    const reason = running.has(before) ? `broker ${before} did not respond in time` : `broker ${before} went down`
-    const text = `The controller moved from broker ${before} to ${brokerId}`
-    return [similar(newEvent('cluster', text, { atMs, brokerId, reason }), 'controller changes')]
+    if (previousControllerId === undefined || previousControllerId === brokerId)
+      return [
+        makeCombinable(newEvent('cluster', `Broker ${brokerId} became the controller`, { atMs, brokerId }), 'new controllers'),
+      ]
+    const reason = running.has(previousControllerId)
+      ? `broker ${previousControllerId} did not respond in time`
+      : `broker ${previousControllerId} went down`
+    const text = `The controller moved from broker ${previousControllerId} to ${brokerId}`
+    return [makeCombinable(newEvent('cluster', text, { atMs, brokerId, reason }), 'controller changes')]
   }
 }
 
 /** Reports when each broker went down, why, and when it came back. */
 function trackBrokerStates(): (event: HostEvent) => TimelineReport[] {
-  const stopping = new Map<number, { readonly sinceMs: number; said?: 'begins' | 'has stopped' }>()
+  // The brokers that were told to stop, and how far each has logged its shutdown. One that never logs the end was killed.
+  const stopping = new Map<number, { readonly sinceMs: number; shutdown?: 'begun' | 'completed' }>()
   return ({ event, brokerId, atMs, fields }) => {
     const stop = stopping.get(brokerId)
     if (event !== 'host.broker-state') {
-      if (stop !== undefined) stop.said = event === 'broker.stopped' ? 'has stopped' : 'begins'
+      if (stop !== undefined) stop.shutdown = event === 'broker.stopped' ? 'completed' : 'begun'
       return []
     }
     const state = String(fields['state'])
@@ -152,15 +162,22 @@ function trackBrokerStates(): (event: HostEvent) => TimelineReport[] {
         { endedSpan: clusterOffSpan, atMs },
         { endedSpan: downSpan(brokerId), atMs, ending: ' and started again' },
       ]
-    const down = (how: string, about: Partial<NewEvent>): ReportedEvent[] => {
+    const reportDown = (how: string, details: Partial<NewEvent>): ReportedEvent[] => {
       stopping.delete(brokerId)
-      const event = newEvent('broker', `Broker ${brokerId} ${how}`, { atMs, isOpen: true, brokerId, level: 'warning', ...about })
-      return [{ ...similar(event, ''), span: downSpan(brokerId) }]
+      const event = newEvent('broker', `Broker ${brokerId} ${how}`, {
+        atMs,
+        isOpen: true,
+        brokerId,
+        level: 'warning',
+        ...details,
+      })
+      // An ongoing event is never combined, so it needs no plural.
+      return [{ ...makeCombinable(event, ''), span: downSpan(brokerId) }]
     }
-    if (state === 'failed') return down('failed', { level: 'error', reason: String(fields['failure'] ?? '') || null })
+    if (state === 'failed') return reportDown('failed', { level: 'error', reason: String(fields['failure'] ?? '') || null })
     if (state !== 'stopped' || stop === undefined) return []
-    if (stop.said === 'has stopped') return down('was stopped', { atMs: stop.sinceMs })
-    return down('was killed', { atMs: stop.sinceMs, reason: stop.said === 'begins' ? 'it took too long to stop' : null })
+    if (stop.shutdown === 'completed') return reportDown('was stopped', { atMs: stop.sinceMs })
+    return reportDown('was killed', { atMs: stop.sinceMs, reason: stop.shutdown === 'begun' ? 'it took too long to stop' : null })
   }
 }
 
@@ -169,13 +186,14 @@ function trackBrokerStates(): (event: HostEvent) => TimelineReport[] {
  * another broker has already reached the offset.
  */
 function deduplicateReplicaWork(): (event: HostEvent, upToOffset: number) => boolean {
-  const done = new Map<string, number>()
+  const reachedOffsets = new Map<string, number>()
   return ({ event, fields }, upToOffset) => {
     const key = `${event} ${fields['partition']}`
-    const before = done.get(key) ?? -1
-    done.delete(key)
-    done.set(key, Math.max(before, upToOffset))
-    if (done.size > partitionsMax) done.delete(done.keys().next().value ?? '')
+    const before = reachedOffsets.get(key) ?? -1
+    // Reinserting the key keeps the map in order of last use, so that the oldest entry can be evicted.
+    reachedOffsets.delete(key)
+    reachedOffsets.set(key, Math.max(before, upToOffset))
+    if (reachedOffsets.size > partitionsMax) reachedOffsets.delete(reachedOffsets.keys().next().value ?? '')
     return upToOffset > before
   }
 }
@@ -186,31 +204,34 @@ interface Partition {
 }
 
 /** Parses a name such as `orders-3`. */
-function topicAndPartition(name: HostEvent['fields'][string]): Partition {
+function parsePartitionName(name: HostEvent['fields'][string]): Partition {
   const match = /^(.+)-(\d+)$/.exec(String(name ?? ''))
   return match === null ? { topic: null, partition: null } : { topic: match[1] as string, partition: Number(match[2]) }
 }
 
-function recovered({ fields, atMs, brokerId }: HostEvent, at: Partition): ReportedEvent {
+function fromRecovery({ fields, atMs, brokerId }: HostEvent, topicPartition: Partition): ReportedEvent {
   const tookMs = Number(fields['tookMs'])
   const text = `${fields['partition']}: broker ${brokerId} checked ${bytesText(Number(fields['bytes']))} of records`
-  const about = { atMs: atMs - tookMs, untilMs: atMs, brokerId, reason: 'it was not shut down cleanly', ...at }
-  const many = (count: number) => `Broker ${brokerId} recovered ${plural(count, 'log')}`
-  return { event: newEvent('disk', text, about), similar: { key: `recovered ${brokerId}`, text: many, always: true } }
+  const details = { atMs: atMs - tookMs, untilMs: atMs, brokerId, reason: 'it was not shut down cleanly', ...topicPartition }
+  const combinedText = (count: number) => `Broker ${brokerId} recovered ${plural(count, 'log')}`
+  return { event: newEvent('disk', text, details), similar: { key: `recovered ${brokerId}`, text: combinedText, always: true } }
 }
 
-function compacted({ fields, atMs, brokerId }: HostEvent, at: Partition): ReportedEvent {
+function fromCompaction({ fields, atMs, brokerId }: HostEvent, topicPartition: Partition): ReportedEvent {
   const before = Number(fields['bytesBefore'])
   const after = Number(fields['bytesAfter'])
   const tookMs = Number(fields['tookMs'] ?? 0)
-  const dirty = Math.round(Number(fields['dirtyRatio'] ?? 0) * 100)
+  const dirtyPercent = Math.round(Number(fields['dirtyRatio'] ?? 0) * 100)
   const text = `${fields['partition']} was compacted: ${bytesText(before)} → ${bytesText(after)}`
-  const reason = `its dirty ratio was ${dirty}%`
-  const event = newEvent('compaction', text, { atMs: atMs - tookMs, untilMs: atMs, brokerId, reason, ...at })
-  return { event, similar: { key: `compaction ${at.topic}`, text: n => `${at.topic} was compacted ${timesText(n)}` } }
+  const reason = `its dirty ratio was ${dirtyPercent}%`
+  const event = newEvent('compaction', text, { atMs: atMs - tookMs, untilMs: atMs, brokerId, reason, ...topicPartition })
+  return {
+    event,
+    similar: { key: `compaction ${topicPartition.topic}`, text: n => `${topicPartition.topic} was compacted ${timesText(n)}` },
+  }
 }
 
-function segmentsDeleted({ fields, atMs, brokerId }: HostEvent, at: Partition): ReportedEvent {
+function fromSegmentDeletion({ fields, atMs, brokerId }: HostEvent, topicPartition: Partition): ReportedEvent {
   const segments = Number(fields['segments'])
   const bytes = Number(fields['bytes'])
   const limit = Number(fields['limit'])
@@ -222,14 +243,17 @@ function segmentsDeleted({ fields, atMs, brokerId }: HostEvent, at: Partition): 
   const offset = Number(fields['upToOffset']).toLocaleString('en-US')
   const text = `${fields['partition']}: ${plural(segments, 'segment')} deleted (${bytesText(bytes)}), now starts at offset ${offset}`
   const reason = reasons[String(fields['why'])] ?? null
-  const event = newEvent('retention', text, { atMs, brokerId, reason, ...at, offset: Number(fields['upToOffset']) })
+  const event = newEvent('retention', text, { atMs, brokerId, reason, ...topicPartition, offset: Number(fields['upToOffset']) })
   return {
     event,
-    similar: { key: `retention ${at.topic}`, text: n => `${at.topic}: retention deleted segments ${timesText(n)}` },
+    similar: {
+      key: `retention ${topicPartition.topic}`,
+      text: n => `${topicPartition.topic}: retention deleted segments ${timesText(n)}`,
+    },
   }
 }
 
-const rebalanced = ({ fields, atMs }: HostEvent): ReportedEvent =>
+const fromRebalance = ({ fields, atMs }: HostEvent): ReportedEvent =>
   rebalanceReport({
     group: String(fields['group']),
     endMs: atMs,
@@ -246,19 +270,25 @@ const kindsOfProblems: readonly (readonly [RegExp, TimelineKind])[] = [
 ]
 
 /** Reports warnings and errors that have no dedicated wording. */
-function problem(event: HostEvent, at: Partition): ReportedEvent[] {
-  const notice = toBrokerNotice(event, false)
+function fromProblem(event: HostEvent, topicPartition: Partition): ReportedEvent[] {
+  const isStarting = false
+  const notice = toBrokerNotice(event, isStarting)
   if (notice === undefined || notice.level === 'info') return []
   const { atMs, brokerId } = event
   const kind = kindsOfProblems.find(([pattern]) => pattern.test(event.event))?.[1] ?? 'broker'
-  const happened = newEvent(kind, `Broker ${brokerId} ${notice.detail}`, { atMs, brokerId, level: notice.level, ...at })
-  const text = (count: number) => `${happened.text} (${timesText(count)})`
-  return [{ event: happened, similar: { key: `${event.event} ${brokerId}`, text } }]
+  const timelineEvent = newEvent(kind, `Broker ${brokerId} ${notice.detail}`, {
+    atMs,
+    brokerId,
+    level: notice.level,
+    ...topicPartition,
+  })
+  const text = (count: number) => `${timelineEvent.text} (${timesText(count)})`
+  return [{ event: timelineEvent, similar: { key: `${event.event} ${brokerId}`, text } }]
 }
 
-const spanOf = (transactionalId: string): string => `transaction ${transactionalId}`
+const transactionSpan = (transactionalId: string): string => `transaction ${transactionalId}`
 
-/** A long transaction is normal for a job that commits at checkpoints. Only `isBlocking` decides whether it is a problem. */
+/** Reports a transaction that has been open for long. It is not a warning, because that is normal for a job that commits at checkpoints. */
 function fromLastingTransaction({ fields, atMs }: HostEvent): ReportedEvent {
   const transactionalId = String(fields['transactionalId'])
   const startMs = Number(fields['startMs'])
@@ -267,12 +297,13 @@ function fromLastingTransaction({ fields, atMs }: HostEvent): ReportedEvent {
     atMs: startMs,
     isOpen: true,
     transactionalId,
-    ...aboutTopics(fields),
+    ...readTopics(fields),
   })
-  return { event, similar: neverCombined, span: spanOf(transactionalId) }
+  return { event, similar: neverCombined, span: transactionSpan(transactionalId) }
 }
 
-const aboutTopics = (fields: HostEvent['fields']): { readonly topic: string | null; readonly topics: readonly string[] } => {
+/** A timeline event names a single topic in `topic`, and several in `topics`. */
+const readTopics = (fields: HostEvent['fields']): { readonly topic: string | null; readonly topics: readonly string[] } => {
   const topics = String(fields['topics'] ?? '')
     .split(',')
     .filter(topic => topic !== '')
@@ -283,36 +314,37 @@ const aboutTopics = (fields: HostEvent['fields']): { readonly topic: string | nu
 function fromEndedTransaction({ fields, atMs }: HostEvent): EventEnd {
   const transactionalId = String(fields['transactionalId'])
   const lastedMs = Number(fields['lastedMs'])
-  const end = fields['isCommitted'] === true ? 'committed' : 'aborted'
+  const outcome = fields['isCommitted'] === true ? 'committed' : 'aborted'
   const why = fields['why']
   const reasons: Readonly<Record<string, string>> = {
     'timed-out': `its producer did not end it within ${durationText(Number(fields['timeoutMs']))}`,
     fenced: 'a new producer with the same transactional id started',
   }
   const reason = reasons[String(why)] ?? null
-  const event = newEvent('transaction', `Transaction of ${transactionalId} ${end} after ${durationText(lastedMs)}`, {
+  const event = newEvent('transaction', `Transaction of ${transactionalId} ${outcome} after ${durationText(lastedMs)}`, {
     atMs: atMs - lastedMs,
     untilMs: atMs,
     level: why === undefined ? 'info' : 'warning',
     reason,
     transactionalId,
-    ...aboutTopics(fields),
+    ...readTopics(fields),
   })
   const text = (count: number) => `${plural(count, 'unusual transaction')} of ${transactionalId}`
-  const ending = `, then ${end}${reason === null ? '' : `: ${reason}`}`
+  const ending = `, then ${outcome}${reason === null ? '' : `: ${reason}`}`
+  // If the transaction was not reported while it was open, there is no event to end, and this one is added instead.
   const fallbackReport = { event, similar: { key: `transaction ${transactionalId} ${why}`, text } }
-  return { endedSpan: spanOf(transactionalId), atMs, ending, level: event.level, fallbackReport }
+  return { endedSpan: transactionSpan(transactionalId), atMs, ending, level: event.level, fallbackReport }
 }
 
 /** Reports ordinary short transactions as one event whose count grows. */
 function fromTransactionCounts({ fields }: HostEvent): ReportedEvent[] {
   const name = String(fields['transactionalId'])
   const transactionalId = name === '' ? null : name
-  return (['committed', 'aborted'] as const).flatMap(end => {
-    const count = Number(fields[end])
+  return (['committed', 'aborted'] as const).flatMap(outcome => {
+    const count = Number(fields[outcome])
     if (count === 0) return []
-    const text = (total: number) => `${transactionalId ?? 'Other producers'} ${end} ${plural(total, 'transaction')}`
-    const about = { atMs: Number(fields['fromMs']), untilMs: Number(fields['toMs']), transactionalId, count }
-    return [{ event: newEvent('transaction', text(count), about), similar: { key: `${end} ${name}`, text, always: true } }]
+    const text = (total: number) => `${transactionalId ?? 'Other producers'} ${outcome} ${plural(total, 'transaction')}`
+    const details = { atMs: Number(fields['fromMs']), untilMs: Number(fields['toMs']), transactionalId, count }
+    return [{ event: newEvent('transaction', text(count), details), similar: { key: `${outcome} ${name}`, text, always: true } }]
   })
 }

@@ -1,3 +1,4 @@
+// Locates a replica's log files on this machine, so that the app can show where a record is stored.
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { partitionDirectoryName } from '../../../broker-core/kafka/model/file-names.ts'
@@ -9,20 +10,23 @@ import { localConnection, openedConnection } from '../../connections/connections
 import type { ReplicaFiles } from './record-location.ts'
 import type { OpenTarget } from '../../connections/open-target.ts'
 
-/** Finds log files only where they certainly belong to the connection: in the local cluster, and in an opened directory. */
+/**
+ * Returns the file lookup for each connection. Only two connections are certain to have their files here: the local cluster, and a log
+ * directory that was opened with `brokerbench open`.
+ */
 export function replicaFiles(
   cluster: ClusterHost | undefined,
-  open: OpenTarget | undefined,
+  openTarget: OpenTarget | undefined,
 ): (connection: string) => ReplicaFiles | undefined {
-  const opened = open?.kind === 'directory' ? directoryReplicas(open.path) : undefined
-  const own = cluster === undefined ? undefined : localReplicas(cluster.shape.dataDirectory)
+  const openedFiles = openTarget?.kind === 'directory' ? directoryReplicas(openTarget.path) : undefined
+  const localFiles = cluster === undefined ? undefined : localReplicas(cluster.shape.dataDirectory)
   return connection => {
-    if (connection === openedConnection) return opened
-    return connection === localConnection ? own : undefined
+    if (connection === openedConnection) return openedFiles
+    return connection === localConnection ? localFiles : undefined
   }
 }
 
-/** Throws LogDirectoryError. */
+/** Looks up partitions in one log directory, whichever broker is requested. Throws LogDirectoryError if it cannot be opened. */
 export function directoryReplicas(path: string): ReplicaFiles {
   const directory = openDirectoryFiles(path)
   return (_brokerId, topic, partition) => directory.partition(topic, partition)
@@ -32,7 +36,9 @@ export function directoryReplicas(path: string): ReplicaFiles {
 export const localReplicas =
   (dataDirectory: string): ReplicaFiles =>
   (brokerId, topic, partition) =>
-    filesIn(join(brokerDirectory(dataDirectory, brokerId), partitionDirectoryName(topic, partition)))
+    findPartitionFiles(join(brokerDirectory(dataDirectory, brokerId), partitionDirectoryName(topic, partition)))
 
-const filesIn = (directory: string): PartitionFiles | undefined =>
-  existsSync(directory) ? partitionFiles(directory, () => undefined) : undefined
+const unknownLogStartOffset = () => undefined
+
+const findPartitionFiles = (directory: string): PartitionFiles | undefined =>
+  existsSync(directory) ? partitionFiles(directory, unknownLogStartOffset) : undefined

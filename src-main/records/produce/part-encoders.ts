@@ -15,16 +15,18 @@ import type { PartEncoders, ProduceRequest, TypedPart } from './encode-record.ts
 import { loadRegistryEncoder, type RegistryEncoder } from './registry-encoder.ts'
 
 export interface EncoderSources {
+  /** The schemas that the user has loaded from files. */
   readonly local: LocalSchemas | undefined
   readonly custom?: FindCustomDecoder | undefined
   /** Null if the connection has no schema registry. */
   readonly registry: HttpAddress | null
+  /** The schemas of an AWS Glue registry. */
   readonly glue?: Schemas | undefined
   /** The envelopes that the topic's recent records usually have, newest first. A part without its own gets one of them. */
   readonly listEnvelopes?: (part: 'key' | 'value', decoder: ChosenDecoder) => Promise<readonly Envelope[]>
 }
 
-/** Loads the schemas that a request uses. Throws BAD_INPUT if that fails, and REFUSED for a schema with rules. */
+/** Loads the schemas that a request uses. Throws BAD_INPUT if that fails, and REFUSED for a schema with data contract rules. */
 export async function loadRequestEncoders(
   request: ProduceRequest & { readonly topic: string },
   sources: EncoderSources,
@@ -78,6 +80,7 @@ async function loadEncoder(
 /** A header is encoded like a value. */
 const toKeyOrValue = ({ part }: PartTarget): 'key' | 'value' => (part === 'header' ? 'value' : part)
 
+/** An envelope names a schema either in a registry or in a local file. */
 const isRegistryEnvelope = (envelope: Envelope): boolean => envelope.localSchema === undefined
 
 /** Writes only the payload, without an envelope. */

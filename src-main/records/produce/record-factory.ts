@@ -9,7 +9,10 @@ import { compileTemplate, type TemplateContext, type Template } from './template
 type ProduceManyRequest = ParsedOf<'records.produceMany'>
 export type BytesToSend = Omit<ProducerRecord<Uint8Array, Uint8Array>, keyof EncodedRecord> & EncodedRecord
 
-/** Throws BAD_INPUT for an invalid template. The returned function throws it for a filled-in text that cannot be encoded. */
+/**
+ * Returns a function that creates one record per call. Throws BAD_INPUT for an invalid template. The returned function throws BAD_INPUT
+ * if a filled-in text cannot be encoded.
+ */
 export function createRecordFactory(
   request: Pick<ProduceManyRequest, 'topic' | 'partition' | 'key' | 'value' | 'headers'> &
     Partial<Pick<ProduceManyRequest, 'generate' | 'seed'>>,
@@ -34,6 +37,7 @@ export function createRecordFactory(
     topic: request.topic,
     key: createKey(context),
     value: createValue(context),
+    // Adds the headers in which some serializers name the schema of the key or value.
     headers: withEnvelopeHeaders(
       headers.map(header => ({ key: header.name, value: header.value(context) })),
       encoders,

@@ -9,6 +9,7 @@ import { resolveStart } from './start-offsets.ts'
 
 /** In larger topics, only the first partitions are sampled. */
 const partitionsMax = 64
+/** The limit for each fetch. */
 const readBytesMax = 262_144
 /** Sampling stops once the records reach this total size. */
 const bytesMax = 16_777_216
@@ -31,27 +32,30 @@ export async function sampleNewestByPartition(
   topic: string,
   { count, signal }: NewestOptions,
 ): Promise<{ readonly taken: readonly MergedRecord[]; readonly missing: readonly string[] }> {
-  const all = (await client.topic(topic, { signal })).partitions.slice(0, partitionsMax)
-  const partitions = all.map((_it, partition) => partition)
+  const sampledPartitions = (await client.topic(topic, { signal })).partitions.slice(0, partitionsMax)
+  const partitions = sampledPartitions.map((_it, partition) => partition)
   const isolation = 'read-uncommitted'
   const start = await resolveStart(client, { topic, partitions, isolation, start: { kind: 'newest' }, signal })
   const source = new TopicReader(client, { topic, isolation })
-  const width = Math.ceil(count / start.partitions.length) + 1
+  // How many offsets to fetch from each partition at first: its share of the sample.
+  const initialWindowSize = Math.ceil(count / start.partitions.length) + 1
   const missing: string[] = []
-  const cursors = start.partitions.map(({ partition, ...bounds }) =>
-    tolerantCursor(
-      backwardCursor({ partition, source, include: isDataRecord, bounds }, bounds.endOffset, width),
-      (failed, error) => missing.push(`${topic}-${failed}: ${reasonOf(error)}`),
-    ),
-  )
+  const onReadError = (partition: number, error: unknown) => missing.push(`${topic}-${partition}: ${reasonOf(error)}`)
+  // Each cursor reads one partition backward from its end. After an error it just ends, so that the others are still sampled.
+  const cursors = start.partitions.map(({ partition, ...bounds }) => {
+    const cursor = backwardCursor({ partition, source, include: isDataRecord, bounds }, bounds.endOffset, initialWindowSize)
+    return tolerantCursor(cursor, onReadError)
+  })
   const taken: MergedRecord[] = []
   let bytes = 0
+  // `unseen` and `rowsBefore` let a paged view reserve rows for idle partitions. A sample reserves none, and is merged only by time.
   const limits = { count, read: { bytesMax: readBytesMax, signal }, unseen: new Set<never>(), rowsBefore: 0 }
-  await mergeCursors(cursors, 'backward', limits, one => {
-    const { record } = one
-    taken.push(one)
+  await mergeCursors(cursors, 'backward', limits, merged => {
+    const { record } = merged
+    taken.push(merged)
     bytes += (record.key?.length ?? 0) + (record.value?.length ?? 0)
-    return bytes < bytesMax
+    const shouldContinue = bytes < bytesMax
+    return shouldContinue
   })
   return { taken, missing }
 }

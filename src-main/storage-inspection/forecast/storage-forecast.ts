@@ -1,3 +1,4 @@
+// Predicts when retention will delete a replica's segments, when its active segment will roll, and when compaction will run.
 import type { ParsedOf } from '../../contract/contract.ts'
 import type {
   ReplicaForecast,
@@ -31,7 +32,7 @@ import { rollAgeMs } from '../../../broker-core/broker/storage/segments/segment-
 import { forecastDeletion, forecastSegmentDeletions } from './deletion.ts'
 import { judgeCleanable, type CleanableLog } from '../../../broker-core/broker/storage/compaction/cleanable.ts'
 
-const readersMax = 1_000
+const laggingGroupsMax = 1_000
 
 interface ForecastInputs {
   readonly config: LogConfig
@@ -44,36 +45,39 @@ interface ForecastInputs {
 export function forecastReplica(log: ReplicaLog, inputs: ForecastInputs): Omit<ReplicaForecast, 'settings'> {
   const { config, nowMs } = inputs
   const segments = forecastSegmentDeletions(log, config, nowMs)
-  const cleanable = config.compact ? cleanableLog(log, config) : undefined
-  const compactions = cleanable === undefined ? undefined : segmentCompactions(cleanable, nowMs)
+  const cleanable = config.compact ? toCleanableLog(log, config) : undefined
+  const compactions = cleanable === undefined ? undefined : forecastSegmentCompactions(cleanable, nowMs)
+  // A timestamp of -1 means that the segment is empty, or that its first batch has none.
   const oldestMs = log.segments[0]?.firstBatchTimestampMs ?? -1
   return {
     ...(oldestMs < 0 ? {} : { oldestMs }),
-    segments: compactions === undefined ? segments : segments.map((one, index) => ({ ...one, ...compactions[index] })),
+    segments: compactions === undefined ? segments : segments.map((segment, index) => ({ ...segment, ...compactions[index] })),
     deletion: forecastDeletion(log, inputs),
-    roll: rollForecast(log.segments.at(-1) as ReplicaSegment, config, nowMs),
-    compaction: cleanable === undefined ? null : compactionOutlook(cleanable, nowMs),
+    roll: forecastRoll(log.segments.at(-1) as ReplicaSegment, config, nowMs),
+    compaction: cleanable === undefined ? null : forecastCompaction(cleanable, nowMs),
     readers: inputs.readers
       .filter(({ offset }) => offset < log.highWatermark)
       .sort((a, b) => a.offset - b.offset)
-      .slice(0, readersMax),
+      .slice(0, laggingGroupsMax),
   }
 }
 
-function rollForecast(active: ReplicaSegment, config: LogConfig, nowMs: number): RollForecast {
+/** Predicts when the active segment rolls: by its age (`dueMs`), or by its size if it keeps growing at its average rate (`fullMs`). */
+function forecastRoll(active: ReplicaSegment, config: LogConfig, nowMs: number): RollForecast {
   const freeBytes = Math.max(0, config.segmentBytes - active.sizeBytes)
   const firstMs = active.sizeBytes === 0 ? -1 : active.firstBatchTimestampMs
-  const ageMs = firstMs < 0 ? 0 : nowMs - firstMs
+  const hasNoTimestamp = firstMs < 0
+  const ageMs = hasNoTimestamp ? 0 : nowMs - firstMs
   const bytesPerSecond = ageMs <= 0 ? null : (active.sizeBytes * 1_000) / ageMs
   return {
-    dueMs: firstMs < 0 ? null : dueAfter(firstMs + rollAgeMs(config)),
+    dueMs: hasNoTimestamp ? null : dueAfter(firstMs + rollAgeMs(config)),
     freeBytes,
     bytesPerSecond,
     fullMs: bytesPerSecond === null ? null : Math.round(nowMs + (freeBytes * 1_000) / bytesPerSecond),
   }
 }
 
-const cleanableLog = (log: ReplicaLog, config: LogConfig): CleanableLog => ({
+const toCleanableLog = (log: ReplicaLog, config: LogConfig): CleanableLog => ({
   ...log,
   minCompactionLagMs: config.minCompactionLagMs,
   maxCompactionLagMs: config.maxCompactionLagMs,
@@ -81,13 +85,13 @@ const cleanableLog = (log: ReplicaLog, config: LogConfig): CleanableLog => ({
 })
 
 /** Determines whether a compaction is due, and if not, when it will be. */
-function compactionOutlook(log: CleanableLog, nowMs: number): CompactionOutlook {
-  const { firstUncleanableOffset, ...judged } = judgeCleanable(log, nowMs)
+function forecastCompaction(log: CleanableLog, nowMs: number): CompactionOutlook {
+  const { firstUncleanableOffset, ...cleanerDecision } = judgeCleanable(log, nowMs)
   return {
-    ...judged,
+    ...cleanerDecision,
     dirtyRatioMin: log.minCleanableDirtyRatio,
     endOffset: firstUncleanableOffset,
-    dueMs: judged.isDue ? nowMs : nextDueMs(log, nowMs),
+    dueMs: cleanerDecision.isDue ? nowMs : findNextDueMs(log, nowMs),
   }
 }
 
@@ -95,13 +99,13 @@ function compactionOutlook(log: CleanableLog, nowMs: number): CompactionOutlook 
  * Without new records, the cleaner's decision changes only when a segment reaches one of the two compaction lags. Once a pass is
  * due it stays due, so the first such time is found by binary search.
  */
-function nextDueMs(log: CleanableLog, nowMs: number): number | null {
+function findNextDueMs(log: CleanableLog, nowMs: number): number | null {
   const { segments, minCompactionLagMs, maxCompactionLagMs } = log
   const times = [
     ...(minCompactionLagMs > 0 ? segments.map(segment => Math.ceil(segment.newestMs + minCompactionLagMs)) : []),
-    ...(isLimit(maxCompactionLagMs) ? segments.map(segment => segment.firstBatchTimestampMs + maxCompactionLagMs + 1) : []),
+    ...(isLimited(maxCompactionLagMs) ? segments.map(segment => segment.firstBatchTimestampMs + maxCompactionLagMs + 1) : []),
   ]
-    .filter(time => time > nowMs && isLimit(time))
+    .filter(time => time > nowMs && isLimited(time))
     .sort((a, b) => a - b)
   let low = 0
   let high = times.length
@@ -114,22 +118,26 @@ function nextDueMs(log: CleanableLog, nowMs: number): number | null {
 }
 
 /** False for the largest value, which in Kafka means that there is no limit. */
-const isLimit = (ms: number): boolean => ms < Number.MAX_SAFE_INTEGER
+const isLimited = (ms: number): boolean => ms < Number.MAX_SAFE_INTEGER
 
 type SegmentOutlook = Pick<SegmentForecast, 'compaction' | 'cleanableMs'>
 
-/** Evaluates the cleaner's rules a second time without the minimum lag, to see what else holds a segment back. */
-function segmentCompactions(log: CleanableLog, nowMs: number): SegmentOutlook[] {
-  const now = judgeCleanable(log, nowMs)
+/**
+ * Classifies each segment. A `clean` one has been compacted, and a `dirty` one will be in the next pass. The others have to wait:
+ * `active` until it rolls, `open` for a transaction or for replication, and `young` for min.compaction.lag.ms (until `cleanableMs`).
+ */
+function forecastSegmentCompactions(log: CleanableLog, nowMs: number): SegmentOutlook[] {
+  const current = judgeCleanable(log, nowMs)
+  // A segment that cannot be cleaned even without the minimum lag is `open`, not `young`.
   const withoutLag = judgeCleanable({ ...log, minCompactionLagMs: 0 }, nowMs)
   let cleanableMs = 0
   return log.segments.map((segment, index): SegmentOutlook => {
     const next = log.segments[index + 1]
-    const state = (compaction: SegmentOutlook['compaction']) => ({ compaction, cleanableMs: null })
-    if (next !== undefined && next.baseOffset <= now.firstDirtyOffset) return state('clean')
-    if (segment.baseOffset < now.firstUncleanableOffset) return state('dirty')
-    if (next === undefined) return state('active')
-    if (segment.baseOffset >= withoutLag.firstUncleanableOffset) return state('open')
+    const withState = (compaction: SegmentOutlook['compaction']) => ({ compaction, cleanableMs: null })
+    if (next !== undefined && next.baseOffset <= current.firstDirtyOffset) return withState('clean')
+    if (segment.baseOffset < current.firstUncleanableOffset) return withState('dirty')
+    if (next === undefined) return withState('active')
+    if (segment.baseOffset >= withoutLag.firstUncleanableOffset) return withState('open')
     cleanableMs = Math.max(cleanableMs, Math.ceil(segment.newestMs + log.minCompactionLagMs))
     return { compaction: 'young', cleanableMs }
   })
@@ -143,11 +151,12 @@ export async function forecastStorage(request: ParsedOf<'storage.forecast'>, sou
     findForecastReplica(request, sources),
     loadTopicSettings(topic, sources),
   ])
-  const tried = applyProposedChange(settings, request)
-  if ('reason' in found) return { ...withoutFiles, asOfMs: nowMs(), reason: found.reason }
+  const proposedSettings = applyProposedChange(settings, request)
+  if ('reason' in found) return { ...emptyForecast, asOfMs: nowMs(), reason: found.reason }
   const { brokerId, directory } = found
   const { segments } = await listStoredFiles(directory)
   // Read the log end before the high watermark. Otherwise, records that arrive meanwhile look as if they were not replicated.
+  // The getter `endOffset` reads it from the file, and caches it.
   const active = segments.at(-1)
   if (active !== undefined) void sources.times.segment(active).endOffset
   const [live, readers, { retentionCheckIntervalMs, cleanerBackoffMs }] = await Promise.all([
@@ -167,11 +176,11 @@ export async function forecastStorage(request: ParsedOf<'storage.forecast'>, sou
     reason: null,
     checks: { retentionMs: retentionCheckIntervalMs, cleanerMs: cleanerBackoffMs },
     now: await forecastUnder(settings, log, state),
-    tried: tried === undefined ? null : await forecastUnder(tried, log, state),
+    tried: proposedSettings === undefined ? null : await forecastUnder(proposedSettings, log, state),
   }
 }
 
-const withoutFiles = { brokerId: null, now: null, tried: null, checks: { retentionMs: null, cleanerMs: null } }
+const emptyForecast = { brokerId: null, now: null, tried: null, checks: { retentionMs: null, cleanerMs: null } }
 
 interface ForecastState {
   readonly readers: readonly ForecastGroupOffset[]
@@ -181,6 +190,7 @@ interface ForecastState {
 
 async function forecastUnder(settings: TopicSettings, log: ReplicaLog, state: ForecastState): Promise<ReplicaForecast> {
   const config = toLogConfig(settings)
+  // Timestamps are read from disk, so only those that the config needs are loaded: each segment's newest one, and its first one.
   const needsNewest = (config.delete && config.retentionMs >= 0) || (config.compact && config.minCompactionLagMs > 0)
   const needsFirst = config.compact && config.maxCompactionLagMs < Number.MAX_SAFE_INTEGER
   await readTimes(log, { needsNewest, needsFirst }, state.signal)

@@ -29,7 +29,9 @@ export interface CopyCheck {
   readonly keepsPartitions: boolean
   /** The codec of the first record, which is used for the whole copy. */
   readonly codec: CompressionName
+  /** The schemas that the records use, which the target's registry needs too. */
   readonly schemas: CopiedSchemas
+  /** Checks whether the records fit the format and the schema rules of the target topic. */
   readonly writeCheck: CopyWriteCheck
   /** The format of the target, if encoding the records in it would resolve a warning. */
   readonly encodeAs?: string
@@ -52,7 +54,8 @@ export async function checkCopy(context: CopyContext, { readsAll }: { readonly r
   const keepsPartitions = request.keepPartition && hasAllSelectedPartitions(target, request, partitions)
   const schemas = new CopiedSchemas(context)
   const writeCheck = await openCopyWriteCheck(context)
-  const counts = new RecordTally(Date.now() - readRetentionMs(target))
+  const retainedFromMs = Date.now() - readRetentionMs(target)
+  const counts = new RecordTally(retainedFromMs)
 
   const problems = new Problems(signal)
   if (!target.exists && !request.createsTopic)
@@ -82,7 +85,7 @@ async function findRangesToCopy(context: CopyContext): Promise<CopyRanges & { re
   const { continueFrom } = context.request
   // A resumed copy reads what is left of its ranges.
   if (continueFrom !== undefined) return { ...continueFrom, coverage: fullCoverage }
-  // A masked copy has already resolved its ranges, to survey their records.
+  // A masked copy has already resolved its ranges, because it reads them in advance to learn which fields the records have.
   return context.ranges ?? (await resolveCopyRanges(context))
 }
 
@@ -112,6 +115,7 @@ async function checkRecords(
 ): Promise<Pick<CopyCheck, 'codec' | 'filterNotes'>> {
   const untilMs = performance.now() + checkTimeoutMs
   let codec: CompressionName | undefined
+  // The callback gets the records of one round of fetches at a time.
   const { filterNotes } = await readRounds(context, sourceRanges, async ({ records, ranges: remainingRanges }) => {
     if (records.length > 0) codec ??= codecOf(records[0]?.record)
     const checked = await checkCopiedRecords(context, { target, codec: codec ?? 'none' }, records)
@@ -171,6 +175,7 @@ class RecordTally {
   /** Records that the target's retention would delete. */
   beyondRetention = 0
   hasReadAll = false
+  /** The number of skipped records, by reason. */
   leftOut: CopyPosition['leftOut'] = []
   /** At most `checkedRecordsMax` records, for the preview and the comparison of formats. */
   readonly firstRecords: SourceRecord[] = []

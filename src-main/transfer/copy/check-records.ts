@@ -33,6 +33,7 @@ export async function checkCopiedRecords(
   const damagedRecords = records.filter(it => it.record.damage !== undefined)
   const leftOut = damagedRecords.map(({ record }) => ({ reason: damagedReason, records: endOf(record) - record.offset }))
   const intactRecords = records.filter(it => it.record.damage === undefined)
+  // Each result is the record to write, or a string that says why it could not be masked.
   const maskResults = maskRecords === undefined ? intactRecords.map(it => it.record) : await maskRecords(intactRecords)
 
   const { clock, compression } = client.env

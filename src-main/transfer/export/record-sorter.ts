@@ -52,7 +52,10 @@ export class RecordSorter {
   /** Computes the cell of the column by which the records are sorted. Undefined if they are sorted by time. */
   readonly #sortCells: ViewCells | undefined
   readonly #compare: CompareEntries
-  /** Without a query, entries pass through it on their way to `#entries`. */
+  /**
+   * Used without a query, to keep each partition in offset order. It raises timestamps that run backwards (10, 30, 20 become 10, 30, 30).
+   * It holds back the newest few entries of each partition, and then pushes them to `#entries`.
+   */
   readonly #mergeTimes = new MergeTimeAssigner(entry => this.#entries.push(entry))
   readonly #runs: FileSpan[] = []
   #entries: SortEntry[] = []
@@ -110,7 +113,7 @@ export class RecordSorter {
   }
 
   async #openFile(): Promise<ScratchFile> {
-    // After a failure, a chunk that was already fetched may still arrive.
+    // After a failed export has closed the sorter, records that were already fetched may still be added. They must not open a new file.
     if (this.#isClosed) throw new Error('the sorter is closed')
     this.#file ??= this.#options.openScratchFile()
     return await this.#file

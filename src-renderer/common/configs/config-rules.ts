@@ -1,3 +1,4 @@
+// Validates what the user types as the value of a topic or broker config.
 import type { ConfigDefinition, ConfigEntryView } from '../../../src-main/contract/views/topics.ts'
 import { texts } from '../texts.ts'
 import { findAmbiguity, plainSetting } from './typed-setting.ts'
@@ -14,30 +15,31 @@ const integerBounds: Readonly<Partial<Record<ConfigRule['type'], readonly [bigin
 }
 
 /**
- * Returns why a value is invalid, or undefined if it is valid. Durations and sizes may have a unit (see `plainSetting`). Integers are
+ * Returns why a value is invalid, or undefined if it is valid. Durations and sizes may have a unit, as in `7d`. Integers are
  * compared as bigints, because a number cannot hold every long exactly.
  */
 export function configError(rule: ConfigRule, typed: string): string | undefined {
   const bounds = integerBounds[rule.type]
+  // This converts an amount with a unit to the plain number that Kafka expects.
   const value = plainSetting(rule.name, typed)
-  if (bounds !== undefined) return findAmbiguity(rule.name, typed) ?? integerError(rule, value, bounds)
+  // An amount is ambiguous if its separator could be either a decimal point or a thousands separator.
+  if (bounds !== undefined) return findAmbiguity(rule.name, typed) ?? findIntegerError(rule, value, bounds)
   switch (rule.type) {
     case 'boolean':
       return value === 'true' || value === 'false' ? undefined : words.trueOrFalse
     case 'double':
-      return doubleError(rule, value)
+      return findDoubleError(rule, value)
     case 'list': {
-      const unknown = listItems(value).find(item => rule.choices !== null && !rule.choices.includes(item))
-      return unknown === undefined ? undefined : words.notOneOf(unknown, rule.choices?.join(', ') ?? '')
+      const unknownItem = listItems(value).find(item => rule.choices !== null && !rule.choices.includes(item))
+      return unknownItem === undefined ? undefined : words.notOneOf(unknownItem, rule.choices?.join(', ') ?? '')
     }
     default:
       return rule.choices === null || rule.choices.includes(value) ? undefined : words.oneOf(rule.choices.join(', '))
   }
 }
 
-function integerError(rule: ConfigRule, value: string, [min, max]: readonly [bigint, bigint]): string | undefined {
-  if (!/^[+-]?\d+$/.test(value))
-    return rule.name.endsWith('.ms') ? words.duration : rule.name.endsWith('.bytes') ? words.size : words.whole
+function findIntegerError(rule: ConfigRule, value: string, [min, max]: readonly [bigint, bigint]): string | undefined {
+  if (!/^[+-]?\d+$/.test(value)) return describeIntegerFormat(rule.name)
   const number = BigInt(value.replace('+', ''))
   const minimum = rule.minimum === null ? min : BigInt(Math.ceil(rule.minimum))
   const maximum = rule.maximum === null ? max : BigInt(Math.floor(rule.maximum))
@@ -45,7 +47,12 @@ function integerError(rule: ConfigRule, value: string, [min, max]: readonly [big
   return number > maximum ? words.atMost(maximum) : undefined
 }
 
-function doubleError(rule: ConfigRule, value: string): string | undefined {
+function describeIntegerFormat(configName: string): string {
+  if (configName.endsWith('.ms')) return words.duration
+  return configName.endsWith('.bytes') ? words.size : words.whole
+}
+
+function findDoubleError(rule: ConfigRule, value: string): string | undefined {
   if (value === '' || !Number.isFinite(Number(value))) return words.number
   if (rule.minimum !== null && Number(value) < rule.minimum) return words.atLeast(rule.minimum)
   return rule.maximum !== null && Number(value) > rule.maximum ? words.atMost(rule.maximum) : undefined

@@ -1,3 +1,5 @@
+// Builds the permissions matrix on the Access page. It has a row per user, and columns for topics, groups and all other resources.
+// A cell lists the operations that the user is allowed or denied there. A verdict is the result of evaluating the ACLs for one resource.
 import type { AccessRuleView, UserVerdicts, VerdictView } from '../../../src-main/contract/views/access.ts'
 import type { LocalPermissions } from '../../../src-main/contract/views/local-cluster.ts'
 import { groupedBy } from '../../common/grouped-by.ts'
@@ -24,11 +26,17 @@ export function indexVerdictsByUser(
   request: { readonly acls: readonly AccessRuleView[]; readonly resources: readonly MatrixResource[] },
   response: readonly UserVerdicts[],
 ): ReadonlyMap<string, Verdicts> {
-  const positions = new Map(request.resources.map(({ name, type }, at) => [`${type} ${name}`, at]))
+  // To save space, the response refers to the request's ACLs and resources, and to its own verdicts, by index.
+  const resourceIndexes = new Map(request.resources.map(({ name, type }, index) => [`${type} ${name}`, index]))
   return new Map(
     response.map(({ principal, verdictOfResource, verdicts }): [string, Verdicts] => {
-      const withAcls = verdicts.map(it => ({ ...it, acls: () => it.acls.flatMap(at => request.acls[at] ?? []) }))
-      return [principal, ({ name, type }) => withAcls[verdictOfResource[positions.get(`${type} ${name}`) ?? -1] ?? -1]]
+      const withAcls = verdicts.map(it => ({ ...it, acls: () => it.acls.flatMap(index => request.acls[index] ?? []) }))
+      const findVerdict: Verdicts = ({ name, type }) => {
+        const resourceIndex = resourceIndexes.get(`${type} ${name}`)
+        const verdictIndex = resourceIndex === undefined ? undefined : verdictOfResource[resourceIndex]
+        return verdictIndex === undefined ? undefined : withAcls[verdictIndex]
+      }
+      return [principal, findVerdict]
     }),
   )
 }
@@ -51,6 +59,7 @@ export interface Grant {
 
 export interface MatrixCell {
   readonly grants: readonly Grant[]
+  /** The number of requests that the brokers have denied. */
   readonly refusals: number
 }
 
@@ -63,10 +72,10 @@ export interface MatrixRow {
 }
 
 const columnsMax = 6
-const others = 'others'
+const remainderTitle = 'others'
 
 /** `orders.eu.created` belongs to `orders.*`. */
-const topicPrefixOf = (name: string): string => {
+const toPrefixPattern = (name: string): string => {
   const end = name.search(/[._-]/)
   return end < 1 ? name : `${name.slice(0, end + 1)}*`
 }
@@ -74,11 +83,14 @@ const topicPrefixOf = (name: string): string => {
 /** Builds one column per topic. If there are too many, groups them by prefix and puts the remainder in the last column. */
 export function buildTopicColumns(topics: readonly string[]): readonly TopicColumn[] {
   if (topics.length <= columnsMax) return topics.map(title => ({ title, topics: [title] }))
-  const ranked = [...groupedBy(topics, topicPrefixOf)]
-    .map(([family, names]) => ({ title: names.length === 1 ? (names[0] ?? family) : family, topics: names }))
+  const largestFirst = [...groupedBy(topics, toPrefixPattern)]
+    .map(([prefixPattern, names]) => ({ title: names.length === 1 ? (names[0] ?? prefixPattern) : prefixPattern, topics: names }))
     .toSorted((a, b) => b.topics.length - a.topics.length || a.title.localeCompare(b.title))
-  if (ranked.length <= columnsMax) return ranked
-  return [...ranked.slice(0, columnsMax - 1), { title: others, topics: ranked.slice(columnsMax - 1).flatMap(it => it.topics) }]
+  if (largestFirst.length <= columnsMax) return largestFirst
+  return [
+    ...largestFirst.slice(0, columnsMax - 1),
+    { title: remainderTitle, topics: largestFirst.slice(columnsMax - 1).flatMap(it => it.topics) },
+  ]
 }
 
 const compareNames = new Intl.Collator('en', { numeric: true }).compare
@@ -100,64 +112,68 @@ export function buildMatrixRow(
   acls: readonly AccessRuleView[],
   activity: RecordedAccess | undefined,
 ): MatrixRow {
-  const own = filterAclsByPrincipal(acls, [principal])
+  const userAcls = filterAclsByPrincipal(acls, [principal])
   const used = activity?.used.filter(it => it.principal === principal)
   const refused = activity?.refused.filter(it => it.principal === principal) ?? []
-  const refusals = (inColumn: (resourceType: string, name: string) => boolean) =>
+  const countRefusals = (inColumn: (resourceType: string, name: string) => boolean) =>
     refused.filter(it => inColumn(it.resourceType, it.resource)).reduce((sum, { count }) => sum + count, 0)
-  const named = (inColumn: (resourceType: string) => boolean): MatrixCell => ({
-    grants: namedGrants(
-      own.filter(acl => inColumn(acl.resourceType)),
+  const buildCellFromAcls = (inColumn: (resourceType: string) => boolean): MatrixCell => ({
+    grants: listGrantsFromAcls(
+      userAcls.filter(acl => inColumn(acl.resourceType)),
       used,
     ),
-    refusals: refusals(inColumn),
+    refusals: countRefusals(inColumn),
   })
   return {
     principal,
     topics: columns.map(({ topics }) => ({
-      grants: topicGrants(verdicts, topics, used),
-      refusals: refusals((type, name) => type === 'TOPIC' && topics.includes(name)),
+      grants: listTopicGrants(verdicts, topics, used),
+      refusals: countRefusals((type, name) => type === 'TOPIC' && topics.includes(name)),
     })),
-    groups: named(type => type === 'GROUP'),
-    others: named(type => type !== 'GROUP' && type !== 'TOPIC'),
+    groups: buildCellFromAcls(type => type === 'GROUP'),
+    others: buildCellFromAcls(type => type !== 'GROUP' && type !== 'TOPIC'),
   }
 }
 
-type Used = RecordedAccess['used'] | undefined
+/** The operations that a user has performed. Undefined if the cluster does not report them. */
+type UsedOperations = RecordedAccess['used'] | undefined
 
-function topicGrants(verdicts: Verdicts, topics: readonly string[], used: Used): readonly Grant[] {
+/** Groups the verdicts for a column's topics by operation. */
+function listTopicGrants(verdicts: Verdicts, topics: readonly string[], used: UsedOperations): readonly Grant[] {
   const grants = new Map<string, { operation: string; isDenied: boolean; resources: string[] }>()
-  const add = (topic: string, operation: string, isDenied: boolean) => {
+  const add = (topic: string, operation: string, { isDenied }: { readonly isDenied: boolean }) => {
     const grant = grants.get(`${isDenied} ${operation}`) ?? { operation, isDenied, resources: [] }
     grants.set(`${isDenied} ${operation}`, grant)
     grant.resources.push(topic)
   }
   for (const topic of topics) {
     const { allowed = [], denied = [] } = verdicts({ type: 'TOPIC', name: topic })?.inShort ?? {}
-    for (const operation of allowed) add(topic, operation, false)
-    for (const operation of denied) add(topic, operation, true)
+    for (const operation of allowed) add(topic, operation, { isDenied: false })
+    for (const operation of denied) add(topic, operation, { isDenied: true })
   }
   return [...grants.values()].map(grant => {
-    const names = new Set(used?.filter(it => it.resourceType === 'TOPIC' && covers(grant, it.operation)).map(it => it.resource))
-    return { ...grant, usedCount: used && grant.resources.filter(name => names.has(name)).length }
+    const uses = used?.filter(it => it.resourceType === 'TOPIC' && covers(grant, it.operation))
+    const usedTopics = new Set(uses?.map(it => it.resource))
+    return { ...grant, usedCount: used && grant.resources.filter(name => usedTopics.has(name)).length }
   })
 }
 
-const covers = ({ operation }: { readonly operation: string }, other: string): boolean =>
-  operation === 'ALL' || operation === other
+const covers = ({ operation }: { readonly operation: string }, usedOperation: string): boolean =>
+  operation === 'ALL' || operation === usedOperation
 
-function namedGrants(acls: readonly AccessRuleView[], used: Used): readonly Grant[] {
+/** Groups and other resources have no verdicts, so their grants are taken directly from the ACLs, grouped by operation. */
+function listGrantsFromAcls(acls: readonly AccessRuleView[], used: UsedOperations): readonly Grant[] {
   const grants = new Map<string, Grant>()
   for (const acl of acls) {
     const { operation, pattern, permission, resource, resourceType } = acl
-    const before = grants.get(`${permission} ${operation}`)
+    const existingGrant = grants.get(`${permission} ${operation}`)
     const matches = (name: string) => (pattern === 'PREFIXED' ? name.startsWith(resource) : resource === '*' || name === resource)
     const isUsed = used?.some(it => it.resourceType === resourceType && covers(acl, it.operation) && matches(it.resource))
     grants.set(`${permission} ${operation}`, {
       operation,
       isDenied: permission === 'DENY',
-      resources: [...new Set([...(before?.resources ?? []), formatResourceName(acl)])],
-      usedCount: used && (before?.usedCount ?? 0) + Number(isUsed),
+      resources: [...new Set([...(existingGrant?.resources ?? []), formatResourceName(acl)])],
+      usedCount: used && (existingGrant?.usedCount ?? 0) + Number(isUsed),
     })
   }
   return [...grants.values()]

@@ -29,46 +29,51 @@ import { dialogTexts } from './dialog/dialog-texts.ts'
 import { FailingStep } from './connection-test/failing-step.tsx'
 import { texts } from './texts.ts'
 
-/** `paste` creates a connection from another client's pasted settings, and `slice` one to take a slice of. */
-type Edited = ConnectionView | 'new' | 'paste' | 'slice'
+/**
+ * What the connection dialog is open for: an existing connection, or a new one. With `paste`, the new one starts from another client's
+ * pasted settings. With `slice`, saving it continues to the dialog that takes a slice (an extract) of that cluster.
+ */
+type DialogTarget = ConnectionView | 'new' | 'paste' | 'slice'
 
 /** Lists all connections with their health, followed by the audit log. */
 export function ConnectionsPage() {
   const connections = useConnections(state => state.connections)
-  const [edited, setEdited] = useState<Edited | null>(null)
-  const [removed, setRemoved] = useState<ConnectionView | null>(null)
+  const [dialogTarget, setDialogTarget] = useState<DialogTarget | null>(null)
+  const [connectionToRemove, setConnectionToRemove] = useState<ConnectionView | null>(null)
   const [revision, setRevision] = useState(0)
-  usePageAction({ kind: 'connections' }, 'add-connection', purpose => setEdited(purpose === 'slice' ? purpose : 'new'))
-  usePageAction({ kind: 'connections' }, 'paste-connection', () => setEdited('paste'))
-  usePageAction({ kind: 'connections' }, 'edit-connection', id => setEdited(connections.find(view => view.id === id) ?? null))
+  usePageAction({ kind: 'connections' }, 'add-connection', purpose => setDialogTarget(purpose === 'slice' ? purpose : 'new'))
+  usePageAction({ kind: 'connections' }, 'paste-connection', () => setDialogTarget('paste'))
+  usePageAction({ kind: 'connections' }, 'edit-connection', id =>
+    setDialogTarget(connections.find(view => view.id === id) ?? null),
+  )
   return (
     <Page label={texts.title}>
       <Bar>
         <Title>{texts.title}</Title>
         <Grow />
-        <Button onClick={() => setEdited('paste')}>{dialogTexts.paste.open}…</Button>
-        <Button tone="primary" onClick={() => setEdited('new')}>
+        <Button onClick={() => setDialogTarget('paste')}>{dialogTexts.paste.open}…</Button>
+        <Button tone="primary" onClick={() => setDialogTarget('new')}>
           <Plus aria-hidden />
           {texts.add}
         </Button>
       </Bar>
       <div className={styles.body}>
-        <Clusters connections={connections} revision={revision} edit={setEdited} remove={setRemoved} />
+        <Clusters connections={connections} revision={revision} edit={setDialogTarget} remove={setConnectionToRemove} />
         <AuditCard />
       </div>
-      {edited !== null && (
+      {dialogTarget !== null && (
         <ConnectionDialog
-          key={typeof edited === 'string' ? edited : edited.id}
-          view={typeof edited === 'string' ? undefined : edited}
-          startsWithPaste={edited === 'paste'}
+          key={typeof dialogTarget === 'string' ? dialogTarget : dialogTarget.id}
+          view={typeof dialogTarget === 'string' ? undefined : dialogTarget}
+          startsWithPaste={dialogTarget === 'paste'}
           onSaved={connection => {
             setRevision(revision + 1)
-            if (edited === 'slice') openWithAction({ kind: 'slices', connection }, 'take-slice')
+            if (dialogTarget === 'slice') openWithAction({ kind: 'slices', connection }, 'take-slice')
           }}
-          onClose={() => setEdited(null)}
+          onClose={() => setDialogTarget(null)}
         />
       )}
-      {removed !== null && <RemoveDialog view={removed} onClose={() => setRemoved(null)} />}
+      {connectionToRemove !== null && <RemoveDialog view={connectionToRemove} onClose={() => setConnectionToRemove(null)} />}
     </Page>
   )
 }
@@ -89,22 +94,26 @@ interface ClustersProps {
   readonly connections: readonly ConnectionView[]
   /** Incremented on every save. The UI never sees passwords, so this is how it notices that one has changed. */
   readonly revision: number
-  readonly edit: (view: Edited) => void
+  readonly edit: (view: DialogTarget) => void
   readonly remove: (view: ConnectionView) => void
 }
 
 /** A longer list gets a filter and its own scroll bar. */
 const listedRowsMax = 10
 
+/** The table of connections with their live health. If the selected one is failing, the details are shown below it. */
 function Clusters({ connections, revision, edit, remove }: ClustersProps) {
-  const [tests, setTests] = useState(0)
-  const local = useLocalCluster(state => state.local)
+  const [retestCount, setRetestCount] = useState(0)
+  const localCluster = useLocalCluster(state => state.local)
   const [healths, setHealths] = useState<ReadonlyMap<string, ConnectionHealth>>(new Map())
-  const rows = connections.map(view => buildClusterRow(view, healths.get(view.id), view.kind === 'local' ? local : undefined))
-  const [selected, setSelected] = useState<string | null>(null)
+  const rows = connections.map(view =>
+    buildClusterRow(view, healths.get(view.id), view.kind === 'local' ? localCluster : undefined),
+  )
+  const [selectedId, setSelectedId] = useState<string | null>(null)
   const columns = useMemo(() => clusterColumns({ edit, remove }), [edit, remove])
-  const shown = rows.find(({ view }) => view.id === selected) ?? findWorstCluster(rows)
-  const sentence = summarizeHealth(rows)
+  const selectedRow = rows.find(({ view }) => view.id === selectedId) ?? findWorstCluster(rows)
+  const headline = summarizeHealth(rows)
+  const hasHealth = ({ kind }: ConnectionView) => kind !== 'directory' && (kind !== 'local' || localCluster?.state === 'running')
   const menu = ({ view }: ClusterRow): readonly MenuEntry[] => [
     { label: texts.open, run: () => openCluster(view) },
     { label: texts.editAndTest, run: () => edit(view) },
@@ -114,15 +123,15 @@ function Clusters({ connections, revision, edit, remove }: ClustersProps) {
   return (
     <>
       <HealthFeed
-        key={revision + tests}
-        connections={connections.filter(({ kind }) => kind !== 'directory' && (kind !== 'local' || local?.state === 'running'))}
+        key={revision + retestCount}
+        connections={connections.filter(hasHealth)}
         onUpdate={updates =>
           setHealths(before => new Map([...before, ...updates.map(health => [health.connection, health] as const)]))
         }
       />
-      {sentence !== undefined && (
+      {headline !== undefined && (
         <div className={styles.sentence}>
-          <Headline {...sentence} />
+          <Headline {...headline} />
         </div>
       )}
       <div className={styles.list} style={{ '--rows': Math.min(listedRowsMax, rows.length || listedRowsMax) } as CSSProperties}>
@@ -132,8 +141,8 @@ function Clusters({ connections, revision, edit, remove }: ClustersProps) {
           columns={columns}
           rowKey={row => row.view.id}
           storageKey="clusters"
-          selectedKey={shown?.view.id ?? null}
-          onSelect={row => setSelected(row.view.id)}
+          selectedKey={selectedRow?.view.id ?? null}
+          onSelect={row => setSelectedId(row.view.id)}
           onOpen={row => openCluster(row.view)}
           rowMenu={menu}
           empty={
@@ -143,15 +152,19 @@ function Clusters({ connections, revision, edit, remove }: ClustersProps) {
           }
         />
       </div>
-      {shown?.view.kind === 'foreign' && shown.failure?.clusterChange && (
-        <ClusterReplacedBanner key={`replaced ${shown.view.id}`} connection={shown.view} change={shown.failure.clusterChange} />
+      {selectedRow?.view.kind === 'foreign' && selectedRow.failure?.clusterChange && (
+        <ClusterReplacedBanner
+          key={`replaced ${selectedRow.view.id}`}
+          connection={selectedRow.view}
+          change={selectedRow.failure.clusterChange}
+        />
       )}
-      {shown?.failure && shown.failure.clusterChange === undefined && (
+      {selectedRow?.failure && selectedRow.failure.clusterChange === undefined && (
         <FailingStep
-          key={`${shown.view.id} ${revision}`}
-          view={shown.view}
-          onEdit={() => edit(shown.view)}
-          onRetest={() => setTests(tests + 1)}
+          key={`${selectedRow.view.id} ${revision}`}
+          view={selectedRow.view}
+          onEdit={() => edit(selectedRow.view)}
+          onRetest={() => setRetestCount(retestCount + 1)}
         />
       )}
     </>
@@ -181,10 +194,10 @@ interface ColumnActions {
 }
 
 const accessText = ({ view }: ClusterRow): string => (view.readOnly ? texts.readOnly : texts.writable)
-const figure = { align: 'end', mono: true } as const
+const numericColumn = { align: 'end', mono: true } as const
 const hiddenAtFirst = true
 
-const clusterColumns = (tools: ColumnActions): readonly Column<ClusterRow>[] => [
+const clusterColumns = (actions: ColumnActions): readonly Column<ClusterRow>[] => [
   {
     id: 'name',
     title: titles.name,
@@ -207,17 +220,17 @@ const clusterColumns = (tools: ColumnActions): readonly Column<ClusterRow>[] => 
     widthPx: 104,
     grows: true,
     hint: texts.health.rateHint,
-    ...figure,
+    ...numericColumn,
     value: row => row.figures?.sampled?.recordsInPerSecond ?? null,
     render: row => <Rate {...row} />,
   },
-  { id: 'brokers', title: titles.brokers, widthPx: 66, ...figure, value: row => row.figures?.brokersUp ?? null },
+  { id: 'brokers', title: titles.brokers, widthPx: 66, ...numericColumn, value: row => row.figures?.brokersUp ?? null },
   {
     id: 'topics',
     title: titles.topics,
     widthPx: 68,
     hiddenAtFirst,
-    ...figure,
+    ...numericColumn,
     value: row => row.figures?.topicCount ?? null,
     render: row => formatCount(row.figures?.topicCount),
   },
@@ -251,7 +264,7 @@ const clusterColumns = (tools: ColumnActions): readonly Column<ClusterRow>[] => 
     title: titles.actions,
     widthPx: 72,
     value: () => null,
-    render: row => <RowActions view={row.view} {...tools} />,
+    render: row => <RowActions view={row.view} {...actions} />,
   },
 ]
 
@@ -262,6 +275,7 @@ const Name = ({ view }: { readonly view: ConnectionView }) => (
   </button>
 )
 
+/** The records produced per second, with a sparkline of the recent past. */
 function Rate({ figures }: ClusterRow) {
   const rates = figures?.sampled?.rates ?? []
   const toMs = rates.at(-1)?.atMs ?? 0

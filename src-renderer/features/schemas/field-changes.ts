@@ -16,48 +16,56 @@ export interface ComparedField {
 
 /** Lists the later version's fields in order. Removed fields follow their siblings. */
 export function diffFields(before: readonly SchemaField[], after: readonly SchemaField[]): readonly ComparedField[] {
-  const left = before[0]
-  const right = after[0]
-  // Omit the root row, unless the schema has no fields or the root itself has changed.
-  const isPlainRoot =
-    right?.path === '' && right.fields.length > 0 && (left === undefined || describeDifference(left, right) === '')
-  return isPlainRoot ? pairFields(left?.fields ?? [], right.fields, 0, true) : pairFields(before, after, 0, true)
+  // A schema may have a root with an empty path, which stands for the whole schema and contains its fields.
+  const oldRoot = before[0]
+  const newRoot = after[0]
+  const hasRootWithFields = newRoot?.path === '' && newRoot.fields.length > 0
+  // The root gets no row of its own, unless it has changed itself.
+  const omitsRoot = hasRootWithFields && (oldRoot === undefined || describeDifference(oldRoot, newRoot) === '')
+  const topLevel = { level: 0, isParentInBoth: true }
+  return omitsRoot ? pairFields(oldRoot?.fields ?? [], newRoot.fields, topLevel) : pairFields(before, after, topLevel)
 }
 
-/** Protobuf identifies a field by its number, regardless of its name. */
+/** Returns what identifies a field across versions: its number in Protobuf, and otherwise its name. Roots match whatever their names. */
 const identifyField = ({ number, path, name }: SchemaField): string | number => number ?? (path === '' ? '' : name)
 
+/** Matches the sibling fields of two versions, and returns a row for each field, followed by the rows of its nested fields. */
 function pairFields(
   before: readonly SchemaField[],
   after: readonly SchemaField[],
-  level: number,
-  isInBoth: boolean,
+  { level, isParentInBoth }: { readonly level: number; readonly isParentInBoth: boolean },
 ): ComparedField[] {
-  const earlier = new Map(before.map(field => [identifyField(field), field]))
-  const kept = new Set(after.map(identifyField))
-  const rows = (field: SchemaField, left: SchemaField | undefined, right: SchemaField | undefined): ComparedField[] => [
-    { field, before: left, after: right, level, difference: isInBoth ? describeDifference(left, right) : '' },
-    ...pairFields(left?.fields ?? [], right?.fields ?? [], level + 1, left !== undefined && right !== undefined),
+  const oldFieldsById = new Map(before.map(field => [identifyField(field), field]))
+  const newFieldIds = new Set(after.map(identifyField))
+  const toRows = (field: SchemaField, oldField: SchemaField | undefined, newField: SchemaField | undefined): ComparedField[] => [
+    { field, before: oldField, after: newField, level, difference: isParentInBoth ? describeDifference(oldField, newField) : '' },
+    ...pairFields(oldField?.fields ?? [], newField?.fields ?? [], {
+      level: level + 1,
+      isParentInBoth: oldField !== undefined && newField !== undefined,
+    }),
   ]
   return [
-    ...after.flatMap(field => rows(field, earlier.get(identifyField(field)), field)),
-    ...before.flatMap(field => (kept.has(identifyField(field)) ? [] : rows(field, field, undefined))),
+    ...after.flatMap(field => toRows(field, oldFieldsById.get(identifyField(field)), field)),
+    ...before.flatMap(field => (newFieldIds.has(identifyField(field)) ? [] : toRows(field, field, undefined))),
   ]
 }
 
 function describeDifference(before: SchemaField | undefined, after: SchemaField | undefined): string {
   if (before === undefined) return words.added
   if (after === undefined) return words.removed
-  const onlyIn = (one: SchemaField, other: SchemaField) => {
+  // `values` are the symbols of an enum.
+  const listSymbolsOnlyIn = (one: SchemaField, other: SchemaField) => {
     const others = new Set(other.values)
     return one.values.filter(value => !others.has(value))
   }
-  const [gone, added] = before.type === after.type ? [onlyIn(before, after), onlyIn(after, before)] : [[], []]
+  const isSameType = before.type === after.type
+  const removedSymbols = isSameType ? listSymbolsOnlyIn(before, after) : []
+  const addedSymbols = isSameType ? listSymbolsOnlyIn(after, before) : []
   const differences = [
     before.name !== after.name && words.renamed(before.name),
     before.type !== after.type && words.type,
-    gone.length > 0 && words.valuesGone(gone),
-    added.length > 0 && words.valuesAdded(added),
+    removedSymbols.length > 0 && words.valuesGone(removedSymbols),
+    addedSymbols.length > 0 && words.valuesAdded(addedSymbols),
     before.fallback !== after.fallback && words.defaultValue(before.fallback, after.fallback),
     before.doc !== after.doc && words.doc,
   ]
@@ -69,5 +77,6 @@ export function summarizeChanges(changes: readonly ComparedField[]): string {
   const [first, ...others] = changes.filter(({ difference }) => difference !== '')
   if (first === undefined) return ''
   if (others.length > 0) return words.several(others.length + 1)
-  return words.one(first.field.name, first.before === undefined ? 'added' : first.after === undefined ? 'removed' : 'changed')
+  if (first.before === undefined) return words.one(first.field.name, 'added')
+  return words.one(first.field.name, first.after === undefined ? 'removed' : 'changed')
 }

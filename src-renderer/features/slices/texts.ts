@@ -1,12 +1,16 @@
+// The texts for slices and bundles. A slice is an extract of a cluster: selected records with their offsets, timestamps and schemas.
+// It is imported into the local cluster, or saved as a file, which is called a bundle. Masking replaces its private values with pseudonyms.
 import { formatBytes, formatCount, formatDuration, plural } from '../../../src-main/shared/text/numbers.ts'
 
 export const texts = {
+  /** The introduction on the Slices page. */
   elsewhere: {
     title: (source: string) => `Take a slice of ${source}`,
     text: 'Copy records into the local cluster or a bundle, with their partitions, offsets, timestamps and schemas. The source is never modified.',
     action: 'Take a slice…',
     openBundle: 'Open a bundle…',
   },
+  /** The dialog that exports a bundle. */
   file: {
     title: (name: string) => `Export ${name} as a bundle`,
     text: 'The bundle has the records, topic configs, schemas and committed offsets, but no users and no Kafka Connect configs. Records are not masked.',
@@ -16,6 +20,7 @@ export const texts = {
     missing: 'Enter a name for the file',
     action: 'Export',
   },
+  /** The dialog that takes a slice. A "span" is the way in which its records are selected. */
   slice: {
     title: 'Take a slice',
     source: 'From',
@@ -64,6 +69,7 @@ export const texts = {
     nothingFound: 'Nothing to add',
     remove: (name: string) => `Remove ${name}`,
   },
+  /** Why a slice cannot be started. */
   problems: {
     query: (error: string) => `The query is invalid: ${error}`,
     noTopic: 'Add a topic',
@@ -84,6 +90,7 @@ export const texts = {
     preview: 'Preview of',
     isPrivate: 'masked',
   },
+  /** The progress and the result of a slice. */
   run: {
     readOnly: 'read-only',
     stop: 'Stop',
@@ -111,6 +118,7 @@ export const texts = {
     endedEarly: 'The slice ended without a report.',
     show: 'Show',
   },
+  /** The summary of what a slice or bundle contains. */
   contents: {
     file: 'File',
     source: 'Taken from',

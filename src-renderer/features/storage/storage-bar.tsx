@@ -20,11 +20,14 @@ const tabs = (Object.keys(texts.view.tabs) as StorageTab[]).map(value => ({ valu
 
 interface StorageBarProps {
   readonly partitionCount: number
+  /** The selected partition and replica. Undefined while the whole topic is shown. */
   readonly part: StoragePart | undefined
   readonly storage: PartitionStorage | undefined
   readonly tab: StorageTab
+  /** The offset or time that is being looked up, if any. */
   readonly to: SeekTarget | null
   readonly onPart: (part: StoragePart) => void
+  /** Called when the user selects the whole topic. */
   readonly onAll: () => void
   readonly onTab: (tab: StorageTab) => void
   readonly onSeek: (to: SeekTarget) => void
@@ -33,18 +36,19 @@ interface StorageBarProps {
 /** The toolbar for selecting a replica and a tab, and for looking up a record. */
 export function StorageBar({ partitionCount, part, storage, tab, to, onPart, onAll, onTab, onSeek }: StorageBarProps) {
   const { partitionShown, leader, follower } = texts.view
-  const shown = part === undefined ? texts.topic.whole : partitionShown(part.partition)
-  const partitions = () => Array.from({ length: partitionCount }, (_, at) => ({ value: String(at), label: partitionShown(at) }))
+  const selectionLabel = part === undefined ? texts.topic.whole : partitionShown(part.partition)
+  const listPartitionOptions = () =>
+    Array.from({ length: partitionCount }, (_, index) => ({ value: String(index), label: partitionShown(index) }))
   const offset = to !== null && 'offset' in to ? to.offset : undefined
   return (
     <Bar>
       <SearchSelect
-        label={texts.view.choice(shown)}
+        label={texts.view.choice(selectionLabel)}
         value={String(part?.partition ?? 'all')}
-        shown={shown}
+        shown={selectionLabel}
         placeholder={texts.topic.heading}
         nothing={texts.view.noPartition}
-        options={() => [{ value: 'all', label: texts.topic.whole }, ...partitions()]}
+        options={() => [{ value: 'all', label: texts.topic.whole }, ...listPartitionOptions()]}
         onChange={value => (value === 'all' ? onAll() : onPart({ partition: Number(value) }))}
       />
       {part !== undefined && storage !== undefined && storage.brokerId !== null && (
@@ -64,15 +68,16 @@ export function StorageBar({ partitionCount, part, storage, tab, to, onPart, onA
   )
 }
 
-type Kind = keyof typeof words.kinds
+type SeekKind = keyof typeof words.kinds
 
+/** The form for looking up a record by offset or time. */
 function SeekForm({ offset, onSeek }: { readonly offset: number | undefined; readonly onSeek: (to: SeekTarget) => void }) {
-  const [kind, setKind] = useState<Kind>('offset')
+  const [kind, setKind] = useState<SeekKind>('offset')
   const [text, setText] = useState('')
-  const [known, setKnown] = useState<number | undefined>(undefined)
-  // Show the offset that a link or a table has requested.
-  if (offset !== known) {
-    setKnown(offset)
+  const [previousOffset, setPreviousOffset] = useState<number | undefined>(undefined)
+  // When a link or a table requests another offset, it replaces what the user has typed.
+  if (offset !== previousOffset) {
+    setPreviousOffset(offset)
     if (offset !== undefined) {
       setKind('offset')
       setText(String(offset))

@@ -1,32 +1,39 @@
 import { defaultWindow, type RateWindow, throttleMsMax } from './rate.ts'
 
-/** KIP-599: tokens arrive at a steady rate. A client that is not in debt may take any number, and has to wait afterwards. */
+/**
+ * The token bucket of KIP-599, which is refilled at the quota's rate (`perSecond`). A client may take more tokens than the bucket has.
+ * It is then in debt, and has to wait until the balance is back at zero.
+ */
 export class TokenBucket {
   readonly #burstSeconds: number
+  /** The balance after the last `take`. Undefined before the first one, when the bucket is full. */
   #tokens: number | undefined
-  #atMs = 0
+  #lastTakenAtMs = 0
 
-  /** After a time without use, the tokens of so many seconds may be used at once. */
+  /** A full bucket holds the tokens of one whole quota window, which a client may use in a single burst. */
   constructor({ sampleMs, samplesMax }: RateWindow = defaultWindow) {
     this.#burstSeconds = (samplesMax * sampleMs) / 1000
   }
 
   isInDebt(perSecond: number, nowMs: number): boolean {
-    return this.#now(perSecond, nowMs) < 0
+    return this.#countTokens(perSecond, nowMs) < 0
   }
 
   take(tokens: number, perSecond: number, nowMs: number): void {
-    this.#tokens = this.#now(perSecond, nowMs) - tokens
-    this.#atMs = nowMs
+    this.#tokens = this.#countTokens(perSecond, nowMs) - tokens
+    this.#lastTakenAtMs = nowMs
   }
 
-  /** Until it is out of debt. */
+  /** Returns the throttle time: how long it takes to pay off the debt. */
   waitMs(perSecond: number, nowMs: number): number {
-    return Math.min(Math.ceil((Math.max(0, -this.#now(perSecond, nowMs)) / perSecond) * 1000), throttleMsMax)
+    const debt = Math.max(0, -this.#countTokens(perSecond, nowMs))
+    return Math.min(Math.ceil((debt / perSecond) * 1000), throttleMsMax)
   }
 
-  #now(perSecond: number, nowMs: number): number {
-    const burst = perSecond * this.#burstSeconds
-    return this.#tokens === undefined ? burst : Math.min(burst, this.#tokens + ((nowMs - this.#atMs) / 1000) * perSecond)
+  #countTokens(perSecond: number, nowMs: number): number {
+    const capacity = perSecond * this.#burstSeconds
+    if (this.#tokens === undefined) return capacity
+    const refill = ((nowMs - this.#lastTakenAtMs) / 1000) * perSecond
+    return Math.min(capacity, this.#tokens + refill)
   }
 }

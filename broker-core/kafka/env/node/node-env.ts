@@ -11,7 +11,7 @@ import { nodeRandom } from './random.ts'
 import { nodeTimers } from './timers.ts'
 import { nodeTokenKeys } from './security/token-keys.ts'
 
-/** The real environment of this process. Warnings and errors go to stderr unless `logger` is given. */
+/** The real clock, disk, network and so on, which simulations replace with fakes. Without `logger`, warnings and errors go to stderr. */
 export function nodeEnv(options: Partial<Pick<Env, 'logger' | 'timers'>> = {}): Env {
   return {
     clock: nodeClock,
@@ -28,22 +28,22 @@ export function nodeEnv(options: Partial<Pick<Env, 'logger' | 'timers'>> = {}): 
   }
 }
 
-const ranks: Record<LogLevel, number> = { debug: 0, info: 1, warn: 2, error: 3 }
+const levelRanks: Record<LogLevel, number> = { debug: 0, info: 1, warn: 2, error: 3 }
 
 /** One line per event to stderr: time, level, event, `name=value` pairs. Events below `levelMin` are dropped. */
 function nodeLogger(levelMin: LogLevel = 'warn', write: (line: string) => void = writeToStderr): Logger {
   return {
-    write(level, event, fields = {}, isAskedFor = false) {
-      if (!isAskedFor && ranks[level] < ranks[levelMin]) return
+    write(level, event, fields = {}, ignoresLevelMin = false) {
+      if (!ignoresLevelMin && levelRanks[level] < levelRanks[levelMin]) return
       const pairs = Object.entries(fields)
         .filter(([, value]) => value !== undefined)
-        .map(([name, value]) => ` ${name}=${quoted(String(value))}`)
+        .map(([name, value]) => ` ${name}=${quoteIfNeeded(String(value))}`)
       write(`${new Date().toISOString()} ${level} ${event}${pairs.join('')}\n`)
     },
   }
 }
 
-const quoted = (text: string): string => (/^[\w.:/@+-]+$/.test(text) ? text : JSON.stringify(text))
+const quoteIfNeeded = (text: string): string => (/^[\w.:/@+-]+$/.test(text) ? text : JSON.stringify(text))
 
 function writeToStderr(line: string): void {
   process.stderr.write(line)

@@ -2,9 +2,9 @@
 // a store gets its records in bursts: 300 records every 30 s should be shown as 10 per second, not as 0 between the bursts.
 import type { TopicRates } from '../../../contract/views/topics.ts'
 
-/** Covers two commits at Streams' default interval of 30 s, and a whole number of commits at most shorter intervals. */
+/** Covers two commits at Streams' default interval of 30 s. It is also a multiple of the usual shorter intervals. */
 const defaultWindowMs = 60_000
-/** Longer commit intervals need a longer window. The limit is above 30 s, because the interval is measured and can come out too long. */
+/** Above this commit interval, the window is two intervals long. The margin over the default of 30 s allows for measuring errors. */
 const longCommitIntervalMs = 40_000
 
 /**

@@ -1,4 +1,6 @@
-// Chooses a decoder for a key or value that seems to name a schema, if that schema is not available.
+// Chooses a decoder for a key or value that seems to name a schema, if that schema is not available. A `Framing` is that reference,
+// such as Confluent's magic byte and schema id. A decoder's `recognise` returns the reason that users see for its choice, or undefined
+// to leave the value to the other decoders.
 import { hex, int64Decoder, uuidDecoder } from '../binary.ts'
 import { detectDecoder } from '../decode.ts'
 import type { Decoder } from '../decoder.ts'
@@ -8,13 +10,15 @@ import type { SchemaProblem } from './schemas.ts'
 /** Why the schema could not be fetched, `missing` if the registry does not have it, or undefined if it has not been requested yet. */
 type FailedLookup = SchemaProblem | 'missing' | undefined
 
-/** If the registry has the schema, the bytes are shown as hex. Otherwise the id may be a coincidence, so other formats are tried first. */
+/**
+ * If the schema is registered but could not be loaded, the bytes are shown as hex. Otherwise they may only look like a schema id by
+ * coincidence, so other formats are tried first.
+ */
 export function findFallbackDecoder(framing: Framing, lookup: FailedLookup, bytes: Uint8Array): Decoder {
   const schemaExists = typeof lookup === 'object' && lookup.isRegistered
   if (schemaExists) return { ...hex, recognise: () => explainHex(framing, lookup) }
   const numberDecoder = findNumberOrUuidDecoder(bytes)
   if (numberDecoder !== undefined) return numberDecoder
-  // `recognise` returns the reason that users see, or undefined to leave the value to the other decoders.
   return { ...hex, recognise: value => (hasNoDetectedFormat(value) ? explainHex(framing, lookup) : undefined) }
 }
 

@@ -1,5 +1,6 @@
-// Chooses between integers and floats for the sampled values of 2, 4 or 8 bytes. The guess has a decoder for all values of that size, and
-// may name an alternative format, which is offered to the user.
+// Guesses from a sample of a topic whether its keys or values of 2, 4 or 8 bytes are integers or floats. The guess has a decoder for that
+// size, and may name an alternative format, which is offered to the user. The decoder accepts values that are typical of the sample.
+// It leaves other values to the remaining decoders if they fit another format, such as a stray float among small integers.
 import { float32, float64Decoder, int16Decoder, int32Decoder, int64Decoder, uuidDecoder } from '../binary.ts'
 import type { Decoder } from '../decoder.ts'
 import {
@@ -19,7 +20,7 @@ import { applyToSize } from './size-decoder.ts'
 export type NumberSize = 2 | 4 | 8
 type Part = 'key' | 'value'
 
-/** By size in bytes. A UUID counts as the integer of 16 bytes. */
+/** The decoder for each size in bytes. For 16 bytes, a UUID takes the place of an integer. */
 export const integerDecoders = { 2: int16Decoder, 4: int32Decoder, 8: int64Decoder, 16: uuidDecoder } as const
 
 /** `values` are the distinct sampled values of this size. The sampled values of other sizes serve as context. */
@@ -71,10 +72,12 @@ function createIntegerDecoder(size: NumberSize, values: readonly Buffer[], part:
  * 32-bit ids looks like a float with few digits.
  */
 function isFloatOnItsOwn(bytes: Uint8Array, part: Part): boolean {
-  if (bytes.length !== 8) return part === 'value' && recogniseWhole(float32, bytes) !== undefined && isFloatWithFewDigits(bytes)
-  const looksLikeDouble = recogniseWhole(float64Decoder, bytes) !== undefined
+  if (bytes.length !== 8) return part === 'value' && looksLike(float32, bytes) && isFloatWithFewDigits(bytes)
+  const looksLikeDouble = looksLike(float64Decoder, bytes)
   return part === 'value' ? looksLikeDouble : looksLikeDouble && isFloatWithFewDigits(bytes)
 }
+
+const looksLike = (decoder: Decoder, bytes: Uint8Array): boolean => recogniseWhole(decoder, bytes) !== undefined
 
 /** Whether a value is shown as an integer even if the others are floats. Read as a float, a small integer is tiny, huge or NaN. */
 const isIntegerOnItsOwn = (bytes: Uint8Array): boolean =>

@@ -1,3 +1,4 @@
+// A member of the consumer group in the interactive lab, where a learner can slow it down, pause it, stop it or crash it.
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ConsumerRecord } from '../../../../broker-core/client/consumer/consumer-types.ts'
 import { KafkaConsumer } from '../../../../broker-core/client/consumer/consumer.ts'
@@ -9,8 +10,10 @@ import { killableEnv } from './killable-env.ts'
 
 export interface ApplicationEvents {
   assigned(partitions: readonly number[]): void
+  /** The partitions were revoked or lost. */
   gaveUp(partitions: readonly number[]): void
-  processed(partition: number, number: number): void
+  /** In the lab, each record's value is a number. */
+  processed(partition: number, recordNumber: number): void
   /** The member did not poll for so long that it left the group. */
   absent(): void
   commitRefused(): void
@@ -19,24 +22,25 @@ export interface ApplicationEvents {
 
 export interface ApplicationOptions {
   readonly topic: string
+  /** When to commit: by auto-commit, `before` processing, `after` it (or `asynchronous`, without waiting), or never. */
   readonly commit: (typeof labCommits)[number]
   readonly properties: ConsumerProperties<string, string>
 }
 
-/** Time to process one record. */
-const quickMs = 40
-const slowMs = 400
+const quickProcessingMs = 40
+const slowProcessingMs = 400
 
 /** A typical consumer application: it polls, processes record by record, and commits. It has its own client and connections. */
 export class ConsumerApplication {
   readonly #options: ApplicationOptions
   readonly #events: ApplicationEvents
+  /** The client's network and timers, which can be cut off to simulate a crash. */
   readonly #killable = killableEnv(nodeEnv())
   readonly #consumer: KafkaConsumer<string, string>
-  readonly #gate = new Gate()
-  readonly #ended: Promise<void>
+  readonly #pauseGate = new Gate()
+  readonly #pollLoop: Promise<void>
   #isStopping = false
-  #isOver = false
+  #isKilled = false
   isSlow = false
 
   constructor(options: ApplicationOptions, events: ApplicationEvents) {
@@ -48,7 +52,7 @@ export class ConsumerApplication {
     )
     this.#consumer.observe(event => this.#onEvent(event))
     this.#consumer.subscribe(options.topic)
-    this.#ended = this.#run()
+    this.#pollLoop = this.#run()
   }
 
   identity(): { readonly memberId: string; readonly generation: number } {
@@ -57,41 +61,41 @@ export class ConsumerApplication {
   }
 
   #onEvent(event: ConsumerEvent): void {
-    if (this.#isOver && event.type === 'partitionsAssigned') return
-    if (event.type === 'partitionsAssigned') this.#events.assigned(numbersOf(event.partitions))
+    if (this.#isKilled && event.type === 'partitionsAssigned') return
+    if (event.type === 'partitionsAssigned') this.#events.assigned(toPartitionNumbers(event.partitions))
     else if (event.type === 'partitionsRevoked' || event.type === 'partitionsLost')
-      this.#events.gaveUp(numbersOf(event.partitions))
+      this.#events.gaveUp(toPartitionNumbers(event.partitions))
     else if (event.type === 'trouble' && event.error.code === 'UNKNOWN_MEMBER_ID') this.#events.absent()
   }
 
   async #run(): Promise<void> {
     try {
       while (!this.#isStopping) {
-        await this.#gate.pass()
-        await this.#oneRound()
+        await this.#pauseGate.pass()
+        await this.#pollAndProcess()
       }
     } catch (error) {
-      if (!this.#isOver) this.#events.failed(error)
+      if (!this.#isKilled) this.#events.failed(error)
     }
   }
 
-  async #oneRound(): Promise<void> {
+  async #pollAndProcess(): Promise<void> {
     const { commit } = this.#options
     const records = await this.#consumer.poll()
     if (records.length === 0) return
     if (commit === 'before') await this.#commit()
     for (const record of records) {
       await this.#process(record)
-      if (this.#isOver) return
+      if (this.#isKilled) return
     }
     if (commit === 'after') await this.#commit()
     if (commit === 'asynchronous') this.#consumer.commitAsync()
   }
 
   async #process({ partition, value }: ConsumerRecord<string, string>): Promise<void> {
-    await sleep(this.isSlow ? slowMs : quickMs)
-    await this.#gate.pass()
-    if (!this.#isOver) this.#events.processed(partition, Number(value))
+    await sleep(this.isSlow ? slowProcessingMs : quickProcessingMs)
+    await this.#pauseGate.pass()
+    if (!this.#isKilled) this.#events.processed(partition, Number(value))
   }
 
   /** If the coordinator rejects a commit, the partition's new owner processes those records again. */
@@ -103,19 +107,19 @@ export class ConsumerApplication {
   }
 
   pause(): void {
-    this.#gate.close()
+    this.#pauseGate.close()
   }
 
   resume(): void {
-    this.#gate.open()
+    this.#pauseGate.open()
   }
 
   /** Shuts down cleanly: finishes the current records, gives up its partitions, and leaves the group. */
   async stop(): Promise<void> {
     this.#isStopping = true
-    this.#gate.open()
+    this.#pauseGate.open()
     this.#consumer.wakeup()
-    await this.#ended
+    await this.#pollLoop
     await this.#consumer.close().catch(() => undefined)
     this.kill()
   }
@@ -123,12 +127,12 @@ export class ConsumerApplication {
   /** Simulates a crash: nothing is sent to the brokers. */
   kill(): void {
     this.#isStopping = true
-    this.#isOver = true
+    this.#isKilled = true
     this.#killable.kill()
   }
 }
 
-const numbersOf = (partitions: readonly { readonly partition: number }[]): readonly number[] =>
+const toPartitionNumbers = (partitions: readonly { readonly partition: number }[]): readonly number[] =>
   partitions.map(({ partition }) => partition).sort((a, b) => a - b)
 
 /** Lets callers pass while it is open, and makes them wait while it is closed. */
@@ -144,7 +148,7 @@ class Gate {
     this.#isOpen = true
     const waiting = this.#waiting
     this.#waiting = []
-    for (const goOn of waiting) goOn()
+    for (const resume of waiting) resume()
   }
 
   async pass(): Promise<void> {

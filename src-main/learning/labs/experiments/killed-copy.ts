@@ -1,3 +1,5 @@
+// An experiment for learners, who predict the outcome (`choices`) and then watch it run on real brokers, once per variant.
+// `stage` provides the cluster and its clients. `stage.report` shows one step, optionally with a picture in which each record is a tile.
 import type { Consumer } from '../../../../broker-core/client/node/index.ts'
 import { KafkaProducer } from '../../../../broker-core/client/producer/producer.ts'
 import { nodeEnv } from '../../../../broker-core/kafka/env/node/node-env.ts'
@@ -7,8 +9,7 @@ import { experiment, type Stage } from './experiment.ts'
 import { logEntries, markerTile, storedRecords, type RecordInLog } from './on-brokers.ts'
 
 const orders = ['1', '2', '3', '4'] as const
-/** The number of invoices written before the application dies. */
-const half = 2
+const invoicesBeforeCrash = 2
 
 interface Settings {
   readonly isTransactional: boolean
@@ -47,6 +48,7 @@ export const killedCopy = experiment({
     },
   ],
   why: 'Brokers do not remove a record because its producer died. A transaction only marks records as committed or aborted, and it protects only consumers that use read_committed. Retention or compaction removes the records later.',
+  // The sources of the explanations: rules in docs/rules, a KIP, and a class of the Java client.
   basis: ['TXN-02', 'TXN-33', 'CLEAN-05', 'KIP-98', 'ConsumerConfig'],
 
   async run(stage: Stage, { isTransactional, isolation }: Settings): Promise<readonly string[]> {
@@ -54,54 +56,55 @@ export const killedCopy = experiment({
     await stage.admin.createTopics(topics)
     const customer = stage.producer({ 'linger.ms': 0 })
     await Promise.all(orders.map(value => customer.send({ topic: 'orders', value })))
-    await copy(stage, isTransactional, half)
+    await runApplication(stage, isTransactional, invoicesBeforeCrash)
     stage.report({ actor: 'Application', text: 'The application dies', tone: 'bad', isDown: true })
     stage.report({ actor: 'Application', text: 'The application restarts', tone: 'good', isDown: false })
-    await copy(stage, isTransactional, orders.length)
-    const read = await storedRecords(stage, 'invoices', isolation)
-    await stage.report({ actor: 'Invoices', to: 'Consumer', text: `The consumer gets ${read.length} invoices` }, () =>
-      picture(stage, read),
+    await runApplication(stage, isTransactional, orders.length)
+    const consumed = await storedRecords(stage, 'invoices', isolation)
+    await stage.report({ actor: 'Invoices', to: 'Consumer', text: `The consumer gets ${consumed.length} invoices` }, () =>
+      drawPicture(stage, consumed),
     )
-    return read.map(({ value }) => value)
+    return consumed.map(({ value }) => value)
   },
 
-  conclude(read) {
-    const twice = orders.filter(order => read.filter(value => value === order).length > 1)
-    const text = `The consumer got ${read.length} invoices${twice.length === 0 ? ', one for each order' : `: those for orders ${twice.join(' and ')} twice`}.`
-    return { choice: read.length === orders.length ? 'four' : read.length > orders.length ? 'six' : 'two', text }
+  conclude(consumed) {
+    const duplicatedOrders = orders.filter(order => consumed.filter(value => value === order).length > 1)
+    const text = `The consumer got ${consumed.length} invoices${duplicatedOrders.length === 0 ? ', one for each order' : `: those for orders ${duplicatedOrders.join(' and ')} twice`}.`
+    if (consumed.length === orders.length) return { choice: 'four', text }
+    return { choice: consumed.length > orders.length ? 'six' : 'two', text }
   },
 })
 
 /** One run of the application. It starts at the last committed offset, and commits only if it has written everything. */
-async function copy(stage: Stage, isTransactional: boolean, count: number): Promise<void> {
-  const isWhole = count === orders.length
-  const { producer, kill } = killableProducer(stage, isTransactional)
+async function runApplication(stage: Stage, isTransactional: boolean, invoiceCount: number): Promise<void> {
+  const isCompleteRun = invoiceCount === orders.length
+  const { producer, kill } = createKillableProducer(stage, isTransactional)
   if (isTransactional) {
     await producer.initTransactions()
     const text = 'The open transaction is aborted'
-    if (isWhole) await stage.report({ actor: 'Coordinator', to: 'Invoices', text, tone: 'warn' }, () => picture(stage))
+    if (isCompleteRun) await stage.report({ actor: 'Coordinator', to: 'Invoices', text, tone: 'warn' }, () => drawPicture(stage))
     producer.beginTransaction()
   }
   const consumer = stage.consumer({ 'group.id': 'invoicing', 'enable.auto.commit': false, 'auto.offset.reset': 'earliest' })
-  for (const order of (await readOrders(consumer)).slice(0, count)) {
+  for (const order of (await readOrders(consumer)).slice(0, invoiceCount)) {
     await producer.send({ topic: 'invoices', value: order })
-    await stage.report({ actor: 'Application', to: 'Invoices', text: `Invoice ${order}` }, () => picture(stage))
+    await stage.report({ actor: 'Application', to: 'Invoices', text: `Invoice ${order}` }, () => drawPicture(stage))
   }
-  if (isWhole) {
+  if (isCompleteRun) {
     const offsets = [{ topic: 'orders', partition: 0, offset: orders.length }]
     if (isTransactional) {
       await producer.sendOffsetsToTransaction(offsets, consumer.groupMetadata())
       await producer.commitTransaction()
     } else await consumer.commitSync(offsets)
     const text = isTransactional ? 'Invoices and offset are committed' : 'The offset is committed'
-    await stage.report({ actor: 'Application', to: 'Coordinator', text, tone: 'good' }, () => picture(stage))
+    await stage.report({ actor: 'Application', to: 'Coordinator', text, tone: 'good' }, () => drawPicture(stage))
   }
   kill()
   await consumer.close()
 }
 
-/** A producer that can die: `close` would abort its transaction. */
-function killableProducer({ bootstrap, atEnd }: Stage, isTransactional: boolean) {
+/** Creates a producer whose crash `kill` simulates. Closing it would not do, because `close` aborts the open transaction. */
+function createKillableProducer({ bootstrap, atEnd }: Stage, isTransactional: boolean) {
   const { env, kill } = killableEnv(nodeEnv({ logger: { write: () => undefined } }))
   const id = isTransactional ? { 'transactional.id': 'invoicing' } : {}
   const producer = new KafkaProducer<string, string>({ 'bootstrap.servers': bootstrap, 'linger.ms': 0, ...id }, env)
@@ -118,17 +121,19 @@ async function readOrders(consumer: Consumer): Promise<readonly string[]> {
   return found
 }
 
-async function picture(stage: Stage, read?: readonly RecordInLog[]): Promise<Picture> {
-  const tileOf = (value: string): PictureTile => ({ text: `Invoice ${value}`, colour: Number(value) - 1 })
+/** Draws the log of `invoices`, and below it the records that the consumer got, if it has run. */
+async function drawPicture(stage: Stage, consumed?: readonly RecordInLog[]): Promise<Picture> {
+  const toTile = (value: string): PictureTile => ({ text: `Invoice ${value}`, colour: Number(value) - 1 })
   const log = (await logEntries(stage, 'invoices')).map((entry): PictureTile => {
     const { value, record } = entry
     if (record.isMarker) return markerTile(entry)
-    const state = record.transaction === 'aborted' ? ({ tone: 'bad' } as const) : {}
-    return { ...tileOf(value), ...state, ...(record.transaction === 'none' ? {} : { note: record.transaction }), record }
+    const abortedTone = record.transaction === 'aborted' ? ({ tone: 'bad' } as const) : {}
+    const transactionNote = record.transaction === 'none' ? {} : { note: record.transaction }
+    return { ...toTile(value), ...abortedTone, ...transactionNote, record }
   })
-  const tiles = read?.map(({ value, partition, offset }) => ({
-    ...tileOf(value),
+  const consumerTiles = consumed?.map(({ value, partition, offset }) => ({
+    ...toTile(value),
     position: { topic: 'invoices', partition, offset },
   }))
-  return [{ label: 'Log', tiles: log }, ...(tiles === undefined ? [] : [{ label: 'Consumer', tiles }])]
+  return [{ label: 'Log', tiles: log }, ...(consumerTiles === undefined ? [] : [{ label: 'Consumer', tiles: consumerTiles }])]
 }

@@ -46,6 +46,7 @@ type EncodeText = (text: string) => Promise<EncodedText>
 
 /** Encodes text as the topic's keys or values usually are. */
 export class TopicEncoder {
+  /** Tells which formats and schemas the topic uses. */
   readonly #usage: TopicUsage
   readonly #part: 'key' | 'value'
   readonly #sources: EncoderSources
@@ -150,7 +151,7 @@ export class TopicEncoder {
         const { type } = await this.#load(encoding)
         if (!fittingTypes.some(it => it.type === type)) fittingTypes.push(await this.#encode(encoding, text))
       } catch (error) {
-        // REFUSED means that the schema has rules. That does not matter if another version of its subject already fits.
+        // REFUSED means that the schema has data contract rules. That does not matter if another version of its subject already fits.
         if (hasCode(error, 'REFUSED') && fittingTypes.some(it => it.encoding.subject === encoding.subject)) continue
         if (!hasCode(error, 'BAD_INPUT')) throw error
         errors.push(error)

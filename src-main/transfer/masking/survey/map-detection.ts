@@ -1,5 +1,7 @@
 // Tells from the statistics of a JSON object whether its property names vary like the keys of a map, which are data and get masked.
-// A `FieldNode` stands for one position in all surveyed records. Its `stats` count the objects there, and how many had each member.
+// A `FieldNode` stands for one JSON path, with statistics from a first pass over all records: how many objects were there (`objects`),
+// the most members that one of them had (`membersMax`), and how often the field occurred. Its `members` are the nodes of its properties.
+// Array elements and the values of known map keys share one node each, in `unnamedChildren`.
 // A name is less suspect if it ends like a known field does: if every object has a `customerId`, then `orderId` is a field too.
 import type { FieldNode } from './field-node.ts'
 import { noJsonType } from './field-stats.ts'

@@ -3,6 +3,8 @@
 // - Booleans and the enums of a schema, if their name is harmless: `active` is, but `smoker` is not.
 // - Standard codes, such as `currency: "EUR"`.
 // - Envelope metadata, which frameworks add to a record, such as Debezium's `op` or Spring's `__TypeId__` header.
+// Before records are masked, a first pass (the survey) counts their values. A `FieldNode` is one field with its statistics from that pass.
+// The patterns for names match them as lowercase words, so `orderStatus` is tested as `order status`.
 import type { SafeValues } from '../../../contract/views/masking.ts'
 import { detachString } from '../detach-string.ts'
 import type { FieldNode } from './field-node.ts'
@@ -79,10 +81,10 @@ interface FieldProfile {
 export class SafeFields {
   readonly #profilesByPath = new Map<string, FieldProfile>()
 
-  /** Counts a value during the survey, and notes it in the field's statistics if it looks safe. `record` is a sequence number. */
-  count(node: FieldNode, text: string, record: number): void {
+  /** Counts a value during the survey, and notes it in the field's statistics if it looks safe. `recordNumber` identifies its record. */
+  count(node: FieldNode, text: string, recordNumber: number): void {
     if (!this.mayHaveSafeValues(node)) return
-    this.#countRecord(node, text, record)
+    this.#countRecord(node, text, recordNumber)
     if (!node.stats.safeValues.has(text) && this.isSafeValue(node, text)) node.stats.addSafeValue(text)
   }
 
@@ -90,7 +92,7 @@ export class SafeFields {
     if (this.keepsEnumOrBoolean(node)) node.stats.addSafeValue(text)
   }
 
-  /** Lists the safe values of each field for the user to review. Fields with a rule are left out, because the rule decides there. */
+  /** Lists the safe values of each field for the user to review. Fields for which the user has a masking rule are left out. */
   listValues(root: FieldNode): SafeValues[] {
     const byField = new Map<string, Set<string>>()
     for (const node of root.descendants()) {
@@ -107,16 +109,16 @@ export class SafeFields {
     }))
   }
 
-  #countRecord(node: FieldNode, text: string, record: number): void {
+  #countRecord(node: FieldNode, text: string, recordNumber: number): void {
     const { mayBeEnum, counts } = this.#getProfile(node)
     if (!mayBeEnum || node.isMapKey || counts.size > enumSymbolsMax) return
     const count = counts.get(text)
     if (count === undefined) {
       // A value that is too long is truncated, but remains too long to be kept.
-      counts.set(detachString(text.slice(0, valueCharsMax + 1)), { records: 1, lastRecord: record })
-    } else if (count.lastRecord !== record) {
+      counts.set(detachString(text.slice(0, valueCharsMax + 1)), { records: 1, lastRecord: recordNumber })
+    } else if (count.lastRecord !== recordNumber) {
       count.records += 1
-      count.lastRecord = record
+      count.lastRecord = recordNumber
     }
   }
 
@@ -156,7 +158,7 @@ export class SafeFields {
     return this.#profilesByPath.has('value.source.connector')
   }
 
-  /** Completes "looks safe to keep because …". */
+  /** Returns the end of the sentence "… looks safe to keep because …", or null if the field does not look safe. */
   explain(node: FieldNode): string | null {
     const { values, enumsAndBooleans, examples } = node.stats
     if (values === 0) return enumsAndBooleans > 0 && this.keepsEnumOrBoolean(node) ? 'it is a boolean or an enum' : null

@@ -1,36 +1,50 @@
+// Gives each consumer group a color in the lag chart, and remembers it, so that a group looks the same at the next visit.
 import { useEffect, useMemo } from 'react'
 import { useRemembered } from '../../../preferences/use-remembered.ts'
 import { partitionColour } from '../../../widgets/display/marks.tsx'
 
-/** The palette index assigned to each group, oldest assignment first. */
-export type ColourAssignments = readonly (readonly [group: string, colour: number])[]
+type Assignment = readonly [group: string, colour: number]
+/** The color index of each group, oldest assignment first. */
+export type ColourAssignments = readonly Assignment[]
 
-/** The most distinguishable colors come first. */
+/** Indexes of the theme's eight partition colors. The most distinguishable ones come first. */
 const palette = [3, 2, 1, 0, 7, 4, 6, 5] as const
 /** Beyond this many assignments, the oldest ones for hidden groups are evicted. */
 const rememberedMax = 60
-/** Group ids can be far too long to store in a preference. */
-const keyOf = (group: string): string => group.slice(-160)
+/** A group is stored under the end of its id, because the whole id can be far too long for a preference. */
+const toStorageKey = (group: string): string => group.slice(-160)
 
 /**
  * Assigns a color to each visible group. A group keeps its color unless another visible group has had it for longer and a free one
  * exists. Returns `assigned` itself if nothing changes.
  */
 export function assignColours(assigned: ColourAssignments, shown: readonly string[]): ColourAssignments {
-  const keys = new Set(shown.map(keyOf))
-  const isShown = ([key]: ColourAssignments[number]) => keys.has(key)
-  const uses = (entries: ColourAssignments, colour: number) => entries.filter(([, it]) => it === colour).length
-  const visible = assigned.filter(isShown)
-  const hasFree = palette.some(colour => uses(visible, colour) === 0)
-  const next = assigned.filter(it => !hasFree || !isShown(it) || visible.find(([, colour]) => colour === it[1]) === it)
-  const missing = [...keys].filter(key => next.every(([known]) => known !== key))
-  if (missing.length === 0) return assigned
-  for (const key of missing) {
-    const onScreen = next.filter(isShown)
-    const [colour = 0] = palette.toSorted((a, b) => uses(onScreen, a) - uses(onScreen, b) || uses(next, a) - uses(next, b))
-    next.push([key, colour])
-  }
-  return next.filter((it, at) => isShown(it) || at >= next.length - rememberedMax)
+  const visibleKeys = new Set(shown.map(toStorageKey))
+  const isVisible = ([key]: Assignment) => visibleKeys.has(key)
+  const conflicts = findConflictsToReassign(assigned.filter(isVisible))
+  const updated = assigned.filter(assignment => !conflicts.includes(assignment))
+  const keysWithoutColour = [...visibleKeys].filter(key => updated.every(([assignedKey]) => assignedKey !== key))
+  if (keysWithoutColour.length === 0) return assigned
+  for (const key of keysWithoutColour) updated.push([key, findLeastUsedColour(updated.filter(isVisible), updated)])
+  return updated.filter((assignment, index) => isVisible(assignment) || index >= updated.length - rememberedMax)
+}
+
+const countUses = (assignments: ColourAssignments, colour: number): number => assignments.filter(([, it]) => it === colour).length
+
+/** Returns the assignments whose color an older one has too, unless there is no free color to give them instead. */
+function findConflictsToReassign(visible: ColourAssignments): ColourAssignments {
+  const hasFreeColour = palette.some(colour => countUses(visible, colour) === 0)
+  if (!hasFreeColour) return []
+  const findOldestWithColour = ([, colour]: Assignment) => visible.find(([, it]) => it === colour)
+  return visible.filter(assignment => findOldestWithColour(assignment) !== assignment)
+}
+
+/** Returns the color that the fewest visible groups have. In a tie, the hidden groups count too. */
+function findLeastUsedColour(visible: ColourAssignments, all: ColourAssignments): number {
+  const [colour = 0] = palette.toSorted(
+    (a, b) => countUses(visible, a) - countUses(visible, b) || countUses(all, a) - countUses(all, b),
+  )
+  return colour
 }
 
 const noAssignments: ColourAssignments = []
@@ -40,12 +54,12 @@ const isColourAssignments = (value: unknown): value is ColourAssignments =>
 /** Returns the visible groups' colors, which persist between visits. */
 export function useGroupColours(connection: string, shown: readonly string[]): ReadonlyMap<string, string> {
   const [assigned, remember] = useRemembered(`lag.colours.${connection}`, noAssignments, isColourAssignments)
-  const next = useMemo(() => assignColours(assigned, shown), [assigned, shown])
+  const updated = useMemo(() => assignColours(assigned, shown), [assigned, shown])
   useEffect(() => {
-    if (next !== assigned) remember(next)
-  }, [next, assigned, remember])
+    if (updated !== assigned) remember(updated)
+  }, [updated, assigned, remember])
   return useMemo(() => {
-    const numbers = new Map(next)
-    return new Map(shown.map(group => [group, partitionColour(numbers.get(keyOf(group)) ?? 0)]))
-  }, [next, shown])
+    const colourIndexes = new Map(updated)
+    return new Map(shown.map(group => [group, partitionColour(colourIndexes.get(toStorageKey(group)) ?? 0)]))
+  }, [updated, shown])
 }

@@ -5,18 +5,19 @@ import type { LagLine } from './use-lag-lines.ts'
 export type LagUnit = 'count' | 'time'
 
 /** The number of groups that are selected initially. */
-const worstMax = 5
+const initialGroupsMax = 5
 
 /** Returns the groups with the highest peak lag, highest first. Deleted groups are included only if there are no others. */
 export function findLaggiestGroups(lines: readonly LagLine[], range: TimeRange, deleted: ReadonlySet<string>): readonly string[] {
   const existing = lines.filter(({ group }) => !deleted.has(group))
   return (existing.length > 0 ? existing : lines)
-    .map(({ group, records }) => ({ group, most: greatestValue(records, range) }))
-    .sort((a, b) => b.most - a.most || (a.group < b.group ? -1 : 1))
-    .slice(0, worstMax)
+    .map(({ group, records }) => ({ group, peakLag: greatestValue(records, range) }))
+    .sort((a, b) => b.peakLag - a.peakLag || (a.group < b.group ? -1 : 1))
+    .slice(0, initialGroupsMax)
     .map(({ group }) => group)
 }
 
+/** Builds a chart series for each group that has a color. A line has the group's lag over time, both in `records` and as `ages`. */
 export const buildGroupSeries = (lines: readonly LagLine[], colours: ReadonlyMap<string, string>, unit: LagUnit): ChartSeries[] =>
   lines.flatMap(({ group, records, ages }) => {
     const colour = colours.get(group)
@@ -26,5 +27,5 @@ export const buildGroupSeries = (lines: readonly LagLine[], colours: ReadonlyMap
 /** Fills the area under the highest line, and draws it first. */
 export function fillHighestSeries(series: readonly ChartSeries[], range: TimeRange): readonly ChartSeries[] {
   const [highest] = series.toSorted((a, b) => greatestValue(b.points, range) - greatestValue(a.points, range))
-  return highest === undefined ? [] : [{ ...highest, isArea: true }, ...series.filter(one => one !== highest)]
+  return highest === undefined ? [] : [{ ...highest, isArea: true }, ...series.filter(it => it !== highest)]
 }

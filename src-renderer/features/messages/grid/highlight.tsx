@@ -1,4 +1,4 @@
-/** Text with highlighted matches, from shortly before the first one. Its content is never interpreted. */
+/** Shows plain text with its matches highlighted. If the first match is far in, the beginning is replaced by an ellipsis. */
 export function Marked({ text, highlight }: { readonly text: string; readonly highlight: RegExp | null }) {
   if (highlight === null) return text
   const from = firstVisibleIndex(text, highlight)
@@ -10,6 +10,7 @@ export function Marked({ text, highlight }: { readonly text: string; readonly hi
 }
 
 interface TextPart {
+  /** The index at which the part starts in the text. */
   readonly at: number
   readonly text: string
   readonly isHit: boolean
@@ -20,14 +21,15 @@ const hitsMax = 20
 
 /** Splits a text at the matches of a pattern. Empty matches are ignored. */
 export function markParts(text: string, pattern: RegExp): TextPart[] {
-  const search = new RegExp(pattern.source, pattern.flags.includes('g') ? pattern.flags : `${pattern.flags}g`)
+  const globalPattern = new RegExp(pattern.source, pattern.flags.includes('g') ? pattern.flags : `${pattern.flags}g`)
   const parts: TextPart[] = []
   let from = 0
-  for (const match of text.matchAll(search)) {
+  for (const match of text.matchAll(globalPattern)) {
     if (match[0] === '') continue
     if (match.index > from) parts.push({ at: from, text: text.slice(from, match.index), isHit: false })
     parts.push({ at: match.index, text: match[0], isHit: true })
     from = match.index + match[0].length
+    // Each match adds up to two parts: itself, and the text before it.
     if (parts.length > hitsMax * 2) break
   }
   if (from < text.length) parts.push({ at: from, text: text.slice(from), isHit: false })
@@ -36,8 +38,8 @@ export function markParts(text: string, pattern: RegExp): TextPart[] {
 
 /** Returns a case-insensitive pattern for the literal text, or null if the text is empty. */
 export function textPattern(text: string): RegExp | null {
-  const plain = text.trim()
-  return plain === '' ? null : new RegExp(plain.replaceAll(/[.*+?^${}()|[\]\\]/g, String.raw`\$&`), 'gi')
+  const trimmedText = text.trim()
+  return trimmedText === '' ? null : new RegExp(trimmedText.replaceAll(/[.*+?^${}()|[\]\\]/g, String.raw`\$&`), 'gi')
 }
 
 /** The characters that stay visible before a match. */
@@ -46,6 +48,6 @@ const charactersBefore = 12
 /** Returns the index at which a cell's text should start so that its first match is visible: 0 unless the match is far in. */
 export function firstVisibleIndex(text: string, pattern: RegExp | null): number {
   if (pattern === null) return 0
-  const at = markParts(text, pattern).find(part => part.isHit)?.at ?? 0
-  return at <= charactersBefore * 2 ? 0 : at - charactersBefore
+  const firstMatchIndex = markParts(text, pattern).find(part => part.isHit)?.at ?? 0
+  return firstMatchIndex <= charactersBefore * 2 ? 0 : firstMatchIndex - charactersBefore
 }

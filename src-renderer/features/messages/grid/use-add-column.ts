@@ -6,11 +6,15 @@ import { toast } from '../../../widgets/dialogs/toasts.ts'
 import { texts } from '../texts.ts'
 
 interface StoredColumns {
+  /** The paths of the fields that the user has chosen as columns. */
   readonly fields: readonly string[]
   readonly setFields: (fields: string[]) => void
 }
 
-/** Returns a stable function that stores a column for a field. The first one also stores the automatic columns, so that they stay. */
+/**
+ * Returns a stable function that adds a record's field as a column of the Messages table. Until the user has added a column, the table
+ * picks some itself (`automaticFields`). These are stored along with the new one, so that they don't disappear.
+ */
 export function useAddColumn({ fields, setFields }: StoredColumns, automaticFields: readonly string[]) {
   const add = useLatestValue((field: RecordField) => {
     if (fields.length >= columnsMax)

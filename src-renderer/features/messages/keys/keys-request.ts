@@ -1,3 +1,4 @@
+// The Keys view lists the latest value of each key in a topic. This file builds its request, and runs the stream that reads the topic.
 import { useMemo, useCallback, useEffect, useState } from 'react'
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
 import { useDecoderChoices } from '../../../common/decoders/decoder-choice.ts'
@@ -18,6 +19,7 @@ export type KeysRequest = InputOf<'keys.read'> & Pick<ReadContext, 'isolation' |
 export interface KeysRequestInput {
   readonly connection: string
   readonly topic: string
+  /** `at` is the point in time to show, and `since` an earlier one to compare it with. */
   readonly moments: KeyMoments
   readonly isolation: Isolation
   readonly filter: ScanFilter | null
@@ -26,14 +28,16 @@ export interface KeysRequestInput {
 /** Builds the request. The object is stable until one of its fields changes. */
 export function useKeysRequest({ connection, topic, moments, isolation, filter }: KeysRequestInput): KeysRequest {
   const [{ key: keyDecoder, value: valueDecoder }] = useDecoderChoices(connection, topic)
-  const text = JSON.stringify(moments)
+  // `moments` may be a new object with the same content, so the memo depends on its JSON.
+  const momentsJson = JSON.stringify(moments)
   return useMemo((): KeysRequest => {
-    const { at = { kind: 'now' }, since = null } = JSON.parse(text) as KeyMoments
+    const { at = { kind: 'now' }, since = null } = JSON.parse(momentsJson) as KeyMoments
+    // With `skipsOtherKeys`, a query on keys alone stores only the matching keys, so that it also finds those beyond the table's limit.
     return { connection, topic, isolation, keyDecoder, valueDecoder, filter, skipsOtherKeys: true, at, since }
-  }, [connection, topic, isolation, keyDecoder, valueDecoder, filter, text])
+  }, [connection, topic, isolation, keyDecoder, valueDecoder, filter, momentsJson])
 }
 
-/** Exports the keys that a list shows. */
+/** Builds the request that exports the keys which the list shows. */
 export function toExportRequest(
   { at, since, ...request }: KeysRequest,
   { find, caseSensitive, states }: Pick<KeyQuery, 'find' | 'caseSensitive' | 'states'>,
@@ -70,19 +74,21 @@ type KeysInput = InputOf<'keys.read'>
 /** Reads a topic's keys, and starts over when the request changes. */
 export function useReadingKeys(request: KeysInput): ReadingKeys {
   const [progress, setProgress] = useState<KeysProgress | null>(null)
-  const [stopped, setStopped] = useState<KeysInput | null>(null)
-  const [isPaused, setPaused] = useState(false)
-  const isCancelled = stopped === request
-  // The table stays open while its tab is hidden, so that a long topic is not read again.
-  const input = isCancelled || isPaused ? null : request
-  const { failure } = useStream('keys.read', input, setProgress, () => setProgress(null), { whileHidden: true })
+  const [cancelledRequest, setCancelledRequest] = useState<KeysInput | null>(null)
+  const [isRestarting, setRestarting] = useState(false)
+  const isCancelled = cancelledRequest === request
+  // A null input closes the stream.
+  const input = isCancelled || isRestarting ? null : request
+  const resetProgress = () => setProgress(null)
+  // The stream stays open while its tab is hidden, so that a long topic is not read again.
+  const { failure } = useStream('keys.read', input, setProgress, resetProgress, { whileHidden: true })
   // To read again, the stream is closed for one render and then reopened with the same request.
   useEffect(() => {
-    if (isPaused) setPaused(false)
-  }, [isPaused])
+    if (isRestarting) setRestarting(false)
+  }, [isRestarting])
   const readAgain = useCallback(() => {
-    setStopped(null)
-    setPaused(true)
+    setCancelledRequest(null)
+    setRestarting(true)
   }, [])
-  return { progress: isCancelled ? null : progress, failure, isCancelled, cancel: () => setStopped(request), readAgain }
+  return { progress: isCancelled ? null : progress, failure, isCancelled, cancel: () => setCancelledRequest(request), readAgain }
 }

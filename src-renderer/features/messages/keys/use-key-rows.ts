@@ -1,3 +1,5 @@
+// The Keys view lists the latest value of each key. The backend reads the topic into a table (`progress.table` is its id), and this hook
+// loads the rows that are on screen from there, even while the table is still growing.
 import { useEffect, useMemo, useState } from 'react'
 import type { ParsedOf } from '../../../../src-main/contract/contract.ts'
 import type { Failure } from '../../../../src-main/contract/failure.ts'
@@ -17,9 +19,9 @@ export interface KeyList extends Pick<KeyPage, 'total' | 'counts'> {
   readonly isStale: boolean
 }
 
-interface NamedList extends Omit<KeyList, 'isStale'> {
+interface QueryList extends Omit<KeyList, 'isStale'> {
   /** Identifies the query, so that rows of different queries are not mixed. */
-  readonly name: string
+  readonly queryId: string
 }
 
 const rowsCachedMax = 2_000
@@ -42,12 +44,13 @@ export const rangeAround = (firstRow: number, rowsVisible: number): RowRange => 
 
 /** Loads the rows of the keys table around a position. The previous query's rows are retained until the new ones arrive. */
 export function useKeyRows(progress: KeysProgress | null, query: KeyQuery, { from, count }: RowRange) {
-  const [list, setList] = useState<NamedList | null>(null)
+  const [list, setList] = useState<QueryList | null>(null)
   const [failure, setFailure] = useState<Failure | null>(null)
-  const [round, setRound] = useState(0)
+  // Incrementing this reruns the effect, which loads the rows again.
+  const [pollCount, setPollCount] = useState(0)
   const { table, isDone = false, records = 0 } = progress ?? {}
-  const name = JSON.stringify([table, isDone, query])
-  const latest = useLatestValue(query)
+  const queryId = JSON.stringify([table, isDone, query])
+  const latestQuery = useLatestValue(query)
   const hasRows = isDone || records > 0
   useEffect(() => {
     if (table === undefined || !hasRows) return undefined
@@ -55,14 +58,14 @@ export function useKeyRows(progress: KeysProgress | null, query: KeyQuery, { fro
     let timer: ReturnType<typeof setTimeout> | undefined
     const load = async () => {
       const startMs = performance.now()
-      const request = latest.current
-      // Loading rows pauses the read of the topic, so until the read is done, only the visible rows are loaded.
-      const rows = isDone ? count : count / 2
-      const page = await bridge.call('keys.page', { ...request, table, from, count: rows }, abort.signal)
+      const request = latestQuery.current
+      // Loading rows pauses the read of the topic, so until the read is done, only half of the range is loaded.
+      const rowCount = isDone ? count : count / 2
+      const page = await bridge.call('keys.page', { ...request, table, from, count: rowCount }, abort.signal)
       setFailure(null)
-      setList(before => withPage(before, { name, from, page, isDone, fields: request.fields ?? [] }))
+      setList(previous => withPage(previous, { queryId, from, page, isDone, fields: request.fields ?? [] }))
       const tookMs = performance.now() - startMs
-      if (!isDone) timer = setTimeout(() => setRound(before => before + 1), Math.max(refreshMs, tookMs * 4))
+      if (!isDone) timer = setTimeout(() => setPollCount(previous => previous + 1), Math.max(refreshMs, tookMs * 4))
     }
     load().catch((error: unknown) => {
       if (!abort.signal.aborted) setFailure(failureOf(error))
@@ -71,23 +74,24 @@ export function useKeyRows(progress: KeysProgress | null, query: KeyQuery, { fro
       clearTimeout(timer)
       abort.abort()
     }
-  }, [table, hasRows, isDone, name, from, count, round, latest])
-  const shown = useMemo((): KeyList | null => list && { ...list, isStale: list.name !== name }, [list, name])
+  }, [table, hasRows, isDone, queryId, from, count, pollCount, latestQuery])
+  const shown = useMemo((): KeyList | null => list && { ...list, isStale: list.queryId !== queryId }, [list, queryId])
   return { list: shown, failure }
 }
 
 interface LoadedPage {
-  readonly name: string
+  readonly queryId: string
   readonly from: number
   readonly page: KeyPage
   readonly isDone: boolean
   readonly fields: readonly string[]
 }
 
-/** Keeps the rows that were loaded before, unless their positions may have changed. */
-function withPage(before: NamedList | null, { name, from, page, isDone, fields }: LoadedPage): NamedList {
+/** Adds a page to the list. Earlier rows are kept only for the same query on a complete table, since their positions change otherwise. */
+function withPage(previous: QueryList | null, { queryId, from, page, isDone, fields }: LoadedPage): QueryList {
   const { total, counts } = page
-  const fresh = page.rows.map((row, index) => [from + index, row] as const)
-  const kept = isDone && before?.name === name ? [...before.rows].slice(-(rowsCachedMax - fresh.length)) : []
-  return { name, fields, total, counts, rows: new Map([...kept, ...fresh]) }
+  const newRows = page.rows.map((row, index) => [from + index, row] as const)
+  const keptRowsMax = rowsCachedMax - newRows.length
+  const keptRows = isDone && previous?.queryId === queryId ? [...previous.rows].slice(-keptRowsMax) : []
+  return { queryId, fields, total, counts, rows: new Map([...keptRows, ...newRows]) }
 }

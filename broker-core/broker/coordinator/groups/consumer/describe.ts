@@ -15,6 +15,7 @@ interface DescribedConsumerMember
     ConsumerMember,
     'memberId' | 'instanceId' | 'rackId' | 'clientId' | 'clientHost' | 'subscribedTopics' | 'subscribedRegex' | 'epoch'
   > {
+  /** Whether the member uses the classic protocol instead of KIP-848. */
   readonly isClassic: boolean
   readonly assigned: readonly DescribedPartitions[]
   readonly target: readonly DescribedPartitions[]
@@ -28,9 +29,9 @@ export interface DescribedConsumerGroup {
   readonly members: readonly DescribedConsumerMember[]
 }
 
-/** ConsumerGroupDescribe: CG-12. Deleted topics have no name and are left out. */
+/** Describes a group for a ConsumerGroupDescribe response (CG-12). The partitions of deleted topics are left out. */
 export function describeConsumerGroup(group: ConsumerGroup, context: GroupContext): DescribedConsumerGroup {
-  const named = (owned: TargetAssignment): readonly DescribedPartitions[] => partitionsOf(owned, context.metadata)
+  const describePartitions = (owned: TargetAssignment): readonly DescribedPartitions[] => addTopicNames(owned, context.metadata)
   return {
     state: computeAssignmentState(group),
     epoch: group.epoch,
@@ -46,22 +47,25 @@ export function describeConsumerGroup(group: ConsumerGroup, context: GroupContex
       subscribedRegex: member.subscribedRegex,
       epoch: member.epoch,
       isClassic: member.classic !== null,
-      assigned: named(heldPartitions(member)),
-      target: named(group.targets.get(member.memberId) ?? noTarget),
+      assigned: describePartitions(findOwnedPartitions(member)),
+      target: describePartitions(group.targets.get(member.memberId) ?? noTarget),
     })),
   }
 }
 
-/** A member is responsible for a partition until it has confirmed the revocation. */
-function heldPartitions({ assigned, pendingRevocation }: ConsumerMember): TargetAssignment {
-  const held = new Map<string, ReadonlySet<number>>()
+/** Includes the partitions that are being revoked, because a member is responsible for them until it has confirmed the revocation. */
+function findOwnedPartitions({ assigned, pendingRevocation }: ConsumerMember): TargetAssignment {
+  const owned = new Map<string, ReadonlySet<number>>()
   for (const [topicId, partitions] of [...assigned, ...pendingRevocation]) {
-    held.set(topicId, new Set([...(held.get(topicId) ?? []), ...partitions.keys()]))
+    owned.set(topicId, new Set([...(owned.get(topicId) ?? []), ...partitions.keys()]))
   }
-  return held
+  return owned
 }
 
-function partitionsOf(owned: TargetAssignment, metadata: Pick<CoordinatorMetadata, 'topicById'>): readonly DescribedPartitions[] {
+function addTopicNames(
+  owned: TargetAssignment,
+  metadata: Pick<CoordinatorMetadata, 'topicById'>,
+): readonly DescribedPartitions[] {
   return [...owned].flatMap(([topicId, partitions]) => {
     const topic = metadata.topicById(topicId)
     return topic === undefined ? [] : [{ topicId, topicName: topic.name, partitions: [...partitions].toSorted((a, b) => a - b) }]

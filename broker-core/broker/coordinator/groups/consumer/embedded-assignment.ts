@@ -1,3 +1,5 @@
+// A KIP-848 consumer group can also have members that use the classic protocol. These exchange assignments as bytes that are embedded in
+// their requests and responses, and that name topics instead of topic ids. This file converts between the two forms.
 import { Reader } from '../../../../kafka/base/bytes/reader.ts'
 import { WireFormatError } from '../../../../kafka/base/bytes/wire-format-error.ts'
 import { consumerProtocolAssignment } from '../../../../kafka/protocol/embedded/consumer-protocol.ts'
@@ -5,23 +7,25 @@ import { decodeVersioned, encodeVersioned } from '../../../../kafka/protocol/mes
 import type { CoordinatorMetadata } from '../../ports.ts'
 import type { TopicIdPartitions, Owned, TargetAssignment } from '../common/members.ts'
 
-/** An assignment in the format of the classic consumer protocol, in the version of the member's own subscription. */
+/** Encodes a member's partitions (by topic id) for the classic protocol, in the version of the member's own encoded subscription. */
 export function embeddedAssignment(
-  owned: Owned | TargetAssignment,
+  partitionsByTopicId: Owned | TargetAssignment,
   subscription: Uint8Array | undefined,
   metadata: Pick<CoordinatorMetadata, 'topicById'>,
 ): Uint8Array {
-  const assignedPartitions = [...owned].flatMap(([topicId, partitions]) => {
+  const assignedPartitions = [...partitionsByTopicId].flatMap(([topicId, partitions]) => {
     const topic = metadata.topicById(topicId)?.name
     return topic === undefined ? [] : [{ topic, partitions: [...partitions.keys()].toSorted((a, b) => a - b) }]
   })
   const [versionMin, versionMax] = consumerProtocolAssignment.versions
-  const version = subscription === undefined || subscription.length < 2 ? versionMin : new Reader(subscription).int16()
-  const known = Math.min(Math.max(version, versionMin), versionMax)
-  return encodeVersioned(consumerProtocolAssignment, known, { assignedPartitions, userData: null })
+  // An encoded subscription starts with its version, as an int16.
+  const subscriptionVersion =
+    subscription === undefined || subscription.length < 2 ? versionMin : new Reader(subscription).int16()
+  const supportedVersion = Math.min(Math.max(subscriptionVersion, versionMin), versionMax)
+  return encodeVersioned(consumerProtocolAssignment, supportedVersion, { assignedPartitions, userData: null })
 }
 
-/** Undefined when the bytes are not an assignment. */
+/** Decodes a classic assignment. Returns undefined if the bytes are invalid. */
 export function partitionsInAssignment(
   bytes: Uint8Array,
   metadata: Pick<CoordinatorMetadata, 'topic'>,
@@ -35,11 +39,12 @@ export function partitionsInAssignment(
   }
 }
 
+/** Replaces topic names with their ids, and drops unknown topics. */
 export const withTopicIds = (
-  named: readonly { readonly topic: string; readonly partitions: readonly number[] }[],
+  partitionsByName: readonly { readonly topic: string; readonly partitions: readonly number[] }[],
   metadata: Pick<CoordinatorMetadata, 'topic'>,
 ): readonly TopicIdPartitions[] =>
-  named.flatMap(({ topic, partitions }) => {
+  partitionsByName.flatMap(({ topic, partitions }) => {
     const topicId = metadata.topic(topic)?.topicId
     return topicId === undefined ? [] : [{ topicId, partitions }]
   })

@@ -1,7 +1,7 @@
 // The member timers of a streams group (KIP-1071): what happens when one expires, and how a new coordinator restarts them. Changes are
 // collected in a draft, a working copy of the group. Ids such as CG-06 refer to docs/rules.
 
-import { nothing } from '../../runtime/machine.ts'
+import { nothing as noChange } from '../../runtime/machine.ts'
 import { type GroupContext, streamsSetting } from '../common/context.ts'
 import type { GroupDecision } from '../common/decision.ts'
 import type { MemberTimeoutCommand } from '../common/members.ts'
@@ -11,10 +11,11 @@ import type { StreamsGroup } from './streams-group.ts'
 /** CG-06: fences a member whose session or rebalance timeout has expired. */
 export function decideStreamsTimeout(group: StreamsGroup, timeout: MemberTimeoutCommand, nowMs: number): GroupDecision {
   const member = group.members.get(timeout.memberId)
-  if (member === undefined) return nothing
+  if (member === undefined) return noChange
+  // The rebalance timeout only applies if the member is still revoking tasks in the epoch in which its timer was started.
   if (timeout.kind === 'member-revocation-expired') {
     const isStillRevoking = member.state === 'unrevoked' && member.epoch === timeout.memberEpoch
-    if (!isStillRevoking) return nothing
+    if (!isStillRevoking) return noChange
   }
   const draft = new StreamsDraft(group)
   draft.fence(member.memberId, nowMs)
