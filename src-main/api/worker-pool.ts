@@ -24,6 +24,7 @@ import { createDedicatedWorkers, toFilterError } from './workers/dedicated-worke
 import { createSharedWorker } from './workers/shared-worker.ts'
 import { startNodeWorker, workerStore } from './workers/worker-process.ts'
 
+/** Creates the pool on first use. `Workbench` holds the app's services, such as its connections and settings. */
 export const getWorkerPool = oncePer((workbench: Workbench) => {
   const { mainFolder, startWorker = startNodeWorker, dataDirectory, notices, settings } = workbench
   const schemaFolder = openSchemaFolder(Date.now, (file, problem) =>
@@ -33,10 +34,13 @@ export const getWorkerPool = oncePer((workbench: Workbench) => {
   const processStore = workerStore(join(mainFolder, 'worker.js'), startWorker, workbench.timers)
   const workerOptions = {
     workers: processStore,
+    // Remembers the values whose decoding has crashed a worker, so that they are not decoded again.
     crashingValues: createCrashingValues(tmpdir()),
     sourceOf: createSourceLookup(workbench, schemaFolder),
+    // A pin is the cluster id that a connection must stay on.
     pinOf: workbench.pins.of,
     onThrottle: (connection: string, throttleTimeMs: number) => workbench.clusters.quotaWaits.add(connection, throttleTimeMs),
+    // Cancels a job if its cluster is replaced, as by a reset.
     untilReplaced: workbench.clusters.untilReplaced,
   }
   const sharedWorker = createSharedWorker(workerOptions)
@@ -96,18 +100,19 @@ function resolveUserPath(path: string, folder: string): string {
 function createSourceLookup(workbench: Workbench, schemaFolder: SchemaFolder): (connection: string) => RecordSource {
   const { clusters, connections, settings, open: openTarget, host } = workbench
   const editionOf = createEditionLookup(clusters, host)
+  // AWS Glue is another kind of schema registry.
   const findGlueAddress = (connection: string) => {
     const { glue } = connections.get(connection)
     return glue ? glueAddress(glue, workbench.securityOf(connection)) : null
   }
-  // A log directory can only be opened on the command line.
+  // A connection can read a broker's log directory instead of a cluster. Only the one that was opened on the command line does so.
   const findLogDirectory = (connection: string) =>
     connection === openedConnection && openTarget?.kind === 'directory' ? openTarget.path : null
   return connection => ({
     name: connections.get(connection).name,
+    // Workers replace their clients when this counter changes, and reload the schema folder when `schemasEdition` does.
     edition: editionOf(connection),
     bootstrap: connections.get(connection).bootstrap.join(','),
-    // The cluster id that the connection must stay on.
     pin: pinSnapshot(workbench.pins.of(connection)),
     security: workbench.securityOf(connection),
     route: workbench.tunnels.of(connection),

@@ -1,3 +1,4 @@
+// Only one instance of the desktop app runs per data directory. A second launch passes its command line on to that instance, and exits.
 import { messageOf } from '../base/process/process-end.ts'
 import type { RunningApp } from '../app/running-app.ts'
 import type { KnownConnections } from './known-connections.ts'
@@ -16,21 +17,23 @@ export interface SecondInstanceContext {
 
 /** Brings the window to the front and shows what the second instance requested. */
 export async function handleSecondInstance(
-  { open, connection, options }: SecondInstanceRequest,
+  { open: bootstrapServers, connection, options: startupOptions }: SecondInstanceRequest,
   context: SecondInstanceContext,
 ): Promise<void> {
   const { running, window, connections, args } = context
+  // `window.show` takes the URL hash of the page to open.
   window.show(connection === null ? undefined : connectionHash(connection))
-  if (open === null && options.length > 0 && options.join(' ') !== args.join(' '))
+  const hasOtherOptions = bootstrapServers === null && startupOptions.length > 0 && startupOptions.join(' ') !== args.join(' ')
+  if (hasOtherOptions)
     running.notices.add(
       'info',
       'Brokerbench is already running',
-      `${options.join(' ')} takes effect at the next start. Quit Brokerbench first.`,
+      `${startupOptions.join(' ')} takes effect at the next start. Quit Brokerbench first.`,
     )
-  if (open === null) return
+  if (bootstrapServers === null) return
   try {
-    window.show(connectionHash(await connections.idOf(open), pageOfTarget(parseOpenTarget(open))))
+    window.show(connectionHash(await connections.idOf(bootstrapServers), pageOfTarget(parseOpenTarget(bootstrapServers))))
   } catch (error) {
-    running.notices.add('error', `Could not open ${open}`, messageOf(error))
+    running.notices.add('error', `Could not open ${bootstrapServers}`, messageOf(error))
   }
 }

@@ -1,3 +1,6 @@
+// Shows the groups and transactions in a broker's data directory without a running broker, by replaying the internal topics through the
+// coordinators' own state machines. A machine decodes each record into a "fact", which is one change of state, and applies it with
+// `evolve`. Each partition of an internal topic has a state of its own.
 import { emptyClassicGroup } from '../../broker-core/broker/coordinator/groups/classic/classic-group.ts'
 import type { GroupContext } from '../../broker-core/broker/coordinator/groups/common/context.ts'
 import { describeConsumerGroup } from '../../broker-core/broker/coordinator/groups/consumer/describe.ts'
@@ -29,11 +32,11 @@ export interface StoredParts {
 }
 
 export function storedTopicNames(directory: OpenedDirectory): TopicFinder {
-  const named = (topic: DirectoryTopic | undefined): CoordinatorTopic | undefined =>
+  const toCoordinatorTopic = (topic: DirectoryTopic | undefined): CoordinatorTopic | undefined =>
     topic && { name: topic.name, topicId: topic.topicId, partitionCount: (topic.partitions.at(-1)?.partition ?? -1) + 1 }
   return {
-    topic: name => named(directory.topic(name)),
-    topicById: topicId => named(directory.topics().find(topic => topic.topicId === topicId)),
+    topic: name => toCoordinatorTopic(directory.topic(name)),
+    topicById: topicId => toCoordinatorTopic(directory.topics().find(topic => topic.topicId === topicId)),
   }
 }
 
@@ -44,31 +47,31 @@ type ReadGroups = Pick<
 
 /** Loads the consumer groups from `__consumer_offsets`, with their committed offsets and last known members. */
 export function storedGroups(parts: StoredParts): ReadGroups {
-  const context = contextOf(parts.directory)
-  const read = storedStates({ ...parts, topic: '__consumer_offsets' }, groupMachine(context))
-  const states = async () => {
-    const all = await read()
+  const context = createGroupContext(parts.directory)
+  const loadReplayedStates = createStateLoader({ ...parts, topic: '__consumer_offsets' }, groupMachine(context))
+  const loadStates = async () => {
+    const all = await loadReplayedStates()
     for (const state of all) addGroupsWithOffsetsOnly(state, parts.nowMs())
     return all
   }
-  const stateWith = async (groupId: string) => (await states()).find(({ groups }) => groups.has(groupId))
+  const findStateWithGroup = async (groupId: string) => (await loadStates()).find(({ groups }) => groups.has(groupId))
   return {
-    listGroups: async filters => ({ error: 'NONE', groups: (await states()).flatMap(state => listGroupsIn(state, filters)) }),
+    listGroups: async filters => ({ error: 'NONE', groups: (await loadStates()).flatMap(state => listGroupsIn(state, filters)) }),
     async describeGroup(groupId) {
-      const state = await stateWith(groupId)
+      const state = await findStateWithGroup(groupId)
       return state && describeClassicGroup(state, groupId)
     },
     async describeConsumerGroup(groupId) {
-      const state = await stateWith(groupId)
+      const state = await findStateWithGroup(groupId)
       const group = state && consumerGroupIn(state, groupId)
       return group && describeConsumerGroup(group, context)
     },
     async describeStreamsGroup(groupId) {
-      const state = await stateWith(groupId)
+      const state = await findStateWithGroup(groupId)
       return state && streamsGroupIn(state, groupId)
     },
     async fetchOffsets(request) {
-      const state = await stateWith(request.groupId)
+      const state = await findStateWithGroup(request.groupId)
       return state === undefined ? { error: 'NONE', topics: [] } : fetchOffsetsIn(state, request)
     },
   }
@@ -78,7 +81,7 @@ function addGroupsWithOffsetsOnly({ groups, offsets }: GroupsState, nowMs: numbe
   for (const groupId of offsets.groupIds()) if (!groups.has(groupId)) groups.set(groupId, emptyClassicGroup(groupId, nowMs))
 }
 
-function contextOf(directory: OpenedDirectory): GroupContext {
+function createGroupContext(directory: OpenedDirectory): GroupContext {
   const names = storedTopicNames(directory)
   return {
     settings: defaultGroupSettings,
@@ -95,14 +98,14 @@ function contextOf(directory: OpenedDirectory): GroupContext {
 
 /** Loads the transactional ids from `__transaction_state`. */
 export function storedTransactions(parts: StoredParts): Pick<TransactionCoordinator, 'listTransactions' | 'describeTransaction'> {
-  const states = storedStates({ ...parts, topic: '__transaction_state' }, transactionMachine(defaultTransactionSettings))
+  const loadStates = createStateLoader({ ...parts, topic: '__transaction_state' }, transactionMachine(defaultTransactionSettings))
   return {
     async listTransactions(filters) {
       const nowMs = parts.nowMs()
-      return { error: 'NONE', transactions: (await states()).flatMap(state => listTransactionsIn(state, filters, nowMs)) }
+      return { error: 'NONE', transactions: (await loadStates()).flatMap(state => listTransactionsIn(state, filters, nowMs)) }
     },
     async describeTransaction(transactionalId) {
-      const state = (await states()).find(one => one.has(transactionalId))
+      const state = (await loadStates()).find(one => one.has(transactionalId))
       return state && describeTransactionIn(state, transactionalId)
     },
   }
@@ -110,7 +113,10 @@ export function storedTransactions(parts: StoredParts): Pick<TransactionCoordina
 
 /** Loads the start offsets of share groups from `__share_group_state`. */
 export async function storedShareStarts(parts: StoredParts) {
-  const states = await storedStates({ ...parts, topic: '__share_group_state' }, shareStateMachine(0))()
+  // This setting only affects writing, and nothing is written here.
+  const updatesPerSnapshot = 0
+  const loadShareStates = createStateLoader({ ...parts, topic: '__share_group_state' }, shareStateMachine(updatesPerSnapshot))
+  const states = await loadShareStates()
   const names = new Map(parts.directory.topics().map(({ topicId, name }) => [topicId, name]))
   return states
     .flatMap(state => [...state.values()])
@@ -122,16 +128,17 @@ export async function storedShareStarts(parts: StoredParts) {
 
 type StoredMachine<State, Fact> = Pick<Machine<State, never, Fact, never>, 'initial' | 'evolve' | 'decode'>
 
-interface Cached<State> {
+interface ReplayedState<State> {
   readonly state: State
+  /** The batches before this offset have been applied to `state`. */
   readonly endOffset: number
 }
 
 /**
- * Rebuilds the coordinator state of each local partition of an internal topic. Loading is lazy and incremental, and skips damaged
- * batches.
+ * Returns a function that loads the coordinator state of each local partition of an internal topic. Each call replays only the batches
+ * that are new since the previous one, and skips damaged batches.
  */
-function storedStates<State, Fact>(
+function createStateLoader<State, Fact>(
   {
     directory,
     topic,
@@ -139,7 +146,7 @@ function storedStates<State, Fact>(
   }: { readonly directory: OpenedDirectory; readonly topic: string; readonly compression: Compression },
   machine: StoredMachine<State, Fact>,
 ): () => Promise<readonly State[]> {
-  const cached = new Map<number, Cached<State>>()
+  const cached = new Map<number, ReplayedState<State>>()
   const update = async (): Promise<readonly State[]> => {
     const partitions = directory.topic(topic)?.partitions ?? []
     for (const { partition, files } of partitions) {
@@ -148,18 +155,19 @@ function storedStates<State, Fact>(
     }
     return partitions.flatMap(({ partition }) => cached.get(partition)?.state ?? [])
   }
-  let last: Promise<unknown> = Promise.resolve()
+  // Updates run one after another, so that no batch is applied twice.
+  let lastUpdate: Promise<unknown> = Promise.resolve()
   return () => {
-    const next = last.then(update, update)
-    last = next
-    return next
+    const nextUpdate = lastUpdate.then(update, update)
+    lastUpdate = nextUpdate
+    return nextUpdate
   }
 }
 
 /** Applies the new batches to the state, and returns the offset up to which it is complete. */
 async function replayNewBatches<State, Fact>(
   files: PartitionFiles,
-  { state, endOffset: from }: Cached<State>,
+  { state, endOffset: from }: ReplayedState<State>,
   { machine, compression }: { readonly machine: StoredMachine<State, Fact>; readonly compression: Compression },
 ): Promise<number> {
   try {
@@ -168,18 +176,18 @@ async function replayNewBatches<State, Fact>(
     // An internal topic can have millions of records.
     const yieldToEventLoop = createYielder()
     for (const batch of files.batches(from)) {
-      evolve(state, batch, { machine, compression })
+      applyBatch(state, batch, { machine, compression })
       await yieldToEventLoop()
     }
     return endOffset
   } catch (error) {
-    // A file that cannot be read, or was deleted in the meantime, hides only its own groups.
+    // Ignore file system errors, which have a `code`, so that an unreadable or deleted file does not hide the other partitions.
     if ((error as NodeJS.ErrnoException).code === undefined) throw error
     return from
   }
 }
 
-function evolve<State, Fact>(
+function applyBatch<State, Fact>(
   state: State,
   batch: Uint8Array,
   { machine, compression }: { readonly machine: StoredMachine<State, Fact>; readonly compression: Compression },

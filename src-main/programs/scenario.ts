@@ -1,3 +1,6 @@
+// The entry point of `brokerbench scenario`. A scenario is a YAML file that describes faults to inject, and what is expected of an
+// application despite them. The command runs it on a temporary cluster. Instead of a file, the user can name one of the scenarios
+// that ship with the app, or `all` to run all of those as a suite.
 import { accessSync, constants, existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import { printError, messageOf } from '../base/process/process-end.ts'
@@ -12,22 +15,23 @@ import { shippedScenarios } from '../chaos/scenarios/shipped.ts'
 import { parseScenarioOptions, type ScenarioOptions } from '../cli/own/program-options.ts'
 import type { RenamableScenario } from '../chaos/scenarios/baseline/run-with-baseline.ts'
 
-/** `brokerbench scenario`: runs a scenario on a temporary cluster, with the application that it starts. */
-const statuses = { met: 0, missed: 1, unknown: 2 }
+/** The exit status for each outcome: passed, failed and inconclusive. */
+const exitStatuses = { met: 0, missed: 1, unknown: 2 }
 
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined)
 // Node's default exit status would be mistaken for a failed expectation.
 process.on('uncaughtException', error => {
   printError(`internal error: ${error.stack ?? error.message}`)
-  process.exit(statuses.unknown)
+  process.exit(exitStatuses.unknown)
 })
 try {
   process.exit(await run(parseScenarioOptions(process.argv.slice(2))))
 } catch (error) {
   printError(messageOf(error))
-  process.exit(statuses.unknown)
+  process.exit(exitStatuses.unknown)
 }
 
+/** Resolves with the exit status 0 once the text has been written. */
 function print(text: string): Promise<0> {
   return new Promise(resolve => process.stdout.write(text, () => resolve(0)))
 }
@@ -40,17 +44,17 @@ async function run(options: ScenarioOptions): Promise<number> {
         .map(it => `${it.name.padEnd(28)}${it.guarantee.padEnd(16)}${it.title}\n`)
         .join(''),
     )
-  // A file named "all" keeps its meaning.
+  // "all" selects the suite, unless a file has that name.
   const isSuite = file === 'all' && statSync(file, { throwIfNoEntry: false })?.isFile() !== true
-  const sources = (isSuite ? shippedViews() : [textOf(file)]).map(it => ({
+  const sources = (isSuite ? shippedViews() : [loadSource(file)]).map(it => ({
     ...it,
     text: renameInScenario(it.text, options.names),
   }))
   if (action === 'print') return await print(sources.map(it => it.text).join('---\n'))
-  // A single scenario has a default of its own.
+  // Without --guarantee, the suite checks at-least-once, and a single scenario checks the guarantee that it declares.
   const guarantee = options.guarantee ?? (isSuite ? 'at-least-once' : undefined)
-  const scenarios = sources.flatMap(it => parse(it, { ...options, guarantee }) ?? [])
-  if (scenarios.length < sources.length) return statuses.unknown
+  const scenarios = sources.flatMap(it => parseScenario(it, { ...options, guarantee }) ?? [])
+  if (scenarios.length < sources.length) return exitStatuses.unknown
   if (action === 'check') return await print(scenarios.map(it => `"${toOneLine(it.scenario.title)}" is valid.\n`).join(''))
   for (const output of [reportFile, junitFile]) if (output !== undefined) checkWritable(output)
   const { runScenarios } = await import('../cli/own/scenario-cluster.ts')
@@ -60,12 +64,12 @@ async function run(options: ScenarioOptions): Promise<number> {
   await print(options.isJson ? `${JSON.stringify(single ?? suite)}\n` : markdown)
   if (reportFile !== undefined) writeFileSync(reportFile, markdown)
   if (junitFile !== undefined) writeFileSync(junitFile, junitOf(suite))
-  return statuses[suite.outcome]
+  return exitStatuses[suite.outcome]
 }
 
-/** Prints the errors of an invalid scenario. */
-function parse(
-  { name, text }: ReturnType<typeof textOf>,
+/** Parses a scenario, and prints its errors and warnings. Returns undefined if it is invalid. */
+function parseScenario(
+  { name, text }: ReturnType<typeof loadSource>,
   { file, guarantee, link }: ScenarioOptions,
 ): RenamableScenario | undefined {
   const { scenario, problems, warnings = [] } = readScenario(text, basename(file), guarantee)
@@ -73,6 +77,8 @@ function parse(
   for (const { line, message } of warnings) printError(`${name ?? file}:${line}: warning: ${toOneLine(message)}`)
   for (const { warning } of scenario?.faults ?? []) if (warning !== undefined) printError(`${name ?? file}: warning: ${warning}`)
   if (scenario === undefined) return undefined
+  // Builds the scenario with another name for its output topic, or unchanged for undefined. `link` says which field of an output record
+  // repeats which field of its input record; the command line overrides the file.
   const withOutput = (output: string | undefined) => {
     const renamed = readScenario(
       renameInScenario(text, { input: undefined, output, group: undefined }),
@@ -84,8 +90,8 @@ function parse(
   return { name, scenario: withOutput(undefined), withOutput }
 }
 
-/** A file takes precedence over a shipped scenario of the same name. */
-function textOf(file: string): { readonly name: string | null; readonly text: string } {
+/** Loads a file or, if there is none, the shipped scenario with that name. `name` is null for a file. */
+function loadSource(file: string): { readonly name: string | null; readonly text: string } {
   const stats = statSync(file, { throwIfNoEntry: false })
   if (stats === undefined || stats.isDirectory()) {
     const text = shippedScenarios.get(file)

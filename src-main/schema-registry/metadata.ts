@@ -1,8 +1,10 @@
+// Parses, validates and merges the metadata and rules that a schema can have in Confluent's Schema Registry (a "data contract").
+// A rule set has three lists of rules, called phases: migrations between schema versions, rules for the data, and rules for its encoding.
 import { isObject } from '../shared/json/is-object.ts'
 import { registryCodes, RegistryError } from './registry-error.ts'
 
 const nameCharactersMax = 256
-const kinds = ['TRANSFORM', 'CONDITION']
+const ruleKinds = ['TRANSFORM', 'CONDITION']
 const migrationModes = ['UPGRADE', 'DOWNGRADE', 'UPDOWN']
 const dataModes = ['WRITE', 'READ', 'WRITEREAD']
 
@@ -11,8 +13,8 @@ export function checkRules(rules: RuleSet | undefined): void {
   const names = new Set<string | undefined>()
   for (const phase of rulePhases)
     for (const rule of rules?.[phase] ?? []) {
-      const allowed = phase === 'migrationRules' ? migrationModes : dataModes
-      const problem = names.has(rule.name) ? 'has the name of another rule' : problemOf(rule, allowed)
+      const allowedModes = phase === 'migrationRules' ? migrationModes : dataModes
+      const problem = names.has(rule.name) ? 'has the name of another rule' : findRuleProblem(rule, allowedModes)
       if (problem !== undefined)
         throw new RegistryError(
           registryCodes.invalidRules,
@@ -22,18 +24,19 @@ export function checkRules(rules: RuleSet | undefined): void {
     }
 }
 
-function problemOf(
+function findRuleProblem(
   { name = '', kind, mode, type, onSuccess = '', onFailure = '' }: DataRule,
-  allowed: readonly string[],
+  allowedModes: readonly string[],
 ): string | undefined {
   if (name === '') return 'has no name'
   if (name.length > nameCharactersMax) return `has a name with more than ${nameCharactersMax} characters`
   if (!/^[\p{L}_][\p{L}\p{Nd}_-]*$/u.test(name)) return 'has a name with other characters than letters, digits, _ and -'
-  if (!kinds.includes(kind)) return `has the unknown kind ${kind}`
-  if (!allowed.includes(mode)) return `has the mode ${mode}, but can only have ${allowed.join(', ')}`
+  if (!ruleKinds.includes(kind)) return `has the unknown kind ${kind}`
+  if (!allowedModes.includes(mode)) return `has the mode ${mode}, but can only have ${allowedModes.join(', ')}`
   if (type === undefined) return 'has no type'
-  const isDouble = mode === 'WRITEREAD' || mode === 'UPDOWN'
-  return !isDouble && `${onSuccess}${onFailure}`.includes(',') ? `can have only one action in the mode ${mode}` : undefined
+  // A rule that runs in both directions may have one action for each, separated by a comma, as in `ERROR,NONE`.
+  const isTwoWay = mode === 'WRITEREAD' || mode === 'UPDOWN'
+  return !isTwoWay && `${onSuccess}${onFailure}`.includes(',') ? `can have only one action in the mode ${mode}` : undefined
 }
 
 /** The metadata of a data contract. */
@@ -71,58 +74,55 @@ export interface RuleSet {
 
 type Members = Readonly<Record<string, unknown>>
 
-const membersIn = (given: unknown): Members | undefined => (isObject(given) ? given : undefined)
+const asObject = (json: unknown): Members | undefined => (isObject(json) ? json : undefined)
 
 /** Omits undefined and empty members, as Confluent's registry does. */
-const omitEmpty = (members: Members): object =>
-  Object.fromEntries(
-    Object.entries(members).filter(
-      ([, value]) =>
-        value !== undefined && value !== '' && !(typeof value === 'object' && value !== null && Object.keys(value).length === 0),
-    ),
-  )
+const omitEmpty = (members: Members): object => Object.fromEntries(Object.entries(members).filter(([, value]) => !isEmpty(value)))
 
-const text = (given: unknown): string | undefined =>
-  given === undefined || given === null || typeof given === 'object' ? undefined : String(given)
-const sortedTexts = (given: unknown): readonly string[] => (Array.isArray(given) ? [...new Set(given.map(String))].sort() : [])
-const sortedMap = <T>(given: unknown, read: (value: unknown) => T): Readonly<Record<string, T>> =>
+const isEmpty = (value: unknown): boolean =>
+  value === undefined || value === '' || (typeof value === 'object' && value !== null && Object.keys(value).length === 0)
+
+const toText = (json: unknown): string | undefined =>
+  json === undefined || json === null || typeof json === 'object' ? undefined : String(json)
+const toSortedTexts = (json: unknown): readonly string[] => (Array.isArray(json) ? [...new Set(json.map(String))].sort() : [])
+const toSortedMap = <T>(json: unknown, read: (value: unknown) => T): Readonly<Record<string, T>> =>
   Object.fromEntries(
-    Object.entries(membersIn(given) ?? {})
+    Object.entries(asObject(json) ?? {})
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(([name, value]) => [name, read(value)]),
   )
 
 /** Parses metadata into a canonical form with sorted members. Undefined if there is none. */
-export function parseMetadata(given: unknown): Metadata | undefined {
-  const members = membersIn(given)
+export function parseMetadata(json: unknown): Metadata | undefined {
+  const members = asObject(json)
   if (members === undefined) return undefined
   return omitEmpty({
-    tags: sortedMap(members['tags'], sortedTexts),
-    properties: sortedMap(members['properties'], value => text(value) ?? ''),
-    sensitive: sortedTexts(members['sensitive']),
+    tags: toSortedMap(members['tags'], toSortedTexts),
+    properties: toSortedMap(members['properties'], value => toText(value) ?? ''),
+    sensitive: toSortedTexts(members['sensitive']),
   }) as Metadata
 }
 
-export function parseRuleSet(given: unknown): RuleSet | undefined {
-  const members = membersIn(given)
+export function parseRuleSet(json: unknown): RuleSet | undefined {
+  const members = asObject(json)
   if (members === undefined) return undefined
   const phases = rulePhases.map(phase => [phase, Array.isArray(members[phase]) ? members[phase].map(parseRule) : undefined])
-  return omitEmpty({ ...Object.fromEntries(phases), enableAt: text(members['enableAt']) }) as RuleSet
+  return omitEmpty({ ...Object.fromEntries(phases), enableAt: toText(members['enableAt']) }) as RuleSet
 }
 
-function parseRule(given: unknown): DataRule {
-  const rule = membersIn(given) ?? {}
+function parseRule(json: unknown): DataRule {
+  const rule = asObject(json) ?? {}
   return omitEmpty({
-    name: text(rule['name']),
-    doc: text(rule['doc']),
-    kind: text(rule['kind']) ?? 'TRANSFORM',
-    mode: text(rule['mode']) ?? 'WRITEREAD',
-    type: text(rule['type']),
-    tags: sortedTexts(rule['tags']),
-    params: sortedMap(rule['params'], value => text(value) ?? ''),
-    expr: text(rule['expr']),
-    onSuccess: text(rule['onSuccess']),
-    onFailure: text(rule['onFailure']),
+    name: toText(rule['name']),
+    doc: toText(rule['doc']),
+    kind: toText(rule['kind']) ?? 'TRANSFORM',
+    mode: toText(rule['mode']) ?? 'WRITEREAD',
+    type: toText(rule['type']),
+    tags: toSortedTexts(rule['tags']),
+    params: toSortedMap(rule['params'], value => toText(value) ?? ''),
+    expr: toText(rule['expr']),
+    onSuccess: toText(rule['onSuccess']),
+    onFailure: toText(rule['onFailure']),
     disabled: rule['disabled'] === true,
   }) as DataRule
 }

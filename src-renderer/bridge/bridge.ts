@@ -53,7 +53,7 @@ type OpenPort = (listener: PortListener) => Promise<MainPort>
 
 const openMainPort: OpenPort = listener => (isDesktop() ? desktopPort(listener) : browserPort(listener))
 
-/** Connects to the main process, and reconnects a second after the connection is lost. Call it once. */
+/** Connects to the main process, and retries every second. In a browser, it also reconnects after a lost connection. Call it once. */
 export async function connectBridge(openPort: OpenPort = openMainPort): Promise<void> {
   const listener = { onMessage: client.receive, onClose: () => onDisconnect(openPort) }
   try {

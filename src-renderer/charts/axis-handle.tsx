@@ -4,15 +4,15 @@ import styles from './charts.module.css'
 
 interface AxisHandleProps {
   readonly label: string
-  /** What its position means, such as `20 min`. */
+  /** What the handle's position means, such as `20 min`. */
   readonly text: string
-  /** From 0 at the left edge of its parent to 1 at the right. */
+  /** The position, as a fraction of the parent's width: 0 is the left edge, and 1 the right. */
   readonly share: number
   readonly textAt?: 'top' | 'bottom'
   readonly onMove: (share: number) => void
 }
 
-const keySteps: Readonly<Record<string, number>> = {
+const stepFractionByKey: Readonly<Record<string, number>> = {
   ArrowLeft: -0.02,
   ArrowRight: 0.02,
   ArrowDown: -0.02,
@@ -22,20 +22,20 @@ const keySteps: Readonly<Record<string, number>> = {
   Home: -1,
   End: 1,
 }
-const clampShare = (share: number): number => Math.min(1, Math.max(0, share))
+const clampFraction = (share: number): number => Math.min(1, Math.max(0, share))
 
 /** A vertical line across a chart that can be dragged, or moved with the arrow keys. */
 export function AxisHandle({ label, text, textAt = 'top', onMove, ...props }: AxisHandleProps) {
-  const share = clampShare(props.share)
+  const share = clampFraction(props.share)
   const onPointerDown = (event: PointerEvent<HTMLElement>) => {
     const widthPx = event.currentTarget.parentElement?.clientWidth ?? 1
-    followDrag(event, ({ x }) => onMove(clampShare(share + x / widthPx)))
+    followDrag(event, ({ x: movedPx }) => onMove(clampFraction(share + movedPx / widthPx)))
   }
   const onKeyDown = (event: KeyboardEvent) => {
-    const step = keySteps[event.key]
+    const step = stepFractionByKey[event.key]
     if (step === undefined) return
     event.preventDefault()
-    onMove(clampShare(share + step))
+    onMove(clampFraction(share + step))
   }
   return (
     <div

@@ -6,7 +6,7 @@ import { TimeAxis } from './axes.tsx'
 import type { ChartSeries, TimeRange } from './series.ts'
 import { Sparkline } from './sparkline.tsx'
 import { axisPx } from './time-chart.tsx'
-import { movedZoom, spanOf, type ZoomPart } from './time-view.ts'
+import { movedZoom, spanOf as durationMsOf, type ZoomPart } from './time-view.ts'
 import styles from './charts.module.css'
 
 interface ZoomOverviewProps {
@@ -23,36 +23,37 @@ const edges = [
   { part: 'fromMs', name: 'Start' },
   { part: 'toMs', name: 'End' },
 ] as const
-const keySteps: Readonly<Record<string, number>> = { ArrowLeft: -0.005, ArrowRight: 0.005, PageDown: -0.1, PageUp: 0.1 }
+/** How far a key moves an edge, as a fraction of the whole period. */
+const stepFractionByKey: Readonly<Record<string, number>> = { ArrowLeft: -0.005, ArrowRight: 0.005, PageDown: -0.1, PageUp: 0.1 }
 
 /** An overview of the whole period that highlights the zoomed range. The range and its edges can be dragged; keys move the edges. */
 export function ZoomOverview({ series, limits, zoom, onZoom, label }: ZoomOverviewProps) {
   const timeZone = useTimeZone()
   // A drag zooms only when it ends, because every new period is loaded from the disk.
-  const [dragged, setDragged] = useState<TimeRange | null>(null)
-  const shown = dragged ?? zoom
-  const percentOf = (atMs: number) => Math.min(100, Math.max(0, ((atMs - limits.fromMs) / spanOf(limits)) * 100))
+  const [draggedRange, setDraggedRange] = useState<TimeRange | null>(null)
+  const shownRange = draggedRange ?? zoom
+  const toPercent = (atMs: number) => Math.min(100, Math.max(0, ((atMs - limits.fromMs) / durationMsOf(limits)) * 100))
   const startDrag = (part: ZoomPart) => (event: PointerEvent<HTMLElement>) => {
-    const msPerPx = spanOf(limits) / (event.currentTarget.parentElement?.clientWidth ?? 1)
-    followDrag(event, ({ x }) => setDragged(movedZoom(zoom, limits, part, x * msPerPx)))
+    const msPerPx = durationMsOf(limits) / (event.currentTarget.parentElement?.clientWidth ?? 1)
+    followDrag(event, ({ x: movedPx }) => setDraggedRange(movedZoom(zoom, limits, part, movedPx * msPerPx)))
   }
   const endDrag = () => {
-    if (dragged !== null) onZoom(dragged)
-    setDragged(null)
+    if (draggedRange !== null) onZoom(draggedRange)
+    setDraggedRange(null)
   }
   const onKey = (part: ZoomPart) => (event: KeyboardEvent) => {
-    const step = keySteps[event.key]
+    const step = stepFractionByKey[event.key]
     if (step === undefined) return
     event.preventDefault()
-    onZoom(movedZoom(zoom, limits, part, step * spanOf(limits)))
+    onZoom(movedZoom(zoom, limits, part, step * durationMsOf(limits)))
   }
   return (
     <div role="group" aria-label={label} style={{ marginRight: axisPx }}>
-      <div className={styles.overview} onPointerUp={endDrag} onPointerCancel={() => setDragged(null)}>
+      <div className={styles.overview} onPointerUp={endDrag} onPointerCancel={() => setDraggedRange(null)}>
         <Sparkline points={series.points} range={limits} colour={series.colour} widthPx={600} heightPx={32} isArea />
         <div
           className={styles.window}
-          style={{ left: `${percentOf(shown.fromMs)}%`, right: `${100 - percentOf(shown.toMs)}%` }}
+          style={{ left: `${toPercent(shownRange.fromMs)}%`, right: `${100 - toPercent(shownRange.toMs)}%` }}
           onPointerDown={startDrag('whole')}
         />
         {edges.map(({ part, name }) => (
@@ -60,12 +61,12 @@ export function ZoomOverview({ series, limits, zoom, onZoom, label }: ZoomOvervi
             key={part}
             className={styles.edge}
             data-part={part}
-            style={{ left: `${percentOf(shown[part])}%` }}
+            style={{ left: `${toPercent(shownRange[part])}%` }}
             role="slider"
             tabIndex={0}
             aria-label={name}
-            aria-valuenow={Math.round(percentOf(shown[part]))}
-            aria-valuetext={formatTime(shown[part], timeZone).slice(0, 19)}
+            aria-valuenow={Math.round(toPercent(shownRange[part]))}
+            aria-valuetext={formatTime(shownRange[part], timeZone).slice(0, 19)}
             onPointerDown={startDrag(part)}
             onKeyDown={onKey(part)}
           />

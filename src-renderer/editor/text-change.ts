@@ -1,4 +1,4 @@
-/** A text that is loaded in pieces. */
+/** A long text that the editor loads in pieces. `text` is the first piece, and `more` has those that were loaded later. */
 export interface ShownPieces {
   readonly text: string
   readonly more: readonly string[]

@@ -1,7 +1,7 @@
 import type { ShownKind } from '../../src-main/contract/views/timeline.ts'
 import { timelineKinds } from '../common/monitoring/timeline-kinds.ts'
 
-/** Which events the timeline shows. An absent field matches everything. */
+/** Which events the timeline, a cluster's history of events, shows. An absent field matches everything. */
 export interface TimelineFilter {
   readonly kinds?: readonly ShownKind[]
   readonly topic?: string
@@ -13,7 +13,7 @@ export interface TimelineFilter {
   readonly text?: string
 }
 
-/** Returns the URL segments after `timeline`: a name and a value for each field that is set. */
+/** Returns the URL segments after `timeline`: a name and a value for each field that is set, as in `topic/orders/broker/2`. */
 export function timelineParts(filter: TimelineFilter = {}, atMs?: number): string[] {
   const { kinds, topic, partition, group, brokerId, transactionalId, onlyProblems, text } = filter
   const values: readonly (readonly [string, string | number | undefined])[] = [
@@ -40,22 +40,22 @@ export interface TimelineChoice {
 export function parseTimelineChoice(parts: readonly string[]): TimelineChoice {
   const values = new Map<string, string>()
   for (let at = 0; at + 1 < parts.length; at += 2) values.set(parts[at] as string, parts[at + 1] as string)
-  const text = (name: string) => (values.get(name) === '' ? undefined : values.get(name))
-  const number = (name: string) => (/^\d{1,15}$/.test(values.get(name) ?? '') ? Number(values.get(name)) : undefined)
-  const named = (text('kinds') ?? '').split(',')
-  const kinds = timelineKinds.filter(kind => named.includes(kind))
+  const readText = (name: string) => (values.get(name) === '' ? undefined : values.get(name))
+  const readNumber = (name: string) => (/^\d{1,15}$/.test(values.get(name) ?? '') ? Number(values.get(name)) : undefined)
+  const kindNames = (readText('kinds') ?? '').split(',')
+  const kinds = timelineKinds.filter(kind => kindNames.includes(kind))
   const filter = omitUndefined({
     kinds: kinds.length === 0 ? undefined : kinds,
-    topic: text('topic'),
-    partition: number('partition'),
+    topic: readText('topic'),
+    partition: readNumber('partition'),
     // The id of a group can be empty.
     group: values.get('group'),
-    brokerId: number('broker'),
-    transactionalId: text('transaction'),
+    brokerId: readNumber('broker'),
+    transactionalId: readText('transaction'),
     onlyProblems: values.get('level') === 'problems' ? (true as const) : undefined,
-    text: text('text'),
+    text: readText('text'),
   })
-  return omitUndefined({ filter: Object.keys(filter).length === 0 ? undefined : filter, atMs: number('at') })
+  return omitUndefined({ filter: Object.keys(filter).length === 0 ? undefined : filter, atMs: readNumber('at') })
 }
 
 type Defined<T> = { [Name in keyof T]?: Exclude<T[Name], undefined> }

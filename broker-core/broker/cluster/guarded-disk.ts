@@ -1,16 +1,16 @@
 import type { Disk, DiskFile } from '../../kafka/env/disk.ts'
 
 /**
- * Reports each failed read or write of a disk, whoever caused it, and rethrows it. A node that cannot write its metadata log must
- * stop voting and deciding (DISK-38), even if the request that found the failure only gets an error response. Operations in the
- * background are not guarded.
+ * Wraps a disk so that each failed read or write is reported to `onFailure` before it is rethrown. This lets a node that cannot write
+ * its metadata log stop acting as a voter or controller (DISK-38), even if the caller catches the error. Background operations are
+ * not guarded.
  */
-export function guardedDisk(disk: Disk, failed: (error: unknown) => void): Disk {
+export function guardedDisk(disk: Disk, onFailure: (error: unknown) => void): Disk {
   const guard = <T>(work: () => T): T => {
     try {
       return work()
     } catch (error) {
-      failed(error)
+      onFailure(error)
       throw error
     }
   }

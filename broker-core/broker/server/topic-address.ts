@@ -1,13 +1,13 @@
 import type { CoordinatorTopic } from '../coordinator/ports.ts'
 import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 
-/** The names and ids of topics that exist. */
+/** Looks up existing topics by name or by id. */
 export interface TopicFinder {
   topic(name: string): CoordinatorTopic | undefined
   topicById(topicId: string): CoordinatorTopic | undefined
 }
 
-/** From some version on, requests about offsets name topics by id (OFF-07). */
+/** Returns the topic, or the error for an unknown one. Newer versions of the offset requests identify topics by id (OFF-07). */
 export function findTopic(
   topics: TopicFinder,
   address: { readonly name: string; readonly topicId: string },

@@ -6,12 +6,16 @@ import type { Deliveries, SharePorts } from './deliveries.ts'
 import { isDone, type Run } from './runs.ts'
 import { SharePartition } from './share-partition.ts'
 
-/** The share partitions that this broker leads. */
+/**
+ * The share partitions that this broker leads. A share partition is one share group's state in one topic partition. Once it is loaded, its
+ * `deliveries` track the records in flight in a `ledger` of "runs": consecutive records with the same state, delivery count and lock.
+ */
 export class SharePartitions {
   readonly #ports: SharePorts
   /** By replica and group. */
-  readonly #all = new Map<Partition, Map<string, SharePartition>>()
-  #continued = new ByPartition<ContinuedOffset>()
+  readonly #byReplica = new Map<Partition, Map<string, SharePartition>>()
+  /** Set by `continueAt`. */
+  #offsetsAfterReset = new ByPartition<ContinuedOffset>()
   #isClosed = false
 
   constructor(ports: SharePorts) {
@@ -19,75 +23,94 @@ export class SharePartitions {
   }
 
   find(groupId: string, replica: Partition): SharePartition | undefined {
-    return this.#all.get(replica)?.get(groupId)
+    return this.#byReplica.get(replica)?.get(groupId)
   }
 
-  /** The replica has to be the leader. The caller has to `detach` from what it gets. Undefined while the broker stops. */
+  /**
+   * Returns the share partition for a share session, and creates it if necessary. The replica must be the leader, and the caller must call
+   * `detach` on the result later. Returns undefined while the broker is stopping.
+   */
   attach(groupId: string, replica: Partition): SharePartition | undefined {
     if (this.#isClosed) return undefined
-    const ofReplica = this.#all.get(replica) ?? new Map<string, SharePartition>()
-    const share = ofReplica.get(groupId) ?? new SharePartition(groupId, replica, this.#ports, () => this.#remove(share))
-    this.#all.set(replica, ofReplica.set(groupId, share))
-    share.beginsAtLogStart = this.#continuedOffsetOf(share) !== undefined
-    share.attach()
-    return share
+    const byGroup = this.#byReplica.get(replica) ?? new Map<string, SharePartition>()
+    const sharePartition =
+      byGroup.get(groupId) ?? new SharePartition(groupId, replica, this.#ports, () => this.#remove(sharePartition))
+    this.#byReplica.set(replica, byGroup.set(groupId, sharePartition))
+    // After a reset, starting at `latest` would make a running group miss the first records of the next test.
+    sharePartition.beginsAtLogStart = this.#findOffsetAfterReset(sharePartition) !== undefined
+    sharePartition.attach()
+    return sharePartition
   }
 
-  /** Locks survive the very next epoch of the same leader, as after a reassignment: nobody else can have led in between. */
+  /**
+   * Drops the replica's share partitions, unless this broker is still the leader and the epoch has grown by at most one, as after a
+   * reassignment. No other broker can have been the leader in between then, so the acquisition locks are still valid.
+   */
   leadershipChanged(replica: Partition, isLeader: boolean): void {
-    for (const share of this.#all.get(replica)?.values() ?? []) {
-      if (isLeader && replica.leaderEpoch <= share.leaderEpoch + 1) share.leaderEpoch = replica.leaderEpoch
-      else this.#remove(share)
+    for (const sharePartition of this.#byReplica.get(replica)?.values() ?? []) {
+      if (isLeader && replica.leaderEpoch <= sharePartition.leaderEpoch + 1) sharePartition.leaderEpoch = replica.leaderEpoch
+      else this.#remove(sharePartition)
     }
   }
 
+  /** Describes the share partitions of one group with their runs, or those of all groups without runs. */
   inFlight({ groupId }: InFlightQuestion): PartitionInFlight[] {
     const nowMs = this.#ports.clock.monotonicMs()
-    return [...this.#every()].flatMap(share => {
-      const { deliveries } = share
-      if (deliveries === undefined || (groupId !== undefined && share.id.groupId !== groupId)) return []
-      const runs = groupId === undefined ? [] : deliveries.ledger.runs.map(run => runView(run, nowMs))
-      return [{ ...partitionView(share, deliveries, nowMs), runs }]
+    return [...this.#listAll()].flatMap(sharePartition => {
+      const { deliveries } = sharePartition
+      if (deliveries === undefined || (groupId !== undefined && sharePartition.id.groupId !== groupId)) return []
+      const runs = groupId === undefined ? [] : deliveries.ledger.runs.map(run => toRunView(run, nowMs))
+      return [{ ...toPartitionView(sharePartition, deliveries, nowMs), runs }]
     })
   }
 
-  /** A test cluster is reset. Groups that go on running continue at these offsets, and all others are being deleted. */
+  /**
+   * Called when a test cluster is reset between tests. Groups whose members keep running continue at these offsets. The share partitions
+   * of all other groups are dropped.
+   */
   continueAt(offsets: readonly ContinuedOffset[]): void {
-    this.#continued = new ByPartition()
-    for (const it of offsets) this.#continued.set(it.topic, it.partition, it)
-    for (const share of this.#every()) {
-      const offset = this.#continuedOffsetOf(share)
-      if (offset === undefined) this.#remove(share)
-      else share.continueAt(offset)
+    this.#offsetsAfterReset = new ByPartition()
+    for (const it of offsets) this.#offsetsAfterReset.set(it.topic, it.partition, it)
+    for (const sharePartition of this.#listAll()) {
+      const offset = this.#findOffsetAfterReset(sharePartition)
+      if (offset === undefined) this.#remove(sharePartition)
+      else sharePartition.continueAt(offset)
     }
   }
 
   close(): void {
     this.#isClosed = true
-    for (const share of this.#every()) this.#remove(share)
+    for (const sharePartition of this.#listAll()) this.#remove(sharePartition)
   }
 
-  #continuedOffsetOf({ id, replica }: SharePartition): number | undefined {
-    const continued = this.#continued.get(replica.topic, replica.partition)
+  #findOffsetAfterReset({ id, replica }: SharePartition): number | undefined {
+    const continued = this.#offsetsAfterReset.get(replica.topic, replica.partition)
     return continued?.shareGroupIds?.includes(id.groupId) === true ? continued.offset : undefined
   }
 
-  *#every(): Iterable<SharePartition> {
-    for (const ofReplica of this.#all.values()) yield* ofReplica.values()
+  *#listAll(): Iterable<SharePartition> {
+    for (const byGroup of this.#byReplica.values()) yield* byGroup.values()
   }
 
-  #remove(share: SharePartition): void {
-    const ofReplica = this.#all.get(share.replica)
-    ofReplica?.delete(share.id.groupId)
-    if (ofReplica?.size === 0) this.#all.delete(share.replica)
-    share.close()
+  #remove(sharePartition: SharePartition): void {
+    const byGroup = this.#byReplica.get(sharePartition.replica)
+    byGroup?.delete(sharePartition.id.groupId)
+    if (byGroup?.size === 0) this.#byReplica.delete(sharePartition.replica)
+    sharePartition.close()
   }
 }
 
-function partitionView({ id, replica }: SharePartition, deliveries: Deliveries, nowMs: number): Omit<PartitionInFlight, 'runs'> {
+function toPartitionView(
+  { id, replica }: SharePartition,
+  deliveries: Deliveries,
+  nowMs: number,
+): Omit<PartitionInFlight, 'runs'> {
   const { ledger, settings } = deliveries
-  const often = ledger.runs.filter(run => !isDone(run) && run.deliveryCount > 1)
-  const most = often.reduce((first, run) => (run.deliveryCount > (first?.deliveryCount ?? 0) ? run : first), often[0])
+  const redeliveredRuns = ledger.runs.filter(run => !isDone(run) && run.deliveryCount > 1)
+  const mostDeliveredRun = redeliveredRuns.reduce(
+    (highest, run) => (run.deliveryCount > (highest?.deliveryCount ?? 0) ? run : highest),
+    redeliveredRuns[0],
+  )
   return {
     groupId: id.groupId,
     topic: replica.topic,
@@ -98,16 +121,16 @@ function partitionView({ id, replica }: SharePartition, deliveries: Deliveries, 
     deliveryCountLimit: settings.deliveryCountLimit,
     lockDurationMs: settings.lockDurationMs,
     recordLocksMax: settings.recordLocksMax,
-    ...(most === undefined ? {} : { mostDelivered: runView(most, nowMs) }),
+    ...(mostDeliveredRun === undefined ? {} : { mostDelivered: toRunView(mostDeliveredRun, nowMs) }),
     ...deliveries.history.view(nowMs),
   }
 }
 
-/** A record that is acquired but not yet sent is still waiting, as far as anybody outside can tell. */
-function runView({ deliveryCount, firstOffset, lastOffset, lock, state }: Readonly<Run>, nowMs: number): RecordRun {
+function toRunView({ deliveryCount, firstOffset, lastOffset, lock, state }: Readonly<Run>, nowMs: number): RecordRun {
   if (lock === undefined) return { firstOffset, lastOffset, state, deliveryCount }
+  // A lock only gets its deadline when the records are sent. Until then, they are shown as available, and the delivery is not counted.
   if (lock.endMs === Number.POSITIVE_INFINITY)
     return { firstOffset, lastOffset, state: 'available', deliveryCount: deliveryCount - 1 }
-  const held = { memberId: lock.memberId, ageMs: nowMs - lock.sinceMs, leftMs: Math.max(0, lock.endMs - nowMs) }
-  return { firstOffset, lastOffset, state, deliveryCount, lock: held }
+  const lockView = { memberId: lock.memberId, ageMs: nowMs - lock.sinceMs, leftMs: Math.max(0, lock.endMs - nowMs) }
+  return { firstOffset, lastOffset, state, deliveryCount, lock: lockView }
 }

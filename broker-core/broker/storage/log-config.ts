@@ -6,8 +6,9 @@ import type { LogConfigInput } from './partition-log.ts'
 export interface LogConfig {
   readonly compact: boolean
   readonly delete: boolean
-  /** `producer`: as the client compressed it. */
+  /** `producer` keeps the compression that the producer has used. */
   readonly compression: CompressionName | 'producer'
+  /** Undefined means the codec's default level. */
   readonly compressionLevel: number | undefined
   readonly deleteRetentionMs: number
   readonly fileDeleteDelayMs: number
@@ -33,45 +34,45 @@ export interface LogConfig {
 }
 
 export function parseLogConfig(input: LogConfigInput): LogConfig {
-  const number = (name: string) => topicConfigNumber(input, name)
+  const readNumber = (name: string) => topicConfigNumber(input, name)
   const policies = topicConfigList(input, 'cleanup.policy')
-  const compression = compressionOf(topicConfigText(input, 'compression.type'))
+  const compression = parseCompression(topicConfigText(input, 'compression.type'))
   return {
     compact: policies.includes('compact'),
     delete: policies.includes('delete'),
     compression,
-    compressionLevel: levelOf(compression, number),
-    deleteRetentionMs: number('delete.retention.ms'),
-    fileDeleteDelayMs: number('file.delete.delay.ms'),
-    flushMessages: number('flush.messages'),
-    flushMs: number('flush.ms'),
-    indexIntervalBytes: number('index.interval.bytes'),
-    maxCompactionLagMs: number('max.compaction.lag.ms'),
-    maxMessageBytes: number('max.message.bytes'),
-    decompressedRecordBytesMax: number('max.decompressed.message.bytes'),
-    timestampAfterMaxMs: number('message.timestamp.after.max.ms'),
-    timestampBeforeMaxMs: number('message.timestamp.before.max.ms'),
+    compressionLevel: readCompressionLevel(compression, readNumber),
+    deleteRetentionMs: readNumber('delete.retention.ms'),
+    fileDeleteDelayMs: readNumber('file.delete.delay.ms'),
+    flushMessages: readNumber('flush.messages'),
+    flushMs: readNumber('flush.ms'),
+    indexIntervalBytes: readNumber('index.interval.bytes'),
+    maxCompactionLagMs: readNumber('max.compaction.lag.ms'),
+    maxMessageBytes: readNumber('max.message.bytes'),
+    decompressedRecordBytesMax: readNumber('max.decompressed.message.bytes'),
+    timestampAfterMaxMs: readNumber('message.timestamp.after.max.ms'),
+    timestampBeforeMaxMs: readNumber('message.timestamp.before.max.ms'),
     timestampType: topicConfigText(input, 'message.timestamp.type') === 'LogAppendTime' ? 'LogAppendTime' : 'CreateTime',
-    minCleanableDirtyRatio: number('min.cleanable.dirty.ratio'),
-    minCompactionLagMs: number('min.compaction.lag.ms'),
-    retentionBytes: number('retention.bytes'),
-    retentionMs: number('retention.ms'),
-    segmentBytes: number('internal.segment.bytes' in input ? 'internal.segment.bytes' : 'segment.bytes'),
-    segmentIndexBytes: number('segment.index.bytes'),
-    segmentJitterMs: number('segment.jitter.ms'),
-    segmentMs: number('segment.ms'),
+    minCleanableDirtyRatio: readNumber('min.cleanable.dirty.ratio'),
+    minCompactionLagMs: readNumber('min.compaction.lag.ms'),
+    retentionBytes: readNumber('retention.bytes'),
+    retentionMs: readNumber('retention.ms'),
+    segmentBytes: readNumber('internal.segment.bytes' in input ? 'internal.segment.bytes' : 'segment.bytes'),
+    segmentIndexBytes: readNumber('segment.index.bytes'),
+    segmentJitterMs: readNumber('segment.jitter.ms'),
+    segmentMs: readNumber('segment.ms'),
     preallocate: topicConfigBoolean(input, 'preallocate'),
     allowsUncleanElection: topicConfigBoolean(input, 'unclean.leader.election.enable'),
   }
 }
 
-const compressionOf = (name: string): LogConfig['compression'] =>
+const parseCompression = (name: string): LogConfig['compression'] =>
   name === 'uncompressed' ? 'none' : (name as LogConfig['compression'])
 
-function levelOf(compression: LogConfig['compression'], number: (name: string) => number): number | undefined {
+function readCompressionLevel(compression: LogConfig['compression'], readNumber: (name: string) => number): number | undefined {
   if (compression === 'gzip') {
-    const level = number('compression.gzip.level')
+    const level = readNumber('compression.gzip.level')
     return level === -1 ? undefined : level
   }
-  return compression === 'zstd' ? number('compression.zstd.level') : undefined
+  return compression === 'zstd' ? readNumber('compression.zstd.level') : undefined
 }

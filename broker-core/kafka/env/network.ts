@@ -1,3 +1,4 @@
+// The network interface that brokers and clients use. It is implemented with Node's sockets, and by a simulated network in tests.
 export interface Endpoint {
   readonly host: string
   readonly port: number
@@ -16,18 +17,19 @@ export interface ConnectOptions {
   readonly timeoutMs: number
   readonly tls?: TlsOptions
   readonly lendsBytes?: LendsBytes
-  /** The address that the peer calls its own, if it is reached at another one. TLS asks for this name, and checks it. */
+  /** The peer's advertised address, if it is reached at another one. TLS uses this name for SNI and for hostname verification. */
   readonly advertised?: Endpoint
 }
 
 /**
- * How long `data` may use its bytes: until it returns, or until the connection's next data. An implementation can then reuse one buffer, of
- * all connections or of this one, which saves an allocation for every read.
+ * Lets the network reuse its read buffer, which saves an allocation per read. `SocketHandlers.data` then only borrows the bytes:
+ * - `until-returned`: they are valid until the handler returns, so all connections can share one buffer.
+ * - `until-next`: they are valid until this connection receives more data, so each connection has a buffer of its own.
  */
 export type LendsBytes = 'until-returned' | 'until-next'
 
 export interface TlsOptions {
-  /** The name that certificates must have instead of the host's. Each broker is still asked for by its own name (SNI). */
+  /** Certificates are verified against this name instead of the host name. SNI still sends each broker's own name. */
   readonly serverName?: string
   /** Certificates to trust instead of the system's: authorities, or the broker's own. */
   readonly caPem?: string
@@ -38,7 +40,7 @@ export interface TlsOptions {
   readonly takesAnyName?: boolean
 }
 
-/** What a listener shows to its clients, and whom it trusts. */
+/** A listener's certificate and key, and the authorities that it trusts. */
 export interface ServerIdentity {
   readonly certificatePem: string
   readonly keyPem: string
@@ -51,18 +53,21 @@ export interface ListenerTls {
   readonly clientCertificates: 'none' | 'requested' | 'required'
   /** TLS versions, for example `TLSv1.2`. */
   readonly versions: readonly string[]
-  /** Names of OpenSSL or of Java; empty means the defaults. */
+  /** Cipher suites, by their OpenSSL or Java names. Empty means the defaults. */
   readonly ciphers: readonly string[]
-  /** Whether `ssl.principal.mapping.rules` have a user for the subject of a trusted certificate. Without it, all have one. */
+  /** Whether `ssl.principal.mapping.rules` map the subject of a trusted certificate to a user. If omitted, all subjects are admitted. */
   admits?(subject: string): boolean
-  /** A client did not complete its handshake, with the reason in one sentence. `isSilent`: it has sent too little for TLS or Kafka. */
+  /**
+   * Called when a client fails to complete its handshake. `reason` is one sentence. `isSilent` is true if the client has sent too few
+   * bytes to be recognized as TLS or as Kafka.
+   */
   refused(peer: string, reason: string, isSilent: boolean): void
 }
 
 /** The reason for `ListenerTls.refused` if the client gave none. Healthy clients do this too. */
 export const closedDuringHandshake =
   "the client ended the connection during the TLS handshake: it may not trust this broker's certificate, or not speak TLS"
-/** The reason for a flood of silent connections. */
+/** The reason for a flood of connections that send nothing. */
 export const manySilentConnections = 'many connections were opened and never began to sign in'
 /** The reason for a client that sends an HTTP request, with or without TLS. */
 export const speaksHttp = 'the client speaks HTTP, and this listener speaks the Kafka protocol'
@@ -96,14 +101,14 @@ export interface Socket {
   /** The port at this end, where the network has one. */
   readonly localPort?: number | undefined
   /**
-   * For accepted sockets, once bytes have arrived: whether the peer is part of the same test cluster: a broker, its schema registry or
-   * `reset()`. ACLs, quotas and connection limits do not apply to an internal connection.
+   * Whether the peer belongs to the same test cluster, as its brokers and its schema registry do. ACLs, quotas and connection limits do
+   * not apply to such a connection. This is only known for accepted sockets, once bytes have arrived.
    */
   isInternal?(): boolean
   setHandlers(handlers: SocketHandlers): void
   /**
-   * Queues chunks in order, with as few system calls as possible. Returns false when more than `highWaterBytes` wait; then stop
-   * until `drained`. `sent` is called as soon as the memory of the chunks may be used again; after a failure perhaps never.
+   * Queues chunks in order, with as few system calls as possible. Returns false if the send buffer is full; the caller should then wait
+   * for `drained`. `sent` is called as soon as the memory of the chunks may be reused. After a failure, it may never be called.
    */
   write(chunks: readonly Uint8Array[], sent?: (chunks: readonly Uint8Array[]) => void): boolean
   bufferedBytes(): number
@@ -113,12 +118,12 @@ export interface Socket {
   end(): void
   /** Closes now. */
   destroy(): void
-  /** Closes now, and so that the peer sees a reset. Where a connection has none, as with TLS, it is like `destroy`. */
+  /** Closes now with a TCP reset. Where that is not possible, as with TLS, it acts like `destroy`. */
   reset?(): void
 }
 
 export interface SocketHandlers {
-  /** For accepted connections: `data` uses its bytes only until it returns. */
+  /** For accepted connections: promises that `data` does not keep its bytes after it returns, like `until-returned` in `LendsBytes`. */
   readonly borrowsBytes?: boolean
   /** The bytes belong to the receiver, unless it agreed to borrow them, here or in its ConnectOptions. */
   data(bytes: Uint8Array): void
@@ -152,6 +157,6 @@ export class NetworkError extends Error {
   }
 }
 
-/** The `remoteAddress` of a socket without its port. An IPv4 address on a socket of both families is converted back to IPv4. */
+/** The `remoteAddress` of a socket without its port. An IPv4-mapped address, `::ffff:1.2.3.4`, becomes `1.2.3.4`. */
 export const ipOf = (remoteAddress: string): string =>
   remoteAddress.slice(0, remoteAddress.lastIndexOf(':')).replace(/^::ffff:/i, '')

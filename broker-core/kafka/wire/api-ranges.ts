@@ -7,7 +7,7 @@ import { apiVersions } from '../protocol/messages/18-api-versions.ts'
 import { ClosedAtFirstRequest, ConnectionLost } from './connection-errors.ts'
 import type { Link } from './outbound-connection.ts'
 
-/** What a peer serves. */
+/** The API versions and features that a broker supports, according to its ApiVersions response. */
 export interface ApiRanges {
   /** By API key; both limits are inclusive. */
   readonly byKey: ReadonlyMap<number, readonly [min: number, max: number]>
@@ -17,7 +17,7 @@ export interface ApiRanges {
   readonly features: ReadonlyMap<string, { readonly min: number; readonly max: number }>
 }
 
-/** The newest version that is sent first: v5 (KIP-1242) needs the id of a cluster that the client already knows. */
+/** The version of the first ApiVersions request on a connection. It is not 5 (KIP-1242), because that needs a known cluster id. */
 export const newestFirstVersion = 4
 
 /** Sends ApiVersions. If the peer does not know the version, sends it again in the one that the peer names (KIP-511). */
@@ -26,20 +26,24 @@ export async function apiRangesOf(link: Pick<Link, 'call'>, firstVersion = newes
     ...apiVersions.request.zero,
     ...clientSoftware,
   }
-  let response = await firstAnswer(link.call(apiVersions, firstVersion, request))
+  let response = await awaitFirstResponse(link.call(apiVersions, firstVersion, request))
   if (response.errorCode === errorCode('UNSUPPORTED_VERSION')) {
-    const theirs = response.apiKeys.find(entry => entry.apiKey === apiVersions.key)?.maxVersion ?? 0
-    response = await link.call(apiVersions, Math.min(Math.max(theirs, 0), firstVersion), request)
+    const peerVersionMax = response.apiKeys.find(entry => entry.apiKey === apiVersions.key)?.maxVersion ?? 0
+    response = await link.call(apiVersions, Math.min(Math.max(peerVersionMax, 0), firstVersion), request)
   }
   if (response.errorCode !== 0) throw new ConnectionLost(`ApiVersions: ${errorName(response.errorCode)}`)
   const byKey = new Map(response.apiKeys.map(entry => [entry.apiKey, [entry.minVersion, entry.maxVersion] as const]))
   const features = new Map(
     response.supportedFeatures.map(({ name, minVersion, maxVersion }) => [name, { min: minVersion, max: maxVersion }]),
   )
-  return { byKey, features, newest: (api, versionMax) => newestCommon(api, byKey.get(api.key), versionMax) }
+  return { byKey, features, newest: (api, versionMax) => findNewestCommonVersion(api, byKey.get(api.key), versionMax) }
 }
 
-async function firstAnswer<T>(call: Promise<T>): Promise<T> {
+/**
+ * Throws ClosedAtFirstRequest if the peer closes the connection, which may mean that it doesn't support this version of ApiVersions.
+ * If the peer evidently speaks another protocol, the original error is thrown.
+ */
+async function awaitFirstResponse<T>(call: Promise<T>): Promise<T> {
   try {
     return await call
   } catch (error) {
@@ -50,8 +54,12 @@ async function firstAnswer<T>(call: Promise<T>): Promise<T> {
   }
 }
 
-function newestCommon(api: Api, theirs: readonly [number, number] | undefined, versionMax = Infinity): number | undefined {
-  if (theirs === undefined) return undefined
-  const version = Math.min(api.versions[1], theirs[1], versionMax)
-  return version >= Math.max(oldestRequestVersion(api), theirs[0]) ? version : undefined
+function findNewestCommonVersion(
+  api: Api,
+  peerRange: readonly [min: number, max: number] | undefined,
+  versionMax = Infinity,
+): number | undefined {
+  if (peerRange === undefined) return undefined
+  const version = Math.min(api.versions[1], peerRange[1], versionMax)
+  return version >= Math.max(oldestRequestVersion(api), peerRange[0]) ? version : undefined
 }

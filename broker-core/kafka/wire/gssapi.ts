@@ -9,22 +9,26 @@ export interface SecurityContext {
   readonly initialToken: Uint8Array
   /** Verifies the broker's response to the initial token. */
   complete(token: Uint8Array): void
+  /** Verifies a signed message from the broker, and returns its payload. */
   unwrap(message: Uint8Array): Uint8Array
+  /** Signs a message for the broker. */
   wrap(message: Uint8Array): Uint8Array
   close(): void
 }
 
-/** Kafka never wraps its requests: it uses TLS for that. */
+/** The bit for "no security layer" in RFC 4752. Kafka never signs or encrypts requests with SASL: it uses TLS for that. */
 const noSecurityLayer = 1
 
 /** RFC 4752: establishes the context, then agrees on a security layer. */
 export function gssapiExchange(context: SecurityContext): SaslExchange {
+  // Each step takes one response of the broker, and returns the next message to send.
   const steps: ((response: Uint8Array) => Uint8Array)[] = [
     token => {
       context.complete(token)
       return new Uint8Array()
     },
     message => {
+      // The offer is a bit mask of the broker's security layers (1 byte), and its maximum message size (3 bytes).
       const offer = context.unwrap(message)
       if (offer.length !== 4 || ((offer[0] ?? 0) & noSecurityLayer) === 0)
         throw new Error('it requires a SASL security layer, which Kafka clients do not support')

@@ -1,3 +1,5 @@
+// The server properties of the local cluster. `ClusterShape` is that cluster's configuration: its `overrides` come from the command line,
+// and take precedence over the properties that the user has `chosen` in the settings.
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import { nodeProperties, type ClusterShape } from '../../local-cluster/cluster-shape.ts'
 import { serverProperties } from '../../local-cluster/server-properties.ts'
@@ -11,8 +13,10 @@ export const describeLocalProperties = (host: Pick<ClusterHost, 'shape' | 'broke
 
 /** All server properties, each with the value that a broker would start with now and where that value comes from. */
 export function serverPropertyViews(shape: ClusterShape): ServerPropertyView[] {
-  const effective = nodeProperties(shape, 1)
-  const sourceOf = (name: string): ServerPropertyView['source'] => {
+  // The first broker represents them all.
+  const firstBrokerId = 1
+  const effective = nodeProperties(shape, firstBrokerId)
+  const findSource = (name: string): ServerPropertyView['source'] => {
     if (shape.overrides[name] !== undefined) return 'command-line'
     if (shape.chosen?.[name] !== undefined) return 'settings'
     return effective.has(name) ? 'app' : 'default'
@@ -20,7 +24,7 @@ export function serverPropertyViews(shape: ClusterShape): ServerPropertyView[] {
   return serverProperties.map(definition => ({
     ...definition,
     value: effective.get(definition.name) ?? definition.defaultValue,
-    source: sourceOf(definition.name),
+    source: findSource(definition.name),
   }))
 }
 
@@ -33,9 +37,9 @@ export function settingsAfter(
   set: Readonly<Record<string, string>>,
   reset: readonly string[],
 ): Record<string, string> {
-  const given = Object.keys(set).find(name => shape.overrides[name] !== undefined)
-  if (given !== undefined)
-    throw badInput(`${given} is set on the command line`, 'Start Brokerbench without this --override to change it here.')
+  const overriddenName = Object.keys(set).find(name => shape.overrides[name] !== undefined)
+  if (overriddenName !== undefined)
+    throw badInput(`${overriddenName} is set on the command line`, 'Start Brokerbench without this --override to change it here.')
   const kept = Object.entries({ ...shape.chosen, ...set }).filter(([name]) => !reset.includes(name))
   return Object.fromEntries(kept)
 }

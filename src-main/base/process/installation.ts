@@ -13,7 +13,10 @@ export function ownImage({ APPIMAGE, APPDIR } = process.env, program = process.e
 /** The executable that starts another instance. An AppImage is unmounted on exit, so the image itself has to be run. */
 export const ownProgram = (): string => ownImage() ?? process.execPath
 
-/** What goes between the installed app and a command without a window. `packaging/linux-command.sh` explains these switches. */
+/**
+ * The Electron switches to put between the app's executable and the arguments of a CLI command, which opens no window.
+ * `packaging/linux-command.sh` explains them.
+ */
 export const listCommandSwitches = (platform: string): readonly string[] =>
   platform === 'linux' ? ['--no-sandbox', '--no-zygote', '--log-level=3', '--'] : ['--']
 
@@ -28,7 +31,7 @@ export interface PackageInfo {
   readonly releasePage?: string
 }
 
-/** Reads `package.json`, which is two folders above the built entries, both in a checkout and in an installed app. */
+/** Reads `package.json`, which is two folders above the built entry scripts, both in a checkout and in an installed app. */
 export const readPackageInfo = (mainFolder: string): PackageInfo =>
   JSON.parse(readFileSync(join(mainFolder, '..', '..', 'package.json'), 'utf8')) as PackageInfo
 

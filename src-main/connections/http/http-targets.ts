@@ -1,3 +1,6 @@
+// Works out how to reach an HTTP service that belongs to a cluster, such as its schema registry: directly, through an HTTP proxy, or
+// through the tunnel of the Kafka connection. A `ClientTunnel` has a `relay`, a local socket that leads into the tunnel (null if there
+// is none), and `mappings`, which replace advertised addresses with reachable ones.
 import type { SecureContext } from 'node:tls'
 import type { Dispatcher, buildConnector } from 'undici'
 import { once } from 'node:events'
@@ -11,29 +14,34 @@ import type { Endpoint } from '../../../broker-core/kafka/env/network.ts'
 import type { ClientTunnel } from '../tunnels/client-tunnel.ts'
 import { dialRelay } from '../tunnels/relay.ts'
 
-const endpointOf = ({ hostname, port, protocol }: Pick<URL, 'hostname' | 'port' | 'protocol'>): Endpoint => ({
+const toEndpoint = ({ hostname, port, protocol }: Pick<URL, 'hostname' | 'port' | 'protocol'>): Endpoint => ({
+  // A URL has brackets around an IPv6 address.
   host: hostname.replace(/^\[|\]$/g, ''),
   port: Number(port || (protocol === 'https:' ? 443 : 80)),
 })
 
-/** A tunnel applies to every address. Without one, only mapped addresses are redirected. */
+/** With a relay, every address is tunneled. Without one, only the addresses that have a mapping are redirected. */
 function isTunneled({ relay, mappings }: ClientTunnel, url: string): boolean {
-  const endpoint = endpointOf(new URL(url))
+  const endpoint = toEndpoint(new URL(url))
   return relay !== null || reachableEndpoint(mappings, endpoint) !== endpoint
 }
 
-/** Connects through a connection's tunnel and mappings. `secure` adds TLS for the host name in the URL. */
-function tunneledConnector(tunnel: ClientTunnel, secure: buildConnector.connector, timeoutMs: number): buildConnector.connector {
-  const connectAlong = async (...[options, done]: Parameters<buildConnector.connector>) => {
+/** Connects through a connection's tunnel and mappings. `startTls` adds TLS for the host name in the URL. */
+function tunneledConnector(
+  tunnel: ClientTunnel,
+  startTls: buildConnector.connector,
+  timeoutMs: number,
+): buildConnector.connector {
+  const connectThroughTunnel = async (...[options, done]: Parameters<buildConnector.connector>) => {
     try {
-      const httpSocket = await dial(tunnel, endpointOf(options), timeoutMs)
-      if (options.protocol === 'https:') secure({ ...options, httpSocket }, done)
+      const httpSocket = await dial(tunnel, toEndpoint(options), timeoutMs)
+      if (options.protocol === 'https:') startTls({ ...options, httpSocket }, done)
       else done(null, httpSocket)
     } catch (error) {
       done(error as Error, null)
     }
   }
-  return (options, done) => void connectAlong(options, done)
+  return (options, done) => void connectThroughTunnel(options, done)
 }
 
 async function dial({ relay, mappings }: ClientTunnel, advertised: Endpoint, timeoutMs: number): Promise<Socket> {
@@ -64,29 +72,33 @@ type Environment = Readonly<Record<string, string | undefined>>
 export async function httpTargets(address: HttpAddress, environment: Environment = process.env): Promise<readonly HttpTarget[]> {
   // Loaded on the first request, because most connections have no REST service.
   const { Agent, buildConnector, EnvHttpProxyAgent, ProxyAgent } = await import('undici')
-  const connect = { ...(await tlsOptions(address)), timeout: connectTimeoutMs }
+  const connect = { ...(await buildTlsOptions(address)), timeout: connectTimeoutMs }
   const options = { connect, headersTimeout: responseTimeoutMs, bodyTimeout: responseTimeoutMs, connections: connectionsMax }
   // Plain HTTP requests are sent to the proxy itself, because many proxies only open tunnels to port 443.
-  const proxied = { ...options, requestTls: connect, proxyTunnel: false }
-  const direct = new Agent(options)
+  const proxyOptions = { ...options, requestTls: connect, proxyTunnel: false }
+  const directAgent = new Agent(options)
   const urls = serviceUrls(address.url)
   const { proxy } = address
   if (proxy !== null && proxy !== undefined) {
-    const dispatcher = new ProxyAgent({ ...proxied, uri: proxyUri(proxy) })
+    const dispatcher = new ProxyAgent({ ...proxyOptions, uri: buildProxyUri(proxy) })
     return urls.map(url => ({ url, dispatcher, via: `through the proxy ${proxy.url}` }))
   }
   const { route: tunnel } = address
-  const routed =
+  const tunnelAgent =
     tunnel && new Agent({ ...options, connect: tunneledConnector(tunnel, buildConnector(connect), connectTimeoutMs) })
-  const named = environmentProxy(environment)
-  const dispatcher = named && new EnvHttpProxyAgent({ ...proxied, ...named })
+  const proxyVariables = environmentProxy(environment)
+  const environmentAgent = proxyVariables && new EnvHttpProxyAgent({ ...proxyOptions, ...proxyVariables })
   // The proxy from the environment is often meant for the internet only, while the service is in the local network. So also try
   // a direct connection.
-  const usual = (url: string) => [
-    ...(!dispatcher || isLoopback(url) ? [] : [{ url, dispatcher, via: 'through the proxy from the environment variables' }]),
-    { url, dispatcher: direct, via: '' },
+  const listUntunneledTargets = (url: string) => [
+    ...(!environmentAgent || isLoopback(url)
+      ? []
+      : [{ url, dispatcher: environmentAgent, via: 'through the proxy from the environment variables' }]),
+    { url, dispatcher: directAgent, via: '' },
   ]
-  return urls.flatMap(url => (routed && isTunneled(tunnel, url) ? [{ url, dispatcher: routed, via: '' }] : usual(url)))
+  return urls.flatMap(url =>
+    tunnelAgent && isTunneled(tunnel, url) ? [{ url, dispatcher: tunnelAgent, via: '' }] : listUntunneledTargets(url),
+  )
 }
 
 export interface ProxyVariables {
@@ -97,27 +109,27 @@ export interface ProxyVariables {
 
 /** Reads the proxy from the usual environment variables, in lower or upper case. */
 export function environmentProxy(environment: Environment): ProxyVariables | undefined {
-  const text = (name: string) => environment[name] || environment[name.toUpperCase()] || undefined
-  const read = (name: string) => {
-    const proxy = text(name)
+  const readVariable = (name: string) => environment[name] || environment[name.toUpperCase()] || undefined
+  const readProxyUrl = (name: string) => {
+    const proxy = readVariable(name)
     if (proxy === undefined || /^https?:\/\//i.test(proxy)) return proxy
     // A value without a scheme, such as `proxy:3128`, is common. Other schemes, such as socks5, are not supported.
     return proxy.includes('://') ? undefined : `http://${proxy}`
   }
-  const all = read('all_proxy')
-  const httpProxy = read('http_proxy') ?? all
-  const httpsProxy = read('https_proxy') ?? all
+  const fallbackProxy = readProxyUrl('all_proxy')
+  const httpProxy = readProxyUrl('http_proxy') ?? fallbackProxy
+  const httpsProxy = readProxyUrl('https_proxy') ?? fallbackProxy
   if (httpProxy === undefined && httpsProxy === undefined) return undefined
   return {
     ...(httpProxy === undefined ? {} : { httpProxy }),
     ...(httpsProxy === undefined ? {} : { httpsProxy }),
-    noProxy: text('no_proxy') ?? '',
+    noProxy: readVariable('no_proxy') ?? '',
   }
 }
 
 export const isLoopback = (url: string): boolean => /^(localhost|.*\.localhost|127\.[\d.]+|\[::1\])$/.test(new URL(url).hostname)
 
-function proxyUri({ url, username, password }: HttpProxy): string {
+function buildProxyUri({ url, username, password }: HttpProxy): string {
   const uri = new URL(url)
   if (username !== null) uri.username = encodeURIComponent(username)
   if (password !== null) uri.password = encodeURIComponent(password)
@@ -129,17 +141,17 @@ interface TlsOptions {
   readonly secureContext?: SecureContext
 }
 
-/** The given certificates are trusted in addition to the system's, because the service and the brokers are often run by different people. */
+/** The given certificates are trusted in addition to the system's, because the service and the brokers often have different owners. */
 export const addSystemTrust = async (caPem: string): Promise<string> =>
   [tidyPem(caPem), ...(await readTrustedCertificates(systemTrust))].join('')
 
-async function tlsOptions({ url, caPem, certificatePem, keyPem, verify }: HttpAddress): Promise<TlsOptions> {
+async function buildTlsOptions({ url, caPem, certificatePem, keyPem, verify }: HttpAddress): Promise<TlsOptions> {
   const rejectUnauthorized = verify !== false
   if (!url.includes('https:')) return { rejectUnauthorized }
-  const given = caPem ? await addSystemTrust(caPem) : undefined
+  const trustedPem = caPem ? await addSystemTrust(caPem) : undefined
   const secureContext = await secureContextOf({
     rejectUnauthorized,
-    ...(given === undefined ? {} : { caPem: given }),
+    ...(trustedPem === undefined ? {} : { caPem: trustedPem }),
     ...(certificatePem ? { certificatePem: tidyPem(certificatePem) } : {}),
     ...(certificatePem && keyPem ? { keyPem: tidyPem(keyPem) } : {}),
   })

@@ -10,6 +10,7 @@ import { type HttpAddress, httpAddress } from '../http/http-address.ts'
 import { type HttpClient, httpClient } from '../http/http-client.ts'
 import { type HttpResponse, HttpError, redirectError, authenticationError } from '../http/http-error.ts'
 
+/** Combines the URL, credentials and TLS settings for Kafka Connect. They have the same shape as a registry's. Null if it is not set up. */
 export const connectAddress = (
   connect: RegistrySettings | null,
   security: ConnectionSecurity | null,

@@ -9,7 +9,9 @@ import { lookUpSetting, splitName } from './setting-names.ts'
 
 /** `${name}`, with a default as in Spring (`:`) or a shell (`:-`, `:=`), or with a shell's error message (`:?`). */
 const bracedReference = /\$\{(?<braced>[\w.-]+)(?::(?<operator>[-=?]?)(?<fallback>(?:[^{}]|\{[^{}]*\})*))?\}/
+/** `$(NAME)` */
 const kubernetesReference = /\$\((?<parenthesized>\w+)\)/
+/** `$NAME` */
 const bareReference = /\$(?<bare>[A-Z_][A-Z0-9_]*)\b/
 const anyReference = new RegExp([bracedReference, kubernetesReference, bareReference].map(it => it.source).join('|'), 'g')
 
@@ -31,6 +33,7 @@ export function resolveVariables(
 ): readonly Setting[] {
   const definitions = groupedBy(settings, it => toRelaxedName(it.name))
   return settings.map(setting => {
+    // Source code (`isExpression`) is not expanded, and neither is a setting that the app does not know.
     if (setting.isExpression || followsJavaRules(setting) || lookUpSetting(setting) === undefined) return setting
     const resolver = new ReferenceResolver(setting, definitions)
     return { ...setting, value: resolver.expand(setting.value, [setting]) }
@@ -49,7 +52,7 @@ class ReferenceResolver {
     this.#definitions = definitions
   }
 
-  /** Replaces the references in `text`. To detect cycles, `chain` lists the settings being expanded, ending with the one that has `text`. */
+  /** Replaces the references in `text`. To detect cycles, `chain` lists the settings being expanded. The last one contains `text`. */
   expand(text: string, chain: readonly Setting[]): string {
     let expanded = ''
     let offset = 0
@@ -70,7 +73,7 @@ class ReferenceResolver {
     if (this.#substitutions > substitutionsMax) return undefined
     // In Java properties or between single quotes, `$NAME` without braces is plain text.
     if (bare !== undefined && chain.at(-1)?.isVerbatim === true) return undefined
-    // `${a:b}` may be a variable with a default, or a provider with a path. The shell's `:-`, `:=` and `:?` are unambiguous.
+    // `${a:b}` may be a variable with a default, or a config provider with a path. The shell's `:-`, `:=` and `:?` are unambiguous.
     const hasPlainColon = operator === ''
     if (hasPlainColon && isSecretProvider(name, fallback ?? '', this.#setting)) return undefined
     // In `${NAME:?text}`, the text is an error message.
@@ -111,25 +114,29 @@ function isSecretProvider(name: string, afterColon: string, setting: Setting): b
   return isPlainWord && !looksLikeDefault
 }
 
-/** A definition in the same section hides the others. Those of other profiles and containers are never visible. */
+/**
+ * Returns the definitions that a setting can see. A section is a part of the text, such as a Spring profile or a container's environment.
+ * A definition in the same section hides the others. Those of other profiles and containers are never visible.
+ */
 function selectVisible(definitions: readonly Setting[], { section }: Setting): readonly Setting[] {
   const inSameSection = definitions.filter(it => it.section === section)
   return inSameSection.length > 0 ? inSameSection : definitions.filter(it => !it.isContainer && !isInProfile(it))
 }
 
-/** Creates a pattern that must match a whole value, or the whole value of an option in JAAS. */
+/** Creates a pattern that must match a whole value, or the whole value of a JAAS option, such as `$PASS` in `password="$PASS";`. */
 const matchWholeValue = (pattern: string): RegExp =>
   new RegExp(String.raw`(?:^\s*|=\s*["']?)(?:${pattern})(?:\s*$|["';]|\s+\w+=)`)
 
 const templatePatterns = [
-  // Shells, Spring, Kubernetes, Helm, Jinja, Ruby and ERB, anywhere in the value.
+  // Anywhere in the value: `${a}`, `$(a)`, `{{a}}`, `{% a %}`, `#{a}` and `<% a %>`, from shells, Spring, Kubernetes, Helm, Jinja and Ruby.
   /\$\{.*\}|\$\(.+\)|\{\{.*\}\}|\{%.*%\}|#\{.+\}|<%.*%>/,
-  // Variables of shells and Windows, tokens of build tools, format strings, and encrypted values.
+  // As the whole value: variables (`$A`, `$env:A`, `%A%`, `%env(A)%`), tokens of build tools (`@a@`, `__A__`), format strings (`%s`,
+  // `%(a)s`), and encrypted values (`ENC(…)`, `{cipher}…`).
   matchWholeValue(
     String.raw`\$[A-Z_][A-Z0-9_]*|\$env:\w+|%\w+%|@[\w.-]+@|__\w+__|%s|%\(\w+\)s|%env\(.*\)%|ENC[([].*[)\]]|\{cipher\}.*`,
   ),
 ]
-/** `$name` as a whole value, except for the user name of Event Hubs, and `$SOME_NAME` anywhere in a value. */
+/** `$name` as a whole value, and `$SOME_NAME` anywhere. `$ConnectionString` is excluded: it is Event Hubs' literal user name. */
 const shellVariablePatterns = [matchWholeValue(String.raw`\$(?!ConnectionString\b)[A-Za-z_]\w*`), /\$[A-Z][A-Z0-9]*_[A-Z0-9_]+/]
 
 /** A call or an index with a string, as in `getenv("A")` and `config['a']`, or the word `env`, as in `process.env.A`. */

@@ -1,3 +1,6 @@
+// The API of the local cluster, whose brokers run inside the app. `call<Output>()(inputSchema, policy)` declares a call with one response,
+// and `stream` one with many. In the policy, `writes` says whether it changes the cluster, and `transports` who may use it (by default,
+// only the UI).
 import { z } from 'zod'
 import type {
   DataDirectorySize,
@@ -12,7 +15,7 @@ import { permission, userName } from './access.ts'
 import { propertyName } from './app.ts'
 import { brokerId, call, noInput, stream, throttle } from './common.ts'
 
-const onBroker = z.object({ brokerId })
+const brokerInput = z.object({ brokerId })
 
 const addBroker = z.object({
   /** Null chooses the smallest free id. */
@@ -26,7 +29,7 @@ const secureLocal = z.object({
 
 const clientSettings = z.object({
   user: z.enum(['application', 'administrator']).default('application'),
-  /** `java` and `librdkafka` are files of properties; the others are examples in that language, as `cluster.snippets` has them. */
+  /** `java` and `librdkafka` return a properties file. The others return example code for that client. */
   client: z.enum(['java', 'librdkafka', 'kcat', 'spring', 'kafkajs', 'python', 'go', 'dotnet']),
   /** Replaces the password with dots, for display. */
   hidesPassword: z.boolean().default(false),
@@ -53,8 +56,8 @@ const retireBroker = z.object({
 
 const closePlain = z.object({ isClosed: z.boolean() })
 
-const rehearse = z.object({
-  /** Replaces the active security fault with a new one that lasts an hour. Null only removes the active one. */
+const injectSecurityFault = z.object({
+  /** The security fault to inject. It replaces the active one, and lasts an hour at most. Null only removes the active one. */
   mishap: z
     .discriminatedUnion('kind', [
       z.object({ kind: z.enum(['expired-certificate', 'wrong-host-name']) }),
@@ -81,8 +84,8 @@ export const localCalls = {
   'local.secure': call<LocalSecurity>()(secureLocal, { writes: true }),
   /** Closes the plain listener of a secured cluster to applications, or opens it again. */
   'local.closePlain': call<LocalSecurity>()(closePlain, { writes: true }),
-  /** Injects a security fault into the brokers, until the next call or until the app quits. */
-  'local.rehearse': call<null>()(rehearse, { writes: true }),
+  /** Injects a security fault into the brokers, until the next call, until it expires or until the app quits. */
+  'local.rehearse': call<null>()(injectSecurityFault, { writes: true }),
   /** The settings of a user for one kind of client, with the password: for the clipboard, never for a log. */
   'local.clientSettings': call<{ readonly text: string }>()(clientSettings, { writes: false }),
   /** The permissions that users have needed since the brokers started, and the smallest set of ACLs that grants them. */
@@ -91,13 +94,13 @@ export const localCalls = {
   'local.learnPermissions': call<LocalPermissions>()(learnPermissions, { writes: true }),
   'local.start': call<null>()(noInput, { writes: true }),
   'local.stop': call<null>()(noInput, { writes: true }),
-  'local.startBroker': call<null>()(onBroker, { writes: true }),
+  'local.startBroker': call<null>()(brokerInput, { writes: true }),
   /** A controlled shutdown: the broker first hands its partitions over. */
-  'local.stopBroker': call<null>()(onBroker, { writes: true, transports: ['ui', 'library', 'http'] }),
+  'local.stopBroker': call<null>()(brokerInput, { writes: true, transports: ['ui', 'library', 'http'] }),
   /** Terminates the broker's thread immediately, as a crash would. */
-  'local.killBroker': call<null>()(onBroker, { writes: true, transports: ['ui', 'library', 'http'] }),
+  'local.killBroker': call<null>()(brokerInput, { writes: true, transports: ['ui', 'library', 'http'] }),
   /** Starts a broker on the same port, with its data. A running broker is stopped first. */
-  'local.restartBroker': call<null>()(onBroker, { writes: true, transports: ['ui', 'library', 'http'] }),
+  'local.restartBroker': call<null>()(brokerInput, { writes: true, transports: ['ui', 'library', 'http'] }),
   /** Adds a broker to the running cluster. Returns when it accepts requests. */
   'local.addBroker': call<LocalBrokerView>()(addBroker, { writes: true }),
   /**
@@ -106,7 +109,7 @@ export const localCalls = {
    */
   'local.retireBroker': stream<RetireProgress>()(retireBroker, { writes: true }),
   /** Stops the broker, deletes its replicas and starts it again, so that it copies everything from the other brokers. */
-  'local.emptyBroker': call<null>()(onBroker, { writes: true }),
+  'local.emptyBroker': call<null>()(brokerInput, { writes: true }),
   /** Stops all brokers, deletes all their files and starts a new cluster. Returns when it accepts requests. */
   'local.reset': call<null>()(resetLocal, { writes: true }),
 } as const

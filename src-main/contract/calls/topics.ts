@@ -1,3 +1,5 @@
+// The API for topics. `call<Output>()(inputSchema, policy)` declares a call with one response, and `stream` one with many. In the policy,
+// `writes` says whether it changes the cluster, and `transports` who may use it (by default, only the UI).
 import { z } from 'zod'
 import type {
   ReassignmentPlan,
@@ -43,6 +45,7 @@ const deleteTopics = z.object({ connection, topics: z.array(topicName).min(1).ma
 const checkConsumers = z.object({ connection, topics: z.array(topicName).min(1).max(1_000) })
 
 const addPartitions = onTopic.extend({
+  /** The number of partitions after the change. */
   total: z.number().int().min(2).max(10_000),
   validateOnly: z.boolean().default(false),
 })
@@ -119,6 +122,7 @@ export const topicsCalls = {
   'topics.checkConsumers': call<CheckedConsumers>()(checkConsumers, { writes: false }),
   'topics.planLayout': call<TopicLayout>()(planLayout, { writes: false }),
   'topics.detail': call<TopicDetail>()(onTopic, { writes: false }),
+  /** `writes` returns the connection that is changed, or null if the request is only validated. */
   'topics.create': call<TopicCreated>()(createTopic, { writes: input => (input.validateOnly ? null : input.connection) }),
   'topics.delete': call<readonly NamedOutcome[]>()(deleteTopics, { writes: true }),
   'topics.addPartitions': call<null>()(addPartitions, { writes: true }),

@@ -1,3 +1,5 @@
+// Decodes BSON, MongoDB's binary format. A document is its length, its fields and a zero byte. Each field is a type byte, a
+// zero-terminated name and a value. All numbers are little-endian.
 import { dashedUuid, hexOf } from '../../base/hex.ts'
 import { DecodeError } from './decoder.ts'
 import { decimalText, formatInstant, bytesJson, numberText } from './value-text.ts'
@@ -5,8 +7,12 @@ import { ByteReader } from './byte-reader.ts'
 import { recordSpans, type SpanRecorder } from './spans/span-tree.ts'
 import { structuredDecoder } from './structured.ts'
 
-/** MongoDB allows 100 levels. */
+/** Guards against a stack overflow. MongoDB itself allows only 100 levels. */
 const depthMax = 500
+
+const littleEndian = true
+const documentType = 0x03
+const arrayType = 0x04
 
 export interface ReadBson {
   /** Compact JSON. */
@@ -16,8 +22,9 @@ export interface ReadBson {
 }
 
 /**
- * Converts a BSON document to JSON. Object ids, dates, decimals and bytes are shown as simple values, as MongoDB's Kafka connector does in its
- * simplified JSON; types without a simple form are shown as in MongoDB's Extended JSON. Throws DecodeError.
+ * Converts a BSON document to JSON. Object ids, dates, decimals and bytes are shown as simple values, as in the simplified JSON of
+ * MongoDB's Kafka connector. Types without a simple form are shown as in MongoDB's Extended JSON. Throws DecodeError.
+ * `spans`, if given, records the byte range of each field, so that the UI can highlight it.
  */
 function readBson(bytes: Uint8Array, spans?: SpanRecorder): ReadBson {
   const reader = new BsonReader(bytes, spans)
@@ -26,6 +33,7 @@ function readBson(bytes: Uint8Array, spans?: SpanRecorder): ReadBson {
   return read
 }
 
+/** `at` is the read position. `take(n)` skips n bytes and returns where they began, and `part(n)` returns the bytes themselves. */
 class BsonReader extends ByteReader {
   readonly #spans: SpanRecorder | undefined
 
@@ -38,13 +46,14 @@ class BsonReader extends ByteReader {
   document(depth: number, isArray = false): ReadBson {
     if (depth >= depthMax) throw new DecodeError('nested too deeply')
     this.#spans?.begin(this.at)
-    const end = this.at + this.#int32()
+    const end = this.at + this.#readInt32()
     let text = ''
     let fields = 0
     for (let type = this.uint(1); type !== 0; type = this.uint(1)) {
       const typeAt = this.at - 1
-      const name = this.#zeroTerminated()
-      text += `${fields === 0 ? '' : ','}${isArray ? '' : `${JSON.stringify(name)}:`}${this.#value(type, depth)}`
+      const name = this.#readCString()
+      const separator = fields === 0 ? '' : ','
+      text += `${separator}${isArray ? '' : `${JSON.stringify(name)}:`}${this.#readValue(type, depth)}`
       if (isArray) this.#spans?.element(typeAt)
       else this.#spans?.member(name, typeAt)
       fields += 1
@@ -54,64 +63,64 @@ class BsonReader extends ByteReader {
     return { text: isArray ? `[${text}]` : `{${text}}`, fields }
   }
 
-  #value(type: number, depth: number): string {
-    if (type === 0x03 || type === 0x04) return this.document(depth + 1, type === 0x04).text
+  #readValue(type: number, depth: number): string {
+    if (type === documentType || type === arrayType) return this.document(depth + 1, type === arrayType).text
     this.#spans?.begin(this.at)
-    const text = this.#number(type) ?? this.#plain(type) ?? this.#rare(type, depth)
+    const text = this.#readNumberType(type) ?? this.#readCommonType(type) ?? this.#readRareType(type, depth)
     this.#spans?.end(this.at)
     return text
   }
 
-  #number(type: number): string | undefined {
+  #readNumberType(type: number): string | undefined {
     switch (type) {
-      case 0x01:
-        return numberText(this.view.getFloat64(this.take(8), true))
+      case 0x01: // double
+        return numberText(this.view.getFloat64(this.take(8), littleEndian))
       case 0x10:
-        return String(this.#int32())
+        return String(this.#readInt32())
       case 0x12:
-        return String(this.#int64())
+        return String(this.#readInt64())
       case 0x13:
-        return this.#decimal()
+        return this.#readDecimal()
       default:
         return undefined
     }
   }
 
-  #plain(type: number): string | undefined {
+  #readCommonType(type: number): string | undefined {
     switch (type) {
-      case 0x02:
-      case 0x0e:
-        return JSON.stringify(this.#string())
+      case 0x02: // string
+      case 0x0e: // symbol
+        return JSON.stringify(this.#readString())
       case 0x05:
-        return this.#binary()
-      case 0x06:
-      case 0x0a:
+        return this.#readBinary()
+      case 0x06: // undefined
+      case 0x0a: // null
         return 'null'
       case 0x07:
-        return this.#objectId()
-      case 0x08:
+        return this.#readObjectId()
+      case 0x08: // boolean
         return String(this.uint(1) !== 0)
       case 0x09:
-        return this.#date()
+        return this.#readDate()
       default:
         return undefined
     }
   }
 
-  #rare(type: number, depth: number): string {
+  #readRareType(type: number, depth: number): string {
     switch (type) {
-      case 0x0b:
-        return JSON.stringify(`/${this.#zeroTerminated()}/${this.#zeroTerminated()}`)
-      case 0x0c:
-        return `{"$ref":${JSON.stringify(this.#string())},"$id":${this.#objectId()}}`
-      case 0x0d:
-        return `{"$code":${JSON.stringify(this.#string())}}`
-      case 0x0f:
+      case 0x0b: // regular expression, with its flags
+        return JSON.stringify(`/${this.#readCString()}/${this.#readCString()}`)
+      case 0x0c: // DBPointer
+        return `{"$ref":${JSON.stringify(this.#readString())},"$id":${this.#readObjectId()}}`
+      case 0x0d: // JavaScript code
+        return `{"$code":${JSON.stringify(this.#readString())}}`
+      case 0x0f: // JavaScript code with a scope, after their total length
         this.skip(4)
-        return `{"$code":${JSON.stringify(this.#string())},"$scope":${this.document(depth + 1).text}}`
+        return `{"$code":${JSON.stringify(this.#readString())},"$scope":${this.document(depth + 1).text}}`
       case 0x11: {
-        const increment = this.view.getUint32(this.take(4), true)
-        return `{"$timestamp":{"t":${this.view.getUint32(this.take(4), true)},"i":${increment}}}`
+        const increment = this.view.getUint32(this.take(4), littleEndian)
+        return `{"$timestamp":{"t":${this.view.getUint32(this.take(4), littleEndian)},"i":${increment}}}`
       }
       case 0x7f:
         return '{"$maxKey":1}'
@@ -122,67 +131,72 @@ class BsonReader extends ByteReader {
     }
   }
 
-  #int32(): number {
-    return this.view.getInt32(this.take(4), true)
+  #readInt32(): number {
+    return this.view.getInt32(this.take(4), littleEndian)
   }
 
-  #int64(): bigint {
-    return this.view.getBigInt64(this.take(8), true)
+  #readInt64(): bigint {
+    return this.view.getBigInt64(this.take(8), littleEndian)
   }
 
-  #zeroTerminated(): string {
+  #readCString(): string {
     const text = this.text(this.bytes.indexOf(0, this.at) - this.at)
     this.skip(1)
     return text
   }
 
   /** The length includes the zero at the end. */
-  #string(): string {
-    const text = this.text(this.#int32() - 1)
+  #readString(): string {
+    const text = this.text(this.#readInt32() - 1)
     this.skip(1)
     return text
   }
 
-  #objectId(): string {
+  #readObjectId(): string {
     return `"${hexOf(this.part(12))}"`
   }
 
-  #binary(): string {
-    const size = this.#int32()
+  #readBinary(): string {
+    const size = this.#readInt32()
     const subtype = this.uint(1)
     const data = this.part(size)
-    if (subtype === 4 && size === 16) return `"${dashedUuid(data)}"`
-    // The old subtype repeats the length.
+    const isUuid = subtype === 4 && size === 16
+    if (isUuid) return `"${dashedUuid(data)}"`
+    // The deprecated subtype 2 repeats the length in its first four bytes.
     return bytesJson(subtype === 2 && size >= 4 ? data.subarray(4) : data)
   }
 
   /** Milliseconds since 1970. Dates that JavaScript cannot represent are shown as the number. */
-  #date(): string {
-    const ms = Number(this.#int64())
+  #readDate(): string {
+    const ms = Number(this.#readInt64())
     const seconds = Math.floor(ms / 1_000)
     const text = formatInstant(seconds, (ms - seconds * 1_000) * 1_000_000)
     return text === undefined ? String(ms) : JSON.stringify(text)
   }
 
-  #decimal(): string {
-    const low = this.view.getBigUint64(this.take(8), true)
-    return decimal128Text(this.view.getBigUint64(this.take(8), true), low)
+  #readDecimal(): string {
+    const low = this.view.getBigUint64(this.take(8), littleEndian)
+    const high = this.view.getBigUint64(this.take(8), littleEndian)
+    return formatDecimal128(high, low)
   }
 }
 
-const digitsMax = 10n ** 34n
+/** A coefficient with more than 34 digits is invalid, and is treated as 0. */
+const coefficientLimit = 10n ** 34n
+const exponentBias = 6176
 
 /** IEEE 754 decimal128 in its binary integer form: a sign, an exponent of 14 bits, and a coefficient of up to 34 digits. */
-function decimal128Text(high: bigint, low: bigint): string {
+function formatDecimal128(high: bigint, low: bigint): string {
   const sign = high >> 63n === 1n ? '-' : ''
-  const special = (high >> 58n) & 0x1fn
-  if (special === 0x1fn) return '"NaN"'
-  if (special === 0x1en) return `"${sign}Infinity"`
-  // With the alternative exponent encoding, the coefficient is always too large, and is treated as 0.
-  const isLarge = special >= 0x18n
-  const exponent = Number((high >> (isLarge ? 47n : 49n)) & 0x3fffn) - 6176
-  const coefficient = isLarge ? digitsMax : ((high & 0x1ffffffffffffn) << 64n) | low
-  return `${sign}${decimalText(coefficient < digitsMax ? coefficient : 0n, exponent)}`
+  // The five bits after the sign mark NaN and infinity. Otherwise, if they start with 11, the exponent begins two bits later.
+  const combinationBits = (high >> 58n) & 0x1fn
+  if (combinationBits === 0x1fn) return '"NaN"'
+  if (combinationBits === 0x1en) return `"${sign}Infinity"`
+  // In that alternative encoding, the coefficient is always too large.
+  const isAlternativeEncoding = combinationBits >= 0x18n
+  const exponent = Number((high >> (isAlternativeEncoding ? 47n : 49n)) & 0x3fffn) - exponentBias
+  const coefficient = isAlternativeEncoding ? coefficientLimit : ((high & 0x1ffffffffffffn) << 64n) | low
+  return `${sign}${decimalText(coefficient < coefficientLimit ? coefficient : 0n, exponent)}`
 }
 
 /** The length of a document without fields. */
@@ -193,7 +207,7 @@ export const bson = structuredDecoder({
   recognise(bytes) {
     if (bytes.length <= emptyBytes) return undefined
     // A document begins with its own length, which other formats hardly ever match.
-    if (new DataView(bytes.buffer, bytes.byteOffset).getInt32(0, true) !== bytes.length) return undefined
+    if (new DataView(bytes.buffer, bytes.byteOffset).getInt32(0, littleEndian) !== bytes.length) return undefined
     const { text, fields } = readBson(bytes)
     return { reason: `BSON document with ${fields} fields`, text }
   },

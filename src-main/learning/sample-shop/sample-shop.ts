@@ -1,3 +1,6 @@
+// The sample shop is a demo application that runs inside the app, and produces and consumes orders and payments. This file creates its
+// topics, starts and stops its traffic, and removes it. The shop never touches the topics and groups of others: it remembers the topics
+// that it has created, and picks another name, such as `shop-orders`, if one is taken.
 import { deleteGroups, listGroups } from '../../../broker-core/client/admin/groups.ts'
 import { createTopics, deleteTopics, type TopicToCreate } from '../../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -29,6 +32,8 @@ import type { ClusterReplaced } from '../../base/cluster-replaced.ts'
 import type { ShopStore } from './shop-store.ts'
 
 const requestTimeoutMs = 10_000
+/** Makes `client.refresh` load the metadata of all topics. */
+const allTopics = null
 /** The shop runs without its share group for users who may not use it. */
 const shareGroupMissingCodes: readonly string[] = ['GROUP_ID_NOT_FOUND', 'GROUP_AUTHORIZATION_FAILED']
 
@@ -49,20 +54,23 @@ async function classifyGroups(client: KafkaClient, ownTopics: ReadonlySet<string
   const owners = { ours: [] as string[], foreign: [] as string[] }
   for (const groupId of new Set([...shopGroups, shareGroupName, ...listed.keys()].filter(isShopGroup))) {
     const group = listed.get(groupId)
+    // A share group has the name of one of the shop's consumer groups, or the other way round.
     const isOfOtherType = group !== undefined && (group.type === 'share') !== isShopShareGroup(groupId)
-    const topics = isOfOtherType ? [] : await topicsReadBy(client, groupId)
+    const topics = isOfOtherType ? [] : await listConsumedTopics(client, groupId)
     if (topics.length === 0 && group === undefined) continue
-    owners[isOfOtherType || isForeign(group?.state ?? '', topics, ownTopics) ? 'foreign' : 'ours'].push(groupId)
+    if (isOfOtherType || isForeign(group?.state ?? '', topics, ownTopics)) owners.foreign.push(groupId)
+    else owners.ours.push(groupId)
   }
   return owners
 }
 
-async function topicsReadBy(client: KafkaClient, groupId: string): Promise<string[]> {
+async function listConsumedTopics(client: KafkaClient, groupId: string): Promise<string[]> {
   if (!isShopShareGroup(groupId))
     return (await committedOffsets(client, groupId, { timeoutMs: requestTimeoutMs }))
       .filter(it => it.offset >= 0)
       .map(it => it.topic)
-  if ((await shareLevel(client)) === 0) return []
+  const supportsShareGroups = (await shareLevel(client)) !== 0
+  if (!supportsShareGroups) return []
   const offsets = await shareOffsets(client, groupId, { timeoutMs: requestTimeoutMs }).catch((error: unknown) => {
     if (error instanceof KafkaClientError && shareGroupMissingCodes.includes(error.code)) return []
     throw error
@@ -70,7 +78,10 @@ async function topicsReadBy(client: KafkaClient, groupId: string): Promise<strin
   return offsets.map(it => it.topic)
 }
 
-/** An empty group without offsets can be used, because nothing would be lost. */
+/**
+ * Whether a group belongs to someone else. An empty group without offsets does not, because using it loses nothing. `state` is '' for a
+ * group that no broker lists.
+ */
 export function isForeign(state: string, committedTopics: readonly string[], ownTopics: ReadonlySet<string>): boolean {
   if (committedTopics.length === 0) return !['Empty', 'Dead', ''].includes(state)
   return committedTopics.some(topic => !ownTopics.has(topic))
@@ -101,7 +112,10 @@ export interface SampleShop {
   stop(): Promise<void>
   /** Stops the shop but keeps its topics and groups: when the app exits, or for the given reason, which is then shown. */
   pause(reason?: Failure): Promise<void>
-  /** A running shop continues with new clients if the new cluster has its topics. Otherwise it stops and says why. */
+  /**
+   * Called when the cluster has been replaced, as by a reset or a restored snapshot. A running shop continues with new clients if the new
+   * cluster has its topics. Otherwise it stops and says why.
+   */
   followReplacement(event: ClusterReplaced): Promise<void>
 }
 
@@ -112,13 +126,15 @@ export interface ShopSources {
   readonly reader: () => KafkaClient
   /** Creates a separate client for a service, with this client id. The caller has to close it. */
   readonly serviceClient: (clientId: string) => KafkaClient
+  /** Stores the topics that the shop has created, and its order numbers, outside the cluster. */
   readonly memory: ShopStore
   /** Undefined if there is no registry that the shop may use. Payments then embed their schema. */
   readonly schemas?: ShopSchemas | undefined
   readonly nowMs: () => number
 }
 
-const closed: SampleShopView = {
+/** The view of a shop that is not running. */
+const absentView: SampleShopView = {
   state: 'absent',
   ordersPerSecond: 20,
   recordsProduced: 0,
@@ -133,7 +149,7 @@ const closed: SampleShopView = {
 export const createSampleShop = (sources: ShopSources): SampleShop => new Shop(sources)
 
 class Shop implements SampleShop {
-  readonly view = watched<SampleShopView>(closed)
+  readonly view = watched<SampleShopView>(absentView)
   readonly #sources: ShopSources
   #traffic: ShopTraffic | undefined
   /** Incremented by each pause and replacement, which cancel a start that is in progress. */
@@ -144,37 +160,37 @@ class Shop implements SampleShop {
   }
 
   async findLeftovers(): Promise<void> {
-    const rest = await this.#loadLeftovers()
-    if (this.view.value.state === 'absent') this.#change(rest)
+    const leftovers = await this.#loadLeftovers()
+    if (this.view.value.state === 'absent') this.#updateView(leftovers)
   }
 
   async start(ordersPerSecond: number): Promise<void> {
     if (this.view.value.state !== 'absent') throw refused(`the sample shop is ${this.view.value.state}`)
-    this.#change({ ...closed, state: 'starting', ordersPerSecond, topics: shopTopicNames, groups: shopGroups })
-    await this.#open()
+    this.#updateView({ ...absentView, state: 'starting', ordersPerSecond, topics: shopTopicNames, groups: shopGroups })
+    await this.#setUpAndRun()
   }
 
   changeRate(ordersPerSecond: number): void {
-    this.#change({ ordersPerSecond })
+    this.#updateView({ ordersPerSecond })
   }
 
   async read(isReading: boolean): Promise<void> {
     if (this.#traffic === undefined) throw refused('the sample shop is not running')
     await this.#traffic.read(isReading)
-    this.#change({ isReading })
+    this.#updateView({ isReading })
   }
 
   async stop(): Promise<void> {
     const { state } = this.view.value
     if (state === 'starting' || state === 'stopping') throw refused(`the sample shop is ${state}`)
-    this.#change({ state: 'stopping' })
+    this.#updateView({ state: 'stopping' })
     try {
-      await this.#takeTraffic()?.stop()
-      const kept = await removeShop(this.#sources)
-      const message = `Some of the shop’s groups were not deleted: ${kept.join(', ')}. Delete them on the Groups page once they are empty.`
-      this.#change(kept.length === 0 ? closed : { ...closed, failure: refused(message).failure })
+      await this.#detachTraffic()?.stop()
+      const remainingGroups = await removeShop(this.#sources)
+      const message = `Some of the shop’s groups were not deleted: ${remainingGroups.join(', ')}. Delete them on the Groups page once they are empty.`
+      this.#updateView(remainingGroups.length === 0 ? absentView : { ...absentView, failure: refused(message).failure })
     } catch (error) {
-      this.#change({ ...closed, ...(await this.#loadLeftovers()), failure: toFailure(error) })
+      this.#updateView({ ...absentView, ...(await this.#loadLeftovers()), failure: toFailure(error) })
       throw error
     }
   }
@@ -182,67 +198,67 @@ class Shop implements SampleShop {
   async pause(reason?: Failure): Promise<void> {
     const { topics, groups, state } = this.view.value
     this.#epoch += 1
-    await this.#takeTraffic()?.stop()
-    if (isActive(state) && reason !== undefined) this.#change({ ...closed, topics, groups, failure: reason })
+    await this.#detachTraffic()?.stop()
+    if (isActive(state) && reason !== undefined) this.#updateView({ ...absentView, topics, groups, failure: reason })
   }
 
   async followReplacement({ summary, started }: ClusterReplaced): Promise<void> {
     const epoch = ++this.#epoch
     const wasActive = isActive(this.view.value.state)
-    this.#takeTraffic()?.abandon()
-    if (wasActive) this.#change({ state: 'starting', failure: null })
+    this.#detachTraffic()?.abandon()
+    if (wasActive) this.#updateView({ state: 'starting', failure: null })
     await started
     if (epoch !== this.#epoch) return
     if (!wasActive) return await this.findLeftovers()
     const { topics } = await this.#loadLeftovers()
     if (epoch !== this.#epoch) return
-    // Creating the topics again would change the state that the user has just asked for.
+    // Missing topics are not created again, because the user has just chosen a cluster state without them.
     if (topics.length === 0)
-      this.#change({ ...closed, failure: refused(`Stopped because ${summary}: its topics are gone.`).failure })
-    // The view shows a failure.
-    else await this.#open().catch(() => undefined)
+      this.#updateView({ ...absentView, failure: refused(`Stopped because ${summary}: its topics are gone.`).failure })
+    // The error can be ignored here, because the view already shows it.
+    else await this.#setUpAndRun().catch(() => undefined)
   }
 
-  async #open(): Promise<void> {
+  async #setUpAndRun(): Promise<void> {
     const epoch = this.#epoch
     const { client, memory, schemas, nowMs } = this.#sources
     try {
       const { names, shareGroup, content } = await setUpShop(client(), memory)
-      // Every window shows the state of the shop, but only a running shop needs the producer and the consumers.
+      // Loaded on demand, because only a running shop needs the code of the producer and the consumers.
       const { openTraffic } = await import('./shop-traffic.ts')
       if (epoch !== this.#epoch) return
-      const schemaId = registeredId(schemas, names)
+      const schemaId = registerPaymentSchemas(schemas, names)
       this.#traffic = openTraffic(
         { ...this.#sources, names, shareGroup, schemaId, nextOrder: memory.nextOrder },
         {
           rate: () => this.view.value.ordersPerSecond,
-          change: patch => this.#change(patch),
+          change: patch => this.#updateView(patch),
           isReading: this.view.value.isReading,
         },
       )
-      this.#change({ ...content, state: 'running', startedAtMs: nowMs() })
+      this.#updateView({ ...content, state: 'running', startedAtMs: nowMs() })
     } catch (error) {
-      if (epoch === this.#epoch) this.#change({ ...closed, ...(await this.#loadLeftovers()), failure: toFailure(error) })
+      if (epoch === this.#epoch) this.#updateView({ ...absentView, ...(await this.#loadLeftovers()), failure: toFailure(error) })
       throw error
     }
   }
 
-  #takeTraffic(): ShopTraffic | undefined {
+  #detachTraffic(): ShopTraffic | undefined {
     const traffic = this.#traffic
     this.#traffic = undefined
     return traffic
   }
 
-  #change(patch: Partial<SampleShopView>): void {
+  #updateView(patch: Partial<SampleShopView>): void {
     this.view.set({ ...this.view.value, ...patch })
   }
 
   /** Reports no leftovers if the lookup fails. */
   async #loadLeftovers(): Promise<ShopContent> {
     try {
-      return await shopContent(this.#sources.reader(), this.#sources.memory)
+      return await loadShopContent(this.#sources.reader(), this.#sources.memory)
     } catch {
-      return nothing
+      return noContent
     }
   }
 }
@@ -250,23 +266,24 @@ class Shop implements SampleShop {
 const isActive = (state: SampleShopView['state']): boolean => state === 'starting' || state === 'running'
 
 async function setUpShop(client: KafkaClient, memory: ShopStore) {
-  const { topics, brokers } = await client.refresh(null, { timeoutMs: 10_000 })
-  const ours = ownTopics(topics, memory)
+  const { topics, brokers } = await client.refresh(allTopics, { timeoutMs: 10_000 })
+  const ours = findOwnTopics(topics, memory)
   const { foreign } = await classifyGroups(client, ours)
   const isTaken = {
     topic: (name: string) => topics.has(name) && !ours.has(name),
     group: (name: string) => foreign.includes(name),
   }
   const names = shopNames(isTaken)
-  const level = await shareLevel(client)
+  // `share.version` 1 has share groups, and 2 adds their dead-letter topics.
+  const shareVersion = await shareLevel(client)
   const group = freeName(shareGroupName, name => isTaken.group(name) || isTaken.topic(deadLetterTopicOf(name).name))
-  const deadLetters = level >= 2 ? [deadLetterTopicOf(group)] : []
+  const deadLetters = shareVersion >= 2 ? [deadLetterTopicOf(group)] : []
   const required = [...shopTopics.map(topic => ({ ...topic, name: names.topic(topic.name) })), ...deadLetters]
   const replicationFactor = Math.min(3, brokers.size)
   const absent = required.filter(topic => !topics.has(topic.name)).map(topic => ({ ...topic, replicationFactor }))
   if (absent.length > 0) await createShopTopics(client, absent, memory)
   const shareGroup: ShopShareGroup = { group, deadLetterTopic: deadLetters[0]?.name }
-  const hasShareGroup = level >= 1 && (await configureShareGroup(client, shareGroup, 'set'))
+  const hasShareGroup = shareVersion >= 1 && (await configureShareGroup(client, shareGroup, 'set'))
   const content: ShopContent = {
     topics: required.map(it => it.name),
     groups: hasShareGroup ? [...names.groups, group] : names.groups,
@@ -281,18 +298,19 @@ async function createShopTopics(client: KafkaClient, topics: readonly TopicToCre
   if (failed !== undefined) throw toClientError(failed.error, failed.message, { topic: failed.name })
 }
 
-const ownTopics = (topics: ReadonlyMap<string, TopicMetadata>, memory: ShopStore): ReadonlySet<string> =>
+/** Returns the existing topics that the shop has created. Comparing ids excludes a topic that someone else has recreated. */
+const findOwnTopics = (topics: ReadonlyMap<string, TopicMetadata>, memory: ShopStore): ReadonlySet<string> =>
   new Set(memory.topics().flatMap(({ name, topicId }) => (topics.get(name)?.topicId === topicId ? name : [])))
 
 type ShopContent = Pick<SampleShopView, 'topics' | 'groups'>
-const nothing: ShopContent = { topics: [], groups: [] }
+const noContent: ShopContent = { topics: [], groups: [] }
 
 /** The topics and groups that the shop has in a cluster. */
-async function shopContent(client: KafkaClient, memory: ShopStore): Promise<ShopContent> {
-  if (memory.topics().length === 0) return nothing
-  const { topics: existing } = await client.refresh(null, { timeoutMs: 10_000 })
-  const topics = ownTopics(existing, memory)
-  if (topics.size === 0) return nothing
+async function loadShopContent(client: KafkaClient, memory: ShopStore): Promise<ShopContent> {
+  if (memory.topics().length === 0) return noContent
+  const { topics: existing } = await client.refresh(allTopics, { timeoutMs: 10_000 })
+  const topics = findOwnTopics(existing, memory)
+  if (topics.size === 0) return noContent
   return { topics: [...topics], groups: (await classifyGroups(client, topics)).ours }
 }
 
@@ -303,12 +321,12 @@ async function tryDeleteGroups(client: KafkaClient, groups: readonly string[]): 
 }
 
 /** Returns the groups that remain. */
-async function removeShop({ client: clientOf, memory, schemas }: ShopSources): Promise<string[]> {
-  const client = clientOf()
-  const { topics, groups } = await shopContent(client, memory)
+async function removeShop({ client: getClient, memory, schemas }: ShopSources): Promise<string[]> {
+  const client = getClient()
+  const { topics, groups } = await loadShopContent(client, memory)
   if (topics.length === 0) return []
-  // Groups first, because deleting them while their topics exist removes everything.
-  const kept = await tryDeleteGroups(client, groups)
+  // Delete the groups first, while their topics still exist, so that none of their state is left behind.
+  const remainingGroups = await tryDeleteGroups(client, groups)
   for (const group of groups.filter(isShopShareGroup))
     await configureShareGroup(
       client,
@@ -318,13 +336,13 @@ async function removeShop({ client: clientOf, memory, schemas }: ShopSources): P
   await deleteTopics(client, topics, { timeoutMs: 20_000 })
   const payments = topics.find(name => isShopTopic(name, 'payments'))
   // The registry may have been switched off since.
-  if (payments !== undefined) await schemas?.remove(subjectOf(payments), paymentSchemas).catch(() => undefined)
+  if (payments !== undefined) await schemas?.remove(toValueSubject(payments), paymentSchemas).catch(() => undefined)
   // Under load, a member may still have been leaving during the first attempt.
-  return await tryDeleteGroups(client, kept)
+  return await tryDeleteGroups(client, remainingGroups)
 }
 
-const subjectOf = (topic: string): string => `${topic}-value`
+const toValueSubject = (topic: string): string => `${topic}-value`
 
-/** Undefined if there is no registry, or if it does not respond: demo data must not depend on it. */
-const registeredId = async (schemas: ShopSchemas | undefined, names: ShopNames): Promise<number | undefined> =>
-  await schemas?.register(subjectOf(names.topic('payments')), paymentSchemas).catch(() => undefined)
+/** Returns the id of the newest payment schema. Undefined if there is no registry or it fails, because the shop also runs without one. */
+const registerPaymentSchemas = async (schemas: ShopSchemas | undefined, names: ShopNames): Promise<number | undefined> =>
+  await schemas?.register(toValueSubject(names.topic('payments')), paymentSchemas).catch(() => undefined)

@@ -1,3 +1,4 @@
+// The worker thread behind `startCluster`, the library function with which users start a Kafka cluster in their own tests.
 import { parentPort, workerData } from 'node:worker_threads'
 import type { FaultStatus } from '../../../broker-core/traffic/faults/fault-list.ts'
 import type { Fault } from '../../../broker-core/traffic/faults/fault.ts'
@@ -13,25 +14,32 @@ import { validateFirstPort, refuseOwnProperties, withOptionNames } from './optio
 import { startTestCluster, type TestClusterOptions, type TestRuntime } from './test-cluster.ts'
 import { toTexts } from './topics.ts'
 
-interface LibraryCluster extends Omit<ClusterThread, 'ready'> {
-  readonly addresses: SameTypes<[Required<Fault>, FaultStatus], [Required<PublishedFault>, PublishedStatus], ClusterAddresses>
-}
+/** `Then` if the two types are equal, and `never` otherwise. */
+type IfEqual<Own, Published, Then> = [Own, Published] extends [Published, Own] ? Then : never
 
-/** `Then` if the types are equal, and `never` otherwise. The published types are copies, and this keeps them from drifting. */
-type SameTypes<Own, Published, Then> = [Own, Published] extends [Published, Own] ? Then : never
+/**
+ * This is simply `ClusterAddresses`, with an unrelated compile-time check attached. The library publishes copies of the broker's fault
+ * types. If they drift apart, this type becomes `never`, and the file no longer compiles.
+ */
+type CheckedAddresses = IfEqual<[Required<Fault>, FaultStatus], [Required<PublishedFault>, PublishedStatus], ClusterAddresses>
+
+interface LibraryCluster extends Omit<ClusterThread, 'ready'> {
+  readonly addresses: CheckedAddresses
+}
 
 /** Starts the cluster of `startCluster` in this thread, and serves the calls of the program that started the thread. */
 export function serveLibraryCluster(mainFolder: string): void {
   const port = parentPort
   if (port === null) throw new Error('this code runs in a worker thread of Brokerbench')
   const cluster = startLibraryCluster(workerData as ClusterOptions, { mainFolder })
-  // The error is reported through `ready`.
+  // Prevents an unhandled rejection. A failed start is reported through `ready`.
   cluster.catch(() => undefined)
   serveRpc<ClusterThread>(port, {
     async ready() {
       try {
         return (await cluster).addresses
       } catch (error) {
+        // Closing the port lets the thread end. It is deferred, so that the error is sent first.
         setImmediate(() => port.close())
         throw error
       }
@@ -46,6 +54,7 @@ export function serveLibraryCluster(mainFolder: string): void {
 
 async function startLibraryCluster(options: ClusterOptions, runtime: TestRuntime): Promise<LibraryCluster> {
   const { app, host, server, stop } = await startTestCluster(parseOptions(options), runtime).catch((error: unknown) => {
+    // Replaces CLI flags in the message, such as `--port`, with the names of the library's options.
     throw withOptionNames(error)
   })
   const dispatcher = app.api.dispatcher('library')
@@ -68,7 +77,9 @@ async function startLibraryCluster(options: ClusterOptions, runtime: TestRuntime
 
 function parseOptions(options: ClusterOptions): TestClusterOptions {
   const { brokers = 1, from, schemaRegistry } = options
+  // Rejects server properties that Brokerbench must set itself, such as `node.id`.
   refuseOwnProperties(options)
+  // A bundle is a file with topics, schemas and committed offsets, which are imported at startup.
   if (from !== undefined && (typeof from !== 'string' || from === ''))
     throw new Error('from must be the path of a bundle, as a string')
   return {
@@ -76,19 +87,20 @@ function parseOptions(options: ClusterOptions): TestClusterOptions {
     port: validateFirstPort(options),
     topics: (options.topics ?? []).map(topic => (typeof topic === 'string' ? { name: topic } : topic)),
     overrides: toTexts(options.properties ?? {}),
-    security: securityOf(options),
+    security: parseSecurity(options),
     from,
     hasRegistry: schemaRegistry,
     ui: true,
   }
 }
 
-function securityOf({ security = false }: ClusterOptions): TestClusterOptions['security'] {
+function parseSecurity({ security = false }: ClusterOptions): TestClusterOptions['security'] {
   if (security === false) return undefined
-  const { names = [], ...given } = security === true ? {} : security
-  const wrong = names.find(name => !isHostName(name))
-  if (wrong !== undefined) throw new Error(`security.names must be host names or addresses, not ${JSON.stringify(wrong)}`)
+  const { names = [], ...listenerOptions } = security === true ? {} : security
+  const invalidName = names.find(name => !isHostName(name))
+  if (invalidName !== undefined)
+    throw new Error(`security.names must be host names or addresses, not ${JSON.stringify(invalidName)}`)
   const createError = (name: string, requirement: string, value: string) =>
     new Error(`security.${name} must ${requirement}, not ${JSON.stringify(value)}`)
-  return { names, listener: parseListenerOptions(given, createError) }
+  return { names, listener: parseListenerOptions(listenerOptions, createError) }
 }

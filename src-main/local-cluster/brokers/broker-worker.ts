@@ -56,6 +56,7 @@ const methods: BrokerThreadMethods = {
   ping: () => true,
   changeSecurity: async change => await (await startingBroker)?.changeSecurity(change),
   continueOffsets: offsets => broker?.continueOffsets(offsets),
+  // Returns the permissions that users have needed. `learning` lists the users who are allowed everything while that is recorded.
   permissions: learning => broker?.permissions(learning),
   // Imports batches at their original offsets.
   place: batches => broker?.place(batches) ?? 'NOT_LEADER_OR_FOLLOWER',
@@ -82,6 +83,7 @@ async function start(options: BrokerStart, faultPort: MessagePort, holdPort: Mes
     // A snapshot must also work while a fault pauses the broker, so the pause keeps serving these requests.
     const serveSnapshotRequest = serveHolds(holdPort, () => broker?.readyForCopy() ?? new Map())
     const { faults, ready: allowPauses } = serveFaults(faultPort, createEnv(internalConnections), serveSnapshotRequest)
+    // `beforeLevels` lets the host act before this node, as the controller, changes feature levels such as metadata.version.
     const observer: Parameters<typeof startBroker>[2] = {
       onRecovery: progress => host.notify('recovering', progress),
       beforeLevels: asksBeforeChangingLevels ? levels => host.call('beforeLevels', levels) : undefined,
@@ -123,6 +125,7 @@ async function maintain({ topic, partition, task }: MaintenanceRequest): Promise
   }
 }
 
+/** With `handsOver`, this is a controlled shutdown: the broker first moves its partition leaderships to other brokers. */
 async function stop(handsOver: boolean): Promise<void> {
   isStopping = true
   try {

@@ -1,3 +1,6 @@
+// Secures the local cluster: each broker gets a listener with SASL beside its plaintext one, and the passwords and ports are saved in
+// `security.json` in the data directory. The plaintext listener can be "closed" (`isPlainClosed`), so that it requires authentication too.
+// `shape` is the cluster's current configuration.
 import { protocolOf } from '../../../broker-core/broker/config/security-protocol.ts'
 import { FailureError } from '../../contract/failure.ts'
 import { type AddedBroker, type ClusterShape, membersOf } from '../cluster-shape.ts'
@@ -9,6 +12,7 @@ import { defaultListenerOptions, type ListenerOptions } from './listener-options
 import { listLocalListeners } from './secured-properties.ts'
 
 export interface SecuringParts {
+  /** `file` has the data directory's own metadata, such as its format version. `remember` saves changes to it. */
   readonly directory: Pick<DataDirectory, 'file' | 'remember'>
   readonly isFree: IsPortFree
   readonly warn: (problem: string) => void
@@ -26,16 +30,19 @@ export async function secureDirectory(
 ): Promise<ClusterSecurity> {
   const { dataDirectory, host } = shape
   const { directory, warn } = parts
+  // `isSecuring` records that `security.json` does not exist yet, so that it is not mistaken for a lost file.
   if (!hasSecuredFormat(directory.file)) directory.remember({ ...securedFormat, isSecuring: true })
-  // If the file is lost while the cluster is running, its settings are still in memory.
+  // If `security.json` is lost while the cluster is running, its settings are still in memory.
   const saved = savedSecurity(dataDirectory, warn) ?? shape.security
   const isLost = saved === undefined && directory.file.isSecuring !== true
-  if (isLost) warn(lostSecurity(dataDirectory))
+  if (isLost) warn(describeLostSecurity(dataDirectory))
   // Fail closed: without the file, it is unknown whether the plaintext listener required authentication.
   const isPlainClosed = request.isPlainClosed ?? (isLost || saved?.isPlainClosed === true)
   const listener = shape.security?.listener ?? request.listener ?? defaultListenerOptions
-  if (isPlainClosed) refuseOpenListeners(shape.overrides, listener)
-  const ports = await securedPorts(shape, saved?.ports ?? {}, saved?.isReachable === true ? '0.0.0.0' : host, parts.isFree)
+  if (isPlainClosed) rejectUnauthenticatedListeners(shape.overrides, listener)
+  // A listener that other machines may reach binds to all interfaces, so its ports must be free there.
+  const bindAddress = saved?.isReachable === true ? '0.0.0.0' : host
+  const ports = await chooseSecuredPorts(shape, saved?.ports ?? {}, bindAddress, parts.isFree)
   const security = await prepareSecurity(
     { dataDirectory, host, ports, saved, nowMs: parts.nowMs() },
     { ...request, isPlainClosed, listener },
@@ -44,34 +51,40 @@ export async function secureDirectory(
   return security
 }
 
-const lostSecurity = (dataDirectory: string): string =>
+const describeLostSecurity = (dataDirectory: string): string =>
   `${securityFileOf(dataDirectory)} was missing or damaged, so the plain listener is closed. On the Access page, set new passwords for admin and app, and open the plain listener if you need it`
 
 /** `--override` takes precedence over our properties, so it could leave a listener without authentication. */
-function refuseOpenListeners(overrides: ClusterShape['overrides'], listener: ListenerOptions): void {
+function rejectUnauthenticatedListeners(overrides: ClusterShape['overrides'], listener: ListenerOptions): void {
   const property = 'listener.security.protocol.map'
   if (overrides[property] === undefined) return
-  const open = listLocalListeners(listener).find(name => !protocolOf(new Map(Object.entries(overrides)), name).startsWith('SASL'))
-  if (open === undefined) return
-  const message = `authentication cannot be required while --override ${property} leaves ${open} unauthenticated: start without it`
+  const unauthenticated = listLocalListeners(listener).find(
+    name => !protocolOf(new Map(Object.entries(overrides)), name).startsWith('SASL'),
+  )
+  if (unauthenticated === undefined) return
+  const message = `authentication cannot be required while --override ${property} leaves ${unauthenticated} unauthenticated: start without it`
   throw new FailureError({ code: 'REFUSED', message })
 }
 
-/** Ports that are already open are kept. Other brokers get their port from the last run, or the next free one above all client ports. */
-async function securedPorts(
+/**
+ * Returns the port of each broker's secured listener. Ports that are already open are kept. Other brokers get their port from the last
+ * run, or else the next free one above all client ports.
+ */
+async function chooseSecuredPorts(
   shape: ClusterShape,
-  lastRun: ClusterSecurity['ports'],
+  lastRunPorts: ClusterSecurity['ports'],
   host: string,
   isFree: IsPortFree,
 ): Promise<ClusterSecurity['ports']> {
   const { controllerPorts, security } = shape
   const members = membersOf(shape)
-  const missing = members.filter(({ brokerId }) => security?.ports[brokerId] === undefined)
-  const taken = [...members.map(({ port }) => port), ...Object.values(security?.ports ?? {})]
-  const remembered = missing.map(({ brokerId }) => lastRun[brokerId])
-  const chosen = await chooseAddedPorts(host, taken, remembered, async (address, port) =>
+  const membersWithoutPort = members.filter(({ brokerId }) => security?.ports[brokerId] === undefined)
+  const takenPorts = [...members.map(({ port }) => port), ...Object.values(security?.ports ?? {})]
+  const preferredPorts = membersWithoutPort.map(({ brokerId }) => lastRunPorts[brokerId])
+  const newPorts = await chooseAddedPorts(host, takenPorts, preferredPorts, async (address, port) =>
     controllerPorts.includes(port) ? false : await isFree(address, port),
   )
-  const portOf = (member: AddedBroker) => security?.ports[member.brokerId] ?? (chosen[missing.indexOf(member)] as number)
-  return Object.fromEntries(members.map(member => [member.brokerId, portOf(member)]))
+  const findPort = (member: AddedBroker) =>
+    security?.ports[member.brokerId] ?? (newPorts[membersWithoutPort.indexOf(member)] as number)
+  return Object.fromEntries(members.map(member => [member.brokerId, findPort(member)]))
 }

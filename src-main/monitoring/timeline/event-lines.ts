@@ -1,4 +1,5 @@
-// The format of a timeline's files: JSON lines, each with an event or with the position up to which the metadata log has been read.
+// The timeline is a cluster's history of events, such as broker outages. Its files are JSON lines. Each line has either an event, or the
+// position up to which the metadata log has been read.
 import { z } from 'zod'
 import { timelineKind } from '../../contract/calls/timeline.ts'
 import type { TimelineEvent } from '../../contract/views/timeline.ts'
@@ -6,7 +7,7 @@ import { tryParseJson } from '../../shared/json/try-parse-json.ts'
 
 export interface StoredEvent {
   readonly event: TimelineEvent
-  /** The name, such as `gone 2`, by which an ongoing event is found again when it ends. */
+  /** Identifies an event that has a duration, so that it can be closed later. For example, `gone 2` is an outage of broker 2. */
   readonly span?: string | undefined
 }
 
@@ -40,6 +41,7 @@ const eventLine = z.object({
 const positionLine = z.object({ cluster: z.string(), offset: z.number() })
 export type ReadPosition = z.output<typeof positionLine>
 
+/** The defaults in `eventLine`, except for those of `topics` and `n`. */
 const defaultValues: ReadonlySet<unknown> = new Set([null, false, 'info', undefined])
 
 export function formatEventLine({ event, span }: StoredEvent): string {

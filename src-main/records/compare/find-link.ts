@@ -14,9 +14,11 @@ import { tryDecoding } from './sample-records.ts'
 /** The values that occur in exactly one sampled record. A repeated value, such as a status, does not identify a record. */
 type UniqueValues = ReadonlySet<string>
 
+/** The candidate links in the sample of one topic. */
 export interface SampleLinks {
+  /** The number of sampled records. */
   readonly records: number
-  /** The records whose key or value names a schema, but could not be decoded with it. */
+  /** The number of records whose key or value names a schema, but could not be decoded with it. */
   readonly undecoded: number
   /** The unique values of each field, with the preferred fields first. The field `key` is the decoded key. */
   readonly byField: ReadonlyMap<string, UniqueValues>
@@ -29,7 +31,7 @@ export interface FoundLink {
   readonly link: string
   /** The field in the second topic. */
   readonly toLink: string
-  /** The sampled records of the first topic that have exactly one counterpart in the other sample. */
+  /** The number of sampled records of the first topic that have exactly one counterpart in the other sample. */
   readonly matched: number
 }
 
@@ -45,8 +47,8 @@ const anyPartition = 0
 export function readSampleLinks(records: readonly LogRecord[], decoding: Decoding): SampleLinks {
   let undecoded = 0
   const readableRecords = records.map(record => {
-    const isKeyUndecoded = lacksSchema(decoding, 'key', record)
-    const isValueUndecoded = lacksSchema(decoding, 'value', record)
+    const isKeyUndecoded = failsSchemaDecoding(decoding, 'key', record)
+    const isValueUndecoded = failsSchemaDecoding(decoding, 'value', record)
     if (isKeyUndecoded || isValueUndecoded) undecoded += 1
     return { ...record, key: isKeyUndecoded ? null : record.key, value: isValueUndecoded ? null : record.value }
   })
@@ -93,12 +95,13 @@ export function areKeysReencoded(first: SampleLinks, second: SampleLinks): boole
 const isConvincing = (matched: number, first: SampleLinks, second: SampleLinks): boolean =>
   matched >= Math.max(matchesMin, Math.min(first.records, second.records) / 2)
 
-function lacksSchema(decoding: Decoding, part: PayloadPart, record: LogRecord): boolean {
+/** Whether a key or value refers to a schema that is unavailable, or that cannot decode it. */
+function failsSchemaDecoding(decoding: Decoding, part: PayloadPart, record: LogRecord): boolean {
   const bytes = record[part]
   if (bytes === null) return false
   if (decoding.findSchemaProblem(part, record) !== undefined) return true
   if (!hasPlausibleId(bytes)) return false
-  // In the wrong registry, the id may belong to another schema.
+  // The bytes seem to start with a schema id. If the registry is the wrong one, it may have an unrelated schema with that id.
   return decoding.isUnreadable(part, bytes, record) || tryDecoding(() => decoding.compact(part, bytes, record)) === undefined
 }
 

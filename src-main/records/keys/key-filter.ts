@@ -1,4 +1,4 @@
-// Applies the user's search filter to the records of a topic while they are scanned for the key list.
+// The key list shows the newest record of each key in a topic. It is built by scanning the topic, and storing an entry for each key.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
 import { parseQuery } from '../../shared/query/parse-query.ts'
@@ -10,9 +10,9 @@ import { CountingFilter } from '../search/counting-filter.ts'
 import type { Filter } from '../search/record-filter.ts'
 import { RecordSearch } from '../search/record-search.ts'
 
-/** Applies a filter to records while the keys of a topic are being scanned. */
+/** Applies the user's search filter to the records of that scan. */
 export interface KeyFilter {
-  /** Whether a key need not be stored if its record does not match. That requires a filter that tests only the key. */
+  /** Whether the scan may ignore records that don't match. This is only safe if the filter tests nothing but the key. */
   readonly canSkipOtherKeys: boolean
   /** Counts the records on which the filter fails, and explains the result. */
   readonly counting: CountingFilter
@@ -22,7 +22,7 @@ export interface KeyFilter {
 
 interface KeyFilterOptions {
   readonly isolation: Isolation
-  /** Allows skipping the keys that a query does not match. They are then not counted either. */
+  /** Skipped keys are missing from the totals, so a `query` filter only skips keys if this is set. Other filters don't need it. */
   readonly skipsOtherKeys?: boolean | undefined
 }
 
@@ -33,7 +33,9 @@ export function createKeyFilter(
   { env }: KafkaClient,
   { isolation, skipsOtherKeys }: KeyFilterOptions,
 ): KeyFilter {
-  const counting = new CountingFilter(filter, decoding, [])
+  // Only the offsets of matches are needed, so neither their keys nor their values are decoded.
+  const partsToDecode = [] as const
+  const counting = new CountingFilter(filter, decoding, partsToDecode)
   const range = { start: { kind: 'oldest' }, untilMs: null, isolation } as const
   const search = new RecordSearch({ filter: counting, range, clock: env.clock, compression: env.compression })
   const isSkippingAllowed = filter.kind !== 'query' || skipsOtherKeys === true

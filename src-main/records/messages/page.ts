@@ -1,3 +1,5 @@
+// Reads one page of the message table, by merging the records of several partitions. Each partition has a cursor. A `Cut` is a position
+// between records, given as one offset for each cursor: a page goes from one cut to the next. A session is a sequence of such pages.
 import type { Cut, RecordPage } from '../../contract/views/records.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import type { PartitionCursor } from '../reading/partition-cursor.ts'
@@ -5,7 +7,7 @@ import { sizeOf } from '../../formats/log-record.ts'
 import { mergeByTime, mergeCursors, type MergedRecord } from '../reading/merge.ts'
 import type { ReadLimits } from '../reading/partition-source.ts'
 import type { RowColumns } from './row-columns.ts'
-import { markBackwards, recordRow, rowBytes } from './record-row.ts'
+import { markBackwards as markOutOfOrderRows, recordRow, rowBytes } from './record-row.ts'
 import type { Gap } from '../../contract/coverage.ts'
 import { createDamageCount } from '../reading/batch-records.ts'
 import { keyAndValue, MissingSchemas } from '../reading/missing-schemas.ts'
@@ -26,8 +28,9 @@ export interface PageRequest {
 }
 
 /** Records stay in memory until the whole page is built, so a page of large records has fewer rows. */
-const cachedBytesMax = 268_435_456
+const recordsBytesMax = 268_435_456
 
+/** `gaps` say what the page may lack, because schemas are missing or batches are damaged. */
 export type CursorPage = Omit<RecordPage, 'missing' | 'coverage' | 'tookMs'> & { readonly gaps: readonly Gap[] }
 
 /** Advances the cursors by one page. The page is limited by count and size, but has at least one row if any records remain. */
@@ -37,36 +40,40 @@ export async function readRecordPage(
   decoding: Pick<Decoding, 'prepare' | 'findSchemaProblem' | 'preview' | 'loadUsualFormats' | 'checkFormat'>,
   columns?: RowColumns,
 ): Promise<CursorPage> {
-  const all: MergedRecord[] = []
-  let bytes = 0
-  let keptBytes = 0
-  const scannedBefore = scannedOf(cursors)
+  const pageRecords: MergedRecord[] = []
+  let rowsBytes = 0
+  let recordsBytes = 0
+  const scannedBefore = countScanned(cursors)
   const { anchor, from } = request
+  // After the first rows of a session, the merge reserves some rows for the partitions that have had none yet (`unseen`).
   const unseen = new Set(cursors.filter((_, index) => anchor !== undefined && from[index] === anchor[index]))
+  // Estimates the rows between the start of the session and this page, by counting offsets.
   const rowsBefore = from.reduce((sum, offset, index) => sum + Math.abs(offset - (anchor?.[index] ?? offset)), 0)
   const limits = { count: request.count, read: request.read, unseen, rowsBefore }
-  const isByTime = await mergeCursors(cursors, request.direction, limits, taken => {
-    all.push(taken)
-    bytes += rowBytes(taken.record)
-    keptBytes += sizeOf(taken.record)
-    return bytes < request.bytesMax && keptBytes < cachedBytesMax
+  // The callback gets each record, and returns whether there is room for more. The result is false if reserved rows were used.
+  const isOrderedByTime = await mergeCursors(cursors, request.direction, limits, merged => {
+    pageRecords.push(merged)
+    rowsBytes += rowBytes(merged.record)
+    recordsBytes += sizeOf(merged.record)
+    return rowsBytes < request.bytesMax && recordsBytes < recordsBytesMax
   })
   const schemas = new MissingSchemas(decoding)
   const damaged = createDamageCount()
-  await schemas.load(all.map(({ record }) => record))
-  if (all.length > 0) await decoding.loadUsualFormats()
-  for (const { partition, record } of all)
+  await schemas.load(pageRecords.map(({ record }) => record))
+  // Rows are compared with the topic's usual formats, to flag records that don't fit.
+  if (pageRecords.length > 0) await decoding.loadUsualFormats()
+  for (const { partition, record } of pageRecords)
     if (record.damage === undefined) schemas.check(record, keyAndValue)
     else damaged.add(partition, record)
   const isForward = request.direction === 'forward'
-  const inOrder = isByTime ? (isForward ? all : all.toReversed()) : mergeByTime(all)
-  const rows = inOrder.map(({ partition, record }) => recordRow(partition, record, decoding, columns))
-  const reached = cursors.map(cursor => cursor.cut())
+  const oldestFirst = isOrderedByTime ? toForwardOrder(pageRecords, isForward) : mergeByTime(pageRecords)
+  const rows = oldestFirst.map(({ partition, record }) => recordRow(partition, record, decoding, columns))
+  const reachedCut = cursors.map(cursor => cursor.cut())
   return {
-    rows: markBackwards(rows),
+    rows: markOutOfOrderRows(rows),
     gaps: [...schemas.gaps(), ...damaged.gaps()],
-    start: isForward ? request.from : reached,
-    end: isForward ? reached : request.from,
+    start: isForward ? request.from : reachedCut,
+    end: isForward ? reachedCut : request.from,
     atStart: cursors.every((cursor, index) =>
       isForward ? (request.from[index] ?? 0) <= cursor.bounds.startOffset : cursor.isExhausted(),
     ),
@@ -74,11 +81,14 @@ export async function readRecordPage(
       isForward ? cursor.isExhausted() : (request.from[index] ?? 0) >= cursor.bounds.endOffset,
     ),
     endOffsets: cursors.map(cursor => cursor.bounds.endOffset),
-    scannedRecords: scannedOf(cursors) - scannedBefore,
+    scannedRecords: countScanned(cursors) - scannedBefore,
+    // The partitions that have records, but still have no row after this page.
     partitionsToCome: cursors.filter(
-      (cursor, at) => unseen.has(cursor) && cursor.head() !== undefined && reached[at] === request.from[at],
+      (cursor, index) => unseen.has(cursor) && cursor.head() !== undefined && reachedCut[index] === request.from[index],
     ).length,
   }
 }
 
-const scannedOf = (cursors: readonly PartitionCursor[]): number => cursors.reduce((sum, cursor) => sum + cursor.scanned, 0)
+const toForwardOrder = (records: MergedRecord[], isForward: boolean) => (isForward ? records : records.toReversed())
+
+const countScanned = (cursors: readonly PartitionCursor[]): number => cursors.reduce((sum, cursor) => sum + cursor.scanned, 0)

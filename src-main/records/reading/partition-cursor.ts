@@ -7,10 +7,14 @@ export interface PartitionCursor {
   readonly partition: number
   /** The next record in the cursor's direction; undefined when `fill` is needed or the cursor is exhausted. */
   head(): LogRecord | undefined
-  /** Sort key of the head among the heads of other cursors, ascending in the cursor's direction. */
+  /**
+   * The sort key of the head record. A merge takes the record with the lowest key first. The key is normally the timestamp, negated when
+   * reading backward. It is compared with the next `lookAhead` records, so that a single wrong timestamp does not disturb the order.
+   */
   due(): number
+  /** Removes and returns the head record. */
   take(): LogRecord
-  /** If false, `fill` must read more before `due` is final. */
+  /** Whether enough records are buffered to compute `due`. If not, call `fill`. */
   isReady(): boolean
   /** Fetches once more: at most `bytesMax`, or one batch. */
   fill(limits: ReadLimits): Promise<void>
@@ -39,48 +43,56 @@ export interface CursorOptions {
 
 /** Most pages need little data, so the first fetch is small. Each further fetch of a cursor may be four times as large. */
 const firstReadBytes = 32_768
+/** The signs with which `sortKeyAt` multiplies timestamps. */
+const forwardSign = 1
+const backwardSign = -1
 
 /** Reads forward from `from` (inclusive). `firstWidth` estimates how many records will be needed, since a batch may have thousands. */
 export function forwardCursor(options: CursorOptions, from: number, firstWidth = Number.POSITIVE_INFINITY): PartitionCursor {
   let bounds = options.bounds
-  let waiting: LogRecord[] = []
-  let at = 0
-  let next = Math.max(from, bounds.startOffset)
+  let buffered: LogRecord[] = []
+  let headIndex = 0
+  let fetchOffset = Math.max(from, bounds.startOffset)
   let scanned = 0
   let isAtEnd = false
   let hasTaken = false
-  let growth = 1
-  let due: number | undefined
+  let fetchSizeFactor = 1
+  let sortKey: number | undefined
   return {
     partition: options.partition,
-    head: () => waiting[at],
-    due: () => (due ??= sortKeyAt(waiting, at, 1)),
+    head: () => buffered[headIndex],
+    due: () => (sortKey ??= sortKeyAt(buffered, headIndex, forwardSign)),
     take() {
-      due = undefined
+      sortKey = undefined
       hasTaken = true
-      at += 1
-      return waiting[at - 1] as LogRecord
+      headIndex += 1
+      return buffered[headIndex - 1] as LogRecord
     },
-    isReady: () => isAtEnd || waiting.length - at > lookAhead,
+    isReady: () => isAtEnd || buffered.length - headIndex > lookAhead,
     async fill(limits) {
       if (isAtEnd) return
-      const bytesMax = Math.min(limits.bytesMax, firstReadBytes * growth)
-      const recordsMax = firstWidth * growth
-      growth *= 4
-      const result = await options.source.read(options.partition, next, { ...limits, bytesMax, recordsMax })
+      const bytesMax = Math.min(limits.bytesMax, firstReadBytes * fetchSizeFactor)
+      const recordsMax = firstWidth * fetchSizeFactor
+      fetchSizeFactor *= 4
+      const result = await options.source.read(options.partition, fetchOffset, { ...limits, bytesMax, recordsMax })
       bounds = result
       scanned += result.records.length
-      const read = result.records.map(record => (record.offset < next ? { ...record, offset: next } : record))
-      waiting = [...waiting.slice(at), ...read.filter(options.include)]
-      at = 0
-      due = undefined
+      // A placeholder for a damaged batch can begin before the requested offset. It is moved up, so that the cursor never goes back.
+      const read = result.records.map(record => (record.offset < fetchOffset ? { ...record, offset: fetchOffset } : record))
+      buffered = [...buffered.slice(headIndex), ...read.filter(options.include)]
+      headIndex = 0
+      sortKey = undefined
       // Retention may have moved the start past this cursor.
-      const advanced = Math.max(result.nextOffset, result.startOffset)
-      isAtEnd = advanced === next || advanced >= result.endOffset
-      next = advanced
+      const nextFetchOffset = Math.max(result.nextOffset, result.startOffset)
+      isAtEnd = nextFetchOffset === fetchOffset || nextFetchOffset >= result.endOffset
+      fetchOffset = nextFetchOffset
     },
-    isExhausted: () => isAtEnd && at >= waiting.length,
-    cut: () => (waiting[at] === undefined ? next : hasTaken ? (waiting[at] as LogRecord).offset : from),
+    isExhausted: () => isAtEnd && headIndex >= buffered.length,
+    cut() {
+      const head = buffered[headIndex]
+      if (head === undefined) return fetchOffset
+      return hasTaken ? head.offset : from
+    },
     get bounds() {
       return bounds
     },
@@ -98,23 +110,23 @@ export function forwardCursor(options: CursorOptions, from: number, firstWidth =
 export function backwardCursor(options: CursorOptions, before: number, firstWidth: number): PartitionCursor {
   const { partition, source, include } = options
   let bounds = options.bounds
-  let waiting: LogRecord[] = []
+  let buffered: LogRecord[] = []
   let high = Math.min(before, bounds.endOffset)
-  let cut = before
+  let cutOffset = before
   let width = Math.max(1, firstWidth)
   let scanned = 0
-  let due: number | undefined
+  let sortKey: number | undefined
   return {
     partition,
-    head: () => waiting.at(-1),
-    due: () => (due ??= sortKeyAt(waiting, waiting.length - 1, -1)),
+    head: () => buffered.at(-1),
+    due: () => (sortKey ??= sortKeyAt(buffered, buffered.length - 1, backwardSign)),
     take() {
-      due = undefined
-      const record = waiting.pop() as LogRecord
-      cut = record.offset
+      sortKey = undefined
+      const record = buffered.pop() as LogRecord
+      cutOffset = record.offset
       return record
     },
-    isReady: () => high <= bounds.startOffset || waiting.length > lookAhead,
+    isReady: () => high <= bounds.startOffset || buffered.length > lookAhead,
     async fill(limits) {
       if (high <= bounds.startOffset) return
       const low = Math.max(bounds.startOffset, high - width)
@@ -122,17 +134,18 @@ export function backwardCursor(options: CursorOptions, before: number, firstWidt
       bounds = window.bounds
       scanned += window.records.length
       if (!window.isWhole) {
+        // The window was too large. The next attempt is half as wide as the part that could be read.
         width = Math.max(1, Math.floor((high - low) * 0.5 * (window.covered / (high - low))))
         return
       }
-      waiting = [...window.records.filter(include), ...waiting]
-      due = undefined
-      // A damaged batch stays in one piece, even if it began before the window.
+      buffered = [...window.records.filter(include), ...buffered]
+      sortKey = undefined
+      // The placeholder for a damaged batch may begin before the window. The next window then ends there, so that it is not shown twice.
       high = Math.max(Math.min(low, window.records[0]?.offset ?? low), bounds.startOffset)
-      width = nextWidth(width, window, limits.bytesMax)
+      width = chooseNextWidth(width, window, limits.bytesMax)
     },
-    isExhausted: () => waiting.length === 0 && high <= bounds.startOffset,
-    cut: () => (waiting.length === 0 && high <= bounds.startOffset ? Math.min(cut, bounds.startOffset) : cut),
+    isExhausted: () => buffered.length === 0 && high <= bounds.startOffset,
+    cut: () => (buffered.length === 0 && high <= bounds.startOffset ? Math.min(cutOffset, bounds.startOffset) : cutOffset),
     get bounds() {
       return bounds
     },
@@ -159,40 +172,42 @@ async function readWindow(
   limits: ReadLimits,
 ): Promise<Window> {
   const records: LogRecord[] = []
-  let next = range.low
+  let fetchOffset = range.low
   let bytes = 0
   for (;;) {
-    const result = await source.read(partition, next, { ...limits, recordsMax: range.high - next })
-    for (const record of result.records) if (record.offset < range.high) records.push(endingBefore(record, range.high))
+    const result = await source.read(partition, fetchOffset, { ...limits, recordsMax: range.high - fetchOffset })
+    for (const record of result.records) if (record.offset < range.high) records.push(clampDamage(record, range.high))
     bytes += result.bytes
-    const hasAdvanced = result.nextOffset > next
-    next = Math.max(result.nextOffset, result.startOffset)
+    const hasAdvanced = result.nextOffset > fetchOffset
+    fetchOffset = Math.max(result.nextOffset, result.startOffset)
     const bounds = { startOffset: result.startOffset, endOffset: result.endOffset }
-    if (next >= range.high || !hasAdvanced) return { records, bounds, bytes, isWhole: true, covered: next - range.low }
+    if (fetchOffset >= range.high || !hasAdvanced)
+      return { records, bounds, bytes, isWhole: true, covered: fetchOffset - range.low }
     // A window of a single record is read whatever its size.
-    const isFull = bytes >= limits.bytesMax || records.length >= recordsOfWindowMax
+    const isFull = bytes >= limits.bytesMax || records.length >= windowRecordsMax
     if (isFull && range.high - range.low > 1)
-      return { records: [], bounds, bytes, isWhole: false, covered: Math.max(1, next - range.low) }
+      return { records: [], bounds, bytes, isWhole: false, covered: Math.max(1, fetchOffset - range.low) }
   }
 }
 
-/** A few compressed bytes can contain millions of records. */
-const recordsOfWindowMax = 65_536
+/** Limits a window by its records too, because a few compressed bytes can contain millions of them. */
+const windowRecordsMax = 65_536
 
-const endingBefore = (record: LogRecord, high: number): LogRecord =>
+/** Shortens the placeholder for a damaged batch so that it ends before `high`. Other records are returned unchanged. */
+const clampDamage = (record: LogRecord, high: number): LogRecord =>
   record.damage === undefined || endOf(record) <= high
     ? record
     : { ...record, damage: { ...record.damage, lastOffset: high - 1 } }
 
 /** Quadruples the window if it was almost empty, and otherwise sizes it to about half of the fetch limit. */
-function nextWidth(width: number, window: Window, bytesMax: number): number {
+function chooseNextWidth(width: number, window: Window, bytesMax: number): number {
   if (window.records.length * 8 < width) return Math.min(width * 4, Number.MAX_SAFE_INTEGER)
   const bytesPerOffset = Math.max(1, window.bytes / width)
   return Math.min(Math.max(1, Math.floor((bytesMax * 0.5) / bytesPerOffset)), width * 4)
 }
 
 /** Wraps a cursor so that it reports its first read error and then acts as exhausted, which lets the other partitions be shown. */
-export function tolerantCursor(cursor: PartitionCursor, failed: (partition: number, error: unknown) => void): PartitionCursor {
+export function tolerantCursor(cursor: PartitionCursor, onError: (partition: number, error: unknown) => void): PartitionCursor {
   let isBroken = false
   return {
     ...cursor,
@@ -202,7 +217,7 @@ export function tolerantCursor(cursor: PartitionCursor, failed: (partition: numb
       } catch (error) {
         limits.signal.throwIfAborted()
         isBroken = true
-        failed(cursor.partition, error)
+        onError(cursor.partition, error)
       }
     },
     isReady: () => isBroken || cursor.isReady(),

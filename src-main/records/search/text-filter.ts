@@ -36,6 +36,7 @@ function compileTermFilter(term: SearchTerm, search: TextSearch & Scope, fields:
   const needleScreen = textScreen(term.text, search)
 
   // 1. In the text of the key, the value or a header.
+  // `dependsOnLayout` says that the term may match only one of compact and pretty-printed JSON.
   const matchesPayload = createShownTextMatcher(search.in, decoding, {
     test: term.matchesText,
     dependsOnLayout: search.isWhole === true || jsonLayout.test(term.text),
@@ -74,6 +75,7 @@ function compileEncodedKeyTest(text: string, { in: scope, caseSensitive }: Scope
   const searchesOnlyKeys = scope === 'key'
   const keyMatcher = compileKeyMatcher(searchesKeys ? [text] : [], decoding, caseSensitive)
   return {
+    /** Extends a screen so that it also passes keys that have the text in another encoding. */
     widenScreen: searchesOnlyKeys ? keyMatcher.widen : keyMatcher.widenForSchemaKeys,
     matches: (record: LogRecord): boolean =>
       record.key !== null && keyMatcher.matches(record.key) && (searchesOnlyKeys || decoding.isBinary('key', record.key, record)),
@@ -86,9 +88,12 @@ const matchesWholeHeader = ({ matchesText }: SearchTerm, record: LogRecord, deco
     return matchesText(formatHeader(name, valueText))
   })
 
-/** White space, and the characters around which JSON may have white space. A colon after a letter can only be inside a string. */
+/**
+ * Matches the characters at which compact and pretty-printed JSON may differ: white space, brackets, commas, quotes and colons. The
+ * lookbehind excludes a colon that follows ordinary text, as in `12:30`, because that colon can only be inside a string.
+ */
 const jsonLayout = /[\s{}[\],"]|(?<![^\s{}[\],:"\\]):/
-/** Also matches a backslash, because JSON may escape it. */
+/** The characters that end a needle: those of `jsonLayout`, and the backslash, because JSON may escape it. */
 const separator = new RegExp(`${jsonLayout.source}|\\\\`)
 const separatorOrNonAscii = new RegExp(`${separator.source}|[\\u0080-\\uffff]`)
 
@@ -106,6 +111,7 @@ const listKeyAndValueParts = (scope: SearchScope) => partsByScope[scope].filter(
  * if their bytes may vary with letter case or Unicode normalization.
  */
 export function textScreen(text: string, { caseSensitive, in: scope }: Scope): Extract<Screen, { kind: 'needle' }> | undefined {
+  // A text has two forms if Unicode can write it composed or decomposed, as it can `é`.
   const hasFixedBytes = caseSensitive && !hasTwoForms(text)
   const pieces = hasFixedBytes ? text.split(separator) : text.normalize('NFC').split(separatorOrNonAscii)
   const longest = pieces.reduce((a, b) => (b.length > a.length ? b : a), '')
@@ -121,6 +127,7 @@ function createHeaderScreen(text: string, caseSensitive: boolean): Screen | unde
 }
 
 export function regexFilter(pattern: string, scope: Scope, fields: RecordFields): RecordFilter {
+  // `requiredText` is a literal that every match of the pattern contains.
   const screen = textScreen(requiredText(pattern), scope)
   const regex = compileRegex(pattern, scope.caseSensitive)
   const textTest: TextTest = {

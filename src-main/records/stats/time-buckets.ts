@@ -16,6 +16,7 @@ export interface Bucket {
 
 /** Groups records by timestamp. The range isn't known in advance, so the buckets get longer as it grows. */
 export class TimeBuckets {
+  /** By index, which is the bucket's start time divided by `#bucketMs`. */
   #buckets = new Map<number, Bucket>()
   #bucketMs = 1
   #growthStep = 0
@@ -26,7 +27,7 @@ export class TimeBuckets {
   #lastBucket: Bucket | undefined
   #lastFromMs = 0
 
-  /** Returns the bucket for a timestamp, and creates it if necessary. */
+  /** Returns the bucket for a timestamp, and creates it if necessary. The caller adds its record to the bucket's `count` and `sum`. */
   at(timestampMs: number): Bucket {
     const sinceMs = timestampMs - this.#lastFromMs
     if (this.#lastBucket !== undefined && sinceMs >= 0 && sinceMs < this.#bucketMs) return this.#lastBucket
@@ -44,6 +45,7 @@ export class TimeBuckets {
     return getOrCreate(this.#buckets, this.#toIndex(timestampMs))
   }
 
+  /** Discards the sums, and keeps the record counts. */
   clearSums(): void {
     for (const bucket of this.#buckets.values()) bucket.sum = new DecimalSum()
   }

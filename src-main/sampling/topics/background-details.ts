@@ -1,6 +1,7 @@
 // Keeps the details of all topics in a large cluster up to date, as far as the traffic budget allows. A loop plans three possible reads
 // (the configs of some topics, the sizes of all replicas on one broker, and the start offsets of some topics), and runs the one whose
 // values are the oldest. After connecting, nothing has been read yet, so they run in that order.
+// The `sampler` polls the cluster, and owns that budget. `budget.isLimited` means that it considers the cluster large.
 import { takeHighest } from '../../base/take-highest.ts'
 import {
   estimateConfigBytes,
@@ -14,12 +15,12 @@ import { countReplicas } from './replica-counts.ts'
 import { type DetailsSources, neverMs, type TopicDetailsReader, type TopicEntry } from './topic-details-reader.ts'
 
 const retryAfterMs = 30_000
-/** Smaller batches would spend the budget on framing. */
+/** The loop waits until the budget allows a batch of this size, because smaller ones would waste it on protocol overhead. */
 const batchBytesMin = 30_000
 const batchTopicsMax = 500
-/** The age of a topic's configs is multiplied by this if the diagnosis needs them. */
+/** Configs that a health check is waiting for count as this many times older, so that they are read sooner. */
 const priorityWeight = 8
-/** `takeHighest` leaves out whatever has this urgency. */
+/** The urgency of values that are still fresh. `takeHighest` never returns an item with this score. */
 const notDue = 0
 
 interface PlannedRead {

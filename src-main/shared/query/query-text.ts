@@ -1,3 +1,5 @@
+// Builds and edits search queries, such as `status=failed AND total>100`, and converts them from and to the filter objects that the
+// `records.scan` call takes. A query can end with `js:` and a JavaScript expression, which is called its script.
 import type { InputOf, ParsedOf } from '../../contract/contract.ts'
 import { FailureError } from '../../contract/failure.ts'
 import { tryParsePath } from '../fields/field-path.ts'
@@ -5,8 +7,6 @@ import { parseString } from '../json/json-scanner.ts'
 import { formatField, type RecordField, resolveField } from '../fields/record-field.ts'
 import { type SearchScope, splitWords } from '../text/text-search.ts'
 import { needsEscape, type ParsedQuery, parseQuery } from './parse-query.ts'
-
-/** Writes queries, and converts them from and to the filters of the contract. */
 
 type Filter = InputOf<'records.scan'>['filter']
 type QueryFilter = Extract<Filter, { kind: 'query' }>
@@ -25,6 +25,7 @@ export function createQueryFailure(text: string, { message, from, to }: NonNulla
 export function queryToFilter(text: string, options: QueryOptions = {}): ParsedOf<'records.scan'>['filter'] | null {
   const { root, script, error } = parseQuery(text)
   if (error !== null) throw createQueryFailure(text, error)
+  // `root` is the syntax tree of the part before the script. It is null if that part is empty.
   const query = root && ({ kind: 'query', text: removeScript(text), ...options } as const)
   if (script === null) return query
   const javascript = { kind: 'javascript', expression: script.expression } as const
@@ -35,17 +36,18 @@ export function queryToFilter(text: string, options: QueryOptions = {}): ParsedO
 export function removeScript(text: string): string {
   const { script, tokens } = parseQuery(text)
   if (script === null) return text.trim()
-  const last = tokens.findLast(token => token.to <= script.from)
-  const isAnd = last?.kind === 'keyword' && text.slice(last.from, last.to) === 'AND'
-  return text.slice(0, isAnd ? last.from : script.from).trim()
+  const lastToken = tokens.findLast(token => token.to <= script.from)
+  const endsWithAnd = lastToken?.kind === 'keyword' && text.slice(lastToken.from, lastToken.to) === 'AND'
+  return text.slice(0, endsWithAnd ? lastToken.from : script.from).trim()
 }
 
 /** Returns a query that also requires `term`. An invalid query is only extended, so that the user can still correct it. */
 export function addTerm(text: string, term: string): string {
   const { root, script, tokens } = parseQuery(text)
   const terms = removeScript(text)
-  const last = tokens.findLast(token => token.to <= (script?.from ?? text.length))
-  const needsParentheses = root?.kind === 'or' || last?.kind === 'operator'
+  const lastToken = tokens.findLast(token => token.to <= (script?.from ?? text.length))
+  // Parentheses keep the new term from binding to the last branch of an OR, or from becoming the value of an unfinished `status=`.
+  const needsParentheses = root?.kind === 'or' || lastToken?.kind === 'operator'
   return [needsParentheses ? `(${terms})` : terms, term, script && `js: ${script.expression}`].filter(Boolean).join(' ')
 }
 
@@ -53,6 +55,7 @@ export function addTerm(text: string, term: string): string {
 export function normalizeField(token: string): string {
   const name = parseString(token)
   const steps = name === undefined ? tryParsePath(token) : ['value', name]
+  // A number is the position of a syntax error.
   return typeof steps === 'number' ? token : formatField(resolveField(steps))
 }
 
@@ -63,15 +66,19 @@ export function replaceField(text: string, field: string, replacement: string): 
     .reduceRight((result, { from, to }) => result.slice(0, from) + replacement + result.slice(to), text)
 }
 
+/** Letters, digits and a few harmless signs. A dot or a colon must not come first. */
+const plainWord = /^[\p{L}\p{N}_@#+-][\p{L}\p{N}\p{M}_@#+.:-]*$/u
+/** A range such as `1..5`, a keyword, or the start of a script. */
+const querySyntax = /\.\.|^(?:AND|OR|NOT)$|^js:/
+
 /** Quotes a value if a query would otherwise read it as syntax. */
 export const formatOperand = (value: string): string =>
-  /^[\p{L}\p{N}_@#+-][\p{L}\p{N}\p{M}_@#+.:-]*$/u.test(value) && !/\.\.|^(?:AND|OR|NOT)$|^js:/.test(value)
-    ? value
-    : JSON.stringify(value)
+  plainWord.test(value) && !querySyntax.test(value) ? value : JSON.stringify(value)
 
 /** Returns a condition for exactly this value: the text of a string, or the JSON of anything else. */
 export const formatEquals = (field: RecordField, value: string): string => `${formatField(field)}=${formatOperand(value)}`
 
+/** Formats text to search for in any field. Text with whitespace is quoted, or becomes a regular expression if it has quotes itself. */
 function formatWord(word: string): string {
   if (/\s/.test(word)) return /^[^"]*$/.test(word) ? `"${word}"` : `/${escapeRegExp(word)}/`
   return needsEscape(word) ? `\\${word}` : word
@@ -81,12 +88,12 @@ export const escapeRegExp = (text: string): string => text.replaceAll(/[\\^$.*+?
 
 const scopeFields = { key: ['key'], value: ['value'], headers: ['headers', 'header.*'] } as const
 
-function inScope(scope: Exclude<SearchScope, 'any'>, operand: string): string {
+function formatScopedTerm(scope: Exclude<SearchScope, 'any'>, operand: string): string {
   const terms = scopeFields[scope].map(field => `${field}:${operand}`)
   return terms.length > 1 ? `(${terms.join(' OR ')})` : terms.join('')
 }
 
-const containing = (text: string): string => `*${formatOperand(text)}*`
+const formatContains = (text: string): string => `*${formatOperand(text)}*`
 
 export interface QueryDraft {
   readonly text: string
@@ -98,32 +105,37 @@ export interface QueryDraft {
  */
 export function filterToQuery(filter: Filter): QueryDraft | undefined {
   const caseSensitive = 'caseSensitive' in filter && filter.caseSensitive === true
-  const draft = (text: string, isSensitive = caseSensitive): QueryDraft => ({ text, caseSensitive: isSensitive })
+  const draft = (text: string): QueryDraft => ({ text, caseSensitive })
   switch (filter.kind) {
     case 'query':
       return draft(filter.text)
     case 'text': {
       const scope = filter.in ?? 'any'
       if (filter.isWhole === true && scope === 'any') return undefined
-      if (filter.isWhole === true && scope !== 'any') return draft(inScope(scope, formatOperand(filter.text)))
+      if (filter.isWhole === true && scope !== 'any') return draft(formatScopedTerm(scope, formatOperand(filter.text)))
       const words = filter.byWords === true ? splitWords(filter.text) : [filter.text]
-      return draft(words.map(word => (scope === 'any' ? formatWord(word) : inScope(scope, containing(word)))).join(' '))
+      return draft(
+        words.map(word => (scope === 'any' ? formatWord(word) : formatScopedTerm(scope, formatContains(word)))).join(' '),
+      )
     }
     case 'regex': {
+      // Escapes the slashes that are not escaped yet.
       const literal = `/${filter.pattern.replaceAll(/\\.|\//gs, part => (part === '/' ? '\\/' : part))}/`
-      return draft(filter.in === undefined || filter.in === 'any' ? literal : inScope(filter.in, literal))
+      return draft(filter.in === undefined || filter.in === 'any' ? literal : formatScopedTerm(filter.in, literal))
     }
     case 'header': {
       const field = formatField({ root: 'header', name: filter.name })
       const value = filter.value ?? ''
-      return draft(value === '' ? `headers=${formatOperand(filter.name)}` : `${field}:${containing(value)}`, value !== '')
+      const hasValue = value !== ''
+      const text = hasValue ? `${field}:${formatContains(value)}` : `headers=${formatOperand(filter.name)}`
+      return { text, caseSensitive: hasValue }
     }
     case 'path':
       return pathToQuery(filter)
     case 'javascript':
       return draft(`js: ${filter.expression}`)
     case 'key':
-      return draft(`key:${formatOperand(filter.text)}`, true)
+      return { text: `key:${formatOperand(filter.text)}`, caseSensitive: true }
     case 'exactKey':
     case 'field':
     case 'all':
@@ -134,12 +146,12 @@ export function filterToQuery(filter: Filter): QueryDraft | undefined {
 function pathToQuery({ path, operator, operand = '' }: Extract<Filter, { kind: 'path' }>): QueryDraft | undefined {
   const steps = tryParsePath(path)
   if (typeof steps === 'number' || steps.length === 0) return undefined
-  // The path used to start inside the value. A leading `value.` is either that prefix or a field with this name.
+  // These paths are relative to the record's value. In `value.id`, `value` may mean the value itself or a field in it, so both are tried.
   const paths = steps[0] === 'value' && steps.length > 1 ? [steps.slice(1), steps] : [steps]
-  const terms = paths.flatMap(it => {
-    const field = formatField({ root: 'value', steps: it })
+  const terms = paths.flatMap(pathSteps => {
+    const field = formatField({ root: 'value', steps: pathSteps })
     if (operator === 'exists' || (operator === 'contains' && operand === '')) return [`${field}:*`, `${field}=null`]
-    return operator === 'contains' ? `${field}:${containing(operand)}` : `${field}${operator}${formatOperand(operand)}`
+    return operator === 'contains' ? `${field}:${formatContains(operand)}` : `${field}${operator}${formatOperand(operand)}`
   })
   return { text: terms.join(' OR '), caseSensitive: operator === 'contains' }
 }

@@ -22,7 +22,7 @@ import { schemasById } from '../../connections/registry/schemas-by-id.ts'
 import type { CopyContext } from './copy-context.ts'
 import { findOrRegisterSchema, type TargetSchema, withoutContext } from './register-copied-schema.ts'
 
-/** A schema of the source's registry that the keys, or the values, seem to refer to. */
+/** A schema of the source's registry that the keys, or the values, seem to refer to. `part` says which of the two. */
 interface CandidateSchema extends SourceSchema {
   readonly part: RecordPart
   readonly schema: SlicedSchema
@@ -133,7 +133,7 @@ export class CopiedSchemas {
     this.#cacheCurrentLookups()
   }
 
-  /** A full cache evicts its oldest entries. So the schemas are added last, and unknown ids cannot displace them. */
+  /** A full cache evicts its oldest entries. The schemas are added after the unknown ids, so that those ids cannot displace them. */
   #cacheCurrentLookups(): void {
     for (const [key, lookup] of this.#currentLookups)
       if (lookup === 'not-in-source') setNewest(this.#cachedLookups, key, lookup, cachedLookupsMax)
@@ -145,6 +145,7 @@ export class CopiedSchemas {
     const registry = this.#sourceRegistry
     const { request, signal } = this.#context
     if (registry === null || isApicurioHeader(framing)) return 'not-in-source'
+    // `framing.schema` identifies the schema as the record names it, and `ids` maps it to the registry's numeric id.
     const { schemas, ids, problems } = await schemasById(registry, [framing.schema], signal)
     const problem = problems.find(it => !it.isMissing)?.problem
     if (problem !== undefined)

@@ -15,10 +15,12 @@ const noMoments: KeyMoments = {}
 export function TopicKeysPane({ route }: { readonly route: RouteOf<'topic'> }) {
   const { connection, topic } = route
   const [inspected, setInspected] = useState<InspectedKey | null>(null)
-  const requested = route.moments ?? noMoments
-  const [moments, setMoments] = useState(requested)
-  // The routes of other views have no `moments`. Ignore them, or the topic would be read again.
-  if (route.view === 'keys' && requested !== moments) setMoments(requested)
+  // `moments` are the point in time whose keys are shown, and an earlier one to compare with. By default, the current keys are shown.
+  const routeMoments = route.moments ?? noMoments
+  const [moments, setMoments] = useState(routeMoments)
+  // This pane stays mounted while another view of the topic is open. That view's route has no `moments`, and following it would make
+  // the pane read the topic again.
+  if (route.view === 'keys' && routeMoments !== moments) setMoments(routeMoments)
   return (
     <InspectorSplit
       list={
@@ -49,6 +51,7 @@ interface InspectedProps {
   readonly onClose: () => void
 }
 
+/** Shows the key's record or, if there is an earlier one to compare with (`beforeOffset`), the difference between the two. */
 function InspectedRecord({ connection, topic, inspected, onClose }: InspectedProps) {
   const { partition, offset, beforeOffset } = inspected
   const record = { connection, topic, partition, offset }

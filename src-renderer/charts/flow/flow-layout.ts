@@ -1,4 +1,7 @@
+// The geometry of flow diagrams, whose nodes are stacked in columns and connected by curved arrows.
+/** The minimum height of a node. */
 export const nodeMinPx = 48
+/** The vertical gap between two nodes. */
 export const gapPx = 14
 /** The length of an arrowhead. */
 export const headPx = 7
@@ -13,9 +16,11 @@ export interface StackedNode<Node> {
 export const neededPx = (heights: readonly number[]): number =>
   Math.max(
     0,
+    // The sum starts at `-gapPx`, because the last node has no gap after it.
     heights.reduce((sum, px) => sum + px + gapPx, -gapPx),
   )
 
+/** The average position of these nodes. */
 export const meanOf = <Node>(nodes: readonly Node[], positions: ReadonlyMap<Node, number>): number =>
   nodes.reduce((sum, node) => sum + (positions.get(node) ?? 0), 0) / Math.max(1, nodes.length)
 
@@ -23,19 +28,21 @@ interface Stacking<Node> {
   readonly heightOf: (node: Node) => number
   /** The ideal vertical center of a node. */
   readonly idealCenterOf: (node: Node) => number
+  /** The height of the whole column. */
   readonly heightPx: number
 }
 
 /** Stacks a column, placing each node as close to its ideal position as its neighbors allow. */
 export function stackColumn<Node>(
   column: readonly Node[],
-  { heightOf, idealCenterOf, heightPx }: Stacking<Node>,
+  { heightOf, idealCenterOf, heightPx: columnHeightPx }: Stacking<Node>,
 ): StackedNode<Node>[] {
-  let freePx = 0
-  return column.map((node, at) => {
-    const lowestPx = heightPx - neededPx(column.slice(at).map(heightOf))
-    const topPx = Math.round(Math.min(lowestPx, Math.max(freePx, idealCenterOf(node) - heightOf(node) / 2)))
-    freePx = topPx + heightOf(node) + gapPx
+  let topMinPx = 0
+  return column.map((node, index) => {
+    // A node starts below the previous one, and leaves room for those that follow.
+    const topMaxPx = columnHeightPx - neededPx(column.slice(index).map(heightOf))
+    const topPx = Math.round(Math.min(topMaxPx, Math.max(topMinPx, idealCenterOf(node) - heightOf(node) / 2)))
+    topMinPx = topPx + heightOf(node) + gapPx
     return { node, topPx, heightPx: heightOf(node) }
   })
 }

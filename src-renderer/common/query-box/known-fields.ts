@@ -1,3 +1,4 @@
+// Collects the fields and values that the query box suggests. A field is a `root`, such as `value`, and the `steps` of a path inside it.
 import { listFieldPaths } from '../../../src-main/shared/fields/field-sample.ts'
 import { parseString } from '../../../src-main/shared/json/json-scanner.ts'
 import { formatField, metadataFields, type RecordField } from '../../../src-main/shared/fields/record-field.ts'
@@ -9,7 +10,7 @@ export interface KnownField {
   readonly counts: Map<string, number>
 }
 
-/** By their spelling in a query. */
+/** The fields by their name in a query, such as `customer.city`. */
 export type KnownFields = ReadonlyMap<string, KnownField>
 
 /** Example JSON for the topic's schemas. Only its field names are real. */
@@ -31,11 +32,14 @@ export function collectFields(rows: readonly RecordRow[], examples?: SchemaExamp
   for (const row of rows.slice(-rowsMax).filter(it => it.control === null && it.damage === undefined)) {
     for (const root of ['value', 'key'] as const) {
       const text = row[root]?.text ?? ''
-      // A value that reaches the end of the text has been cut off.
-      for (const { steps, json } of listFieldPaths(text)) add({ root, steps }, text.endsWith(json) ? undefined : readScalar(json))
+      for (const { steps, json } of listFieldPaths(text)) {
+        // A row has only the start of a long text. A value that no closing bracket follows may be incomplete.
+        const isTruncated = text.endsWith(json)
+        add({ root, steps }, isTruncated ? undefined : readScalar(json))
+      }
     }
-    add({ root: 'key', steps: [] }, readWhole(row.key))
-    for (const { name, value } of row.headers) add({ root: 'header', name }, readWhole(value))
+    add({ root: 'key', steps: [] }, readUntruncatedText(row.key))
+    for (const { name, value } of row.headers) add({ root: 'header', name }, readUntruncatedText(value))
     add({ root: 'partition' }, String(row.partition))
   }
   for (const root of ['value', 'key'] as const) {
@@ -46,6 +50,8 @@ export function collectFields(rows: readonly RecordRow[], examples?: SchemaExamp
   return known
 }
 
+/** Returns a string without its quotes, and a number, boolean or null as it is. Returns undefined for an object or an array. */
 const readScalar = (json: string): string | undefined => (/^[{["]/.test(json) ? parseString(json) : json)
 
-const readWhole = (preview: Preview | null): string | undefined => (preview?.truncated === false ? preview.text : undefined)
+const readUntruncatedText = (preview: Preview | null): string | undefined =>
+  preview?.truncated === false ? preview.text : undefined

@@ -1,3 +1,5 @@
+// A finding is a problem, risk or hint that monitoring has detected. An application is a consumer group or, for clients outside groups,
+// all clients with the same client id.
 import { Lightbulb, OctagonAlert, TriangleAlert } from 'lucide-react'
 import type { Application } from '../../../src-main/contract/views/applications.ts'
 import type { Finding } from '../../../src-main/contract/views/findings.ts'
@@ -8,20 +10,21 @@ import { classes } from '../../widgets/classes.ts'
 import styles from './applications.module.css'
 import { texts } from './texts.ts'
 
-/** Groups findings by application id, keeping the most severe first. Applications without findings are omitted. */
+/** Groups findings by application id, in their original order. Applications without findings are omitted. */
 export function groupFindingsByApplication(
   applications: readonly Application[],
   findings: readonly Finding[],
 ): Map<string, Finding[]> {
+  // `about` is the subject of a finding. Its `keys` identify clients, in the same way as an application's `clients`.
   const isAbout = ({ clients, isGroup, name }: Application, { about, groups }: Finding) =>
     about.kind === 'group'
       ? isGroup && groups.includes(name)
       : about.kind === 'clients' && about.keys.some(key => clients.includes(key))
-  const all = applications.map(it => [it.id, findings.filter(finding => isAbout(it, finding))] as const)
-  return new Map(all.filter(([, own]) => own.length > 0))
+  const findingsById = applications.map(it => [it.id, findings.filter(finding => isAbout(it, finding))] as const)
+  return new Map(findingsById.filter(([, applicationFindings]) => applicationFindings.length > 0))
 }
 
-const marks = { problem: [OctagonAlert, 'bad'], risk: [TriangleAlert, 'warn'], hint: [Lightbulb, 'muted'] } as const
+const iconAndToneByLevel = { problem: [OctagonAlert, 'bad'], risk: [TriangleAlert, 'warn'], hint: [Lightbulb, 'muted'] } as const
 /** The most findings to list in the tooltip. */
 const shownMax = 5
 
@@ -36,7 +39,7 @@ interface FindingBadgeProps {
 export function FindingBadge({ connection, name, findings }: FindingBadgeProps) {
   const [worst] = findings
   if (worst === undefined) return null
-  const [Icon, tone] = marks[worst.level]
+  const [Icon, tone] = iconAndToneByLevel[worst.level]
   return (
     <button
       type="button"

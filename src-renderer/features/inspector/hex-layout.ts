@@ -1,11 +1,13 @@
+// The layout, scrolling and keyboard navigation of the hex view, which draws only the rows that are visible.
 /** A row of 16 bytes needs this width. Narrower panes have 8. */
 const wideRowPx = 620
 export const bytesPerRowIn = (widthPx: number): number => (widthPx < wideRowPx ? 8 : 16)
 export const rowPx = 18
-/** Browsers limit an element's height to about 30 million pixels. Larger content scrolls proportionally. */
+/** Browsers limit an element's height to about 30 million pixels. This limit stays well below that. */
 const contentPxMax = 12_000_000
 
 export interface HexWindow {
+  /** The height of the scrollable content. */
   readonly contentPx: number
   readonly firstRow: number
   readonly rowCount: number
@@ -14,76 +16,77 @@ export interface HexWindow {
 }
 
 /**
- * The rows to draw. As long as all rows fit into the content, each has a fixed position. Otherwise the scroll bar only selects the part
- * shown.
+ * Returns the rows to draw. If all rows fit into `contentPxMax`, each has a fixed position. Otherwise the scroll position is mapped
+ * proportionally to a row, which is drawn at the top of the viewport.
  */
 export function hexWindow(totalBytes: number, scrollTop: number, viewportPx: number, bytesPerRow = 16): HexWindow {
-  const rows = Math.ceil(totalBytes / bytesPerRow)
-  const contentPx = Math.min(rows * rowPx, contentPxMax)
-  const onScreen = Math.ceil(viewportPx / rowPx) + 1
-  if (rows * rowPx <= contentPxMax) {
-    const firstRow = Math.max(0, Math.min(rows - 1, Math.floor(scrollTop / rowPx)))
-    return { contentPx, firstRow, rowCount: Math.max(0, Math.min(onScreen, rows - firstRow)), topPx: firstRow * rowPx }
+  const totalRows = Math.ceil(totalBytes / bytesPerRow)
+  const contentPx = Math.min(totalRows * rowPx, contentPxMax)
+  const rowsOnScreen = Math.ceil(viewportPx / rowPx) + 1
+  if (totalRows * rowPx <= contentPxMax) {
+    const firstRow = Math.max(0, Math.min(totalRows - 1, Math.floor(scrollTop / rowPx)))
+    return { contentPx, firstRow, rowCount: Math.max(0, Math.min(rowsOnScreen, totalRows - firstRow)), topPx: firstRow * rowPx }
   }
-  const share = Math.max(0, Math.min(1, scrollTop / Math.max(1, contentPx - viewportPx)))
-  const lastFirst = rows - Math.floor(viewportPx / rowPx)
-  const firstRow = Math.round(share * lastFirst)
-  return { contentPx, firstRow, rowCount: Math.min(onScreen, rows - firstRow), topPx: scrollTop }
+  const scrolledFraction = Math.max(0, Math.min(1, scrollTop / Math.max(1, contentPx - viewportPx)))
+  const firstRowMax = totalRows - Math.floor(viewportPx / rowPx)
+  const firstRow = Math.round(scrolledFraction * firstRowMax)
+  return { contentPx, firstRow, rowCount: Math.min(rowsOnScreen, totalRows - firstRow), topPx: scrollTop }
 }
 
 /** The scroll position that shows a byte, or undefined if it is already visible. */
 export function scrollTopFor(
-  at: number,
+  position: number,
   totalBytes: number,
   scrollTop: number,
   viewportPx: number,
   bytesPerRow = 16,
 ): number | undefined {
-  const rows = Math.ceil(totalBytes / bytesPerRow)
-  const row = Math.floor(at / bytesPerRow)
-  const shown = Math.max(1, Math.floor(viewportPx / rowPx))
+  const totalRows = Math.ceil(totalBytes / bytesPerRow)
+  const row = Math.floor(position / bytesPerRow)
+  const fullyVisibleRows = Math.max(1, Math.floor(viewportPx / rowPx))
   const { contentPx, firstRow } = hexWindow(totalBytes, scrollTop, viewportPx, bytesPerRow)
-  if (row >= firstRow && row < firstRow + shown) return undefined
-  const firstVisible = row < firstRow ? row : row - shown + 1
-  if (contentPx === rows * rowPx) return firstVisible * rowPx
-  return (firstVisible / Math.max(1, rows - shown)) * (contentPx - viewportPx)
+  if (row >= firstRow && row < firstRow + fullyVisibleRows) return undefined
+  const newFirstRow = row < firstRow ? row : row - fullyVisibleRows + 1
+  const hasFixedPositions = contentPx === totalRows * rowPx
+  if (hasFixedPositions) return newFirstRow * rowPx
+  return (newFirstRow / Math.max(1, totalRows - fullyVisibleRows)) * (contentPx - viewportPx)
 }
 
-const digits = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'))
+const hexByByte = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'))
 
-export const byteHex = (byte: number): string => digits[byte] ?? '??'
+export const byteHex = (byte: number): string => hexByByte[byte] ?? '??'
 export const byteCharacter = (byte: number): string => (byte >= 0x20 && byte < 0x7f ? String.fromCharCode(byte) : '·')
-export const hexPositionText = (at: number): string => at.toString(16).padStart(8, '0')
+export const hexPositionText = (position: number): string => position.toString(16).padStart(8, '0')
 
-/** The byte that a key moves the cursor to, or undefined for other keys. */
+/** Returns the position to which a pressed key moves the cursor, or undefined if it is not a navigation key. */
 export function byteTarget(
   key: string,
   hasModifier: boolean,
-  at: number,
+  position: number,
   pageRows: number,
   totalBytes: number,
   bytesPerRow = 16,
 ): number | undefined {
-  const last = totalBytes - 1
-  const clamp = (target: number) => Math.max(0, Math.min(last, target))
-  const rowStart = at - (at % bytesPerRow)
+  const lastPosition = totalBytes - 1
+  const clamp = (target: number) => Math.max(0, Math.min(lastPosition, target))
+  const rowStart = position - (position % bytesPerRow)
   switch (key) {
     case 'ArrowRight':
-      return clamp(at + 1)
+      return clamp(position + 1)
     case 'ArrowLeft':
-      return clamp(at - 1)
+      return clamp(position - 1)
     case 'ArrowDown':
-      return at + bytesPerRow > last ? at : at + bytesPerRow
+      return position + bytesPerRow > lastPosition ? position : position + bytesPerRow
     case 'ArrowUp':
-      return at < bytesPerRow ? at : at - bytesPerRow
+      return position < bytesPerRow ? position : position - bytesPerRow
     case 'PageDown':
-      return clamp(at + pageRows * bytesPerRow)
+      return clamp(position + pageRows * bytesPerRow)
     case 'PageUp':
-      return clamp(at - pageRows * bytesPerRow)
+      return clamp(position - pageRows * bytesPerRow)
     case 'Home':
       return hasModifier ? 0 : rowStart
     case 'End':
-      return clamp(hasModifier ? last : rowStart + bytesPerRow - 1)
+      return clamp(hasModifier ? lastPosition : rowStart + bytesPerRow - 1)
     default:
       return undefined
   }

@@ -23,6 +23,7 @@ interface ConfigFormProps {
   readonly config: ConnectorConfig
   /** The saved config, before any edits. */
   readonly stored: ConnectorConfig
+  /** The settings that the connector's plugin defines, with the worker's validation errors. */
   readonly fields: readonly ConnectorField[]
   /** False until the user tries to save, so that a new form shows no errors for its empty fields. */
   readonly showsMissing: boolean
@@ -32,22 +33,26 @@ interface ConfigFormProps {
   readonly onFieldBlur: () => void
 }
 
+/** The form for a Kafka Connect connector's config. It shows the important settings at first, and the others on request. */
 export function ConfigForm(props: ConfigFormProps) {
   const { config, fields, onChange } = props
+  // The settings that the user has configured, edited or added. They stay visible even while they are empty.
   const [touched, setTouched] = useState<ReadonlySet<string>>(new Set(Object.keys(config)))
-  const [find, setFind] = useState(props.initialSearch)
+  const [searchText, setSearchText] = useState(props.initialSearch)
   const [showsAll, setShowsAll] = useState(false)
   const touch = (name: string) => setTouched(new Set([...touched, name]))
+  /** Undefined removes the setting. */
   const set = (name: string, value: string | undefined) => {
-    const { [name]: _before, ...others } = config
+    const { [name]: _oldValue, ...others } = config
     touch(name)
     onChange(value === undefined ? others : { ...config, [name]: value })
   }
-  const searchedName = find.trim()
+  const searchedName = searchText.trim()
+  // A name that the plugin does not define can be added as a custom setting.
   const isAddable = /^\S+$/.test(searchedName) && !touched.has(searchedName) && !fields.some(({ name }) => name === searchedName)
   return (
     <>
-      {props.isNew && <Identity {...props} set={set} />}
+      {props.isNew && <NameAndPluginFields {...props} set={set} />}
       {config['connector.class'] === undefined ? (
         <p className="muted">{words.begin}</p>
       ) : (
@@ -58,8 +63,8 @@ export function ConfigForm(props: ConfigFormProps) {
               placeholder={words.find}
               hideLabel={true}
               type="search"
-              value={find}
-              onChange={setFind}
+              value={searchText}
+              onChange={setSearchText}
               onKeyDown={event => event.key === 'Enter' && event.preventDefault()}
             />
           </div>
@@ -67,7 +72,7 @@ export function ConfigForm(props: ConfigFormProps) {
           {fields.length > 0 && <Checkbox label={words.all(fields.length)} checked={showsAll} onChange={setShowsAll} />}
         </div>
       )}
-      {groupFields(fields, { touched, find, showsAll }).map(([title, group]) => (
+      {groupFields(fields, { touched, find: searchText, showsAll }).map(([title, group]) => (
         <fieldset key={title} className={styles.group}>
           <legend>{title}</legend>
           {group.map(field => (
@@ -79,12 +84,12 @@ export function ConfigForm(props: ConfigFormProps) {
   )
 }
 
-type WithSet = ConfigFormProps & { readonly set: (name: string, value: string | undefined) => void }
+type FieldProps = ConfigFormProps & { readonly set: (name: string, value: string | undefined) => void }
 
-function Identity({ connection, config, fields, showsMissing, set, onFieldBlur }: WithSet) {
+function NameAndPluginFields({ connection, config, fields, showsMissing, set, onFieldBlur }: FieldProps) {
   const plugins = useCall('connect.plugins', { connection })
-  const chosen = config['connector.class']
-  const shown = chosen === undefined ? words.choosePlugin : pluginName(chosen)
+  const pluginClass = config['connector.class']
+  const shown = pluginClass === undefined ? words.choosePlugin : pluginName(pluginClass)
   const options = plugins.data?.map(it => ({ value: it.className, label: pluginName(it.className), hint: it.type })) ?? []
   return (
     <div className={styles.identity}>
@@ -98,7 +103,7 @@ function Identity({ connection, config, fields, showsMissing, set, onFieldBlur }
       />
       <SearchSelect
         label={`${words.plugin}: ${shown}`}
-        value={chosen ?? ''}
+        value={pluginClass ?? ''}
         shown={shown}
         // A worker lists a plugin once for each version.
         options={() => [...new Map(options.map(it => [it.value, it])).values()]}
@@ -111,17 +116,20 @@ function Identity({ connection, config, fields, showsMissing, set, onFieldBlur }
   )
 }
 
-function Setting({ field, config, stored, showsMissing, set, onFieldBlur }: WithSet & { readonly field: ConnectorField }) {
+function Setting({ field, config, stored, showsMissing, set, onFieldBlur }: FieldProps & { readonly field: ConnectorField }) {
   const { name, type, documentation } = field
   const value = config[name]
   const isSecret = type === 'PASSWORD' || hasSecretName(name)
+  // A saved secret is never sent to the UI. `hiddenSecret` takes its place, and means that the secret stays unchanged.
   const isSavedSecret = value === hiddenSecret
+  const valueWhenCleared = stored[name] === hiddenSecret ? hiddenSecret : undefined
   const choices = type === 'BOOLEAN' ? ['true', 'false'] : field.recommended
+  // Explains a number in readable units, such as a duration for a value in milliseconds.
   const meaning = isNumberField(field)
     ? valueMeaning(name, value === undefined ? field.defaultValue : plainSetting(name, value))
     : null
   // A single-line input would drop the line breaks in a query or a certificate.
-  const isLong = value?.includes('\n') === true
+  const isMultiline = value?.includes('\n') === true
   return (
     <div className={styles.setting}>
       <div>
@@ -134,14 +142,14 @@ function Setting({ field, config, stored, showsMissing, set, onFieldBlur }: With
         label={name}
         hideLabel
         mono
-        readOnly={isLong}
+        readOnly={isMultiline}
         {...(isSecret ? { type: 'password', autoComplete: 'new-password' } : {})}
-        suggestions={isSecret || isLong ? [] : [...new Set(choices)]}
+        suggestions={isSecret || isMultiline ? [] : [...new Set(choices)]}
         value={isSavedSecret ? '' : (value ?? '')}
         placeholder={isSavedSecret ? words.kept : (field.defaultValue ?? '')}
-        hint={isLong ? words.severalLines : (meaning ?? undefined)}
+        hint={isMultiline ? words.severalLines : (meaning ?? undefined)}
         error={value === undefined && !showsMissing ? undefined : field.errors[0]}
-        onChange={text => set(name, text === '' ? (stored[name] === hiddenSecret ? hiddenSecret : undefined) : text)}
+        onChange={text => set(name, text === '' ? valueWhenCleared : text)}
         onBlur={onFieldBlur}
       />
       {value !== undefined && (

@@ -1,5 +1,5 @@
 import type { ConnectorSummary } from '../../../src-main/contract/views/connect.ts'
-import { firstCause, type Cause as SentenceRule, type Sentence } from '../../common/monitoring/sentence.ts'
+import { firstCause as applyFirstRule, type Cause as SentenceRule, type Sentence } from '../../common/monitoring/sentence.ts'
 import type { Tone } from '../../widgets/display/tone.ts'
 import { texts } from './texts.ts'
 
@@ -68,6 +68,7 @@ const sentenceRules = {
   },
   'no tasks': ({ connector: { name, tasks } }) =>
     tasks.length === 0 ? { tone: 'warn', main: sentenceTexts.noTasks(name), rest: sentenceTexts.nothingMoves } : undefined,
+  // This rule always applies, so there is always a sentence.
   runs({ connector }) {
     const areAllTasksRunning = listTaskIds(connector, 'RUNNING').length === connector.tasks.length
     return {
@@ -79,7 +80,7 @@ const sentenceRules = {
 } as const satisfies Readonly<Record<string, SentenceRule<ConnectorContext>>>
 
 export const describeConnector = (connector: ConnectorSummary, trace?: string): Sentence =>
-  firstCause<ConnectorContext>(sentenceRules, { connector, trace }) as Sentence
+  applyFirstRule<ConnectorContext>(sentenceRules, { connector, trace }) as Sentence
 
 /** Returns the selected connector if it has failed, and otherwise the first failed one. */
 export const findFailedConnector = (all: readonly ConnectorSummary[], selected: string | null): ConnectorSummary | undefined =>
@@ -108,8 +109,10 @@ export const pluginName = (className: string): string => className.replace(/^.*\
 
 export interface WorkerLoad {
   readonly worker: string
+  /** The connectors that have their instance or a task on this worker. */
   readonly connectors: readonly string[]
   readonly tasks: number
+  /** The number of failed tasks and connector instances. */
   readonly failed: number
 }
 
@@ -130,9 +133,14 @@ export function computeWorkerLoads(all: readonly ConnectorSummary[]): WorkerLoad
   })
 }
 
+/** A line such as `  at org.example.Sink.put(…)` or `  ... 12 more`. */
+const stackFrameLine = /^\s+(at |\.\.\. \d)/
+/** The package in a name such as `org.apache.kafka.connect.errors.DataException`. */
+const exceptionPackage = /\b(?:[a-z_]\w*\.){2,}(?=[A-Z]\w*(?:Exception|Error)\b)/g
+
 /** Extracts the exception lines from a stack trace, without package names or stack frames. */
 export const extractCauses = (trace: string): string[] =>
   trace
     .split(/\r?\n/)
-    .filter(line => line.trim() !== '' && !/^\s+(at |\.\.\. \d)/.test(line))
-    .map(line => line.replace(/\b(?:[a-z_]\w*\.){2,}(?=[A-Z]\w*(?:Exception|Error)\b)/g, ''))
+    .filter(line => line.trim() !== '' && !stackFrameLine.test(line))
+    .map(line => line.replace(exceptionPackage, ''))

@@ -1,3 +1,5 @@
+// The Labs page teaches Kafka on a cluster of its own. There are two kinds of lab. An *experiment* asks a question, lets the user predict
+// the answer, and then runs to show what really happens. An *interactive lab* lets the user operate a producer or consumers freely.
 import { Check } from 'lucide-react'
 import { useState, type CSSProperties } from 'react'
 import type { ExperimentArea, ExperimentView } from '../../../src-main/contract/views/labs.ts'
@@ -25,29 +27,29 @@ export function LabsPage({ lab }: { readonly lab?: string }) {
   const { data: cluster } = useLatest('labs.cluster', {})
   const experiments = useCall('labs.experiments', {})
   /** The prediction that the user made for a question in the list. */
-  const [answer, setAnswer] = useState<{ readonly lab: string; readonly choice: string } | null>(null)
-  const entry = labs.find(({ name }) => name === lab)
-  const title = entry?.title ?? experiments.data?.find(({ name }) => name === lab)?.title
+  const [prediction, setPrediction] = useState<{ readonly lab: string; readonly choice: string } | null>(null)
+  const interactiveLab = labs.find(({ name }) => name === lab)
+  const title = interactiveLab?.title ?? experiments.data?.find(({ name }) => name === lab)?.title
   const open = (name: string, choice?: string) => {
-    setAnswer(choice === undefined ? null : { lab: name, choice })
+    setPrediction(choice === undefined ? null : { lab: name, choice })
     openPage({ kind: 'labs', lab: name })
   }
   return (
     <Page label={title ?? texts.title}>
       {typeof cluster?.failure === 'string' && <Banner tone="bad">{texts.notStarted(cluster.failure)}</Banner>}
-      {entry === undefined ? (
+      {interactiveLab === undefined ? (
         <Loaded state={experiments}>
-          {known => {
+          {loadedExperiments => {
             if (lab === undefined)
               return (
                 <ListOfLabs
                   labs={labs}
-                  experiments={known}
+                  experiments={loadedExperiments}
                   clusterText={texts.cluster[cluster?.state ?? 'starting']}
                   onOpen={open}
                 />
               )
-            const experiment = known.find(({ name }) => name === lab)
+            const experiment = loadedExperiments.find(({ name }) => name === lab)
             if (experiment === undefined)
               return (
                 <EmptyState
@@ -59,15 +61,15 @@ export function LabsPage({ lab }: { readonly lab?: string }) {
               <ExperimentPage
                 key={lab}
                 experiment={experiment}
-                all={known}
-                expected={answer?.lab === lab ? answer.choice : undefined}
+                all={loadedExperiments}
+                expected={prediction?.lab === lab ? prediction.choice : undefined}
                 onOpen={open}
               />
             )
           }}
         </Loaded>
       ) : (
-        <entry.content />
+        <interactiveLab.content />
       )}
     </Page>
   )
@@ -129,6 +131,7 @@ function ListOfLabs({ labs, experiments, clusterText, onOpen }: ListProps) {
   )
 }
 
+/** Shows an experiment's question with its choices, and its `actors`: the clients and brokers that take part. */
 const NextQuestion = ({
   experiment,
   breadcrumb,
@@ -151,19 +154,22 @@ const NextQuestion = ({
 
 interface ChapterProps extends Pick<ListProps, 'experiments' | 'onOpen'> {
   readonly area: ExperimentArea
+  /** The names of the experiments that the user has answered. */
   readonly answered: readonly string[]
+  /** The name of the first unanswered experiment. */
   readonly next: string | undefined
 }
 
+/** Lists the experiments of one subject area, below a progress bar. */
 function Chapter({ area, experiments, answered, next, onOpen }: ChapterProps) {
-  const done = experiments.filter(({ name }) => answered.includes(name)).length / experiments.length
+  const answeredFraction = experiments.filter(({ name }) => answered.includes(name)).length / experiments.length
   return (
     <section aria-label={texts.areas[area]}>
       <div
         className={styles.path}
-        data-begun={done > 0}
+        data-begun={answeredFraction > 0}
         data-next={experiments.some(({ name }) => name === next)}
-        style={{ '--done': `${done * 100}%` } as CSSProperties}
+        style={{ '--done': `${answeredFraction * 100}%` } as CSSProperties}
       />
       <h2 className={styles.chapter}>{texts.areas[area]}</h2>
       <ul>

@@ -13,7 +13,10 @@ const words = texts.features
 /** Formats a level as its release name if it has one, such as `4.3-IV0`, and otherwise as its number. */
 export const formatFeatureLevel = ({ level, name }: FeatureLevel): string => name ?? String(level)
 
-/** Formats the supported levels as a range, such as `17 – 30`, or as a single level. */
+/**
+ * Formats the levels that all brokers support as a range, such as `17 – 30`, or as a single level. `isMixed` means that the brokers
+ * support different ranges, as during an upgrade.
+ */
 export function formatSupportedLevels({ supported, isMixed }: Pick<FeatureView, 'supported' | 'isMixed'>): string {
   if (supported === null) return isMixed ? words.noneInCommon : unknownText
   const min = formatFeatureLevel(supported.min)
@@ -31,7 +34,10 @@ export function describeFeature({ name, finalized, supported, isMixed }: Feature
 /** Feature levels rarely change. */
 const refreshMs = 10_000
 
-/** Lists the cluster's finalized and supported feature levels. */
+/**
+ * Lists the cluster's finalized and supported feature levels. `isStale` means that the page already warns about outdated data, so the
+ * card does not repeat the warning.
+ */
 export function FeaturesCard({ connection, isStale }: { readonly connection: string; readonly isStale: boolean }) {
   const { data, failure, asOfMs, reload } = useCall('cluster.features', { connection }, { refreshMs })
   const retry = () => void reload()

@@ -22,7 +22,7 @@ export function SearchList({
   initialValue = '',
   onChoose,
   placeholder,
-  nothing,
+  nothing: emptyMessage,
   ...listProps
 }: SearchListProps) {
   const [text, setText] = useState('')
@@ -43,6 +43,7 @@ export function SearchList({
         value={text}
         onChange={event => {
           setText(event.target.value)
+          // The highlighted option may no longer be listed, so the highlight is reset.
           listbox.activate(undefined)
         }}
         onKeyDown={event => {
@@ -55,7 +56,7 @@ export function SearchList({
         <OptionList key={text} {...listProps} listbox={listbox} />
       ) : (
         <div role="status" className={styles.groupLabel}>
-          {nothing}
+          {emptyMessage}
         </div>
       )}
     </>

@@ -6,6 +6,7 @@ import { texts } from '../texts.ts'
 const words = texts.storage
 
 export interface StorageProblem {
+  /** Identifies the problem in a rendered list. */
   readonly key: string
   readonly text: string
 }
@@ -24,21 +25,23 @@ export function storageProblems(overview: ClusterOverview | undefined, local: Lo
 /** How many partitions are listed by name. The rest are only counted. */
 const namedMax = 3
 
+/** Describes the partitions that the log cleaner has stopped compacting after an error, in one topic or in all. */
 export function uncleanableProblems(local: LocalClusterView | undefined, topic?: string): StorageProblem[] {
   return (local?.brokers ?? []).flatMap(({ brokerId, uncleanable }) => {
-    const ours = uncleanable.filter(one => topic === undefined || belongsToTopic(topic, one.partition))
-    const key = (partition: string) => `uncleanable ${brokerId} ${partition}`
-    const named = ours.slice(0, namedMax).map(({ partition, error }) => ({
-      key: key(partition),
+    const partitions = uncleanable.filter(it => topic === undefined || belongsToTopic(topic, it.partition))
+    const toKey = (partition: string) => `uncleanable ${brokerId} ${partition}`
+    const namedProblems = partitions.slice(0, namedMax).map(({ partition, error }) => ({
+      key: toKey(partition),
       text: words.notCompacted(brokerId, partition, error),
     }))
-    const rest = ours.length - named.length
-    return rest === 0
-      ? named
-      : [...named, { key: key('rest'), text: words.moreNotCompacted(brokerId, plural(rest, 'more partition')) }]
+    const unnamedCount = partitions.length - namedProblems.length
+    return unnamedCount === 0
+      ? namedProblems
+      : [...namedProblems, { key: toKey('rest'), text: words.moreNotCompacted(brokerId, plural(unnamedCount, 'more partition')) }]
   })
 }
 
+/** `partition` is a name such as `orders-3`. */
 const belongsToTopic = (topic: string, partition: string): boolean => partition.slice(0, partition.lastIndexOf('-')) === topic
 
 /** For example `checking 1.2 GB of 3.4 GB after an unclean stop, 35%`. */

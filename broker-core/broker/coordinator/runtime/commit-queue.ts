@@ -1,18 +1,19 @@
 import type { Timers, CancelTimer } from '../../../kafka/env/clock.ts'
 
-/** Work that starts when the high watermark has passed `offset`. */
+/** A record that a coordinator has appended to its log at `offset`, with the work that waits until the high watermark has passed it. */
 interface AwaitingCommit {
   readonly offset: number
-  /** Sends the responses. After the deadline `expire` is called instead; the rest of the work stays. */
+  /** Sends the responses once the record is committed. Not called if the entry has expired. */
   release(): void
+  /** Sends error responses instead, because the commit has timed out or the leadership has ended. */
   expire(): void
-  /** What must follow the commit, however long it takes. */
+  /** Does the work that must follow the commit. Called even if the entry has expired. */
   perform(): void
 }
 
 /**
- * Work in order of offsets. If an offset is not committed within `timeoutMs`, its entry expires: the clients learn that the
- * coordinator is not available and try again. Work that must follow the commit is still done.
+ * Holds back a coordinator's responses until their records are committed (replicated). Entries are in offset order. If an offset is not
+ * committed within `timeoutMs`, its entry expires: the clients learn that the coordinator is not available, and try again.
  */
 export class CommitQueue {
   readonly #timers: Timers
@@ -36,7 +37,7 @@ export class CommitQueue {
   push(entry: AwaitingCommit): void {
     this.#waiting.push({ entry, since: this.#turn, expired: false })
     this.advance(this.#highWatermark)
-    this.#arm()
+    this.#startExpiryTimer()
   }
 
   /** All offsets below `highWatermark` are committed. */
@@ -60,7 +61,7 @@ export class CommitQueue {
   }
 
   /** An entry expires when the timer fires for the second time, which is between half the timeout and the full timeout. */
-  #arm(): void {
+  #startExpiryTimer(): void {
     if (this.#cancelTimer !== undefined || this.#waiting.length === 0) return
     this.#cancelTimer = this.#timers.after(this.#timeoutMs / 2, () => {
       this.#cancelTimer = undefined
@@ -70,7 +71,7 @@ export class CommitQueue {
         waiting.expired = true
         waiting.entry.expire()
       }
-      this.#arm()
+      this.#startExpiryTimer()
     })
   }
 }

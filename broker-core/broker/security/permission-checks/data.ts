@@ -1,3 +1,5 @@
+// The ACL checks of the APIs about records and their offsets. Each check runs before the API's handler, which it calls as `next`.
+// It passes on only the authorized topics, and adds the other topics to the response with TOPIC_AUTHORIZATION_FAILED.
 import { aclOperation, aclResource, clusterName } from '../../../kafka/model/acls.ts'
 import { errorCode } from '../../../kafka/model/kafka-errors.ts'
 import { produce } from '../../../kafka/protocol/messages/00-produce.ts'
@@ -19,11 +21,11 @@ import {
   transactionalIdAuthorizationFailed,
 } from './permission-check.ts'
 
-const refusedTopic = errorCode(topicAuthorizationFailed)
+const topicDeniedCode = errorCode(topicAuthorizationFailed)
 
 const produceCheck = permissionCheck(produce, ({ access, context, image, next, request }) => {
   const { transactionalId } = request
-  const refused = (topics: typeof request.topicData, error: number) =>
+  const toErrorResults = (topics: typeof request.topicData, error: number) =>
     topics.map(({ name, partitionData, topicId }) => ({
       name,
       topicId,
@@ -38,39 +40,39 @@ const produceCheck = permissionCheck(produce, ({ access, context, image, next, r
         currentLeader: { leaderId: -1, leaderEpoch: -1 },
       })),
     }))
-  const answer = (topics: typeof request.topicData, error: number) => {
-    // WIRE-13: without a reply, only closing the connection tells the client.
+  const rejectRequest = (topics: typeof request.topicData, error: number) => {
+    // With acks=0 there is no response, so the only way to tell the client is to close the connection (WIRE-13).
     if (request.acks === 0) throw new ConnectionMustClose('not authorized to produce with acks=0')
-    return { responses: refused(topics, error), throttleTimeMs: 0, nodeEndpoints: [] }
+    return { responses: toErrorResults(topics, error), throttleTimeMs: 0, nodeEndpoints: [] }
   }
-  if (
+  const isTransactionDenied =
     hasTransactions(request) &&
-    !(transactionalId !== null && access.may(aclOperation.write, aclResource.transactionalId, transactionalId))
-  )
-    return answer(request.topicData, errorCode(transactionalIdAuthorizationFailed))
+    (transactionalId === null || !access.may(aclOperation.write, aclResource.transactionalId, transactionalId))
+  if (isTransactionDenied) return rejectRequest(request.topicData, errorCode(transactionalIdAuthorizationFailed))
   const mayWrite = (topic: (typeof request.topicData)[number]) => {
+    // From version 13 on, topics are identified by id. An unknown id is passed on, so that the handler reports it.
     const name = context.apiVersion < 13 ? topic.name : topicNameOf(image(), { topicId: topic.topicId })
     return name === undefined || access.may(aclOperation.write, aclResource.topic, name)
   }
   const topics = splitByPermission(request.topicData, mayWrite)
   if (topics.refused.length === 0) return next(request)
-  if (topics.allowed.length === 0 || request.acks === 0) return answer(topics.refused, refusedTopic)
+  if (topics.allowed.length === 0 || request.acks === 0) return rejectRequest(topics.refused, topicDeniedCode)
   return mapResponse(next({ ...request, topicData: topics.allowed }), response => ({
     ...response,
-    responses: [...response.responses, ...refused(topics.refused, refusedTopic)],
+    responses: [...response.responses, ...toErrorResults(topics.refused, topicDeniedCode)],
   }))
 })
 
-/** As in Kafka, only the first batch of each partition is looked at. */
+/** As in Kafka, only the first batch of each partition is checked. */
 function hasTransactions({ topicData }: RequestOf<typeof produce>): boolean {
   return topicData.some(({ partitionData }) =>
     partitionData.some(({ records }) => {
-      const first = records?.chunks[0]
+      const firstChunk = records?.chunks[0]
       return (
-        first !== undefined &&
-        first.length >= batchHeaderBytes &&
-        batchMagic(first, 0) === currentMagic &&
-        batchIsTransactional(first, 0)
+        firstChunk !== undefined &&
+        firstChunk.length >= batchHeaderBytes &&
+        batchMagic(firstChunk, 0) === currentMagic &&
+        batchIsTransactional(firstChunk, 0)
       )
     }),
   )
@@ -81,11 +83,11 @@ const listOffsetsCheck = permissionCheck(listOffsets, ({ access, next, request }
     access.may(aclOperation.describe, aclResource.topic, name),
   )
   if (refused.length === 0) return next(request)
-  const topics = refused.map(({ name, partitions }) => ({
+  const deniedResults = refused.map(({ name, partitions }) => ({
     name,
     partitions: partitions.map(({ partitionIndex }) => ({
       partitionIndex,
-      errorCode: refusedTopic,
+      errorCode: topicDeniedCode,
       timestamp: -1,
       offset: -1,
       leaderEpoch: -1,
@@ -93,7 +95,7 @@ const listOffsetsCheck = permissionCheck(listOffsets, ({ access, next, request }
   }))
   return mapResponse(next({ ...request, topics: allowed }), response => ({
     ...response,
-    topics: [...response.topics, ...topics],
+    topics: [...response.topics, ...deniedResults],
   }))
 })
 
@@ -102,30 +104,32 @@ const deleteRecordsCheck = permissionCheck(deleteRecords, ({ access, next, reque
     access.may(aclOperation.delete, aclResource.topic, name),
   )
   if (refused.length === 0) return next(request)
-  const topics = refused.map(({ name, partitions }) => ({
+  const deniedResults = refused.map(({ name, partitions }) => ({
     name,
-    partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, lowWatermark: -1, errorCode: refusedTopic })),
+    partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, lowWatermark: -1, errorCode: topicDeniedCode })),
   }))
   return mapResponse(next({ ...request, topics: allowed }), response => ({
     ...response,
-    topics: [...response.topics, ...topics],
+    topics: [...response.topics, ...deniedResults],
   }))
 })
 
-/** Followers have the permission for the cluster; consumers need one for each topic. */
+/** Followers are authorized by ClusterAction on the cluster. Consumers need Describe on each topic. */
 const offsetForLeaderEpochCheck = permissionCheck(offsetForLeaderEpoch, ({ access, next, request }) => {
-  if (access.may(aclOperation.clusterAction, aclResource.cluster, clusterName, true)) return next(request)
+  // A quiet check is not recorded as a denial, because consumers are not expected to pass this one.
+  const isQuiet = true
+  if (access.may(aclOperation.clusterAction, aclResource.cluster, clusterName, isQuiet)) return next(request)
   const { allowed, refused } = splitByPermission(request.topics, ({ topic }) =>
     access.may(aclOperation.describe, aclResource.topic, topic),
   )
   if (refused.length === 0) return next(request)
-  const topics = refused.map(({ partitions, topic }) => ({
+  const deniedResults = refused.map(({ partitions, topic }) => ({
     topic,
-    partitions: partitions.map(({ partition }) => ({ partition, errorCode: refusedTopic, leaderEpoch: -1, endOffset: -1 })),
+    partitions: partitions.map(({ partition }) => ({ partition, errorCode: topicDeniedCode, leaderEpoch: -1, endOffset: -1 })),
   }))
   return mapResponse(next({ ...request, topics: allowed }), response => ({
     ...response,
-    topics: [...response.topics, ...topics],
+    topics: [...response.topics, ...deniedResults],
   }))
 })
 
@@ -134,7 +138,7 @@ const describeProducersCheck = permissionCheck(describeProducers, ({ access, nex
     access.may(aclOperation.read, aclResource.topic, name),
   )
   if (refused.length === 0) return next(request)
-  const topics = refused.map(({ name, partitionIndexes }) => ({
+  const deniedResults = refused.map(({ name, partitionIndexes }) => ({
     name,
     partitions: partitionIndexes.map(partitionIndex => ({
       partitionIndex,
@@ -144,11 +148,10 @@ const describeProducersCheck = permissionCheck(describeProducers, ({ access, nex
   }))
   return mapResponse(next({ ...request, topics: allowed }), response => ({
     ...response,
-    topics: [...response.topics, ...topics],
+    topics: [...response.topics, ...deniedResults],
   }))
 })
 
-/** The checks of the APIs about records and their offsets. */
 export const dataChecks: readonly PermissionCheck[] = [
   produceCheck,
   listOffsetsCheck,

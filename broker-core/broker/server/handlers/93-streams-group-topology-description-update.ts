@@ -3,7 +3,7 @@ import { streamsGroupTopologyDescriptionUpdate } from '../../../kafka/protocol/m
 import type { GroupCoordinator } from '../../coordinator/groups/group-coordinator.ts'
 import { handler, type Handler } from '../handler.ts'
 
-/** StreamsGroupTopologyDescriptionUpdate v0 (KIP-1331): STR-11. */
+/** Handles StreamsGroupTopologyDescriptionUpdate v0 (KIP-1331, STR-11), with which a Streams client uploads its topology's description. */
 export function topologyDescriptionUpdateHandler(deps: {
   readonly groups: Pick<GroupCoordinator, 'updateTopologyDescription'>
 }): Handler<typeof streamsGroupTopologyDescriptionUpdate> {

@@ -10,27 +10,29 @@ import { Rate } from './rate.ts'
 
 /** What happens to a new connection. */
 export type ConnectionVerdict =
+  /** The connection is accepted at once. */
   | { readonly kind: 'welcome' }
   /**
-   * There are too many connections. It is closed when its first request shows that it is not from a broker, at the latest after
-   * `forMs`.
+   * There are too many connections. The new one is closed as soon as its first request shows that it is not from a broker, or after
+   * `forMs` without a request.
    */
   | { readonly kind: 'refused'; readonly forMs: number }
   /** Connections arrive too fast: nothing is answered before `forMs` have passed. */
   | { readonly kind: 'delayed'; readonly forMs: number }
   /**
-   * Above the quota of its address (KIP-612). It is closed only after `forMs`, because a client that reconnects at once would do
-   * nothing else.
+   * The address has exceeded its connection quota (KIP-612). The connection is closed, but only after `forMs`, so that the client
+   * cannot reconnect in a tight loop.
    */
   | { readonly kind: 'turned-away'; readonly forMs: number }
 
 interface ConnectionLimitsOptions {
+  /** The broker's static and dynamic configs. */
   readonly layers: BrokerLayers
   readonly nowMs: () => number
-  /** Its name may occur in `listener.name.<name>.…`. */
+  /** The listener's name, as in `listener.name.<name>.max.connections`. */
   readonly listener: string
   readonly quotas?: Pick<ConnectionQuotas, 'waitMs'>
-  /** Shared by all listeners that count together. */
+  /** Shared by the listeners whose connections count towards the same broker-wide limits. */
   readonly connections?: ConnectionCounts
 }
 
@@ -53,122 +55,126 @@ export class ConnectionCounts {
 
 const welcome: ConnectionVerdict = { kind: 'welcome' }
 /** Kafka's default, which means no limit. */
-const unlimitedFrom = 2_147_483_647
-const refusedMs = 1_000
-/**
- * Connections that one broker may have beyond the limits; it needs only a few. Further ones are treated like those of clients.
- */
-const pastMax = 32
-/** QUO-03: one window. */
+const unlimited = 2_147_483_647
+const closeAfterMs = 1_000
+/** How many connections of one other broker are exempt from the limits. Further ones are treated like those of clients. */
+const exemptPerBrokerMax = 32
+/** A connection is delayed by at most one quota window (QUO-03). */
 const delayMsMax = 10_000
 
 interface Limits {
+  /** The dynamic configs that these limits were read from. The limits are cached until this object is replaced. */
   readonly configs: MetadataImage['configs']
-  /** Of the whole broker. */
+  /** `max.connections` of the whole broker. */
   readonly connections: number
-  /** Of this listener. */
+  /** `max.connections` of this listener. */
   readonly ownConnections: number
   readonly perSecond: number
   readonly perAddress: number
+  /** Replaces `perAddress` for these addresses. */
   readonly overrides: ReadonlyMap<string, number>
 }
 
 /**
- * QUO-08: `max.connections` and `max.connection.creation.rate` of the broker or of one listener, `max.connections.per.ip` with
- * its overrides, and the quotas of addresses. All can change while the broker runs. Connections from brokers count, but are
- * accepted beyond any limit. Kafka gives brokers a listener of their own for this; here they share one with the clients, and
- * often the address too.
+ * Enforces the connection limits of one listener (QUO-08): `max.connections`, `max.connection.creation.rate`, `max.connections.per.ip`
+ * with its overrides, and the quotas of addresses. All can change while the broker is running.
+ * Connections from other brokers are counted, but are exempt from the limits. Kafka exempts its inter-broker listener. Here, brokers
+ * share a listener with the clients, so `letPast` recognizes them by their client id.
  */
 export class ConnectionLimits {
   readonly #options: ConnectionLimitsOptions
   readonly #rate: Rate
   readonly #counts: ConnectionCounts
-  /** By broker: connections that were accepted beyond a limit. */
-  readonly #past = new Map<number, number>()
-  #open = 0
+  /** For each broker id, the number of its connections that were accepted beyond a limit. */
+  readonly #exemptCounts = new Map<number, number>()
+  #openOnListener = 0
   #limits: Limits | undefined
 
   constructor(options: ConnectionLimitsOptions) {
     this.#options = options
     this.#counts = options.connections ?? new ConnectionCounts()
-    this.#rate = new Rate('whole-window', rateWindow(options.layers, ''))
+    // No prefix selects `quota.window.*`, the window of client quotas.
+    const configPrefix = ''
+    this.#rate = new Rate('whole-window', rateWindow(options.layers, configPrefix))
   }
 
   /** Decides about a connection from `address:port`. Report an accepted or delayed one to `opened` and `closed`. */
   verdict(remoteAddress: string): ConnectionVerdict {
     const { nowMs, quotas } = this.#options
-    const limits = this.#current()
+    const limits = this.#readLimits()
     const address = ipOf(remoteAddress)
-    if (this.#counts.open >= limits.connections || this.#open >= limits.ownConnections)
-      return { kind: 'refused', forMs: refusedMs }
+    if (this.#counts.open >= limits.connections || this.#openOnListener >= limits.ownConnections)
+      return { kind: 'refused', forMs: closeAfterMs }
     if (this.#counts.at(address) >= (limits.overrides.get(address) ?? limits.perAddress))
-      return { kind: 'refused', forMs: refusedMs }
+      return { kind: 'refused', forMs: closeAfterMs }
     const waitMs = quotas?.waitMs(remoteAddress) ?? 0
-    if (waitMs > 0) return { kind: 'turned-away', forMs: Math.min(waitMs, refusedMs) }
-    if (limits.perSecond >= unlimitedFrom) return welcome
+    if (waitMs > 0) return { kind: 'turned-away', forMs: Math.min(waitMs, closeAfterMs) }
+    if (limits.perSecond >= unlimited) return welcome
     this.#rate.record(1, nowMs())
     const delayMs = limits.perSecond === 0 ? delayMsMax : this.#rate.throttleMs(limits.perSecond, nowMs())
     return delayMs > 0 ? { kind: 'delayed', forMs: Math.min(delayMs, delayMsMax) } : welcome
   }
 
   opened(remoteAddress: string): void {
-    this.#open += 1
+    this.#openOnListener += 1
     this.#counts.add(ipOf(remoteAddress), 1)
   }
 
   closed(remoteAddress: string): void {
-    this.#open -= 1
+    this.#openOnListener -= 1
     this.#counts.add(ipOf(remoteAddress), -1)
   }
 
   /**
-   * Returns the broker of this cluster whose connection is accepted beyond the limits, judging by its first request: the client
-   * id must be a broker's, and that broker must be registered at this address. Like client ids in quotas, this is a name and not
-   * a proof. Call `wentPast` when the connection ends.
+   * Exempts a connection from the limits if its first request (`frame`) comes from a broker of this cluster, and returns that broker's
+   * id. The client id must be a broker's, and that broker must be registered at this address. As in quotas, the client id is not
+   * authenticated. Call `wentPast` when an exempt connection ends.
    */
   letPast(frame: Uint8Array, remoteAddress: string): number | undefined {
-    const id = this.#brokerOf(frame, remoteAddress)
-    const past = id === undefined ? 0 : (this.#past.get(id) ?? 0)
-    if (id === undefined || past >= pastMax) return undefined
-    this.#past.set(id, past + 1)
+    const id = this.#identifyBroker(frame, remoteAddress)
+    const exemptCount = id === undefined ? 0 : (this.#exemptCounts.get(id) ?? 0)
+    if (id === undefined || exemptCount >= exemptPerBrokerMax) return undefined
+    this.#exemptCounts.set(id, exemptCount + 1)
     return id
   }
 
   wentPast(brokerId: number): void {
-    const left = (this.#past.get(brokerId) ?? 1) - 1
-    if (left === 0) this.#past.delete(brokerId)
-    else this.#past.set(brokerId, left)
+    const remainingCount = (this.#exemptCounts.get(brokerId) ?? 1) - 1
+    if (remainingCount === 0) this.#exemptCounts.delete(brokerId)
+    else this.#exemptCounts.set(brokerId, remainingCount)
   }
 
-  #brokerOf(frame: Uint8Array, remoteAddress: string): number | undefined {
+  #identifyBroker(frame: Uint8Array, remoteAddress: string): number | undefined {
+    // Brokers use client ids such as `broker-2-fetcher-0` and `raft-client-2`.
     const id = /^(?:broker|raft-client)-(\d+)(?:-|$)/.exec(clientIdOf(frame) ?? '')?.[1]
     if (id === undefined) return undefined
     const { brokers, controllers } = this.#options.layers.image()
     const endpoints = [brokers, controllers].flatMap(nodes => nodes.get(Number(id))?.endpoints ?? [])
-    return endpoints.some(({ host }) => host === ipOf(remoteAddress) || !isAddress(host)) ? Number(id) : undefined
+    // A host name could resolve to any address, so it always matches.
+    return endpoints.some(({ host }) => host === ipOf(remoteAddress) || !isIpAddress(host)) ? Number(id) : undefined
   }
 
-  #current(): Limits {
+  #readLimits(): Limits {
     const { layers, listener } = this.#options
     const { configs } = layers.image()
     if (this.#limits?.configs === configs) return this.#limits
     const prefix = `listener.name.${listener.toLowerCase()}.`
-    const ofBroker = (name: string) => numberOf(brokerValue(layers, name))
+    const readLimit = (name: string) => parseLimit(brokerValue(layers, name))
     this.#limits = {
       configs,
-      connections: ofBroker('max.connections'),
-      ownConnections: ofBroker(`${prefix}max.connections`),
-      perSecond: Math.min(ofBroker('max.connection.creation.rate'), ofBroker(`${prefix}max.connection.creation.rate`)),
-      perAddress: ofBroker('max.connections.per.ip'),
+      connections: readLimit('max.connections'),
+      ownConnections: readLimit(`${prefix}max.connections`),
+      perSecond: Math.min(readLimit('max.connection.creation.rate'), readLimit(`${prefix}max.connection.creation.rate`)),
+      perAddress: readLimit('max.connections.per.ip'),
       overrides: parseOverrides(brokerValue(layers, 'max.connections.per.ip.overrides') ?? ''),
     }
     return this.#limits
   }
 }
 
-const numberOf = (text: string | null): number => (text === null || text === '' ? unlimitedFrom : Number(text))
+const parseLimit = (text: string | null): number => (text === null || text === '' ? unlimited : Number(text))
 
-/** `address:count,…`; invalid entries are ignored. */
+/** Parses `max.connections.per.ip.overrides`, which has the form `address:count,…`. Invalid entries are ignored. */
 export function parseOverrides(text: string): Map<string, number> {
   const overrides = new Map<string, number>()
   for (const item of text.split(',')) {
@@ -178,13 +184,12 @@ export function parseOverrides(text: string): Map<string, number> {
   return overrides
 }
 
-/** A host name could stand for any address. */
-const isAddress = (host: string): boolean => /^\d+\.\d+\.\d+\.\d+$/.test(host) || host.includes(':')
+const isIpAddress = (host: string): boolean => /^\d+\.\d+\.\d+\.\d+$/.test(host) || host.includes(':')
 
-/** Null also for a frame that cannot be read. */
+/** Returns the client id of a request. Null if it has none, or if its header cannot be read. */
 export function clientIdOf(frame: Uint8Array): string | null {
   try {
-    // The client id is at the same position in every request.
+    // The client id is at the same position in every request header, so the lookup need not know any API but ApiVersions.
     return readRequestHeader(new Reader(frame), key => (key === apiVersions.key ? apiVersions : undefined)).clientId
   } catch {
     return null

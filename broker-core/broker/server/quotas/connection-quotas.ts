@@ -3,12 +3,10 @@ import { quotaEntityKey, type MetadataImage } from '../../controller/image.ts'
 import { Rate, defaultWindow, type RateWindow } from './rate.ts'
 import { setNewest } from '../../../kafka/base/newest-entries.ts'
 
-/** Addresses whose connections are counted. Beyond it, the one unused for longest is dropped. */
+/** Rates are kept for at most this many addresses. The least recently used one is dropped first. */
 const addressesMax = 10_000
 
-/**
- * QUO-01: connections per second that one address may open (`connection_creation_rate` of an ip, or the default for all others).
- */
+/** Enforces `connection_creation_rate`, the number of connections per second that one IP address may open (QUO-01). */
 export class ConnectionQuotas {
   readonly #image: () => MetadataImage
   readonly #nowMs: () => number
@@ -29,19 +27,20 @@ export class ConnectionQuotas {
     const { quotas } = this.#image()
     if (quotas.size === 0) return 0
     const address = ipOf(remoteAddress)
-    const perSecond = [address, null]
+    // The quota of the address itself takes precedence over the default quota, whose entity name is null.
+    const limitPerSecond = [address, null]
       .map(entityName => quotas.get(quotaEntityKey([{ entityType: 'ip', entityName }]))?.values.get('connection_creation_rate'))
       .find(rate => rate !== undefined)
-    if (perSecond === undefined) return 0
+    if (limitPerSecond === undefined) return 0
     const nowMs = this.#nowMs()
-    const rate = this.#rate(address)
+    const rate = this.#getOrCreateRate(address)
     rate.record(1, nowMs)
-    const waitMs = rate.throttleMs(perSecond, nowMs)
+    const waitMs = rate.throttleMs(limitPerSecond, nowMs)
     if (waitMs > 0) rate.record(-1, nowMs)
     return waitMs
   }
 
-  #rate(address: string): Rate {
+  #getOrCreateRate(address: string): Rate {
     const rate = this.#rates.get(address) ?? new Rate('whole-window', this.#window)
     setNewest(this.#rates, address, rate, addressesMax)
     return rate

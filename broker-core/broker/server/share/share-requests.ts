@@ -5,7 +5,7 @@ import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { Partition } from '../../replication/partition.ts'
 import { type AcknowledgementBatch, acknowledgementsOf } from '../../share/acknowledgements.ts'
 import type { AcknowledgeResult } from '../../share/deliveries.ts'
-import type { Worker } from '../../share/activity-log.ts'
+import type { Worker as ShareMember } from '../../share/activity-log.ts'
 import type { ShareSettings } from '../../share/settings.ts'
 import type { SharePartitions } from '../../share/share-partitions.ts'
 import type { ShareSessions } from '../../share/share-sessions.ts'
@@ -15,6 +15,7 @@ import { findReplica, leaderHint, noLeaderHint, type PartitionDirectory } from '
 export interface ShareDeps extends PartitionDirectory {
   readonly clock: Clock
   readonly timers: Timers
+  /** Tracks, for each share group and partition, which records have been delivered and acknowledged. */
   readonly shares: SharePartitions
   readonly sessions: ShareSessions
   /** `fetch.max.bytes`. */
@@ -22,7 +23,7 @@ export interface ShareDeps extends PartitionDirectory {
   settingsOf(groupId: string): ShareSettings
 }
 
-export interface ShareCaller extends Worker {
+export interface ShareCaller extends ShareMember {
   readonly groupId: string
   readonly context: RequestContext
 }
@@ -40,6 +41,7 @@ export interface PartitionId {
 interface ShareRequest {
   readonly groupId: string | null
   readonly memberId: string | null
+  /** Whether the request may renew acquisition locks (KIP-1222). */
   readonly isRenewAck: boolean
   readonly topics: readonly {
     readonly topicId: string
@@ -47,10 +49,10 @@ interface ShareRequest {
   }[]
 }
 
-/** As in Kafka: a UUID with its hyphens. */
+/** The length of a UUID with its hyphens, which is also Kafka's limit. */
 const memberIdLengthMax = 36
 
-/** Who asks, or why the whole request is refused (SH-08, SH-13). */
+/** Returns the share group member that sent the request, or the error for the whole request (SH-08, SH-13). */
 export function callerOf(
   deps: ShareDeps,
   { groupId, memberId }: ShareRequest,
@@ -68,7 +70,10 @@ export function callerOf(
   return { groupId, memberId, clientId: context.clientId ?? '', context }
 }
 
-/** The replica, if this broker leads it and the user may read it. Asked each time, because a session names a partition once. */
+/**
+ * Returns the replica if this broker leads it and the user may read it. This is checked on every request, because a partition stays in a
+ * share session after the client has added it.
+ */
 export function findLeaderReplica(
   deps: ShareDeps,
   { context }: ShareCaller,
@@ -78,10 +83,13 @@ export function findLeaderReplica(
   if (topic === undefined) return 'UNKNOWN_TOPIC_ID'
   if (context.access?.may(aclOperation.read, aclResource.topic, topic) === false) return 'TOPIC_AUTHORIZATION_FAILED'
   const replica = findReplica(deps, { topic, topicId, partition, byId: true })
-  return typeof replica === 'string' ? replica : (replica.accessRefusal(-1, false) ?? replica)
+  if (typeof replica === 'string') return replica
+  const anyLeaderEpoch = -1
+  const mayBeFollower = false
+  return replica.accessRefusal(anyLeaderEpoch, mayBeFollower) ?? replica
 }
 
-/** KIP-951 */
+/** Returns the current leader for the response, if one of the errors says that the client has the wrong broker (KIP-951). */
 export const leaderAfter = (deps: ShareDeps, { topicId, partition }: PartitionId, errors: readonly KafkaErrorName[]) =>
   errors.includes('NOT_LEADER_OR_FOLLOWER') ? leaderHint(deps, { topic: '', topicId, partition, byId: true }) : noLeaderHint
 
@@ -105,16 +113,16 @@ export function acknowledgeAll(
 function acknowledge(
   deps: ShareDeps,
   caller: ShareCaller,
-  at: PartitionId,
+  partitionId: PartitionId,
   batches: readonly AcknowledgementBatch[],
   mayRenew: boolean,
 ): AcknowledgeResult | Promise<AcknowledgeResult> {
-  const replica = findLeaderReplica(deps, caller, at)
+  const replica = findLeaderReplica(deps, caller, partitionId)
   if (typeof replica === 'string') return { error: replica }
   const acknowledgements = acknowledgementsOf(batches, mayRenew)
   if (typeof acknowledgements === 'string') return { error: 'INVALID_REQUEST', message: acknowledgements }
-  const share = deps.shares.find(caller.groupId, replica)
+  const sharePartition = deps.shares.find(caller.groupId, replica)
   const message = 'This leader has handed out none of these records.'
-  if (share === undefined) return { error: 'UNKNOWN_TOPIC_OR_PARTITION', message }
-  return share.deliveries?.acknowledge(caller, acknowledgements) ?? { error: 'INVALID_RECORD_STATE', message }
+  if (sharePartition === undefined) return { error: 'UNKNOWN_TOPIC_OR_PARTITION', message }
+  return sharePartition.deliveries?.acknowledge(caller, acknowledgements) ?? { error: 'INVALID_RECORD_STATE', message }
 }

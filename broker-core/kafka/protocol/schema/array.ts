@@ -1,72 +1,80 @@
+// The array type of Kafka's protocol. A `Codec` describes a value in all versions of a message, and its `zero` is the default value.
+// For one version (a `Wire`), it gives a `Layout`, which reads and writes the value. Flexible versions use compact counts (KIP-482).
 import { WireFormatError } from '../../base/bytes/wire-format-error.ts'
 import type { Reader } from '../../base/bytes/reader.ts'
 import type { Writer } from '../../base/bytes/writer.ts'
 import type { Codec, Elements, Layout, NullableCodec, Wire } from './wire.ts'
 
-const nothing: readonly never[] = []
+const emptyArray: readonly never[] = []
 
 /** Elements after an int32 count (-1 for null), or after an unsigned varint of count plus one (0 for null). */
 export function array<T>(element: Codec<T>): NullableCodec<readonly T[]> {
   return {
-    zero: nothing,
-    layout: wire => arrayLayout(element.layout(wire), wire, false) as Layout<readonly T[]>,
-    nullableLayout: wire => arrayLayout(element.layout(wire), wire, true),
+    zero: emptyArray,
+    layout: wire => arrayLayout(element.layout(wire), wire, { isNullable: false }) as Layout<readonly T[]>,
+    nullableLayout: wire => arrayLayout(element.layout(wire), wire, { isNullable: true }),
     equals: (value, fallback) =>
       value.length === fallback.length && value.every((item, index) => element.equals(item, fallback[index] as T)),
   }
 }
 
-function arrayLayout<T>(element: Layout<T>, wire: Wire, isNullable: boolean): Layout<readonly T[] | null> {
-  const elements = elementsOf(element, wire, isNullable)
+function arrayLayout<T>(
+  element: Layout<T>,
+  wire: Wire,
+  { isNullable }: { readonly isNullable: boolean },
+): Layout<readonly T[] | null> {
+  const elements = describeElements(element, wire, isNullable)
   return {
     sizeBytesMin: wire.flexible ? 1 : 4,
     elements,
-    read(from) {
-      const count = elements.readCount(from)
+    read(reader) {
+      const count = elements.readCount(reader)
       if (count < 0) return null
       const items: T[] = []
-      for (let i = 0; i < count; i++) items.push(element.read(from))
+      for (let i = 0; i < count; i++) items.push(element.read(reader))
       return items
     },
-    write(to, value) {
-      elements.writeCount(to, value)
-      if (value !== null) for (const item of value) element.write(to, item)
+    write(writer, value) {
+      elements.writeCount(writer, value)
+      if (value !== null) for (const item of value) element.write(writer, item)
     },
   }
 }
 
-function elementsOf(layout: Layout<unknown>, wire: Wire, isNullable: boolean): Elements {
+/** Returns the element's layout with the functions for the count. They are exposed so that generated code can run its own loop. */
+function describeElements(layout: Layout<unknown>, wire: Wire, isNullable: boolean): Elements {
   const readCount = wire.flexible ? readCompactCount : readClassicCount
   const writeCount = wire.flexible ? writeCompactCount : writeClassicCount
   const { sizeBytesMin } = layout
   return {
     layout,
-    readCount(from) {
-      const count = readCount(from)
-      if (count > 0) from.checkCount(count, sizeBytesMin)
-      return count < 0 && !isNullable ? from.fail('null where it is not allowed') : count
+    readCount(reader) {
+      const count = readCount(reader)
+      // Rejects a count that the remaining bytes cannot hold.
+      if (count > 0) reader.checkCount(count, sizeBytesMin)
+      return count < 0 && !isNullable ? reader.fail('null where it is not allowed') : count
     },
-    writeCount(to, value) {
-      if (Array.isArray(value)) writeCount(to, value.length)
-      else if (value === null && isNullable) writeCount(to, -1)
+    writeCount(writer, value) {
+      if (Array.isArray(value)) writeCount(writer, value.length)
+      else if (value === null && isNullable) writeCount(writer, -1)
       else throw new WireFormatError(`${String(value)} is not an array`)
     },
   }
 }
 
-function readClassicCount(from: Reader): number {
-  const count = from.int32()
-  return count < -1 ? from.fail(`count ${count}`) : count
+function readClassicCount(reader: Reader): number {
+  const count = reader.int32()
+  return count < -1 ? reader.fail(`count ${count}`) : count
 }
 
-function readCompactCount(from: Reader): number {
-  return from.unsignedVarint() - 1
+function readCompactCount(reader: Reader): number {
+  return reader.unsignedVarint() - 1
 }
 
-function writeClassicCount(to: Writer, count: number): void {
-  to.int32(count)
+function writeClassicCount(writer: Writer, count: number): void {
+  writer.int32(count)
 }
 
-function writeCompactCount(to: Writer, count: number): void {
-  to.unsignedVarint(count + 1)
+function writeCompactCount(writer: Writer, count: number): void {
+  writer.unsignedVarint(count + 1)
 }

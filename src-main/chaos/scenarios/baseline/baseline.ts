@@ -5,15 +5,16 @@ import type { Scenario, SteadyFeed } from '../scenario.ts'
 import type { Evidence } from '../verdicts/verdict.ts'
 import type { ExpectedPart } from './expected-result.ts'
 
-/** The number of records in the fixed input. */
+/** The number of input records in each baseline run. */
 export const inputSize = 400
 
+/** A feed is a source of input records. These are the times over which it produces them in the first and in the second run. */
 const fastFeedMs = 500
 const slowFeedMs = 3_000
 
 /** What fault-free runs have shown about an application. */
 export interface ScenarioBaseline {
-  /** Undefined for an application that only produces. */
+  /** The input topic. Undefined for an application that only produces. */
   readonly input: string | undefined
   /** The output topic at which faults are aimed. */
   readonly output: string | undefined
@@ -29,7 +30,7 @@ export interface ScenarioBaseline {
   readonly settleMs: number
   /**
    * What a run with faults must produce. For most applications, this is the expected content of each output topic, or of the output of the
-   * user's --result command. Two kinds of application need no such content:
+   * user's --result command, which prints a result from outside Kafka. Two kinds of application need no such content:
    * - `one-to-one` produces exactly one output record for each input record, so its output is compared with its input;
    * - `endless-producer` consumes nothing and never stops producing, so it has no final result.
    */
@@ -41,6 +42,7 @@ export interface ScenarioBaseline {
 
 /** A finished fault-free run. */
 export interface BaselineRun {
+  /** The clients' requests and the topics' records that were observed. */
   readonly evidence: Evidence
   /** What the result command printed before and after the input. */
   readonly lines: { readonly before: readonly string[]; readonly after: readonly string[] } | undefined
@@ -52,13 +54,13 @@ export const findSteadyFeeds = ({ feeds }: Scenario): SteadyFeed[] =>
 
 /**
  * Returns the scenario for the first or second run without faults. The first run gets its input almost at once, and the second one more
- * slowly. With `variesPartitions`, the second run's input topic also has another partition count, and therefore other offsets. Output fields
- * that depend on batches or offsets thus differ between the two runs, and are later ignored.
+ * slowly. With `variesPartitions`, the second run's input topic also has another partition count, and therefore other offsets. Output
+ * fields that depend on batches or offsets thus differ between the two runs, and are later ignored.
  */
 export function planBaseline(
   scenario: Scenario,
   round: 1 | 2,
-  topics: readonly string[] | undefined,
+  outputTopics: readonly string[] | undefined,
   variesPartitions: boolean,
 ): Scenario {
   const [feed] = findSteadyFeeds(scenario)
@@ -69,12 +71,14 @@ export function planBaseline(
     ...scenario,
     title: `Baseline ${round}, without faults`,
     about: 'The application gets a fixed input without faults. Its result is what the scenarios expect.',
+    // There are no faults, so there is no correct reaction to describe.
     correct: '',
     restarts: false,
     topics: scenario.topics.map(it => (it.name === variedTopic ? { ...it, partitions: varyPartitions(it.partitions) } : it)),
+    // Without a `backlog` limit, the feed does not slow down for an application that is lagging.
     feeds: feed === undefined ? [] : [{ ...feed, atMs: 0, forMs: lengthMs, backlog: undefined }],
     faults: [],
-    expectations: [{ kind: 'baseline', input: feed?.topic, topics }],
+    expectations: [{ kind: 'baseline', input: feed?.topic, topics: outputTopics }],
     lengthMs,
     inputSize,
   }

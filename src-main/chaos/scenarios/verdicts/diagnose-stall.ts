@@ -1,5 +1,6 @@
 // Names the likely bug of an application that has stopped making progress in a scenario. The causes are tried from the most to the least
 // certain: the brokers keep rejecting its requests, it has left a transaction open, or it is stuck at a poison record.
+// The `Evidence` of a run has the clients' requests (`history`), the topics' records (`logs`) and the injected faults (`disruptions`).
 import { errorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { nameHash, producerIdOf, unanswered } from '../../../../broker-core/traffic/journal/journal.ts'
 import { plural } from '../../../shared/text/numbers.ts'
@@ -28,6 +29,7 @@ export function findLastingRejection(evidence: Evidence): LikelyBug | undefined 
   const { produced, commitRequests } = evidence.history
   const faultsEndMs = lastFaultEndMs(evidence)
   const answeredRequests = [...produced, ...commitRequests].filter(it => isFromApplication(it) && it.code !== unanswered)
+  // Later entries overwrite earlier ones, which leaves the last request of each kind for each partition.
   const lastRequests = new Map(answeredRequests.map(it => [`${it.kind} ${partitionKey(it)}`, it]))
   const rejectedRequest = [...lastRequests.values()].find(it => !hasSucceeded(it) && it.atMs > faultsEndMs)
   if (rejectedRequest === undefined) return undefined
@@ -58,13 +60,17 @@ function findAbandonedTransaction(evidence: Evidence): LikelyBug | undefined {
   return listCandidates(likelyBugs.openTransaction, likelyBugs.stalled)
 }
 
-/** Every fault on the application interrupts a running instance, except `start`, which adds one. */
+/** `planned.application` is what a fault does to the application. Every action interrupts an instance, except `start`, which adds one. */
 const interruptsInstance = ({ planned }: Disruption): boolean =>
   planned?.application !== undefined && planned.application !== 'start'
 
+/** `attempt.end` is the request that committed or aborted the transaction of this produce attempt. */
 const isInUnendedTransaction = (attempt: ClientEvent): boolean => hasSucceeded(attempt) && attempt.end === undefined
 
-/** A record that was produced after the timeline may belong to a transaction in progress, unless the broker has already aborted that. */
+/**
+ * A transaction should have ended if its record was produced before `endMs`, when the scenario's input and faults ended. A later one may
+ * still be in progress, unless the broker has already aborted it.
+ */
 const isTransactionOverdue = (attempt: ClientEvent, { endMs, logs }: Evidence): boolean =>
   attempt.atMs < endMs || findStoredRecord(attempt, logs)?.state === 'aborted'
 

@@ -66,6 +66,7 @@ function computeLags({ offsets, unconsumedPartitions }: GroupPartitions, bounds:
     const end = bounds.endOffsetsOfUnconsumed.get(toPartitionName(partition)) ?? null
     return { ...partition, member: null, committed: null, leaderEpoch: null, lag: null, end }
   })
+  // A partition is empty if its start and end offsets are equal.
   const nonEmptyUnconsumed = unconsumedOffsets.filter(it => it.end !== findStartOffset(it))
   return [...offsets, ...nonEmptyUnconsumed].map(it => toPartitionLag(it, findStartOffset(it)))
 }

@@ -1,4 +1,5 @@
-// Kerberos on Windows, with the tickets of the user's logon session.
+// Kerberos on Windows, with the tickets of the user's logon session. SSPI is the Windows counterpart of GSSAPI. Its C functions are called
+// through koffi, a foreign function interface, which represents native pointers as bigints.
 import { userInfo } from 'node:os'
 import { promisify } from 'node:util'
 import koffi from 'koffi'
@@ -6,11 +7,11 @@ import type { SecurityContext } from '../../../../broker-core/kafka/wire/gssapi.
 import { KerberosError } from './kerberos-error.ts'
 
 const library = koffi.load('secur32.dll')
-const define = (name: string, ...parameters: string[]) => library.func('__stdcall', name, 'int32_t', parameters)
+const bindFunction = (name: string, ...parameters: string[]) => library.func('__stdcall', name, 'int32_t', parameters)
 const pointer = 'void *'
 const sspi = {
-  acquireCredentials: define('AcquireCredentialsHandleW', pointer, 'str16', 'uint32_t', ...Array<string>(6).fill(pointer)),
-  initContext: define(
+  acquireCredentials: bindFunction('AcquireCredentialsHandleW', pointer, 'str16', 'uint32_t', ...Array<string>(6).fill(pointer)),
+  initContext: bindFunction(
     'InitializeSecurityContextW',
     pointer, // credentials
     pointer, // context so far
@@ -25,18 +26,23 @@ const sspi = {
     pointer, // granted flags
     pointer, // expiry
   ),
-  queryContext: define('QueryContextAttributesW', pointer, 'uint32_t', pointer),
-  encrypt: define('EncryptMessage', pointer, 'uint32_t', pointer, 'uint32_t'),
-  decrypt: define('DecryptMessage', pointer, pointer, 'uint32_t', pointer),
-  deleteContext: define('DeleteSecurityContext', pointer),
-  freeCredentials: define('FreeCredentialsHandle', pointer),
+  queryContext: bindFunction('QueryContextAttributesW', pointer, 'uint32_t', pointer),
+  encrypt: bindFunction('EncryptMessage', pointer, 'uint32_t', pointer, 'uint32_t'),
+  decrypt: bindFunction('DecryptMessage', pointer, pointer, 'uint32_t', pointer),
+  deleteContext: bindFunction('DeleteSecurityContext', pointer),
+  freeCredentials: bindFunction('FreeCredentialsHandle', pointer),
 }
+/** SSPI passes data as a SecBufferDesc, which points to an array of SecBuffers. */
 const secBuffer = koffi.struct({ length: 'uint32_t', type: 'uint32_t', data: pointer })
 const secBufferDesc = koffi.struct({ version: 'uint32_t', count: 'uint32_t', buffers: pointer })
 
-const outbound = 2
+/** SECPKG_CRED_OUTBOUND: the credentials of a client. */
+const outboundCredentials = 2
+/** SECURITY_NATIVE_DREP */
 const nativeByteOrder = 0x10
+/** SECPKG_ATTR_SIZES */
 const sizesAttribute = 0
+/** SECQOP_WRAP_NO_ENCRYPT: signs a message without encrypting it. */
 const withoutEncryption = 0x8000_0001
 const contextFlags = { mutual: 0x2, sequence: 0x8, integrity: 0x1_0000 }
 const requestedFlags = contextFlags.mutual | contextFlags.sequence | contextFlags.integrity
@@ -57,8 +63,11 @@ function createMemory() {
     blocks.push(koffi.alloc('uint8_t', Math.max(bytes, 1)) as bigint)
     return blocks.at(-1) as bigint
   }
-  /** Builds a SecBufferDesc. A number is the size of an empty buffer. `read` returns a buffer's content after the call. */
-  function describe(...parts: readonly (readonly [type: number, content: Uint8Array | number])[]) {
+  /**
+   * Builds a SecBufferDesc with one buffer for each part. A number as the content creates an empty buffer of that size.
+   * After the SSPI call, `read(index)` returns the content of the buffer at that index.
+   */
+  function createBuffers(...parts: readonly (readonly [type: number, content: Uint8Array | number])[]) {
     const size = koffi.sizeof(secBuffer)
     const buffers = allocate(parts.length * size)
     for (const [index, [type, content]] of parts.entries()) {
@@ -75,12 +84,12 @@ function createMemory() {
     }
     return { descriptor, read }
   }
-  return { allocate, describe, free: () => blocks.splice(0).forEach(block => koffi.free(block)) }
+  return { allocate, createBuffers, free: () => blocks.splice(0).forEach(block => koffi.free(block)) }
 }
 
 /** `target` is a service principal name, as in `kafka/broker.example.com`. Requests its ticket on another thread. */
 export async function createSspiContext(target: string): Promise<SecurityContext> {
-  const { allocate, describe, free } = createMemory()
+  const { allocate, createBuffers, free } = createMemory()
   const handleBytes = 2 * koffi.sizeof(pointer)
   const credentials = allocate(handleBytes)
   const context = allocate(handleBytes)
@@ -88,36 +97,41 @@ export async function createSspiContext(target: string): Promise<SecurityContext
   const expiry = allocate(8)
   const cleanUps = [free]
   const close = (): void => cleanUps.splice(0).forEach(cleanUp => cleanUp())
-  const initArguments = (input: bigint | null, output: bigint): unknown[] => {
-    const soFar = input === null ? null : context
-    return [credentials, soFar, target, requestedFlags, 0, nativeByteOrder, input, 0, context, output, grantedFlags, expiry]
+  // The arguments of `sspi.initContext`. The first call has no input, and no prior context.
+  const buildInitArguments = (input: bigint | null, output: bigint): unknown[] => {
+    const prior = input === null ? null : context
+    return [credentials, prior, target, requestedFlags, 0, nativeByteOrder, input, 0, context, output, grantedFlags, expiry]
   }
   try {
-    checkStatus(sspi.acquireCredentials(null, 'Kerberos', outbound, null, null, null, null, credentials, expiry))
+    // The nulls select the logged-on user.
+    checkStatus(sspi.acquireCredentials(null, 'Kerberos', outboundCredentials, null, null, null, null, credentials, expiry))
     cleanUps.unshift(() => void sspi.freeCredentials(credentials))
-    const token = describe([bufferType.token, tokenBytesMax])
-    checkStatus(await promisify(sspi.initContext.async)(...initArguments(null, token.descriptor)))
+    const token = createBuffers([bufferType.token, tokenBytesMax])
+    checkStatus(await promisify(sspi.initContext.async)(...buildInitArguments(null, token.descriptor)))
     cleanUps.unshift(() => void sspi.deleteContext(context))
     return {
       principal: userInfo().username,
       initialToken: token.read(0),
       complete(response) {
-        const input = describe([bufferType.token, response])
-        const output = describe([bufferType.token, tokenBytesMax])
-        const status = checkStatus(sspi.initContext(...initArguments(input.descriptor, output.descriptor)))
+        const input = createBuffers([bufferType.token, response])
+        const output = createBuffers([bufferType.token, tokenBytesMax])
+        const status = checkStatus(sspi.initContext(...buildInitArguments(input.descriptor, output.descriptor)))
         const isMutual = (koffi.decode.uint32(grantedFlags) & contextFlags.mutual) !== 0
+        // Any status but 0 means that the handshake is not complete.
         if (status !== 0 || !isMutual) throw new Error("it does not prove the broker's identity")
       },
       unwrap(message) {
-        const { descriptor, read } = describe([bufferType.stream, message], [bufferType.data, 0])
+        // SSPI takes the wrapped message from the first buffer, and points the second one at its payload.
+        const { descriptor, read } = createBuffers([bufferType.stream, message], [bufferType.data, 0])
         checkStatus(sspi.decrypt(context, descriptor, 0, new Uint32Array(1)))
         return read(1)
       },
       wrap(message) {
+        // The four fields of SecPkgContext_Sizes. The last two are the sizes of the padding and of the security trailer.
         const sizes = new Uint32Array(4)
         checkStatus(sspi.queryContext(context, sizesAttribute, sizes))
         const [, , blockBytes = 0, trailerBytes = 0] = sizes
-        const { descriptor, read } = describe(
+        const { descriptor, read } = createBuffers(
           [bufferType.token, trailerBytes],
           [bufferType.data, message],
           [bufferType.padding, blockBytes],

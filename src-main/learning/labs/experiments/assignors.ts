@@ -1,3 +1,6 @@
+// A lab experiment that compares partition assignors. The user predicts one of the `choices`. `run` then lets one of four consumers leave,
+// on a real cluster and with the `settings` of one variant, and reports each step to the `stage`, which shows it in the UI.
+// `conclude` says which choice came true.
 import type { ConsumerProperties } from '../../../../broker-core/client/node/index.ts'
 import { waitFor } from '../../../base/scheduling/wait-for.ts'
 import { experiment, type Stage } from './experiment.ts'
@@ -6,14 +9,15 @@ import { isSettled, joinLabGroup, membersPicture } from './members.ts'
 const topic = 'orders'
 const partitionCount = 8
 const names = ['Ada', 'Ben', 'Cleo', 'Dan'] as const
-const lost = names[0]
+const leaverName = names[0]
 
 type Strategy = NonNullable<ConsumerProperties['partition.assignment.strategy']>
-type Shares = ReadonlyMap<string, readonly number[]>
+/** The partitions of each member, by its name. */
+type Assignment = ReadonlyMap<string, readonly number[]>
 
 interface Change {
-  readonly before: Shares
-  readonly after: Shares
+  readonly before: Assignment
+  readonly after: Assignment
   /** The number of partitions that kept their owner, but were revoked during the rebalance. */
   readonly interrupted: number
 }
@@ -53,61 +57,65 @@ export const assignorsCompared = experiment({
     },
   ],
   why: 'The assignor decides which member gets which partition in each rebalance. With the newer consumer protocol (KIP-848) the brokers decide, and members keep consuming, as with cooperative-sticky.',
+  // The rules in docs/rules and the Kafka documents that the explanations rely on.
   basis: ['CG-04', 'CG-05', 'KIP-54', 'KIP-429', 'KIP-848', 'ConsumerConfig'],
 
   async run(stage: Stage, { strategy }: { readonly strategy: Strategy }): Promise<Change> {
     await stage.admin.createTopics([{ name: topic, numPartitions: partitionCount, replicationFactor: 1 }])
     const members = names.map(name => joinLabGroup(stage, name, topic, { 'partition.assignment.strategy': strategy }))
     stage.report({ actor: 'Group', text: `Four members join, with ${strategy}` })
-    const settled = (some: typeof members) =>
+    const waitUntilBalanced = (groupMembers: typeof members) =>
       waitFor(stage, 'the partition assignment', () => {
-        const shares = some.map(member => member.partitions().length)
-        return isSettled(some, partitionCount) && Math.max(...shares) - Math.min(...shares) <= 1 ? true : undefined
+        const partitionCounts = groupMembers.map(member => member.partitions().length)
+        const isBalanced = Math.max(...partitionCounts) - Math.min(...partitionCounts) <= 1
+        // `waitFor` keeps polling while this is undefined.
+        return isSettled(groupMembers, partitionCount) && isBalanced ? true : undefined
       })
-    const sharesOf = (some: typeof members): Shares => new Map(some.map(member => [member.name, member.partitions()]))
-    await settled(members)
-    const before = sharesOf(members)
+    const readAssignment = (groupMembers: typeof members): Assignment =>
+      new Map(groupMembers.map(member => [member.name, member.partitions()]))
+    await waitUntilBalanced(members)
+    const before = readAssignment(members)
     stage.report({ actor: 'Group', text: 'Each has two partitions', picture: membersPicture(members) })
-    const [first, ...others] = members
-    const stopped = new Set<number>()
+    const [leaver, ...others] = members
+    const revokedPartitions = new Set<number>()
     for (const { consumer } of others)
       consumer.observe(event => {
-        if (event.type === 'partitionsRevoked') for (const { partition } of event.partitions) stopped.add(partition)
+        if (event.type === 'partitionsRevoked') for (const { partition } of event.partitions) revokedPartitions.add(partition)
       })
-    await first?.leave()
+    await leaver?.leave()
     stage.report({
-      actor: lost,
+      actor: leaverName,
       to: 'Group',
-      text: `${lost} leaves`,
+      text: `${leaverName} leaves`,
       tone: 'warn',
       isDown: true,
       picture: membersPicture(members),
     })
-    await settled(others)
-    const after = sharesOf(others)
+    await waitUntilBalanced(others)
+    const after = readAssignment(others)
     for (const name of names.slice(1)) {
-      const had = before.get(name) ?? []
-      const has = after.get(name) ?? []
-      const news = has.filter(partition => !had.includes(partition)).map(partition => `P${partition}`)
-      const text = `${name} ${news.length === 0 ? 'gets nothing new' : `gets ${news.join(', ')}`}`
+      const partitionsBefore = before.get(name) ?? []
+      const partitionsAfter = after.get(name) ?? []
+      const gained = partitionsAfter.filter(partition => !partitionsBefore.includes(partition)).map(partition => `P${partition}`)
+      const text = `${name} ${gained.length === 0 ? 'gets nothing new' : `gets ${gained.join(', ')}`}`
       stage.report({ actor: 'Group', to: name, text, picture: membersPicture(members) })
     }
     const kept = [...after].flatMap(([name, partitions]) => partitions.filter(it => before.get(name)?.includes(it) === true))
-    return { before, after, interrupted: kept.filter(partition => stopped.has(partition)).length }
+    return { before, after, interrupted: kept.filter(partition => revokedPartitions.has(partition)).length }
   },
 
   conclude({ before, after, interrupted }) {
-    const given = before.get(lost) ?? []
+    const leaverPartitions = before.get(leaverName) ?? []
     const moved = [...after].flatMap(([name, partitions]) =>
-      partitions.filter(partition => !given.includes(partition) && before.get(name)?.includes(partition) !== true),
+      partitions.filter(partition => !leaverPartitions.includes(partition) && before.get(name)?.includes(partition) !== true),
     )
-    const others =
+    const pauseNote =
       interrupted === 0
         ? 'No other partition had to stop.'
         : `Consumption paused in ${interrupted} others, which kept their owner.`
     if (moved.length === 0)
-      return { choice: 'stay', text: `Only ${lost}’s ${given.length} partitions have new owners. ${others}` }
-    const text = `Besides ${lost}’s ${given.length} partitions, ${moved.length} more have moved. ${others}`
+      return { choice: 'stay', text: `Only ${leaverName}’s ${leaverPartitions.length} partitions have new owners. ${pauseNote}` }
+    const text = `Besides ${leaverName}’s ${leaverPartitions.length} partitions, ${moved.length} more have moved. ${pauseNote}`
     return { choice: 'move', text }
   },
 })

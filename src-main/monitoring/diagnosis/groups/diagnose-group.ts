@@ -1,5 +1,5 @@
 // The entry point of a group's diagnosis: runs the checks, and derives the verdict (the page's headline), the lag trend and the
-// state of each member. Checks return drafts, which are ranked and worded as findings.
+// state of each member. A finding is a problem, risk or hint for the user. Checks return drafts, which are findings not yet ranked.
 // Example: one member has not committed its partitions for minutes although records are waiting. It gets the state `stuck`, and
 // that finding becomes the verdict.
 import { knownRecords, toPartitionLag, toTotalLag } from '../../../contract/lag.ts'
@@ -36,7 +36,7 @@ interface MemberSymptoms {
 /** Diagnoses a group. One sample from any cluster is enough; the optional fields of `GroupInput` make the diagnosis more precise. */
 export const diagnoseGroup = (input: GroupInput): GroupDiagnosis => examineGroup(input).diagnosis
 
-/** Also returns the group's own drafts, for the diagnosis of the cluster. */
+/** Like `diagnoseGroup`, but also returns the drafts of the group's checks, which the diagnosis of the whole cluster reuses. */
 export function examineGroup(input: GroupInput): { readonly diagnosis: GroupDiagnosis; readonly drafts: readonly Draft[] } {
   const baseContext = buildGroupContext(input)
 
@@ -45,6 +45,7 @@ export function examineGroup(input: GroupInput): { readonly diagnosis: GroupDiag
   const absenceByMember = new Map(absences.map(it => [it.consumer, it]))
   const symptoms = baseContext.members.map(member => findSymptoms(baseContext, member, absenceByMember.get(member)))
   const members = symptoms.map(it => diagnoseMember(baseContext, it))
+  // A partition is blocked if an open transaction keeps the group from reading on. It is stalled (`standing`) if its commit is overdue.
   const blockedPartitions = findBlockedPartitions(baseContext).map(toPartitionPosition)
   const stalledPartitions = concatenate(members.map(it => it.standing))
 
@@ -59,7 +60,7 @@ export function examineGroup(input: GroupInput): { readonly diagnosis: GroupDiag
   const keepsUp = worstFinding === undefined && isOnSchedule
   const diagnosis: GroupDiagnosis = {
     asOfMs: context.nowMs,
-    verdict: worstFinding === undefined ? verdictWithDeleted(context) : toVerdict(worstFinding),
+    verdict: worstFinding === undefined ? buildDefaultVerdict(context) : toVerdict(worstFinding),
     findings,
     members,
     lag: context.detail.summary.lag,
@@ -77,7 +78,8 @@ export function examineGroup(input: GroupInput): { readonly diagnosis: GroupDiag
 function findSymptoms(context: GroupContext, consumer: MemberContext, absence: Absence | undefined): MemberSymptoms {
   if (absence !== undefined) return { consumer, absence, stalled: consumer.partitions.filter(it => it.waitingRecords > 0) }
   // A static member that has shut down cleanly keeps its partitions until it returns.
-  const hasLeft = (consumer.activity?.member.end ?? null) !== null
+  const membershipEnd = consumer.activity?.member.end ?? null
+  const hasLeft = membershipEnd !== null
   return { consumer, absence, stalled: hasLeft ? [] : findStalledPartitions(context, consumer) }
 }
 
@@ -104,6 +106,7 @@ function selectTrendSamples(context: GroupContext, hasNoConsumer: boolean, stopp
   const lastCommitMs = findLastCommitMs(laggingPartitions)
   const emptySinceMs = hasNoConsumer ? progress.inStateSinceMs : 0
   const stoppedSinceMs = Math.max(emptySinceMs, lastCommitMs)
+  // 0 means that neither time is known.
   return stoppedSinceMs === 0 ? totals : totals.filter(it => it.atMs >= stoppedSinceMs)
 }
 
@@ -120,7 +123,7 @@ function checkGroup(context: ContextWithTrend, symptoms: readonly MemberSymptoms
     ...(absences.length === 0 ? checkDelayedRebalance(context) : []),
     ...checkTransactions(context),
     ...describeStuckMembers(context, stuckMembers),
-    // The share group's own checks name a precise cause. Without one, it is only reported that a record is not being accepted.
+    // The checks for share groups name a precise cause. If they find none, a generic check reports records that are never acknowledged.
     ...(shareGroupDrafts.length > 0 ? shareGroupDrafts : checkUnaccepted(context)),
   ]
   return [
@@ -135,7 +138,7 @@ function checkGroup(context: ContextWithTrend, symptoms: readonly MemberSymptoms
 }
 
 /** The verdict of a group without findings. It becomes a warning if records were deleted before the group committed them. */
-function verdictWithDeleted(context: ContextWithTrend): GroupDiagnosis['verdict'] {
+function buildDefaultVerdict(context: ContextWithTrend): GroupDiagnosis['verdict'] {
   const verdict = verdictWithoutFindings(context)
   const { removed: deletedRecords = 0 } = context.detail.summary
   if (deletedRecords === 0) return verdict
@@ -172,7 +175,7 @@ function diagnoseMember({ nowMs }: GroupContext, symptoms: MemberSymptoms): Memb
   }
 }
 
-/** Adds up numbers instead of lags, since a group may have 100,000 partitions. */
+/** Sums the lag of each topic. It adds plain numbers instead of `Lag` objects, because a group may have 100,000 partitions. */
 function sumByTopic(partitions: readonly PartitionState[]): NonNullable<GroupDiagnosis['topicLags']> {
   const sums = new Map<string, { records: number; isExact: boolean }>()
   for (const partition of partitions) {

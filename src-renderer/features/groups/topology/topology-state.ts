@@ -28,9 +28,11 @@ export function describeTopic(topology: StreamsTopology, state: TopologyTopicSta
   if (state === undefined) return texts.rate(null)
   const { name, isMissing, lag, partitionCount } = state
   const rate = isMissing ? texts.notFound : texts.rate(state.perSecond)
+  // `unattributed` lists the topics whose producing subtopology is unknown, each with the candidates.
   const possibleProducers = topology.unattributed?.find(it => it.topic === name)?.candidates
   const isConsumed = lag !== undefined
   if (possibleProducers !== undefined && !isConsumed) return `${rate} · ${texts.candidates(possibleProducers)}`
+  // A global store is fed by an ordinary topic instead of a changelog of its own, so the topic's name is shown too.
   if (store !== undefined) return isGlobalStore(topology, store) ? `${name} · ${rate}` : rate
   if (isMissing || !isConsumed) return rate
   // While the application has no tasks, the partition count is more useful than the rate: unequal counts keep a join from starting.
@@ -42,7 +44,7 @@ export function describeTopic(topology: StreamsTopology, state: TopologyTopicSta
 const isGlobalStore = ({ isInferred, otherStores }: StreamsTopology, store: StateStore): boolean =>
   !isInferred && otherStores.includes(store)
 
-/** Lists the topics and stores that belong to the application, but have no known arrow. */
+/** Lists the topics and stores that belong to the application, but whose connections in the drawing are unknown. */
 export function listUnconnectedNodes(
   topology: StreamsTopology,
 ): { readonly title: string; readonly nodes: readonly GraphNode[] }[] {
@@ -82,7 +84,7 @@ export function findMissingSources(topology: StreamsTopology): TopologyProblem |
   return { tone: 'bad', ...texts.missing(topics), topics, subtopologies: findConsumers(topology, topics) }
 }
 
-/** A time lag up to this is normal: Streams commits every 30 s by default, which the diagnosis learns only after several commits. */
+/** A time lag up to this is normal, because Streams commits every 30 s by default. The real interval may not be known yet. */
 const usualLagMs = 35_000
 
 /** A subtopology stands out if its records have waited this many times as long as those of any other. */

@@ -23,6 +23,7 @@ import { hasTruncatedPreview } from './use-matching-rows.ts'
  * not cover, such as an unreachable partition.
  */
 export function NoteLine({ messages }: { readonly messages: Messages }) {
+  // `scan` is the current search and `live` the live view; each is null unless active. `pager` loads the pages for normal reading.
   const { pager, scan, live, reading, context } = messages
   const { connection } = context
   const zone = useTimeZone()
@@ -35,6 +36,7 @@ export function NoteLine({ messages }: { readonly messages: Messages }) {
       </>
     )
   const hasRows = pager.window.rows.length > 0
+  // An empty change keeps the reading options, but restarts the reading.
   const readAgain = () => reading.change({})
   return (
     <>
@@ -46,7 +48,10 @@ export function NoteLine({ messages }: { readonly messages: Messages }) {
   )
 }
 
-/** Returns what the main process has noted about the requested start, for example that there are no records at that time. */
+/**
+ * A session is the main process's state for reading a topic from one start position. This returns its note about that start, for
+ * example that there are no records at the requested time, with times in the user's time zone.
+ */
 function findSessionNote({ session, coverage }: Pager, zone: string): string | null {
   const note = session?.note ?? null
   const repeatsCoverageNotice = coverage.gaps.some(({ reason }) => reason === 'unreachable' || reason === 'limit')
@@ -67,7 +72,7 @@ function StartNote({ messages, note }: { readonly messages: Messages; readonly n
   )
 }
 
-/** Shows hints about the query, and says so if the loaded rows could not be filtered. */
+/** Shows hints about the query. While it is being typed, it filters only the loaded rows (`matching`); a banner says if that failed. */
 export const QueryNotes = ({ explanation, matching, startAt, searching: { search, submit } }: Messages) => (
   <>
     <QueryHints

@@ -1,3 +1,4 @@
+// The banners and empty states of the Keys view, which lists the newest record of each key in a topic.
 import type { KeysProgress } from '../../../../src-main/contract/views/keys.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
 import { Banner, EmptyState } from '../../../widgets/display/states.tsx'
@@ -8,11 +9,13 @@ import { CoverageNotice } from '../../../common/records/coverage-notice.tsx'
 
 export interface KeyNotesProps {
   readonly connection: string
+  /** The state of the scan. Its `leftOut` counts the records whose keys did not fit into memory. */
   readonly progress: KeysProgress
-  /** Set if an earlier state is shown or compared, and values of that time may be missing. */
+  /** Whether compaction or retention may have removed values of the earlier time that is shown or compared. Null if neither has. */
   readonly removal: RemovalCause | null
+  /** The text in the search box. */
   readonly find: string
-  /** Reads only keys that contain the typed text. */
+  /** Scans the topic again, and keeps only the keys that contain that text, so that they fit. */
   readonly onReadFound: () => void
   readonly onRetry: () => void
 }
@@ -37,9 +40,13 @@ interface NoKeysProps {
   readonly connection: string
   readonly topic: string
   readonly progress: KeysProgress | null
+  /** Whether the keys of an earlier time are shown. */
   readonly isPast: boolean
+  /** Whether two points in time are compared. */
   readonly isCompared: boolean
+  /** Whether a query has been submitted. */
   readonly isFiltered: boolean
+  /** The text in the search box. Until it is submitted, it is only searched for in keys. */
   readonly find: string
   /** The rows for the current query have not arrived yet. */
   readonly isWaiting: boolean

@@ -1,9 +1,10 @@
 import { formatCount, plural } from '../../../../src-main/shared/text/numbers.ts'
 
-const isOrAre = (count: number): string => `${formatCount(count)} ${count === 1 ? 'is' : 'are'}`
+const countWithVerb = (count: number): string => `${formatCount(count)} ${count === 1 ? 'is' : 'are'}`
 
 /** The texts of the Keys view, in the order in which users see them. */
 export const texts = {
+  /** Completes a hint about the percentage of records that a query matches. A key's versions are all the records with that key. */
   shareScope: 'of all versions; a key is listed only if its newest one matches',
   name: 'Keys',
   toolbar: {
@@ -13,15 +14,18 @@ export const texts = {
     atOffset: 'At an offset',
     sinceOffset: 'Since an offset',
     at: 'State',
+    /** The choices of the `at` menu. */
     ats: { now: 'State now', time: 'State at time', offset: 'State at offset' },
     atTime: 'Point in time',
     since: 'Compare',
+    /** The choices of the `since` menu. */
     sinces: { none: 'Compare with…', time: 'Changes since time', offset: 'Changes since offset' },
     sinceTime: 'Time to compare with',
     readAgain: 'Refresh',
     export: 'Export',
   },
 
+  /** The summary above the list. */
   sentence: {
     reading: 'Reading the topic…',
     state: (keys: number, tombstones: number, isNow: boolean) =>
@@ -29,7 +33,8 @@ export const texts = {
     changed: (changed: number, keys: number) => `${formatCount(changed)} of ${plural(keys, 'key')} changed.`,
     unchanged: 'No key changed.',
     cameAndWent: (added: number, removed: number) =>
-      [added > 0 ? `${isOrAre(added)} new.` : '', removed > 0 ? `${isOrAre(removed)} deleted.` : ''].join(' ').trim(),
+      [added > 0 ? `${countWithVerb(added)} new.` : '', removed > 0 ? `${countWithVerb(removed)} deleted.` : ''].join(' ').trim(),
+    /** Keys are called written, not new, if their earlier values may have been removed by retention or compaction. */
     written: (written: number, keys: number) =>
       `${formatCount(written)} of ${plural(keys, 'key')} ${written === 1 ? 'was' : 'were'} written.`,
     moreWritten: (written: number) => `${formatCount(written)} more ${written === 1 ? 'was' : 'were'} written.`,
@@ -42,6 +47,7 @@ export const texts = {
     incomplete: 'Not all keys are counted.',
   },
 
+  /** The time axis, on which the user picks the times to show and to compare. */
   axis: {
     earlier: 'Earlier time',
     now: 'Time shown',

@@ -21,9 +21,10 @@ import { useKeyColumns } from './use-key-columns.ts'
 const noFields: string[] = []
 /** Assumed until the table has been measured. */
 const initialVisibleRows = 30
+const splitsValueByDefault = true
 const defaultSorting = { column: 'key' as SortedColumn, descending: false }
 
-/** The table lists only the keys in these states. */
+/** The table lists only the keys in these states. A key is `present` if its newest record is not a tombstone. */
 type States = readonly KeyState[]
 const defaultStates: { readonly plain: States; readonly compared: States } = {
   plain: ['present'],
@@ -32,7 +33,9 @@ const defaultStates: { readonly plain: States; readonly compared: States } = {
 
 export interface KeyListInput {
   readonly request: KeysRequest
+  /** The point in time to show (`at`), and an earlier one to compare with (`since`). */
   readonly moments: KeyMoments
+  /** The state of the scan that collects the topic's keys. */
   readonly progress: KeysProgress | null
   /** The text that listed keys must contain. */
   readonly narrowing: QueryDraft
@@ -49,6 +52,7 @@ export function useKeyList({ request, moments, progress, narrowing, mayLackEarli
   const [statesByMode, setStatesByMode] = useState(defaultStates)
   const states = statesByMode[mode]
   const [sorting, setSorting] = useState(defaultSorting)
+  // The rows to load: those that are visible, and some around them.
   const [range, setRange] = useState(rangeAround(0, initialVisibleRows))
   const fields = useFields(connection, topic)
   const keyFilter = { find: keySearchText, caseSensitive, states }
@@ -103,7 +107,7 @@ export function useKeyList({ request, moments, progress, narrowing, mayLackEarli
 /** The fields that the user chose as columns, here or in the Messages view, and those detected from the first values. */
 function useFields(connection: string, topic: string) {
   const [chosen, setChosen] = useRemembered(fieldsKey(connection, topic), noFields, isStringList)
-  const [splitsValue, setSplitsValue] = useRemembered('keys.asFields', true, isBoolean)
+  const [splitsValue, setSplitsValue] = useRemembered('keys.asFields', splitsValueByDefault, isBoolean)
   const [detected, setDetected] = useState<readonly string[]>(noFields)
   const defaultFields = splitsValue ? detected : noFields
   const requested = chosen.length > 0 ? chosen : defaultFields

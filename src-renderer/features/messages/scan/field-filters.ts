@@ -1,11 +1,14 @@
 import { type ScanFilter, splitFilter } from '../../../common/query-box/query-draft.ts'
 
-/** Selects the records behind one bar of the top values. It applies in addition to the search field. */
+/**
+ * Selects the records in which a field has one value, or is missing (`equals` is null). The user adds such a filter by clicking a bar in
+ * the chart of a field's most frequent values. It applies in addition to the search box.
+ */
 export type FieldValueFilter = Extract<ScanFilter, { kind: 'field' }>
 
 const fieldFiltersMax = 16
 
-/** Replaces the filter on the same field. */
+/** Adds a filter, which replaces any other on the same field. If there are too many, the oldest is dropped. */
 export const withFieldFilter = (filters: readonly FieldValueFilter[], added: FieldValueFilter): FieldValueFilter[] =>
   [...withoutField(filters, added.field), added].slice(-fieldFiltersMax)
 
@@ -14,6 +17,7 @@ export const withoutField = (filters: readonly FieldValueFilter[], field: string
 
 /** Returns a filter that requires all of these, or null if there are none. */
 export function combineFilters(filters: readonly (ScanFilter | null)[]): ScanFilter | null {
+  // `splitFilter` flattens a filter that is already a combination.
   const parts = filters.flatMap(filter => (filter === null ? [] : splitFilter(filter)))
   return parts.length > 1 ? { kind: 'all', filters: parts } : (parts[0] ?? null)
 }
@@ -21,7 +25,7 @@ export function combineFilters(filters: readonly (ScanFilter | null)[]): ScanFil
 export const fieldFiltersToUrl = (filters: readonly FieldValueFilter[]): string | undefined =>
   filters.length === 0 ? undefined : JSON.stringify(filters.map(({ field, equals }) => ({ field, ...equals })))
 
-/** Ignores invalid text. The main process rejects unknown fields and types. */
+/** Returns no filters for invalid text. Field names and types are not checked here, because the main process validates them. */
 export function fieldFiltersFromUrl(text = '[]'): FieldValueFilter[] {
   try {
     const parsed = JSON.parse(text) as Record<string, unknown>[]

@@ -17,7 +17,7 @@ export interface CopyOrigin {
   readonly selected?: readonly { readonly partition: number; readonly offset: number }[]
 }
 
-/** Which records the message list shows. */
+/** Which records the message list shows. `table-range` means that it is limited to some partitions, offsets or times. */
 export type ListScope = 'search-matches' | 'table-range' | 'whole-topic'
 
 /** The fields of the dialog that copies records to another topic. Numbers stay text until they are parsed. */
@@ -32,6 +32,7 @@ export interface CopyForm {
   readonly topic: string
   readonly keepPartition: boolean
   readonly keepTimestamp: boolean
+  /** Whether to copy the records' schemas to the target's schema registry. */
   readonly withSchemas: boolean
   /** Whether to skip the records that the target rejects. */
   readonly skipsRefused: boolean
@@ -41,13 +42,13 @@ export interface CopyForm {
   readonly rate: string
   /** Whether to anonymize the records. The fields below only apply then. */
   readonly isMasked: boolean
-  /** Keeps booleans, enums and metadata that look safe. */
+  /** Leaves booleans, enums and metadata unmasked if they don't look like personal data. */
   readonly keepSafe: boolean
-  /** What happens to times, and to records that cannot be masked. */
+  /** How masking treats timestamps, and records that it cannot mask. */
   readonly treatment: Treatment
   /** The fields that are not masked. */
   readonly keptFields: readonly string[]
-  /** The JSON field names that the user has confirmed to be names rather than data, if any. */
+  /** JSON property names can be data too, as in a map keyed by email address. The user has confirmed that these are plain field names. */
   readonly confirmedNames?: readonly string[]
 }
 
@@ -80,6 +81,7 @@ export function initialCopyForm(origin: CopyOrigin, writableConnections: readonl
   }
 }
 
+/** Builds the options that mask everything but the kept fields. `anonymizeExcept` takes its lists as pairs of topic and names. */
 export const buildCopyMasking = (topic: string, { keptFields, confirmedNames, keepSafe, treatment }: CopyForm) => ({
   ...anonymizeExcept([[topic, keptFields]], confirmedNames === undefined ? [] : [[topic, confirmedNames]], keepSafe),
   ...treatment,
@@ -142,6 +144,7 @@ function selectRecords({ context, scanFilter, selected = [] }: CopyOrigin, form:
 function parseOffsetRange(form: CopyForm): Partial<CopyRequest> | FormProblem {
   const filledInTexts = [form.partition, form.firstOffset, form.lastOffset].filter(text => text.trim() !== '')
   const invalidNumber = filledInTexts.map(parseWholeNumber).find(({ value }) => value === undefined)
+  // `ambiguity` is the error message for a number whose separator could be read in two ways.
   if (invalidNumber !== undefined) return { problem: invalidNumber.ambiguity ?? words.badOffsets }
   const partition = parseWholeNumber(form.partition).value ?? null
   const firstOffset = parseWholeNumber(form.firstOffset).value ?? null

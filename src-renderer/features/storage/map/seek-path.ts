@@ -1,5 +1,7 @@
-// Locates a broker's lookup of an offset on the storage map. The broker finds the nearest entry in the segment's offset index, and
-// scans the log from there until it reaches the batch that contains the offset.
+// Shows a "seek", a broker's lookup of an offset, on the storage map. The broker finds the nearest entry in the segment's offset index,
+// and scans the log from there to the batch that contains the offset.
+// The map draws a partition's bytes as a zoomable strip, with `layers` for its segments, batches and records. A `StoragePart` identifies
+// a partition, or one of these items in it.
 import type { SeekExplanation } from '../../../../src-main/contract/views/storage.ts'
 import type { StoragePart } from '../../../navigation/storage-part.ts'
 import type { Layer } from './map-layers.ts'
@@ -38,10 +40,10 @@ export function computeSeekPath(
 }
 
 /** The fraction of the width that the scanned range fills. */
-const seekShare = 0.8
+const scannedWidthFraction = 0.8
 
-/** Returns the view for a batch that a lookup has just found, including the range scanned from the index entry. */
+/** If `part` is the batch that the lookup has found, returns a zoom that shows the whole scanned range. No further zoom follows it. */
 export function viewOfSeek(path: SeekPath | undefined, part: StoragePart, wholeView: StripView): ZoomTarget | undefined {
   if (path === undefined || part.segment !== path.segment || part.batch !== path.position) return undefined
-  return { view: fitView({ start: path.from, size: path.end - path.from }, wholeView, seekShare), isFinal: true, part }
+  return { view: fitView({ start: path.from, size: path.end - path.from }, wholeView, scannedWidthFraction), isFinal: true, part }
 }

@@ -52,7 +52,7 @@ export function PartitionsView({ connection, topic, partition }: PartitionsViewP
         {data => (
           <>
             <MissingBanner missing={data.missing} onRetry={refresh} />
-            <NotCompacted connection={connection} topic={topic} />
+            <CompactionWarning connection={connection} topic={topic} />
             <ReassignmentsPanel
               connection={connection}
               detail={data}
@@ -191,7 +191,7 @@ async function electLeaders(connection: string, topic: string): Promise<void> {
 }
 
 /** Warns about partitions that the log cleaner cannot compact. Only local brokers report this; Kafka's protocol does not. */
-function NotCompacted({ connection, topic }: { readonly connection: string; readonly topic: string }) {
+function CompactionWarning({ connection, topic }: { readonly connection: string; readonly topic: string }) {
   const isLocal = useConnection(connection)?.kind === 'local'
   // The stream takes no input, and null keeps it closed.
   const local = useLatest('local.watch', isLocal ? undefined : null).data
@@ -206,13 +206,14 @@ interface AddPartitionsProps {
   readonly onDone: () => void
 }
 
-const totalMax = 10_000
+const partitionsMax = 10_000
 
 /** Has the controller validate the change before applying it. */
 function AddPartitionsDialog({ connection, topic, count: currentCount, onClose, onDone }: AddPartitionsProps) {
   const [text, setText] = useState(String(currentCount + 1))
+  // `ambiguity` is the error message for a number whose separator could be read in two ways.
   const { value: total, ambiguity } = parseWholeNumber(text)
-  const error = ambiguity ?? totalError(total, currentCount)
+  const error = ambiguity ?? validateTotal(total, currentCount)
   const { run, isRunning, failure } = useAction(async () => {
     if (error !== undefined || total === undefined) return
     await bridge.call('topics.addPartitions', { connection, topic, total, validateOnly: true })
@@ -251,8 +252,8 @@ function AddPartitionsDialog({ connection, topic, count: currentCount, onClose, 
   )
 }
 
-function totalError(total: number | undefined, currentCount: number): string | undefined {
+function validateTotal(total: number | undefined, currentCount: number): string | undefined {
   if (total === undefined) return texts.numbers.whole
   if (total <= currentCount) return texts.addPartitions.moreThan(currentCount)
-  return total > totalMax ? texts.numbers.atMost(totalMax) : undefined
+  return total > partitionsMax ? texts.numbers.atMost(partitionsMax) : undefined
 }

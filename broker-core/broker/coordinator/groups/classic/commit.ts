@@ -11,7 +11,8 @@ import { touchSession } from './membership.ts'
 
 /**
  * Handles OffsetCommit and TxnOffsetCommit for a classic group (OFF-01, OFF-02, TXN-08 and TXN-09 in docs/rules). Returns a
- * decision: the state changes to store (`facts`), the response, and the renewed session timer. A missing group is created.
+ * decision: the state changes to store (`facts`), the response, and the renewed session timer. `command.ticket` identifies the request
+ * that is waiting for the response. A missing group is created.
  */
 export function decideCommit(
   group: ClassicGroup | undefined,
@@ -19,7 +20,7 @@ export function decideCommit(
   nowMs: number,
   settings: GroupSettings,
 ): GroupDecision {
-  const refusal = group === undefined ? absentGroupRefusal(command) : commitRefusal(group, command)
+  const refusal = group === undefined ? absentGroupRefusal(command) : findCommitError(group, command)
   if (refusal !== undefined) return answer(command.ticket, refusal)
   const isNewGroup = group === undefined
   const draft = new ClassicDraft(group ?? emptyClassicGroup(command.groupId, nowMs), nowMs, isNewGroup)
@@ -33,7 +34,7 @@ export function decideCommit(
   }
 }
 
-function commitRefusal(group: ClassicGroup, command: CommitOffsetsCommand): KafkaErrorName | undefined {
+function findCommitError(group: ClassicGroup, command: CommitOffsetsCommand): KafkaErrorName | undefined {
   const { generationIdOrMemberEpoch: generationId, memberId, groupInstanceId } = command
   const isTransactional = command.producer !== undefined
   // Admin clients and consumers that use assign() send no generation. They may commit while the group has no members.
@@ -47,10 +48,10 @@ function commitRefusal(group: ClassicGroup, command: CommitOffsetsCommand): Kafk
     // Only TxnOffsetCommit may omit the member, because its versions before KIP-447 have no such fields.
     return 'UNKNOWN_MEMBER_ID'
   }
-  return isTransactional ? undefined : stateRefusal(group)
+  return isTransactional ? undefined : findStateError(group)
 }
 
-function stateRefusal({ state }: ClassicGroup): KafkaErrorName | undefined {
+function findStateError({ state }: ClassicGroup): KafkaErrorName | undefined {
   switch (state) {
     case 'CompletingRebalance':
       return 'REBALANCE_IN_PROGRESS'

@@ -1,14 +1,20 @@
+// Reconciles a member's partitions with its target assignment (KIP-848). A member is in one of three states:
+// - `stable`: it has all the partitions of its target.
+// - `unrevoked`: it must confirm that it has revoked some partitions, before it gets new ones.
+// - `unreleased`: it is waiting for partitions that other members still have.
+// `Owned` maps topic id → partition → the member epoch in which the partition was assigned.
 import type { TopicIdPartitions, MemberProgress, Owned, TargetAssignment } from './members.ts'
 
 interface Reconciliation {
+  /** The member's current epoch, state and partitions. */
   readonly progress: MemberProgress
   readonly target: TargetAssignment
   readonly targetEpoch: number
-  /** The partitions that the member reported; null when it did not. */
+  /** The partitions that the member's heartbeat says it owns. Null if the heartbeat omits them. */
   readonly reported: readonly TopicIdPartitions[] | null
   /** The subscription changed, so partitions outside of it must be given up even before there is a new target. */
   readonly hasNewSubscription: boolean
-  /** Another member has the partition, or still has to give it up. */
+  /** Whether another member owns the partition, or has not revoked it yet. */
   isTaken(topicId: string, partition: number): boolean
 }
 
@@ -16,29 +22,39 @@ interface Reconciliation {
  * CG-05: the next step of a member towards its target. It first gives partitions up. Then it moves to the target's epoch and gets
  * the free partitions, and waits for those that others have not released. Returns the same object when there is nothing to do.
  */
-export function reconcile(on: Reconciliation): MemberProgress {
-  const { progress, targetEpoch } = on
+export function reconcile(reconciliation: Reconciliation): MemberProgress {
+  const { progress, targetEpoch } = reconciliation
   switch (progress.state) {
     case 'stable':
-      return progress.epoch === targetEpoch && !on.hasNewSubscription ? progress : nextStep(on, progress.epoch)
+      return progress.epoch === targetEpoch && !reconciliation.hasNewSubscription
+        ? progress
+        : computeNextStep(reconciliation, progress.epoch)
     case 'unrevoked':
-      // A member that reports no partitions may still own those that it has to revoke.
-      return owns(on.reported, progress.pendingRevocation) ? progress : nextStep(on, Math.min(progress.epoch + 1, targetEpoch))
+      // Nothing changes until a heartbeat confirms the revocation.
+      return mayOwnAny(reconciliation.reported, progress.pendingRevocation)
+        ? progress
+        : computeNextStep(reconciliation, Math.min(progress.epoch + 1, targetEpoch))
     case 'unreleased':
-      return nextStep(on, progress.epoch)
+      return computeNextStep(reconciliation, progress.epoch)
   }
 }
 
-function nextStep(on: Reconciliation, epoch: number): MemberProgress {
-  const { progress, target, targetEpoch } = on
+/** A member that has to revoke partitions gets `epochWhileRevoking`. Any other member moves to the target's epoch. */
+function computeNextStep(reconciliation: Reconciliation, epochWhileRevoking: number): MemberProgress {
+  const { progress, target, targetEpoch } = reconciliation
   const kept = intersection(progress.assigned, target)
   const toRevoke = difference(progress.assigned, kept)
-  if (toRevoke.size > 0 && owns(on.reported, toRevoke)) {
-    return moved(progress, { epoch, state: 'unrevoked', assigned: kept, pendingRevocation: toRevoke })
+  if (toRevoke.size > 0 && mayOwnAny(reconciliation.reported, toRevoke)) {
+    return updateProgress(progress, {
+      epoch: epochWhileRevoking,
+      state: 'unrevoked',
+      assigned: kept,
+      pendingRevocation: toRevoke,
+    })
   }
-  const { added, isWaiting } = free(on, kept)
+  const { added, isWaiting } = findFreePartitions(reconciliation, kept)
   const assigned = union(kept, added, targetEpoch)
-  return moved(progress, {
+  return updateProgress(progress, {
     epoch: targetEpoch,
     state: isWaiting ? 'unreleased' : 'stable',
     assigned,
@@ -46,7 +62,8 @@ function nextStep(on: Reconciliation, epoch: number): MemberProgress {
   })
 }
 
-function moved(before: MemberProgress, next: Omit<MemberProgress, 'previousEpoch'>): MemberProgress {
+/** Returns `before` itself if nothing has changed. */
+function updateProgress(before: MemberProgress, next: Omit<MemberProgress, 'previousEpoch'>): MemberProgress {
   const isSame =
     before.epoch === next.epoch &&
     before.state === next.state &&
@@ -55,8 +72,8 @@ function moved(before: MemberProgress, next: Omit<MemberProgress, 'previousEpoch
   return isSame ? before : { ...next, previousEpoch: before.epoch }
 }
 
-/** Partitions of the target that are free, and whether others are still taken. */
-function free(
+/** Returns the partitions of the target that the member can get now (`added`), and whether it has to wait for others. */
+function findFreePartitions(
   { isTaken, target }: Reconciliation,
   kept: Owned,
 ): { readonly added: TargetAssignment; readonly isWaiting: boolean } {
@@ -69,16 +86,16 @@ function free(
         isWaiting = true
         continue
       }
-      const present = added.get(topicId)
-      if (present === undefined) added.set(topicId, new Set([partition]))
-      else present.add(partition)
+      const addedOfTopic = added.get(topicId)
+      if (addedOfTopic === undefined) added.set(topicId, new Set([partition]))
+      else addedOfTopic.add(partition)
     }
   }
   return { added, isWaiting }
 }
 
-/** Whether a member may still have one of `partitions`. */
-function owns(reported: readonly TopicIdPartitions[] | null, partitions: Owned): boolean {
+/** Whether a member may still own one of `partitions`. This has to be assumed if its heartbeat omits what it owns. */
+function mayOwnAny(reported: readonly TopicIdPartitions[] | null, partitions: Owned): boolean {
   if (reported === null) return true
   return reported.some(({ topicId, partitions: ids }) => ids.some(id => partitions.get(topicId)?.has(id) === true))
 }
@@ -120,14 +137,14 @@ export const listPartitions = (owned: Owned | TargetAssignment): readonly TopicI
   [...owned].map(([topicId, partitions]) => ({ topicId, partitions: [...partitions.keys()].toSorted((a, b) => a - b) }))
 
 function intersection(owned: Owned, target: TargetAssignment): Owned {
-  return filtered(owned, (topicId, partition) => target.get(topicId)?.has(partition) === true)
+  return filterPartitions(owned, (topicId, partition) => target.get(topicId)?.has(partition) === true)
 }
 
 function difference(owned: Owned, without: Owned): Owned {
-  return filtered(owned, (topicId, partition) => without.get(topicId)?.has(partition) !== true)
+  return filterPartitions(owned, (topicId, partition) => without.get(topicId)?.has(partition) !== true)
 }
 
-function filtered(owned: Owned, keeps: (topicId: string, partition: number) => boolean): Owned {
+function filterPartitions(owned: Owned, keeps: (topicId: string, partition: number) => boolean): Owned {
   const result = new Map<string, ReadonlyMap<number, number>>()
   for (const [topicId, partitions] of owned) {
     const kept = new Map([...partitions].filter(([partition]) => keeps(topicId, partition)))
@@ -136,6 +153,7 @@ function filtered(owned: Owned, keeps: (topicId: string, partition: number) => b
   return result
 }
 
+/** The added partitions are marked as assigned in `epoch`. */
 function union(kept: Owned, added: TargetAssignment, epoch: number): Owned {
   const result = new Map(kept)
   for (const [topicId, partitions] of added) {

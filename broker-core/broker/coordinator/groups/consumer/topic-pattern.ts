@@ -1,11 +1,11 @@
 import { RE2JS, RE2JSException } from 're2js'
 
 /**
- * Regular expressions over topic names in the syntax of RE2 (CG-10). Matching takes time proportional to the length of pattern
- * and name, so that no member can block the broker, as an engine that backtracks would allow.
+ * The regular expression with which a member subscribes to topics, in RE2 syntax (CG-10). RE2 matches in linear time. With a
+ * backtracking engine, a member could block the broker with a malicious pattern.
  */
 interface TopicPattern {
-  /** The whole name matches. */
+  /** Whether the pattern matches the whole name. */
   matches(name: string): boolean
 }
 

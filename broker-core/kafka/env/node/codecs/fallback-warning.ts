@@ -3,7 +3,10 @@ import { BroadcastChannel, getEnvironmentData, setEnvironmentData } from 'node:w
 
 const key = 'brokerbench-fallback-warning'
 
-/** Call this before starting a thread, which then inherits the flag that says whether the warning has been printed. */
+/**
+ * Returns a flag in shared memory, whose only element becomes 1 when the warning is printed. Call this before starting a thread, so that
+ * the thread inherits the flag.
+ */
 export function shareFallbackWarning(): Int32Array {
   const isPrinted = (getEnvironmentData(key) as Int32Array | undefined) ?? new Int32Array(new SharedArrayBuffer(4))
   setEnvironmentData(key, isPrinted)
@@ -11,12 +14,13 @@ export function shareFallbackWarning(): Int32Array {
 }
 
 export function warnOfFallback(moduleName: string): void {
-  if (Atomics.exchange(shareFallbackWarning(), 0, 1) === 1) return
+  const wasPrinted = Atomics.exchange(shareFallbackWarning(), 0, 1) === 1
+  if (wasPrinted) return
   const { platform, arch } = process
-  const runtime = platform === 'win32' ? 'install the Microsoft Visual C++ Redistributable, and ' : ''
+  const windowsAdvice = platform === 'win32' ? 'install the Microsoft Visual C++ Redistributable, and ' : ''
   const warning =
     `the native module ${moduleName} cannot be loaded, so slower code is used instead. ` +
-    `For full speed, ${runtime}make sure that the module's binary for ${platform}-${arch} is installed and not blocked.`
+    `For full speed, ${windowsAdvice}make sure that the module's binary for ${platform}-${arch} is installed and not blocked.`
   process.stderr.write(`brokerbench: ${warning}\n`)
   const channel = new BroadcastChannel(key)
   channel.postMessage(warning)

@@ -57,30 +57,33 @@ const typesByKey: ReadonlyMap<number, MetadataRecordType> = new Map(
 
 const frameVersion = 1
 
-/** The record's value in the log: unsigned varints frame version 1, type and version, then the message. There are no keys. */
+/**
+ * Encodes a record's value for the metadata log: the frame version, the record's type number (`schema.key`) and its version, each as an
+ * unsigned varint, and then the message. Metadata records have no Kafka record key.
+ */
 export function encodeVersionedRecord(record: VersionedMetadataRecord): Uint8Array {
   const schema = schemas[record.type] as Message<unknown>
-  const to = new Writer()
-  to.unsignedVarint(frameVersion)
-  to.unsignedVarint(schema.key as number)
-  to.unsignedVarint(record.version)
-  messageLayout(schema, record.version).write(to, record.data)
-  return to.finishBytes()
+  const writer = new Writer()
+  writer.unsignedVarint(frameVersion)
+  writer.unsignedVarint(schema.key as number)
+  writer.unsignedVarint(record.version)
+  messageLayout(schema, record.version).write(writer, record.data)
+  return writer.finishBytes()
 }
 
 /**
- * Reads a record's value. Byte fields are views on it. Throws WireFormatError for unknown types and versions, and for bytes left
- * over: a metadata log that is not completely understood must not be used.
+ * Reads a record's value. Its byte fields share the memory of `value`. Throws WireFormatError for unknown types and versions, and for
+ * trailing bytes: a metadata log that is not completely understood must not be used.
  */
 export function decodeVersionedRecord(value: Uint8Array): VersionedMetadataRecord {
-  const from = new Reader(value)
-  const frame = from.unsignedVarint()
-  if (frame !== frameVersion) from.fail(`metadata record in frame version ${frame}`)
-  const key = from.unsignedVarint()
-  const version = from.unsignedVarint()
+  const reader = new Reader(value)
+  const frame = reader.unsignedVarint()
+  if (frame !== frameVersion) reader.fail(`metadata record in frame version ${frame}`)
+  const key = reader.unsignedVarint()
+  const version = reader.unsignedVarint()
   const type = typesByKey.get(key)
   if (type === undefined) throw new WireFormatError(`metadata record of unknown type ${key}`)
-  const data = messageLayout(schemas[type] as Message<unknown>, version).read(from)
-  if (from.remaining() > 0) from.fail(`${from.remaining()} bytes after a ${type}`)
+  const data = messageLayout(schemas[type] as Message<unknown>, version).read(reader)
+  if (reader.remaining() > 0) reader.fail(`${reader.remaining()} bytes after a ${type}`)
   return { type, version, data } as VersionedMetadataRecord
 }
