@@ -9,12 +9,12 @@ import { missingPermission } from './missing-permission.ts'
 /** Converts any error to a failure that the UI may show. Internal errors lose their details here; they are printed to the terminal. */
 export function toFailure(error: unknown): Failure {
   if (error instanceof FailureError && error.failure.code !== 'BUG') return error.failure
-  if (error instanceof KafkaClientError) return clientFailure(error)
-  if (error instanceof CorruptRecords || error instanceof CompressionError) return damaged(error)
+  if (error instanceof KafkaClientError) return toClientFailure(error)
+  if (error instanceof CorruptRecords || error instanceof CompressionError) return toDamageFailure(error)
   return { code: 'BUG', message: 'Internal error in Brokerbench. See the terminal for details.' }
 }
 
-const codes: Readonly<Partial<Record<ClientErrorCode, Failure['code']>>> = {
+const failureCodes: Readonly<Partial<Record<ClientErrorCode, Failure['code']>>> = {
   CONNECTION_FAILED: 'UNREACHABLE',
   TIMED_OUT: 'UNREACHABLE',
   TLS_FAILED: 'UNREACHABLE',
@@ -57,28 +57,30 @@ const clientOnlyCodes: ReadonlySet<ClientErrorCode> = new Set([
   'CANCELLED',
 ])
 
-function clientFailure(error: KafkaClientError): Failure {
+function toClientFailure(error: KafkaClientError): Failure {
   if (isReadOnlyError(error)) return { code: 'READ_ONLY', message: error.detail }
   // The broker's address would only distract: no other broker of the cluster has the API either.
   if (error.code === 'UNSUPPORTED_VERSION')
     return { code: 'BROKER', message: asSentence(error.detail), retriable: false, kafkaError: error.code }
   const permission = missingPermission(error.code, error.context)
   const hint = permission === undefined ? hints[error.code] : 'An administrator of the cluster can give it with an ACL.'
-  const replaced = replacementOf(error)
+  // Set if the connection's address now leads to a different cluster.
+  const replacement = replacementOf(error)
   return {
-    code: codes[error.code] ?? 'BROKER',
+    code: failureCodes[error.code] ?? 'BROKER',
     message: permission === undefined ? error.message : `The user of this connection lacks the permission ${permission}.`,
     retriable: error.retriable || error.code === 'TIMED_OUT',
     ...(clientOnlyCodes.has(error.code) ? {} : { kafkaError: error.code }),
     ...(hint === undefined ? {} : { hint }),
-    ...(replaced && { clusterChange: { expectedId: replaced.expectedId, foundId: replaced.foundId } }),
+    ...(replacement && { clusterChange: { expectedId: replacement.expectedId, foundId: replacement.foundId } }),
   }
 }
 
+/** Capitalizes the text, and ends it with a full stop. */
 const asSentence = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1).replace(/\.?$/, '.')}`
 
 /** Damaged records, from a broker or from an opened log directory. */
-const damaged = (error: Error): Failure => ({
+const toDamageFailure = (error: Error): Failure => ({
   code: 'BROKER',
   message: `Damaged records: ${error.message}`,
   kafkaError: 'CORRUPT_MESSAGE',
@@ -87,20 +89,20 @@ const damaged = (error: Error): Failure => ({
 })
 
 /** Converts an error code from a response into an exception. */
-export function toClientError(error: ClientErrorCode, message: string, { api, ...about }: ErrorContext = {}): Error {
+export function toClientError(error: ClientErrorCode, message: string, { api, ...otherContext }: ErrorContext = {}): Error {
   // The API name is only useful where it identifies the missing permission.
   const namesPermission = api !== undefined && missingPermission(error, { api }) !== undefined
-  return new KafkaClientError(error, namesPermission ? { api, ...about } : about, message)
+  return new KafkaClientError(error, namesPermission ? { api, ...otherContext } : otherContext, message)
 }
 
-const failureOf =
+const createErrorFactory =
   (code: Failure['code']) =>
   (message: string, hint?: string, reason?: FailureReason): FailureError =>
     new FailureError({ code, message, ...(hint === undefined ? {} : { hint }), ...(reason && { reason }) })
 
-export const notFound = failureOf('NOT_FOUND')
-export const badInput = failureOf('BAD_INPUT')
-export const refused = failureOf('REFUSED')
+export const notFound = createErrorFactory('NOT_FOUND')
+export const badInput = createErrorFactory('BAD_INPUT')
+export const refused = createErrorFactory('REFUSED')
 
 const causesMax = 10
 
@@ -114,7 +116,7 @@ export function causesOf(error: unknown): Error[] {
 export const hasReason = (error: unknown, reason: FailureReason): boolean =>
   causesOf(error).some(it => it instanceof FailureError && it.failure.reason === reason)
 
-/** The error of a cancelled call: the abort reason, if that is a failure. */
+/** Returns the error for a cancelled call: the signal's reason if that is a failure, and otherwise a general one. */
 export const cancelled = ({ reason }: AbortSignal): FailureError =>
   reason instanceof FailureError ? reason : new FailureError({ code: 'CANCELLED', message: 'cancelled' })
 
@@ -122,7 +124,7 @@ export const cancelled = ({ reason }: AbortSignal): FailureError =>
 export function reasonOf(error: unknown): string {
   if (!(error instanceof KafkaClientError)) return toFailure(error).message
   if (replacementOf(error) !== undefined || error.code === 'UNSUPPORTED_VERSION') return error.detail
-  // A timeout is less helpful than the last error before it.
+  // After retries have timed out, the last error before the timeout is more helpful than the timeout itself.
   const last = error.code === 'TIMED_OUT' && error.cause instanceof KafkaClientError ? error.cause : error
   const permission = missingPermission(last.code, last.context)
   return permission === undefined ? plainReason(last.code) : `this user lacks the permission ${permission}`

@@ -1,3 +1,5 @@
+// The names of the decoders for keys and values, and the syntax of a "choice": the text by which the user selects how to decode them.
+// A choice is a decoder such as `json`, or a chain such as `base64>gunzip>json`, whose steps transform the bytes before the decoder.
 import { dayMs, hourMs, minuteMs } from '../shared/time/time-units.ts'
 
 /** What the UI and the main process both need to know about a decoder. */
@@ -57,7 +59,7 @@ export const findDecoderInfo = (name: string): DecoderInfo | undefined => decode
 
 export const decodersInMenu: readonly DecoderInMenu[] = decoders.flatMap(decoder => ('inMenu' in decoder ? [] : [decoder.name]))
 
-/** The steps of a chain such as `base64>gunzip>json`, apart from `skip-N`. */
+/** The possible steps of a chain. There is also `skip-N`, which drops the first N bytes. */
 export const chainSteps = ['base64', 'unhex', 'unquote', 'gunzip', 'inflate', 'zstd', 'lz4', 'snappy'] as const
 export type ChainStep = (typeof chainSteps)[number]
 
@@ -73,11 +75,12 @@ export type StreamsLayout = keyof typeof streamsLayouts
 
 const unitsMs = { d: dayMs, h: hourMs, m: minuteMs, s: 1_000, ms: 1 } as const
 
-/** Time windows may have their size appended, as in `windowed-5m`. */
+/** Matches a Kafka Streams step, such as `session>`. The two formats of time windows may have a window size, as in `windowed-5m>`. */
 const streamsStepPattern = /^(?:(windowed|window-store)(?:-([1-9]\d{0,6})(ms|s|m|h|d))?|(session|join-store|outer-join))>/
 
 export interface StreamsChoice {
   readonly layout: StreamsLayout
+  /** The size of the window, if the step names one. */
   readonly sizeMs: number | undefined
   /** The decoder or chain for the inner key or value. */
   readonly rest: string
@@ -91,17 +94,18 @@ export function parseStreamsChoice(choice: string): StreamsChoice | undefined {
   return { layout: (timeLayout ?? otherLayout) as StreamsLayout, sizeMs, rest: choice.slice(step.length) }
 }
 
-/** Formats the size of a window as in a step: `90s`, `5m`. */
+/** Formats a window size for a step, in the largest unit that divides it evenly: `90s`, `5m`. */
 export function formatWindowSize(sizeMs: number): string {
   const [unit, unitMs] = Object.entries(unitsMs).find(([, ms]) => sizeMs % ms === 0) ?? ['ms', 1]
   return `${sizeMs / unitMs}${unit}`
 }
 
-const chainPattern = new RegExp(
-  `^(?:(?:${chainSteps.join('|')}|skip-\\d{1,6})>){0,8}(?:auto|${decodersInMenu.join('|')}|(?:schema|custom):[^>]{1,400})$`,
-)
+const stepSyntax = `(?:${chainSteps.join('|')}|skip-\\d{1,6})`
+/** A chain ends with `auto`, a built-in decoder, `schema:NAME` or `custom:NAME`. */
+const decoderSyntax = `(?:auto|${decodersInMenu.join('|')}|(?:schema|custom):[^>]{1,400})`
+const chainPattern = new RegExp(`^(?:${stepSyntax}>){0,8}${decoderSyntax}$`)
 
-/** Whether a text is a format of Kafka Streams or up to 8 steps or both, followed by a decoder, a schema or a custom decoder. */
+/** A valid chain has an optional Kafka Streams step, up to 8 other steps, and a decoder. A decoder without any step is not a chain. */
 export const isValidChain = (text: string): boolean =>
   text.includes('>') && chainPattern.test(parseStreamsChoice(text)?.rest ?? text)
 
@@ -111,7 +115,10 @@ export const customNameOf = (choice: string): string | undefined => /(?:^|>)cust
 /** The header of AWS Glue: a 3, the compression (0 for none, 5 for zlib), and the 16 bytes of a schema version's id. */
 export const glueHeaderBytes = 18
 
-/** Ids are random UUIDs, so that other bytes are rarely mistaken for them. */
+/**
+ * To avoid mistaking other bytes for the header, this also checks that the id is a random UUID: the high bits of byte 8 are the UUID's
+ * version, 4, and those of byte 10 are its variant, 2.
+ */
 export const hasGlueHeader = (bytes: Uint8Array): boolean =>
   bytes[0] === 3 &&
   (bytes[1] === 0 || bytes[1] === 5) &&

@@ -49,13 +49,14 @@ export const emptySample: ClusterSample = {
   progress: null,
 }
 
+/** A group's `lag` is a tracker, whose `now` is the latest sample of that group. */
 export function sumClusterLag(groups: readonly TrackedGroup[], areAllListed: boolean): Lag {
   const lags = groups.filter(countsTowardsClusterLag).map(group => group.lag.now.lag)
   // Adding an unknown lag for the groups that could not be listed makes the total a lower bound.
   return sumLags(areAllListed ? lags : [unknownLag, ...lags])
 }
 
-/** A group that is known to have no committed offsets counts only while it has consumers. */
+/** Every group counts, except one that is known to have neither committed offsets nor consumers. */
 function countsTowardsClusterLag({ state, protocolType, lag }: TrackedGroup): boolean {
   const { topics, asOfMs, isStale } = lag.now
   const hasCommittedOffsets = topics.length > 0

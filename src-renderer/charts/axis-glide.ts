@@ -40,6 +40,7 @@ export class AxisGlide {
     return this.#target
   }
 
+  /** Starts an animation from the range that is `shown`. If one is already running, only its target changes. */
   start(shown: AxisRange, target: AxisRange): void {
     const isMoving = this.#target !== null
     this.#target = target
@@ -60,13 +61,18 @@ export class AxisGlide {
     this.#target = null
   }
 
-  #move(shown: AxisRange, beforeMs: number, atMs: number): void {
+  /** Shows one frame, and schedules the next. */
+  #move(shown: AxisRange, previousFrameMs: number, atMs: number): void {
     if (this.#target === null) return
     const { from, to } = this.#target
-    const range = rangeBetween(shown, this.#target, 1 - Math.exp(-Math.max(1, atMs - beforeMs) / easeMs))
-    const hasArrived = Math.max(Math.abs(range.from - from), Math.abs(range.to - to)) <= (to - from) * invisibleFraction
+    const elapsedMs = Math.max(1, atMs - previousFrameMs)
+    const coveredShare = 1 - Math.exp(-elapsedMs / easeMs)
+    const range = rangeBetween(shown, this.#target, coveredShare)
+    const remainingDistance = Math.max(Math.abs(range.from - from), Math.abs(range.to - to))
+    const hasArrived = remainingDistance <= (to - from) * invisibleFraction
     // Far from zero, a step can be lost to floating-point precision.
-    if (hasArrived || (range.from === shown.from && range.to === shown.to)) return this.arrive()
+    const isStuck = range.from === shown.from && range.to === shown.to
+    if (hasArrived || isStuck) return this.arrive()
     this.#show(range, false)
     this.#cancelFrame = this.#frames.nextFrame(nextMs => this.#move(range, atMs, nextMs))
   }

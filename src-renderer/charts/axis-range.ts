@@ -19,14 +19,14 @@ export function zoomedRange(
   around = (range.from + range.to) / 2,
 ): AxisRange {
   const length = Math.max(limits.shortest, lengthOf(range) * factor)
-  const share = (around - range.from) / lengthOf(range)
-  return rangeWithin({ from: around - length * share, to: around + length * (1 - share) }, limits)
+  const shareBefore = (around - range.from) / lengthOf(range)
+  return rangeWithin({ from: around - length * shareBefore, to: around + length * (1 - shareBefore) }, limits)
 }
 
 export const pannedRange = ({ from, to }: AxisRange, limits: AxisLimits, by: number): AxisRange =>
   rangeWithin({ from: from + by, to: to + by }, limits)
 
-/** Moves a range into the limits, and shortens it only if it is longer than they are. */
+/** Moves a range into the limits. Its length changes only if it is longer than they are, or shorter than `shortest`. */
 export function rangeWithin(range: AxisRange, limits: AxisLimits): AxisRange {
   const length = Math.min(Math.max(lengthOf(range), limits.shortest), lengthOf(limits))
   const from = Math.min(Math.max(range.from, limits.from), limits.to - length)
@@ -34,15 +34,16 @@ export function rangeWithin(range: AxisRange, limits: AxisLimits): AxisRange {
 }
 
 /**
- * Interpolates between two ranges. The scale changes geometrically and one position stays fixed on screen, as it does when zooming with
- * the wheel.
+ * Interpolates from `first` (at a `share` of 0) to `last` (at 1). The length changes geometrically and one position stays fixed on
+ * screen, as it does when zooming with the wheel.
  */
 export function rangeBetween(first: AxisRange, last: AxisRange, share: number): AxisRange {
   const firstLength = first.to - first.from
   const lastLength = last.to - last.from
   const length = firstLength * (lastLength / firstLength) ** share
   const isZoom = Math.abs(firstLength - lastLength) > firstLength * 0.001
-  const done = isZoom ? (length - firstLength) / (lastLength - firstLength) : share
-  const from = first.from + (last.from - first.from) * done
+  // In a zoom, the start moves in step with the length, which is what keeps one position fixed.
+  const movedShare = isZoom ? (length - firstLength) / (lastLength - firstLength) : share
+  const from = first.from + (last.from - first.from) * movedShare
   return { from, to: from + length }
 }

@@ -1,7 +1,14 @@
 import { createStore, type StoreApi } from 'zustand/vanilla'
 import { dayMs } from '../../src-main/shared/time/time-units.ts'
 import { AxisGlide, type Frames } from '../charts/axis-glide.ts'
-import { pannedTime, axisRangeOf, spanOf, timesOf, withinLimits, zoomedTime } from '../charts/time-view.ts'
+import {
+  pannedTime,
+  axisRangeOf as toAxisRange,
+  spanOf,
+  timesOf as toTimeRange,
+  withinLimits,
+  zoomedTime,
+} from '../charts/time-view.ts'
 import type { TimeRange } from '../charts/series.ts'
 
 export interface AxisState {
@@ -19,6 +26,7 @@ export interface AxisClock extends Frames {
   readonly nowMs: () => number
 }
 
+/** The range that shows all events is at least this long. */
 const shortestStoredMs = 60_000
 /** The margin before the first event, so that its mark is not clipped. */
 const marginShare = 0.01
@@ -29,15 +37,18 @@ const presentShare = 0.005
 export class AxisView {
   readonly store: StoreApi<AxisState>
   readonly #clock: AxisClock
+  /** The period from the first stored event to the last. */
   #stored: TimeRange
+  /** True if no new events can arrive, so that the end of `#stored` takes the place of the current time. */
   #isPast = false
-  readonly #glide: AxisGlide
+  /** Animates changes of the range. */
+  readonly #animation: AxisGlide
 
   constructor(spanMs: number, clock: AxisClock) {
     this.#clock = clock
-    this.#glide = new AxisGlide(clock, range => this.store.setState({ range: timesOf(range) }))
+    this.#animation = new AxisGlide(clock, range => this.store.setState({ range: toTimeRange(range) }))
     this.#stored = { fromMs: clock.nowMs() - shortestStoredMs, toMs: clock.nowMs() }
-    this.store = createStore<AxisState>(() => ({ range: this.#last(spanMs), isLive: true, isAll: false, marked: null }))
+    this.store = createStore<AxisState>(() => ({ range: this.#recentRange(spanMs), isLive: true, isAll: false, marked: null }))
   }
 
   /** Sets the period that has events. If `isPast`, as for an opened log directory, its end is treated as the current time. */
@@ -57,7 +68,7 @@ export class AxisView {
     this.#animateTo(pannedTime(this.#targetRange(), this.#limits(), spanOf(this.#targetRange()) * share))
   }
 
-  /** Pans immediately, without animation, to follow a drag. */
+  /** Pans immediately, without animation, to follow a drag. `from` is the range at which the drag began. */
   drag(from: TimeRange, byMs: number): void {
     this.stop()
     const range = pannedTime(from, this.#limits(), byMs)
@@ -69,17 +80,17 @@ export class AxisView {
   }
 
   showLast(spanMs: number): void {
-    this.#animateTo(this.#last(spanMs), true)
+    this.#animateTo(this.#recentRange(spanMs), { isLive: true })
   }
 
   showAll(): void {
-    this.#animateTo(this.#all(), true)
+    this.#animateTo(this.#fullRange(), { isLive: true })
     this.store.setState({ isAll: true })
   }
 
   /** Stops the animation and jumps to its target. */
   arrive(): void {
-    this.#glide.arrive()
+    this.#animation.arrive()
   }
 
   setLive(isLive: boolean): void {
@@ -94,34 +105,36 @@ export class AxisView {
   /** Advances a live range to the current time. */
   tick(): void {
     const { isLive, isAll, range } = this.store.getState()
-    if (isLive && this.#glide.target === null) this.store.setState({ range: isAll ? this.#all() : this.#last(spanOf(range)) })
+    if (isLive && this.#animation.target === null)
+      this.store.setState({ range: isAll ? this.#fullRange() : this.#recentRange(spanOf(range)) })
   }
 
   /** Stops the animation at its current position. */
   stop(): void {
-    this.#glide.stop()
+    this.#animation.stop()
   }
 
-  #animateTo(range: TimeRange, isLive = this.#endsNow(range)): void {
+  #animateTo(range: TimeRange, { isLive } = { isLive: this.#endsNow(range) }): void {
     this.store.setState({ isLive, isAll: false })
-    this.#glide.start(axisRangeOf(this.store.getState().range), axisRangeOf(range))
+    this.#animation.start(toAxisRange(this.store.getState().range), toAxisRange(range))
   }
 
   #presentMs(): number {
     return this.#isPast ? this.#stored.toMs : this.#clock.nowMs()
   }
 
+  /** Returns the range at which the running animation will end, or else the visible one. */
   #targetRange(): TimeRange {
-    const { target } = this.#glide
-    return target === null ? this.store.getState().range : timesOf(target)
+    const { target } = this.#animation
+    return target === null ? this.store.getState().range : toTimeRange(target)
   }
 
-  #last(spanMs: number): TimeRange {
+  #recentRange(spanMs: number): TimeRange {
     const toMs = this.#presentMs()
     return { fromMs: toMs - spanMs, toMs }
   }
 
-  #all(): TimeRange {
+  #fullRange(): TimeRange {
     const toMs = this.#presentMs()
     return { fromMs: Math.min(this.#stored.fromMs - spanOf(this.#stored) * marginShare, toMs - shortestStoredMs), toMs }
   }

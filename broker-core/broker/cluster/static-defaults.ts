@@ -2,7 +2,10 @@ import type { ControllerDefaults } from '../controller/controller.ts'
 import type { TopicDefaults } from './topic-creation.ts'
 import { configBoolean, configNumber, type BrokerConfig } from '../config/broker-config.ts'
 
-/** What the controller takes from `server.properties`: defaults for requests, and the lowest layer of topic configurations. */
+/**
+ * Returns the controller's settings from `server.properties`. `config.given` has the properties that the user has set there. Topic
+ * configs fall back to those if there is no dynamic value.
+ */
 export function controllerDefaults(config: BrokerConfig): Omit<ControllerDefaults, 'ignoresCase'> {
   return {
     numPartitions: configNumber(config, 'num.partitions'),
@@ -15,8 +18,8 @@ export function controllerDefaults(config: BrokerConfig): Omit<ControllerDefault
   }
 }
 
-/** This broker's defaults for topics that are created because a client named them. */
+/** Returns this broker's defaults for auto-created topics. A property that is not set gives -1, which leaves it to the controller. */
 export function topicDefaults({ given }: BrokerConfig): TopicDefaults {
-  const ownOr = (name: string) => Number(given.get(name) ?? -1)
-  return { numPartitions: ownOr('num.partitions'), replicationFactor: ownOr('default.replication.factor') }
+  const readOrUnset = (name: string) => Number(given.get(name) ?? -1)
+  return { numPartitions: readOrUnset('num.partitions'), replicationFactor: readOrUnset('default.replication.factor') }
 }

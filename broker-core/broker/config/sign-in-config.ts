@@ -1,3 +1,6 @@
+// Reads and validates the SASL settings of a listener: its mechanisms, its JAAS options, and the rules for OAUTHBEARER tokens.
+// `listener.value` returns a property's effective value. `listener.source` returns the full name under which the user has set it, such
+// as `listener.name.external.oauthbearer.sasl.jaas.config`, or undefined if it has its default.
 import { unsupportedProblem } from '../../kafka/model/broker-config-rules.ts'
 import { signatureValidators } from '../../kafka/model/broker-configs/restricted.ts'
 import { saslMechanisms } from '../../kafka/model/broker-configs/secured.ts'
@@ -6,18 +9,18 @@ import { JaasError, parseLoginModule, type LoginModule } from '../../kafka/model
 import { wrongValue, type ConfigError } from './config-error.ts'
 import { prefixed, type ListenerSettings } from './listener-settings.ts'
 
-/** What a listener asks of the tokens of OAUTHBEARER. */
+/** What a listener requires of an OAUTHBEARER token. */
 export interface TokenRules {
-  /** Where the keys are; undefined accepts unsigned tokens only, for development. */
+  /** The JWKS endpoint with the signing keys. If undefined, only unsigned tokens are accepted, which is meant for development. */
   readonly keysUrl: string | undefined
   readonly refreshMs: number
   readonly issuer: string | undefined
-  /** One of them must be in the token. Empty means that the token must have none, undefined that any will do. */
+  /** The token must have one of these audiences. If the list is empty, it must have none. If it is undefined, any audience is accepted. */
   readonly audiences: readonly string[] | undefined
   readonly userClaim: string
   readonly clockSkewMs: number
   readonly scopeClaim: string
-  /** All of them must be in the token. */
+  /** The token must have all of these scopes. */
   readonly scopes: readonly string[]
 }
 
@@ -27,7 +30,7 @@ const loginModules = ['plain.PlainLoginModule', 'scram.ScramLoginModule', 'oauth
   name => `org.apache.kafka.common.security.${name}`,
 )
 
-/** An error about a property of a listener, under the name that its owner wrote or has to write. */
+/** Creates an error about a listener's property. It uses the name under which the property was set, or else the listener-specific name. */
 export function settingError(listener: ListenerSettings, property: string, problem: string, mechanism?: string): ConfigError {
   const name = listener.source(property, mechanism) ?? prefixed(listener.name, property, mechanism)
   return wrongValue(name, `${name} ${problem}`)
@@ -39,30 +42,32 @@ export function enabledMechanisms(listener: ListenerSettings): readonly string[]
   const names = listItemsOf(listener.value(property) ?? '')
   const unknown = names.find(name => !saslMechanisms.includes(name))
   if (unknown === undefined) return names
-  const what = unknown === 'GSSAPI' ? 'GSSAPI is Kerberos, which is not supported' : `${unknown} is not supported`
-  throw settingError(listener, property, `must be among ${saslMechanisms.join(', ')}: ${what}`)
+  const reason = unknown === 'GSSAPI' ? 'GSSAPI is Kerberos, which is not supported' : `${unknown} is not supported`
+  throw settingError(listener, property, `must be among ${saslMechanisms.join(', ')}: ${reason}`)
 }
 
-/** The options of the login module for one mechanism; none where there is no module. Throws ConfigError. */
+/** Returns the options of a mechanism's JAAS login module. They are empty if no module is configured. Throws ConfigError. */
 export function loginOptions(listener: ListenerSettings, mechanism: string): ReadonlyMap<string, string> {
   const text = listener.value('sasl.jaas.config', mechanism)
   if (text === null) return new Map()
-  const refusal = (problem: string) => settingError(listener, 'sasl.jaas.config', problem, mechanism)
+  const createJaasError = (problem: string) => settingError(listener, 'sasl.jaas.config', problem, mechanism)
   let login: LoginModule
   try {
     login = parseLoginModule(text)
   } catch (error) {
-    throw error instanceof JaasError ? refusal(`cannot be read at ${error.message}`) : error
+    throw error instanceof JaasError ? createJaasError(`cannot be read at ${error.message}`) : error
   }
   if (loginModules.includes(login.module)) return new Map(Object.entries(login.options))
-  throw refusal(`names the login module ${login.module}, but a class in Java cannot run here: use ${loginModules.join(' or ')}`)
+  throw createJaasError(
+    `names the login module ${login.module}, but a class in Java cannot run here: use ${loginModules.join(' or ')}`,
+  )
 }
 
-/** Throws ConfigError where tokens would be checked less than the settings ask for. */
+/** Throws ConfigError if the settings request a check of tokens that this broker would not perform. */
 export function tokenRulesOf(listener: ListenerSettings): TokenRules {
   const value = (property: string) => listener.value(`sasl.oauthbearer.${property}`, oauth) ?? ''
   const options = loginOptions(listener, oauth)
-  const keysUrl = keysUrlOf(listener)
+  const keysUrl = readKeysUrl(listener)
   const audiences = listItemsOf(value('expected.audience'))
   const takesAnyAudience = keysUrl === undefined || value('allow.unverified.audience').toLowerCase() === 'true'
   const rules: TokenRules = {
@@ -78,7 +83,8 @@ export function tokenRulesOf(listener: ListenerSettings): TokenRules {
   return keysUrl === undefined ? withUnsignedOptions(rules, options, listener) : rules
 }
 
-function keysUrlOf(listener: ListenerSettings): string | undefined {
+/** Returns the JWKS endpoint, if there is one. Throws ConfigError if it is invalid, or does not fit the configured validator classes. */
+function readKeysUrl(listener: ListenerSettings): string | undefined {
   const url = listener.value(keysProperty, oauth)
   if (url !== null && !/^(file:|https?:\/\/)./i.test(url))
     throw settingError(
@@ -91,12 +97,13 @@ function keysUrlOf(listener: ListenerSettings): string | undefined {
     const name = listener.source(property, oauth)
     if (name === undefined) continue
     const value = listener.value(property, oauth) ?? ''
-    // A class may also come from the metadata, where nothing has checked it at this start.
+    // The class is checked here too, because it may come from a dynamic config, which is not validated at startup.
     const unsupported = unsupportedProblem(name, value)
     if (unsupported !== undefined) throw wrongValue(name, unsupported)
-    const todo = `set ${prefixed(listener.name, keysProperty, oauth)}`
-    if (url === null && signatureValidators.includes(value))
-      throw wrongValue(name, `${name} asks for signed tokens, but listener ${listener.name} has no keys for them: ${todo}`)
+    const advice = `set ${prefixed(listener.name, keysProperty, oauth)}`
+    const requiresSignedTokens = signatureValidators.includes(value)
+    if (url === null && requiresSignedTokens)
+      throw wrongValue(name, `${name} asks for signed tokens, but listener ${listener.name} has no keys for them: ${advice}`)
   }
   return url ?? undefined
 }
@@ -105,17 +112,22 @@ const validatorOptions = ['PrincipalClaimName', 'ScopeClaimName', 'RequiredScope
   name => `unsecuredValidator${name}`,
 )
 
-/** Kafka checks unsigned tokens by options of the login module. */
+/**
+ * As in Kafka, the rules for unsigned tokens come from the login module's `unsecuredValidator…` options. Any other option that seems to
+ * configure a token check is rejected, because ignoring it would leave the listener less secure than the user expects.
+ */
 function withUnsignedOptions(rules: TokenRules, options: ReadonlyMap<string, string>, listener: ListenerSettings): TokenRules {
-  const refusal = (problem: string) => settingError(listener, 'sasl.jaas.config', problem, oauth)
-  const isAboutChecks = (name: string) => /^unsecuredValid|jwks|introspection|issuer|audience/i.test(name)
-  const foreign = [...options.keys()].find(name => isAboutChecks(name) && !validatorOptions.includes(name))
-  if (foreign !== undefined)
-    throw refusal(
-      `has the option ${foreign}, which nothing reads here: set ${prefixed(listener.name, keysProperty, oauth)} for signed tokens, or use ${validatorOptions.join(', ')} for unsigned ones`,
+  const createJaasError = (problem: string) => settingError(listener, 'sasl.jaas.config', problem, oauth)
+  const looksLikeTokenCheck = (name: string) => /^unsecuredValid|jwks|introspection|issuer|audience/i.test(name)
+  const unsupportedOption = [...options.keys()].find(name => looksLikeTokenCheck(name) && !validatorOptions.includes(name))
+  if (unsupportedOption !== undefined)
+    throw createJaasError(
+      `has the option ${unsupportedOption}, which nothing reads here: set ${prefixed(listener.name, keysProperty, oauth)} for signed tokens, or use ${validatorOptions.join(', ')} for unsigned ones`,
     )
   const [userClaim, scopeClaim, scopes, skewMs] = validatorOptions.map(name => options.get(name)?.trim() || undefined)
-  if (!/^\d+$/.test(skewMs ?? '0')) throw refusal('needs a number of milliseconds in unsecuredValidatorAllowableClockSkewMs')
+  if (!/^\d+$/.test(skewMs ?? '0'))
+    throw createJaasError('needs a number of milliseconds in unsecuredValidatorAllowableClockSkewMs')
+  // Unsigned tokens get no clock skew by default, so the broker's property applies only if it was set explicitly.
   const isSkewSet = listener.source('sasl.oauthbearer.clock.skew.seconds', oauth) !== undefined
   return {
     ...rules,

@@ -1,3 +1,6 @@
+// The leader's side of changes to the KRaft voters (KIP-853): adding, removing and updating a voter, and upgrading kraft.version.
+// `core` is this node's Raft state. `core.leading` exists only while the node is the leader, and is a new object in each epoch.
+// The `try…` functions change nothing: they return the voters that would result, or a rejection.
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
 import { errorCode, type KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 import type { addRaftVoter } from '../../kafka/protocol/messages/80-add-raft-voter.ts'
@@ -24,7 +27,7 @@ import {
   isVoterOf,
   keyText,
   listenerNamed,
-  majoritiesMeet,
+  majoritiesMeet as doMajoritiesOverlap,
   type ReplicaKey,
   type Voter,
   type VoterSet,
@@ -32,33 +35,33 @@ import {
 import { assert } from '../../kafka/base/assert.ts'
 import { ownVoter } from './voter-update.ts'
 
-/** Pause before looking again whether a new voter has caught up. */
-const lookAgainMs = 50
+/** How often to check whether a new voter has caught up. */
+const catchUpPollMs = 50
 const timeoutMsDefault = 30_000
 
-/** A key with a directory, which identifies one voter for good. */
-const isKey = ({ id, directoryId }: ReplicaKey): boolean => id >= 0 && directoryId !== undefined
+/** A voter is identified by its node id together with its directory id, so a request must have both. */
+const isCompleteKey = ({ id, directoryId }: ReplicaKey): boolean => id >= 0 && directoryId !== undefined
 
 type Change = (leading: Leading) => Promise<ChangeOutcome>
 
-/** Only the leader changes the voters, one change at a time. */
-async function asLeader(core: Core, clusterId: string | null, change: Change): Promise<ChangeOutcome> {
+/** Runs `change` if this node is the leader of the named cluster, and otherwise rejects the request. */
+async function runAsLeader(core: Core, clusterId: string | null, change: Change): Promise<ChangeOutcome> {
   if (clusterMismatch(core, clusterId)) return rejectChange('INCONSISTENT_CLUSTER_ID', 'The request is for another cluster.')
   const { leading } = core
-  // The same error as from the controller's own APIs: the broker that forwarded the request then asks the new leader.
+  // NOT_CONTROLLER makes the broker that forwarded the request retry with the new leader, as for the controller's other APIs.
   if (leading === undefined) return rejectChange('NOT_CONTROLLER', 'This node does not lead the quorum.')
   return await change(leading)
 }
 
-/** No other change begins until `change` has ended. */
-async function exclusively(core: Core, leading: Leading, change: () => Promise<ChangeOutcome>): Promise<ChangeOutcome> {
-  const why = checkChangeCanStart({
+/** Runs `change` if no earlier change is still running or uncommitted. Other changes are rejected until it has ended. */
+async function runExclusively(core: Core, leading: Leading, change: () => Promise<ChangeOutcome>): Promise<ChangeOutcome> {
+  const rejection = checkChangeCanStart({
     membership: core.members.latest,
     highWatermark: core.highWatermark,
     epochStartOffset: leading.epochStartOffset,
     isBusy: leading.isChanging,
   })
-  if (why !== undefined) return why
+  if (rejection !== undefined) return rejection
   leading.isChanging = true
   try {
     return await change()
@@ -70,6 +73,7 @@ async function exclusively(core: Core, leading: Leading, change: () => Promise<C
 /** Appends the new voters, which apply at once, and waits until a majority of them has the record. */
 async function commitVoters(core: Core, leading: Leading, voters: VoterSet, timeoutMs: number): Promise<ChangeOutcome> {
   const offset = appendVoters(core, leading, voters)
+  // The result is true after the commit, false if the leadership has ended first, and undefined after the timeout.
   const isCommitted = await Promise.race([core.whenCommitted(offset, leading.epoch), core.pause(timeoutMs).then(() => undefined)])
   if (isCommitted === true) return acceptedChange
   return isCommitted === undefined
@@ -77,29 +81,32 @@ async function commitVoters(core: Core, leading: Leading, voters: VoterSet, time
     : rejectChange('NOT_CONTROLLER', 'The leader has lost its role; whether the voters were changed is not known.')
 }
 
+/** Appends the new set of voters, and sends BeginQuorumEpoch to a voter that was added. Returns the record's offset. */
 function appendVoters(core: Core, leading: Leading, voters: VoterSet): number {
   const before = core.members.voters
-  assert(majoritiesMeet(before, voters), 'quorum: a change of more than one voter')
+  assert(doMajoritiesOverlap(before, voters), 'quorum: a change of more than one voter')
   const offset = appendToQuorum(core, leading, [{ kind: 'voters', voters }])
   for (const voter of voters.values()) if (!isVoterOf(before, voter)) announceTo(core, voter)
   return offset
 }
 
-/** AddRaftVoter (80). */
+/** Handles AddRaftVoter (80). The new voter must be reachable, support the quorum's kraft.version, and have caught up with the log. */
 export function addVoter(core: Core, request: RequestOf<typeof addRaftVoter>): Promise<ChangeOutcome> {
   const key = replicaKeyOf(request.voterId, request.voterDirectoryId)
   const timeoutMs = request.timeoutMs > 0 ? request.timeoutMs : timeoutMsDefault
-  return asLeader(core, request.clusterId, async leading => {
+  return runAsLeader(core, request.clusterId, async leading => {
     const { listenerName } = core.members
     const listener = listenerNamed(request.listeners, listenerName)
-    if (!isKey(key) || listener === undefined)
+    if (!isCompleteKey(key) || listener === undefined)
       return rejectChange('INVALID_REQUEST', `A voter needs an id, a directory id and a listener ${listenerName}.`)
-    const never = checkDynamicQuorum(core.members.latest, 'add')
-    if (never !== undefined) return never
+    const staticQuorumError = checkDynamicQuorum(core.members.latest, 'add')
+    if (staticQuorumError !== undefined) return staticQuorumError
+    // `kraftVersions` is only a placeholder until the voter has reported its range.
     const voter: Voter = { ...key, listeners: request.listeners, kraftVersions: { min: 0, max: 0 } }
-    return await exclusively(core, leading, async () => {
-      const known = tryAddVoter(core.members.latest, { ...voter, kraftVersions: { min: 0, max: 99 } })
-      if (isRejectedChange(known)) return known
+    return await runExclusively(core, leading, async () => {
+      // Reject a duplicate before contacting the voter. Its supported versions are not known yet, so this check assumes all of them.
+      const precheck = tryAddVoter(core.members.latest, { ...voter, kraftVersions: { min: 0, max: 99 } })
+      if (isRejectedChange(precheck)) return precheck
       const kraftVersions = await core.options.peers.kraftVersionsAt(listener).catch(() => undefined)
       if (core.leading !== leading) return rejectChange('NOT_CONTROLLER', 'The leader has lost its role.')
       if (kraftVersions === undefined)
@@ -107,21 +114,21 @@ export function addVoter(core: Core, request: RequestOf<typeof addRaftVoter>): P
           'REQUEST_TIMED_OUT',
           `Nobody answers at ${listener.host}:${listener.port}, the listener of ${keyText(key)}.`,
         )
-      const isCaughtUp = await whenCaughtUp(core, leading, voter, timeoutMs)
+      const isCaughtUp = await waitUntilCaughtUp(core, leading, voter, timeoutMs)
       if (core.leading !== leading) return rejectChange('NOT_CONTROLLER', 'The leader has lost its role.')
       if (!isCaughtUp)
         return rejectChange('REQUEST_TIMED_OUT', `${keyText(key)} lags behind the leader, or does not fetch from it.`)
-      const judged = tryAddVoter(core.members.latest, { ...voter, kraftVersions })
-      if (isRejectedChange(judged)) return judged
-      if (request.ackWhenCommitted) return await commitVoters(core, leading, judged.voters, timeoutMs)
-      appendVoters(core, leading, judged.voters)
+      const proposal = tryAddVoter(core.members.latest, { ...voter, kraftVersions })
+      if (isRejectedChange(proposal)) return proposal
+      if (request.ackWhenCommitted) return await commitVoters(core, leading, proposal.voters, timeoutMs)
+      appendVoters(core, leading, proposal.voters)
       return acceptedChange
     })
   })
 }
 
-/** A voter that still has to catch up would delay every commit that needs it. */
-async function whenCaughtUp(core: Core, leading: Leading, voter: Voter, timeoutMs: number): Promise<boolean> {
+/** Waits until the voter has caught up, because it would otherwise delay commits. Returns false on a timeout or a loss of leadership. */
+async function waitUntilCaughtUp(core: Core, leading: Leading, voter: Voter, timeoutMs: number): Promise<boolean> {
   const { clock } = core.options
   const recentMs = core.timeouts.fetchTimeoutMs * 1.5
   const deadlineMs = clock.monotonicMs() + Math.min(timeoutMs, recentMs)
@@ -129,31 +136,31 @@ async function whenCaughtUp(core: Core, leading: Leading, voter: Voter, timeoutM
     const nowMs = clock.monotonicMs()
     if (leading.progress.isCaughtUpSince(voter, nowMs - recentMs)) return true
     if (nowMs >= deadlineMs) return false
-    await core.pause(lookAgainMs)
+    await core.pause(catchUpPollMs)
   }
   return false
 }
 
 /** RemoveRaftVoter (81). A leader that removes itself continues until that is committed, and then resigns (`leading.ts`). */
 export function removeVoter(core: Core, request: RequestOf<typeof removeRaftVoter>): Promise<ChangeOutcome> {
-  return asLeader(core, request.clusterId, async leading => {
+  return runAsLeader(core, request.clusterId, async leading => {
     const key = replicaKeyOf(request.voterId, request.voterDirectoryId)
-    if (!isKey(key)) return rejectChange('INVALID_REQUEST', 'A voter is named by its id and its directory id.')
-    const never = checkDynamicQuorum(core.members.latest, 'remove')
-    if (never !== undefined) return never
-    return await exclusively(core, leading, async () => {
-      const judged = tryRemoveVoter(core.members.latest, key)
-      return isRejectedChange(judged) ? judged : await commitVoters(core, leading, judged.voters, timeoutMsDefault)
+    if (!isCompleteKey(key)) return rejectChange('INVALID_REQUEST', 'A voter is named by its id and its directory id.')
+    const staticQuorumError = checkDynamicQuorum(core.members.latest, 'remove')
+    if (staticQuorumError !== undefined) return staticQuorumError
+    return await runExclusively(core, leading, async () => {
+      const proposal = tryRemoveVoter(core.members.latest, key)
+      return isRejectedChange(proposal) ? proposal : await commitVoters(core, leading, proposal.voters, timeoutMsDefault)
     })
   })
 }
 
-/** UpdateRaftVoter (82): answered as soon as the change is in the log. */
+/** Handles UpdateRaftVoter (82), with which a voter reports its listeners and versions. The response does not wait for a commit. */
 export async function updateVoter(
   core: Core,
   request: RequestOf<typeof updateRaftVoter>,
 ): Promise<ResponseOf<typeof updateRaftVoter>> {
-  const outcome = await asLeader(core, request.clusterId, async leading => {
+  const outcome = await runAsLeader(core, request.clusterId, async leading => {
     if (request.currentLeaderEpoch !== leading.epoch) {
       const isOld = request.currentLeaderEpoch < leading.epoch
       return rejectChange(isOld ? 'FENCED_LEADER_EPOCH' : 'UNKNOWN_LEADER_EPOCH', `The leader is in epoch ${leading.epoch}.`)
@@ -162,13 +169,13 @@ export async function updateVoter(
     const key = replicaKeyOf(request.voterId, request.voterDirectoryId)
     const voter: Voter = { ...key, listeners: request.listeners, kraftVersions: { min, max } }
     const { listenerName } = core.members
-    const isReachable = listenerNamed(voter.listeners, listenerName) !== undefined
-    if (!isKey(key) || !isReachable || min < 0 || min > max)
+    const hasListener = listenerNamed(voter.listeners, listenerName) !== undefined
+    if (!isCompleteKey(key) || !hasListener || min < 0 || min > max)
       return rejectChange(
         'INVALID_REQUEST',
         `A voter needs an id, a directory id, a listener ${listenerName} and a range of versions.`,
       )
-    return await takeUpdate(core, leading, voter)
+    return await applyVoterUpdate(core, leading, voter)
   })
   const error: KafkaErrorName = outcome.error === 'NOT_CONTROLLER' ? 'NOT_LEADER_OR_FOLLOWER' : outcome.error
   const [leader] = leaderEndpoints(core)
@@ -180,24 +187,25 @@ export async function updateVoter(
   }
 }
 
-async function takeUpdate(core: Core, leading: Leading, voter: Voter): Promise<ChangeOutcome> {
-  const judged = tryUpdateVoter(core.members.latest, voter)
-  if (isRejectedChange(judged)) return judged
+async function applyVoterUpdate(core: Core, leading: Leading, voter: Voter): Promise<ChangeOutcome> {
+  const proposal = tryUpdateVoter(core.members.latest, voter)
+  if (isRejectedChange(proposal)) return proposal
+  // With kraft.version 0, the log has no voter records. The report is kept in memory, for a later upgrade.
   if (core.members.latest.kraftVersion === 0) {
     leading.reportedVoters.set(voter.id, voter)
     return acceptedChange
   }
-  const known = core.members.voters.get(voter.id)
-  if (known !== undefined && isSameVoter(known, voter)) return acceptedChange
-  return await exclusively(core, leading, async () => {
-    appendVoters(core, leading, judged.voters)
+  const currentVoter = core.members.voters.get(voter.id)
+  if (currentVoter !== undefined && isSameVoter(currentVoter, voter)) return acceptedChange
+  return await runExclusively(core, leading, async () => {
+    appendVoters(core, leading, proposal.voters)
     return acceptedChange
   })
 }
 
 /**
- * UpdateFeatures for kraft.version (KIP-853): one atomic batch with the level and the voters with their directories. Returns
- * undefined when the upgrade is possible; it is then done, unless this is a trial.
+ * Handles UpdateFeatures for kraft.version, by appending one atomic batch with the new level and the voters with their directory ids.
+ * Returns why the upgrade is not possible, or undefined on success. With `isTrial`, the upgrade is only validated.
  */
 export function upgradeKRaftVersion(core: Core, level: number, options: { readonly isTrial: boolean }): string | undefined {
   const { leading } = core
@@ -207,19 +215,19 @@ export function upgradeKRaftVersion(core: Core, level: number, options: { readon
   const own = ownVoter(core)
   const reportedVoters = new Map(leading.reportedVoters)
   if (own !== undefined) reportedVoters.set(own.id, own)
-  const judged = tryUpgradeVoters(latest, level, reportedVoters)
-  if ('why' in judged) return judged.why
-  const now = checkChangeCanStart({
+  const proposal = tryUpgradeVoters(latest, level, reportedVoters)
+  if ('why' in proposal) return proposal.why
+  const rejection = checkChangeCanStart({
     membership: latest,
     highWatermark: core.highWatermark,
     epochStartOffset: leading.epochStartOffset,
     isBusy: leading.isChanging,
   })
-  if (now !== undefined) return now.message ?? undefined
+  if (rejection !== undefined) return rejection.message ?? undefined
   if (options.isTrial) return undefined
   const records: ControlRecord[] = [
     { kind: 'kraft-version', level },
-    { kind: 'voters', voters: judged.voters },
+    { kind: 'voters', voters: proposal.voters },
   ]
   appendToQuorum(core, leading, records)
   return undefined

@@ -2,8 +2,8 @@ import type { MetadataRecordType } from '../../kafka/protocol/persisted/metadata
 
 /**
  * The supported levels of metadata.version (KIP-584, KIP-778). A level determines the versions in which records are written, so
- * that every node of a cluster, even of an earlier release, can read its log. The first level here is the first with directories
- * of replicas (KIP-858).
+ * that every node of a cluster, even of an earlier release, can read its log. The list starts at the level that introduced
+ * the log directory of each replica (KIP-858).
  */
 export const metadataVersions: readonly MetadataVersion[] = [
   { level: 17, name: '3.7-IV2', changesRecords: true },
@@ -43,7 +43,7 @@ export const addressRangeMetadataVersion = 32
 /** From this level on, controllers can be unregistered. */
 export const unregisterControllerMetadataVersion = 33
 
-/** META-11: a level can be lowered only while no record in the log would lose information. */
+/** Whether a downgrade from the level `present` to `next` could lose information in records. Such a downgrade is rejected (META-11). */
 export const losesRecordsBelow = (present: number, next: number): boolean =>
   metadataVersions.some(({ level, changesRecords }) => changesRecords && level > next && level <= present)
 

@@ -11,14 +11,14 @@ type Placement =
 
 /**
  * Chooses replicas for new partitions. Leaders rotate over the live brokers. The replicas of one partition are spread over racks
- * first, then over brokers. Fenced brokers come last and never lead. `fraction` decides where the rotation starts, so that small
- * topics do not all use the same brokers.
+ * first, then over brokers. Fenced brokers come last and never lead. `fraction` returns a random number from 0 to below 1, which decides
+ * where the rotation starts, so that small topics do not all use the same brokers.
  */
 export function placeReplicas(
   brokers: Iterable<PlaceableBroker>,
-  wanted: { readonly partitions: number; readonly replicationFactor: number; readonly fraction: () => number },
+  request: { readonly partitions: number; readonly replicationFactor: number; readonly fraction: () => number },
 ): Placement {
-  const { partitions, replicationFactor } = wanted
+  const { partitions, replicationFactor } = request
   const all = [...brokers]
   if (replicationFactor <= 0) {
     return { ok: false, message: `Invalid replication factor ${replicationFactor}: the replication factor must be positive.` }
@@ -30,20 +30,25 @@ export function placeReplicas(
     const message = `The target replication factor of ${replicationFactor} cannot be reached because only ${all.length} broker(s) are registered.`
     return { ok: false, message }
   }
-  const racks = racksOf(all, wanted.fraction)
-  const offset = Math.floor(wanted.fraction() * racks.length)
+  const racks = groupByRack(all, request.fraction)
+  const firstTurn = Math.floor(request.fraction() * racks.length)
   const replicas: number[][] = []
-  for (let index = 0; index < partitions; index++)
-    replicas.push(placeOne(racks, offset + index, Math.floor(index / racks.length), replicationFactor))
+  for (let index = 0; index < partitions; index++) {
+    const turn = firstTurn + index
+    const round = Math.floor(index / racks.length)
+    replicas.push(pickBrokers(orderRacks(racks, turn, round), turn, replicationFactor))
+  }
   return { ok: true, replicas }
 }
 
+/** The ids of the brokers in one rack. */
 interface Rack {
   readonly live: readonly number[]
   readonly fenced: readonly number[]
 }
 
-function racksOf(brokers: readonly PlaceableBroker[], fraction: () => number): Rack[] {
+/** Each rack's brokers start at a random one. The racks that have a live broker come first. */
+function groupByRack(brokers: readonly PlaceableBroker[], fraction: () => number): Rack[] {
   const byRack = new Map<string, PlaceableBroker[]>()
   const isRackless = brokers.every(broker => broker.rack === null)
   for (const broker of [...brokers].sort((a, b) => a.brokerId - b.brokerId)) {
@@ -52,44 +57,48 @@ function racksOf(brokers: readonly PlaceableBroker[], fraction: () => number): R
     byRack.set(name, [...(byRack.get(name) ?? []), broker])
   }
   const racks = [...byRack.values()].map(members => ({
-    live: rotated(
+    live: rotate(
       members.filter(broker => !broker.fenced).map(broker => broker.brokerId),
       fraction(),
     ),
-    fenced: rotated(
+    fenced: rotate(
       members.filter(broker => broker.fenced).map(broker => broker.brokerId),
       fraction(),
     ),
   }))
-  // Racks with a live broker first, so that leaders are distributed evenly.
   return [...racks.filter(rack => rack.live.length > 0), ...racks.filter(rack => rack.live.length === 0)]
 }
 
-const rotated = (ids: readonly number[], fraction: number): number[] => {
+/** Rotates the list by a fraction of its length: by 0.5, [1, 2, 3, 4] becomes [3, 4, 1, 2]. */
+const rotate = (ids: readonly number[], fraction: number): number[] => {
   const by = Math.floor(fraction * ids.length)
   return [...ids.slice(by), ...ids.slice(0, by)]
 }
 
-function placeOne(racks: readonly Rack[], turn: number, round: number, count: number): number[] {
-  const liveRacks = racks.filter(rack => rack.live.length > 0).length
-  const first = turn % liveRacks
+/**
+ * Orders the racks for one partition: the leader's rack, the other racks with live brokers, and then the rest. `turn` increases with each
+ * partition, and selects the leader's rack. `round` increases after as many partitions as there are racks.
+ */
+function orderRacks(racks: readonly Rack[], turn: number, round: number): Rack[] {
+  const liveRacks = racks.filter(rack => rack.live.length > 0)
+  const fencedRacks = racks.slice(liveRacks.length)
+  const leaderIndex = turn % liveRacks.length
+  const followerRacks = [...liveRacks.slice(leaderIndex + 1), ...liveRacks.slice(0, leaderIndex)]
   // Followers shift with each round; otherwise the same two brokers would always share their partitions.
-  const order = [...racks.slice(0, liveRacks)]
-  const followers = [...order.slice(first + 1), ...order.slice(0, first)]
-  const shift = followers.length === 0 ? 0 : round % followers.length
-  const ordered = [order[first], ...followers.slice(shift), ...followers.slice(0, shift), ...racks.slice(liveRacks)]
+  const shift = followerRacks.length === 0 ? 0 : round % followerRacks.length
+  return [liveRacks[leaderIndex] as Rack, ...followerRacks.slice(shift), ...followerRacks.slice(0, shift), ...fencedRacks]
+}
+
+/** Takes one live broker from each rack, then a second one from each, and so on. Fenced brokers follow in the same way. */
+function pickBrokers(racks: readonly Rack[], turn: number, count: number): number[] {
   const chosen: number[] = []
   for (const state of ['live', 'fenced'] as const) {
-    for (let depth = 0; chosen.length < count; depth++) {
-      const before = chosen.length
-      let isMore = false
-      for (const rack of ordered) {
-        const ids = rack?.[state] ?? []
-        if (depth >= ids.length) continue
-        isMore = true
-        if (chosen.length < count) chosen.push(ids[(depth + turn) % ids.length] as number)
+    const largestRackSize = Math.max(...racks.map(rack => rack[state].length))
+    for (let pass = 0; pass < largestRackSize && chosen.length < count; pass++) {
+      for (const rack of racks) {
+        const ids = rack[state]
+        if (pass < ids.length && chosen.length < count) chosen.push(ids[(pass + turn) % ids.length] as number)
       }
-      if (!isMore || chosen.length === before) break
     }
   }
   return chosen

@@ -7,8 +7,8 @@ import type { writeTxnMarkers } from '../../kafka/protocol/messages/27-write-txn
 import type { ShareStateStore } from './share-state/store.ts'
 
 /**
- * What the coordinators need from the rest of a broker; `cluster/` connects them. Everything runs on the broker's own thread, so
- * nothing changes between two synchronous calls.
+ * The interfaces ("ports") through which the group, transaction and share coordinators use the rest of a broker. `cluster/` implements
+ * them. Everything runs on the broker's own thread, so nothing changes between two synchronous calls.
  */
 export interface CoordinatorPorts {
   readonly nodeId: number
@@ -23,13 +23,13 @@ export interface CoordinatorPorts {
   readonly markers: MarkerSender
   readonly internalTopics: InternalTopics
   readonly shareStore: ShareStateStore
-  /** High watermarks by partition, from the leaders. Those that cannot be found out are missing. Never rejects. */
+  /** Fetches the high watermark of each partition from its leader. Partitions that fail are missing from the result. Never rejects. */
   partitionEnds(topic: string, partitions: readonly number[]): Promise<ReadonlyMap<number, number>>
 }
 
 /**
- * One partition of an internal topic at its leader, during one leader epoch. Appending is synchronous (page cache). A record is
- * committed when the high watermark has passed it.
+ * The log in which a coordinator stores its "facts", the changes to its state. It is one partition of an internal topic at its leader,
+ * during one leader epoch. Appending is synchronous (page cache). A record is committed when the high watermark has passed it.
  */
 export interface FactLog {
   readonly partition: number
@@ -37,7 +37,7 @@ export interface FactLog {
   readonly logStartOffset: number
   readonly logEndOffset: number
   readonly highWatermark: number
-  /** Nothing was written since a restore of the local cluster brought it back. */
+  /** True if the log was restored from a snapshot of the local cluster, and nothing has been written to it since. */
   readonly isJustRestored?: boolean
   /** The largest record batch that `append` accepts, in bytes (the topic's max.message.bytes). */
   readonly batchBytesMax: number
@@ -46,15 +46,15 @@ export interface FactLog {
    * min.insync.replicas), KAFKA_STORAGE_ERROR. Undefined when it would be accepted.
    */
   refusal(): KafkaErrorName | undefined
-  /** TXN-12: why this marker would be refused: the partition knows a newer producer or coordinator. */
+  /** Returns an error if the partition knows a newer producer epoch or coordinator epoch than this transaction marker's (TXN-12). */
   markerRefusal(marker: FactMarker): KafkaErrorName | undefined
-  /** TXN-05: the partition knows a newer instance of the producer, even without an open transaction. */
+  /** Whether the partition knows a newer epoch of the producer, with or without an open transaction (TXN-05). */
   isZombie(producer: Pick<FactMarker, 'producerId' | 'producerEpoch'>): boolean
-  /** Appends one whole v2 batch with origin `coordinator`; offsets and epoch are written into it. Control batches are allowed. */
+  /** Appends one v2 record batch, which may be a control batch. The assigned offsets and the leader epoch are written into `batch`. */
   append(batch: Uint8Array): FactLogAppend
   /**
-   * Whole batches from `fromOffset` up to the log end, at least one if there is any. No chunks at the end of the log. Undefined
-   * when the disk failed, or a file is locked.
+   * Reads whole batches from `fromOffset`, including uncommitted ones. It returns at least one, even if that exceeds `maxBytes`. At the
+   * end of the log, `chunks` is empty. Returns undefined if the disk has failed, or a file is locked.
    */
   read(fromOffset: number, maxBytes: number): { readonly chunks: readonly Uint8Array[]; readonly nextOffset: number } | undefined
   /** Moves the start of the log up to a committed offset. Does nothing after this leader epoch. */
@@ -63,6 +63,7 @@ export interface FactLog {
   watchHighWatermark(listener: (highWatermark: number) => void): () => void
 }
 
+/** Identifies the producer and the coordinator of a transaction marker. */
 export interface FactMarker {
   readonly producerId: number
   readonly producerEpoch: number
@@ -97,13 +98,13 @@ export interface CoordinatorMetadata {
   partitionLeader(topic: string, partition: number): number | undefined
   /** Racks of the replicas of a partition, for rack-aware assignors; empty when unknown. */
   partitionRacks(topic: string, partition: number): readonly string[]
-  /** Unfenced broker's endpoint of the named listener. */
+  /** Returns a broker's address on the named listener. Undefined if the broker is unknown or fenced, or lacks that listener. */
   endpoint(nodeId: number, listener: string): { readonly host: string; readonly port: number } | undefined
   /** Dynamic configuration of a group (config resource type 32). */
   groupConfig(groupId: string): ReadonlyMap<string, string>
   /** Finalized level of a feature (`transaction.version`, `group.version`); 0 when not finalized. */
   featureLevel(name: string): number
-  /** Names of topics that were created, deleted, or changed their partition count. Returns a function that unsubscribes. */
+  /** Calls `listener` when topics are created or deleted, or their partition count changes. Returns a function that unsubscribes. */
   watchTopics(listener: (change: TopicsChange) => void): () => void
 }
 

@@ -3,12 +3,14 @@ import type { ElectionState, QuorumStateStore } from '../consensus/ports.ts'
 import type { Disk } from '../../kafka/env/disk.ts'
 import { readWhole, replaceWhole } from '../../kafka/env/whole-file.ts'
 
-const name = 'quorum-state'
+const fileName = 'quorum-state'
 
 /**
- * The file `quorum-state` in `__cluster_metadata-0`: Kafka's QuorumStateData as JSON, data_version 0 with kraft.version 0,
- * otherwise 1. It is written to a temporary file, synced and renamed, so that a crash leaves the old or the new one. An
- * unreadable file is an error: a node that forgot its vote must not vote.
+ * Stores a node's election state (its epoch, leader and vote) in the file `quorum-state` in `__cluster_metadata-0`. The content is
+ * Kafka's QuorumStateData as JSON. Its `data_version` is 0 with kraft.version 0, and otherwise 1.
+ *
+ * The file is replaced atomically, so a crash leaves either the old or the new state. An unreadable file is an error, because a node
+ * that has forgotten its vote could vote twice in one epoch.
  */
 export function quorumStateFile(options: {
   readonly directory: string
@@ -17,23 +19,23 @@ export function quorumStateFile(options: {
   readonly staticVoterIds: readonly number[]
 }): QuorumStateStore {
   const { directory, disk } = options
-  const path = `${directory}/${name}`
-  let last: string | undefined
+  const path = `${directory}/${fileName}`
+  let lastSavedText: string | undefined
   return {
     load() {
       if (!disk.exists(path)) return undefined
-      return parsed(new TextDecoder().decode(readWhole(path, disk)), path)
+      return parseState(new TextDecoder().decode(readWhole(path, disk)), path)
     },
     save(state, kraftVersion) {
-      const text = JSON.stringify(kraftVersion > 0 ? versionOne(state) : versionZero(state, options))
-      if (text === last) return
-      replaceWhole(directory, name, [new TextEncoder().encode(text)], disk)
-      last = text
+      const text = JSON.stringify(kraftVersion > 0 ? toDataVersion1(state) : toDataVersion0(state, options))
+      if (text === lastSavedText) return
+      replaceWhole(directory, fileName, [new TextEncoder().encode(text)], disk)
+      lastSavedText = text
     },
   }
 }
 
-const versionZero = (
+const toDataVersion0 = (
   state: ElectionState,
   { clusterId, staticVoterIds }: { readonly clusterId: string; readonly staticVoterIds: readonly number[] },
 ) => ({
@@ -46,7 +48,7 @@ const versionZero = (
   data_version: 0,
 })
 
-const versionOne = (state: ElectionState) => ({
+const toDataVersion1 = (state: ElectionState) => ({
   leaderId: state.leaderId,
   leaderEpoch: state.epoch,
   votedId: state.voted?.id ?? -1,
@@ -54,7 +56,7 @@ const versionOne = (state: ElectionState) => ({
   data_version: 1,
 })
 
-function parsed(text: string, path: string): ElectionState {
+function parseState(text: string, path: string): ElectionState {
   let data: Record<string, unknown>
   try {
     data = JSON.parse(text) as Record<string, unknown>

@@ -30,6 +30,7 @@ export interface TopicCreation extends Outcome {
 
 /** Lists all topics of the cluster, sorted by name. */
 export async function listTopics(client: KafkaClient, options: RetryOptions = {}): Promise<readonly TopicMetadata[]> {
+  // As in a Metadata request, null stands for all topics.
   const cluster = await client.refresh(null, options)
   return [...cluster.topics.values()].sort((a, b) => (a.name < b.name ? -1 : 1))
 }
@@ -43,8 +44,8 @@ export async function describeTopics(
   const cluster = await client.refresh(names, options)
   return names
     .map(name => cluster.topics.get(name))
-    .filter(topic => topic !== undefined && topic.error !== 'UNKNOWN_TOPIC_OR_PARTITION')
     .filter(topic => topic !== undefined)
+    .filter(topic => topic.error !== 'UNKNOWN_TOPIC_OR_PARTITION')
 }
 
 /** Returns one result per topic, in the given order. `validateOnly` only checks whether the topics could be created. */
@@ -55,12 +56,13 @@ export async function createTopics(
 ): Promise<readonly TopicCreation[]> {
   const defaults = await fetchDefaultsForOldBroker(client, topics, options)
   const body = {
-    topics: topics.map(topic => creatable(topic, defaults)),
+    topics: topics.map(topic => toRequestTopic(topic, defaults)),
     timeoutMs: controllerTimeoutMs,
     validateOnly: options.validateOnly ?? false,
   }
+  // The callback extracts the response's error codes. If all of them are retriable, the request is sent again.
   const reply = await controllerCall(client, createTopicsApi, body, it => it.topics.map(topic => topic.errorCode), options)
-  return reply.topics.map(creationOf)
+  return reply.topics.map(toTopicCreation)
 }
 
 interface TopicDefaults {
@@ -69,7 +71,7 @@ interface TopicDefaults {
 }
 
 const leftToBroker: TopicDefaults = { partitions: -1, replicationFactor: -1 }
-/** KIP-464, Kafka 2.4. */
+/** From this version of CreateTopics (KIP-464, Kafka 2.4), -1 selects the broker's default partition count or replication factor. */
 const firstVersionWithDefaults = 4
 
 /** Older brokers reject -1, so their defaults are read from their configuration, if they report it. */
@@ -78,32 +80,33 @@ async function fetchDefaultsForOldBroker(
   topics: readonly TopicToCreate[],
   options: RetryOptions,
 ): Promise<TopicDefaults> {
-  const isComplete = (topic: TopicToCreate) => (topic.partitions ?? -1) !== -1 && (topic.replicationFactor ?? -1) !== -1
-  if (topics.every(isComplete)) return leftToBroker
+  const hasBothCounts = (topic: TopicToCreate) => (topic.partitions ?? -1) !== -1 && (topic.replicationFactor ?? -1) !== -1
+  if (topics.every(hasBothCounts)) return leftToBroker
   const versions = await client.retry(() => client.versionsOf(createTopicsApi, { to: 'controller' }), options)
-  if (versions === undefined || versions[1] >= firstVersionWithDefaults) return leftToBroker
+  const maxVersion = versions?.[1]
+  if (maxVersion === undefined || maxVersion >= firstVersionWithDefaults) return leftToBroker
   const broker = { type: 'broker', name: String([...client.cluster().brokers.keys()][0]) } as const
   const names = ['num.partitions', 'default.replication.factor']
-  const [described] = await describeConfigs(client, [broker], { ...options, names }).catch(() => [])
+  const [brokerConfigs] = await describeConfigs(client, [broker], { ...options, names }).catch(() => [])
   const [partitions = -1, replicationFactor = -1] = names.map(name =>
-    Number(described?.configs.find(config => config.name === name)?.value ?? -1),
+    Number(brokerConfigs?.configs.find(config => config.name === name)?.value ?? -1),
   )
   return { partitions, replicationFactor }
 }
 
-function creatable(topic: TopicToCreate, defaults: TopicDefaults) {
-  const countOf = (name: keyof TopicDefaults) => ((topic[name] ?? -1) === -1 ? defaults[name] : (topic[name] as number))
+function toRequestTopic(topic: TopicToCreate, defaults: TopicDefaults) {
+  const valueOrDefault = (name: keyof TopicDefaults) => ((topic[name] ?? -1) === -1 ? defaults[name] : (topic[name] as number))
   const assignments = (topic.assignments ?? []).map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds }))
   return {
     name: topic.name,
-    numPartitions: assignments.length > 0 ? -1 : countOf('partitions'),
-    replicationFactor: assignments.length > 0 ? -1 : countOf('replicationFactor'),
+    numPartitions: assignments.length > 0 ? -1 : valueOrDefault('partitions'),
+    replicationFactor: assignments.length > 0 ? -1 : valueOrDefault('replicationFactor'),
     assignments,
     configs: Object.entries(topic.configs ?? {}).map(([name, value]) => ({ name, value })),
   }
 }
 
-function creationOf(topic: ResponseOf<typeof createTopicsApi>['topics'][number]): TopicCreation {
+function toTopicCreation(topic: ResponseOf<typeof createTopicsApi>['topics'][number]): TopicCreation {
   return {
     name: topic.name,
     topicId: topic.topicId,
@@ -119,18 +122,19 @@ export async function deleteTopics(
   options: RetryOptions = {},
 ): Promise<readonly (Outcome & { readonly name: string })[]> {
   const body = {
-    topics: names.map(name => ({ ...topicStateZero, name })),
+    topics: names.map(name => ({ ...withoutTopicId, name })),
     topicNames: names,
     timeoutMs: controllerTimeoutMs,
   }
   const reply = await client.retry(async () => {
     const response = await client.send(
       deleteTopicsApi,
+      // Version 6 replaced `topicNames` with `topics`.
       version => ({ ...body, topics: version >= 6 ? body.topics : [] }),
       { to: 'controller' },
       { timeoutMs: controllerTimeoutMs + 5_000, connectionName: changesConnection },
     )
-    // Unlike in `controllerCall`, an unknown topic is a final result.
+    // Only NOT_CONTROLLER is retried. `controllerCall` would also retry an unknown topic, which is a final result here.
     const isMisdirected =
       response.responses.length > 0 && response.responses.every(it => errorName(it.errorCode) === 'NOT_CONTROLLER')
     if (isMisdirected) throw new KafkaClientError('NOT_CONTROLLER', { api: deleteTopicsApi.name })
@@ -139,7 +143,8 @@ export async function deleteTopics(
   return reply.responses.map(it => ({ name: it.name ?? '', ...outcomeOf(it.errorCode, it.errorMessage) }))
 }
 
-const topicStateZero = { topicId: 'AAAAAAAAAAAAAAAAAAAAAA' }
+/** The zero UUID says that a topic is given by its name. */
+const withoutTopicId = { topicId: 'AAAAAAAAAAAAAAAAAAAAAA' }
 
 /**
  * Raises the number of partitions to `count`. `assignments` are the replicas of the new ones. Afterwards, keys may belong to

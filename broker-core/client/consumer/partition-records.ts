@@ -19,15 +19,15 @@ export interface RecordFormat<K, V> {
   readonly isReadCommitted: boolean
 }
 
-/** The records of one response. Its batches are decompressed one by one, when they are needed. */
+/** The records of one partition in a fetch response, which the consumer takes over several polls. Batches are decompressed on demand. */
 export class PartitionRecords {
-  readonly #at: TopicPartition
+  readonly #topicPartition: TopicPartition
   readonly #batches: readonly FetchedBatch[]
   readonly #env: Pick<ClientEnv, 'compression' | 'ownBytes'>
-  #index = 0
+  #batchIndex = 0
   #cursor: RecordCursor | undefined
   /** True if the cursor is at a record that was not returned yet. */
-  #isHeld = false
+  #hasPendingRecord = false
   /** The offset of the next record to return; after the last one, the offset after the last batch. */
   position: number
 
@@ -37,70 +37,74 @@ export class PartitionRecords {
     fromOffset: number,
     env: Pick<ClientEnv, 'compression' | 'ownBytes'>,
   ) {
-    this.#at = { topic: at.topic, partition: at.partition }
+    this.#topicPartition = { topic: at.topic, partition: at.partition }
     this.#batches = batches
     this.#env = env
     this.position = fromOffset
   }
 
   isEmpty(): boolean {
-    return this.#index >= this.#batches.length
+    return this.#batchIndex >= this.#batches.length
   }
 
   /**
-   * Adds up to `max` records to `into`. Throws INVALID_RECORD if the first one cannot be deserialized. That record is tried again
-   * at the next call, unless the consumer seeks past it.
+   * Adds up to `max` records to `into`. It stops at a record that cannot be deserialized, and throws INVALID_RECORD if `into` is still
+   * empty. That record is tried again at the next call, unless the consumer seeks past it.
    */
   take<K, V>(into: ConsumerRecord<K, V>[], max: number, format: RecordFormat<K, V>): void {
     for (let left = max; left > 0 && !this.isEmpty(); ) {
-      const batch = this.#batches[this.#index] as FetchedBatch
+      const batch = this.#batches[this.#batchIndex] as FetchedBatch
       if (this.#cursor === undefined) {
         if (isSkipped(batch, format)) {
           this.#endBatch(batch)
           continue
         }
-        this.#cursor = openRecords(this.#env.ownBytes?.(batch.bytes) ?? batch.bytes, 0, this.#env.compression)
+        // `ownBytes` views the same memory as the platform's own type, such as Node's Buffer.
+        const bytes = this.#env.ownBytes?.(batch.bytes) ?? batch.bytes
+        this.#cursor = openRecords(bytes, 0, this.#env.compression)
       }
-      if (!this.#isHeld && !this.#cursor.next()) {
+      if (!this.#hasPendingRecord && !this.#cursor.next()) {
         this.#endBatch(batch)
         continue
       }
-      this.#isHeld = true
+      this.#hasPendingRecord = true
       const offset = batchBaseOffset(batch.bytes, 0) + this.#cursor.offsetDelta
+      // The first batch may begin before the requested offset.
       if (offset >= this.position) {
-        const record = this.#record(batch.bytes, offset, this.#cursor, format, into.length > 0)
+        const hasEarlierRecords = into.length > 0
+        const record = this.#deserialize(batch.bytes, offset, this.#cursor, format, hasEarlierRecords)
         if (record === undefined) return
         into.push(record)
         this.position = offset + 1
         left--
       }
-      this.#isHeld = false
+      this.#hasPendingRecord = false
     }
   }
 
   /** Returns the batches that are left, and counts all their records as returned. */
   takeBatches(): PolledBatches {
-    const rest = { ...this.#at, batches: this.#batches.slice(this.#index), fromOffset: this.position }
+    const rest = { ...this.#topicPartition, batches: this.#batches.slice(this.#batchIndex), fromOffset: this.position }
     for (const batch of rest.batches) this.#endBatch(batch)
-    this.#isHeld = false
+    this.#hasPendingRecord = false
     return rest
   }
 
   #endBatch(batch: FetchedBatch): void {
     this.position = Math.max(this.position, batch.lastOffset + 1)
     this.#cursor = undefined
-    this.#index++
+    this.#batchIndex++
   }
 
-  /** Undefined if the record cannot be deserialized but others come before it, which are returned first. */
-  #record<K, V>(
+  /** On an error, this throws, unless the poll has earlier records. It then returns undefined, so that those are delivered first. */
+  #deserialize<K, V>(
     batch: Uint8Array,
     offset: number,
     cursor: RecordCursor,
     { key: readKey, value: readValue }: RecordFormat<K, V>,
-    hasOthers: boolean,
+    hasEarlierRecords: boolean,
   ): ConsumerRecord<K, V> | undefined {
-    const { topic, partition } = this.#at
+    const { topic, partition } = this.#topicPartition
     const key = cursor.key()
     const value = cursor.value()
     const isAppendTime = batchIsLogAppendTime(batch, 0)
@@ -115,7 +119,7 @@ export class PartitionRecords {
         headers: cursor.headers(),
       }
     } catch (error) {
-      if (hasOthers) return undefined
+      if (hasEarlierRecords) return undefined
       const reason = error instanceof Error ? error.message : String(error)
       const detail = `the record at offset ${offset} could not be deserialized: ${reason} To go on behind it, seek to ${offset + 1}.`
       throw new KafkaClientError('INVALID_RECORD', { topic, partition }, detail, error)
@@ -123,6 +127,6 @@ export class PartitionRecords {
   }
 }
 
-/** Transaction markers are never returned. */
+/** Transaction markers are never returned, and aborted batches only with read_uncommitted. */
 const isSkipped = ({ bytes, outcome }: FetchedBatch, { isReadCommitted }: { readonly isReadCommitted: boolean }): boolean =>
   batchIsControl(bytes, 0) || (isReadCommitted && outcome === 'aborted')

@@ -1,4 +1,5 @@
-/** Names of files and directories in a log directory (docs/rules/files.md). */
+// Builds and parses the names of files and directories in a log directory (docs/rules/files.md).
+
 export type SegmentFileKind = '.log' | '.index' | '.timeindex' | '.txnindex' | '.snapshot'
 
 export const deletedSuffix = '.deleted'
@@ -7,7 +8,7 @@ export const swapSuffix = '.swap'
 
 const directoryNameMax = 255
 
-/** 20 digits, zero padded, then the kind. */
+/** For example `00000000000000001200.log`. */
 export const segmentFileName = (offset: number, kind: SegmentFileKind): string => String(offset).padStart(20, '0') + kind
 
 interface SegmentFileName {
@@ -29,14 +30,14 @@ export function parseSegmentFileName(name: string): SegmentFileName | undefined 
   }
 }
 
-/** The first offsets of all files of a kind, in ascending order. Files that are being deleted or replaced do not count. */
+/** Returns the base offsets of all files of a kind, in ascending order. Files that are being deleted or replaced do not count. */
 export const baseOffsetsIn = (names: readonly string[], kind: SegmentFileKind): number[] =>
   names
     .map(parseSegmentFileName)
     .flatMap(it => (it?.kind === kind && it.suffix === '' ? [it.offset] : []))
     .sort((a, b) => a - b)
 
-/** A snapshot of the metadata: what all records before an offset have built. */
+/** A `.checkpoint` file is a snapshot of the KRaft metadata log. It has the state that results from all records before `endOffset`. */
 interface CheckpointName {
   readonly endOffset: number
   readonly epoch: number
@@ -67,13 +68,16 @@ export function suffixedDirectoryName(topic: string, partition: number, uniqueHe
   return topic.slice(0, directoryNameMax - tail.length) + tail
 }
 
-/** Like Kafka, refuses to move a replica if the name of its copy would need a shortened topic. */
+/**
+ * A replica that moves to another log directory is copied to `<topic>-<partition>.<32 hex>-future`. As in Kafka, the move is allowed only
+ * if that name fits without shortening the topic.
+ */
 export const futureNameFits = (topic: string, partition: number): boolean =>
   `${topic}-${partition}.`.length + 32 + '-future'.length <= directoryNameMax
 
 const suffixedPattern = /^(.*)-(\d+)\.[0-9a-f]{32}(-delete|-future|-stray)$/
-/** A name that begins with `#` is the journal of postponed changes. */
-const livePattern = /^(?!#)(.+)-(\d+)$/
+/** Matches `<topic>-<partition>`, but not the broker's own directories such as `#postponed-changes-1`, which only look like that. */
+const unsuffixedPattern = /^(?!#)(.+)-(\d+)$/
 
 /** The partition number follows the last `-`, and suffixes begin at the last `.`. Undefined for other directories. */
 export function parsePartitionDirectoryName(name: string): PartitionDirectoryName | undefined {
@@ -81,7 +85,7 @@ export function parsePartitionDirectoryName(name: string): PartitionDirectoryNam
   if (suffixed !== null) {
     return { topic: suffixed[1]!, partition: Number(suffixed[2]), suffix: suffixed[3] as DirectorySuffix }
   }
-  const live = livePattern.exec(name)
-  if (live === null || !Number.isSafeInteger(Number(live[2]))) return undefined
-  return { topic: live[1]!, partition: Number(live[2]), suffix: undefined }
+  const unsuffixed = unsuffixedPattern.exec(name)
+  if (unsuffixed === null || !Number.isSafeInteger(Number(unsuffixed[2]))) return undefined
+  return { topic: unsuffixed[1]!, partition: Number(unsuffixed[2]), suffix: undefined }
 }

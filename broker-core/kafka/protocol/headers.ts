@@ -6,8 +6,8 @@ import { struct } from './schema/struct.ts'
 import type { TypeOf } from './schema/wire.ts'
 
 /**
- * WIRE-02: v1, and v2 with tagged fields after the client id, which is never compact. v0 belonged to ControlledShutdown v0 and no
- * longer exists.
+ * The request header has the versions 1 and 2 (WIRE-02). Version 2 adds tagged fields, but its client id is still not a compact string.
+ * Version 0 was used only by ControlledShutdown v0, and no longer exists.
  */
 const requestHeader = struct({
   apiKey: int16,
@@ -16,7 +16,7 @@ const requestHeader = struct({
   clientId: classicNullableString,
 })
 
-/** WIRE-03: v0, and v1 with tagged fields. */
+/** The response header has the versions 0 and 1 (WIRE-03). Version 1 adds tagged fields. */
 const responseHeader = struct({ correlationId: int32 })
 
 export type RequestHeader = TypeOf<typeof requestHeader>
@@ -32,14 +32,14 @@ const taggedResponseHeader = responseHeader.layout({ version: 1, flexible: true 
 const isFlexible = (api: Api, version: number): boolean => version >= api.flexibleSince
 
 /**
- * A server that does not know the version answers with a body of version 0, so the header must not depend on the version
- * (KIP-511).
+ * The header of an ApiVersions response never has tagged fields (KIP-511). A server that does not know the requested version responds
+ * in version 0, so the client must be able to read the header without knowing the version.
  */
 const hasTaggedResponseHeader = (api: Api, version: number): boolean => api.key !== apiVersionsKey && isFlexible(api, version)
 
 /**
- * Reads the header, so that the reader is at the body. `apiOf` returns the API of a key. For an unknown one only the fixed fields
- * are valid, and the body cannot be read. Throws WireFormatError.
+ * Reads the header, so that the reader is at the body. The API key and version are peeked first, because they determine the
+ * layout. If `apiOf` does not know the key, only the fixed fields are valid, and the body cannot be read. Throws WireFormatError.
  */
 export function readRequestHeader(from: Reader, apiOf: (key: number) => Api | undefined): RequestHeader {
   const start = from.position

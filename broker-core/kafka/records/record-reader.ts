@@ -25,59 +25,61 @@ const decompressedBytesMax = 128 * 1024 * 1024
 export class RecordCursor {
   readonly bytes: Uint8Array
   readonly recordCount: number
-  /** Start and end of the whole record, including its length. */
+  /** The range of the whole record, including its length field. */
   start = 0
   end: number
-  /** Without its length. */
+  /** The size of the record without its length field. */
   sizeBytes = 0
   offsetDelta = 0
   timestampDelta = 0
   /** The position after length, attributes and timestampDelta. */
   offsetDeltaAt = 0
   keyAt = 0
-  /** -1: null. */
+  /** -1 for a null key. */
   keyLength = -1
   valueAt = 0
-  /** -1: null. */
+  /** -1 for a null value. */
   valueLength = -1
   headersAt = 0
   headerCount = 0
-  readonly #numbers: VarintReader
+  readonly #varints: VarintReader
   readonly #limit: number
   #index = 0
 
+  /** The records occupy `bytes` from `at` up to `limit`. */
   constructor(bytes: Uint8Array, at: number, limit: number, recordCount: number) {
     this.bytes = bytes
     this.recordCount = recordCount
     this.end = at
     this.#limit = limit
-    this.#numbers = new VarintReader(bytes, at, limit)
+    this.#varints = new VarintReader(bytes, at, limit)
   }
 
   /**
-   * Moves to the next record. Returns false after the last one; bytes that are left then mean a wrong record count, and throw.
+   * Moves to the next record. Returns false after the last one. Throws if bytes are left then, because the record count is wrong.
    */
   next(): boolean {
     if (this.#index === this.recordCount) {
       if (this.end !== this.#limit) throw new CorruptRecords('bytes after the last record')
       return false
     }
-    const numbers = this.#numbers
-    numbers.at = this.end
+    const varints = this.#varints
+    varints.at = this.end
     this.start = this.end
-    const length = numbers.next()
-    const end = numbers.at + length
+    const length = varints.next()
+    const end = varints.at + length
     if (length < 0 || end > this.#limit) throw new CorruptRecords(`record length ${length} exceeds its batch`)
-    numbers.at++ // attributes, unused
-    this.timestampDelta = numbers.next()
-    this.offsetDeltaAt = numbers.at
-    this.offsetDelta = numbers.next()
-    this.keyLength = numbers.next()
+    varints.at++ // attributes, unused
+    this.timestampDelta = varints.next()
+    this.offsetDeltaAt = varints.at
+    this.offsetDelta = varints.next()
+    this.keyLength = varints.next()
     this.keyAt = this.#skip(this.keyLength)
-    this.valueLength = numbers.next()
+    this.valueLength = varints.next()
     this.valueAt = this.#skip(this.valueLength)
-    this.headerCount = numbers.next()
-    this.headersAt = numbers.at
+    this.headerCount = varints.next()
+    this.headersAt = varints.at
+    // Each header takes at least two bytes, for the lengths of its key and value.
     if (this.headerCount < 0 || this.headersAt + this.headerCount * 2 > end) throw new CorruptRecords('header count')
     this.end = end
     this.sizeBytes = length
@@ -87,15 +89,15 @@ export class RecordCursor {
 
   /** Throws CorruptRecords unless the headers are well formed and end where the record does. `next()` skips them unread. */
   checkHeaders(): void {
-    const numbers = this.#numbers
-    numbers.at = this.headersAt
+    const varints = this.#varints
+    varints.at = this.headersAt
     for (let i = 0; i < this.headerCount; i++) {
-      const keyLength = numbers.next()
+      const keyLength = varints.next()
       if (keyLength < 0) throw new CorruptRecords('header without a key')
       this.#skip(keyLength)
-      this.#skip(numbers.next())
+      this.#skip(varints.next())
     }
-    if (numbers.at !== this.end) throw new CorruptRecords(`record length ${this.sizeBytes} does not match its fields`)
+    if (varints.at !== this.end) throw new CorruptRecords(`record length ${this.sizeBytes} does not match its fields`)
   }
 
   key(): Uint8Array | null {
@@ -108,21 +110,22 @@ export class RecordCursor {
 
   headers(): readonly RecordHeader[] {
     if (this.headerCount === 0) return noHeaders
-    const numbers = new VarintReader(this.bytes, this.headersAt, this.end)
+    const varints = new VarintReader(this.bytes, this.headersAt, this.end)
     const headers: RecordHeader[] = []
     for (let i = 0; i < this.headerCount; i++) {
-      const key = takeBytes(numbers)
+      const key = takeBytes(varints)
       if (key === null) throw new CorruptRecords('header without a key')
-      headers.push({ key: textDecoder.decode(key), value: takeBytes(numbers) })
+      headers.push({ key: textDecoder.decode(key), value: takeBytes(varints) })
     }
     return headers
   }
 
+  /** Moves past a key or value, and returns its position. A negative length stands for null, which takes no bytes. */
   #skip(length: number): number {
-    const at = this.#numbers.at
+    const at = this.#varints.at
     if (length > 0) {
       if (at + length > this.#limit) throw new CorruptRecords('key or value exceeds its batch')
-      this.#numbers.at = at + length
+      this.#varints.at = at + length
     }
     return at
   }
@@ -133,7 +136,7 @@ export interface RecordHeader {
   readonly value: Uint8Array | null
 }
 
-/** One record as an object. Key, value and headers are views on the batch; headers are decoded on request. */
+/** One record as an object. Its key, its value and its headers' values are views of the batch, not copies. */
 export interface RecordView {
   readonly offset: number
   readonly timestampMs: number
@@ -145,16 +148,16 @@ export interface RecordView {
 }
 
 const noHeaders: readonly RecordHeader[] = []
-/** A byte order mark is part of the name, and must survive a copy. */
+/** Decodes header keys. `ignoreBOM` keeps a leading byte order mark, so that a copied record has exactly the same key. */
 const textDecoder = new TextDecoder('utf-8', { ignoreBOM: true })
 
-function takeBytes(numbers: VarintReader): Uint8Array | null {
-  const length = numbers.next()
+function takeBytes(varints: VarintReader): Uint8Array | null {
+  const length = varints.next()
   if (length < 0) return null
-  const at = numbers.at
-  if (at + length > numbers.limit) throw new CorruptRecords('header exceeds its record')
-  numbers.at = at + length
-  return numbers.bytes.subarray(at, at + length)
+  const at = varints.at
+  if (at + length > varints.limit) throw new CorruptRecords('header exceeds its record')
+  varints.at = at + length
+  return varints.bytes.subarray(at, at + length)
 }
 
 /**
@@ -179,7 +182,7 @@ export function openRecords(
   return new RecordCursor(block, 0, block.length, count)
 }
 
-/** The records of one whole batch in order. DISK-01: with log append time every record has maxTimestamp. */
+/** Yields the records of one batch in order. With LogAppendTime, every record has the batch's maxTimestamp (DISK-01). */
 export function* recordsOf(
   batch: Uint8Array,
   compression: Compression,

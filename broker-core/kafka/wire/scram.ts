@@ -1,3 +1,6 @@
+// The client's side of SASL/SCRAM. Each message is a list of attributes, such as `r=…,s=…,i=4096`. There are two round trips:
+// 1. The client sends its user name (n) and a nonce (r). The server responds with a longer nonce (r), a salt (s) and iterations (i).
+// 2. The client sends a proof (p) that it knows the password. The server responds with its own signature (v), or with an error (e).
 import { fromBase64, toBase64 } from '../base/bytes/base64.ts'
 import type { HashName } from '../env/digest.ts'
 import type { Env } from '../env/env.ts'
@@ -5,8 +8,8 @@ import { AuthenticationFailed } from './connection-errors.ts'
 import type { PasswordCredentials, SaslExchange } from './sasl-client.ts'
 
 /**
- * The minimum of both mechanisms in Kafka (SEC-06). A hostile server that asks for fewer could guess the password from the
- * response.
+ * Kafka's minimum for both SCRAM-SHA-256 and SCRAM-SHA-512 (SEC-06). With fewer iterations, a hostile server could guess the password
+ * from the client's proof.
  */
 const iterationsMin = 4096
 /** No server needs more, and a hostile one could otherwise block the thread. */
@@ -24,42 +27,45 @@ export function scramExchange(
   env: Pick<Env, 'random' | 'digest'>,
 ): SaslExchange {
   const nonce = toBase64(env.random.bytes(nonceBytes))
-  const clientFirst = `n=${saslName(credentials.username)},r=${nonce}${credentials.isToken === true ? ',tokenauth=true' : ''}`
-  let serverSignature: Uint8Array | undefined
+  const clientFirst = `n=${escapeUsername(credentials.username)},r=${nonce}${credentials.isToken === true ? ',tokenauth=true' : ''}`
+  /** The signature that the server must send. Undefined until its first message has arrived. */
+  let expectedServerSignature: Uint8Array | undefined
 
-  function proveBoth(serverFirst: string): Uint8Array {
+  /** Returns the client's final message, with its proof. Also sets `expectedServerSignature`. */
+  function respondToChallenge(serverFirst: string): Uint8Array {
     const { digest } = env
     const challenge = parseChallenge(serverFirst, nonce)
     const clientFinal = `c=${toBase64(encoder.encode(noChannelBinding))},r=${challenge.nonce}`
     const message = encoder.encode(`${clientFirst},${serverFirst},${clientFinal}`)
-    const salted = digest.derive(hash, encoder.encode(credentials.password), challenge.salt, challenge.iterations)
-    const clientKey = digest.hmac(hash, salted, encoder.encode('Client Key'))
+    const saltedPassword = digest.derive(hash, encoder.encode(credentials.password), challenge.salt, challenge.iterations)
+    const clientKey = digest.hmac(hash, saltedPassword, encoder.encode('Client Key'))
     const clientSignature = digest.hmac(hash, digest.hash(hash, clientKey), message)
-    serverSignature = digest.hmac(hash, digest.hmac(hash, salted, encoder.encode('Server Key')), message)
+    expectedServerSignature = digest.hmac(hash, digest.hmac(hash, saltedPassword, encoder.encode('Server Key')), message)
     const proof = clientKey.map((byte, index) => byte ^ (clientSignature[index] ?? 0))
     return encoder.encode(`${clientFinal},p=${toBase64(proof)}`)
   }
 
   return {
     first: encoder.encode(`${noChannelBinding}${clientFirst}`),
-    next(answer) {
-      const text = decoder.decode(answer)
-      if (serverSignature === undefined) return proveBoth(text)
-      const claimed = fromBase64(attribute(text, 'v') ?? '')
-      if (claimed === undefined || !env.digest.equals(claimed, serverSignature)) {
+    next(response) {
+      const text = decoder.decode(response)
+      if (expectedServerSignature === undefined) return respondToChallenge(text)
+      const receivedSignature = fromBase64(readAttribute(text, 'v') ?? '')
+      if (receivedSignature === undefined || !env.digest.equals(receivedSignature, expectedServerSignature)) {
         throw new AuthenticationFailed(
-          `the server could not prove that it knows the password: ${attribute(text, 'e') ?? 'wrong proof'}`,
+          `the server could not prove that it knows the password: ${readAttribute(text, 'e') ?? 'wrong proof'}`,
         )
       }
+      // The exchange is complete, so there is nothing more to send.
       return undefined
     },
   }
 }
 
 function parseChallenge(text: string, ownNonce: string): { nonce: string; salt: Uint8Array; iterations: number } {
-  const nonce = attribute(text, 'r')
-  const salt = fromBase64(attribute(text, 's') ?? '')
-  const iterations = Number(attribute(text, 'i'))
+  const nonce = readAttribute(text, 'r')
+  const salt = fromBase64(readAttribute(text, 's') ?? '')
+  const iterations = Number(readAttribute(text, 'i'))
   if (nonce === undefined || !nonce.startsWith(ownNonce) || salt === undefined || salt.length === 0) {
     throw new AuthenticationFailed('the server sent no valid challenge')
   }
@@ -71,10 +77,10 @@ function parseChallenge(text: string, ownNonce: string): { nonce: string; salt: 
   return { nonce, salt, iterations }
 }
 
-const attribute = (text: string, name: string): string | undefined =>
+const readAttribute = (text: string, name: string): string | undefined =>
   text
     .split(',')
     .find(part => part.startsWith(`${name}=`))
     ?.slice(2)
 
-const saslName = (name: string): string => name.replaceAll('=', '=3D').replaceAll(',', '=2C')
+const escapeUsername = (name: string): string => name.replaceAll('=', '=3D').replaceAll(',', '=2C')

@@ -14,8 +14,9 @@ export interface FeatureSources {
   readonly signal: AbortSignal
 }
 
-/** Queries every broker, because they may support different levels during an upgrade. Throws if none responds. */
+/** Fetches the feature levels (KIP-584) from every broker, because they may differ during an upgrade. Throws if none responds. */
 export async function fetchClusterFeatures({ client, nowMs, signal }: FeatureSources): Promise<ClusterFeatures> {
+  // With an empty list of topics, the metadata has only the brokers.
   const { brokers } = await client.refresh([], { signal, timeoutMs: 10_000 })
   const missing: string[] = []
   let failure: unknown
@@ -36,7 +37,7 @@ export async function fetchClusterFeatures({ client, nowMs, signal }: FeatureSou
 
 type FeatureResponse = Pick<BrokerFeatures, 'finalized' | 'finalizedEpoch' | 'supported'>
 
-/** All features: first the two that all others depend on, then the rest by name. */
+/** Merges the brokers' responses. metadata.version and kraft.version come first, and then the other features by name. */
 export function featureViews(received: readonly FeatureResponse[]): FeatureView[] {
   const latest = received.reduce<FeatureResponse | undefined>(
     (newest, it) => (newest === undefined || it.finalizedEpoch > newest.finalizedEpoch ? it : newest),
@@ -47,32 +48,34 @@ export function featureViews(received: readonly FeatureResponse[]): FeatureView[
     const ranges = received.map(it => it.supported.get(name))
     return {
       name,
-      finalized: levelOf(name, latest?.finalized.get(name) ?? 0),
-      supported: commonRange(name, ranges),
+      finalized: toNamedLevel(name, latest?.finalized.get(name) ?? 0),
+      supported: findCommonRange(name, ranges),
+      // True if the brokers support different ranges.
       isMixed: new Set(ranges.map(range => `${range?.min} ${range?.max}`)).size > 1,
     }
   })
 }
 
-const leading = [metadataFeature, 'kraft.version']
-const rank = (name: string) => (leading.includes(name) ? leading.indexOf(name) : leading.length)
+const featuresListedFirst = [metadataFeature, 'kraft.version']
+const rank = (name: string) =>
+  featuresListedFirst.includes(name) ? featuresListedFirst.indexOf(name) : featuresListedFirst.length
 const byRank = (a: string, b: string): number => rank(a) - rank(b) || (a < b ? -1 : 1)
 
 type Range = { readonly min: number; readonly max: number } | undefined
 
-/** The levels that all brokers support. A broker that does not know a feature only supports level 0. */
-function commonRange(name: string, ranges: readonly Range[]): FeatureView['supported'] {
+/** Returns the levels that all brokers support, or null if there are none. A broker that does not know a feature supports only level 0. */
+function findCommonRange(name: string, ranges: readonly Range[]): FeatureView['supported'] {
   const known = ranges.filter(range => range !== undefined)
   if (known.length === 0) return null
   const all = known.length < ranges.length ? [...known, { min: 0, max: 0 }] : known
   const min = Math.max(...all.map(range => range.min))
   const max = Math.min(...all.map(range => range.max))
-  return min > max ? null : { min: levelOf(name, min), max: levelOf(name, max) }
+  return min > max ? null : { min: toNamedLevel(name, min), max: toNamedLevel(name, max) }
 }
 
 /**
- * Names of metadata.version from level 7, the oldest that Kafka 4 can be upgraded from, to the first one that our own brokers
- * support.
+ * The names of the metadata.version levels that are too old for our own brokers, and so are missing from `metadataVersions`. They start
+ * at level 7, the oldest that Kafka 4 can be upgraded from.
  */
 const olderNames = [
   '3.3-IV3',
@@ -85,10 +88,10 @@ const olderNames = [
   '3.6-IV2',
   '3.7-IV0',
   '3.7-IV1',
-].map((name, at) => ({ level: at + 7, name }))
+].map((name, index) => ({ level: index + 7, name }))
 const namesByLevel = new Map([...olderNames, ...metadataVersions].map(({ level, name }) => [level, name]))
 
-const levelOf = (feature: string, level: number): FeatureLevel => ({
+const toNamedLevel = (feature: string, level: number): FeatureLevel => ({
   level,
   name: feature === metadataFeature ? (namesByLevel.get(level) ?? null) : null,
 })

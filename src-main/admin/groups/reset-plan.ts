@@ -82,6 +82,7 @@ export function planResetRow(partition: ResetPartition, target: Target): ResetRo
     startOffset: partition.startOffset,
     endOffset: partition.endOffset,
     lagAfter: partition.endOffset - to,
+    // The timestamp of the record at `to` needs a fetch, so it is added later.
     targetTimestampMs: null,
     note: requested.note ?? clampNote(requested.offset, to) ?? pastEndNote(partition),
   }

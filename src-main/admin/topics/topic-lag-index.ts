@@ -20,11 +20,15 @@ export class TopicLagIndex {
   /** For each topic, the lag by group id. */
   readonly #lagsByTopic = new Map<string, Map<string, GroupLagOnTopic>>()
 
-  /** Returns the changes since the last call. The first call returns all topics that are consumed. */
+  /**
+   * Returns the changes since the last call. The first call returns all topics that are consumed. `pauseIfDue` yields to the event loop
+   * from time to time.
+   */
   async update(consumers: ConsumersSample, pauseIfDue: () => Promise<void>): Promise<TopicLagChanges> {
     const affectedTopics = new Set<string>()
     const latestSamples = new Map<string, GroupLag>()
     for (const { group } of consumers.groups) {
+      // A tracker's `now` is the group's latest sample.
       const groupSample = consumers.lagTracker(group)?.now
       if (groupSample !== undefined) latestSamples.set(group, groupSample)
     }

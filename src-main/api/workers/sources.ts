@@ -1,3 +1,6 @@
+// Manages the Kafka clients of a worker process. For each connection, the main process sends a "source": its address, credentials and
+// schema settings. The source's `edition` changes whenever a new client is needed. Its `pin` is the id of the cluster that clients must
+// stay on; an address that leads to another cluster is a "mismatch". A source with a `directory` reads log files instead of a cluster.
 import type { ClientOptions } from '../../../broker-core/client/client-options.ts'
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -31,12 +34,13 @@ export interface OpenSource {
   /** The log files of the connection's brokers, if they are on this machine. */
   readonly files: ReplicaFiles | undefined
   readonly schemas: SchemaSources
+  /** What has been detected about the format of each topic's keys and values. */
   readonly formats: TopicFormats
 }
 
 /** This worker's clients for the connections that its calls use. */
 export interface Sources {
-  /** Null removes the connection. */
+  /** Adds or updates a connection. Null removes it. */
   set(connection: string, source: RecordSource | null): void
   /** Throws NOT_FOUND. */
   get(connection: string): RecordSource
@@ -46,28 +50,26 @@ export interface Sources {
   run<Item>(connection: string, clientId: string, work: (source: OpenSource) => AsyncIterable<Item>): AsyncGenerator<Item, void>
 }
 
-interface Opened extends Pick<OpenSource, 'client' | 'files' | 'formats'> {
+/** What all short calls on a connection share. `edition` is that of the source from which it was created. */
+interface SharedClient extends Pick<OpenSource, 'client' | 'files' | 'formats'> {
   readonly edition: number
   readonly schemas: Registries
 }
 
+/** A source with a `writeGuard`, which rejects writes while the connection is read-only. */
 type GuardedSource = RecordSource & Required<Pick<ClientOptions, 'writeGuard' | 'onThrottle'>>
 type SaslOptions = ReturnType<typeof securityOptions>['sasl']
 type Registries = Pick<SchemaSources, 'schemas' | 'glue'>
 
+/** `decoderAt` loads a custom decoder from its file, and `send` sends a message to the main process. */
 export function openSources(decoderAt: (path: string) => CustomDecoder, send: (message: FromWorker) => void): Sources {
   const sources = new Map<string, GuardedSource>()
-  const opened = new Map<string, Opened>()
-  let folder: { readonly path: string; readonly edition: number; readonly schemas: Promise<LocalSchemas> } | undefined
-  const localSchemas = async ({ schemaFolder: path, schemasEdition: edition }: RecordSource) => {
-    if (path === null) return undefined
-    if (folder?.path !== path || folder.edition !== edition) folder = { path, edition, schemas: readSchemaFolder(path) }
-    return await folder.schemas
-  }
-  const pinOf = (connection: string, source: RecordSource) => createPin(connection, source, sources, send)
-  const close = (connection: string) => {
-    void closeQuietly(opened.get(connection)?.client)
-    opened.delete(connection)
+  const sharedClients = new Map<string, SharedClient>()
+  const loadLocalSchemas = createSchemaFolderCache()
+  const createClientPin = (connection: string, source: RecordSource) => createPin(connection, source, sources, send)
+  const closeSharedClient = (connection: string) => {
+    void closeQuietly(sharedClients.get(connection)?.client)
+    sharedClients.delete(connection)
   }
   const get = (connection: string) => {
     const source = sources.get(connection)
@@ -86,39 +88,40 @@ export function openSources(decoderAt: (path: string) => CustomDecoder, send: (m
     const onThrottle = (throttleTimeMs: number) => send({ kind: 'throttled', connection, throttleTimeMs })
     return { ...source, writeGuard, onThrottle, registry: source.registry && { ...source.registry, writeGuard } }
   }
-  const schemaSources = async (source: RecordSource, registries: Registries, formats: TopicFormats): Promise<SchemaSources> => ({
+  const loadSchemas = async (source: RecordSource, registries: Registries, formats: TopicFormats): Promise<SchemaSources> => ({
     ...registries,
     topicFormat: formats.get,
-    local: await localSchemas(source),
+    local: await loadLocalSchemas(source),
     custom: createDecoderLookup(source.decoders, decoderAt),
   })
   return {
     get,
     set(connection, source) {
       const hasNewTunnel = source?.route?.relay?.path !== sources.get(connection)?.route?.relay?.path
-      const pin = opened.get(connection)?.client.settings.pin
-      // Passes the cluster id to a client that has not connected yet. A client that is on a different cluster is replaced.
+      const pin = sharedClients.get(connection)?.client.settings.pin
+      // `learn` pins the id if the client has none yet, and returns the pinned id. If that differs, the client is on another cluster.
       const hasNewPin = source?.pin.id !== undefined && pin?.learn(source.pin.id) !== source.pin.id
-      if (hasNewTunnel || hasNewPin || source?.edition !== opened.get(connection)?.edition) close(connection)
+      const hasNewEdition = source?.edition !== sharedClients.get(connection)?.edition
+      if (hasNewTunnel || hasNewPin || hasNewEdition) closeSharedClient(connection)
       if (source === null) sources.delete(connection)
       else sources.set(connection, withGuard(connection, source))
     },
     async open(connection) {
       const source = get(connection)
-      const known = opened.get(connection) ?? openShared(source, pinOf(connection, source))
-      opened.set(connection, known)
-      return { ...known, schemas: await schemaSources(source, known.schemas, known.formats) }
+      const shared = sharedClients.get(connection) ?? openShared(source, createClientPin(connection, source))
+      sharedClients.set(connection, shared)
+      return { ...shared, schemas: await loadSchemas(source, shared.schemas, shared.formats) }
     },
     async *run(connection, clientId, work) {
       const source = get(connection)
-      // The local cluster can start or stop requiring authentication during a run.
+      // The local cluster can start or stop requiring authentication during a run, so its credentials are looked up each time.
       const sasl =
         source.localData === null ? undefined : () => securityOptions((sources.get(connection) ?? source).security).sasl
-      const client = clientOf(source, clientId, pinOf(connection, source), sasl)
+      const client = createSourceClient(source, clientId, createClientPin(connection, source), sasl)
       try {
         const formats = createTopicFormats(client)
-        const schemas = await schemaSources(source, registeredSchemas(source), formats)
-        yield* work({ client, schemas, formats, files: filesOf(source) })
+        const schemas = await loadSchemas(source, openRegistries(source), formats)
+        yield* work({ client, schemas, formats, files: createFileFinder(source) })
       } finally {
         // Do not wait for the client to close.
         void closeQuietly(client)
@@ -127,32 +130,46 @@ export function openSources(decoderAt: (path: string) => CustomDecoder, send: (m
   }
 }
 
-function openShared(source: GuardedSource, pin: ClusterPin): Opened {
-  const client = clientOf(source, 'brokerbench', pin)
-  const formats = createTopicFormats(client)
-  return { edition: source.edition, client, formats, schemas: registeredSchemas(source), files: filesOf(source) }
+/** Returns a function that reads the schemas in a source's schema folder, and reuses them until the folder or its content changes. */
+function createSchemaFolderCache(): (source: RecordSource) => Promise<LocalSchemas | undefined> {
+  let folder: { readonly path: string; readonly edition: number; readonly schemas: Promise<LocalSchemas> } | undefined
+  return async ({ schemaFolder: path, schemasEdition: edition }) => {
+    if (path === null) return undefined
+    if (folder?.path !== path || folder.edition !== edition) folder = { path, edition, schemas: readSchemaFolder(path) }
+    return await folder.schemas
+  }
 }
 
-/** The main process passes a mismatch on to all other clients, as part of the connection's source. */
+function openShared(source: GuardedSource, pin: ClusterPin): SharedClient {
+  const client = createSourceClient(source, 'brokerbench', pin)
+  const formats = createTopicFormats(client)
+  return { edition: source.edition, client, formats, schemas: openRegistries(source), files: createFileFinder(source) }
+}
+
+/**
+ * Creates the pin of a new client. It reports the first cluster id and each mismatch to the main process, which passes them on to all
+ * other clients as part of the connection's source.
+ */
 function createPin(
   connection: string,
   { pin, edition }: RecordSource,
   sources: ReadonlyMap<string, RecordSource>,
   send: (message: FromWorker) => void,
 ): ClusterPin {
-  const own: Mismatch[] = []
+  const ownMismatches: Mismatch[] = []
   const mismatches: Mismatches = {
-    list: () => [...own, ...(sources.get(connection)?.pin.mismatches ?? [])],
+    list: () => [...ownMismatches, ...(sources.get(connection)?.pin.mismatches ?? [])],
     add(mismatch) {
-      own.push(mismatch)
+      ownMismatches.push(mismatch)
       send({ kind: 'mismatch', connection, edition, mismatch })
     },
   }
   const onLearned = (clusterId: ClusterId) => send({ kind: 'cluster-id', connection, edition, clusterId })
+  // Mismatches are not remembered for the local cluster, whose source has no such list.
   return remotePin(pin, onLearned, pin.mismatches === undefined ? null : mismatches)
 }
 
-function clientOf(source: GuardedSource, clientId: string, pin: ClusterPin, sasl?: () => SaslOptions): KafkaClient {
+function createSourceClient(source: GuardedSource, clientId: string, pin: ClusterPin, sasl?: () => SaslOptions): KafkaClient {
   const { bootstrap, security, directory, writeGuard, onThrottle } = source
   const env = nodeEnv()
   const network = directory === null ? tunneledNetwork(source.route) : createDirectoryNetwork(directory, env)
@@ -161,13 +178,16 @@ function clientOf(source: GuardedSource, clientId: string, pin: ClusterPin, sasl
   return createClient({ ...options, ...securityOptions(security), ...(sasl && { sasl }) }, { ...env, network })
 }
 
-const registeredSchemas = ({ registry, glue }: RecordSource): Registries => ({
+const openRegistries = ({ registry, glue }: RecordSource): Registries => ({
   schemas: registry === null ? undefined : registrySchemas(registry),
   glue: glue === null ? undefined : glueSchemas(glue),
 })
 
-/** Scans a log directory only when a file is needed, because it may have thousands of partitions. */
-function filesOf({ directory, localData }: RecordSource): ReplicaFiles | undefined {
+/**
+ * Returns the function that finds a replica's log files, in an opened log directory or in the local cluster's data (`localData`).
+ * A log directory is scanned only when a file is needed, because it may have thousands of partitions.
+ */
+function createFileFinder({ directory, localData }: RecordSource): ReplicaFiles | undefined {
   if (directory === null) return localData === null ? undefined : localReplicas(localData)
   let files: ReplicaFiles | undefined
   return (...replica) => (files ??= directoryReplicas(directory))(...replica)

@@ -13,7 +13,8 @@ type Context = Pick<CommandContext<Options>, 'io' | 'route' | 'loadWriteGuard'> 
 }
 
 /**
- * The registry at `url`, or else the saved connection's. The CLI cannot read the keychain, so secrets come from the URL or the properties file.
+ * Returns the registry at `url`, or else that of the saved connection. The CLI cannot read the keychain, so secrets come from the URL or
+ * from the properties file that `--command-config` names.
  */
 export async function commandRegistry(
   context: Context,
@@ -27,6 +28,7 @@ export async function commandRegistry(
   // A password in the URL takes precedence over the properties file.
   const hasPasswordInUrl = address.password !== null
   const login = configFile === undefined || hasPasswordInUrl ? {} : await readLogin(address, configFile, context.io)
+  // The write guard rejects writes if the connection is read-only.
   return { ...address, ...login, route: tunnel, writeGuard: await context.loadWriteGuard(connectionName) }
 }
 
@@ -67,7 +69,8 @@ async function findLocalRegistry(context: Context): Promise<HttpAddress | null> 
   const { io } = context
   const { requireLocalCluster } = await import('./running-cluster.ts')
   const { registryUrl } = await requireLocalCluster(io)
-  const address = await commandRegistry(context, registryUrl, undefined)
+  const noSavedConnection = undefined
+  const address = await commandRegistry(context, registryUrl, noSavedConnection)
   const { localLogin } = await import('./client-settings.ts')
   const login = await localLogin(io)
   return address === null || login === undefined ? address : { ...address, username: login.username, password: login.password }
@@ -98,6 +101,7 @@ async function readLogin(address: HttpAddress, configFile: string, io: CommandIo
   const hasSecret = (password ?? token ?? clientSecret) !== undefined
   if (!hasSecret) return {}
   const { url = '', username = null, oauth, ...otherRegistrySettings } = settings.registry
+  // Either side may list several URLs. The file must name all of those that the command uses.
   const isRegistryOfFile = serviceUrls(address.url).every(it => serviceUrls(url).includes(it))
   if (isRegistryOfFile) return { ...otherRegistrySettings, username, password, token, oauth, clientSecret }
   warnOnce(

@@ -3,13 +3,14 @@ import type { CommandIo } from './io.ts'
 const flushAtBytes = 65_536
 const keptBytesMax = 8 * 1024 * 1024
 
-/** Collects many small pieces of output and writes them together. Holds at most one piece more than `flushAtBytes`. */
+/** Collects many small pieces of output and writes them together. The caller should `flush` once `isFull` is true. */
 export class OutputBuffer {
   readonly #write: CommandIo['write']
   #bytes: Buffer = Buffer.allocUnsafe(flushAtBytes * 2)
   /** The buffer of the last flush, which is reused because large buffers are expensive to create. */
   #spare: Buffer | undefined
   #length = 0
+  /** Where `openSource` has put its copy of the source in `#bytes`. */
   #sourceAt = 0
 
   constructor(io: Pick<CommandIo, 'write'>) {
@@ -22,15 +23,16 @@ export class OutputBuffer {
 
   add(piece: Uint8Array): void {
     this.#makeRoom(piece.length)
-    // For separators, a function call would be slower than this.
+    // For a single byte, such as a separator, an assignment is faster than `set`.
     if (piece.length === 1) this.#bytes[this.#length] = piece[0] as number
     else this.#bytes.set(piece, this.#length)
     this.#length += piece.length
   }
 
   /**
-   * For many small pieces of one source, in order: copies the whole source, so that `addFromSource` only has to move bytes. Until
-   * the last piece is added, calls of `add` may insert at most `betweenBytes` between them.
+   * A fast path for printing many pieces of one source in order, such as the values in a record batch. The whole source is copied into
+   * the unused part of the buffer, and `addFromSource` then moves each piece to the end of the output. A gap of `betweenBytes` keeps the
+   * output from overwriting the copy, so calls of `add` between the pieces must not add more than that in total.
    */
   openSource(source: Uint8Array, betweenBytes: number): void {
     this.#makeRoom(betweenBytes + source.length)
@@ -38,6 +40,7 @@ export class OutputBuffer {
     this.#bytes.set(source, this.#sourceAt)
   }
 
+  /** Adds `length` bytes from the position `at` of the open source. */
   addFromSource(at: number, length: number): void {
     const from = this.#sourceAt + at
     this.#bytes.copyWithin(this.#length, from, from + length)
@@ -45,15 +48,16 @@ export class OutputBuffer {
   }
 
   addText(text: string): void {
+    // A UTF-16 code unit takes at most 3 bytes in UTF-8.
     this.#makeRoom(text.length * 3)
     this.#length += this.#bytes.write(text, this.#length, 'utf8')
   }
 
-  /** Runs `add`, and removes its output if it throws, so that no partial line is printed. */
-  addWhole(add: () => void): void {
+  /** Runs `addPieces`, and removes its output if it throws, so that no partial line is printed. */
+  addWhole(addPieces: () => void): void {
     const length = this.#length
     try {
-      add()
+      addPieces()
     } catch (error) {
       this.#length = length
       throw error

@@ -1,3 +1,4 @@
+// The API calls that copy records from a source topic to a target topic, which may be in another cluster, and their input schemas.
 import { z } from 'zod'
 import { masking, maskingState } from '../masking.ts'
 import type { CopyPreview, CopyProgress } from '../views/copy.ts'
@@ -9,6 +10,7 @@ import { importPosition } from './transfer.ts'
 const count = z.number().int().min(0).max(Number.MAX_SAFE_INTEGER)
 /** `toOffset` is exclusive. */
 const ranges = z.array(z.object({ partition, fromOffset: offset, toOffset: offset })).max(20_000)
+/** The id of a running copy. */
 const run = z.string().min(1).max(64)
 
 /** A checkpoint of a copy. Passing it back resumes the copy from there. */
@@ -16,10 +18,11 @@ export const copyPosition = z.object({
   /** The ids of the two topics, where their clusters have ids. */
   sourceId: z.string().max(64).nullable(),
   targetId: z.string().max(64).nullable(),
-  /** Missing in the positions of earlier releases. The id of the target cluster is in `written`. */
+  /** Missing in the checkpoints of earlier releases. The id of the target cluster is in `written`. */
   sourceClusterId: z.string().max(1_000).nullable().optional(),
   /** The ranges that have not been read yet. */
   ranges,
+  /** The number of offsets in the whole copy, for its progress. */
   offsetsTotal: count,
   /** The last batch that was read from each partition, which reveals a log that was rolled back. */
   lastRead: z
@@ -28,8 +31,9 @@ export const copyPosition = z.object({
     .optional(),
   /** The records in `ranges` that are already in the target, as pairs of partition and offset. */
   arrived: z.array(z.tuple([partition, offset])).max(1_000_000),
-  /** Records that may have been sent after those of `written`, in order, each as its partition, offset and target partition. */
+  /** The records that were in flight, and may or may not be in the target. Each is a source partition, offset and target partition. */
   sending: z.array(z.tuple([partition, offset, partition])).max(100_000),
+  /** The producer's checkpoint, with the number of acknowledged records in each target partition. */
   written: importPosition,
   /** For each target partition, the lowest offset that a record of `sending` can have. */
   targetEnds: z.array(offset).max(10_000),
@@ -41,6 +45,7 @@ export const copyPosition = z.object({
   masking: maskingState.optional(),
 })
 
+/** What to copy, and how. `onTopic` is a connection and a topic: here the source, and in `to` the target. */
 const copyChoice = onTopic.extend({
   to: onTopic,
   /** Null means all partitions. */
@@ -65,7 +70,7 @@ const copyChoice = onTopic.extend({
   createsTopic: z.boolean().default(false),
   /** Skips and counts the records that the target would reject. If false, the copy stops before the first of them. */
   skipsRefused: z.boolean().default(false),
-  /** Encodes keys and values that are text like the target's records. Default: false. */
+  /** Encodes keys and values that are text in the format of the target's records. Default: false. */
   encode: z.boolean().optional(),
 })
 
@@ -73,7 +78,7 @@ const copyRecords = copyChoice.extend({
   ratePerSecond: z.number().positive().max(100_000_000).nullable().default(null),
   /** A name of the caller's choice, for `transfer.stopCopy`. */
   run: run.optional(),
-  /** The `rest` of an earlier copy with the same options. Each checkpoint may be used once. */
+  /** The checkpoint that an earlier copy with the same options has reported as its `rest`. Each checkpoint may be used once. */
   continueFrom: copyPosition.optional(),
 })
 

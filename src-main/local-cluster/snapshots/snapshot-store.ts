@@ -1,6 +1,7 @@
 // Saves and restores snapshots of the local cluster. A snapshot is a folder with a copy of all brokers' files and a description.
 // A restore has two steps: `stage` copies the snapshot's files aside while the brokers are running, and the function that it
 // returns swaps them in once the brokers have stopped. The replaced files become an automatic snapshot, such as "Before restore 3".
+// A cluster's "shape" is its complete configuration: its id, brokers, ports, security and server properties.
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { StopFiles } from '../../../broker-core/broker/cluster/broker.ts'
@@ -79,7 +80,8 @@ export class SnapshotStore {
     const unfinishedFolder = `${folder}.unfinished`
     try {
       // Brokers write a little before they are blocked, so the disk must not be full. The size of the copy is checked later.
-      requireSpace(this.#path, 0, this.#volume)
+      const requiredBytes = 0
+      requireSpace(this.#path, requiredBytes, this.#volume)
       const brokersFolder = brokersFolderOf(unfinishedFolder)
       await whileBrokersBlocked(stopFiles => this.#copyBrokerFiles(brokersFolder, stopFiles))
       await this.#writeDescriptionFiles(unfinishedFolder, brokerFilesIn(brokersFolder), { name, isAutomatic: false })
@@ -114,6 +116,7 @@ export class SnapshotStore {
     const snapshot = findSnapshot(this.#path, name)
     // `brokers` counts the initial brokers, which are also the controllers. Those that came later are in `added`.
     const { brokers: voterCount, ...cluster } = descriptionOf(snapshot).cluster
+    // The restore works in `paths.folder`. The snapshot's files go to `paths.incoming`, and the current ones later to `paths.replaced`.
     const paths = restorePaths(this.#path)
     await removePath(paths.folder, { recursive: true })
     const files = this.#listRestorableFiles(snapshot.folder, name, voterCount)
@@ -134,6 +137,7 @@ export class SnapshotStore {
       this.#directory.adopt(restoredClusterFile)
       await this.#discardOldestAutomatic(automaticName)
       const { clusterId, voterDirectoryIds, added, properties } = restoredClusterFile
+      // In a shape, `chosen` has the server properties that the user has set.
       return { shape: { ...shape, clusterId, voterDirectoryIds, added, chosen: properties }, replaced: automaticName }
     }
   }

@@ -30,6 +30,7 @@ function supportsAuthentication(security: ConnectionSecurity | null): (client: s
   if (!usesSasl(security)) return () => true
   if (security.mechanism === 'GSSAPI') return client => !['kafkajs', 'go'].includes(client)
   if (security.mechanism === 'AWS_MSK_IAM') return client => ['java', 'spring', 'kafkajs', 'go'].includes(client)
+  // With OAUTHBEARER, the kafkajs and Go snippets take a ready token. The others work only if they can request one with a client secret.
   return client => security.mechanism !== 'OAUTHBEARER' || requestsToken(security) || ['kafkajs', 'go'].includes(client)
 }
 
@@ -93,15 +94,17 @@ function dotnetSecuritySettings(target: SnippetTarget): string[] {
   ]
 }
 
+/** Derives the SASL properties from librdkafka's settings. The mechanism and the OAuth method are enums in .NET, and are set separately. */
 function dotnetSaslSettings(security: ConnectionSecurity, target: SnippetTarget): string[] {
   const properties = librdkafkaSettings(target)
     .filter(([name]) => name.startsWith('sasl.') && !/\.(mechanisms|method)$/.test(name))
-    .map(([name, value]) => `${propertyOf(name)} = ${JSON.stringify(value)}`)
+    .map(([name, value]) => `${toDotnetProperty(name)} = ${JSON.stringify(value)}`)
   return security.mechanism === 'OAUTHBEARER' ? ['SaslOauthbearerMethod = SaslOauthbearerMethod.Oidc', ...properties] : properties
 }
 
-/** `sasl.oauthbearer.client.id` is `SaslOauthbearerClientId`. */
-const propertyOf = (name: string): string => name.replace(/(?:^|\.)([a-z])/g, (_all, letter: string) => letter.toUpperCase())
+/** Converts `sasl.oauthbearer.client.id` to `SaslOauthbearerClientId`. */
+const toDotnetProperty = (name: string): string =>
+  name.replace(/(?:^|\.)([a-z])/g, (_all, letter: string) => letter.toUpperCase())
 
 /** For franz-go. */
 function goSnippet({ bootstrap, caFile, password, security }: SnippetTarget): string {
@@ -171,8 +174,11 @@ function kafkajsSnippet({ bootstrap, caFile, password, security }: SnippetTarget
   const options = [`brokers: ${JSON.stringify(bootstrap.split(','))}`, ssl, kafkajsSaslLine(security, password)].filter(
     it => it !== undefined,
   )
+  const usesMskIam = security?.mechanism === 'AWS_MSK_IAM' && usesSasl(security)
+  const signerImport = usesMskIam ? "import { generateAuthToken } from 'aws-msk-iam-sasl-signer-js'\n" : ''
+  const fsImport = readsFiles ? "import { readFileSync } from 'node:fs'\n" : ''
   return `import { Kafka } from 'kafkajs'
-${security?.mechanism === 'AWS_MSK_IAM' && usesSasl(security) ? "import { generateAuthToken } from 'aws-msk-iam-sasl-signer-js'\n" : ''}${readsFiles ? "import { readFileSync } from 'node:fs'\n" : ''}
+${signerImport}${fsImport}
 const kafka = new Kafka({
 ${options.map(option => `  ${option},`).join('\n')}
 })
@@ -188,8 +194,8 @@ await consumer.run({
 })`
 }
 
-/** In single quotes, like the rest of the snippet. */
-const quoted = (text: string): string => `'${JSON.stringify(text).slice(1, -1).replaceAll("'", "\\'")}'`
+/** Returns a JavaScript string literal in single quotes, like those in the rest of the snippet. */
+const toSingleQuoted = (text: string): string => `'${JSON.stringify(text).slice(1, -1).replaceAll("'", "\\'")}'`
 
 function kafkajsSslLine(security: ConnectionSecurity | null, caFile: string = securityFiles.ca): string | undefined {
   if (!usesTls(security)) return undefined
@@ -221,7 +227,7 @@ function kafkajsSaslLine(security: ConnectionSecurity | null, password: string =
     return `sasl: { mechanism: 'oauthbearer', oauthBearerProvider: async () => ({ value: (await generateAuthToken({ region: '${security.aws?.region ?? 'YOUR_REGION'}' })).token }) }`
   const mechanism = (security.mechanism ?? 'PLAIN').toLowerCase()
   const username = JSON.stringify(security.username ?? '')
-  return `sasl: { mechanism: '${mechanism}', username: ${username}, password: ${quoted(password)} }`
+  return `sasl: { mechanism: '${mechanism}', username: ${username}, password: ${toSingleQuoted(password)} }`
 }
 
 function kcatSnippet(target: SnippetTarget): string {
@@ -262,9 +268,9 @@ while True:
 function javaSnippet(target: SnippetTarget): string {
   const { bootstrap } = target
   const settings = [['bootstrap.servers', bootstrap] as const, ...javaSettings(target)]
-  const put = settings.map(([name, value]) => `properties.put(${JSON.stringify(name)}, ${JSON.stringify(value)});`)
+  const putStatements = settings.map(([name, value]) => `properties.put(${JSON.stringify(name)}, ${JSON.stringify(value)});`)
   return `var properties = new Properties();
-${put.join('\n')}
+${putStatements.join('\n')}
 
 try (var producer = new KafkaProducer<>(properties, new StringSerializer(), new StringSerializer())) {
   var ack = producer.send(new ProducerRecord<>("first-steps", "A-1009", "{\\"total\\":129.90}")).get();
@@ -285,10 +291,10 @@ try (var consumer = new KafkaConsumer<>(properties, new StringDeserializer(), ne
 function springSnippet(target: SnippetTarget): string {
   const { bootstrap } = target
   const settings = javaSettings(target)
-  const properties = settings.map(([name, value]) => `      ${name}: ${yamlText(value)}`)
+  const properties = settings.map(([name, value]) => `      ${name}: ${quoteForYaml(value)}`)
   return `spring:
   kafka:
-    bootstrap-servers: ${yamlText(bootstrap)}
+    bootstrap-servers: ${quoteForYaml(bootstrap)}
     consumer:
       group-id: first-steps-spring
       auto-offset-reset: earliest${properties.length === 0 ? '' : `\n    properties:\n${properties.join('\n')}`}
@@ -299,4 +305,4 @@ function springSnippet(target: SnippetTarget): string {
 # kafkaTemplate.send("first-steps", "A-1009", "{\\"total\\":129.90}");`
 }
 
-const yamlText = (value: string): string => (/^[\w.,:/-]+$/.test(value) ? value : `'${value.replaceAll("'", "''")}'`)
+const quoteForYaml = (value: string): string => (/^[\w.,:/-]+$/.test(value) ? value : `'${value.replaceAll("'", "''")}'`)

@@ -1,4 +1,6 @@
-// Collects, for each group that consumes the topic, its committed offset, its rate and whether it is stuck before the record.
+// A record's history shows which consumer groups have received it. For each group that consumes the record's topic, this file collects
+// its committed offset, its rate, and whether it is stuck before the record. A "finding" is a problem that Brokerbench has detected.
+// A committed offset is null if the group has none in the partition, and undefined if it is unknown.
 import { resultWithin } from '../../base/scheduling/time.ts'
 import { plural } from '../../shared/text/numbers.ts'
 import type { Finding, GroupDiagnosis, PartitionPosition } from '../../contract/views/findings.ts'
@@ -13,7 +15,9 @@ export interface GroupStateSources extends CommitSources {
 }
 
 interface KnownSoFar {
+  /** The groups' committed offsets in the record's partition. Null if they are not available. */
   readonly commits: PartitionCommits | null
+  /** What the brokers have seen of their clients, including the members of groups. */
   readonly observed: ObservedHistory
   readonly findings: readonly Finding[]
 }
@@ -23,7 +27,10 @@ const readTimeoutMs = 1_000
 const diagnosesMax = 32
 const stallFindingIds = new Set(['member-stuck', 'record-not-accepted', 'record-comes-back', 'poison-record'])
 
-/** Selects the groups that have committed offsets in the topic, or whose members are known to consume it. Adds gaps to `notes`. */
+/**
+ * Returns the state of each group that has committed offsets in the topic, or whose members are known to consume it. If some groups
+ * could not be diagnosed, it appends a sentence for the user to `notes`.
+ */
 export async function listGroupStates(
   sources: GroupStateSources,
   recordPosition: PartitionPosition,
@@ -91,8 +98,10 @@ async function readGroupState(
     pastEnd,
     hasMembers: commits?.groups.get(group)?.state !== 'Empty',
     offsetsPerSecond: estimatePartitionRate(sampler, group, recordPosition.topic),
+    // `earlier` says whether there are records between the stall and this record, and whether all of them are aborted.
     stall: stall && { ...stall, earlier: await readEarlierRecords(client, recordPosition, stall.offset, readOptions) },
     findings: selectGroupFindings(diagnosis?.findings ?? findings, group, recordPosition),
+    // The offset resets and deletions that the sampler has seen.
     jumps: tracker?.jumps.filter(it => isSamePartition(it, recordPosition)) ?? [],
   }
 }
@@ -146,8 +155,8 @@ function findStall(
   const findingPosition = finding && listNamedRecords(finding).find(isNextToConsume)
   const position = stalledPosition ?? findingPosition
   if (position === undefined) return null
-  // A finding about a client dates from when it began to refetch the record. The offset may have moved after that, so only the time of a
-  // finding about the group is used.
+  // A finding is about either the group or one client, and only the former tells when the stall began. A client's finding dates from
+  // when it began to refetch the record, and the offset may have moved after that.
   const findingSinceMs = finding?.about.kind === 'group' ? finding.sinceMs : null
   return { offset: position.offset, sinceMs: stalledPosition?.sinceMs ?? findingSinceMs, fix: finding?.cure ?? null }
 }

@@ -2,6 +2,7 @@
 // Records are matched by their link: their key, a field such as `value.orderId`, or their whole content. The links of the first topic
 // are hashed into a table, those of the second are looked up in it, and then each link is judged.
 // Example: the keys a, b, c in the first topic and a, a, c in the second → a is duplicated, and b is missing.
+// A record in the first topic is called a source, and its counterpart in the second a target.
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { ComparedRecord, Comparison } from '../../contract/views/comparison.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
@@ -30,6 +31,7 @@ interface CompareContext {
   readonly onProgress?: (share: number) => void
   /** Called before a step that blocks the process. */
   readonly busy?: (forMs: number) => void
+  /** The most records of the first topic that the table may hold. */
   readonly recordsMax?: number
 }
 
@@ -40,8 +42,8 @@ interface Side {
   /** Records up to this time may have been deleted from the topic. -Infinity if none were. */
   readonly deletedUntilMs: number
   /**
-   * By partition: the last record that is so old that retention may have removed its counterpart from the other topic. The same is assumed
-   * for all records before it, because timestamps need not ascend.
+   * For each partition, the position of the last record that is so old that retention may have removed its counterpart from the other
+   * topic. The same is assumed for all records before it, because timestamps need not ascend. It is filled in while the topic is read.
    */
   readonly lastUnverifiablePositions: number[]
 }
@@ -73,6 +75,7 @@ const judgedEntriesPerMs = 200
  */
 export async function compareTopics(context: CompareContext): Promise<Comparison> {
   const { request, recordsMax = defaultRecordsMax } = context
+  // The user sets `isSettled` to state that no records are still on their way to the second topic.
   const { isSettled } = request
   const run = await prepareRun(context, recordsMax)
   const { topics, first, second, selected, table, tally } = run
@@ -84,7 +87,7 @@ export async function compareTopics(context: CompareContext): Promise<Comparison
   const countsExtra = selected === undefined && hasEveryRecord(firstReading)
   const { reading: secondReading, hasAnyMatch } = await matchSecondTopic(run, { countsExtra })
 
-  // Step 3: judge each link.
+  // Step 3: judge each link. `judgeLinks` adds the differences that it finds to `tally`.
   context.busy?.(table.count / judgedEntriesPerMs)
   const uncertainty = createUncertaintyTests(run, firstReading, secondReading)
   const pairedCount = judgeLinks({ table, first: first.positions, second: second.positions, ...uncertainty, isSettled }, tally)
@@ -113,7 +116,9 @@ async function prepareRun(context: CompareContext, recordsMax: number): Promise<
   const read = createReader(context, topics, hash)
   const selected = topics.selected && (await readSelectedRecords(topics.selected, topics.first, read, hash))
   const offsetCount = countOffsets(topics.first.resolved.ranges)
-  const table = new LinkTable(Math.min(offsetCount, recordsMax), selected?.summary.records ?? offsetCount)
+  const capacity = Math.min(offsetCount, recordsMax)
+  const expectedRecords = selected?.summary.records ?? offsetCount
+  const table = new LinkTable(capacity, expectedRecords)
   return { topics, first, second, hash, read, selected, table, tally: new ComparisonTally(context.request.listMax) }
 }
 
@@ -137,7 +142,8 @@ function indexFirstTopic(run: ComparisonRun, recordsMax: number): Promise<LinkRe
     const position = first.positions.toPosition(partition, offset)
     if (timestampMs <= second.deletedUntilMs) first.lastUnverifiablePositions[partition] = position
     if (selected?.isLinkNeeded(hash) === false) return
-    const isAdded = table.add(hash, position, timestampMs, selected?.has(position) ?? true)
+    const isSelected = selected?.has(position) ?? true
+    const isAdded = table.add(hash, position, timestampMs, isSelected)
     if (!isAdded) throw tooManyRecords(recordsMax)
   })
 }
@@ -160,7 +166,7 @@ async function matchSecondTopic(
   return { reading, hasAnyMatch }
 }
 
-/** Decides for which records an absent counterpart proves nothing. Sources are in the first topic, and targets in the second. */
+/** Decides for which records an absent counterpart proves nothing. It may have been deleted, compacted or unreadable. */
 function createUncertaintyTests(
   { first, second, table }: ComparisonRun,
   firstReading: LinkReading,
@@ -235,7 +241,7 @@ async function buildResult(
 
 /**
  * The result lists some examples of each difference with their links. The table has only hashes, so these records are fetched again.
- * Also returns the oldest timestamp among the examples that are in flight.
+ * Also returns the oldest timestamp among the examples that are in flight, which means that they may still reach the second topic.
  */
 async function readExampleRecords(examples: ComparisonTally['listed'], topics: ResolvedTopics) {
   const records: ComparedRecord[] = []

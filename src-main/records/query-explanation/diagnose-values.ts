@@ -1,5 +1,7 @@
 // Finds the value that the user probably meant, when a search condition names one that no sampled record has.
 // Examples: `status:PIAD` → `status:PAID`; `name:Ad%` → `name:Ad*`; `city:New York` → `city:"New York"`.
+// A condition consists of a field, an operator and an operand. The parser turns the operand into tests, such as one for each list item.
+// In a rule's context, `values` are the field's sampled values, and `watched.hasMatched` says whether any record has met the condition.
 import { parseQuery } from '../../shared/query/parse-query.ts'
 import { type BasicTest, type Condition, listBasicTests } from '../../shared/query/query-node.ts'
 import { formatOperand } from '../../shared/query/query-text.ts'
@@ -16,8 +18,8 @@ import type { SampledValues } from './sampled-values.ts'
 import type { Correction, TermDiagnosis } from './term-diagnosis.ts'
 
 /**
- * Finds a value in the condition that no sampled record has, and corrects it. It also checks a list or an exclusion that has matches,
- * because one misspelt value in those would go unnoticed.
+ * Finds a value in the condition that no sampled record has, and corrects it. A list such as `status:NEW,PIAD` and an exclusion such
+ * as `status!=PIAD` are checked even if they have matches, because a misspelt value in those would go unnoticed.
  */
 export const checkMisspeltValues: ConditionRule = context => {
   const { condition, watched } = context
@@ -43,7 +45,7 @@ function findWholeValue(test: BasicTest): string | undefined {
 function diagnoseOnlyValue(context: ConditionContext, value: string): TermDiagnosis | undefined {
   const correction = quoteWithNextWords(context, value) ?? fixSpelling(context, value)
   if (correction !== undefined) return suggestValue(context, value, correction)
-  // For other conditions, `checkNoMatch` does this. An exclusion of an unknown value does have matches, so that rule skips it.
+  // `checkNoMatch` diagnoses the conditions without matches. An exclusion of an unknown value has matches, so it is diagnosed here.
   return excludesValues(context.condition) ? diagnoseUnmatchedValue(context, value) : undefined
 }
 
@@ -98,7 +100,7 @@ function wouldMatch({ values }: ConditionContext, operand: string): boolean {
   return isSafe && values.someMatch(root.test)
 }
 
-/** `total=>5` was meant as `total>=5`, but is parsed as `=` with the operand `>5`. */
+/** `total=>5` was meant as `total>=5`, but is parsed as the subject `total=` (the field and the operator) with the operand `>5`. */
 const isOperatorReversed = ({ condition, operand }: ConditionContext): boolean =>
   /^[<>]/.test(operand) && /[^=!]=$/.test(condition.source.subject)
 
@@ -124,7 +126,7 @@ function listOtherOperands(context: ConditionContext, value: string): string[] {
   return operands.filter(operand => operand !== '' && operand !== '*')
 }
 
-/** A match must not end within a number: ORD-1 is not a part of ORD-12. */
+/** Whether a sampled value contains `value`. The occurrence must not end within a number: ORD-1 is not a part of ORD-12. */
 function isPartOfSampledValue({ values, query }: ConditionContext, value: string): boolean {
   if (values.kind !== 'text' || value === '' || value === 'null') return false
   const normalizeCase = (text: string) => (query.settings.caseSensitive ? text : text.toLowerCase())
@@ -162,7 +164,7 @@ function findRequiredValue(condition: Condition): string | undefined {
   return findWholeValue(test)
 }
 
-/** Corrects `message:timeout*` if the word is not at the start, and slashes that are escaped as in Lucene. */
+/** Tries two corrections of a pattern: it removes Lucene's escapes (`\/api*` → `/api*`), or matches anywhere (`timeout*` → `*timeout*`). */
 function widenPattern(context: ConditionContext): TermDiagnosis | undefined {
   const { test } = context.condition
   const pieces = test.kind === 'match' ? test.pieces.filter(piece => piece !== '') : []

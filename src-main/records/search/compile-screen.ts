@@ -1,6 +1,7 @@
 // Compiles a `Screen`, a condition that every match of a search meets, into a fast check of a record's raw bytes.
 // The bytes prove something only for a "plain" record, which looks the same when decoded. Any other record passes, unless it has a known
 // Avro or Protobuf schema (an "envelope"), by which its fields are then read.
+// For example, the search `status:PAID` needs a JSON member "status" with a matching value. Records that pass are then searched in full.
 import type { RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
 import { afterScalar, afterSpace, backslash, colon, quote, readField } from '../../formats/json/json-bytes.ts'
 import { frequentTextSearch, type Needle, needleSearch, type SegmentCache } from './needle-search.ts'
@@ -21,6 +22,7 @@ export function compileScreen(screen: Screen | undefined, fields: RecordFields):
       return compileNeedleCheck(screen, fields)
     case 'member':
       return compileMemberCheck(screen, fields)
+    // A test of the partition, offset and timestamp.
     case 'position':
       return () => screen.test
     case 'every': {
@@ -51,7 +53,7 @@ const combineChecks =
   (cursor, segments) =>
     checks.map(check => check(cursor, segments)).reduce(combine)
 
-/** Passes a record that contains the needle's bytes, or that is not plain. */
+/** Passes a record that contains the "needle", the bytes of a search text, or that is not plain. */
 function compileNeedleCheck(needle: Needle, fields: RecordFields): ScreenCheck {
   const createSearch = needleSearch(needle)
   const createPlainTest = compilePlainRecordTest(needle, fields)
@@ -63,7 +65,7 @@ function compileNeedleCheck(needle: Needle, fields: RecordFields): ScreenCheck {
     return () => {
       if (isInHeaders && cursor.headerCount === 0) return false
       const from = isInHeaders ? cursor.headersAt : cursor.start
-      // One search covers the whole batch, so its result stays valid for all records before that position.
+      // `search` finds the next occurrence in the whole batch, so it need not run again until the cursor has passed that position.
       if (foundAt < from) foundAt = search(from)
       return foundAt < cursor.end || !isPlain()
     }
@@ -116,7 +118,7 @@ function compileMemberCheck(screen: MemberScreen, fields: RecordFields): ScreenC
   }
 }
 
-/** Whether the name that ends here may be that of a member whose value passes. */
+/** Whether the name that ends at `nameEnd` may belong to a member whose value passes. An object or array as the value always passes. */
 function mayPass(bytes: Uint8Array, nameEnd: number, { passes, needsDigits, endsPath }: MemberScreen): boolean {
   // A backslash may be the escaped closing quote of a name in JSON that is embedded in a string. Such a record must pass.
   if (bytes[nameEnd] !== quote) return bytes[nameEnd] === backslash

@@ -7,12 +7,12 @@ const openBracket = 0x5b
 const backslash = 0x5c
 const slash = 0x2f
 const letterU = 0x75
-/** A value that starts with a bracket and this many text characters can't be in any auto-detected binary format. */
+/** If a value starts with a bracket and this many of its first bytes are text, it can't be in any auto-detected binary format. */
 const startBytes = 16
 
 /**
- * Returns a test for the values in one batch. A value that starts like JSON is shown as text or in hex, so only its start and its escapes
- * need checking. Other values are left to the general test, `isPlain`.
+ * Returns a test for whether a value, given as a range of the batch's `bytes`, is plain. A value that starts like JSON is shown as text or
+ * in hex, so only its start and its escapes need checking. Other values are left to the general test, `isPlain`.
  */
 export function createPlainJsonTest(bytes: Uint8Array, isPlain: IsPlain, needleText: string): IsPlain {
   const needleHasSlash = needleText.includes('/')
@@ -42,5 +42,5 @@ export function createPlainJsonTest(bytes: Uint8Array, isPlain: IsPlain, needleT
   }
 }
 
-/** Matches the escape codes of ASCII characters, and of letters that equal one when case is ignored. */
+/** Matches the digits of a `\uXXXX` escape for an ASCII character, or for İ, ſ or the Kelvin sign, which match i, s or k ignoring case. */
 const asciiEscapeCode = /^(?:00[0-7].|0130|017f|212a)/i

@@ -5,10 +5,11 @@ import { countOffsets, rangeGroups, readRange, type ResolvedSelection } from './
 interface MatchListener {
   /** The record is valid only during the call. */
   onMatch(partition: number, record: LogRecord): void
+  /** `share` is the part of all offsets that has been searched, from 0 to 1. */
   onProgress(share: number): void
 }
 
-/** Passes each intact match to the listener, in the order of its partition. */
+/** Searches the source's offset ranges, and passes each undamaged match to the listener, in offset order within each partition. */
 export async function readMatches(
   source: Pick<ResolvedSelection, 'ranges' | 'read'>,
   search: RecordSearch,
@@ -16,19 +17,25 @@ export async function readMatches(
 ): Promise<void> {
   const offsetsTotal = countOffsets(source.ranges)
   let offsetsDone = 0
+  // The ranges in a group are fetched together, because no two of them are in the same partition.
   for (const group of rangeGroups(source.ranges)) {
     const ranges = group.map(readRange)
-    const report = () =>
-      listener.onProgress(ranges.reduce((sum, { from, done }) => sum + done - from, offsetsDone) / offsetsTotal)
+    const reportProgress = () => {
+      // `source.read` advances each range's `done`, the offset up to which the range has been processed.
+      const offsetsDoneInGroup = ranges.reduce((sum, { from, done }) => sum + done - from, 0)
+      listener.onProgress((offsetsDone + offsetsDoneInGroup) / offsetsTotal)
+    }
     await source.read(ranges, async chunk => {
       await search.read(chunk, {
+        // A match is passed to `visit` if it can be read without a copy, and otherwise to `found`, which also gets damaged records.
         found(record) {
           if (record.damage === undefined) listener.onMatch(chunk.partition, record)
         },
         visit: record => listener.onMatch(chunk.partition, record),
-        beforePause: report,
+        beforePause: reportProgress,
       })
-      report()
+      reportProgress()
+      // True means that reading continues.
       return true
     })
     offsetsDone += countOffsets(group)

@@ -1,3 +1,4 @@
+// Takes a record batch in a segment file apart, field by field, for the hex dumps in the storage view.
 import { getInt16, getInt32, getInt64, getUint32 } from '../../../broker-core/kafka/base/bytes/big-endian.ts'
 import {
   batchCompression,
@@ -36,14 +37,18 @@ const headerFields: readonly (readonly [name: string, length: number])[] = [
 const recordsMax = 200
 const shownBytesMax = 4_096
 
-/** One batch: its header field by field, and the positions of its records. */
+/**
+ * Describes the batch at this byte position: its header field by field, and one page of its records, from the index `fromRecord`.
+ * Messages in the formats from before Kafka 0.11 are presented as a batch too.
+ */
 export async function readBatchDetail(segment: SegmentFile, position: number, fromRecord: number): Promise<BatchDetail> {
-  const old = oldSpanAt(segment, position)
-  if (old !== undefined) return oldBatchDetail(segment, old, fromRecord)
+  const oldMessages = oldSpanAt(segment, position)
+  if (oldMessages !== undefined) return oldBatchDetail(segment, oldMessages, fromRecord)
   const { header, sizeBytes, computedCrc } = await storedBatch(segment, position)
   const records: StoredRecord[] = []
   let uncompressedBytes: number | null = null
   const codec = batchCompression(header, 0)
+  // `visitRecords` continues while the callback returns true. It returns why the records could not be read, or null.
   const problem = visitRecords(segment, position, (record, cursor) => {
     uncompressedBytes = codec === 'none' ? sizeBytes - batchHeaderBytes : cursor.bytes.length
     if (record.index >= fromRecord) records.push(record)
@@ -58,30 +63,30 @@ export async function readBatchDetail(segment: SegmentFile, position: number, fr
     recordCount,
     uncompressedBytes,
     header: hexOf(header),
-    fields: fieldsOf(header),
+    fields: splitHeader(header),
     crc: { stored: crc, computed: computedCrc },
     codec: codec ?? 'unknown',
-    flags: flagsOf(header),
+    flags: listFlags(header),
     lastSequence: batchLastSequence(header, 0),
   }
 }
 
-function fieldsOf(header: Uint8Array): BytesField[] {
+function splitHeader(header: Uint8Array): BytesField[] {
   let next = 0
   return headerFields.map(([name, length]) => {
     const at = next
     next += length
-    return { name, at, length, value: name === 'crc' ? getUint32(header, at) : numberAt(header, at, length) }
+    return { name, at, length, value: name === 'crc' ? getUint32(header, at) : readInteger(header, at, length) }
   })
 }
 
-function numberAt(bytes: Uint8Array, at: number, length: number): number {
+function readInteger(bytes: Uint8Array, at: number, length: number): number {
   if (length === 8) return getInt64(bytes, at)
   if (length === 4) return getInt32(bytes, at)
   return length === 2 ? getInt16(bytes, at) : (bytes[at] ?? 0)
 }
 
-const flagsOf = (header: Uint8Array): BatchDetail['flags'] => [
+const listFlags = (header: Uint8Array): BatchDetail['flags'] => [
   ...(batchIsLogAppendTime(header, 0) ? (['log-append-time'] as const) : []),
   ...(batchIsTransactional(header, 0) ? (['transactional'] as const) : []),
   ...(batchIsControl(header, 0) ? (['control'] as const) : []),
@@ -90,14 +95,14 @@ const flagsOf = (header: Uint8Array): BatchDetail['flags'] => [
 
 /** One record of a batch, byte by byte. Throws NOT_FOUND if there is no such record. */
 export function readRecordBytes(segment: SegmentFile, position: number, index: number): RecordBytes {
-  const old = oldSpanAt(segment, position)
-  if (old !== undefined) return oldRecordBytes(segment, old, index)
+  const oldMessages = oldSpanAt(segment, position)
+  if (oldMessages !== undefined) return oldRecordBytes(segment, oldMessages, index)
   let found: RecordBytes | undefined
   const problem = visitRecords(segment, position, (record, { bytes }) => {
     if (record.index < index) return true
-    const whole = bytes.subarray(record.at, record.at + record.sizeBytes)
+    const recordBytes = bytes.subarray(record.at, record.at + record.sizeBytes)
     const { offset, sizeBytes } = record
-    found = { offset, sizeBytes, bytes: hexOf(whole.subarray(0, shownBytesMax)), fields: recordFields(whole) }
+    found = { offset, sizeBytes, bytes: hexOf(recordBytes.subarray(0, shownBytesMax)), fields: splitRecord(recordBytes) }
     return false
   })
   if (found === undefined) throw notFound(problem ?? `the batch at byte ${position} has no record ${index}`)
@@ -105,27 +110,29 @@ export function readRecordBytes(segment: SegmentFile, position: number, index: n
 }
 
 /** Splits a record into its fields. The record has been read once already, so its lengths are known to be valid. */
-function recordFields(bytes: Uint8Array): BytesField[] {
-  const numbers = new VarintReader(bytes, 0, bytes.length)
+function splitRecord(bytes: Uint8Array): BytesField[] {
+  const reader = new VarintReader(bytes, 0, bytes.length)
   const fields: BytesField[] = []
-  const number = (name: string): number => {
-    const at = numbers.at
-    const value = numbers.next()
-    fields.push({ name, at, length: numbers.at - at, value })
+  // Both helpers add a field to `fields`, and move the reader past it.
+  const readVarintField = (name: string): number => {
+    const at = reader.at
+    const value = reader.next()
+    fields.push({ name, at, length: reader.at - at, value })
     return value
   }
-  const part = (name: string, length: number): void => {
-    if (length > 0) fields.push({ name, at: numbers.at, length, value: null })
-    numbers.at += Math.max(0, length)
+  // A length of -1 stands for null, which takes no bytes.
+  const addBytesField = (name: string, length: number): void => {
+    if (length > 0) fields.push({ name, at: reader.at, length, value: null })
+    reader.at += Math.max(0, length)
   }
-  number('length')
-  fields.push({ name: 'attributes', at: numbers.at, length: 1, value: bytes[numbers.at] ?? 0 })
-  numbers.at += 1
-  number('timestampDelta')
-  number('offsetDelta')
-  part('key', number('keyLength'))
-  part('value', number('valueLength'))
-  number('headersCount')
-  part('headers', bytes.length - numbers.at)
+  readVarintField('length')
+  fields.push({ name: 'attributes', at: reader.at, length: 1, value: bytes[reader.at] ?? 0 })
+  reader.at += 1
+  readVarintField('timestampDelta')
+  readVarintField('offsetDelta')
+  addBytesField('key', readVarintField('keyLength'))
+  addBytesField('value', readVarintField('valueLength'))
+  readVarintField('headersCount')
+  addBytesField('headers', bytes.length - reader.at)
   return fields
 }

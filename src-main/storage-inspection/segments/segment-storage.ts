@@ -1,3 +1,4 @@
+// Reads a log segment's indexes, aborted transactions and producer snapshot for the storage view, and checks those files for damage.
 import { closeSync, openSync, readSync, statSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import { crc32c } from '../../../broker-core/kafka/env/node/codecs/checksum.ts'
@@ -10,43 +11,46 @@ import { fileSizeOf, type SegmentFile, batchSpans } from '../../log-files/batch-
 import { offsetEntries, timeEntries, offsetEntryBytes, timeEntryBytes, isValidOffsetEntry } from '../../log-files/index-files.ts'
 import { sampledEntries } from './stored-segments.ts'
 
-const ticksMax = 400
+/** Of a larger index, only this many evenly spaced entries are shown and checked. */
+const shownEntriesMax = 400
+/** The most aborted transactions, and the most producers, that are listed. */
 const listedMax = 1_000
-/** Enough for more than `listedMax` entries. */
+/** How much of the transaction index is read. It is enough for more than `listedMax` entries. */
 const transactionsBytesMax = 65_536
-/** A million producers have 46 MB. */
+/** How much of the producer snapshot is read. A million producers take 46 MB. */
 const snapshotBytesMax = 67_108_864
-const kinds: readonly SegmentFileKind[] = ['.log', '.index', '.timeindex', '.txnindex', '.snapshot']
+const fileKinds: readonly SegmentFileKind[] = ['.log', '.index', '.timeindex', '.txnindex', '.snapshot']
 
-/** The files next to one `.log` file. Of the log itself, only the size is read. */
+/** Describes the files that belong to one `.log` file. Of the log itself, only a few batches are read, for the checks. */
 export function readSegmentStorage(segment: SegmentFile): SegmentStorage {
   const pathOf = (kind: SegmentFileKind) => segment.path.replace(/\.log$/, kind)
   const sizeBytes = fileSizeOf(segment.path)
   const offsets = offsetEntries(segment)
   const times = timeEntries(segment)
-  const shown = { offsets: sampledEntries(offsets, ticksMax), times: sampledEntries(times, ticksMax) }
-  const snapshot = contentOf(pathOf('.snapshot'), snapshotBytesMax)
+  const shown = { offsets: sampledEntries(offsets, shownEntriesMax), times: sampledEntries(times, shownEntriesMax) }
+  const snapshot = readFileStart(pathOf('.snapshot'), snapshotBytesMax)
   const producers = snapshot === undefined ? undefined : decodeProducerSnapshot(snapshot, crc32c)
-  const wrongSnapshot = `${basename(pathOf('.snapshot'))} is damaged: its checksum or length is wrong`
+  const isSnapshotDamaged = snapshot !== undefined && producers === undefined
+  const snapshotProblem = `${basename(pathOf('.snapshot'))} is damaged: its checksum or length is wrong`
   return {
     baseOffset: segment.baseOffset,
     sizeBytes,
-    files: kinds.flatMap(kind => {
+    files: fileKinds.flatMap(kind => {
       const stats = statSync(pathOf(kind), { throwIfNoEntry: false })
       return stats === undefined ? [] : [{ name: basename(pathOf(kind)), sizeBytes: stats.size }]
     }),
     offsetIndex: { count: offsets.count, entries: shown.offsets.filter(it => it.position >= 0 && it.position < sizeBytes) },
     timeIndex: { count: times.count, entries: shown.times },
-    aborted: decodeTransactionIndex(contentOf(pathOf('.txnindex'), transactionsBytesMax) ?? new Uint8Array(0)).slice(
-      0,
-      listedMax,
-    ),
-    producers: producers === undefined ? null : producers.slice(0, listedMax).map(producerView),
-    problems: [...segmentProblems(segment, shown), ...(snapshot !== undefined && producers === undefined ? [wrongSnapshot] : [])],
+    aborted: readAbortedTransactions(pathOf('.txnindex')),
+    producers: producers === undefined ? null : producers.slice(0, listedMax).map(toProducerView),
+    problems: [...listProblems(segment, shown), ...(isSnapshotDamaged ? [snapshotProblem] : [])],
   }
 }
 
-const producerView = (it: ProducerEntry): ProducerView => ({
+const readAbortedTransactions = (path: string) =>
+  decodeTransactionIndex(readFileStart(path, transactionsBytesMax) ?? new Uint8Array(0)).slice(0, listedMax)
+
+const toProducerView = (it: ProducerEntry): ProducerView => ({
   producerId: it.producerId,
   producerEpoch: it.producerEpoch,
   coordinatorEpoch: it.coordinatorEpoch,
@@ -57,7 +61,7 @@ const producerView = (it: ProducerEntry): ProducerView => ({
 })
 
 /** Reads at most `bytesMax` bytes from the start of a file. Returns undefined if it is missing or unreadable. */
-function contentOf(path: string, bytesMax: number): Uint8Array | undefined {
+function readFileStart(path: string, bytesMax: number): Uint8Array | undefined {
   try {
     const file = openSync(path, 'r')
     try {
@@ -80,24 +84,27 @@ interface ShownEntries {
 }
 
 /** What is wrong with the files of a segment, as sentences that begin with the name of the file. */
-function segmentProblems(segment: SegmentFile, { offsets, times }: ShownEntries): string[] {
+function listProblems(segment: SegmentFile, { offsets, times }: ShownEntries): string[] {
   const name = basename(segment.path)
   const size = fileSizeOf(segment.path)
   if (size === 0) return []
-  const about = (kind: '.log' | '.index' | '.timeindex', problem: string | undefined): string[] =>
+  const prefixWithFile = (kind: '.log' | '.index' | '.timeindex', problem: string | undefined): string[] =>
     problem === undefined ? [] : [`${name.replace(/\.log$/, kind)} ${problem}`]
   return [
-    ...about('.log', startProblem(segment)),
-    ...about('.index', sizeProblem(segment, '.index', offsetEntryBytes) ?? offsetProblem(segment, size, offsets)),
-    ...about('.timeindex', sizeProblem(segment, '.timeindex', timeEntryBytes) ?? timeProblem(segment, times)),
+    ...prefixWithFile('.log', checkFirstBatch(segment)),
+    ...prefixWithFile('.index', checkIndexSize(segment, '.index', offsetEntryBytes) ?? checkOffsetIndex(segment, size, offsets)),
+    ...prefixWithFile('.timeindex', checkIndexSize(segment, '.timeindex', timeEntryBytes) ?? checkTimeIndex(segment, times)),
   ]
 }
 
-function startProblem(segment: SegmentFile): string | undefined {
+/** Checks that the first batch belongs in this segment, whose offsets range from its `baseOffset` to the next segment's, `nextOffset`. */
+function checkFirstBatch(segment: SegmentFile): string | undefined {
+  // `batchSpans` yields the batches from a byte position. It is not given the segment's offsets, which would hide a batch outside of them.
   const [first] = batchSpans({ ...segment, baseOffset: 0, nextOffset: undefined }, 0)
   if (first === undefined || first.firstOffset === segment.baseOffset) return undefined
   // Compaction may have removed the first records.
   const isInside = first.firstOffset > segment.baseOffset && first.firstOffset < (segment.nextOffset ?? Number.POSITIVE_INFINITY)
+  // There is no header for damaged bytes, or for messages from before Kafka 0.11.
   if (first.header === undefined || isInside) return undefined
   return `begins with offset ${first.firstOffset}, which does not belong in a segment with this name`
 }
@@ -105,18 +112,21 @@ function startProblem(segment: SegmentFile): string | undefined {
 /** Our own metadata log has no indexes. */
 const hasIndexes = (segment: SegmentFile): boolean => !basename(dirname(segment.path)).startsWith('__cluster_metadata-')
 
-function sizeProblem(segment: SegmentFile, kind: string, entryBytes: number): string | undefined {
+function checkIndexSize(segment: SegmentFile, kind: string, entryBytes: number): string | undefined {
   const size = fileSizeOf(segment.path.replace(/\.log$/, kind))
   if (size % entryBytes !== 0) return `is damaged: ${size % entryBytes} bytes are left after its last whole entry`
-  if (size > 0 || segment.nextOffset === undefined || kind === '.index' || !hasIndexes(segment)) return undefined
+  const isActiveSegment = segment.nextOffset === undefined
+  // An offset index may be empty in any segment, but the time index of a closed segment has at least one entry.
+  if (size > 0 || isActiveSegment || kind === '.index' || !hasIndexes(segment)) return undefined
   return 'is missing or empty; brokers rebuild it at startup'
 }
 
-function offsetProblem(segment: SegmentFile, size: number, entries: readonly OffsetEntry[]): string | undefined {
+function checkOffsetIndex(segment: SegmentFile, size: number, entries: readonly OffsetEntry[]): string | undefined {
   const outside = entries.find(it => it.position < 0 || it.position >= size)
   if (outside !== undefined) return `is wrong: entry ${outside.entry} points to byte ${outside.position}, outside of the segment`
-  const descending = entries.find((it, index) => index > 0 && it.offset <= (entries[index - 1]?.offset ?? 0))
-  if (descending !== undefined) return `is wrong: entry ${descending.entry} is not after the one before it`
+  const outOfOrder = entries.find((it, index) => index > 0 && it.offset <= (entries[index - 1]?.offset ?? 0))
+  if (outOfOrder !== undefined) return `is wrong: entry ${outOfOrder.entry} is not after the one before it`
+  // A few evenly spaced entries, and the last one, are compared with the batches that they point to.
   const step = Math.max(1, Math.ceil(entries.length / verifiedEntriesMax))
   const wrong = entries.find(
     (it, index) => (index % step === 0 || index === entries.length - 1) && !isValidOffsetEntry(segment, it),
@@ -124,10 +134,10 @@ function offsetProblem(segment: SegmentFile, size: number, entries: readonly Off
   return wrong && `is wrong: entry ${wrong.entry} points to byte ${wrong.position}, where no batch has offset ${wrong.offset}`
 }
 
-function timeProblem({ baseOffset, nextOffset }: SegmentFile, entries: readonly TimeEntry[]): string | undefined {
+function checkTimeIndex({ baseOffset, nextOffset }: SegmentFile, entries: readonly TimeEntry[]): string | undefined {
   const end = nextOffset ?? Number.POSITIVE_INFINITY
   const outside = entries.find(it => it.offset < baseOffset || it.offset >= end)
   if (outside !== undefined) return `is wrong: entry ${outside.entry} names offset ${outside.offset}, outside of the segment`
-  const descending = entries.find((it, index) => index > 0 && it.timestampMs <= (entries[index - 1]?.timestampMs ?? 0))
-  return descending && `is wrong: entry ${descending.entry} is not after the one before it`
+  const outOfOrder = entries.find((it, index) => index > 0 && it.timestampMs <= (entries[index - 1]?.timestampMs ?? 0))
+  return outOfOrder && `is wrong: entry ${outOfOrder.entry} is not after the one before it`
 }

@@ -1,6 +1,7 @@
-// Names the domains. A domain is a set of fields in which equal values get equal pseudonyms (masked values).
+// Names the domains for masking. A domain is a set of fields in which equal values get equal pseudonyms (masked values).
 // Example: `value.customerId` of the topic orders has the values of the key of the topic customers. Its own domain would be
 // `orders:value.customerid`, but both fields get `customers:key`. A rule may also declare a domain by name, which gives `domain NAME`.
+// Two fields are "joined" if they were found to hold the same values, like a foreign key and its primary key.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { FieldPair } from './field-joins.ts'
 import type { FieldNode } from './survey/field-node.ts'
@@ -38,9 +39,9 @@ const primaryKeyValuesMin = 20
 const estimatedDistinctShareMin = 0.95
 
 /** A field whose values are all different may be a primary key, whatever it is called. */
-function mayBePrimaryKey({ stats: { values, distinct } }: FieldNode): boolean {
+function mayBePrimaryKey({ stats: { values: valueCount, distinct } }: FieldNode): boolean {
   const distinctShareMin = distinct.isExact ? 1 : estimatedDistinctShareMin
-  return values >= primaryKeyValuesMin && distinct.count >= values * distinctShareMin
+  return valueCount >= primaryKeyValuesMin && distinct.count >= valueCount * distinctShareMin
 }
 
 /**

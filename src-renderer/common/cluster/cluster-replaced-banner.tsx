@@ -18,18 +18,18 @@ interface Props {
 export function ClusterReplacedBanner({ connection: { id, name, bootstrap, readOnly }, change }: Props) {
   const [isConfirming, setConfirming] = useState(false)
   // The user confirms the id that was on screen, even if the cluster changes again while the dialog is open.
-  const [shown, setShown] = useState(change)
-  const confirm = () => {
-    setShown(change)
+  const [changeToConfirm, setChangeToConfirm] = useState(change)
+  const openConfirmation = () => {
+    setChangeToConfirm(change)
     setConfirming(true)
   }
-  // If this call fails, the banner stays.
+  // Accepting the old id tries the previous cluster again. If this call fails, the banner stays.
   const retry = () =>
     void bridge.call('connections.acceptCluster', { connection: id, clusterId: change.expectedId }).catch(() => undefined)
   const actions = (
     <>
       <Button onClick={retry}>{words.retry}</Button>
-      <Button onClick={confirm}>{words.accept}</Button>
+      <Button onClick={openConfirmation}>{words.accept}</Button>
     </>
   )
   return (
@@ -42,9 +42,9 @@ export function ClusterReplacedBanner({ connection: { id, name, bootstrap, readO
         isOpen={isConfirming}
         onClose={() => setConfirming(false)}
         action={words.action}
-        run={() => bridge.call('connections.acceptCluster', { connection: id, clusterId: shown.foundId })}
+        run={() => bridge.call('connections.acceptCluster', { connection: id, clusterId: changeToConfirm.foundId })}
       >
-        {words.what(bootstrap.join(', '), shown.foundId)} {!readOnly && words.writable}
+        {words.what(bootstrap.join(', '), changeToConfirm.foundId)} {!readOnly && words.writable}
       </ConfirmDialog>
     </>
   )

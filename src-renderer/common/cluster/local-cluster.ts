@@ -5,7 +5,7 @@ import { overallState } from './overall-state.ts'
 import { useConnection } from './connections.ts'
 import { reloadConnection } from '../../bridge/bridge.ts'
 
-/** The state of the local cluster, or undefined until it is known. The shell keeps this up to date. */
+/** The state of the local cluster, or undefined until it is known. The app's root component keeps this up to date. */
 export const useLocalCluster = create<{ readonly local: LocalClusterView | undefined }>(() => ({ local: undefined }))
 
 // Close a broker's error toast once the broker is running again. The error stays in the list of notices.
@@ -17,10 +17,11 @@ useLocalCluster.subscribe(({ local }, { local: before }) => {
 })
 
 /**
- * How often a restore or a reset has replaced the local cluster while this window was open. It changes once the new brokers have
- * started, whoever caused it.
+ * How often a restore or a reset has replaced the local cluster while this window was open, whether or not this window requested it.
+ * The count increases only once the new brokers have started.
  */
 const useReplacements = create(() => ({ count: 0 }))
+/** The main process keeps its own count, `local.replacements`. This is its last value that was handled here. */
 let knownReplacements: number | undefined
 
 useLocalCluster.subscribe(({ local }) => {
@@ -31,16 +32,16 @@ useLocalCluster.subscribe(({ local }) => {
   useReplacements.setState(({ count }) => ({ count: count + 1 }))
 })
 
-/** For state outside components, which has to forget what it knows about the previous local cluster. */
+/** Calls `listener` after each replacement, so that state outside of components can forget the previous local cluster. */
 export const onLocalReplaced = (listener: () => void): void => void useReplacements.subscribe(listener)
 
-/** A dependency for hooks that hold records or offsets of a connection. */
+/** Hooks that hold records or offsets of a connection use this count as a dependency, so that they reload after a replacement. */
 export const useReplacementCount = (connection: string): number =>
   useReplacements(({ count }) => (connection === 'local' ? count : 0))
 
 onLocalReplaced(() => reloadConnection('local'))
 
-/** The local cluster if the connection belongs to it. */
+/** Returns the local cluster if this is its connection, and otherwise undefined. */
 export function useLocalOf(connection: string | null): LocalClusterView | undefined {
   const isLocal = useConnection(connection ?? '')?.kind === 'local'
   const local = useLocalCluster(state => state.local)

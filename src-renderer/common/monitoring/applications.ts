@@ -7,6 +7,7 @@ export interface NamedUse extends TopicUse {
   readonly by: Application
 }
 
+/** Each of the `uses` says that an application, given by its id, produces to or consumes a topic. This adds the application itself. */
 export function namedUses({ applications, uses }: Pick<ApplicationMap, 'applications' | 'uses'>): NamedUse[] {
   const byId = new Map(applications.map(it => [it.id, it]))
   return uses.flatMap(use => {
@@ -17,12 +18,12 @@ export function namedUses({ applications, uses }: Pick<ApplicationMap, 'applicat
 
 export const applicationName = ({ name }: Pick<Application, 'name'>): string => (name === '' ? texts.noGroupId : name)
 
-/** Links a consumer group to its own page, and any other application to its requests. */
+/** Links a consumer group to its own page, and any other application to the Requests page, whose route is called `wire`. */
 export const applicationRoute = (connection: string, { isGroup, name, clients }: Application) =>
   isGroup ? ({ kind: 'group', connection, group: name } as const) : ({ kind: 'wire', connection, clients } as const)
 
 const dayMs = 86_400_000
 
-/** For example `14:32`, with the date if that is a day ago or more. */
+/** Formats when observation began, without seconds: for example `14:32`, with the date if that was a day ago or more. */
 export const watchedSince = (sinceMs: number, nowMs: number, timeZone: string): string =>
   nowMs - sinceMs < dayMs ? formatTime(sinceMs, timeZone, 'minute') : formatTime(sinceMs, timeZone).replace(/:[\d.]+$/, '')

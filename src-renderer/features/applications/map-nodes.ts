@@ -1,3 +1,5 @@
+// Builds the application map, which has three columns: producers (`writers`), topics and consumers (`readers`). Its input is the "uses":
+// each says that one application produces to, or consumes, one topic. In a crowded column, similar names are collapsed into one node.
 import type { ApplicationMap, TopicUse } from '../../../src-main/contract/views/applications.ts'
 import { sumLags, unknownLag } from '../../../src-main/contract/lag.ts'
 
@@ -29,36 +31,38 @@ export const nodesMax = 14
 
 /** Builds the nodes and arrows. An application that both produces and consumes appears on both sides, so all arrows point right. */
 export function buildCollapsedMap({ applications, uses }: Pick<ApplicationMap, 'applications' | 'uses'>): CollapsedMap {
-  const applicationsThat = (does: TopicUse['does']) => {
+  const listApplications = (does: TopicUse['does']) => {
     const ids = new Set(uses.filter(use => use.does === does).map(use => use.application))
     return applications.filter(({ id }) => ids.has(id))
   }
-  const topics = collapseColumn(
+  const topicNodes = collapseColumn(
     'topics',
     [...new Set(uses.map(use => use.topic))].map(name => ({ id: name, name })),
   )
-  const sides = {
-    writes: collapseColumn('writers', applicationsThat('writes')),
-    reads: collapseColumn('readers', applicationsThat('reads')),
+  const applicationNodes = {
+    writes: collapseColumn('writers', listApplications('writes')),
+    reads: collapseColumn('readers', listApplications('reads')),
   }
   const arrows = new Map<string, MapArrow>()
   for (const use of uses) {
-    const application = sides[use.does].get(use.application)
-    const topic = topics.get(use.topic)
+    const application = applicationNodes[use.does].get(use.application)
+    const topic = topicNodes.get(use.topic)
     if (application === undefined || topic === undefined) continue
     const key = `${topic.id} ${application.id}`
-    const known = arrows.get(key)
-    arrows.set(key, known === undefined ? { ...use, application, topic } : addUse(known, use))
+    const existingArrow = arrows.get(key)
+    arrows.set(key, existingArrow === undefined ? { ...use, application, topic } : addUse(existingArrow, use))
   }
-  const nodes = new Set([sides.writes, topics, sides.reads].flatMap(side => [...side.values()]))
+  const nodes = new Set([applicationNodes.writes, topicNodes, applicationNodes.reads].flatMap(side => [...side.values()]))
   return { nodes: [...nodes], arrows: [...arrows.values()] }
 }
 
-const sum = (one: number | null, other: number | null) => (one === null || other === null ? (one ?? other) : one + other)
+/** Null stands for an unknown number, which is skipped. */
+const sumKnown = (one: number | null, other: number | null) => (one === null || other === null ? (one ?? other) : one + other)
 
+/** Merges another use into an arrow. `total` is the lag, which is null for producers. An arrow is idle only if all of its uses are. */
 const addUse = (arrow: MapArrow, use: TopicUse): MapArrow => ({
   ...arrow,
-  perSecond: sum(arrow.perSecond, use.perSecond),
+  perSecond: sumKnown(arrow.perSecond, use.perSecond),
   total: (arrow.total ?? use.total) && sumLags([arrow.total ?? unknownLag, use.total ?? unknownLag]),
   idleSinceMs: arrow.idleSinceMs === null || use.idleSinceMs === null ? null : Math.max(arrow.idleSinceMs, use.idleSinceMs),
 })
@@ -74,32 +78,46 @@ interface Named {
  */
 function collapseColumn(side: MapSide, unsorted: readonly Named[]): Map<string, MapNode> {
   const all = unsorted.toSorted((one, other) => compareNaturally(one.name, other.name))
-  const nodeOf = (kind: string, name: string, members: readonly string[]) => ({ id: `${side} ${kind}`, side, name, members })
-  let nodes: MapNode[] = all.map(({ id, name }) => nodeOf(`one ${id}`, name, [id]))
+  const createNode = (idInColumn: string, name: string, members: readonly string[]) => ({
+    id: `${side} ${idInColumn}`,
+    side,
+    name,
+    members,
+  })
+  let nodes: MapNode[] = all.map(({ id, name }) => createNode(`one ${id}`, name, [id]))
   for (const [prefix, members] of groupByPrefix(all)) {
     if (nodes.length <= nodesMax) break
-    const inFamily = new Set(members)
-    nodes = [nodeOf(`like ${prefix}`, prefix, members), ...nodes.filter(node => !inFamily.has(node.members[0] ?? ''))]
+    const collapsedIds = new Set(members)
+    nodes = [createNode(`like ${prefix}`, prefix, members), ...nodes.filter(node => !collapsedIds.has(node.members[0] ?? ''))]
   }
   if (nodes.length > nodesMax) {
     const rest = nodes.splice(nodesMax - 1).flatMap(node => node.members)
-    nodes.push(nodeOf('rest', '', rest))
+    nodes.push(createNode('rest', '', rest))
   }
   return new Map(nodes.flatMap(node => node.members.map(member => [member, node])))
 }
 
-/** Groups names by the first word after the prefix that all of them share, largest group first. */
+/** Removes everything after the last separator: `shop.orders-eu` → `shop.orders-`. */
+const dropLastWord = (name: string): string => name.replace(/[^-_.:]*$/, '')
+
+/** Returns the text up to the first digit, or up to and including the first separator: `orders-eu` → `orders-`, `node12` → `node`. */
+const takeFirstWord = (name: string): string => /^[^-_.:\d]*[-_.:]?/.exec(name)?.[0] ?? ''
+
+/**
+ * Groups names by the first word after the prefix that all of them share. Returns each group's prefix and ids, largest group first.
+ * For example, `shop.orders-eu`, `shop.orders-us` and `shop.payments` have one group, `shop.orders-`.
+ */
 function groupByPrefix(sorted: readonly Named[]): [string, string[]][] {
-  let common = (sorted[0]?.name ?? '').replace(/[^-_.:]*$/, '')
-  for (const { name } of sorted) while (!name.startsWith(common)) common = common.slice(0, -1).replace(/[^-_.:]*$/, '')
+  let sharedPrefix = dropLastWord(sorted[0]?.name ?? '')
+  for (const { name } of sorted) while (!name.startsWith(sharedPrefix)) sharedPrefix = dropLastWord(sharedPrefix.slice(0, -1))
   const byPrefix = new Map<string, string[]>()
   for (const { id, name } of sorted) {
-    const prefix = common + (/^[^-_.:\d]*[-_.:]?/.exec(name.slice(common.length))?.[0] ?? '')
+    const prefix = sharedPrefix + takeFirstWord(name.slice(sharedPrefix.length))
     if (!byPrefix.has(prefix)) byPrefix.set(prefix, [])
     byPrefix.get(prefix)?.push(id)
   }
-  const isFamily = ([prefix, ids]: [string, string[]]) => prefix !== '' && ids.length > 1
-  return [...byPrefix].filter(isFamily).sort(([, one], [, other]) => other.length - one.length)
+  const isCollapsible = ([prefix, ids]: [string, string[]]) => prefix !== '' && ids.length > 1
+  return [...byPrefix].filter(isCollapsible).sort(([, one], [, other]) => other.length - one.length)
 }
 
 export const compareNaturally = new Intl.Collator('en', { numeric: true }).compare

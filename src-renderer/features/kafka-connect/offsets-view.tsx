@@ -29,11 +29,15 @@ function showWarning(warning: string | null): void {
 interface OffsetsViewProps {
   readonly connection: string
   readonly detail: ConnectorDetail
+  /** The Kafka cluster that the Connect workers use. `isSame` says whether it is this connection's cluster. */
   readonly kafka: WorkersKafkaCluster
   readonly actions: ConnectorActions
 }
 
-/** Shows and edits a connector's offsets, in its topics (sink) or in the external system (source). */
+/**
+ * Shows and edits a connector's offsets, in its topics (sink) or in the external system (source). Connect allows changes only while the
+ * connector is stopped. There are dialogs to change an existing offset, to add a `new` one, and to `reset` all.
+ */
 export function ConnectorOffsetsView({ connection, detail, kafka, actions }: OffsetsViewProps) {
   const { name: connector } = detail
   const isSink = detail.type === 'sink'
@@ -41,9 +45,10 @@ export function ConnectorOffsetsView({ connection, detail, kafka, actions }: Off
   const offsets = useCall('connect.offsets', { connection, connector }, { refreshMs })
   const [dialogRequest, openDialog] = useState<ConnectorOffset | 'new' | 'reset' | null>(null)
   const disabledReason = actions.readOnly ?? (isStopped ? undefined : words.mustStop)
+  const linkedConnection = kafka.isSame === true ? connection : null
   const onClose = () => openDialog(null)
   const reset = () => bridge.call('connect.resetOffsets', { connection, connector }).then(showWarning).then(offsets.reload)
-  const stop = (
+  const stopButton = (
     <Button disabledReason={actions.readOnly} onClick={() => actions.openDialog({ kind: 'stop', connector })}>
       {texts.actions.stop}…
     </Button>
@@ -61,7 +66,7 @@ export function ConnectorOffsetsView({ connection, detail, kafka, actions }: Off
   return (
     <>
       {!isStopped && (
-        <Banner tone="info" actions={stop}>
+        <Banner tone="info" actions={stopButton}>
           {words.mustStop}
         </Banner>
       )}
@@ -71,7 +76,7 @@ export function ConnectorOffsetsView({ connection, detail, kafka, actions }: Off
             {...words.table}
             rows={rows}
             tools={tools}
-            columns={buildColumns({ linked: kafka.isSame === true ? connection : null, isSink, disabledReason, openDialog })}
+            columns={buildColumns({ linkedConnection, isSink, disabledReason, openDialog })}
             rowKey={row => row.partition}
             storageKey="connector.offsets"
             initialSorting={{ column: 'partition', descending: false }}
@@ -96,7 +101,7 @@ export function ConnectorOffsetsView({ connection, detail, kafka, actions }: Off
           connector={connector}
           isSink={isSink}
           onClose={onClose}
-          before={dialogRequest === 'new' ? undefined : formatConnectorOffset(dialogRequest, isSink)}
+          currentOffset={dialogRequest === 'new' ? undefined : formatConnectorOffset(dialogRequest, isSink)}
           onSaved={offsets.reload}
         />
       )}
@@ -106,13 +111,18 @@ export function ConnectorOffsetsView({ connection, detail, kafka, actions }: Off
 
 interface ColumnOptions {
   /** The connection that offsets link to, or null if the workers use another cluster. */
-  readonly linked: string | null
+  readonly linkedConnection: string | null
   readonly isSink: boolean
   readonly disabledReason: string | undefined
   readonly openDialog: (row: ConnectorOffset) => void
 }
 
-const buildColumns = ({ linked, isSink, disabledReason, openDialog }: ColumnOptions): readonly Column<ConnectorOffset>[] => [
+const buildColumns = ({
+  linkedConnection,
+  isSink,
+  disabledReason,
+  openDialog,
+}: ColumnOptions): readonly Column<ConnectorOffset>[] => [
   {
     id: 'partition',
     title: words.columns.partition,
@@ -129,12 +139,14 @@ const buildColumns = ({ linked, isSink, disabledReason, openDialog }: ColumnOpti
     mono: true,
     value: row => (isSink ? parseSinkOffset(row)?.offset : undefined) ?? row.offset,
     render(row) {
-      const sink = isSink ? parseSinkOffset(row) : undefined
-      if (sink === undefined || linked === null) return formatConnectorOffset(row, isSink).offset
-      const { topic, ...at } = sink
+      const sinkOffset = isSink ? parseSinkOffset(row) : undefined
+      if (sinkOffset === undefined || linkedConnection === null) return formatConnectorOffset(row, isSink).offset
+      const { topic, ...position } = sinkOffset
       return (
-        <PageLink route={{ kind: 'topic', connection: linked, topic, view: 'messages', at: { kind: 'record', ...at } }}>
-          {formatCount(at.offset)}
+        <PageLink
+          route={{ kind: 'topic', connection: linkedConnection, topic, view: 'messages', at: { kind: 'record', ...position } }}
+        >
+          {formatCount(position.offset)}
         </PageLink>
       )
     },
@@ -163,23 +175,24 @@ interface OffsetDialogProps {
   readonly connector: string
   readonly isSink: boolean
   /** Undefined for a partition that has no offset yet. */
-  readonly before: ConnectorOffset | undefined
+  readonly currentOffset: ConnectorOffset | undefined
   readonly onSaved: () => Promise<void>
   readonly onClose: () => void
 }
 
-function OffsetDialog({ connection, connector, isSink, before, onSaved, onClose }: OffsetDialogProps) {
-  const [typed, setTyped] = useState(before ?? { partition: '', offset: '' })
+/** Adds or changes the offset of one partition. Leaving an existing offset empty deletes it. */
+function OffsetDialog({ connection, connector, isSink, currentOffset, onSaved, onClose }: OffsetDialogProps) {
+  const [typed, setTyped] = useState(currentOffset ?? { partition: '', offset: '' })
   const [problems, setProblems] = useState<Partial<ConnectorOffset>>({})
   const saving = useAction(async () => {
-    const read = parseConnectorOffset(typed, isSink)
-    setProblems('problems' in read ? read.problems : {})
-    if ('problems' in read) return
-    showWarning(await bridge.call('connect.alterOffsets', { connection, connector, offsets: [read] }))
+    const parsed = parseConnectorOffset(typed, isSink)
+    setProblems('problems' in parsed ? parsed.problems : {})
+    if ('problems' in parsed) return
+    showWarning(await bridge.call('connect.alterOffsets', { connection, connector, offsets: [parsed] }))
     await onSaved()
     onClose()
   })
-  const field = (part: keyof ConnectorOffset, hint: string) => ({
+  const buildFieldProps = (part: keyof ConnectorOffset, hint: string) => ({
     label: words[part],
     hint,
     className: 'mono',
@@ -189,20 +202,24 @@ function OffsetDialog({ connection, connector, isSink, before, onSaved, onClose 
   })
   return (
     <FormDialog
-      title={before === undefined ? words.setTitle : words.changeOf(before.partition)}
+      title={currentOffset === undefined ? words.setTitle : words.changeOf(currentOffset.partition)}
       isOpen
       onClose={onClose}
       onSubmit={() => void saving.run()}
       failure={saving.failure}
-      action={typed.offset.trim() === '' && before !== undefined ? words.delete : words.save}
+      action={typed.offset.trim() === '' && currentOffset !== undefined ? words.delete : words.save}
       disabled={saving.isRunning}
     >
-      {before === undefined ? (
-        <TextField {...field('partition', isSink ? words.sinkPartitionHint : words.sourcePartitionHint)} />
+      {currentOffset === undefined ? (
+        <TextField {...buildFieldProps('partition', isSink ? words.sinkPartitionHint : words.sourcePartitionHint)} />
       ) : (
-        <p className={styles.verdict}>{words.was(before.offset)}</p>
+        <p className={styles.verdict}>{words.was(currentOffset.offset)}</p>
       )}
-      {isSink ? <TextField {...field('offset', words.sinkHint)} /> : <TextArea {...field('offset', words.sourceHint)} rows={4} />}
+      {isSink ? (
+        <TextField {...buildFieldProps('offset', words.sinkHint)} />
+      ) : (
+        <TextArea {...buildFieldProps('offset', words.sourceHint)} rows={4} />
+      )}
     </FormDialog>
   )
 }

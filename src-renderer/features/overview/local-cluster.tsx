@@ -37,6 +37,7 @@ export function LocalBanner({ local }: { readonly local: LocalClusterView }) {
   )
 }
 
+/** `restart` is set only for a broker that failed while it was running. Without it, the broker failed during startup. */
 const describeFailure = ({ brokerId, failure, restart }: LocalBrokerView): string =>
   restart === undefined ? words.brokerNotStarted(brokerId, failure ?? '') : words.brokerFailed(brokerId, failure ?? '')
 

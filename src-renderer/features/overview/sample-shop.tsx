@@ -22,9 +22,10 @@ export const shopRates = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_00
 /** Returns the slider step nearest to a rate, on a logarithmic scale. */
 export function rateStep(ordersPerSecond: number): number {
   const distance = (rate: number) => Math.abs(Math.log(rate / Math.max(0.1, ordersPerSecond)))
-  return shopRates.reduce((best, rate, at) => (distance(rate) < distance(shopRates[best] ?? 1) ? at : best), 0)
+  return shopRates.reduce((bestStep, rate, step) => (distance(rate) < distance(shopRates[bestStep] ?? 1) ? step : bestStep), 0)
 }
 
+/** Returns the rate of a slider step. A step outside of the slider counts as the nearest one. */
 export const rateAt = (step: number): number => shopRates[Math.max(0, Math.min(shopRates.length - 1, Math.round(step)))] ?? 20
 
 const words = texts.shop
@@ -32,17 +33,17 @@ const words = texts.shop
 /** Starts and removes the sample shop, a demo that produces and consumes records. */
 export function SampleShopCard({ connection }: { readonly connection: string }) {
   const { data, failure } = useLatest('sampleShop.watch', { connection })
-  const isStopped = useIsStopped(connection)
+  const isClusterStopped = useIsStopped(connection)
   if (data === undefined && failure === undefined) return null
-  // Another cluster may be shared, so the shop is not offered there. One that was started on purpose can still be stopped.
+  // A remote cluster may be shared with other people, so the card appears there only if the shop has already been used on it.
   const isUnused = data === undefined || (data.state === 'absent' && data.topics.length === 0 && data.failure === null)
   if (connection !== 'local' && isUnused) return null
   return (
     <section className={styles.line} aria-label={words.title}>
       <h2>{words.title}</h2>
-      <ShopState shop={data} isStopped={isStopped} />
+      <ShopState shop={data} isClusterStopped={isClusterStopped} />
       {data === undefined && failure !== undefined && <FailureText failure={failure} />}
-      {data !== undefined && <Shop connection={connection} shop={data} isStopped={isStopped} />}
+      {data !== undefined && <Shop connection={connection} shop={data} isClusterStopped={isClusterStopped} />}
     </section>
   )
 }
@@ -51,14 +52,16 @@ const tones = { absent: 'muted', starting: 'info', running: 'good', stopping: 'w
 
 interface ShopProps {
   readonly shop: SampleShopView
-  /** Whether the cluster is stopped. */
-  readonly isStopped: boolean
+  readonly isClusterStopped: boolean
 }
 
-const ShopState = ({ shop, isStopped }: Pick<ShopProps, 'isStopped'> & { readonly shop: SampleShopView | undefined }) =>
+const ShopState = ({
+  shop,
+  isClusterStopped,
+}: Pick<ShopProps, 'isClusterStopped'> & { readonly shop: SampleShopView | undefined }) =>
   shop === undefined ? null : (
     <span className="muted" role="status">
-      {isStopped && shop.state !== 'absent' ? (
+      {isClusterStopped && shop.state !== 'absent' ? (
         <Status tone="muted">{words.paused}</Status>
       ) : (
         <Status tone={tones[shop.state]}>{words.states[shop.state]}</Status>
@@ -66,28 +69,31 @@ const ShopState = ({ shop, isStopped }: Pick<ShopProps, 'isStopped'> & { readonl
     </span>
   )
 
-function Shop({ connection, shop, isStopped }: ShopProps & { readonly connection: string }) {
+function Shop({ connection, shop, isClusterStopped }: ShopProps & { readonly connection: string }) {
   const [chosenRate, setRate] = useState(shop.ordersPerSecond)
   const [failure, setFailure] = useState<Failure | undefined>()
   const [isRemoving, setRemoving] = useState(false)
+  // The command palette can open the dialog too.
   usePageAction({ kind: 'overview', connection }, 'delete-shop', () => setRemoving(true))
   const readOnly = useReadOnlyReason(connection)
+  // The shop is `absent` while it is not running.
   const isAbsent = shop.state === 'absent'
   /** Whether an earlier run has left its topics behind. */
   const hasLeftovers = isAbsent && shop.topics.length > 0
   const isTransitioning = shop.state === 'starting' || shop.state === 'stopping'
-  const attempt = async (work: Promise<unknown>) => {
+  const showFailureOf = async (work: Promise<unknown>) => {
     setFailure(undefined)
     await work.catch((error: unknown) => setFailure(failureOf(error)))
   }
-  const start = () => attempt(bridge.call('sampleShop.start', { connection, ordersPerSecond: chosenRate }))
-  const read = (isReading: boolean) => void attempt(bridge.call('sampleShop.read', { connection, isReading }))
-  const change = (ordersPerSecond: number) => {
+  const start = () => showFailureOf(bridge.call('sampleShop.start', { connection, ordersPerSecond: chosenRate }))
+  const setConsumersRunning = (isReading: boolean) =>
+    void showFailureOf(bridge.call('sampleShop.read', { connection, isReading }))
+  const changeRate = (ordersPerSecond: number) => {
     setRate(ordersPerSecond)
-    if (!isAbsent) void attempt(bridge.call('sampleShop.rate', { connection, ordersPerSecond }))
+    if (!isAbsent) void showFailureOf(bridge.call('sampleShop.rate', { connection, ordersPerSecond }))
   }
   // While the cluster is stopped, every call fails, which the card already explains.
-  const shownFailure = isStopped ? undefined : (failure ?? shop.failure ?? undefined)
+  const shownFailure = isClusterStopped ? undefined : (failure ?? shop.failure ?? undefined)
   return (
     <>
       {isAbsent ? (
@@ -95,19 +101,19 @@ function Shop({ connection, shop, isStopped }: ShopProps & { readonly connection
           {hasLeftovers ? words.left(shop.topics.length) : words.about}
         </span>
       ) : (
-        <Running shop={shop} isStopped={isStopped} onRead={read} />
+        <ShopActivity shop={shop} isClusterStopped={isClusterStopped} onConsumersRunning={setConsumersRunning} />
       )}
       {shownFailure !== undefined && <FailureText failure={shownFailure} />}
-      <Rate ordersPerSecond={isAbsent ? chosenRate : shop.ordersPerSecond} onChange={change} />
+      <RateSlider ordersPerSecond={isAbsent ? chosenRate : shop.ordersPerSecond} onChange={changeRate} />
       <Button
-        disabled={isTransitioning || isStopped}
+        disabled={isTransitioning || isClusterStopped}
         disabledReason={readOnly}
         onClick={() => (isAbsent ? void start() : setRemoving(true))}
       >
         {hasLeftovers ? words.continue : isAbsent ? words.start : words.stop}
       </Button>
       {hasLeftovers && (
-        <Button disabled={isStopped} disabledReason={readOnly} onClick={() => setRemoving(true)}>
+        <Button disabled={isClusterStopped} disabledReason={readOnly} onClick={() => setRemoving(true)}>
           {words.remove}
         </Button>
       )}
@@ -116,8 +122,13 @@ function Shop({ connection, shop, isStopped }: ShopProps & { readonly connection
   )
 }
 
-function Running({ shop, isStopped, onRead }: ShopProps & { readonly onRead: (isReading: boolean) => void }) {
-  if (isStopped) return <span className="muted grow">{words.pausedWhy}</span>
+interface ShopActivityProps extends ShopProps {
+  readonly onConsumersRunning: (isRunning: boolean) => void
+}
+
+/** Shows how many records the shop has produced, and a button that pauses or resumes its consumers. */
+function ShopActivity({ shop, isClusterStopped, onConsumersRunning }: ShopActivityProps) {
+  if (isClusterStopped) return <span className="muted grow">{words.pausedWhy}</span>
   return (
     <>
       <span className="grow cut">
@@ -127,7 +138,7 @@ function Running({ shop, isStopped, onRead }: ShopProps & { readonly onRead: (is
         tone="quiet"
         disabled={shop.state !== 'running'}
         title={shop.isReading ? words.pauseHint : words.resumeHint}
-        onClick={() => onRead(!shop.isReading)}
+        onClick={() => onConsumersRunning(!shop.isReading)}
       >
         {shop.isReading ? words.pause : words.resume}
       </Button>
@@ -135,7 +146,7 @@ function Running({ shop, isStopped, onRead }: ShopProps & { readonly onRead: (is
   )
 }
 
-function Rate(props: { readonly ordersPerSecond: number; readonly onChange: (ordersPerSecond: number) => void }) {
+function RateSlider(props: { readonly ordersPerSecond: number; readonly onChange: (ordersPerSecond: number) => void }) {
   const id = useId()
   const text = words.rateValue(props.ordersPerSecond)
   return (

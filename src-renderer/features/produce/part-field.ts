@@ -66,6 +66,7 @@ export function withEncoding(
   { encoding, subject = '', schema, message, version, envelope }: PartEncoding,
 ): PartField {
   const looksLikeJson = () => isJson(part.text) || /^\s*[{[]/.test(part.text)
+  // A placeholder is filled in later, so text with one may still become JSON.
   const isPlainText = encoding === 'registry' && !looksLikeJson() && !hasPlaceholder(part.text)
   const text = isPlainText ? JSON.stringify(part.text) : part.text
   return {
@@ -102,6 +103,7 @@ export function draftToPart(draft: DraftText | null): PartField {
   return { ...emptyPart, ...editableText, ...oneLineOption, original: { shown: editableText, sent: { encoding, text } } }
 }
 
+/** The exact content may be given in Base64, which is decoded before looking for line breaks. */
 const isOneLine = ({ encoding, text }: DraftText): boolean => !(encoding === 'base64' ? atob(text) : text).includes('\n')
 
 /** Whether the part comes from an existing record, and the user has changed neither its text nor how it is encoded. */
@@ -142,6 +144,7 @@ export function partInput(part: PartField): PartData {
 
 /** The form shows JSON on several lines. If the original record had it on one line, the edited JSON is sent on one line too. */
 function needsMinifying({ oneLineIn, encoding, text }: PartField): boolean {
+  // `otherEncodings` are character sets such as UTF-16. Like `json`, they send the text as it was typed.
   const sendsLineBreaks = encoding === 'json' || otherEncodings.some(name => name === encoding)
   return oneLineIn === encoding && sendsLineBreaks && isJsonDocument(text)
 }

@@ -2,6 +2,7 @@ import { formatList } from '../../../src-main/shared/text/lists.ts'
 import { formatCount, formatDuration, plural } from '../../../src-main/shared/text/numbers.ts'
 import type { DeliveryCount, HistoryBasis, HistoryEventKind } from '../../../src-main/contract/views/record-history.ts'
 
+/** The ways in which Brokerbench learns about a record's history. Each text is continued by "since 14:03". */
 const sources = {
   requests: 'Requests have been observed',
   proxy: 'The proxy has been observed',
@@ -13,6 +14,10 @@ function describeDeliveries({ atLeast, atMost }: DeliveryCount): string {
   return `delivered ${atLeast === atMost ? '' : 'at least '}${atLeast === 1 ? 'once' : plural(atLeast, 'time')}`
 }
 
+/**
+ * The texts for searching all topics for a record, for the `history` of one record, and for the records `downstream` that were derived
+ * from it.
+ */
 export const texts = {
   title: 'Search all topics',
   introTitle: 'Find a record, and see what happened to it',

@@ -1,3 +1,4 @@
+// The Requests page and the Findings page, which both show what a cluster's clients do. The routes and API calls say `wire` for requests.
 import { Download, Pause, Play } from 'lucide-react'
 import { type ReactNode, useMemo, useRef, useState } from 'react'
 import type { RecordedRequestView } from '../../../src-main/contract/views/requests.ts'
@@ -33,9 +34,9 @@ async function saveRequests(connection: string, newestFirst: readonly RecordedRe
   // Fetch the oldest first, because their bytes are the next to be evicted.
   const requests = newestFirst.toReversed()
   for (let from = 0; from < requests.length; from += idsPerCall) {
-    const some = requests.slice(from, from + idsPerCall)
-    const fields = await bridge.call('wire.fields', { connection, ids: some.map(it => it.id) })
-    for (const [index, request] of some.entries())
+    const chunk = requests.slice(from, from + idsPerCall)
+    const fields = await bridge.call('wire.fields', { connection, ids: chunk.map(it => it.id) })
+    for (const [index, request] of chunk.entries())
       lines.push(`${JSON.stringify({ time: new Date(request.atMs).toISOString(), ...request, ...fields[index] })}\n`)
   }
   downloadText('requests.jsonl', lines.join(''), 'application/x-ndjson')
@@ -50,14 +51,17 @@ export const RequestsPage = ({ connection, clients }: RouteOf<'wire'>) => (
   </ClientsPage>
 )
 
-/** Shows what the doctor has found about the clients. */
+/** Shows the problems that the automatic diagnosis has found in the clients' behaviour. */
 export const FindingsPage = ({ connection, clients }: RouteOf<'findings'>) => (
   <ClientsPage label={texts.findingsPage} connection={connection}>
     <Findings connection={connection} keys={clients} />
   </ClientsPage>
 )
 
-/** Shows its children if the connection's clients can be observed, and otherwise explains why they cannot. */
+/**
+ * Shows its children if the connection's clients can be observed, and otherwise explains why they cannot. Our own brokers record requests:
+ * those of the `local` cluster and of a lab's `practice` cluster. A remote (`foreign`) cluster needs a proxy.
+ */
 function ClientsPage({
   label,
   connection,
@@ -87,19 +91,21 @@ function ClientsPage({
 
 interface Selection {
   readonly connection: string
-  /** Undefined for all applications. */
+  /** The keys that identify the selected clients. Undefined selects all applications. */
   readonly keys: readonly string[] | undefined
 }
 
 function Findings({ connection, keys }: Selection) {
   const all = useLatest('wire.clients', { connection }).data
   const choose = (clients: Selection['keys']) => openPage({ kind: 'findings', connection, ...(clients && { clients }) })
+  // Brokerbench's own clients are left out.
+  const includesOwn = false
   return (
     <>
       <Bar isOpen>
-        <ClientPicker all={all} keys={keys} includesOwn={false} onChange={choose} />
+        <ClientPicker all={all} keys={keys} includesOwn={includesOwn} onChange={choose} />
       </Bar>
-      <ClientFindings connection={connection} keys={keys} clients={all && selectClients(all, keys, false)} />
+      <ClientFindings connection={connection} keys={keys} clients={all && selectClients(all, keys, includesOwn)} />
     </>
   )
 }
@@ -114,20 +120,23 @@ function ClientRequests({ connection, keys }: Selection) {
       connection={connection}
       keys={keys}
       includesOwn={includesOwn}
-      choice={<ClientPicker all={all} keys={keys} includesOwn={includesOwn} onChange={choose} />}
-      ownSwitch={keys === undefined && <Checkbox label={texts.clients.own} checked={includesOwn} onChange={setIncludesOwn} />}
+      clientPicker={<ClientPicker all={all} keys={keys} includesOwn={includesOwn} onChange={choose} />}
+      ownClientsCheckbox={
+        keys === undefined && <Checkbox label={texts.clients.own} checked={includesOwn} onChange={setIncludesOwn} />
+      }
     />
   )
 }
 
 interface RequestsProps extends Selection {
+  /** Whether "all" also includes Brokerbench's own clients. */
   readonly includesOwn: boolean
-  /** These two are passed in as elements, so that they don't re-render with every new request. */
-  readonly choice: ReactNode
-  readonly ownSwitch: ReactNode
+  /** The client picker and the checkbox for `includesOwn` are passed in as elements, so that new requests don't re-render them. */
+  readonly clientPicker: ReactNode
+  readonly ownClientsCheckbox: ReactNode
 }
 
-function Requests({ choice, connection, includesOwn, keys, ownSwitch }: RequestsProps) {
+function Requests({ clientPicker, connection, includesOwn, keys, ownClientsCheckbox }: RequestsProps) {
   const live = useRequests(connection, keys, includesOwn)
   const [text, setText] = useState('')
   const [showsRoutine, setShowsRoutine] = useState(false)
@@ -135,31 +144,33 @@ function Requests({ choice, connection, includesOwn, keys, ownSwitch }: Requests
   const timeZone = useTimeZone()
   const showsClientColumn = keys?.length !== 1
   const columns = useMemo(() => requestColumns(timeZone, showsClientColumn), [timeZone, showsClientColumn])
+  // Routine requests are heartbeats, empty fetches and expected errors. They are hidden by default.
   const { requests, routine } = live.log
   const rows = useMemo(
     () => filterRows(showsRoutine ? sortNewestFirst([...requests, ...routine]) : requests, columns, text),
     [requests, routine, showsRoutine, columns, text],
   )
+  // The list is frozen while a request is open, so that its rows don't move.
   const open = (request: RecordedRequestView | undefined) => {
     setOpened(request)
     if (request === undefined) live.unfreeze()
     else live.freeze()
   }
-  const nothingYet = routine.length > 0 ? words.onlyRoutine : words.waiting
-  const nothing = text !== '' ? words.noMatch(text) : live.isRecording ? nothingYet : ''
+  const waitingText = routine.length > 0 ? words.onlyRoutine : words.waiting
+  const emptyText = text !== '' ? words.noMatch(text) : live.isRecording ? waitingText : ''
   return (
     <>
       <Bar isOpen>
-        {choice}
+        {clientPicker}
         <Grow />
         <Tools connection={connection} live={live} rows={rows} text={text} onText={setText} />
       </Bar>
       <div className={styles.wire} data-open={opened !== undefined} onKeyDown={({ key }) => key === 'Escape' && open(undefined)}>
-        <RequestList live={live} rows={rows} columns={columns} nothing={nothing} opened={opened} onOpen={open}>
+        <RequestList live={live} rows={rows} columns={columns} nothing={emptyText} opened={opened} onOpen={open}>
           {live.failure !== undefined && <FailureText failure={live.failure} />}
           <RequestCounts live={live} listed={rows.length} />
           <RoutineSwitch log={live.log} isShown={showsRoutine} onChange={setShowsRoutine} />
-          {ownSwitch}
+          {ownClientsCheckbox}
         </RequestList>
         {opened && <RequestDetail key={opened.id} connection={connection} request={opened} onClose={() => open(undefined)} />}
       </div>
@@ -177,12 +188,12 @@ interface ToolsProps {
 
 function Tools({ connection, live: { isPaused, setPaused }, rows, text, onText }: ToolsProps) {
   const save = useAction(() => saveRequests(connection, rows))
-  const filter = useRef<HTMLDivElement>(null)
-  useScreenKeys([{ key: '/', label: words.filter, run: () => filter.current?.querySelector('input')?.focus() }])
+  const filterRef = useRef<HTMLDivElement>(null)
+  useScreenKeys([{ key: '/', label: words.filter, run: () => filterRef.current?.querySelector('input')?.focus() }])
   return (
     <>
       {save.failure !== undefined && <FailureText failure={save.failure} />}
-      <div ref={filter} className={styles.filter}>
+      <div ref={filterRef} className={styles.filter}>
         <TextField label={words.filter} hideLabel placeholder={words.filter} type="search" value={text} onChange={onText} />
       </div>
       <Button onClick={() => setPaused(!isPaused)}>

@@ -9,10 +9,12 @@ const rowsMax = 300
 const indentPx = 16
 
 interface ChangesTableProps {
+  /** One entry per field, changed or not: the field `before` and `after`, and their `difference` in words, which is empty if none. */
   readonly changes: readonly ComparedField[]
-  /** Undefined for the first version of a subject. */
+  /** The numbers of the two versions. `before` is undefined for the first version of a subject. */
   readonly before: number | undefined
   readonly after: number
+  /** The incompatibilities between the versions, each with the path of its `field`. */
   readonly problems?: readonly LocatedProblem[]
   /** Whether `problems` is exhaustive, so that every other field is known to be compatible. */
   readonly isComplete?: boolean
@@ -28,7 +30,9 @@ export function ChangesTable({ changes, before, after, problems = [], isComplete
   const findProblem = (change: ComparedField) => problems.find(problem => problemAppliesTo(change, problem))
   const isRelevant = (change: ComparedField) => change.difference !== '' || findProblem(change) !== undefined
   const rows = (changes.length > rowsMax ? changes.filter(isRelevant) : changes).slice(0, rowsMax)
-  const isFine = ({ field }: ComparedField) => isComplete && !problems.some(it => field.path.startsWith(`${it.field}.`))
+  // A field within a parent that has a problem is not called compatible.
+  const isKnownCompatible = ({ field }: ComparedField) =>
+    isComplete && !problems.some(it => field.path.startsWith(`${it.field}.`))
   return (
     <table className={styles.changes} aria-label={words.label}>
       {rows.length < changes.length && <caption className="muted">{words.more(changes.length - rows.length)}</caption>}
@@ -50,7 +54,9 @@ export function ChangesTable({ changes, before, after, problems = [], isComplete
             {before !== undefined && <td className="mono muted">{formatFieldType(change.before)}</td>}
             <td className="mono">{formatFieldType(change.after)}</td>
             <td>
-              {before !== undefined && <Difference change={change} problem={findProblem(change)} isFine={isFine(change)} />}
+              {before !== undefined && (
+                <Difference change={change} problem={findProblem(change)} isKnownCompatible={isKnownCompatible(change)} />
+              )}
             </td>
           </tr>
         ))}
@@ -74,12 +80,12 @@ const Name = ({ change, onOpen }: { readonly change: ComparedField; readonly onO
 interface DifferenceProps {
   readonly change: ComparedField
   readonly problem: LocatedProblem | undefined
-  readonly isFine: boolean
+  readonly isKnownCompatible: boolean
 }
 
-function Difference({ change: { difference }, problem, isFine }: DifferenceProps) {
+function Difference({ change: { difference }, problem, isKnownCompatible }: DifferenceProps) {
   if (problem === undefined)
-    return <span className="muted">{isFine && difference !== '' ? words.compatible(difference) : difference}</span>
+    return <span className="muted">{isKnownCompatible && difference !== '' ? words.compatible(difference) : difference}</span>
   const lacksDefault = problem.rule === 'READER_FIELD_MISSING_DEFAULT_VALUE' && difference !== ''
   return (
     <b className="bad" title={`${problem.message} (${problem.rule})`}>
@@ -88,10 +94,13 @@ function Difference({ change: { difference }, problem, isFine }: DifferenceProps
   )
 }
 
+/** Such as `int = 0`. After the `=` comes the field number in Protobuf, and otherwise the default value. */
 function formatFieldType(field: SchemaField | undefined): string {
   if (field === undefined) return '–'
-  const { type, values, number, fallback } = field
+  const { type, values: enumSymbols, number: fieldNumber, fallback: defaultValue } = field
   // Omit a null default, because a type such as `string or null` already implies it.
-  const value = number ?? (fallback === 'null' ? null : fallback)
-  return `${type}${values.length === 0 ? '' : `: ${texts.fields.values(values)}`}${value === null ? '' : ` = ${value}`}`
+  const value = fieldNumber ?? (defaultValue === 'null' ? null : defaultValue)
+  const symbolsText = enumSymbols.length === 0 ? '' : `: ${texts.fields.values(enumSymbols)}`
+  const valueText = value === null ? '' : ` = ${value}`
+  return `${type}${symbolsText}${valueText}`
 }

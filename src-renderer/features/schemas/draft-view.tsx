@@ -46,7 +46,9 @@ export function DraftView({ connection, subject, version, base, draft, onChange,
   const { data: verdict, failure } = useCall('registry.judge', isChanged ? debouncedRequest : null)
   const isKnownToBeValid = !isChanged || (verdict !== undefined && verdict.state !== 'invalid')
   const canCheckRecords = base !== undefined && isKnownToBeValid
+  // The record check tries to read existing records with the draft. Its result, the `fit`, counts those that the draft cannot read.
   const recordCheck = useRecordCheck(connection, subject, canCheckRecords ? debouncedRequest : null)
+  // An unchanged draft is only a copy of its base version, which the headline points out.
   const copiedVersion = isChanged ? undefined : base?.version
   const hasCheckFailed = verdict === undefined && failure !== undefined
   const headline = describeDraft({
@@ -57,7 +59,7 @@ export function DraftView({ connection, subject, version, base, draft, onChange,
   })
   const panesRef = useRef<HTMLDivElement>(null)
   // The button that replaces the draft unmounts, so move the focus first.
-  const replace = (next: SchemaDraft | null) => {
+  const replaceDraft = (next: SchemaDraft | null) => {
     panesRef.current?.focus()
     onChange(next)
   }
@@ -77,11 +79,13 @@ export function DraftView({ connection, subject, version, base, draft, onChange,
           base={base}
           verdict={verdict}
           onChange={onChange}
-          onDiscard={isChanged && base !== undefined ? () => replace(null) : undefined}
+          onDiscard={isChanged && base !== undefined ? () => replaceDraft(null) : undefined}
         />
         {base !== undefined && (
           <RecordCheckPanel connection={connection} recordCheck={recordCheck} isInvalid={verdict?.state === 'invalid'}>
-            {verdict?.repair && <Repair repair={verdict.repair} onApply={repaired => replace({ ...draft, schema: repaired })} />}
+            {verdict?.repair && (
+              <Repair repair={verdict.repair} onApply={repaired => replaceDraft({ ...draft, schema: repaired })} />
+            )}
           </RecordCheckPanel>
         )}
       </div>

@@ -15,7 +15,10 @@ interface RequestedTopic {
   readonly topicId: string
 }
 
-/** DeleteTopics (20), META-06 in docs/rules: the name is free as soon as this is committed; brokers remove the data later. */
+/**
+ * Returns the metadata records and the response for DeleteTopics (20). A topic's name is free as soon as the records are committed, and
+ * the brokers remove its data later (META-06).
+ */
 export function decideDeleteTopics(state: ControllerState, request: Request): ControllerDecision<Response> {
   const requested: RequestedTopic[] = [...request.topics, ...request.topicNames.map(name => ({ name, topicId: zeroUuid }))]
   const records: MetadataRecord[] = []

@@ -1,3 +1,6 @@
+// The share coordinator (KIP-932) stores the delivery state of share partitions in `__share_group_state`. A "shard" runs its state
+// machine for one partition of that topic. `ask` sends a shard a command, and `query` only reads its state. The last argument of both
+// builds the response if the shard itself fails, for example with NOT_COORDINATOR.
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { ShareStateRecord } from '../../../kafka/protocol/persisted/share/share-record.ts'
 import type { CoordinatorMetadata, FactLog, PartitionLeadership } from '../ports.ts'
@@ -12,8 +15,8 @@ import type { SharePartitionState, ShareStates } from './state.ts'
 import type { SharePartitionId, ShareStateStore, ShareStateSummary, StoreAnswer } from './store.ts'
 
 /**
- * The share partitions whose partition of `__share_group_state` this broker leads. All others get NOT_COORDINATOR, and nothing is
- * tried again.
+ * Serves the share partitions whose state is in a partition of `__share_group_state` that this broker leads. A request for any other
+ * gets NOT_COORDINATOR, and is not retried here.
  */
 export interface ShareCoordinator extends ShareStateStore {
   readonly leadership: PartitionLeadership
@@ -34,42 +37,47 @@ export function startShareCoordinator(ports: Ports, settings: ShareStateSettings
       const topic = metadata.topic(shareStateTopic)
       return topic && partitionFor(key, topic.partitionCount)
     },
+    // This state machine has no side effects to perform.
     perform() {},
     limits: { ...defaultShardLimits, commitTimeoutMs: settings.writeTimeoutMs },
   })
-  const stopTidying = keepTidy(shards, ports, settings.pruneIntervalMs)
+  const stopCleanup = startCleanup(shards, ports, settings.pruneIntervalMs)
   return {
-    ...requests(shards, metadata),
+    ...createStore(shards, metadata),
     leadership: shards,
     close() {
-      stopTidying()
+      stopCleanup()
       shards.close()
     },
   }
 }
 
-const refusal = (error: KafkaErrorName) => ({ error }) as StoreAnswer<never>
-const commandOf = (request: ShareStateRequest) => (ticket: number) => ({ ticket: ticket as Ticket<never>, request })
+const toErrorResponse = (error: KafkaErrorName) => ({ error }) as StoreAnswer<never>
+/** A command is a request with a ticket: the id that the shard assigns to it, and by which the state machine addresses the response. */
+const toCommandFactory = (request: ShareStateRequest) => (ticket: number) => ({ ticket: ticket as Ticket<never>, request })
 
-function requests(shards: ShareShards, metadata: CoordinatorMetadata): ShareStateStore {
-  function ifKnown<Value>(id: SharePartitionId, run: (key: string) => Promise<StoreAnswer<Value>>): Promise<StoreAnswer<Value>> {
+function createStore(shards: ShareShards, metadata: CoordinatorMetadata): ShareStateStore {
+  function ifPartitionExists<Value>(
+    id: SharePartitionId,
+    run: (key: string) => Promise<StoreAnswer<Value>>,
+  ): Promise<StoreAnswer<Value>> {
     if (id.partition < 0) return Promise.resolve({ error: 'INVALID_REQUEST', message: 'The partition is negative.' })
     const isKnown = id.partition < (metadata.topicById(id.topicId)?.partitionCount ?? 0)
     return isKnown ? run(shareKey(id)) : Promise.resolve({ error: 'UNKNOWN_TOPIC_OR_PARTITION' })
   }
-  const ask = <Value>(request: ShareStateRequest & { readonly id: SharePartitionId }) =>
-    ifKnown<Value>(request.id, key => shards.ask<StoreAnswer<Value>>(key, commandOf(request), refusal))
+  const send = <Value>(request: ShareStateRequest & { readonly id: SharePartitionId }) =>
+    ifPartitionExists<Value>(request.id, key => shards.ask<StoreAnswer<Value>>(key, toCommandFactory(request), toErrorResponse))
   return {
-    read: (id, leaderEpoch) => ask({ kind: 'read', id, leaderEpoch }),
-    write: (id, change) => ask({ kind: 'write', id, change }),
-    initialize: (id, start) => ask({ kind: 'initialize', id, start }),
-    delete: id => ask({ kind: 'delete', id }),
-    summary: id => ifKnown(id, key => shards.query(key, states => summaryOf(states.get(key)), refusal)),
+    read: (id, leaderEpoch) => send({ kind: 'read', id, leaderEpoch }),
+    write: (id, change) => send({ kind: 'write', id, change }),
+    initialize: (id, start) => send({ kind: 'initialize', id, start }),
+    delete: id => send({ kind: 'delete', id }),
+    summary: id => ifPartitionExists(id, key => shards.query(key, states => summarize(states.get(key)), toErrorResponse)),
   }
 }
 
-/** As in Kafka, it is no error to ask for a share partition that was never initialized. */
-const summaryOf = (state: SharePartitionState | undefined): StoreAnswer<ShareStateSummary> => ({
+/** As in Kafka, a share partition that was never initialized has a summary with default values, instead of an error. */
+const summarize = (state: SharePartitionState | undefined): StoreAnswer<ShareStateSummary> => ({
   error: 'NONE',
   stateEpoch: state?.stateEpoch ?? 0,
   leaderEpoch: state?.leaderEpoch ?? 0,
@@ -77,32 +85,40 @@ const summaryOf = (state: SharePartitionState | undefined): StoreAnswer<ShareSta
   deliveryCompleteCount: state?.deliveryCompleteCount ?? -1,
 })
 
-/** Forgets deleted topics at once, and again before each pruning, for those that were deleted while a shard could not write. */
-function keepTidy(shards: ShareShards, { metadata, timers }: Ports, intervalMs: number): () => void {
+/**
+ * Removes the state of a topic as soon as it is deleted, and prunes each shard's log periodically. The removal is repeated before each
+ * pruning, in case a shard could not write the first time. Returns a function that stops both.
+ */
+function startCleanup(shards: ShareShards, { metadata, timers }: Ports, intervalMs: number): () => void {
   const isGone = (topicId: string): boolean => metadata.topicById(topicId) === undefined
-  const forget = (shard: ShareShard) => shard.ask<StoreAnswer>(commandOf({ kind: 'forget-topics', isGone }), refusal)
+  const removeDeletedTopics = (shard: ShareShard) =>
+    shard.ask<StoreAnswer>(toCommandFactory({ kind: 'forget-topics', isGone }), toErrorResponse)
   const unwatch = metadata.watchTopics(({ deleted }) => {
-    if (deleted.length > 0) for (const shard of shards.all()) void forget(shard)
+    if (deleted.length > 0) for (const shard of shards.all()) void removeDeletedTopics(shard)
   })
-  const tidy = (): void => {
-    cancel = timers.after(intervalMs, tidy)
-    for (const shard of shards.all()) void forget(shard).then(() => prune(shard, shard.log))
+  const cleanUp = (): void => {
+    cancelTimer = timers.after(intervalMs, cleanUp)
+    for (const shard of shards.all()) void removeDeletedTopics(shard).then(() => prune(shard, shard.log))
   }
-  let cancel = timers.after(intervalMs, tidy)
+  let cancelTimer = timers.after(intervalMs, cleanUp)
   return () => {
-    cancel()
+    cancelTimer()
     unwatch()
   }
 }
 
-/** SH-21: once each share partition has a new snapshot, nothing before these is needed. A log of snapshots only is left alone. */
+/**
+ * Writes a new snapshot of each share partition, and then deletes all earlier records (SH-21). A log with no more than one record per
+ * share partition is left alone, because it would not get shorter.
+ */
 async function prune(shard: ShareShard, log: FactLog): Promise<void> {
-  const neededCount = await shard.query(
+  // If the shard fails, the infinite count skips the pruning.
+  const sharePartitionCount = await shard.query(
     states => states.size,
     () => Infinity,
   )
   const endOffset = log.logEndOffset
-  if (endOffset - log.logStartOffset <= neededCount) return
-  const { error } = await shard.ask<StoreAnswer>(commandOf({ kind: 'snapshot-all' }), refusal)
+  if (endOffset - log.logStartOffset <= sharePartitionCount) return
+  const { error } = await shard.ask<StoreAnswer>(toCommandFactory({ kind: 'snapshot-all' }), toErrorResponse)
   if (error === 'NONE') log.deleteBefore(endOffset)
 }

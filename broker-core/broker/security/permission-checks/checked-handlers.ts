@@ -1,3 +1,5 @@
+// Lists the ACL check of every API on the broker and controller listeners, and wraps each request handler in its check.
+// An API that is listed as `unchecked` is passed straight to its handler.
 import type { Api, ListenerKind } from '../../../kafka/protocol/api.ts'
 import { fetch } from '../../../kafka/protocol/messages/01-fetch.ts'
 import { saslHandshake } from '../../../kafka/protocol/messages/17-sasl-handshake.ts'
@@ -22,19 +24,22 @@ import { shareStateChecks } from './share-state.ts'
 import { streamsGroupChecks } from './streams-groups.ts'
 import { transactionChecks } from './transactions.ts'
 
-const byKey = (checks: readonly PermissionCheck[]): ReadonlyMap<number, PermissionCheck> =>
+const indexByApiKey = (checks: readonly PermissionCheck[]): ReadonlyMap<number, PermissionCheck> =>
   new Map(checks.map(check => [check.key, check]))
 
-/** A client needs these before it has a user, so they need no permission. */
-const beforeSignIn = [apiVersions, saslHandshake, saslAuthenticate].map(unchecked)
+/** A client sends these before it has authenticated, so they need no permission. */
+const beforeAuthentication = [apiVersions, saslHandshake, saslAuthenticate].map(unchecked)
 
-/** Their handlers make the checks, because most also apply without an authorizer: how the user signed in, and whose token it is. */
+/**
+ * The handlers of the delegation token APIs do their own checks, because most of those also apply without an authorizer: how the user
+ * has authenticated, and who owns the token.
+ */
 const tokenChecks = [createDelegationToken, renewDelegationToken, expireDelegationToken, describeDelegationToken].map(unchecked)
 
-const onBothListeners = [...beforeSignIn, ...topicChecks, ...clusterChecks, ...tokenChecks]
+const onBothListeners = [...beforeAuthentication, ...topicChecks, ...clusterChecks, ...tokenChecks]
 
-const checksOf: Readonly<Record<ListenerKind, ReadonlyMap<number, PermissionCheck>>> = {
-  broker: byKey([
+const checksByListener: Readonly<Record<ListenerKind, ReadonlyMap<number, PermissionCheck>>> = {
+  broker: indexByApiKey([
     ...onBothListeners,
     ...dataChecks,
     ...groupChecks,
@@ -43,31 +48,32 @@ const checksOf: Readonly<Record<ListenerKind, ReadonlyMap<number, PermissionChec
     ...transactionChecks,
     ...shareStateChecks,
     describeClusterCheck,
-    // Their handlers check each partition whenever they use it, because a session names a partition only once.
+    // These handlers do their own checks, on every fetch: a request within a fetch or share session does not list all of its partitions.
     ...[fetch, shareFetch, shareAcknowledge].map(unchecked),
   ]),
-  controller: byKey([...onBothListeners, ...controllerChecks]),
+  controller: indexByApiKey([...onBothListeners, ...controllerChecks]),
 }
 
-/** Not every response has a field for an error, so the refusal closes the connection. */
-const alwaysRefused = (api: Api): PermissionCheck =>
+/** Rejects every request by closing the connection, because not every response has a field for an error. */
+const denyAll = (api: Api): PermissionCheck =>
   permissionCheck(api, () => {
     throw new ConnectionMustClose(`${api.name} is refused, because it has no permission check on this listener`)
   })
 
 /**
- * SEC-13: puts the permission check of its API in front of each handler. While there is an authorizer, an API without a check is
- * refused to everybody. The APIs in `forwarded` are checked by the controller, which gets them with the user's name.
+ * Wraps each handler in the permission check of its API (SEC-13). While there is an authorizer, an API without a check is denied to
+ * everybody. `forwarded` has the keys of the APIs that are forwarded with the user's name to the controller, which checks them itself.
  */
 export function checkedHandlers(
   handlers: readonly Handler[],
   listener: ListenerKind,
-  facts: NodeFacts,
+  node: NodeFacts,
   forwarded: ReadonlySet<number> = new Set(),
 ): Handler[] {
   return handlers.map(handler => {
     const { api } = handler
     if (forwarded.has(api.key)) return handler
-    return (checksOf[listener].get(api.key) ?? alwaysRefused(api)).secure(handler, facts)
+    const check = checksByListener[listener].get(api.key) ?? denyAll(api)
+    return check.secure(handler, node)
   })
 }

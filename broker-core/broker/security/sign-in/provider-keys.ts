@@ -4,17 +4,23 @@ import { TokenRefused, type KeySet } from '../../../kafka/env/token-keys.ts'
 type KeysEnv = Pick<Env, 'clock' | 'logger' | 'timers' | 'tokenKeys'>
 
 const loadTimeoutMs = 10_000
-/** While there are older keys, sign-ins wait only so long for a provider that is slow. */
+/** If keys are cached, authentication waits at most this long for their refresh, and then uses the cached ones. */
 const refreshWaitMs = 2_000
-/** While there are older keys, neither a failure nor tokens with an unknown key make them load more often than this. */
+/** If keys are cached, this is the pause before a failed refresh is retried, and between reloads for tokens with an unknown key. */
 const reloadPauseMs = 10_000
 
+/** A request for the keys that is in progress. */
 interface Load {
+  /** Resolves when the request has succeeded or failed. */
   readonly ended: Promise<void>
+  /** Like `ended`, but resolves after `refreshWaitMs` at the latest. */
   readonly endedOrSlow: Promise<void>
 }
 
-/** The keys of an identity provider. It loads one set at a time, and keeps the last good one while the provider is away. */
+/**
+ * Caches the public keys (JWKS) with which an identity provider's OAUTHBEARER tokens are verified. Only one request runs at a time, and
+ * the last keys stay in use while the provider is unavailable.
+ */
 export class ProviderKeys {
   readonly #url: string
   readonly #refreshMs: number
@@ -24,36 +30,40 @@ export class ProviderKeys {
   #problem: string | undefined
   #load: Load | undefined
   #refreshAtMs = Number.NEGATIVE_INFINITY
-  #askedAtMs = Number.NEGATIVE_INFINITY
+  #lastEarlyReloadAtMs = Number.NEGATIVE_INFINITY
 
-  /** Loads at once, so that a wrong address shows at the start and not at the first sign-in. */
+  /** Starts loading at once, so that a wrong address is logged at startup and not at the first authentication. */
   constructor(url: string, refreshMs: number, env: KeysEnv) {
     this.#url = url
     this.#refreshMs = refreshMs
     this.#env = env
-    this.#load = this.#begin()
+    this.#load = this.#startLoad()
   }
 
-  /** Rejects with TokenRefused as long as no load has succeeded. */
+  /** Returns the keys, after refreshing them if that is due. Rejects with TokenRefused as long as no load has succeeded. */
   async current(): Promise<KeySet> {
-    if (this.#keys === undefined) await (this.#load ??= this.#begin()).ended
-    else if (this.#env.clock.monotonicMs() >= this.#refreshAtMs) await (this.#load ??= this.#begin()).endedOrSlow
+    if (this.#keys === undefined) await this.#joinOrStartLoad().ended
+    else if (this.#env.clock.monotonicMs() >= this.#refreshAtMs) await this.#joinOrStartLoad().endedOrSlow
     if (this.#keys === undefined) throw new TokenRefused(`the keys cannot be loaded: ${this.#problem}`)
     return this.#keys
   }
 
-  /** For a token that no key fits: the provider may have changed its keys. */
+  /** Reloads the keys early. Call it for a token that no cached key matches, because the provider may have rotated its keys. */
   async newest(): Promise<KeySet> {
     const nowMs = this.#env.clock.monotonicMs()
-    if (nowMs >= this.#askedAtMs + reloadPauseMs) {
-      this.#askedAtMs = nowMs
-      this.#load ??= this.#begin()
+    if (nowMs >= this.#lastEarlyReloadAtMs + reloadPauseMs) {
+      this.#lastEarlyReloadAtMs = nowMs
+      this.#load ??= this.#startLoad()
     }
     await this.#load?.ended
     return this.#keys ?? (await this.current())
   }
 
-  #begin(): Load {
+  #joinOrStartLoad(): Load {
+    return (this.#load ??= this.#startLoad())
+  }
+
+  #startLoad(): Load {
     const ended = this.#fetch()
     const endedOrSlow = new Promise<void>(resolve => {
       const cancel = this.#env.timers.after(refreshWaitMs, resolve)
@@ -71,6 +81,7 @@ export class ProviderKeys {
     } catch (error) {
       const { message } = error as Error
       const effect = this.#keys === undefined ? 'tokens are refused until the keys load' : 'the keys from before stay in use'
+      // Only the first of consecutive failures is logged.
       if (this.#problem === undefined) logger.write('warn', 'sign-in.keys-unavailable', { error: message, effect })
       this.#problem = message
       this.#refreshAtMs = clock.monotonicMs() + Math.min(reloadPauseMs, this.#refreshMs)

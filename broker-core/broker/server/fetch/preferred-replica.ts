@@ -8,8 +8,9 @@ export interface ReadableReplica {
 }
 
 /**
- * FF-02: the leader if it is in the client's rack. Otherwise the replica there that is in sync, contains the offset, and has most
- * of the log. Undefined when no replica is better than the leader.
+ * Returns the broker id of the follower that a consumer should fetch from (FF-02). Of the in-sync followers in the consumer's rack that
+ * contain the fetch offset, that is the one with the highest log end offset. Returns undefined if the consumer should stay with the
+ * leader: it has no rack, the leader is in its rack, or no follower qualifies.
  */
 export function preferredReplica(
   client: { readonly rack: string; readonly fetchOffset: number },

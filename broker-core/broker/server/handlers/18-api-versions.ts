@@ -9,11 +9,11 @@ type Request = RequestOf<typeof apiVersions>
 type Response = ResponseOf<typeof apiVersions>
 
 interface ApiVersionsDeps {
-  /** The APIs of this listener in order of their keys; called for each request. */
+  /** Returns the APIs of this listener, sorted by key. It is called for each request. */
   served(): readonly ServedApi[]
   image(): MetadataImage
   readonly nodeId: number
-  /** kraft.version, which the quorum finalizes itself; 0 means not finalized. */
+  /** Returns the level of kraft.version, which the quorum keeps outside of the metadata image. 0 means that it is not finalized. */
   kraftVersion?(): number
   readonly supportedFeatures: readonly SupportedFeature[]
   readonly logger?: Logger
@@ -30,50 +30,52 @@ export interface SupportedFeature {
   readonly maxVersion: number
 }
 
-/** WIRE-11: librdkafka only enables features if it finds Produce v0. */
+/** Produce is always advertised from version 0, because librdkafka otherwise disables some of its features (WIRE-11). */
 const produceKey = 0
-/** WIRE-09: v3 and below treat a minimum of 0 as an error (KAFKA-17011). */
+/** Before this version, features with a minimum level of 0 are omitted, because clients treat that as an error (WIRE-09, KAFKA-17011). */
 const zeroMinimumSince = 4
-const softwareName = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/
+/** Letters, digits, hyphens and dots, with a letter or digit at both ends. */
+const softwareNamePattern = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/
 
-/** ApiVersions v0-5: WIRE-08..12. Requests in a newer version are answered in dispatch. */
+/** Handles ApiVersions v0 to v5 (WIRE-08..12). The dispatcher itself responds to a request in a newer version. */
 export function apiVersionsHandler(deps: ApiVersionsDeps): Handler<typeof apiVersions> {
-  const logClient = clientLog(deps.logger)
+  const logClient = createClientLogger(deps.logger)
   return handler(apiVersions, (request, context) => {
-    if ((context.apiVersion >= 3 && !hasProperNames(request)) || isHalfAddressed(request))
+    const hasInvalidSoftware = context.apiVersion >= 3 && !hasValidSoftwareFields(request)
+    if (hasInvalidSoftware || namesOnlyClusterOrNode(request))
       return { ...apiVersions.response.zero, errorCode: errorCode('INVALID_REQUEST') }
-    if (isForAnother(deps, request)) return { ...apiVersions.response.zero, errorCode: errorCode('REBOOTSTRAP_REQUIRED') }
+    if (isForAnotherNode(deps, request)) return { ...apiVersions.response.zero, errorCode: errorCode('REBOOTSTRAP_REQUIRED') }
     logClient(request, context)
-    return answer(deps, context)
+    return buildResponse(deps, context)
   })
 }
 
-const softwareMax = 100
+const loggedKindsMax = 100
 
-/** Logs each kind of client once: by the first word of its id, and by its library, which clients name since v3. */
-function clientLog(logger: Logger | undefined): (request: Request, context: RequestContext) => void {
-  const known = new Set<string>()
+/** Returns a function that logs each kind of client once. A kind is a library name (sent since v3) plus the first word of the client id. */
+function createClientLogger(logger: Logger | undefined): (request: Request, context: RequestContext) => void {
+  const loggedKinds = new Set<string>()
   return ({ clientSoftwareName: software }, { clientId }) => {
     const kind = `${software} ${/^[a-z]{0,20}/i.exec(clientId ?? '')?.[0]}`
-    if (known.has(kind) || known.size >= softwareMax) return
-    known.add(kind)
+    if (loggedKinds.has(kind) || loggedKinds.size >= loggedKindsMax) return
+    loggedKinds.add(kind)
     logger?.write('info', 'connection.client', { software, client: clientId ?? '' })
   }
 }
 
-const hasProperNames = (request: Request): boolean =>
-  softwareName.test(request.clientSoftwareName) && softwareName.test(request.clientSoftwareVersion)
+const hasValidSoftwareFields = (request: Request): boolean =>
+  softwareNamePattern.test(request.clientSoftwareName) && softwareNamePattern.test(request.clientSoftwareVersion)
 
-/** WIRE-10: a client names both the cluster and the node, or neither. */
-const isHalfAddressed = ({ clusterId, nodeId }: Request): boolean => (clusterId === null) !== (nodeId === -1)
+/** Since v5, a client may name the cluster and the node that it expects to reach (KIP-1242, WIRE-10). It must name both or neither. */
+const namesOnlyClusterOrNode = ({ clusterId, nodeId }: Request): boolean => (clusterId === null) !== (nodeId === -1)
 
-/** WIRE-10. */
-function isForAnother(deps: ApiVersionsDeps, request: Request): boolean {
+/** Whether the client expects another cluster or node at this address, and so has to bootstrap again. */
+function isForAnotherNode(deps: ApiVersionsDeps, request: Request): boolean {
   if (request.clusterId === null) return false
   return request.clusterId !== deps.image().clusterId || request.nodeId !== deps.nodeId
 }
 
-function answer(deps: ApiVersionsDeps, context: RequestContext): Response {
+function buildResponse(deps: ApiVersionsDeps, context: RequestContext): Response {
   const image = deps.image()
   return {
     errorCode: 0,
@@ -81,17 +83,21 @@ function answer(deps: ApiVersionsDeps, context: RequestContext): Response {
     throttleTimeMs: 0,
     supportedFeatures: deps.supportedFeatures.filter(feature => feature.minVersion > 0 || context.apiVersion >= zeroMinimumSince),
     finalizedFeaturesEpoch: image.features.size === 0 ? -1 : image.offset,
-    finalizedFeatures: finalizedFeatures(deps).map(([name, level]) => ({ name, maxVersionLevel: level, minVersionLevel: level })),
+    finalizedFeatures: listFinalizedFeatures(deps).map(([name, level]) => ({
+      name,
+      maxVersionLevel: level,
+      minVersionLevel: level,
+    })),
     zkMigrationReady: false,
   }
 }
 
-function finalizedFeatures(deps: ApiVersionsDeps): [name: string, level: number][] {
+function listFinalizedFeatures(deps: ApiVersionsDeps): [name: string, level: number][] {
   const kraftVersion = deps.kraftVersion?.() ?? 0
   return [...deps.image().features, ...(kraftVersion > 0 ? [['kraft.version', kraftVersion] as [string, number]] : [])]
 }
 
-/** Also the response to a version that is too new (WIRE-08). */
+/** Lists the version range of each API. The response to an unsupported version of ApiVersions has this list too (WIRE-08). */
 export function apiKeysOf(served: readonly ServedApi[]): Response['apiKeys'] {
   return served.map(({ api, versions: [min, max] }) => ({
     apiKey: api.key,

@@ -5,14 +5,17 @@ import { handler, type Handler } from '../handler.ts'
 import { securityDisabled } from './29-describe-acls.ts'
 import { decided, notController } from './decided.ts'
 
-/** DeleteAcls (31) at the controller: SEC-15. */
+/**
+ * Handles DeleteAcls (31) at the controller (SEC-15). `decided` runs `decideDeleteAcls`, and responds once its records are committed.
+ * The last argument builds the response of a node that is not the active controller.
+ */
 export const deleteAclsHandler = (controller: Controller): Handler<typeof deleteAcls> =>
   decided(deleteAcls, controller, decideDeleteAcls, ({ filters }) => ({
     throttleTimeMs: 0,
     filterResults: filters.map(() => ({ ...notController, matchingAcls: [] })),
   }))
 
-/** DeleteAcls (31) where there is no authorizer. */
+/** Handles DeleteAcls (31) if no authorizer is configured: every filter fails with SECURITY_DISABLED. */
 export const deleteNoAclsHandler = (): Handler<typeof deleteAcls> =>
   handler(deleteAcls, ({ filters }) => ({
     throttleTimeMs: 0,

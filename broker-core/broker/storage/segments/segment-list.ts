@@ -38,14 +38,14 @@ export class SegmentList {
     this.#segments = this.#segments.filter(segment => !removed.includes(segment))
   }
 
-  /** Replaces `old`, which are neighbours, by `fresh`. */
+  /** Replaces the consecutive segments `old` with `fresh`. */
   replace(old: readonly Segment[], fresh: readonly Segment[]): void {
     const at = this.#segments.indexOf(old[0]!)
     assert(at >= 0, 'the replaced segments are present')
     this.#segments = [...this.#segments.slice(0, at), ...fresh, ...this.#segments.slice(at + old.length)]
   }
 
-  /** Index of the segment that contains `offset`: the last one with a base offset <= it; -1 below the first. */
+  /** Returns the index of the last segment whose base offset is at most `offset`, or -1 if `offset` is before the first segment. */
   indexOf(offset: number): number {
     let low = 0
     let high = this.#segments.length
@@ -57,6 +57,7 @@ export class SegmentList {
     return low - 1
   }
 
+  /** Returns the segment that contains `offset`, and all later ones. */
   from(offset: number): readonly Segment[] {
     return this.#segments.slice(Math.max(0, this.indexOf(offset)))
   }
@@ -66,7 +67,7 @@ export class SegmentList {
     return this.#segments[this.#segments.indexOf(segment) + 1]?.baseOffset ?? logEndOffset
   }
 
-  /** What retention looks at. */
+  /** Returns the figures by which retention decides which segments to delete. */
   summaries(logEndOffset: number): SegmentSummary[] {
     return this.#segments.map((segment, index) => ({
       baseOffset: segment.baseOffset,

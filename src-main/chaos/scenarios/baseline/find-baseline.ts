@@ -1,6 +1,7 @@
 // Derives an application's baseline, its correct result, from one or two runs without faults. One run is enough for an application that
 // produces one output record for each input record, or that produces endlessly. For any other, the baseline is what two runs agree on.
-// Each output topic, or the output of the user's --result command, is one part of the result.
+// Each output topic, or the output of the user's --result command, is one part of the result. The rest of a baseline, such as the
+// application's `input` topic and main `output` topic, are its `traits`.
 import { plural } from '../../../shared/text/numbers.ts'
 import type { Scenario } from '../scenario.ts'
 import { listLoggedRecords } from '../verdicts/run-evidence.ts'
@@ -24,7 +25,7 @@ export function findBaseline(scenario: Scenario, firstRun: BaselineRun, secondRu
     return 'The application finished producing in one run without faults, but not in the other.'
   const { traits, seemsOneToOne } = observation
   const mainPart = findMainPart(observation, firstRun)
-  // An empty second result means that the application has recognized the input of the first run.
+  // An empty second result means that the application deduplicates: it has skipped the input that it knew from the first run.
   if (seemsOneToOne && isPartEmpty(secondRun, mainPart)) {
     const note = `Only ${mainPart} was compared, because the application skips input that it has seen. Clear its state with --reset.`
     return { ...traits, result: 'one-to-one', notes: [note] }
@@ -40,9 +41,10 @@ function concludeFromFirstRun(observation: Observation, run: BaselineRun): Scena
   return isPartEmpty(run, findMainPart(observation, run)) ? describeEmptyResult(usesResultCommand(run)) : undefined
 }
 
+/** `lines` is what the --result command printed `before` and `after` the input. It is undefined without such a command. */
 const usesResultCommand = ({ lines }: BaselineRun): boolean => lines !== undefined
 
-/** Returns the name of the part that must be comparable. Without a command or an output topic, no part has the returned name. */
+/** Returns the name of the main part: the result command's output, or else the main output topic. Empty if there is neither. */
 const findMainPart = ({ traits }: Observation, run: BaselineRun): string =>
   usesResultCommand(run) ? commandPart : (traits.output ?? '')
 
@@ -59,13 +61,14 @@ const describeEmptyResult = (hasResultCommand: boolean): string =>
     ? '--result printed nothing after a run without faults. If the application expects other input, supply it with --records.'
     : 'The application produced no output in a run without faults. If it writes to a database, print its rows with --result. If it expects other input, use --records.'
 
-/** Expects what both runs agree on. A part on which they disagree is left out, unless it is `mainPart`, which the faults are aimed at. */
+/** Expects what both runs agree on. A part on which they disagree is left out. If that is `mainPart`, there is no baseline. */
 function combineRuns(
   firstRun: BaselineRun,
   secondRun: BaselineRun,
   traits: Observation['traits'],
   mainPart: string,
 ): ScenarioBaseline | string {
+  // The decoded fields of each committed input record.
   const inputFields = listLoggedRecords(firstRun.evidence.logs, 'visible', traits.input ?? '').map(
     it => it.record.fields ?? new Map(),
   )
@@ -84,8 +87,9 @@ function combineRuns(
   }
   return {
     ...traits,
+    // An output is traceable if it repeats the id of one input record, which an aggregate does not.
     areOutputsTraceable: traits.areOutputsTraceable && parts.some(it => it.name === mainPart && !it.isAggregate),
-    // The result command may have failed in one of the runs, before the application had created its tables.
+    // The higher count is used, because the result command may have failed in one run, before the application had created its tables.
     linesBefore: Math.max(traits.linesBefore, secondRun.lines?.before.length ?? 0),
     result: parts,
     notes,

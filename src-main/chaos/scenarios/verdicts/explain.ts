@@ -1,3 +1,6 @@
+// Explains a failed expectation of a scenario. For a few affected records, it tells what happened to them, step by step, from the
+// requests that the brokers saw: for example "1.204 s: Delivered to member a", "1.310 s: Offset 18 committed", "Output never written".
+// Those requests identify topics and members by a hash, which `evidence.names` maps back, and records by a checksum.
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { errorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { nameHash, unanswered } from '../../../../broker-core/traffic/journal/journal.ts'
@@ -20,41 +23,42 @@ import { describePosition, type Evidence } from './verdict.ts'
 const recordsShown = 3
 const eventsShown = 4
 
+/** One line of an explanation. */
 interface Step {
   readonly atMs: number
+  /** The request's position among all requests, which breaks ties in time. A fault has none. */
   readonly order?: number
   readonly text: string
 }
 
-function traceInput(input: LinkedInput, { history, logs }: Evidence, to: string): Trace {
+/** Collects the requests that concern one input record: those that produced, fetched and committed it, and the attempts at its output. */
+function traceInput(input: LinkedInput, { history, logs }: Evidence, outputTopic: string): Trace {
   const { offset, key } = input.record
   const topic = nameHash(input.log.topic)
-  const isOwn = (it: ClientEvent) => it.topic === topic && it.partition === input.log.partition
-  const commit = history.commits.find(it => isOwn(it) && it.offset > offset)
+  const isInInputPartition = (it: ClientEvent) => it.topic === topic && it.partition === input.log.partition
+  const isPastInput = (it: ClientEvent) => isInInputPartition(it) && it.offset > offset
+  const hadNoEffect = (it: ClientEvent) => !hasSucceeded(it) || !isCommitted(it)
+  const commit = history.commits.find(isPastInput)
+  const commitOrder = commit?.order ?? Number.POSITIVE_INFINITY
   const checksums = new Set(input.outputs.map(it => it.record.checksum))
   // An output that is not in the log can be recognized only by its key, and only if no other input has that key.
   const isKeyUnique = listLoggedRecords(logs, 'visible', input.log.topic).filter(it => it.record.key === key).length <= 1
-  const output = nameHash(to)
+  const outputTopicHash = nameHash(outputTopic)
   return {
     input,
-    produced: history.produced.find(it => isOwn(it) && it.offset === offset),
-    deliveries: history.fetched.filter(it => isOwn(it) && it.offset <= offset && offset < it.offset + it.count),
+    produced: history.produced.find(it => isInInputPartition(it) && it.offset === offset),
+    deliveries: history.fetched.filter(it => isInInputPartition(it) && it.offset <= offset && offset < it.offset + it.count),
     commit,
-    failedCommits: history.commitRequests.filter(
-      it =>
-        isOwn(it) &&
-        it.offset > offset &&
-        (!hasSucceeded(it) || !isCommitted(it)) &&
-        it.order < (commit?.order ?? Number.POSITIVE_INFINITY),
-    ),
+    failedCommits: history.commitRequests.filter(it => isPastInput(it) && hadNoEffect(it) && it.order < commitOrder),
     attempts: history.produced.filter(
-      it => it.topic === output && (checksums.has(it.checksum) || (isKeyUnique && it.key === key)),
+      it => it.topic === outputTopicHash && (checksums.has(it.checksum) || (isKeyUnique && it.key === key)),
     ),
   }
 }
 
+/** Describes an attempt to produce an output record. */
 function describeAttempt(attempt: ClientEvent, { names, logs }: Evidence): string {
-  const { topic, partition, offset, code, acks, checksum, producer } = attempt
+  const { topic, partition, offset, code, acks, checksum } = attempt
   const name = partitionName(names.get(topic) ?? 'a topic', partition)
   if (acks === 0) return `Output sent to ${name} with acks=0`
   if (code === unanswered) return `Output sent to ${name}, but never acknowledged`
@@ -62,9 +66,8 @@ function describeAttempt(attempt: ClientEvent, { names, logs }: Evidence): strin
   const stored = findStoredRecord(attempt, logs)
   const written = `Output written to ${name} at offset ${offset}`
   if (stored?.checksum !== checksum) return `${written} with acks=${acks < 0 ? 'all' : acks}, but no longer in the log`
-  return producer < 0
-    ? written
-    : `${written}, in a transaction that is ${stored.state === 'visible' ? 'committed' : stored.state}`
+  if (!isTransactional(attempt)) return written
+  return `${written}, in a transaction that is ${stored.state === 'visible' ? 'committed' : stored.state}`
 }
 
 function describeDelivery(fetch: ClientEvent, { history, names }: Evidence): string {
@@ -72,16 +75,17 @@ function describeDelivery(fetch: ClientEvent, { history, names }: Evidence): str
   return `Delivered to ${owner === undefined ? 'a consumer' : `member ${names.get(owner.member) ?? 'with an unknown id'}`}`
 }
 
-function describeCommit({ offset, code, producer }: ClientEvent): string {
+function describeFailedCommit(commit: ClientEvent): string {
+  const { offset, code } = commit
   if (code === unanswered) return `Commit of offset ${offset} sent, but not acknowledged`
   if (code !== 0) return `Commit of offset ${offset} rejected with ${errorName(code)}`
-  return `Offset ${offset} added to a transaction${producer < 0 ? '' : ' that was not seen to commit'}`
+  return `Offset ${offset} added to a transaction${isTransactional(commit) ? ' that was not seen to commit' : ''}`
 }
 
 const toSteps = (events: readonly (ClientEvent | undefined)[], describe: (event: ClientEvent) => string): Step[] =>
   events
     .filter(it => it !== undefined)
-    // Of many retries, the first ones and the last tell the story.
+    // Of many retries, only the first few and the last are shown.
     .filter((_, index, { length }) => index < eventsShown - 1 || index === length - 1)
     .map(it => ({ atMs: it.atMs, order: it.order, text: describe(it) }))
 
@@ -101,7 +105,7 @@ function narrateTrace({ input, produced, deliveries, commit, failedCommits, atte
     ...toSteps([produced], () => (input.record.state === 'aborted' ? 'Produced in a transaction that was aborted' : 'Produced')),
     ...toSteps(deliveries, it => describeDelivery(it, evidence)),
     ...toSteps(attempts, it => describeAttempt(it, evidence)),
-    ...toSteps(failedCommits, describeCommit),
+    ...toSteps(failedCommits, describeFailedCommit),
     ...toSteps([commit], it => `Offset ${it.offset} committed${isTransactional(it) ? ' in a transaction' : ''}`),
   ]
   const hasOutput = input.outputs.length > 0
@@ -111,7 +115,7 @@ function narrateTrace({ input, produced, deliveries, commit, failedCommits, atte
   const ending = [
     ...(deliveries.length === 0 ? ['Never delivered'] : []),
     ...(hasOutput ? [] : [attempts.some(hasSucceeded) ? 'No committed output is in the log' : 'Output never written']),
-    // The logs are read after the journal, so they may have newer outputs.
+    // The logs are read after the request history, so they may have an output for which no attempt was seen.
     ...(attempts.length === 0 ? input.outputs.slice(0, 1) : []).map(
       it => `Output written later, to ${describePosition(it.log, it.record.offset)}`,
     ),
@@ -125,9 +129,9 @@ export function explainInputs(
   problem: InputProblem,
   inputs: readonly LinkedInput[],
   evidence: Evidence,
-  to: string,
+  outputTopic: string,
 ): Explanation {
-  const traces = inputs.slice(0, recordsShown).map(input => traceInput(input, evidence, to))
+  const traces = inputs.slice(0, recordsShown).map(input => traceInput(input, evidence, outputTopic))
   const records = traces.map(trace => ({
     position: describePosition(trace.input.log, trace.input.record.offset),
     events: narrateTrace(trace, evidence),
@@ -136,30 +140,30 @@ export function explainInputs(
   return { records, ...(first === undefined ? diagnoseStall(evidence) : diagnoseInput(problem, first, inputs, evidence)) }
 }
 
-/** The same for records of which only the attempts to produce them are known. */
+/** Like `explainInputs`, for records that have no known input. Only the attempts to produce them can be shown. */
 export function explainAttempts(
   problem: 'lost' | 'dropped' | 'duplicated',
   events: readonly ClientEvent[],
   evidence: Evidence,
 ): Explanation {
-  const attemptsOf = (event: ClientEvent) =>
+  const listAttempts = (event: ClientEvent) =>
     evidence.history.produced.filter(it => it.topic === event.topic && it.checksum === event.checksum)
   const records = events.slice(0, recordsShown).map(event => {
     const name = partitionName(evidence.names.get(event.topic) ?? 'a topic', event.partition)
-    const steps = toSteps(attemptsOf(event), it => describeAttempt(it, evidence))
+    const steps = toSteps(listAttempts(event), it => describeAttempt(it, evidence))
     return {
       position: event.offset < 0 ? `A record for ${name}` : `${name} at offset ${event.offset}`,
       events: narrate(steps, steps.at(-1)?.atMs ?? 0, evidence),
     }
   })
   const [first] = events
-  const bugs = {
+  const likelyBugByProblem = {
     lost: first?.acks === -1 ? 'uncleanElection' : 'weakAcks',
     dropped: first?.acks === 0 ? 'weakAcks' : 'ignoredError',
-    duplicated: first !== undefined && attemptsOf(first).some(it => !hasSucceeded(it)) ? 'noIdempotence' : 'redelivery',
+    duplicated: first !== undefined && listAttempts(first).some(it => !hasSucceeded(it)) ? 'noIdempotence' : 'redelivery',
   } as const
   const rejection = problem === 'dropped' ? findLastingRejection(evidence) : undefined
-  return { records, ...(rejection ?? likelyBugs[bugs[problem]]) }
+  return { records, ...(rejection ?? likelyBugs[likelyBugByProblem[problem]]) }
 }
 
 export const explainLag = (evidence: Evidence): Explanation => ({ records: [], ...diagnoseStall(evidence) })

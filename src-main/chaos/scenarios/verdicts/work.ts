@@ -1,3 +1,6 @@
+// A scenario injects faults (`disruptions`) while an application is running, and then checks expectations such as "no record is lost".
+// An idle application would pass every check, so this file requires "work": records that it has processed before and after each fault.
+// The events in the request history identify topics and groups by the hashes of their names.
 import { nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
 import type { WorkView } from '../../../contract/views/scenarios.ts'
 import { type Expectation, formatFullList } from '../scenario.ts'
@@ -6,9 +9,9 @@ import { type Disruption, type Evidence, inconclusive, type ScenarioVerdict } fr
 
 /** What an application must be seen doing for an expectation to say anything about it. */
 export interface Work {
-  /** Completes "The application has …", with the number of records at the `#`. */
+  /** Such as "consumed # of orders". It follows "The application", and `#` stands for the number of records. */
   readonly phrase: string
-  /** The number of records from the first time until just before the second. */
+  /** Counts the records from `fromMs` up to, but not including, `untilMs`. By default, there is no end. */
   count(fromMs: number, untilMs?: number): number
 }
 
@@ -18,10 +21,12 @@ function toWork(phrase: string, events: readonly { readonly atMs: number; readon
   return { phrase, count }
 }
 
-/** The scenario's own feed, rejected records and transactions that are aborted or still open are not work. */
+/** Chooses what counts as work for an expectation: consuming its input, the activity of its group, or else producing its output. */
 export function findWork(expectation: Expectation, { produced, fetched, commits, assignments }: RequestHistory): Work {
-  // A filter or an aggregate may have no output for a long time, and a sink has none. Their result shows what they did with the records.
-  if ('input' in expectation && expectation.input !== undefined && (expectation.kind === 'result' || fetched.length > 0)) {
+  // For the kinds `baseline` and `result`, the input counts, because a filter or an aggregate may have little output, and a sink has none.
+  // In a baseline run, an application that has fetched nothing is taken to be only a producer.
+  const mayBeConsumer = expectation.kind === 'result' || fetched.length > 0
+  if ('input' in expectation && expectation.input !== undefined && mayBeConsumer) {
     const topic = nameHash(expectation.input)
     return toWork(
       `consumed # of ${expectation.input}`,
@@ -30,74 +35,87 @@ export function findWork(expectation: Expectation, { produced, fetched, commits,
   }
   if ('group' in expectation) {
     const group = nameHash(expectation.group)
-    const own = commits.filter(it => it.group === group)
+    const groupCommits = commits.filter(it => it.group === group)
+    // This kind checks that no offset is committed before its output was written, so it needs commits in the input topic, `from`.
     if (expectation.kind === 'committed-early')
       return toWork(
         `committed # of ${expectation.from}`,
-        own.filter(it => it.topic === nameHash(expectation.from)),
+        groupCommits.filter(it => it.topic === nameHash(expectation.from)),
       )
-    const topics = new Set([...own, ...assignments.filter(it => it.group === group)].map(it => it.topic))
+    const topics = new Set([...groupCommits, ...assignments.filter(it => it.group === group)].map(it => it.topic))
     return toWork(
       `consumed # in the group ${expectation.group}`,
       fetched.filter(it => topics.has(it.topic)),
     )
   }
+  // `to` is a single output topic. If an expectation names no topics, all of them count.
   const topics = 'to' in expectation ? [expectation.to] : expectation.topics
   const hashes = topics && new Set(topics.map(nameHash))
-  const outputs = produced.filter(
-    it => isFromApplication(it) && (hasSucceeded(it) || it.acks === 0) && isCommitted(it) && hashes?.has(it.topic) !== false,
-  )
+  const outputs = produced.filter(it => isApplicationOutput(it) && (hashes === undefined || hashes.has(it.topic)))
   return toWork(
     `produced #${topics === undefined ? '' : ` to ${formatFullList(topics)}`}`,
     outputs.map(({ atMs }) => ({ atMs, count: 1 })),
   )
 }
 
-/** Adds the counts of work to a verdict, and turns a pass into an inconclusive result if any of them is zero or a fault missed. */
+/** False for the scenario's own input, for rejected records, and for transactions that are aborted or still open. */
+const isApplicationOutput = (event: ClientEvent): boolean =>
+  isFromApplication(event) && (hasSucceeded(event) || event.acks === 0) && isCommitted(event)
+
+/**
+ * Adds the counts of work to a verdict. A pass (`met`) becomes inconclusive if any count is zero, or if a fault missed the application.
+ * `pendingCount` marks a verdict that may still change, because more work may follow.
+ */
 export function requireWork(verdict: ScenarioVerdict, expectation: Expectation, evidence: Evidence): ScenarioVerdict {
   const { history, disruptions } = evidence
-  const done = findWork(expectation, history)
+  const requiredWork = findWork(expectation, history)
+  // A fault lasts from `fromMs` to `untilMs`. The undisturbed period before it began at `sinceMs`.
   const work = disruptions.map(
-    (it): WorkView => ({ fault: it.sentence, before: done.count(it.sinceMs, it.fromMs), after: done.count(it.untilMs) }),
+    (it): WorkView => ({
+      fault: it.sentence,
+      before: requiredWork.count(it.sinceMs, it.fromMs),
+      after: requiredWork.count(it.untilMs),
+    }),
   )
-  const counted = { work, records: done.count(0) }
-  if (verdict.state !== 'met') return { ...verdict, ...counted }
-  const none = `The application ${done.phrase.replace('#', 'no records')}`
-  if (counted.records === 0) return { ...inconclusive(`${none}.`), ...counted, pendingCount: 1 }
+  const counts = { work, records: requiredWork.count(0) }
+  if (verdict.state !== 'met') return { ...verdict, ...counts }
+  const noWorkText = `The application ${requiredWork.phrase.replace('#', 'no records')}`
+  if (counts.records === 0) return { ...inconclusive(`${noWorkText}.`), ...counts, pendingCount: 1 }
   const miss = disruptions.map(it => it.miss ?? findMiss(it, evidence)).find(it => it !== undefined)
-  if (miss !== undefined) return { ...inconclusive(miss), ...counted }
+  if (miss !== undefined) return { ...inconclusive(miss), ...counts }
+  // A fault that is triggered by the application's very first request (`isFirst`) needs no work before it.
   const idleBefore = work.find((it, index) => it.before === 0 && disruptions[index]?.planned?.trigger?.isFirst !== true)
-  if (idleBefore !== undefined) return { ...inconclusive(`${none} before this fault: ${idleBefore.fault}`), ...counted }
+  if (idleBefore !== undefined) return { ...inconclusive(`${noWorkText} before this fault: ${idleBefore.fault}`), ...counts }
   const idleAfter = work.find(it => it.after === 0)
   if (idleAfter !== undefined)
-    return { ...inconclusive(`${none} after this fault: ${idleAfter.fault}`), ...counted, pendingCount: 1 }
-  return { ...verdict, ...counted }
+    return { ...inconclusive(`${noWorkText} after this fault: ${idleAfter.fault}`), ...counts, pendingCount: 1 }
+  return { ...verdict, ...counts }
 }
 
-/** A fault on a broker can run its course without the application ever depending on that broker. */
+/** Returns an explanation if a fault on a broker missed the application, because the application did not depend on that broker. */
 function findMiss(disruption: Disruption, { history, logs }: Evidence): string | undefined {
   const { planned, sentence, fromMs, activeMs = fromMs, untilMs } = disruption
-  const { broker, follower, cut, topic } = planned?.fault ?? {}
+  const { broker, follower: followerFault, cut: networkCut, topic } = planned?.fault ?? {}
   if (broker === undefined) return undefined
   const produced = history.produced.filter(isFromApplication)
-  // A request that was held for the fault arrived before it.
+  // `activeMs` is when the fault had reached every broker. A request that arrived earlier counts if its response came after that.
   const isDuringFault = ({ atMs, answeredMs }: ClientEvent) => Math.max(atMs, answeredMs) >= activeMs && atMs <= untilMs
-  const replicated = logs.filter(it => it.replicas.includes(broker) && it.topic === (topic ?? it.topic))
-  const hashes = new Set(replicated.map(it => nameHash(it.topic)))
-  if (follower !== undefined) {
-    // Only these requests wait for followers. A fetch returns when they have caught up, which may be after the fault.
+  const affectedLogs = logs.filter(it => it.replicas.includes(broker) && it.topic === (topic ?? it.topic))
+  const affectedTopics = new Set(affectedLogs.map(it => nameHash(it.topic)))
+  if (followerFault !== undefined) {
+    // A slow follower delays only records with acks=all (-1), and fetches. A fetch may get those records only after the fault has ended.
     const isHit =
-      produced.some(it => it.acks < 0 && hashes.has(it.topic) && isDuringFault(it)) ||
-      history.fetched.some(it => hashes.has(it.topic) && it.atMs >= fromMs)
+      produced.some(it => it.acks < 0 && affectedTopics.has(it.topic) && isDuringFault(it)) ||
+      history.fetched.some(it => affectedTopics.has(it.topic) && it.atMs >= fromMs)
     return isHit
       ? undefined
       : `This fault missed the application, which sent no record with acks=all that depended on it: ${sentence}`
   }
-  // A leader that is cut off can lose only the records that it acknowledges meanwhile, without its followers.
-  const unreplicated = produced.filter(it => cut !== undefined && it.broker === broker && it.acks >= 0)
-  if (unreplicated.length > 0 && !unreplicated.some(isDuringFault))
+  // A leader that is cut off from the other brokers can lose only records that it accepts with acks=0 or acks=1 during the fault.
+  const weaklyAcked = produced.filter(it => networkCut !== undefined && it.broker === broker && it.acks >= 0)
+  if (weaklyAcked.length > 0 && !weaklyAcked.some(isDuringFault))
     return `This fault missed the application, which does not use acks=all but sent no record to that broker meanwhile: ${sentence}`
   const events = [...produced, ...history.fetched, ...history.commitRequests, ...history.assignments]
-  const isHit = events.some(it => it.broker === broker || hashes.has(it.topic))
+  const isHit = events.some(it => it.broker === broker || affectedTopics.has(it.topic))
   return isHit ? undefined : `This fault missed the application, which does not use that broker: ${sentence}`
 }

@@ -30,10 +30,13 @@ const powerShell: ShellDialect = {
   separators: ';&|',
 }
 
-/** Continued lines, prompts and variables reveal the shell. The first pattern that matches decides. */
+/** Line continuations, prompts and variables reveal the shell. The first pattern that matches decides. */
 const dialectPatterns: readonly { readonly pattern: RegExp; readonly dialect: ShellDialect }[] = [
+  // A line that ends with a backslash.
   { pattern: / \\$/m, dialect: bash },
+  // A line that ends with a backtick, the prompt `PS C:\`, or a variable such as `$env:HOME`.
   { pattern: / `$|^PS [A-Z]:\\|\$env:\w/m, dialect: powerShell },
+  // A line that ends with a caret, a prompt such as `C:\kafka>`, or `set NAME=`.
   { pattern: / \^$|^[A-Z]:\\[^>\n]*>|^(?:set|SET) "?\w+=/m, dialect: cmd },
   // A Windows program may be run from cmd or PowerShell, so no escape character is assumed. A semicolon before a space suggests PowerShell.
   { pattern: /^\S*\.(?:exe|bat|cmd) .*; /m, dialect: { ...powerShell, escape: undefined } },
@@ -42,6 +45,7 @@ const dialectPatterns: readonly { readonly pattern: RegExp; readonly dialect: Sh
 
 export const detectDialect = (text: string): ShellDialect => dialectPatterns.find(it => it.pattern.test(text))?.dialect ?? bash
 
+/** The escapes in Bash's `$'…'`: octal `\101`, hexadecimal `\x41`, Unicode `\u00e9` or `\U0001F600`, `\cA`, and those such as `\n`. */
 const ansiCEscape = /\\(?:[0-7]{1,3}|x[\da-fA-F]{1,2}|u[\da-fA-F]{1,4}|U[\da-fA-F]{1,8}|c[A-Za-z]|[abeEfnrtv\\'"?])/g
 const controlCodes: Readonly<Record<string, number>> = { a: 7, b: 8, t: 9, n: 10, v: 11, f: 12, r: 13, e: 27, E: 27 }
 

@@ -1,3 +1,5 @@
+// Decodes a value that is a whole Avro container file, as some producers send. The file begins with `Obj` and the byte 1, a header with
+// the schema and the codec, and a sync marker. Blocks follow, each with a record count, a size, the records and the sync marker again.
 import { inflateRawSync } from 'node:zlib'
 import { nodeCompression } from '../../../../broker-core/kafka/env/node/codecs/compression.ts'
 import { previewCharsMax } from '../../../contract/limits.ts'
@@ -16,23 +18,23 @@ const checksumBytes = 4
 const unpackedBytesMax = 134_217_728
 const recordsMax = 100_000
 
-/** The limit for a row is lower, because a page has hundreds of rows and a few bytes can decompress to many. */
+/** The limit for the preview in a table row is lower, because a page has hundreds of rows and a few bytes can decompress to many. */
 const rowUnpackedBytesMax = 4_194_304
 
-const whole = structuredDecoder({
+const baseDecoder = structuredDecoder({
   name: 'avro',
   recognise: bytes => (isContainer(bytes) ? 'Avro container file (begins with “Obj”)' : undefined),
-  read: bytes => recordsText(bytes, unpackedBytesMax, Number.POSITIVE_INFINITY),
-  spans: containerSpans,
+  read: bytes => decodeToJson(bytes, unpackedBytesMax, Number.POSITIVE_INFINITY),
+  spans: locateFields,
 })
 
-/** Avro files, which begin with `Obj`, 1 and the schema. Some producers send them as values. */
+/** The preview needs the whole value, but stops decoding once it has enough text. */
 export const avroContainer: Decoder = {
-  ...whole,
+  ...baseDecoder,
   preview(bytes, isWhole) {
     if (!isWhole) throw new DecodeError('incomplete')
     try {
-      return recordsText(bytes, rowUnpackedBytesMax, previewCharsMax)
+      return decodeToJson(bytes, rowUnpackedBytesMax, previewCharsMax)
     } catch (error) {
       throw new DecodeError(`not avro: ${(error as Error).message}`)
     }
@@ -40,11 +42,11 @@ export const avroContainer: Decoder = {
 }
 
 /** Returns a single record as is, and several as an array, which may be truncated after `charsMax` characters. May throw any error. */
-function recordsText(bytes: Uint8Array, bytesMax: number, charsMax: number): string {
+function decodeToJson(bytes: Uint8Array, bytesMax: number, charsMax: number): string {
   if (!isContainer(bytes)) throw new DecodeError('not an Avro container file, and no schema is known for these bytes')
   const records: string[] = []
   let chars = 0
-  for (const record of containerRecords(bytes, bytesMax)) {
+  for (const record of decodeRecords(bytes, bytesMax)) {
     records.push(record)
     if (chars > charsMax) break
     chars += record.length
@@ -54,6 +56,7 @@ function recordsText(bytes: Uint8Array, bytesMax: number, charsMax: number): str
 
 const isContainer = (bytes: Uint8Array): boolean => magic.every((byte, at) => bytes[at] === byte)
 
+/** A block of `count` records. `from` and `to` are the range of their bytes in the file, which may be compressed. */
 interface Block {
   readonly type: AvroType
   readonly codec: string
@@ -62,46 +65,52 @@ interface Block {
   readonly to: number
 }
 
-function* containerBlocks(bytes: Uint8Array): Generator<Block> {
+function* readBlocks(bytes: Uint8Array): Generator<Block> {
   const cursor = new AvroCursor(bytes, magic.length)
-  const header = headerOf(cursor)
+  const header = readHeader(cursor)
   const type = parseAvroType(parseSchemaJson(header.get('avro.schema') ?? ''))
   const codec = header.get('avro.codec') ?? 'null'
   cursor.skip(syncBytes)
-  let records = 0
+  let totalRecords = 0
   while (cursor.at < bytes.length) {
     const count = Number(cursor.long())
+    // `sized` skips length-prefixed bytes, and returns where they begin.
     const from = cursor.sized()
-    records += count
-    if (!(count >= 0 && records <= recordsMax)) throw new DecodeError(`more than ${recordsMax} records in one value`)
+    totalRecords += count
+    if (!(count >= 0 && totalRecords <= recordsMax)) throw new DecodeError(`more than ${recordsMax} records in one value`)
     yield { type, codec, count, from, to: cursor.at }
     cursor.skip(Math.min(syncBytes, bytes.length - cursor.at))
   }
 }
 
-function headerOf(cursor: AvroCursor): Map<string, string> {
+/** The header is an Avro map, which is written in groups of entries. `cursor.block` returns the size of the next group, or 0 at the end. */
+function readHeader(cursor: AvroCursor): Map<string, string> {
   const header = new Map<string, string>()
   for (let count = cursor.block(); count > 0; count = cursor.block())
     for (; count > 0; count -= 1) header.set(cursor.string(), cursor.string())
   return header
 }
 
-function* containerRecords(bytes: Uint8Array, bytesMax: number): Generator<string> {
-  const text = new TextBudget()
+function* decodeRecords(bytes: Uint8Array, bytesMax: number): Generator<string> {
+  // All blocks share one limit on the length of the decoded text.
+  const textBudget = new TextBudget()
   let bytesLeft = bytesMax
-  for (const { type, codec, count, from, to } of containerBlocks(bytes)) {
+  for (const { type, codec, count, from, to } of readBlocks(bytes)) {
     const block = decompress(codec, bytes.subarray(from, to), bytesLeft)
     bytesLeft -= block.length
-    const cursor = new AvroCursor(block, 0, text)
+    const cursor = new AvroCursor(block, 0, textBudget)
     const read = avroReader(type)
     for (let index = 0; index < count; index += 1) yield read(cursor)
   }
 }
 
-/** Undefined for compressed blocks, in which fields have no bytes of their own. */
-function containerSpans(bytes: Uint8Array): SpanTree | undefined {
+/**
+ * Returns the span (the byte range) of each record and field, so that the UI can highlight the bytes of a selected field. Returns
+ * undefined for compressed blocks, in which fields have no bytes of their own.
+ */
+function locateFields(bytes: Uint8Array): SpanTree | undefined {
   const records: SpanTree[] = []
-  for (const { type, codec, count, from, to } of containerBlocks(bytes)) {
+  for (const { type, codec, count, from, to } of readBlocks(bytes)) {
     if (codec !== 'null') return undefined
     const cursor = new AvroCursor(bytes.subarray(0, to), from)
     for (let index = 0; index < count; index += 1) records.push(nextAvroSpan(type, cursor))

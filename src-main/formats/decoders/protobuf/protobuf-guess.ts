@@ -1,3 +1,5 @@
+// Decodes Protobuf without a schema, like `protoc --decode_raw`. The bytes contain only field numbers and wire types, so the result is
+// JSON such as `{"1":150,"2":"abc"}`. Numbers are shown as unsigned integers, and bytes that are neither text nor a message as `"0x…"`.
 import { isUtf8 } from 'node:buffer'
 import { DecodeError } from '../decoder.ts'
 import { ProtobufBytes, type ProtobufTag } from './protobuf-bytes.ts'
@@ -5,10 +7,17 @@ import { bytesJson } from '../value-text.ts'
 
 export const guessDepthMax = 50
 
+// The wire types, apart from that of length-delimited values.
+const varintType = 0
+const fixed64Type = 1
+const startGroupType = 3
+const fixed32Type = 5
+
 /** A message read without a schema: field numbers, and values of the most likely types. */
 export interface GuessedMessage {
   /** Compact JSON. */
   readonly text: string
+  /** The numbers of its direct fields. */
   readonly numbers: readonly number[]
   /** True when one of its direct fields is text of at least three characters. */
   readonly hasText: boolean
@@ -18,34 +27,41 @@ export interface GuessedMessage {
 export function guessMessage(bytes: Uint8Array, depth = 0): GuessedMessage {
   if (depth > guessDepthMax) throw new DecodeError('nested too deeply')
   const reader = new ProtobufBytes(bytes)
-  const found = new Map<number, { text: string; count: number }>()
+  // For each field number: the JSON of its values, separated by commas, and how many there are.
+  const fieldsByNumber = new Map<number, { text: string; count: number }>()
   let hasText = false
   reader.forEachField(bytes.length, tag => {
-    const text = fieldText(reader, tag, depth)
-    hasText ||= text.length >= 5 && text.startsWith('"') && !text.startsWith('"0x')
-    const known = found.get(tag.number)
-    if (known === undefined) found.set(tag.number, { text, count: 1 })
+    const text = readFieldAsJson(reader, tag, depth)
+    hasText ||= isLongEnoughText(text)
+    const field = fieldsByNumber.get(tag.number)
+    if (field === undefined) fieldsByNumber.set(tag.number, { text, count: 1 })
     else {
-      known.text += `,${text}`
-      known.count += 1
+      field.text += `,${text}`
+      field.count += 1
     }
   })
   // A field that occurs more than once is repeated.
-  const fields = Array.from(found, ([number, { text, count }]) => `"${number}":${count === 1 ? text : `[${text}]`}`)
-  return { text: `{${fields.join(',')}}`, numbers: [...found.keys()], hasText }
+  const fields = Array.from(fieldsByNumber, ([number, { text, count }]) => `"${number}":${count === 1 ? text : `[${text}]`}`)
+  return { text: `{${fields.join(',')}}`, numbers: [...fieldsByNumber.keys()], hasText }
 }
 
-function fieldText(reader: ProtobufBytes, tag: ProtobufTag, depth: number): string {
-  if (tag.wireType === 0) return String(reader.unsigned())
-  if (tag.wireType === 1) return String(reader.view.getBigUint64(reader.take(8), true))
-  if (tag.wireType === 5) return String(reader.view.getUint32(reader.take(4), true))
+/** Whether the JSON is text of at least three characters plus two quotes. A string that starts with `0x` stands for bytes. */
+const isLongEnoughText = (json: string): boolean => json.length >= 5 && json.startsWith('"') && !json.startsWith('"0x')
+
+/** Reads the value that follows a tag, and returns it as JSON. */
+function readFieldAsJson(reader: ProtobufBytes, tag: ProtobufTag, depth: number): string {
+  if (tag.wireType === varintType) return String(reader.unsigned())
+  // Fixed-size numbers are little-endian.
+  if (tag.wireType === fixed64Type) return String(reader.view.getBigUint64(reader.take(8), true))
+  if (tag.wireType === fixed32Type) return String(reader.view.getUint32(reader.take(4), true))
+  // `pass` skips the value, and returns the range of its content.
   const { from, to } = reader.pass(tag)
   const bytes = reader.bytes.subarray(from, to)
-  return tag.wireType === 3 ? guessMessage(bytes, depth + 1).text : guess(bytes, depth)
+  return tag.wireType === startGroupType ? guessMessage(bytes, depth + 1).text : guessLengthDelimited(bytes, depth)
 }
 
 /** Reads the bytes as text if possible, otherwise as a message, otherwise as bytes. */
-function guess(bytes: Uint8Array, depth: number): string {
+function guessLengthDelimited(bytes: Uint8Array, depth: number): string {
   const text = readableText(bytes)
   if (text !== undefined) return JSON.stringify(text)
   try {

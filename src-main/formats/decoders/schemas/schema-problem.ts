@@ -8,7 +8,10 @@ import { detectFraming, hasPlausibleId } from './find-decoders.ts'
 import { glueKey } from './schema-keys.ts'
 import { isSchema, type SchemaLookup } from './schemas.ts'
 
-/** Returns undefined if the schema is available, or if the bytes probably name none. The record's schemas must have been loaded. */
+/**
+ * Returns undefined if the schema is available, or if the bytes probably name none. `choice` has the chosen decoders for keys and values,
+ * and the registries: `schemas` and AWS `glue`. The record's schemas must have been loaded from them.
+ */
 export function findSchemaProblem(
   choice: DecodingChoice,
   part: 'key' | 'value',
@@ -17,6 +20,7 @@ export function findSchemaProblem(
 ): string | undefined {
   const storedBytes = record[part]
   if (storedBytes === null || !mayUseRegistry(choice[part])) return undefined
+  // `preprocess` applies the steps of a chain, such as the Base64 decoding in `base64>avro`.
   const bytes = reader.preprocess(storedBytes, record)
   if (bytes === undefined) return undefined
   const isValueWithPlausibleId = part === 'value' && hasPlausibleId(bytes)
@@ -56,6 +60,7 @@ function findSchemaReference(
   record: RecordToDecode,
 ): SchemaReference | undefined {
   const { topic, schemas, glue } = choice
+  // The framing is how the record names its schema, for example by a zero byte and an id before the payload.
   const framing = detectFraming(choice, part, bytes, record)
   const glueVersion = glue === undefined ? undefined : readGlueVersion(bytes)
   if (glueVersion !== undefined)

@@ -12,7 +12,7 @@ import type { Column } from '../../../widgets/table/column.ts'
 import { DataTable } from '../../../widgets/table/data-table.tsx'
 import { toast } from '../../../widgets/dialogs/toasts.ts'
 import { useAction } from '../../../widgets/use-action.ts'
-import { meanings, texts } from './texts.ts'
+import { meanings as descriptionsByName, texts } from './texts.ts'
 
 const words = texts.setting
 /** Polls, because a change may take a moment to reach the responding broker. */
@@ -25,13 +25,17 @@ interface GroupProps {
 
 const isDeadLetterSetting = ({ name }: GroupSetting): boolean => name.startsWith('errors.deadletterqueue.')
 
-/** Selects the share group settings, most important first. */
-function shareSettings(all: readonly GroupSetting[]): readonly GroupSetting[] {
-  const known = Object.keys(meanings).flatMap(name => all.filter(it => it.name === name))
-  return [...known, ...all.filter(it => !known.includes(it) && (it.name.startsWith('share.') || isDeadLetterSetting(it)))]
+/** Selects the settings that apply to share groups: first those with a description, most important first, and then the others. */
+function selectShareSettings(all: readonly GroupSetting[]): readonly GroupSetting[] {
+  const described = Object.keys(descriptionsByName).flatMap(name => all.filter(it => it.name === name))
+  const others = all.filter(it => !described.includes(it) && (it.name.startsWith('share.') || isDeadLetterSetting(it)))
+  return [...described, ...others]
 }
 
-const buildColumns = (edit: (setting: GroupSetting) => void, readOnly: string | undefined): readonly Column<GroupSetting>[] => [
+const buildColumns = (
+  edit: (setting: GroupSetting) => void,
+  readOnlyReason: string | undefined,
+): readonly Column<GroupSetting>[] => [
   { id: 'name', title: words.setting, widthPx: 320, mono: true, value: it => it.name },
   {
     id: 'value',
@@ -40,19 +44,21 @@ const buildColumns = (edit: (setting: GroupSetting) => void, readOnly: string | 
     mono: true,
     value: it => it.value,
     render: it => (
-      <EditableValue label={words.edit(it.name)} disabledReason={readOnly} onEdit={() => edit(it)}>
+      <EditableValue label={words.edit(it.name)} disabledReason={readOnlyReason} onEdit={() => edit(it)}>
         {it.value || <span className="muted">{words.notSet}</span>}
       </EditableValue>
     ),
   },
+  // `isOwn` is true if the group overrides the cluster's default.
   { id: 'source', title: words.source, widthPx: 90, value: it => (it.isOwn ? words.own : words.ofCluster) },
-  { id: 'meaning', title: words.meaning, widthPx: 160, grows: true, spare: 1, value: it => meanings[it.name] ?? null },
+  // A `spare` column is dropped when the table is too narrow.
+  { id: 'meaning', title: words.meaning, widthPx: 160, grows: true, spare: 1, value: it => descriptionsByName[it.name] ?? null },
 ]
 
-/** A share group's settings belong to the group, not to its clients (KIP-1240). */
+/** Lists and edits the settings of a share group. They belong to the group, not to its clients (KIP-1240). */
 export function SettingsView({ connection, group }: GroupProps) {
   const state = useCall('groups.settings', { connection, group }, { refreshMs })
-  const readOnly = useReadOnlyReason(connection)
+  const readOnlyReason = useReadOnlyReason(connection)
   const [edited, setEdited] = useState<GroupSetting | null>(null)
   const close = () => {
     setEdited(null)
@@ -66,21 +72,21 @@ export function SettingsView({ connection, group }: GroupProps) {
           <DataTable
             name={words.name}
             rowNoun={words.rowNoun}
-            rows={shareSettings(all)}
-            columns={buildColumns(setEdited, readOnly)}
+            rows={selectShareSettings(all)}
+            columns={buildColumns(setEdited, readOnlyReason)}
             rowKey={it => it.name}
             storageKey="share-settings"
-            onOpen={it => readOnly === undefined && setEdited(it)}
+            onOpen={it => readOnlyReason === undefined && setEdited(it)}
             empty={<EmptyState title={words.none} />}
           />
-          {edited !== null && <EditSetting connection={connection} group={group} setting={edited} onClose={close} />}
+          {edited !== null && <EditSettingDialog connection={connection} group={group} setting={edited} onClose={close} />}
         </>
       )}
     </Loaded>
   )
 }
 
-function EditSetting({
+function EditSettingDialog({
   connection,
   group,
   setting,
@@ -88,7 +94,8 @@ function EditSetting({
 }: GroupProps & { readonly setting: GroupSetting; readonly onClose: () => void }) {
   const { name, isOwn } = setting
   const [text, setText] = useState(setting.value ?? '')
-  const action = useAction(async (value: string | null) => {
+  // A null value removes the group's override, so that the cluster's default applies again.
+  const save = useAction(async (value: string | null) => {
     await bridge.call('groups.changeSetting', { connection, group, name, value })
     toast({ level: 'info', title: words.saved(name), detail: words.savedDetail(group, value) })
     onClose()
@@ -98,19 +105,19 @@ function EditSetting({
       title={words.edit(name)}
       isOpen
       onClose={onClose}
-      onSubmit={() => void action.run(text.trim())}
+      onSubmit={() => void save.run(text.trim())}
       actions={
         <>
           <Button onClick={onClose}>{words.cancel}</Button>
-          {isOwn && <Button onClick={() => void action.run(null)}>{words.toDefault}</Button>}
-          <Button tone="primary" submits disabled={action.isRunning}>
+          {isOwn && <Button onClick={() => void save.run(null)}>{words.toDefault}</Button>}
+          <Button tone="primary" submits disabled={save.isRunning}>
             {words.save}
           </Button>
         </>
       }
     >
-      <TextField label={words.value} mono value={text} onChange={setText} hint={meanings[name]} />
-      {action.failure !== undefined && <FailureText failure={action.failure} />}
+      <TextField label={words.value} mono value={text} onChange={setText} hint={descriptionsByName[name]} />
+      {save.failure !== undefined && <FailureText failure={save.failure} />}
     </Dialog>
   )
 }

@@ -11,7 +11,7 @@ import styles from './comparison.module.css'
 
 const words = texts.outcome
 
-/** Shows each replica before and after a maintenance task. */
+/** Shows each replica before and after a maintenance task that the user has run, such as compaction or retention. */
 export function MaintenanceOutcome({ finished, onClose }: { readonly finished: FinishedTask; readonly onClose: () => void }) {
   const { task, run } = finished
   const timeZone = useTimeZone()
@@ -46,10 +46,11 @@ export function MaintenanceOutcome({ finished, onClose }: { readonly finished: F
   )
 }
 
+/** Says whether the leader has removed as many records as were forecast. A replica's `done` is null if the task did not run there. */
 function ForecastCheck({ finished: { run, forecastRecords } }: { readonly finished: FinishedTask }) {
-  const leader = run.replicas.find(it => it.isLeader)?.done ?? null
-  if (forecastRecords === null || leader === null) return null
-  return leader.removedRecords === forecastRecords ? (
+  const leaderResult = run.replicas.find(it => it.isLeader)?.done ?? null
+  if (forecastRecords === null || leaderResult === null) return null
+  return leaderResult.removedRecords === forecastRecords ? (
     <Status tone="good">{words.asForecast}</Status>
   ) : (
     <span className="muted">{words.forecast(forecastRecords)}</span>

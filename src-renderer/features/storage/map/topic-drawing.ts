@@ -1,3 +1,6 @@
+// Draws the storage map of a topic on a canvas. Each partition is a row, and each replica a "strip": a horizontal bar that is as long as
+// its size in bytes, and divided into its segments. When the user opens a partition, the full ("large") map shrinks to a ("small")
+// minimap, which shows only the leaders.
 import type { ReplicaStorage } from '../../../../src-main/contract/views/storage.ts'
 import { formatBytes, formatCount, plural } from '../../../../src-main/shared/text/numbers.ts'
 import { computeByteTicks } from '../batch/byte-ticks.ts'
@@ -7,51 +10,57 @@ import { texts } from '../texts.ts'
 import { runItems, type ReplicaRow } from './topic-rows.ts'
 
 /** Each row has the leader's strip, then a thin strip per follower. With few partitions, the leader's strip is taller. */
-const leaderPx = { least: 15, most: 46 }
+const leaderStripPx = { min: 15, max: 46 }
 const followerPx = 3
-const gapPx = { between: 1, rows: 12, small: 2 }
+const gapPx = { betweenStrips: 1, betweenRows: 12, betweenSmallRows: 2 }
 const smallRowPx = 9
 const heightMax = { large: 460, small: 90 }
 /** The height of the scale. The minimap has no scale, but needs room for the frame around its first row. */
 const scalePx = { large: 18, small: 3 }
+/** The margins for the partition's name on the left, and for its size on the right. */
 const leftPx = 96
 const rightPx = 140
 
 export interface TopicGeometry {
+  /** The height of a row, and of the leader's strip in it. */
   readonly rowPx: number
   readonly leaderPx: number
   readonly scrollPx: number
+  /** The visible height, and the height of all content. */
   readonly heightPx: number
   readonly totalPx: number
   /** The height of the scale above the rows. */
   readonly topPx: number
+  /** From 0 for the full map to 1 for the minimap. It takes the values in between during the animation. */
   readonly smallness: number
+  /** The width of the longest strip. */
   readonly stripPx: number
+  /** The size of the largest replica in bytes, which corresponds to `stripPx`. */
   readonly largest: number
 }
 
-export function computeTopicGeometry(of: {
+export function computeTopicGeometry(input: {
   readonly rows: readonly ReplicaRow[]
   readonly widthPx: number
   readonly scrollPx: number
-  /** From 0 for the full map to 1 for the minimap. */
   readonly smallness: number
   readonly largest: number
 }): TopicGeometry {
-  const { rows, widthPx, scrollPx, smallness, largest } = of
-  const between = (large: number, small: number) => large + (small - large) * smallness
-  const replicas = rows.reduce((most, row) => Math.max(most, row.replicas.length), 1)
-  const otherPx = (replicas - 1) * (followerPx + gapPx.between) + gapPx.rows
-  const fitView = Math.floor(heightMax.large / Math.max(1, rows.length)) - otherPx
-  const largePx = Math.max(leaderPx.least, Math.min(leaderPx.most, fitView))
-  const rowPx = between(largePx + otherPx, smallRowPx)
-  const leaderStripPx = between(largePx, smallRowPx - gapPx.small)
-  const topPx = between(scalePx.large, scalePx.small)
-  const totalPx = topPx + rows.length * rowPx + between(0, scalePx.small - gapPx.small)
-  const heightPx = Math.min(totalPx, between(heightMax.large, heightMax.small))
+  const { rows, widthPx, scrollPx, smallness, largest } = input
+  const interpolate = (large: number, small: number) => large + (small - large) * smallness
+  const replicasMax = rows.reduce((most, row) => Math.max(most, row.replicas.length), 1)
+  const belowLeaderPx = (replicasMax - 1) * (followerPx + gapPx.betweenStrips) + gapPx.betweenRows
+  // In the full map, the leaders' strips are as tall as they can be without scrolling, within their limits.
+  const fittingLeaderPx = Math.floor(heightMax.large / Math.max(1, rows.length)) - belowLeaderPx
+  const largeLeaderPx = Math.max(leaderStripPx.min, Math.min(leaderStripPx.max, fittingLeaderPx))
+  const rowPx = interpolate(largeLeaderPx + belowLeaderPx, smallRowPx)
+  const leaderPx = interpolate(largeLeaderPx, smallRowPx - gapPx.betweenSmallRows)
+  const topPx = interpolate(scalePx.large, scalePx.small)
+  const totalPx = topPx + rows.length * rowPx + interpolate(0, scalePx.small - gapPx.betweenSmallRows)
+  const heightPx = Math.min(totalPx, interpolate(heightMax.large, heightMax.small))
   return {
     rowPx,
-    leaderPx: leaderStripPx,
+    leaderPx,
     scrollPx,
     heightPx,
     totalPx,
@@ -70,14 +79,17 @@ export function partitionAt({ topPx, scrollPx, rowPx }: TopicGeometry, y: number
 export const byteAt = ({ stripPx, largest }: TopicGeometry, x: number): number =>
   Math.max(0, Math.min(largest, ((x - leftPx) / stripPx) * largest))
 
-interface Marks {
+interface Highlights {
+  /** The index of the selected row. */
   readonly current: number
+  /** Whether the selected partition is open. */
   readonly isOpened: boolean
+  /** The range of bytes that is visible in the open partition. */
   readonly view: StripView | null
 }
 
 /** Draws only the visible rows. */
-export function drawTopic(paint: Paint, rows: readonly ReplicaRow[], geometry: TopicGeometry, marks: Marks): void {
+export function drawTopic(paint: Paint, rows: readonly ReplicaRow[], geometry: TopicGeometry, highlights: Highlights): void {
   const { rowPx, topPx, scrollPx, heightPx } = geometry
   const first = Math.max(0, Math.floor(scrollPx / rowPx))
   const last = Math.min(rows.length - 1, Math.floor((scrollPx + heightPx) / rowPx))
@@ -87,8 +99,8 @@ export function drawTopic(paint: Paint, rows: readonly ReplicaRow[], geometry: T
     drawRow(paint, rows[index] as ReplicaRow, {
       geometry,
       y: topPx + index * rowPx - scrollPx,
-      isCurrent: index === marks.current,
-      marks,
+      isCurrent: index === highlights.current,
+      highlights,
     })
   if (hasScale) drawScale(paint, geometry)
 }
@@ -116,14 +128,15 @@ interface RowPosition {
   readonly geometry: TopicGeometry
   readonly y: number
   readonly isCurrent: boolean
-  readonly marks: Marks
+  readonly highlights: Highlights
 }
 
-function drawRow(paint: Paint, { partition, replicas }: ReplicaRow, { geometry, y, isCurrent, marks }: RowPosition): void {
+function drawRow(paint: Paint, { partition, replicas }: ReplicaRow, { geometry, y, isCurrent, highlights }: RowPosition): void {
   const { rowPx, smallness, stripPx, largest, leaderPx: height } = geometry
-  const [leader, ...others] = replicas
+  const [leader, ...followers] = replicas
   const isSmall = smallness > 0.5
-  if (isCurrent && !(isSmall && !marks.isOpened)) {
+  const isHighlighted = isCurrent && (!isSmall || highlights.isOpened)
+  if (isHighlighted) {
     paint.context.fillStyle = paint.colour('selected')
     paint.context.fillRect(0, y - (isSmall ? 1 : 4), paint.widthPx, rowPx)
   }
@@ -137,29 +150,37 @@ function drawRow(paint: Paint, { partition, replicas }: ReplicaRow, { geometry, 
     )
   if (leader === undefined) return
   drawReplica(paint, leader, { geometry, y, height })
-  if (isSmall) return isCurrent && marks.isOpened ? drawView(paint, marks.view, { geometry, y, height }) : undefined
+  if (isSmall) {
+    if (isCurrent && highlights.isOpened) frameVisibleRange(paint, highlights.view, { geometry, y, height })
+    return
+  }
+  // The followers fade out during the first half of the animation.
   paint.context.globalAlpha = 1 - smallness * 2
-  for (const [index, replica] of others.entries())
+  for (const [index, replica] of followers.entries())
     drawReplica(paint, replica, {
       geometry,
-      y: y + height + gapPx.between + index * (followerPx + gapPx.between),
+      y: y + height + gapPx.betweenStrips + index * (followerPx + gapPx.betweenStrips),
       height: followerPx,
     })
   paint.context.globalAlpha = 1
   const size = leader.sizeBytes === 0 ? texts.topic.empty : formatBytes(leader.sizeBytes)
-  const facts = leader.hasFiles ? `${size} · ${plural(leader.segmentCount, 'segment')}` : texts.topic.noFiles
+  const summary = leader.hasFiles ? `${size} · ${plural(leader.segmentCount, 'segment')}` : texts.topic.noFiles
   const x = leftPx + (leader.sizeBytes / largest) * stripPx + 8
   const background = isCurrent ? 'selected' : 'panel'
-  drawText(paint, facts, { x, y: middle, width: rightPx - 8 }, { colour: 'muted', background })
+  drawText(paint, summary, { x, y: middle, width: rightPx - 8 }, { colour: 'muted', background })
 }
 
-interface Strip {
+interface StripPosition {
   readonly geometry: TopicGeometry
   readonly y: number
   readonly height: number
 }
 
-function drawReplica(paint: Paint, replica: ReplicaStorage, { geometry: { stripPx, largest }, y, height }: Strip): void {
+/**
+ * A replica's `runs` are its segments; if there are very many, a run joins `count` neighbours. Each piece of the layout is one box, and
+ * `main` is the index of the run that fills it, if one does. Only a box with a single segment is labelled, with its base offset.
+ */
+function drawReplica(paint: Paint, replica: ReplicaStorage, { geometry: { stripPx, largest }, y, height }: StripPosition): void {
   const view = { from: 0, to: largest }
   if (replica.runs.length === 0) return
   for (const { x, width, tone, main } of layoutStripPieces(getCachedItems(replica), view, stripPx)) {
@@ -167,9 +188,9 @@ function drawReplica(paint: Paint, replica: ReplicaStorage, { geometry: { stripP
     drawBox(paint, box, tone)
     const run = replica.runs[main ?? -1]
     if (height < labelledPx || run?.count !== 1) continue
-    const room = { x: box.x + 8, y: y + height / 2 + 0.5, width: width - 12 }
+    const labelArea = { x: box.x + 8, y: y + height / 2 + 0.5, width: width - 12 }
     const labels = [texts.map.offset(run.baseOffset), formatCount(run.baseOffset)]
-    drawFirstThatFits(paint, labels, room, { colour: 'text', mono: true, sizePx: 12 })
+    drawFirstThatFits(paint, labels, labelArea, { colour: 'text', mono: true, sizePx: 12 })
   }
 }
 
@@ -177,7 +198,11 @@ function drawReplica(paint: Paint, replica: ReplicaStorage, { geometry: { stripP
 const labelledPx = 18
 
 /** Frames the range that is visible in the open partition. */
-function drawView(paint: Paint, view: StripView | null, { geometry: { stripPx, largest }, y, height }: Strip): void {
+function frameVisibleRange(
+  paint: Paint,
+  view: StripView | null,
+  { geometry: { stripPx, largest }, y, height }: StripPosition,
+): void {
   if (view === null) return
   const [from, to] = [view.from, view.to].map(byte => leftPx + (byte / largest) * stripPx) as [number, number]
   drawOutline(paint, { x: from - 1, y: y - 1, width: Math.max(4, to - from + 2), height: height + 2 }, 'accent')

@@ -22,11 +22,15 @@ export function buildReplicaRows(partitionCount: number, replicas: Iterable<Repl
 export const largestBytes = (rows: readonly ReplicaRow[]): number =>
   rows.reduce((largest, { replicas }) => replicas.reduce((most, { sizeBytes }) => Math.max(most, sizeBytes), largest), 1)
 
+/**
+ * Lays out a replica's segments end to end, as the items of its bar in the storage map. A run is one segment, or several neighbours in
+ * the same state. That state determines the colour.
+ */
 export function runItems({ runs }: ReplicaStorage): StripItem[] {
-  let next = 0
+  let nextStart = 0
   return runs.map(({ sizeBytes, state }) => {
-    const start = next
-    next += sizeBytes
+    const start = nextStart
+    nextStart += sizeBytes
     return { start, size: sizeBytes, tone: state }
   })
 }
@@ -34,22 +38,24 @@ export function runItems({ runs }: ReplicaStorage): StripItem[] {
 /** Followers replicate with a slight delay, so small differences are normal. */
 const differenceMin = { bytes: 1_000_000, share: 0.01 }
 
+/** `bytes` is the replica's size minus the leader's. */
 export type ReplicaDifference =
   | { readonly kind: 'missing'; readonly partition: number; readonly brokerId: number }
   | { readonly kind: 'size'; readonly partition: number; readonly brokerId: number; readonly bytes: number }
 
-/** Finds replicas that have no files or differ notably in size from the leader, largest difference first. */
+/** Finds replicas that have no files, which come first, or that differ notably in size from the leader, largest difference first. */
 export function findReplicaDifferences(rows: readonly ReplicaRow[]): ReplicaDifference[] {
-  const all = rows.flatMap(({ partition, replicas }) => {
-    const [leader, ...others] = replicas
+  const differences = rows.flatMap(({ partition, replicas }) => {
+    const [leader, ...followers] = replicas
     if (leader === undefined) return []
-    return others.flatMap(({ brokerId, hasFiles, sizeBytes }): ReplicaDifference[] => {
+    return followers.flatMap(({ brokerId, hasFiles, sizeBytes }): ReplicaDifference[] => {
       if (!hasFiles) return [{ kind: 'missing', partition, brokerId }]
       const bytes = sizeBytes - leader.sizeBytes
-      const isClear = Math.abs(bytes) >= Math.max(differenceMin.bytes, leader.sizeBytes * differenceMin.share)
-      return isClear ? [{ kind: 'size', partition, brokerId, bytes }] : []
+      const isNotable = Math.abs(bytes) >= Math.max(differenceMin.bytes, leader.sizeBytes * differenceMin.share)
+      return isNotable ? [{ kind: 'size', partition, brokerId, bytes }] : []
     })
   })
   const weight = (one: ReplicaDifference) => (one.kind === 'missing' ? Number.POSITIVE_INFINITY : Math.abs(one.bytes))
-  return all.toSorted((a, b) => (weight(a) === weight(b) ? 0 : weight(b) - weight(a)))
+  // Equal weights are handled separately, because Infinity - Infinity is NaN.
+  return differences.toSorted((a, b) => (weight(a) === weight(b) ? 0 : weight(b) - weight(a)))
 }

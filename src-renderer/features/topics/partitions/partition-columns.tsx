@@ -8,7 +8,7 @@ import {
   summarizeFollowerLag,
   formatFollowerLags,
   formatIsrList,
-  isHeldBack,
+  isHeldBack as hasOpenTransaction,
   hasReplicaProblem,
   formatLeader,
   summarizeIsr,
@@ -32,6 +32,8 @@ interface PartitionWidths {
 /** The width of one character in the UI's monospace font. */
 const characterPx = 7.2
 const paddingPx = 20
+/** The width of the leader column while it shows a partition's error instead of a broker. */
+const leaderErrorPx = 118
 
 /** Returns a width that fits this many monospace characters, but at least `leastPx` for the column title. */
 const fittedPx = (characters: number, leastPx: number): number =>
@@ -41,39 +43,41 @@ const fittedPx = (characters: number, leastPx: number): number =>
 const proportionalPx = (characters: number, leastPx: number): number => Math.min(280, fittedPx(characters * 0.8, leastPx))
 
 export function computePartitionWidths(rows: readonly PartitionView[]): PartitionWidths {
-  const longest = (of: (row: PartitionView) => number) => rows.reduce((max, row) => Math.max(max, of(row)), 0)
+  const maxOverRows = (measure: (row: PartitionView) => number) => rows.reduce((max, row) => Math.max(max, measure(row)), 0)
   // The largest offset has the longest text, so only that one is formatted.
-  const digits = (of: (row: PartitionView) => number | null) => formatCount(longest(row => of(row) ?? 0)).length
+  const longestNumber = (measure: (row: PartitionView) => number | null) =>
+    formatCount(maxOverRows(row => measure(row) ?? 0)).length
   return {
     leader: rows.some(row => row.leader >= 0 && row.error !== null)
-      ? 118
+      ? leaderErrorPx
       : proportionalPx(
-          longest(row => formatLeader(row).length),
+          maxOverRows(row => formatLeader(row).length),
           70,
         ),
     replicas: fittedPx(
-      longest(row => row.replicas.join(', ').length),
+      maxOverRows(row => row.replicas.join(', ').length),
       80,
     ),
     inSync: proportionalPx(
-      longest(row => summarizeIsr(row).length),
+      maxOverRows(row => summarizeIsr(row).length),
       76,
     ),
     start: fittedPx(
-      digits(row => row.startOffset),
+      longestNumber(row => row.startOffset),
       76,
     ),
     end: fittedPx(
-      digits(row => row.endOffset),
+      longestNumber(row => row.endOffset),
       76,
     ),
+    // The last stable offset is shown as a number only if it differs from the end offset.
     stable: fittedPx(
-      digits(row => (isHeldBack(row) ? row.lastStableOffset : 0)),
+      longestNumber(row => (hasOpenTransaction(row) ? row.lastStableOffset : 0)),
       94,
     ),
-    records: fittedPx(digits(offsetCountOf), 86),
+    records: fittedPx(longestNumber(offsetCountOf), 86),
     followers: proportionalPx(
-      longest(row => summarizeFollowerLag(row).length),
+      maxOverRows(row => summarizeFollowerLag(row).length),
       104,
     ),
   }
@@ -82,6 +86,7 @@ export function computePartitionWidths(rows: readonly PartitionView[]): Partitio
 const words = texts.partitions
 const titles = words.columns
 
+/** The columns of a topic's partition table. A narrow table drops the columns that have `spare`, lowest number first. */
 export const partitionColumns = (connection: string, widths: PartitionWidths): readonly Column<PartitionView>[] => [
   {
     id: 'partition',
@@ -108,20 +113,24 @@ export const partitionColumns = (connection: string, widths: PartitionWidths): r
     hint: words.inSyncHint,
     render: inSyncCell,
   },
-  { ...number('start', titles.start, { widthPx: widths.start, value: row => row.startOffset }), spare: 4 },
+  { ...numberColumn('start', titles.start, { widthPx: widths.start, value: row => row.startOffset }), spare: 4 },
   {
-    ...number('end', titles.end, { widthPx: widths.end, value: row => row.endOffset }),
+    ...numberColumn('end', titles.end, { widthPx: widths.end, value: row => row.endOffset }),
     hint: words.endHint,
   },
   {
-    ...number('stable', titles.stable, { widthPx: widths.stable, value: row => row.lastStableOffset }),
+    ...numberColumn('stable', titles.stable, { widthPx: widths.stable, value: row => row.lastStableOffset }),
     hint: words.stableHint,
     spare: 2,
     render: stableCell,
   },
-  { ...number('records', titles.records, { widthPx: widths.records, value: offsetCountOf }), hint: words.recordsHint, spare: 1 },
   {
-    ...number('size', titles.size, { widthPx: 80, value: row => row.sizeBytes }),
+    ...numberColumn('records', titles.records, { widthPx: widths.records, value: offsetCountOf }),
+    hint: words.recordsHint,
+    spare: 1,
+  },
+  {
+    ...numberColumn('size', titles.size, { widthPx: 80, value: row => row.sizeBytes }),
     hint: words.sizeHint,
     spare: 3,
     render: row => formatBytes(row.sizeBytes),
@@ -137,7 +146,7 @@ export const partitionColumns = (connection: string, widths: PartitionWidths): r
     render: followerLagCell,
   },
   {
-    ...number('epoch', titles.epoch, { widthPx: 108, value: row => (row.leaderEpoch < 0 ? null : row.leaderEpoch) }),
+    ...numberColumn('epoch', titles.epoch, { widthPx: 108, value: row => (row.leaderEpoch < 0 ? null : row.leaderEpoch) }),
     hiddenAtFirst: true,
   },
 ]
@@ -167,12 +176,12 @@ const leaderColumns = (connection: string, { leader }: PartitionWidths): readonl
   },
 ]
 
-interface NumberColumn {
+interface NumberColumnOptions {
   readonly widthPx: number
   readonly value: (row: PartitionView) => number | null
 }
 
-function number(id: string, title: string, { widthPx, value }: NumberColumn): Column<PartitionView> {
+function numberColumn(id: string, title: string, { widthPx, value }: NumberColumnOptions): Column<PartitionView> {
   return { id, title, widthPx, align: 'end', mono: true, value, render: row => formatCount(value(row)) }
 }
 
@@ -205,9 +214,9 @@ function inSyncCell(row: PartitionView) {
 }
 
 function stableCell(row: PartitionView) {
-  const title = isHeldBack(row) ? words.heldBack : formatCount(row.lastStableOffset)
+  const title = hasOpenTransaction(row) ? words.heldBack : formatCount(row.lastStableOffset)
   return (
-    <span className={isHeldBack(row) ? 'warn' : 'muted'} title={title}>
+    <span className={hasOpenTransaction(row) ? 'warn' : 'muted'} title={title}>
       {formatLastStableOffset(row)}
     </span>
   )

@@ -5,7 +5,7 @@ import { legacyOffsetCommitRecord, offsetCommitRecord } from './offsets.ts'
 import * as share from './share-group.ts'
 import * as streams from './streams-group.ts'
 
-/** Every record of `__consumer_offsets`, in order of its type. */
+/** The definitions of all record types in `__consumer_offsets`, in the order of their type numbers. */
 const groupRecords = [
   legacyOffsetCommitRecord,
   offsetCommitRecord,
@@ -31,6 +31,7 @@ const groupRecords = [
   streams.streamsGroupTopologyRecord,
 ] as const
 
+/** A definition's `key` is its type number, with which the keys of its records begin. */
 export const groupRecordsByKey: ReadonlyMap<number, (typeof groupRecords)[number]> = new Map(
   groupRecords.map(record => [record.key, record]),
 )
