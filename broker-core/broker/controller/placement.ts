@@ -32,14 +32,21 @@ export function placeReplicas(
   }
   const racks = groupByRack(all, request.fraction)
   const firstTurn = Math.floor(request.fraction() * racks.length)
+  const liveRackCount = racks.filter(rack => rack.live.length > 0).length
   const replicas: number[][] = []
   for (let index = 0; index < partitions; index++) {
     const turn = firstTurn + index
     const round = Math.floor(index / racks.length)
-    replicas.push(pickBrokers(orderRacks(racks, turn, round), turn, replicationFactor))
+    // Racks and the brokers within them both advance by one per partition. With 2 racks of 2 brokers, each rack would then always lead
+    // with the same broker. So the brokers advance by one more whenever both rotations are back at their start.
+    const findFirstBroker = (rackSize: number) => turn + Math.floor(index / leastCommonMultiple(liveRackCount, rackSize))
+    replicas.push(pickBrokers(orderRacks(racks, turn, round), findFirstBroker, replicationFactor))
   }
   return { ok: true, replicas }
 }
+
+const greatestCommonDivisor = (a: number, b: number): number => (b === 0 ? a : greatestCommonDivisor(b, a % b))
+const leastCommonMultiple = (a: number, b: number): number => (a * b) / greatestCommonDivisor(a, b)
 
 /** The ids of the brokers in one rack. */
 interface Rack {
@@ -90,14 +97,15 @@ function orderRacks(racks: readonly Rack[], turn: number, round: number): Rack[]
 }
 
 /** Takes one live broker from each rack, then a second one from each, and so on. Fenced brokers follow in the same way. */
-function pickBrokers(racks: readonly Rack[], turn: number, count: number): number[] {
+function pickBrokers(racks: readonly Rack[], findFirstBroker: (rackSize: number) => number, count: number): number[] {
   const chosen: number[] = []
   for (const state of ['live', 'fenced'] as const) {
     const largestRackSize = Math.max(...racks.map(rack => rack[state].length))
     for (let pass = 0; pass < largestRackSize && chosen.length < count; pass++) {
       for (const rack of racks) {
         const ids = rack[state]
-        if (pass < ids.length && chosen.length < count) chosen.push(ids[(pass + turn) % ids.length] as number)
+        if (pass >= ids.length || chosen.length === count) continue
+        chosen.push(ids[(findFirstBroker(ids.length) + pass) % ids.length] as number)
       }
     }
   }

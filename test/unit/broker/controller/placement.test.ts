@@ -63,6 +63,19 @@ describe('placement', () => {
     }
   })
 
+  it.each([
+    [2, 2],
+    [3, 3],
+    [2, 4],
+    [4, 6],
+  ])('every broker of %i racks of %i leads one of as many partitions', (rackCount, rackSize) => {
+    const brokers = Array.from({ length: rackCount * rackSize }, (_, index) => broker(index + 1, `rack-${index % rackCount}`))
+    for (let seed = 1; seed < 10; seed++) {
+      const leaders = place(brokers, brokers.length, 2, seed).map(([leader]) => leader)
+      expect(new Set(leaders).size).toBe(brokers.length)
+    }
+  })
+
   it('topics with one partition begin at different brokers', () => {
     const random = seededRandom(1)
     const first = () =>
