@@ -56,9 +56,11 @@ class JsonSplitter {
   #isInEnclosingArray = false
   #hasSeenBracket = false
 
-  /** Called at the end of the file. Throws BAD_INPUT if a value is unfinished. */
+  /** Called at the end of the file. Throws BAD_INPUT if a value or the enclosing array is unfinished. */
   end(): void {
     if (this.#depth > 0) throw badInput(`line ${this.#valueStartLine}: the JSON that begins here is incomplete`)
+    if (this.#isInEnclosingArray)
+      throw badInput(`line ${this.#line}: the file ends before the array's closing ], so it may be incomplete`)
   }
 
   /** Consumes the next chunk of the file, and yields the values that end in it. */

@@ -128,6 +128,7 @@ describe('JSON lines that cannot be imported', () => {
     ['{"value":1,"headers":[1]}\n', 'line 1: a header is not a pair of a name and a value'],
     ['{"value":"cut off\n', 'line 1: a quotation mark is never closed'],
     ['[\n{"value":1},\n{"value":2\n', 'line 3: the JSON that begins here is incomplete'],
+    ['[\n{"value":1},\n{"value":2},', "line 3: the file ends before the array's closing ], so it may be incomplete"],
     ['[\n{"value":1}\n]\nand more', 'line 4: “and more” is not a JSON object'],
   ])('%j is rejected with its line', async (text, message) => {
     const { refusal } = await readText(text, 'json')
