@@ -33,11 +33,19 @@ function parseClusterLink(link: string): OpenTarget {
   const [, hosts = '', path = ''] = /^kafka:\/\/([^/?#]*)(?:\/([^?#]*))?/i.exec(link) ?? []
   const bootstrap = hosts.split(',').map(host => (/:\d+$/.test(host) ? host : `${host}:9092`))
   const hasUser = hosts.includes('@')
-  const hasInvalidPercentEscape = /%(?![\da-f]{2})/i.test(path)
-  if (!bootstrap.every(isHostAndPort) || hasUser || hasInvalidPercentEscape)
+  const topic = tryDecodePercentEscapes(path.replace(/\/$/, ''))
+  if (!bootstrap.every(isHostAndPort) || hasUser || topic === undefined)
     throw new Error('a link to a cluster must look like kafka://HOST:PORT/TOPIC, without a user or password')
-  const topic = decodeURIComponent(path.replace(/\/$/, ''))
   return { kind: 'cluster', bootstrap, ...(topic === '' ? {} : { topic }) }
+}
+
+/** Returns undefined if an escape is malformed, or is not valid UTF-8. */
+function tryDecodePercentEscapes(text: string): string | undefined {
+  try {
+    return decodeURIComponent(text)
+  } catch {
+    return undefined
+  }
 }
 
 /** Expands `~`, which a shell leaves alone in quotes and in `--open=~/kafka`. */

@@ -144,7 +144,7 @@ describe('open', () => {
 
   it('parses kafka:// links and expands ~', () => {
     expect(parseOpenTarget('kafka://a:1,b/orders')).toEqual({ kind: 'cluster', bootstrap: ['a:1', 'b:9092'], topic: 'orders' })
-    for (const link of ['kafka://me:secret@a:9092', 'kafka://', 'kafka://a:99999', 'kafka://a/%zz', 'kafka:a'])
+    for (const link of ['kafka://me:secret@a:9092', 'kafka://', 'kafka://a:99999', 'kafka://a/%zz', 'kafka://a/%ff', 'kafka:a'])
       expect(() => parseOpenTarget(link), link).toThrow('must look like kafka://HOST:PORT/TOPIC')
     expect(parseOpenTarget('~/kafka logs', '/srv/ada')).toEqual({ kind: 'directory', path: normalize('/srv/ada/kafka logs') })
     expect(parseOpenTarget('~old/kafka', '/srv/ada')).toEqual({ kind: 'directory', path: '~old/kafka' })
