@@ -64,8 +64,9 @@ export function watchWorker(
       return
     }
     missedPings += 1
-    if (missedPings > missedPingsMax * getLoadFactor())
-      reportLost(new WorkerLost(`its process did not respond for ${stuckAfterMs / 1_000} s`, true))
+    const allowedMissedPings = missedPingsMax * getLoadFactor()
+    const timeoutSeconds = Math.round((allowedMissedPings * pingEveryMs) / 1_000)
+    if (missedPings > allowedMissedPings) reportLost(new WorkerLost(`its process did not respond for ${timeoutSeconds} s`, true))
     else worker.post({ kind: 'ping' })
   })
   const unsubscribers = [

@@ -41,7 +41,7 @@ describe('watching a worker', () => {
     time.advanceSync(12_000)
     expect(lost).toEqual([])
     time.advanceSync(500)
-    expect(lost).toHaveLength(1)
+    expect(lost).toMatchObject([{ message: 'its process did not respond for 12 s' }])
   })
 
   it('sends no pings while no call is pending', () => {
