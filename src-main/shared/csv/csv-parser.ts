@@ -83,6 +83,7 @@ export class CsvParser {
     specialPattern.lastIndex = from
     const end = specialPattern.exec(text)?.index ?? text.length
     this.#cellText += text.slice(from, end)
+    if (end > from) this.#wasCarriageReturn = false
     return end
   }
 

@@ -119,6 +119,7 @@ describe('tables that are rejected', () => {
     ['key,value\nA-1,\nA-2,\n', /^no row has a value: every record would be a tombstone/],
     ['', 'the file is empty'],
     ['value\n"open', 'line 2: a quotation mark is never closed'],
+    ['value\n"a\rb\nc"\n"open', 'line 5: a quotation mark is never closed'],
     ['value,partition\nx,many\n', 'line 2: “many” is not a partition number'],
     ['key,value\nA-1\n', 'line 2: it has 1 cell, but the table has 2 columns'],
     ['key,value\nA-1,Smith, John\n', /line 2: it has 3 cells, .* must be in quotation marks/],
