@@ -1,3 +1,4 @@
+// Imports a bundle into the local cluster at startup. A bundle is a file with topics, their schemas and committed offsets.
 import { allowWrites } from '../../broker-core/client/write-guard.ts'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
@@ -29,21 +30,24 @@ export const importBundle = (
 ): Promise<readonly string[]> =>
   withOneLineError(async () => {
     const bundle = await openBundle(path)
-    return await withTarget(host, registryUrl, target => importSlice(bundle, target), env).finally(() => bundle.close())
+    return await withImportTarget(host, registryUrl, target => importSlice(bundle, target), env).finally(() => bundle.close())
   })
 
-/** Cleans up after imports that were interrupted by a crash. A failure becomes a notice and does not prevent startup. */
+/**
+ * Cleans up after imports that were interrupted by a crash. Each has left a journal file with its steps. A failure becomes a notice and
+ * does not prevent startup.
+ */
 export async function recoverImports(
-  journals: readonly string[],
+  journalPaths: readonly string[],
   host: ClusterHost,
   registryUrl: string | undefined,
   notices: Notices,
 ): Promise<void> {
   const warn = (detail: string) => notices.add('warning', 'Interrupted import', detail, 'local')
-  for (const path of journals)
+  for (const path of journalPaths)
     try {
-      const done = await withTarget(host, registryUrl, target => recoverImport(path, target))
-      if (done.length > 0) warn(done.join(' '))
+      const recoveryNotes = await withImportTarget(host, registryUrl, target => recoverImport(path, target))
+      if (recoveryNotes.length > 0) warn(recoveryNotes.join(' '))
     } catch (error) {
       warn(
         `The steps in ${path} could not be cleaned up: ${messageOf(error)}. The next start tries again, unless you delete that file.`,
@@ -51,7 +55,8 @@ export async function recoverImports(
     }
 }
 
-async function withTarget<T>(
+/** Connects to the local brokers and registry for the duration of `use`. */
+async function withImportTarget<T>(
   host: ClusterHost,
   registryUrl: string | undefined,
   use: (target: ImportTarget) => Promise<T>,

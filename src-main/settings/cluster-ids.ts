@@ -1,3 +1,4 @@
+// Pins each connection to a cluster: the cluster id is stored at the first contact, so that another cluster at that address is noticed.
 import { unwatchFile, watchFile } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
@@ -8,8 +9,8 @@ import { readJsonFile, writeJsonFile } from './json-file.ts'
 import type { ConnectionProfile } from './settings-files.ts'
 import { sharedValue } from './shared-value.ts'
 
-const entry = z.looseObject({ address: z.string(), clusterId: z.string().nullable() })
-const file = z.looseObject({ version: z.literal(1), connections: z.record(z.string(), entry) })
+const entrySchema = z.looseObject({ address: z.string(), clusterId: z.string().nullable() })
+const fileSchema = z.looseObject({ version: z.literal(1), connections: z.record(z.string(), entrySchema) })
 
 interface PinnedConnection extends Pick<ConnectionProfile, 'id' | 'route'> {
   readonly bootstrap: readonly string[]
@@ -33,29 +34,30 @@ export interface ClusterIds {
 /** The ids have a file of their own, because earlier releases drop unknown fields when they save the settings. */
 export function openClusterIds(folder: string, onProblem: (problem: string) => void): ClusterIds {
   const path = join(folder, 'cluster-ids.json')
-  const shared = sharedValue({
+  // `change` reads the file again before it writes, because another process may have changed it.
+  const sharedFile = sharedValue({
     folder,
-    read: () => readJsonFile(path, file, { version: 1, connections: {} }, onProblem),
+    read: () => readJsonFile(path, fileSchema, { version: 1, connections: {} }, onProblem),
     write: value => writeJsonFile(path, value),
     onUnsaved: error => onProblem(`the cluster id could not be saved: ${error.message}`),
   })
-  const read = (connection: PinnedConnection) => idIn(shared.value, connection)
+  const read = (connection: PinnedConnection) => findId(sharedFile.value, connection)
   return {
     read,
     learn(connection, clusterId) {
       if (read(connection) === undefined)
-        shared.change(before => (idIn(before, connection) === undefined ? withId(before, connection, clusterId) : before))
+        sharedFile.change(before => (findId(before, connection) === undefined ? withId(before, connection, clusterId) : before))
       return read(connection) as ClusterId
     },
-    accept: (connection, clusterId) => shared.change(before => withId(before, connection, clusterId)),
+    accept: (connection, clusterId) => sharedFile.change(before => withId(before, connection, clusterId)),
     remove(connectionId) {
-      if (!Object.hasOwn(shared.value.connections, connectionId)) return
-      shared.change(({ connections: { [connectionId]: _removed, ...connections }, ...rest }) => ({ ...rest, connections }))
+      if (!Object.hasOwn(sharedFile.value.connections, connectionId)) return
+      sharedFile.change(before => withoutId(before, connectionId))
     },
-    refresh: shared.refresh,
+    refresh: sharedFile.refresh,
     watch(onChange) {
       const listener = () => {
-        shared.refresh()
+        sharedFile.refresh()
         onChange()
       }
       watchFile(path, { interval: 1_000, persistent: false }, listener)
@@ -64,9 +66,9 @@ export function openClusterIds(folder: string, onProblem: (problem: string) => v
   }
 }
 
-type Content = z.output<typeof file>
+type Content = z.output<typeof fileSchema>
 
-function idIn({ connections }: Content, connection: PinnedConnection): ClusterId | undefined {
+function findId({ connections }: Content, connection: PinnedConnection): ClusterId | undefined {
   const stored = connections[connection.id]
   return stored?.address === addressKey(connection) ? stored.clusterId : undefined
 }
@@ -75,6 +77,11 @@ const withId = (content: Content, connection: PinnedConnection, clusterId: Clust
   ...content,
   connections: { ...content.connections, [connection.id]: { address: addressKey(connection), clusterId } },
 })
+
+function withoutId({ connections, ...rest }: Content, connectionId: string): Content {
+  const { [connectionId]: _removed, ...otherConnections } = connections
+  return { ...rest, connections: otherConnections }
+}
 
 /** Identifies what a connection points at. It is stored, so changing its format would unpin every connection. */
 export function addressKey({ bootstrap, route }: Omit<PinnedConnection, 'id'>): string {

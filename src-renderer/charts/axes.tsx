@@ -16,12 +16,12 @@ interface TimeTicksProps {
 
 /** Time labels below the axis, at round times. */
 export function TimeTicks({ range, timeZone, plot, y }: TimeTicksProps) {
-  const text = (atMs: number) => tickText(atMs, range, timeZone)
+  const formatTick = (atMs: number) => tickText(atMs, range, timeZone)
   const xOf = (atMs: number) => ((atMs - range.fromMs) / (range.toMs - range.fromMs)) * plot.width
   const ticks = timeTicks(range, timeZone, Math.max(2, Math.floor(plot.width / tickSpacePx)))
-  return ticksThatFit(ticks, text, { xOf, widthPx: plot.width }).map(atMs => (
+  return ticksThatFit(ticks, formatTick, { xOf, widthPx: plot.width }).map(atMs => (
     <text key={atMs} className={styles.tick} x={xOf(atMs)} y={y} textAnchor="middle">
-      {text(atMs)}
+      {formatTick(atMs)}
     </text>
   ))
 }
@@ -65,7 +65,7 @@ export function TimeAxis({ range }: { readonly range: TimeRange }) {
   )
 }
 
-const sizePx = 7
+const markSizePx = 7
 const caption = { text: 'Rebalances, resets', widthPx: 114 }
 
 interface MarkRowProps {
@@ -76,16 +76,17 @@ interface MarkRowProps {
 
 /** Shows rebalances and resets as marks with tooltips below the axis. The row's caption goes wherever it overlaps no mark. */
 export function MarkRow({ marks, range, plot }: MarkRowProps) {
-  const xOf = (atMs: number) => plot.x + ((atMs - range.fromMs) / (range.toMs - range.fromMs)) * plot.width - sizePx / 2
+  const xOf = (atMs: number) => plot.x + ((atMs - range.fromMs) / (range.toMs - range.fromMs)) * plot.width - markSizePx / 2
   const shown = marks.filter(({ atMs }) => atMs >= range.fromMs && atMs <= range.toMs)
-  const candidates = [plot.x, ...shown.map(({ atMs }) => xOf(atMs) + 2 * sizePx)]
-  const isFree = (x: number) => shown.every(({ atMs }) => xOf(atMs) + sizePx < x || xOf(atMs) > x + caption.widthPx)
-  const captionX = candidates.find(x => x + caption.widthPx < plot.width && isFree(x))
+  // The caption can start at the left edge, or just after any mark.
+  const captionXCandidates = [plot.x, ...shown.map(({ atMs }) => xOf(atMs) + 2 * markSizePx)]
+  const isFree = (x: number) => shown.every(({ atMs }) => xOf(atMs) + markSizePx < x || xOf(atMs) > x + caption.widthPx)
+  const captionX = captionXCandidates.find(x => x + caption.widthPx < plot.width && isFree(x))
   const y = plot.y + plot.height + 5
   return (
     <>
       {shown.length > 0 && captionX !== undefined && (
-        <text className={styles.tick} x={captionX} y={y + sizePx}>
+        <text className={styles.tick} x={captionX} y={y + markSizePx}>
           {caption.text}
         </text>
       )}
@@ -96,8 +97,8 @@ export function MarkRow({ marks, range, plot }: MarkRowProps) {
           style={colour === undefined ? undefined : { fill: colour }}
           x={xOf(atMs)}
           y={y}
-          width={sizePx}
-          height={sizePx}
+          width={markSizePx}
+          height={markSizePx}
           rx={2}
         >
           <title>{text}</title>

@@ -30,7 +30,7 @@ export const texts = {
     access: 'Access',
   } satisfies Record<TrackName, string>,
 
-  /** A mark that stands for several events. */
+  /** The label of a mark that combines several events of one kind. */
   several: {
     cluster: count => plural(count, 'cluster event'),
     broker: count => plural(count, 'broker event'),

@@ -3,11 +3,12 @@ import { hourMs } from '../../src-main/shared/time/time-units.ts'
 import type { ChartMark, TimeRange } from '../charts/series.ts'
 import { useTimelineEvents } from './use-timeline-events.ts'
 
-const sizes = { max: 1_000, steps: 1 } as const
+/** `steps` is the number of intervals in which the timeline counts events. Those counts are not used here. */
+const eventLimits = { max: 1_000, steps: 1 } as const
 
 /**
- * Chart marks for the rebalances and offset resets of one group, or of all. With `colours`, only for the groups in it, each in its
- * colour.
+ * Returns chart marks for the rebalances and offset resets of one group, or of all groups if `group` is null. If `colours` is given,
+ * only the groups in it get marks, each in its own colour. Otherwise all marks have the colour of lag.
  */
 export function useRebalanceMarks(
   connection: string,
@@ -19,10 +20,11 @@ export function useRebalanceMarks(
   const fromMs = Math.max(0, Math.floor(range.fromMs / hourMs) * hourMs)
   const toMs = Math.ceil(range.toMs / hourMs + 1) * hourMs
   const period = useMemo(() => ({ fromMs, toMs }), [fromMs, toMs])
-  const { events } = useTimelineEvents({ connection, group, kinds: ['rebalance', 'configuration'] }, period, sizes)
+  const { events } = useTimelineEvents({ connection, group, kinds: ['rebalance', 'configuration'] }, period, eventLimits)
   return useMemo(
     () =>
       events.flatMap(({ atMs, kind, text, reason, group: eventGroup }) => {
+        // A `configuration` event is an offset reset only if it has a group.
         if (kind === 'configuration' && eventGroup === null) return []
         const colour = colours === undefined || eventGroup === null ? 'var(--behind)' : colours.get(eventGroup)
         return colour === undefined ? [] : [{ atMs, colour, text: reason === null ? text : `${text}: ${reason}` }]

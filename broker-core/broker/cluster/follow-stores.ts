@@ -3,8 +3,9 @@ import { configKey, type MetadataView } from '../controller/image.ts'
 import type { BrokerSecurity } from '../security/broker-security.ts'
 
 /**
- * Call it once the node has caught up with the metadata. Resolves when the current stores are in use; later changes follow. The first
- * reload is not checked for compatibility, because the node may have missed the steps in between.
+ * Reloads the node's TLS key stores and trust stores, now and whenever its dynamic config changes. Call it once the node has caught up
+ * with the metadata. Resolves after the first reload. Later reloads check that the new stores are compatible with the old ones. The
+ * first one does not, because the node may have missed the changes in between.
  */
 export function watchKeyStoreConfigs({ stores }: BrokerSecurity, metadata: MetadataView, nodeId: number): Promise<void> {
   stores.caughtUp()
@@ -12,9 +13,10 @@ export function watchKeyStoreConfigs({ stores }: BrokerSecurity, metadata: Metad
   return stores.renew({ checksCompatibility: false })
 }
 
-export function onOwnConfigChange(metadata: MetadataView, nodeId: number, changed: () => void): () => void {
+/** Calls `onChange` whenever this node's dynamic broker config changes. Returns a function that unsubscribes. */
+export function onOwnConfigChange(metadata: MetadataView, nodeId: number, onChange: () => void): () => void {
   const key = configKey(resourceTypes.broker, String(nodeId))
   return metadata.subscribe(({ changedConfigKeys }) => {
-    if (changedConfigKeys.has(key)) changed()
+    if (changedConfigKeys.has(key)) onChange()
   })
 }

@@ -1,11 +1,11 @@
 import { brokerConfigEntry } from '../../kafka/model/broker-config-table.ts'
 import type { SecurityProtocol } from './security-protocol.ts'
 
-/** The properties about TLS and sign-in, as one listener has them. */
+/** The TLS and SASL properties that are in effect for one listener. */
 export interface ListenerSettings {
   readonly name: string
   readonly protocol: SecurityProtocol
-  /** The value set for the listener and the mechanism, otherwise for the listener, for the broker, or Kafka's default. */
+  /** Returns the most specific value: that for the listener and SASL mechanism, for the listener, for the broker, or Kafka's default. */
   value(property: string, mechanism?: string): string | null
   /** The full name under which that value was set; undefined for the default. */
   source(property: string, mechanism?: string): string | undefined
@@ -14,21 +14,21 @@ export interface ListenerSettings {
 export const hasTls = (protocol: SecurityProtocol): boolean => protocol === 'SSL' || protocol === 'SASL_SSL'
 export const hasSasl = (protocol: SecurityProtocol): boolean => protocol.startsWith('SASL')
 
-/** The name of a property for one listener, or for one of its mechanisms. */
+/** Returns the name of a property for one listener or one of its mechanisms, such as `listener.name.client.plain.sasl.jaas.config`. */
 export const prefixed = (listener: string, property: string, mechanism?: string): string =>
   `listener.name.${listener}.${mechanism === undefined ? '' : `${mechanism}.`}`.toLowerCase() + property
 
-/** `valueOf` returns what was set under exactly that name. */
+/** Resolves the properties of a listener. `getConfigured` returns the value that the broker's config has under exactly that name. */
 export function listenerSettings(
   name: string,
   protocol: SecurityProtocol,
-  valueOf: (fullName: string) => string | undefined,
+  getConfigured: (fullName: string) => string | undefined,
 ): ListenerSettings {
   const source: ListenerSettings['source'] = (property, mechanism) => {
-    // KIP-684: clients that sign in with SASL need a certificate only where their own listener says so.
+    // KIP-684: a SASL_SSL listener does not inherit the broker-wide `ssl.client.auth`. Everything else is inherited.
     const isInherited = property !== 'ssl.client.auth' || protocol !== 'SASL_SSL'
     const names = [prefixed(name, property, mechanism), prefixed(name, property), ...(isInherited ? [property] : [])]
-    return names.find(fullName => valueOf(fullName) !== undefined)
+    return names.find(fullName => getConfigured(fullName) !== undefined)
   }
   return {
     name,
@@ -36,7 +36,7 @@ export function listenerSettings(
     source,
     value(property, mechanism) {
       const fullName = source(property, mechanism)
-      return (fullName === undefined ? brokerConfigEntry(property)?.fallback : valueOf(fullName)) ?? null
+      return (fullName === undefined ? brokerConfigEntry(property)?.fallback : getConfigured(fullName)) ?? null
     },
   }
 }

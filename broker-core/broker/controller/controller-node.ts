@@ -24,8 +24,8 @@ interface ControllerOptions {
   readonly metadata: MetadataLoader
   readonly defaults: ControllerDefaults
   /**
-   * The records that this node's directory was formatted with, for the first active controller of the cluster. Undefined: the
-   * newest features.
+   * The records that this node's directory was formatted with, for the first active controller of the cluster to write. If this is
+   * undefined, the cluster starts with the newest feature levels.
    */
   readonly bootstrap?: readonly MetadataRecord[] | undefined
   readonly clock: Clock
@@ -33,18 +33,18 @@ interface ControllerOptions {
   readonly random: Random
   readonly digest: Digest
   readonly logger: Logger
-  /** Without it, only silence shows that a broker has ended. */
+  /** Detects at once that a broker's process has ended. Without it, the controller only notices when the session expires. */
   readonly watch?: BrokerWatch
 }
 
 /**
- * The controller of one node, around the decisions. Call it before `raft.start()`. It becomes active when this node leads the
- * quorum and knows everything that was committed. From then on `perform` decides on an image of its own, ahead of the committed
- * one.
+ * Starts the KRaft controller of one node. Call it before `raft.start()`. It becomes active when this node leads the quorum and knows
+ * everything that was committed. From then on, `perform` runs a request's `decide` function, appends the metadata records that it
+ * returns, and replies once they are committed. `decide` sees a metadata image that includes uncommitted records.
  */
 export function startController(options: ControllerOptions): Controller {
   const { raft, clock } = options
-  let active: Active | undefined
+  let active: ActiveController | undefined
   let isStopped = false
   const resign = (): void => {
     active?.resign()
@@ -56,24 +56,24 @@ export function startController(options: ControllerOptions): Controller {
     leaderChanged(leaderId, epoch) {
       resign()
       if (leaderId !== raft.nodeId || isStopped) return
-      active = new Active(options, epoch)
+      active = new ActiveController(options, epoch)
       active.begin()
     },
   })
   return {
     isActive: () => active !== undefined,
     async perform<Reply>(decide: (state: ControllerState) => ControllerDecision<Reply>): Promise<Reply | undefined> {
-      const own = active
-      if (own === undefined) return undefined
-      const { records, reply, kraftVersion } = decide(own.state())
+      const controller = active
+      if (controller === undefined) return undefined
+      const { records, reply, kraftVersion } = decide(controller.state())
       if (kraftVersion !== undefined) {
-        const why = raft.upgradeKRaftVersion(kraftVersion, { isTrial: false })
-        assert(why === undefined, `controller: kraft.version was not upgraded: ${why}`)
+        const upgradeProblem = raft.upgradeKRaftVersion(kraftVersion, { isTrial: false })
+        assert(upgradeProblem === undefined, `controller: kraft.version was not upgraded: ${upgradeProblem}`)
       }
       // A response without records waits too, because it may be based on records that are not committed yet.
-      const lastOffset = records.length === 0 ? raft.logEndOffset - 1 : own.append(records)
+      const lastOffset = records.length === 0 ? raft.logEndOffset - 1 : controller.append(records)
       if (lastOffset === undefined) return undefined
-      return (await raft.whenCommitted(lastOffset, own.epoch)) ? reply : undefined
+      return (await raft.whenCommitted(lastOffset, controller.epoch)) ? reply : undefined
     },
     heartbeatReceived(request) {
       const { brokerId, brokerEpoch, currentMetadataOffset } = request
@@ -93,27 +93,29 @@ export function startController(options: ControllerOptions): Controller {
  * How long live brokers have to contact a new controller. After that, a refused connection counts against a broker that has not
  * been in contact.
  */
-const greetingMs = 120
+const firstContactTimeoutMs = 120
+
+const unknownMetadataOffset = -1
 
 /** State that exists only on the active controller: the image including uncommitted records, sessions, watches, timers. */
-class Active {
+class ActiveController {
   readonly epoch: number
   readonly sessions: SessionBook
   /** Brokers that have sent a heartbeat to this controller in this epoch. */
   readonly inContact = new Set<number>()
-  readonly #sinceMs: number
+  readonly #activeSinceMs: number
   image: MetadataImage
   readonly #options: ControllerOptions
   /** By broker: the watched registration, and how to end the watch. */
   readonly #watches = new Map<number, { readonly brokerEpoch: number; cancel(): void }>()
   #cancelExpiry: CancelTimer = () => {}
   #cancelBalance: CancelTimer = () => {}
-  #isOver = false
+  #hasResigned = false
 
   constructor(options: ControllerOptions, epoch: number) {
     this.epoch = epoch
     this.#options = options
-    this.#sinceMs = options.clock.monotonicMs()
+    this.#activeSinceMs = options.clock.monotonicMs()
     this.image = options.metadata.image()
     this.sessions = openSessions({
       sessionTimeoutMs: options.defaults.sessionTimeoutMs,
@@ -128,15 +130,15 @@ class Active {
     if (!this.image.features.has('metadata.version')) {
       this.append(bootstrapRecords(bootstrap, defaults))
     }
-    this.#watchSessions()
-    this.#watchProcesses()
-    this.#watchBalance()
+    this.#scheduleSessionExpiry()
+    this.#updateProcessWatches()
+    this.#scheduleLeaderBalancing()
   }
 
   resign(): void {
     const { raft, logger } = this.#options
     logger.write('info', 'controller.resigned', { node: raft.nodeId, epoch: this.epoch })
-    this.#isOver = true
+    this.#hasResigned = true
     this.#cancelExpiry()
     this.#cancelBalance()
     for (const watch of this.#watches.values()) watch.cancel()
@@ -169,38 +171,39 @@ class Active {
     if (lastOffset === undefined) return undefined
     const { brokers } = this.image
     this.image = evolveImage(this.image, records, { offset: lastOffset + 1, epoch: this.epoch })
-    for (const record of records) this.#note(record, lastOffset)
-    if (this.image.brokers !== brokers) this.#watchProcesses()
+    for (const record of records) this.#updateSessions(record, lastOffset)
+    if (this.image.brokers !== brokers) this.#updateProcessWatches()
     return lastOffset
   }
 
-  #note(record: MetadataRecord, lastOffset: number): void {
+  #updateSessions(record: MetadataRecord, lastOffset: number): void {
     if (record.type === 'RegisterBrokerRecord' || record.type === 'UnregisterBrokerRecord') this.sessions.forget(record.brokerId)
     if (record.type !== 'BrokerRegistrationChangeRecord') return
+    // In this record, `inControlledShutdown: 1` begins a controlled shutdown, and `fenced: -1` unfences the broker.
     if (record.inControlledShutdown === 1) this.sessions.shutdownDecided(record.brokerId, lastOffset)
     if (record.fenced === -1) {
-      this.sessions.renew(record.brokerId, -1, this.#options.clock.monotonicMs())
-      this.#watchSessions()
+      this.sessions.renew(record.brokerId, unknownMetadataOffset, this.#options.clock.monotonicMs())
+      this.#scheduleSessionExpiry()
     }
   }
 
-  /** REPL-20. One timer for the moment when the first session may expire; heartbeats do not change it. */
-  #watchSessions(): void {
+  /** REPL-20: sets one timer for the earliest time at which a session can expire. Heartbeats do not reset the timer. */
+  #scheduleSessionExpiry(): void {
     const { clock, timers } = this.#options
     this.#cancelExpiry()
-    const nextMs = this.sessions.nextExpiryMs(this.image)
-    if (nextMs === undefined) return
-    this.#cancelExpiry = timers.after(Math.max(1, nextMs - clock.monotonicMs()), () => {
-      if (this.#isOver) return
-      this.#expireSessions(clock.monotonicMs() - nextMs)
-      this.#watchSessions()
+    const nextExpiryMs = this.sessions.nextExpiryMs(this.image)
+    if (nextExpiryMs === undefined) return
+    this.#cancelExpiry = timers.after(Math.max(1, nextExpiryMs - clock.monotonicMs()), () => {
+      if (this.#hasResigned) return
+      this.#expireSessions(clock.monotonicMs() - nextExpiryMs)
+      this.#scheduleSessionExpiry()
     })
   }
 
   #expireSessions(lateMs: number): void {
     const { clock, defaults } = this.#options
     const nowMs = clock.monotonicMs()
-    // This process was paused. Heartbeats of that time may still wait to be read, so silence proves nothing.
+    // A very late timer means that this process was paused. Heartbeats may still be waiting to be read, so all sessions start afresh.
     if (lateMs > defaults.sessionTimeoutMs * lateTimerShare) this.sessions.renewAll(nowMs)
     for (const brokerId of this.sessions.expired(this.image, nowMs)) this.#fence(brokerId, 'session-expired')
   }
@@ -213,8 +216,8 @@ class Active {
     this.append(fenceRecords(this.state(), broker))
   }
 
-  /** One watch for each broker that is not fenced, except this node itself. */
-  #watchProcesses(): void {
+  /** Keeps one watch on each unfenced broker other than this node, and fences a broker as soon as its process is gone. */
+  #updateProcessWatches(): void {
     const { raft, watch } = this.#options
     if (watch === undefined) return
     for (const [brokerId, watched] of this.#watches) {
@@ -226,9 +229,10 @@ class Active {
     for (const { brokerId, brokerEpoch, fenced, endpoints } of this.image.brokers.values()) {
       const [endpoint] = endpoints
       if (fenced || brokerId === raft.nodeId || endpoint === undefined || this.#watches.has(brokerId)) continue
+      // The callback runs when a connection is refused. `wasReached` says whether an earlier connection succeeded.
       const cancel = watch.watch(endpoint, wasReached => {
-        const isSame = !this.#isOver && this.#watches.get(brokerId)?.brokerEpoch === brokerEpoch
-        if (isSame && (wasReached || this.#isSilent(brokerId))) this.#fence(brokerId, 'process-gone')
+        const isStillWatched = !this.#hasResigned && this.#watches.get(brokerId)?.brokerEpoch === brokerEpoch
+        if (isStillWatched && (wasReached || this.#hasMissedFirstContact(brokerId))) this.#fence(brokerId, 'process-gone')
       })
       this.#watches.set(brokerId, { brokerEpoch, cancel })
     }
@@ -238,19 +242,19 @@ class Active {
    * Live brokers contact a new controller at once. A broker that does not, and cannot be reached, ended together with the old
    * controller.
    */
-  #isSilent(brokerId: number): boolean {
-    return !this.inContact.has(brokerId) && this.#options.clock.monotonicMs() - this.#sinceMs > greetingMs
+  #hasMissedFirstContact(brokerId: number): boolean {
+    return !this.inContact.has(brokerId) && this.#options.clock.monotonicMs() - this.#activeSinceMs > firstContactTimeoutMs
   }
 
-  /** LEAD-02. */
-  #watchBalance(): void {
+  /** LEAD-02: periodically moves leaderships back to the preferred replicas. */
+  #scheduleLeaderBalancing(): void {
     const { defaults, timers } = this.#options
     if (defaults.leaderBalanceIntervalMs === undefined) return
     this.#cancelBalance = timers.after(defaults.leaderBalanceIntervalMs, () => {
-      if (this.#isOver) return
+      if (this.#hasResigned) return
       const records = balanceRecords(this.state())
       if (records.length > 0) this.append(records)
-      this.#watchBalance()
+      this.#scheduleLeaderBalancing()
     })
   }
 }

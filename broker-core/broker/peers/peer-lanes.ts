@@ -1,20 +1,25 @@
 import { type BrokerPeers, brokerPeers, type BrokerPeersOptions } from './broker-peers.ts'
 
 /**
- * Several connections to each broker, for requests that may wait there: a connection answers in order, so one that waits would hold
- * up those behind it. A request takes the first connection with the fewest under way, and a connection is opened only then.
+ * Sends requests to other brokers over several connections each. A broker responds in order, so on a single connection, a request that
+ * waits would hold up those behind it. Each *lane* has at most one connection per broker, which is opened on demand. A request takes the
+ * first lane with the fewest requests in flight to its broker.
  */
 export function peerLanes(options: BrokerPeersOptions, laneCount: number): BrokerPeers {
-  const lanes = Array.from({ length: laneCount }, () => ({ peers: brokerPeers(options), underWay: new Map<number, number>() }))
+  // `underWay` counts a lane's requests in flight, by broker id.
+  const lanes = Array.from({ length: laneCount }, () => ({
+    peers: brokerPeers(options),
+    underWay: new Map<number, number>(),
+  }))
   return {
     async ask(nodeId, api, request, versionMax) {
-      const load = (lane: (typeof lanes)[number]): number => lane.underWay.get(nodeId) ?? 0
-      const lane = lanes.reduce((best, other) => (load(other) < load(best) ? other : best))
-      lane.underWay.set(nodeId, load(lane) + 1)
+      const countInFlight = (lane: (typeof lanes)[number]): number => lane.underWay.get(nodeId) ?? 0
+      const lane = lanes.reduce((best, other) => (countInFlight(other) < countInFlight(best) ? other : best))
+      lane.underWay.set(nodeId, countInFlight(lane) + 1)
       try {
         return await lane.peers.ask(nodeId, api, request, versionMax)
       } finally {
-        lane.underWay.set(nodeId, load(lane) - 1)
+        lane.underWay.set(nodeId, countInFlight(lane) - 1)
       }
     },
     close() {

@@ -1,7 +1,6 @@
 // The broker's side of its lifecycle (KIP-631), like Kafka's BrokerLifecycleManager. The broker registers with the active
 // controller (`starting`), catches up with the metadata while it is fenced (`recovery`), is unfenced (`running`), and finally
-// requests a controlled shutdown. Heartbeats are periodic, but events that the controller should know of trigger one at once. Ids
-// such as REPL-19 refer to docs/rules.
+// requests a controlled shutdown. Heartbeats are periodic, but events that the controller should know of trigger one at once.
 
 import { resourceTypes } from '../../kafka/model/config-values.ts'
 import { assert } from '../../kafka/base/assert.ts'
@@ -177,7 +176,7 @@ class Registration implements RunningRegistration {
         this.#brokerEpoch = response.brokerEpoch
         this.#state = 'recovery'
         env.logger.write('info', 'broker.registered', { broker: nodeId, epoch: this.#brokerEpoch })
-        // The broker epoch is the offset of the registration record. A heartbeat can unfence the broker only after it has applied that record.
+        // The broker epoch is the offset of the registration record. A heartbeat can unfence the broker only after applying it.
         await metadata.whenAtLeast(this.#brokerEpoch + 1, timeoutMs)
         return this.#sendHeartbeat()
       }

@@ -5,6 +5,7 @@ import { errorName } from '../../kafka/model/kafka-errors.ts'
 import type { RequestOf } from '../../kafka/protocol/api.ts'
 import { assignReplicasToDirs } from '../../kafka/protocol/messages/73-assign-replicas-to-dirs.ts'
 
+/** The log directory that this broker has chosen for one of its replicas. */
 export interface DirectoryChoice {
   readonly topicId: string
   readonly partition: number
@@ -22,39 +23,41 @@ interface DirectoryChoicesOptions {
 
 /** KIP-858: reports to the controller which directory holds a replica, so that it knows what is lost with a disk. */
 interface DirectoryChoices {
-  /** Replaces an older report on the same replica that was not sent yet. */
+  /** Queues a choice to be reported. It replaces an older choice for the same replica that has not been sent yet. */
   chosen(choice: DirectoryChoice): void
   close(): void
 }
 
 const retryMs = 500
-const perRequestMax = 2_000
+const choicesPerRequestMax = 2_000
 
-/** One request is in flight; later reports wait for the next one. Bounded by the number of replicas of this broker. */
+/** Sends one request at a time, and later choices wait for the next one. The queue has at most one entry per replica. */
 export function directoryChoices(options: DirectoryChoicesOptions): DirectoryChoices {
-  const waiting = new Map<string, DirectoryChoice>()
-  let isBusy = false
+  const unsent = new Map<string, DirectoryChoice>()
+  let isSending = false
+  /** `isAsked` is set once `close` has been called. */
   const closing = { isAsked: false }
   let cancelRetry: CancelTimer = () => {}
 
-  async function pump(): Promise<void> {
-    isBusy = true
-    while (waiting.size > 0 && !closing.isAsked) {
-      const sent = [...waiting.values()].slice(0, perRequestMax)
-      for (const choice of sent) waiting.delete(keyOf(choice))
-      if (await send(options, sent)) continue
-      for (const choice of sent) if (!waiting.has(keyOf(choice))) waiting.set(keyOf(choice), choice)
+  async function sendUnsent(): Promise<void> {
+    isSending = true
+    while (unsent.size > 0 && !closing.isAsked) {
+      const batch = [...unsent.values()].slice(0, choicesPerRequestMax)
+      for (const choice of batch) unsent.delete(keyOf(choice))
+      if (await send(options, batch)) continue
+      // The request failed, so its choices are queued again, unless a newer one has arrived in the meantime.
+      for (const choice of batch) if (!unsent.has(keyOf(choice))) unsent.set(keyOf(choice), choice)
       await new Promise<void>(resolve => (cancelRetry = options.timers.after(retryMs, resolve)))
     }
-    isBusy = false
+    isSending = false
   }
   return {
     chosen(choice) {
-      waiting.set(keyOf(choice), choice)
-      // Waits for other reports of the same turn of the event loop.
-      if (!isBusy && !closing.isAsked) {
-        isBusy = true
-        void Promise.resolve().then(pump)
+      unsent.set(keyOf(choice), choice)
+      if (!isSending && !closing.isAsked) {
+        isSending = true
+        // Sending is deferred, so that choices that are made together share a request.
+        void Promise.resolve().then(sendUnsent)
       }
     },
     close() {
@@ -65,23 +68,23 @@ export function directoryChoices(options: DirectoryChoicesOptions): DirectoryCho
 }
 
 /**
- * Returns false when the request must be sent again. When the controller refuses a single partition, it was deleted or moved, as
+ * Returns false if the request must be sent again. Errors for single partitions are ignored: such a partition was deleted or moved, as
  * newer metadata will show.
  */
 async function send(options: DirectoryChoicesOptions, choices: readonly DirectoryChoice[]): Promise<boolean> {
   const { brokerId, controller, logger, timeoutMs } = options
-  const request = { brokerId, brokerEpoch: options.brokerEpoch(), directories: directoriesOf(choices) }
+  const request = { brokerId, brokerEpoch: options.brokerEpoch(), directories: groupByDirectoryAndTopic(choices) }
   try {
-    const answer = await controller.send(assignReplicasToDirs, request, { timeoutMs })
-    if (answer.errorCode === 0) return true
-    logger.write('warn', 'replica-directories.refused', { broker: brokerId, error: errorName(answer.errorCode) })
+    const response = await controller.send(assignReplicasToDirs, request, { timeoutMs })
+    if (response.errorCode === 0) return true
+    logger.write('warn', 'replica-directories.refused', { broker: brokerId, error: errorName(response.errorCode) })
   } catch (error) {
     logger.write('debug', 'replica-directories.send-failed', { broker: brokerId, error: String(error) })
   }
   return false
 }
 
-function directoriesOf(choices: readonly DirectoryChoice[]): RequestOf<typeof assignReplicasToDirs>['directories'] {
+function groupByDirectoryAndTopic(choices: readonly DirectoryChoice[]): RequestOf<typeof assignReplicasToDirs>['directories'] {
   const byDirectory = new Map<string, Map<string, { partitionIndex: number }[]>>()
   for (const { directoryId, topicId, partition } of choices) {
     const topics = byDirectory.get(directoryId) ?? new Map<string, { partitionIndex: number }[]>()

@@ -1,36 +1,36 @@
 import { ByPartition } from '../../kafka/model/by-partition.ts'
 import type { TopicPartition } from '../../kafka/model/ids.ts'
 
-/** Where the offsets of a partition go on after a test cluster has been reset. */
+/** Resetting a test cluster deletes all records, but offsets don't restart at 0. This is the offset at which a partition continues. */
 export interface ContinuedOffset extends TopicPartition {
   readonly offset: number
   /** True while the reset creates the topic again: its new log begins at `offset`. */
   readonly startsNewLog: boolean
-  /** The share groups whose members read it through the reset. */
+  /** The share groups whose members keep consuming the partition during the reset. */
   readonly shareGroupIds?: readonly string[]
 }
 
 /**
- * A test cluster is reset under running consumers. One that is behind would get OFFSET_OUT_OF_RANGE, jump to the end of the log and
- * miss the first records of the next test. So it is served from the start of the log instead, as if the records had been compacted.
- * Empty in all other clusters.
+ * Remembers where the last reset of a test cluster left each partition. Consumers may keep running during a reset. One with lag would get
+ * OFFSET_OUT_OF_RANGE, jump to the end of the log and miss the first records of the next test. So the broker serves it from the log start
+ * instead, as if the records had been compacted. A cluster that was never reset has no entries.
  */
 export class ContinuedOffsets {
-  #all = new ByPartition<ContinuedOffset>()
+  #byPartition = new ByPartition<ContinuedOffset>()
 
   replace(offsets: readonly ContinuedOffset[]): void {
-    this.#all = new ByPartition()
-    for (const it of offsets) this.#all.set(it.topic, it.partition, it)
+    this.#byPartition = new ByPartition()
+    for (const it of offsets) this.#byPartition.set(it.topic, it.partition, it)
   }
 
-  /** Whether only resets have removed records. Those that a test deletes itself are out of range, as in Kafka. */
+  /** Whether the log start is still where a reset left it. If the test itself has deleted records since, the usual error applies. */
   isStartCausedByReset({ topic, partition }: TopicPartition, logStartOffset: number): boolean {
-    return logStartOffset <= (this.#all.get(topic, partition)?.offset ?? -1)
+    return logStartOffset <= (this.#byPartition.get(topic, partition)?.offset ?? -1)
   }
 
-  /** The first offset of a log that is created now. */
+  /** Returns the first offset for a new log: the continued offset if a reset is recreating its topic, and otherwise 0. */
   startOfNewLog({ topic, partition }: TopicPartition): number {
-    const continued = this.#all.get(topic, partition)
+    const continued = this.#byPartition.get(topic, partition)
     return continued?.startsNewLog === true ? continued.offset : 0
   }
 }

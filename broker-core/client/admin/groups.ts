@@ -7,7 +7,7 @@ import { type Outcome, KafkaClientError, outcomeOf, throwOnError } from '../clie
 import type { KafkaClient, RetryOptions } from '../kafka-client.ts'
 import { signalOf } from './controller-call.ts'
 
-/** The type of a group. `consumer` is that of KIP-848; `unknown` is a type that is newer than this client. */
+/** The type of a group. `consumer` is the protocol of KIP-848; `unknown` is a type that is newer than this client. */
 export type GroupType = 'classic' | 'consumer' | 'share' | 'streams' | 'unknown'
 
 export interface ListedGroup {
@@ -31,26 +31,27 @@ export interface GroupListing {
 /** Lists all groups by asking every broker for those that it coordinates. Throws only if none responds. */
 export async function listGroups(client: KafkaClient, options: RetryOptions = {}): Promise<GroupListing> {
   const { brokers } = await client.refresh([], options)
-  const answers = await Promise.all([...brokers.keys()].map(brokerId => groupsAt(client, brokerId, options)))
-  const silentBrokers = answers.flatMap(it => ('error' in it ? [it] : []))
-  if (silentBrokers.length === answers.length && silentBrokers[0] !== undefined) throw silentBrokers[0].error
-  const groups = answers.flatMap(it => ('groups' in it ? it.groups : []))
-  return { groups: distinct(groups), silentBrokers }
+  const listings = await Promise.all([...brokers.keys()].map(brokerId => listGroupsAtBroker(client, brokerId, options)))
+  const silentBrokers = listings.flatMap(it => ('error' in it ? [it] : []))
+  if (silentBrokers.length === listings.length && silentBrokers[0] !== undefined) throw silentBrokers[0].error
+  const groups = listings.flatMap(it => ('groups' in it ? it.groups : []))
+  return { groups: deduplicateAndSort(groups), silentBrokers }
 }
 
-type Answer = { readonly groups: readonly ListedGroup[] } | GroupListing['silentBrokers'][number]
+type BrokerListing = { readonly groups: readonly ListedGroup[] } | GroupListing['silentBrokers'][number]
 
-/** Repeats the request while the broker is still loading groups. */
-async function groupsAt(client: KafkaClient, brokerId: number, options: RetryOptions): Promise<Answer> {
+/** Lists the groups that one broker coordinates, or returns its error. Retries while the broker is still loading groups. */
+async function listGroupsAtBroker(client: KafkaClient, brokerId: number, options: RetryOptions): Promise<BrokerListing> {
   try {
     const groups = await client.retry(
       async () => {
+        // A request with only default values has no filters.
         const body = listGroupsApi.request.zero
         const reply = await client.send(listGroupsApi, body, { to: 'broker', nodeId: brokerId }, signalOf(options))
         throwOnError(reply.errorCode, { api: listGroupsApi.name, broker: `broker ${brokerId}` })
         return reply.groups.map(it => ({
           groupId: it.groupId,
-          type: groupTypeOf(it.groupType),
+          type: parseGroupType(it.groupType),
           protocolType: it.protocolType,
           state: it.groupState,
           coordinatorId: brokerId,
@@ -65,7 +66,7 @@ async function groupsAt(client: KafkaClient, brokerId: number, options: RetryOpt
   }
 }
 
-const describedAtOnce = 500
+const groupsPerDescribeMax = 500
 
 /** Before Kafka 2.6 (KIP-518), only DescribeGroups reports the state. It stays empty if the user may not describe the group. */
 async function addMissingStates(
@@ -76,8 +77,8 @@ async function addMissingStates(
 ): Promise<readonly ListedGroup[]> {
   const ids = groups.filter(group => group.state === '').map(group => group.groupId)
   const states = new Map<string, string>()
-  for (let at = 0; at < ids.length; at += describedAtOnce) {
-    const body = { groups: ids.slice(at, at + describedAtOnce), includeAuthorizedOperations: false }
+  for (let at = 0; at < ids.length; at += groupsPerDescribeMax) {
+    const body = { groups: ids.slice(at, at + groupsPerDescribeMax), includeAuthorizedOperations: false }
     const reply = await client.send(describeGroups, body, { to: 'broker', nodeId }, signalOf(options)).catch(() => undefined)
     if (reply === undefined) break
     for (const group of reply.groups) if (group.errorCode === 0) states.set(group.groupId, group.groupState)
@@ -88,11 +89,11 @@ async function addMissingStates(
 const groupTypes: readonly GroupType[] = ['classic', 'consumer', 'share', 'streams']
 
 /** Depending on their version, brokers write `Classic` or `classic`. Those that report no type have only classic groups. */
-const groupTypeOf = (text: string): GroupType =>
+const parseGroupType = (text: string): GroupType =>
   text === '' ? 'classic' : (groupTypes.find(type => type === text.toLowerCase()) ?? 'unknown')
 
-/** While a coordinator moves, two brokers may list the same group. Either answer will do. */
-function distinct(groups: readonly ListedGroup[]): readonly ListedGroup[] {
+/** While a coordinator moves, two brokers may list the same group. Either entry will do. */
+function deduplicateAndSort(groups: readonly ListedGroup[]): readonly ListedGroup[] {
   const byId = new Map(groups.map(group => [group.groupId, group]))
   return [...byId.values()].sort((a, b) => (a.groupId < b.groupId ? -1 : 1))
 }
@@ -108,9 +109,9 @@ export function deleteGroups(
       const result = await client.retry(async () => {
         const destination = { to: 'coordinator', of: 'group', key: groupId } as const
         const reply = await client.send(deleteGroupsApi, { groupsNames: [groupId] }, destination, signalOf(options))
-        const only = reply.results[0]
-        throwIfCoordinatorMoved(only?.errorCode ?? -1, groupId)
-        return only
+        const groupResult = reply.results[0]
+        throwIfCoordinatorMoved(groupResult?.errorCode ?? -1, groupId)
+        return groupResult
       }, options)
       return { groupId, ...outcomeOf(result?.errorCode ?? -1, result?.errorMessage) }
     }),
@@ -139,7 +140,7 @@ const coordinatorErrors: ReadonlySet<KafkaErrorName> = new Set([
   'COORDINATOR_LOAD_IN_PROGRESS',
 ])
 
-/** Throws errors that go away when the right coordinator is answers. */
+/** Throws if the coordinator has moved or is not ready, so that the caller's retry loop tries again. Other errors are ignored. */
 export function throwIfCoordinatorMoved(code: number, group: string): void {
   const error = errorName(code)
   if (coordinatorErrors.has(error)) throw new KafkaClientError(error, { group })

@@ -23,7 +23,7 @@ export interface MembershipEvents {
   onError(error: KafkaClientError): void
 }
 
-/** Group membership with one of the two protocols. */
+/** Group membership with either the classic protocol or the consumer protocol (KIP-848). */
 export interface GroupMembership {
   identity(): GroupMemberIdentity
   /** Joins the group, sends heartbeats and takes part in rebalances until the signal aborts. Rejects with permanent errors. */
@@ -34,10 +34,10 @@ export interface GroupMembership {
   leave(reason?: string): Promise<void>
 }
 
-const nameOf = ({ topic, partition }: TopicPartition): string => `${partition} ${topic}`
+const toKey = ({ topic, partition }: TopicPartition): string => `${partition} ${topic}`
 
-/** Partitions of `some` that are not in `others`. */
-export function without(some: readonly TopicPartition[], others: readonly TopicPartition[]): readonly TopicPartition[] {
-  const names = new Set(others.map(nameOf))
-  return some.filter(it => !names.has(nameOf(it)))
+/** Returns the partitions that are not in `excluded`. */
+export function without(partitions: readonly TopicPartition[], excluded: readonly TopicPartition[]): readonly TopicPartition[] {
+  const excludedKeys = new Set(excluded.map(toKey))
+  return partitions.filter(it => !excludedKeys.has(toKey(it)))
 }

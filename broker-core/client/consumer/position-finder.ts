@@ -13,13 +13,17 @@ export interface FinderSettings {
   readonly isolation: IsolationLevel
 }
 
-/** Finds the positions of new partitions: the committed offset, or the one that `auto.offset.reset` defines. */
+/**
+ * Finds the positions of new partitions: the committed offset, or the one that `auto.offset.reset` defines.
+ * A `Reading` is the consumer's state for one partition. Its `turn` increases with each seek.
+ */
 export class PositionFinder {
   readonly #client: KafkaClient
   readonly #settings: FinderSettings
   readonly #positions: Positions
   readonly #callbacks: { readonly found: () => void; readonly onError: (error: KafkaClientError) => void }
   readonly #cancel = new Canceller()
+  /** The partitions whose position is being looked up. */
   readonly #pending = new Set<Reading>()
 
   constructor(
@@ -37,17 +41,18 @@ export class PositionFinder {
   /** Starts a request for all partitions without a position. */
   findCommitted(): void {
     const missing = this.#positions.all().filter(it => it.position === undefined && !this.#pending.has(it))
-    if (missing.length > 0) void this.#find(missing, this.#settings.groupId)
+    if (missing.length > 0) void this.#lookUp(missing, this.#settings.groupId)
   }
 
-  /** Called when the position is outside of the log. */
+  /** Applies `auto.offset.reset`. Called when the position is outside of the log. */
   reset(reading: Reading): void {
     this.#positions.seek(reading, undefined)
-    void this.#find([reading], null)
+    void this.#lookUp([reading], /* groupId */ null)
   }
 
-  async #find(readings: readonly Reading[], groupId: string | null): Promise<void> {
-    const turns = readings.map(it => it.turn)
+  /** Looks up the positions and seeks to them. Without a group id, committed offsets are ignored. */
+  async #lookUp(readings: readonly Reading[], groupId: string | null): Promise<void> {
+    const turnsAtRequest = readings.map(it => it.turn)
     for (const reading of readings) this.#pending.add(reading)
     const { offsetReset, isolation } = this.#settings
     const request = { groupId, isolation, offsetReset: offsetResetAt(offsetReset, this.#client.env.clock.nowMs()) }
@@ -55,24 +60,27 @@ export class PositionFinder {
       const found = await startPositions(this.#client, { ...request, signal: this.#cancel.signal }, readings)
       readings.forEach((reading, index) => {
         const start = found.find(it => it.topic === reading.topic && it.partition === reading.partition)
-        if (start !== undefined && reading.turn === turns[index]) this.#positions.seek(reading, start.offset)
+        // If the application has called `seek` in the meantime, its position wins.
+        if (start !== undefined && reading.turn === turnsAtRequest[index]) this.#positions.seek(reading, start.offset)
       })
     } catch (error) {
       if (this.#cancel.signal.aborted) return
       this.#callbacks.onError(
         error instanceof KafkaClientError ? error : new KafkaClientError('UNKNOWN_SERVER_ERROR', {}, String(error), error),
       )
-      if (error instanceof KafkaClientError && isCurable(error)) return await this.#findLater(readings, groupId)
+      // Retry if an operator can fix the cause, for example by adding an ACL.
+      if (error instanceof KafkaClientError && isCurable(error)) return await this.#retryAfterBackoff(readings, groupId)
     }
     for (const reading of readings) this.#pending.delete(reading)
     this.#callbacks.found()
   }
 
-  async #findLater(readings: readonly Reading[], groupId: string | null): Promise<void> {
+  async #retryAfterBackoff(readings: readonly Reading[], groupId: string | null): Promise<void> {
     await pause(this.#client.env.timers, this.#client.settings.backoff.maxMs, this.#cancel.signal).catch(() => undefined)
     for (const reading of readings) this.#pending.delete(reading)
-    const missing = readings.filter(it => it.position === undefined && this.#positions.find(it) === it)
-    if (missing.length > 0 && !this.#cancel.signal.aborted) void this.#find(missing, groupId)
+    const isStillAssigned = (reading: Reading) => this.#positions.find(reading) === reading
+    const missing = readings.filter(it => it.position === undefined && isStillAssigned(it))
+    if (missing.length > 0 && !this.#cancel.signal.aborted) void this.#lookUp(missing, groupId)
   }
 
   stop(): void {

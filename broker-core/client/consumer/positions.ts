@@ -5,17 +5,18 @@ import type { PartitionRecords } from './partition-records.ts'
 export interface Reading extends TopicPartition {
   /** The offset of the next record that `poll` returns. Undefined until it is known. */
   position: number | undefined
-  /** The offset of the next fetch. */
+  /** The offset of the next fetch. -1 while the position is unknown. */
   fetchFrom: number
   /** Fetched records after `position`, in order. */
   readonly fetched: PartitionRecords[]
   isPaused: boolean
-  /** The replica to read from instead of the leader, until then (KIP-392). */
+  /** The replica to fetch from instead of the leader, until `untilMs` (KIP-392). */
   preferred: { readonly brokerId: number; readonly untilMs: number } | undefined
+  /** The partition is not fetched before this monotonic time, as a backoff after an error. */
   notBeforeMs: number
-  /** Increased when the program seeks to another offset, so that responses to earlier requests are ignored. */
+  /** Counts the seeks, so that responses to requests from before the last seek can be ignored. */
   turn: number
-  /** The turn of the running request; -1 if there is none. */
+  /** The value of `turn` when the fetch in flight was sent; -1 if there is none. */
   requestedInTurn: number
 }
 
@@ -48,7 +49,7 @@ export class Positions {
     for (const it of partitions) this.#readings.delete(partitionName(it.topic, it.partition))
   }
 
-  /** Undefined if the position has to be looked up. */
+  /** Moves to an offset, and discards the prefetched records. An undefined offset means that the position has to be looked up. */
   seek(reading: Reading, offset: number | undefined): void {
     reading.turn++
     reading.position = offset
@@ -57,7 +58,7 @@ export class Positions {
     reading.notBeforeMs = 0
   }
 
-  /** Moves the partition to the end of the order, because its records were just returned. */
+  /** Moves the partition to the end of `all()`. Called after its records were returned, so that the other partitions come first. */
   moveToEnd(reading: Reading): void {
     const name = partitionName(reading.topic, reading.partition)
     this.#readings.delete(name)

@@ -19,13 +19,13 @@ export interface ClientProperties {
   readonly 'retry.backoff.ms'?: number
   readonly 'retry.backoff.max.ms'?: number
   /**
-   * Receives one warning for each kind of trouble after which the client tries again: `console`, or an object with the same method
-   * `warn`. Null: none.
+   * Receives one warning for each kind of error that the client retries. Pass `console`, or another object with a `warn` method.
+   * Null turns the warnings off.
    */
   readonly logger?: Logger | null
 }
 
-const addresses: PropertyRule<string> = {
+const bootstrapServersRule: PropertyRule<string> = {
   fallback: '',
   read(given) {
     try {
@@ -40,8 +40,9 @@ const addresses: PropertyRule<string> = {
 const isLogger = (given: unknown): given is Logger | null =>
   given === null || (typeof given === 'object' && typeof (given as Partial<Logger>).warn === 'function')
 
+/** How each property is validated. The first argument is the default, and the second one of `wholeNumber` is the minimum. */
 export const clientRules: Rules<ClientProperties> = {
-  'bootstrap.servers': addresses,
+  'bootstrap.servers': bootstrapServersRule,
   'client.id': textProperty(''),
   'request.timeout.ms': wholeNumber(30_000, 1),
   'default.api.timeout.ms': wholeNumber(60_000, 1),
@@ -77,15 +78,15 @@ export const propertiesWithoutEffect: ReadonlySet<string> = new Set([
 
 export type Security = Pick<ClientOptions, 'tls' | 'sasl'>
 
-/** `name` is used for clients without a `client.id`, so that the cluster shows what they are. */
-export function clientOptionsOf(values: Values<ClientProperties>, security: Security, name: string): ClientOptions {
+/** Converts validated properties to client options. `defaultClientId` is used without a `client.id`, so that the client has a name. */
+export function clientOptionsOf(values: Values<ClientProperties>, security: Security, defaultClientId: string): ClientOptions {
   const bootstrap = values['bootstrap.servers']
   if (bootstrap === '')
     throw new KafkaClientError('INVALID_CONFIG', {}, 'bootstrap.servers is missing: give host:port of a broker.')
-  return { ...security, ...connectionOptionsOf(values), bootstrap, clientId: values['client.id'] || name }
+  return { ...security, ...connectionOptionsOf(values), bootstrap, clientId: values['client.id'] || defaultClientId }
 }
 
-/** Limits and pauses of connections and requests. */
+/** Returns the timeouts, the retry backoff and the logger. */
 export function connectionOptionsOf(values: Omit<Values<ClientProperties>, 'bootstrap.servers' | 'client.id'>) {
   return {
     connectTimeoutMs: values['socket.connection.setup.timeout.ms'],

@@ -1,4 +1,4 @@
-/** First in, first out. However many there are, adding and taking cost the same. */
+/** A first-in, first-out queue in which `push` and `shift` take amortized constant time, unlike `shift` on a large array. */
 export class Fifo<T> {
   #items: T[] = []
   /** Items before this index have been taken. */
@@ -27,7 +27,7 @@ export class Fifo<T> {
     return item
   }
 
-  /** Takes all. */
+  /** Empties the queue, and returns its items. */
   clear(): readonly T[] {
     const all = this.#items.slice(this.#next)
     this.#items = []

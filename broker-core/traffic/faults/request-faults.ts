@@ -1,3 +1,6 @@
+// Injects faults into client requests: it delays or drops responses, returns errors, duplicates records, or leaves a connection silent.
+// A request that a fault is applied to is a *hit*. `takeHit` counts one, and returns false once the fault's `count` is used up.
+// `passOn` hands a request frame to the next fault, and finally to the broker, and returns the reply.
 import type { Env } from '../../kafka/env/env.ts'
 import { apisByKey } from '../../kafka/protocol/registry.ts'
 import type { ReplyChunks } from '../../kafka/wire/reply-slots.ts'
@@ -38,16 +41,17 @@ export interface FaultContext {
   /** Undefined on the bootstrap port of a proxy. */
   readonly brokerId: number | undefined
   readonly topicNames: TopicNames
-  /** For the journal. */
+  /** The topologies of Kafka Streams applications, for the journal in which a scenario records requests. */
   readonly topologies?: StreamsTopologies
-  /** Is told of each hit, so that the diagnosis judges what the client received. */
+  /** Is notified of each hit, so that the diagnosis knows what the client actually received. */
   readonly traffic?: { faultHit(peer: Connection, request: HitRequest, fault: Fault): void }
 }
 
 type Connection = Pick<Peer, 'isClosed'>
 
 /**
- * A Fetch can wait for records, so faults apply when it completes. Otherwise the first record after a new fault would escape that fault.
+ * Whether the frame starts with API key 1. A Fetch can wait for records, so faults are applied when it completes. Otherwise a Fetch that
+ * was already waiting when a fault began would deliver its records unaffected.
  */
 export const isFetch = (frame: Uint8Array): boolean => frame[1] === 1 && frame[0] === 0
 
@@ -57,8 +61,8 @@ export class RequestFaults {
   journal: JournalWriter | undefined
   readonly #env: Pick<Env, 'clock' | 'timers' | 'crc32c'>
   #faults: readonly ActiveFault[] = []
-  /** Each promise rejects when its connection is to be closed. */
-  readonly #silent = new Map<Connection, Promise<never>>()
+  /** Connections whose requests get no response. Each promise rejects when its connection is to be closed. */
+  readonly #silencedConnections = new Map<Connection, Promise<never>>()
   #isOn = false
 
   constructor(env: Pick<Env, 'clock' | 'timers' | 'crc32c'>) {
@@ -82,78 +86,84 @@ export class RequestFaults {
    * Takes a request frame without its size prefix. `passOn` is called synchronously or not at all, so requests keep their order; only a
    * `duplicate` fault calls it a second time. Throws or rejects with ClosedByFault. The caller must send replies in request order.
    */
-  handle(frame: Uint8Array, from: Connection, context: FaultContext, passOn: PassOn): PendingReply {
-    const silence = this.#silent.get(from)
+  handle(frame: Uint8Array, connection: Connection, context: FaultContext, passOn: PassOn): PendingReply {
+    const silence = this.#silencedConnections.get(connection)
     if (silence !== undefined) return silence
-    if (!isFetch(frame)) return this.#through(frame, from, context, passOn)
-    const answered = (reply: ReplyChunks) => (this.#isOn ? this.#through(frame, from, context, () => reply) : reply)
-    const answer = passOn(frame)
-    return answer instanceof Promise ? answer.then(answered) : answered(answer)
+    if (!isFetch(frame)) return this.#applyFaults(frame, connection, context, passOn)
+    const applyToReply = (reply: ReplyChunks) => (this.#isOn ? this.#applyFaults(frame, connection, context, () => reply) : reply)
+    const pendingReply = passOn(frame)
+    return pendingReply instanceof Promise ? pendingReply.then(applyToReply) : applyToReply(pendingReply)
   }
 
-  #through(frame: Uint8Array, from: Connection, context: FaultContext, passOn: PassOn): PendingReply {
+  #applyFaults(frame: Uint8Array, connection: Connection, context: FaultContext, passOn: PassOn): PendingReply {
     const header = tryReadHeader(frame)
     const api = header && apisByKey.get(header.apiKey)?.name
     if (header === undefined || api === undefined || api.startsWith('Sasl')) return passOn(frame)
     const clientId = header.clientId ?? ''
-    // The group comes first, so that the fault also learns its members from requests that it does not hit.
-    const chosen = this.#faults.filter(
+    // `matchesGroup` also records which clients are in the fault's group, so it runs first, even for requests that the fault does not hit.
+    const matchingFaults = this.#faults.filter(
       it => matchesGroup(it, frame, api, clientId) && matchesRequest(it.fault, api, clientId, context),
     )
-    const through = (next: PassOn, active: ActiveFault): PassOn => {
-      return given => this.#apply(active, matchRequest(given, active, from, context, next), from) ?? next(given)
+    // The faults form a chain that ends in `passOn`. Each one either handles the request or leaves it to the next.
+    const wrapWithFault = (next: PassOn, active: ActiveFault): PassOn => {
+      return passedFrame =>
+        this.#apply(active, matchRequest(passedFrame, active, connection, context, next), connection) ?? next(passedFrame)
     }
-    return chosen.reduceRight(through, passOn)(frame)
+    return matchingFaults.reduceRight(wrapWithFault, passOn)(frame)
   }
 
   #updateIsOn(): void {
-    this.#isOn = this.#faults.length > 0 || this.#silent.size > 0
+    this.#isOn = this.#faults.length > 0 || this.#silencedConnections.size > 0
   }
 
   /** Returns null if the fault does not affect the request. */
-  #apply(active: ActiveFault, request: MatchedRequest | undefined, from: Connection): Promise<ReplyChunks> | null {
+  #apply(active: ActiveFault, request: MatchedRequest | undefined, connection: Connection): Promise<ReplyChunks> | null {
     if (request === undefined) return null
     const { fault } = active
     if (fault.error !== undefined) return injectError(request, fault)
+    // The APIs in `failedReads`, such as Fetch and Metadata, may name a topic only in their response.
     if (fault.topic !== undefined && failedReads.has(request.api))
-      return Promise.resolve(request.passOn(request.frame)).then(reply => this.#afterRead(active, request, reply, from))
+      return Promise.resolve(request.passOn(request.frame)).then(reply =>
+        this.#disturbIfTopicNamed(active, request, reply, connection),
+      )
     if (!namesTopic(fault, request, request.body, 'request')) return null
     if (fault.duplicate === true) return Promise.resolve(writeTwice(request, this.#env.crc32c))
     if (!request.takeHit()) return null
     if (fault.lose === 'request') throw new ClosedByFault()
-    if (fault.silent === true) return this.#silence(active, from)
-    return Promise.resolve(request.passOn(request.frame)).then(reply => this.#disturbResponse(active, reply, from))
+    if (fault.silent === true) return this.#silence(active, connection)
+    return Promise.resolve(request.passOn(request.frame)).then(reply => this.#disturbResponse(active, reply, connection))
   }
 
-  #afterRead(active: ActiveFault, request: MatchedRequest, reply: ReplyChunks, from: Connection): PendingReply {
+  #disturbIfTopicNamed(active: ActiveFault, request: MatchedRequest, reply: ReplyChunks, connection: Connection): PendingReply {
     if (reply === undefined) return reply
     const { fault } = active
     const response = decodeReply(request, reply)
     const isNamed = namesTopic(fault, request, request.body, 'request') || namesTopic(fault, request, response, 'response')
-    return isNamed && request.takeHit() ? this.#disturbResponse(active, reply, from) : reply
+    return isNamed && request.takeHit() ? this.#disturbResponse(active, reply, connection) : reply
   }
 
   /** Drops, withholds or delays the response to a request that was hit. */
-  async #disturbResponse(active: ActiveFault, reply: ReplyChunks, from: Connection): Promise<ReplyChunks> {
+  async #disturbResponse(active: ActiveFault, reply: ReplyChunks, connection: Connection): Promise<ReplyChunks> {
     if (active.fault.lose !== undefined) throw new ClosedByFault()
-    if (active.fault.silent === true) return await this.#silence(active, from)
-    if (reply !== undefined) await delayByFault(active, delayMsOf(active.fault), this.#env, () => from.isClosed())
+    if (active.fault.silent === true) return await this.#silence(active, connection)
+    if (reply !== undefined) await delayByFault(active, delayMsOf(active.fault), this.#env, () => connection.isClosed())
     return reply
   }
 
-  /** The connection is closed when the fault ends, because it has permanently lost a response. */
-  #silence(active: ActiveFault, from: Connection): Promise<never> {
-    const silence = delayByFault(active, faultDurationMs(active.fault), this.#env, () => from.isClosed()).then(() => {
-      this.#silent.delete(from)
+  /** Stops responding on a connection. It is closed when the fault ends, because it has permanently lost a response. */
+  #silence(active: ActiveFault, connection: Connection): Promise<never> {
+    const silence = delayByFault(active, faultDurationMs(active.fault), this.#env, () => connection.isClosed()).then(() => {
+      this.#silencedConnections.delete(connection)
       this.#updateIsOn()
       throw new ClosedByFault()
     })
-    this.#silent.set(from, silence)
+    this.#silencedConnections.set(connection, silence)
     this.#updateIsOn()
     return silence
   }
 }
 
+/** Returns the fault in the form that applies to requests, or `[]` if it has none. A slow follower is a delay of its Fetch requests. */
 function asRequestFault(active: ActiveFault): ActiveFault[] {
   const { broker, follower, ...rest } = active.fault
   if (follower !== undefined) return [{ ...active, fault: { ...rest, api: 'Fetch', client: `broker-${broker}-fetcher-*` } }]
@@ -162,9 +172,11 @@ function asRequestFault(active: ActiveFault): ActiveFault[] {
 }
 
 function matchesRequest(fault: Fault, api: string, clientId: string, { brokerId }: FaultContext): boolean {
+  // A fault that names no API or no broker matches all of them.
   if ((fault.api ?? api) !== api || (fault.broker ?? brokerId) !== brokerId) return false
-  // Duplicates in its input are what an application must cope with, so this fault also hits a scenario's feed.
+  // Faults normally spare the scenario's own producer. A duplicate fault does not, since it must put duplicates into the app's input.
   if (fault.duplicate === true && fault.client === undefined && clientId === feedingClient) return true
+  // A fault for one topic can match only the APIs whose messages list topics.
   return (fault.topic === undefined || topicLists[api] !== undefined) && matchesClient(fault.client, clientId)
 }
 
@@ -172,7 +184,7 @@ function matchesRequest(fault: Fault, api: string, clientId: string, { brokerId 
 function matchRequest(
   frame: Uint8Array,
   active: ActiveFault,
-  from: Connection,
+  connection: Connection,
   context: FaultContext,
   passOn: PassOn,
 ): MatchedRequest | undefined {
@@ -187,12 +199,13 @@ function matchRequest(
     matchesTopic: part => topic === undefined || nameOfPart(part, context.topicNames) === topic,
     takeHit() {
       const isHit = takeHit(active)
-      if (isHit) context.traffic?.faultHit(from, decoded, active.fault)
+      if (isHit) context.traffic?.faultHit(connection, decoded, active.fault)
       return isHit
     },
   }
 }
 
+/** Whether the request or response body mentions the fault's topic. Always true for a fault without a topic. */
 function namesTopic(fault: Fault, { api, matchesTopic }: MatchedRequest, body: Body, side: 'request' | 'response'): boolean {
   return fault.topic === undefined || partsOf(body, [topicLists[api.name]?.[side] ?? []].flat()).some(matchesTopic)
 }
@@ -217,13 +230,16 @@ function writeTwice(request: MatchedRequest, crc32c: Crc32c): PendingReply {
   })
 }
 
+/** Keeps the partitions for which the original request has succeeded. With acks=0 there is no reply, and all are kept. */
 function filterAccepted(copies: Topics, request: MatchedRequest, reply: ReplyChunks): Topics {
   if (reply === undefined) return copies
   const { responses } = decodeReply(request, reply) as ResponseOf<typeof produce>
   return copies.map(topic => {
-    const answers = responses.find(({ name, topicId }) => name === topic.name && topicId === topic.topicId)?.partitionResponses
-    const written = new Set(answers?.filter(it => it.errorCode === 0).map(it => it.index))
-    return { ...topic, partitionData: topic.partitionData.filter(({ index }) => written.has(index)) }
+    const partitionResponses = responses.find(
+      ({ name, topicId }) => name === topic.name && topicId === topic.topicId,
+    )?.partitionResponses
+    const acceptedPartitions = new Set(partitionResponses?.filter(it => it.errorCode === 0).map(it => it.index))
+    return { ...topic, partitionData: topic.partitionData.filter(({ index }) => acceptedPartitions.has(index)) }
   })
 }
 

@@ -1,3 +1,5 @@
+// API handlers for the learning features: labs, failure scenarios, and the sample shop, a demo application that produces and consumes
+// orders. A `Watched` value is one whose changes can be streamed to the UI.
 import { localConnection } from '../../connections/connections.ts'
 import { toFailure } from '../../base/failures.ts'
 import type { HandlersOf } from '../../base/calls/handlers.ts'
@@ -10,14 +12,14 @@ import type { ScenarioRunView } from '../../contract/views/scenarios.ts'
 import { findRegistryAddress, getRegistries } from '../worker-pool.ts'
 import { demoSchemas } from '../../connections/registry/demo-schemas.ts'
 
-/** The labs and the scenarios are large, and most users of the sample shop never open them. */
+/** Loads the code of the labs on demand, because it is large and most users never open them. */
 export async function loadLabHandlers({ mainFolder, practice, onClose }: Workbench): Promise<HandlersOf<'labs'>> {
   const labs = (await import('../../learning/labs/lab-handlers.ts')).labHandlers(mainFolder, practice)
   onClose(() => labs.close())
   return labs.handlers
 }
 
-/** Every window watches for a running scenario, which must not load their code. */
+/** Loads the code of the scenarios on first use. `scenarios.watch` works without it, because every window calls that. */
 export function scenarioHandlers(workbench: Workbench): HandlersOf<'scenarios'> {
   const view = watched<ScenarioRunView | null>(null)
   const load = once(() => loadScenarios(workbench, view))
@@ -53,9 +55,10 @@ const getShops = oncePer((workbench: Workbench) => {
   // Only the local cluster gets demo schemas, because the registries of other clusters are shared.
   const schemas = demoSchemas(() => getRegistries(workbench).find(localConnection)?.client)
   const shops = new Map<string, { readonly shop: SampleShop; readonly closed: AbortController }>()
-  const entryOf = (connection: string) => {
-    const known = shops.get(connection)
-    if (known !== undefined) return known
+  const getOrCreateEntry = (connection: string) => {
+    const existingEntry = shops.get(connection)
+    if (existingEntry !== undefined) return existingEntry
+    // Throws if there is no such connection.
     clusters.client(connection)
     const shop = createSampleShop({
       client: () => clusters.client(connection),
@@ -73,6 +76,7 @@ const getShops = oncePer((workbench: Workbench) => {
   }
   clusters.onClosed((connection, replaced) => {
     const entry = shops.get(connection)
+    // If the cluster was replaced, as by a reset, the shop is kept. Otherwise its connection was edited or removed.
     if (replaced !== undefined) return void entry?.shop.followReplacement(replaced)
     shops.delete(connection)
     void entry?.shop.pause()
@@ -82,41 +86,41 @@ const getShops = oncePer((workbench: Workbench) => {
     // Do not wait for the consumers to leave their groups: the local brokers stop at the same moment and would not respond.
     for (const { shop } of shops.values()) void shop.pause().catch(() => undefined)
   })
-  return entryOf
+  return getOrCreateEntry
 })
 
 export function shopHandlers(workbench: Workbench): HandlersOf<'sampleShop'> {
   const { clusters } = workbench
-  const entryOf = getShops(workbench)
-  const shopOf = (connection: string): SampleShop => entryOf(connection).shop
+  const getOrCreateEntry = getShops(workbench)
+  const getShop = (connection: string): SampleShop => getOrCreateEntry(connection).shop
   return {
     async *'sampleShop.watch'({ connection }, { signal }) {
       // A connection that was edited gets a new shop.
       while (!signal.aborted) {
-        const { shop, closed } = entryOf(connection)
+        const { shop, closed } = getOrCreateEntry(connection)
         yield* shop.view.read(AbortSignal.any([signal, closed.signal]))
       }
     },
     async 'sampleShop.start'({ connection, ordersPerSecond }) {
-      const writable = clusters.whileWritable(connection)
-      const shop = shopOf(connection)
+      const writableSignal = clusters.whileWritable(connection)
+      const shop = getShop(connection)
       await shop.start(ordersPerSecond)
-      // Topics and groups stay, because deleting them would change the cluster, too.
-      const pause = () => void shop.pause(toFailure(writable.reason))
-      if (writable.aborted) pause()
-      else writable.addEventListener('abort', pause, { once: true })
+      // Pause if the connection becomes read-only. The shop's topics and groups stay, because deleting them would be a write too.
+      const pause = () => void shop.pause(toFailure(writableSignal.reason))
+      if (writableSignal.aborted) pause()
+      else writableSignal.addEventListener('abort', pause, { once: true })
       return null
     },
     'sampleShop.rate'({ connection, ordersPerSecond }) {
-      shopOf(connection).changeRate(ordersPerSecond)
+      getShop(connection).changeRate(ordersPerSecond)
       return Promise.resolve(null)
     },
     async 'sampleShop.read'({ connection, isReading }) {
-      await shopOf(connection).read(isReading)
+      await getShop(connection).read(isReading)
       return null
     },
     async 'sampleShop.stop'({ connection }) {
-      await shopOf(connection).stop()
+      await getShop(connection).stop()
       return null
     },
   }

@@ -1,3 +1,5 @@
+// A connection's proxy is a local port that forwards to its cluster, so that faults can be injected into an application's requests.
+// A connection is *pinned* to the id of its cluster. `followPin` tells a running proxy that the pin has changed, or has found another id.
 import { parseBootstrap } from '../../../broker-core/client/client-options.ts'
 import { ConnectionProxies } from '../../chaos/proxy/connection-proxies.ts'
 import type { Workbench } from '../workbench.ts'
@@ -5,7 +7,7 @@ import type { HandlersOf } from '../../base/calls/handlers.ts'
 import { oncePer } from '../../base/once.ts'
 import { startControlledProxy } from '../control/proxy-control.ts'
 
-/** A proxy reaches its cluster in the same way as the connection's own client, so it stops when the connection is changed. */
+/** Returns the proxies of all connections, which are created once per workbench. */
 export const getProxies = oncePer((workbench: Workbench) => {
   const { connections, clusters, tunnels, pins, securityOf, reportProblem } = workbench
   const warn = (id: string, sentence: string) =>
@@ -22,6 +24,7 @@ export const getProxies = oncePer((workbench: Workbench) => {
       return await startControlledProxy({ ...target, isReadOnly, port }, host)
     },
   })
+  // A proxy uses the connection's settings, so it stops when the connection is edited or removed. It survives a replaced cluster.
   clusters.onClosed((id, replaced) => void (replaced === undefined ? proxies.stop(id) : proxies.followPin(id)))
   pins.onMismatch(id => void proxies.followPin(id))
   workbench.onClose(() => proxies.close())

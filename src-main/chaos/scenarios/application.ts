@@ -8,6 +8,9 @@ const endTimeoutMs = 2_000
 const stopTimeoutMs = 30_000
 const restartDelayMs = 1_000
 const pollIntervalMs = 20
+/** Signal 0 has no effect. It only tests whether a process exists. */
+const existenceCheck = 0
+const noGraceMs = 0
 
 export interface ApplicationExit {
   /** Such as "with status 1". */
@@ -20,6 +23,7 @@ export interface ApplicationExit {
 interface ApplicationOptions {
   readonly command: readonly string[]
   readonly variables: Readonly<Record<string, string>>
+  /** Kills the instances if this process dies. */
   readonly guard: Guard
   /** Called when an instance exits on its own. Returns whether to restart it. */
   onExit(exit: ApplicationExit): boolean
@@ -36,10 +40,11 @@ interface Instance {
 
 /** The instances of the application under test. Their output goes to stderr, because stdout has the report. */
 export class ScenarioApplication implements ApplicationControl {
+  /** When an instance last exited on its own and was scheduled to restart. */
   exitedAtMs: number | undefined
   readonly #options: ApplicationOptions
   readonly #instances = new Set<Instance>()
-  #restart: NodeJS.Timeout | undefined
+  #restartTimer: NodeJS.Timeout | undefined
   #newest: Instance | undefined
   #hasEnded = false
 
@@ -48,11 +53,11 @@ export class ScenarioApplication implements ApplicationControl {
   }
 
   get isRunning(): boolean {
-    return this.#restart !== undefined || this.#running().length > 0
+    return this.#restartTimer !== undefined || this.#listRunning().length > 0
   }
 
   get isNewestRunning(): boolean {
-    return this.#running().some(it => it === this.#newest)
+    return this.#listRunning().some(it => it === this.#newest)
   }
 
   start(number: number): void {
@@ -75,36 +80,38 @@ export class ScenarioApplication implements ApplicationControl {
   }
 
   async kill(): Promise<void> {
-    await this.#terminate(this.#running(), 0)
+    await this.#terminate(this.#listRunning(), noGraceMs)
   }
 
-  async stop(instances = this.#running()): Promise<void> {
+  async stop(instances = this.#listRunning()): Promise<void> {
     if (!(await this.#terminate(instances, stopTimeoutMs)) && !this.#hasEnded)
       this.#options.onNote(`The application did not exit within ${stopTimeoutMs / 1_000} s of SIGTERM, and was killed.`)
   }
 
+  /** Starts an instance beside the running ones, and returns a function that stops the older ones. */
   startSuccessor(): () => Promise<void> {
-    const old = this.#running()
-    this.start(Math.max(0, ...old.map(it => it.number)) + 1)
-    return () => this.stop(old)
+    const olderInstances = this.#listRunning()
+    this.start(Math.max(0, ...olderInstances.map(it => it.number)) + 1)
+    return () => this.stop(olderInstances)
   }
 
+  /** Suspends the running instances. When they are woken, they are zombies: they don't know that they may have been replaced. */
   freeze(): Zombie {
     this.#cancelRestart()
-    const frozen = this.#running()
+    const frozen = this.#listRunning()
     const instances = this.#instances
-    const change = (from: Instance['state'], to: Instance['state'], signal: NodeJS.Signals) => {
+    const changeState = (from: Instance['state'], to: Instance['state'], signal: NodeJS.Signals) => {
       for (const instance of frozen.filter(it => it.state === from)) {
         instance.state = to
         this.#signal(instance, signal)
       }
     }
-    change('running', 'frozen', 'SIGSTOP')
+    changeState('running', 'frozen', 'SIGSTOP')
     return {
       get isRunning() {
         return frozen.some(it => instances.has(it))
       },
-      wake: () => change('frozen', 'running', 'SIGCONT'),
+      wake: () => changeState('frozen', 'running', 'SIGCONT'),
     }
   }
 
@@ -114,20 +121,21 @@ export class ScenarioApplication implements ApplicationControl {
     await this.#terminate([...this.#instances], endTimeoutMs)
   }
 
-  #running(): Instance[] {
+  #listRunning(): Instance[] {
     return [...this.#instances].filter(it => it.state === 'running')
   }
 
   async #onExit(instance: Instance, number: number, status: number | null, signal: string | null): Promise<void> {
-    // A script may have left the application running in the background.
-    if (status === 0) while (instance.state !== 'ending' && this.#signal(instance, 0)) await pause(10 * pollIntervalMs)
+    // A script may have left the application running in the background, so wait until its whole process group has ended.
+    if (status === 0)
+      while (instance.state !== 'ending' && this.#signal(instance, existenceCheck)) await pause(10 * pollIntervalMs)
     if (instance.state === 'ending') return
     this.#discard(instance)
     const how = signal === null ? `with status ${status}` : `by ${signal}`
     if (!this.#options.onExit({ how, hasCrashed: status !== 0, wasLast: !this.isRunning })) return
     this.exitedAtMs = Date.now()
-    this.#restart = setTimeout(() => {
-      this.#restart = undefined
+    this.#restartTimer = setTimeout(() => {
+      this.#restartTimer = undefined
       this.start(number)
     }, restartDelayMs)
   }
@@ -137,22 +145,23 @@ export class ScenarioApplication implements ApplicationControl {
     this.#cancelRestart()
     for (const instance of instances) {
       instance.state = 'ending'
+      // A frozen process handles SIGTERM only after SIGCONT.
       if (graceMs > 0 && this.#signal(instance, 'SIGTERM')) this.#signal(instance, 'SIGCONT')
     }
-    const untilMs = performance.now() + graceMs
-    const isAlive = () => instances.some(it => this.#signal(it, 0))
-    while (isAlive() && performance.now() < untilMs) await pause(pollIntervalMs)
+    const graceDeadlineMs = performance.now() + graceMs
+    const isAlive = () => instances.some(it => this.#signal(it, existenceCheck))
+    while (isAlive() && performance.now() < graceDeadlineMs) await pause(pollIntervalMs)
     const isInTime = !isAlive()
     for (const instance of instances) this.#discard(instance)
     const hasExited = ({ child }: Instance) => child.pid === undefined || child.exitCode !== null || child.signalCode !== null
-    for (const limitMs = performance.now() + endTimeoutMs; !instances.every(hasExited) && performance.now() < limitMs; )
-      await pause(pollIntervalMs)
+    const killDeadlineMs = performance.now() + endTimeoutMs
+    while (!instances.every(hasExited) && performance.now() < killDeadlineMs) await pause(pollIntervalMs)
     return isInTime
   }
 
   #cancelRestart(): void {
-    clearTimeout(this.#restart)
-    this.#restart = undefined
+    clearTimeout(this.#restartTimer)
+    this.#restartTimer = undefined
   }
 
   /** Kills what is left of an instance, and forgets its process group, whose id may be reused. */
@@ -166,12 +175,15 @@ export class ScenarioApplication implements ApplicationControl {
     this.#options.guard.watch([...this.#instances].flatMap(it => it.child.pid ?? []))
   }
 
-  /** False if no process of the instance is left. On Windows, every real signal kills the process tree. */
+  /**
+   * Signals the instance's process group, and returns false if no process of it is left. Windows has no process groups: there, every real
+   * signal kills the process tree, and the result is always false.
+   */
   #signal(instance: Instance, signal: NodeJS.Signals | 0): boolean {
     const { pid, exitCode } = instance.child
     if (pid === undefined || !this.#instances.has(instance)) return false
     if (!hasProcessGroups) {
-      if (exitCode === null && signal !== 0) spawnSync('taskkill', ['/pid', String(pid), '/t', '/f'])
+      if (exitCode === null && signal !== existenceCheck) spawnSync('taskkill', ['/pid', String(pid), '/t', '/f'])
       return false
     }
     try {

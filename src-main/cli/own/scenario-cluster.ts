@@ -1,3 +1,4 @@
+// Runs failure scenarios from the CLI: each one starts a temporary cluster and the user's application, injects faults, and is reported on.
 import { allowWrites } from '../../../broker-core/client/write-guard.ts'
 import { versionOf } from '../../base/process/installation.ts'
 import { stopSignals } from '../../base/process/process-end.ts'
@@ -40,25 +41,29 @@ export async function runScenarios(
   const run = (named: NamedScenario) => runWithApplication(named, { mainFolder, options, input, signal })
   const [first] = scenarios
   const hasResultCommand = options.commands.result !== undefined
+  // A baseline is a run without faults, which shows the application's correct result. Without one, the scenarios are run directly.
   if (first === undefined || !(first.scenario.hasBaseline || hasResultCommand))
     return await runSuite(scenarios, run, { signal, write })
   const version = versionOf(mainFolder)
-  // Without --reset, an application may remember its input from one run to the next.
+  // Without --reset, an application may remember its input from one run to the next, so all runs must share the available records.
   const recordsMax = options.commands.reset === undefined && !hasResultCommand ? input?.size : undefined
   const { output } = options.names
   return await runWithBaseline(first, scenarios, { output, hasResultCommand, recordsMax, version, signal, run, write })
 }
 
 async function startScenarioCluster({ scenario }: NamedScenario, mainFolder: string, data: TemporaryData) {
+  // The guard kills the application and removes the folder if this process dies.
   const guard = startGuard(data.folder)
   const version = versionOf(mainFolder)
   const app = await openApp({
     brokers: scenario.brokers,
+    // Port 0 picks a free port.
     port: 0,
     registryPort: 0,
     dataDirectory: data.folder,
     overrides: { ...propertiesForTests, ...scenario.properties },
     open: undefined,
+    // The app runs without its desktop window.
     door: 'browser',
     version,
     runtime: `Node ${process.versions.node}`,
@@ -98,18 +103,20 @@ async function runWithApplication(named: NamedScenario, { mainFolder, options, i
     write(`${named.scenario.title}: the cluster is at ${brokers.bootstrap}.`)
     const registry = { ...addressInUrl(app.registryUrl ?? ''), writeGuard: allowWrites }
     await input?.registerSchemas(registry, folder)
+    // `input` has the user's own input records, if any were given.
     const loadSource = input && (() => input.createSource(registry, named.scenario.link))
     const group = options.names.group ?? listExpectedGroups(named.scenario)[0] ?? 'billing'
-    const own = { ...options, group, restarts: options.restarts || named.restartsAfterCrash === true }
-    const run = new ApplicationRun({ ...named, ...own, brokers, guard, variables, write, registry, loadSource })
-    const report = { ...(await outcomeOf(run, app, signal)), about: named.scenario.about, version }
+    const runOptions = { ...options, group, restarts: options.restarts || named.restartsAfterCrash === true }
+    const run = new ApplicationRun({ ...named, ...runOptions, brokers, guard, variables, write, registry, loadSource })
+    const report = { ...(await awaitOutcome(run, app, signal)), about: named.scenario.about, version }
     return { report, wasStarted: run.wasStarted, isSkipped: run.isSkipped, observed: run.observed }
   } finally {
     await close()
   }
 }
 
-async function outcomeOf(
+/** Waits until the run has ended or is interrupted, and returns its report with the findings about the cluster. */
+async function awaitOutcome(
   run: ApplicationRun,
   { cluster, api }: RunningApp,
   signal: AbortSignal,
@@ -125,6 +132,6 @@ async function outcomeOf(
   signal.removeEventListener('abort', interrupt)
   // Collect the findings while the application is still connected. Otherwise they would describe how we stopped it.
   const bridge = bridgeTo(api.dispatcher('cli'), 'scenario')
-  const found = signal.aborted ? undefined : await bridge.call('findings.all', { connection: 'local' }).catch(() => undefined)
-  return { ...(await run.finish()), findings: found?.map(reportedFinding) ?? null }
+  const findings = signal.aborted ? undefined : await bridge.call('findings.all', { connection: 'local' }).catch(() => undefined)
+  return { ...(await run.finish()), findings: findings?.map(reportedFinding) ?? null }
 }

@@ -24,9 +24,9 @@ export interface HttpAddress {
   readonly verify?: boolean | undefined
   /** Null uses the proxy from the environment variables, if any. */
   readonly proxy?: HttpProxy | null | undefined
-  /** The connection's tunnel and mappings. Ignored for a service that has its own proxy. */
+  /** The connection's tunnel and address mappings. Ignored for a service that has its own proxy. */
   readonly route?: ClientTunnel | undefined
-  /** Without a guard, all writes are rejected. */
+  /** Decides whether requests that change the service are allowed. Without a guard, they are all rejected. */
   readonly writeGuard?: WriteGuard
 }
 

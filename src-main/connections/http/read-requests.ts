@@ -3,7 +3,7 @@ interface Request {
   readonly headers?: Readonly<Record<string, string>>
 }
 
-/** A schema registry takes these lookups as POST, because they have a schema in the body. */
+/** Two read-only requests to a schema registry use POST: looking up a schema under `/subjects/NAME`, and testing its compatibility. */
 const registryLookups = [/^\/subjects\/[^/?]+(\?|$)/, /^\/compatibility\/subjects\//]
 
 /**

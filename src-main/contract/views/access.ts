@@ -37,7 +37,7 @@ export interface AccessView {
 
 /** What a user may do with one resource, from at least one address. */
 export interface VerdictView {
-  /** Includes implied operations. Just `ALL` if every operation is allowed. */
+  /** The allowed operations, including implied ones. Just `ALL` if every operation is allowed. */
   readonly allowed: readonly string[]
   /** A compact form: the allowed operations, and the exceptions that an ACL denies from every address. */
   readonly inShort: { readonly allowed: readonly string[]; readonly denied: readonly string[] }
@@ -45,7 +45,7 @@ export interface VerdictView {
   readonly acls: readonly number[]
 }
 
-/** Many resources share a verdict, so each one is listed only once. */
+/** What one user may do with each of the requested resources. Many resources share a verdict, so each verdict is listed only once. */
 export interface UserVerdicts {
   readonly principal: string
   readonly verdicts: readonly VerdictView[]
@@ -61,6 +61,7 @@ export interface QuotaView {
   readonly limits: Readonly<Record<string, number>>
 }
 
+/** A delegation token (KIP-48). */
 export interface TokenView {
   readonly tokenId: string
   /** A principal, as are `requester` and `renewers`. */

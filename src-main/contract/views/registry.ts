@@ -1,3 +1,4 @@
+// What the UI and the CLI show of a schema registry. A `level` is a compatibility level, such as `BACKWARD`.
 export type SchemaType = 'AVRO' | 'JSON' | 'PROTOBUF'
 
 /** The list of subjects, without details that need a request for each subject. */
@@ -93,6 +94,7 @@ export interface SchemaOutline {
 /** A version, formatted for reading. */
 export type OutlinedVersion = SchemaVersion & SchemaOutline
 
+/** A field that the user wants to add to a schema. */
 export interface NewField {
   readonly name: string
   readonly type: 'text' | 'integer' | 'number' | 'boolean'
@@ -118,7 +120,7 @@ export interface SchemaVerdict {
   readonly messages: readonly string[]
   /** The problems that can be located in the given text. */
   readonly places: readonly LocatedProblem[]
-  /** Null if none is needed, or none is known. */
+  /** A suggested fix. Null if none is needed, or none is known. */
   readonly repair: SchemaRepair | null
 }
 
@@ -128,7 +130,7 @@ export interface LocatedProblem {
   readonly from: number
   readonly to: number
   readonly message: string
-  /** As in `SchemaProblem`. Both are empty if the text is not a schema. */
+  /** `rule` and `path` are as in `SchemaProblem`. Both are empty if the text is not a schema. */
   readonly rule: string
   readonly path: string
 }
@@ -140,7 +142,10 @@ export interface SchemaRepair {
 }
 
 export interface RepairStep {
-  /** `keep` brings back a removed field, `keepValues` removed symbols, `restore` the earlier form of a field. `drop` removes a new one. */
+  /**
+   * `keep` brings back a removed field, and `keepValues` removed enum symbols. `restore` returns a field to its earlier form.
+   * `optional` makes a field optional, and `drop` removes a new field.
+   */
   readonly kind: 'keep' | 'keepValues' | 'restore' | 'optional' | 'drop'
   readonly field: string
   readonly values: readonly string[]
@@ -172,6 +177,7 @@ export interface RecordsFit {
   readonly checked: number
   /** Those that could not be compared, with the reason for the newest. */
   readonly unchecked?: { readonly records: number; readonly reason: string }
+  /** How many of the checked records cannot be read with the schema. */
   readonly misfits: number
   /** Why records don't match, most frequent first, at most 8. A record may have several causes. */
   readonly causes: readonly { readonly cause: string; readonly records: number }[]
@@ -185,7 +191,7 @@ export interface RecordMisfit {
   readonly partition: number
   readonly offset: number
   readonly problem: string
-  /** Its rarest cause. */
+  /** Of this record's causes, the one that the fewest records share. */
   readonly cause: string
   /** The beginning of the decoded key or value. */
   readonly preview: string
@@ -195,6 +201,7 @@ export interface SchemaUses {
   readonly uses: readonly SchemaUse[]
   /** The number of topics searched. */
   readonly topics: number
+  /** Parts that could not be read. */
   readonly missing: readonly string[]
 }
 

@@ -1,6 +1,8 @@
+// A *slice* is a selection of a cluster's records, with their schemas, configs and committed offsets. It is either imported into the local
+// cluster, or saved to a file, called a *bundle*. *Masking* replaces sensitive data in the records on the way.
 import type { SliceContents, SlicedGroup } from '../slice-contents.ts'
 
-/** What a slice would contain. Nothing was written. */
+/** What a slice would contain, before it is taken. */
 export interface SlicePreview {
   readonly topics: readonly PreviewedTopic[]
   /** All groups with committed offsets in these topics. */
@@ -37,7 +39,10 @@ export interface BundleView extends SliceSummary {
 
 /** Sent several times a second. The last item has `report`. */
 export interface SliceProgress {
-  /** `planning` includes the first pass of masking. `describing` fetches schemas, configs and committed offsets. `placing` is the import into the local cluster, if that is the target. */
+  /**
+   * `planning` includes the first pass of masking. `describing` fetches schemas, configs and committed offsets. `placing` is the import
+   * into the local cluster, if that is the target.
+   */
   readonly phase: 'planning' | 'reading' | 'describing' | 'placing' | 'done'
   /** The records that are in the slice so far. */
   readonly records: number
@@ -45,7 +50,7 @@ export interface SliceProgress {
   readonly fraction: number | null
   /** An upper bound for `records`; null if unknown, such as when selecting by key. */
   readonly recordsTotal: number | null
-  /** Read from the source so far. */
+  /** The bytes that have been read from the source so far. */
   readonly bytes: number
   readonly tookMs: number
   /** One of the last records that were read. */
@@ -57,12 +62,13 @@ export interface RecentRecord {
   readonly topic: string
   readonly partition: number
   readonly offset: number
+  /** The record as it is in the source. */
   readonly before: ShownRecord
-  /** Null without masking. */
+  /** The record after masking; null if the slice is not masked. */
   readonly after: ShownRecord | null
 }
 
-/** Decoded, and truncated if long. Structured formats are shown as JSON. */
+/** A record's key and value, decoded, and truncated if long. Structured formats are shown as JSON. */
 export interface ShownRecord {
   readonly key: string | null
   readonly value: string | null

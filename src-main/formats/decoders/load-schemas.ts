@@ -11,7 +11,10 @@ import { glueKey, type SchemaKey } from './schemas/schema-keys.ts'
 import { isSchema, type Schemas } from './schemas/schemas.ts'
 import type { RecordToDecode } from './topic-format/guess.ts'
 
-/** Loads the schemas of records, and remembers their envelopes. Returns false if a schema could not be loaded. */
+/**
+ * Loads the schemas of records, and caches their envelopes in `partStates`, which has the decoding state of the keys and of the values.
+ * `choice` has the user's decoders and the registries. Returns false if a schema could not be loaded.
+ */
 export async function loadSchemas(
   choice: DecodingChoice,
   partStates: readonly PartState[],
@@ -77,6 +80,7 @@ function addUncachedPart(
   // The schema id is visible only after the steps that the user chose, such as decoding Base64.
   const bytes = reader.preprocess(storedBytes, record)
   if (bytes === undefined) return
+  // `framing` is set if the bytes or the headers name a schema of the schema registry.
   const framing = detectFraming(choice, part, bytes, record)
   const glueSchema = findGlueSchema(choice, bytes)
   if (framing !== undefined) referenced.registryKeys.push(framing.schema)

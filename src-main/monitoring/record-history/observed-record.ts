@@ -1,4 +1,6 @@
-// Prepares a record's evidence for the questions about its groups: merges the brokers' traffic, and matches connections to consumers.
+// A step in building the history of one record, which tells which groups have fetched and committed it. The *evidence* is all the raw data
+// that was collected about the record. This merges the requests that each broker saw for its partition (the *traffic*), and works out
+// which group each fetching connection belongs to, since a Fetch request names no group.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { type GroupConsumer, matchConsumers } from './match-consumers.ts'
 import { type FetchConnection, mergeTraffic, type PartitionTraffic } from './partition-traffic.ts'

@@ -1,3 +1,5 @@
+// When two topics are compared, their records are matched by a *link*: the key, a field that the user chooses, or the whole content.
+// This file hashes a record's link, so that the comparison can match hashes instead of keeping the links themselves.
 import { randomInt } from 'node:crypto'
 import type { LogRecord } from '../../formats/log-record.ts'
 import { type CanonicalValue, createFieldReader } from '../search/record-field.ts'
@@ -30,7 +32,10 @@ export class LinkHash {
     return this.#mix(bytes.length)
   }
 
-  /** Each half feeds the other. Otherwise two prefixes that collide in one half would do so with every suffix. */
+  /**
+   * Adds a 32-bit word to the hash. The new `low` and `high` each depend on both old halves. Otherwise two inputs that collide in one half
+   * would keep colliding there, whatever is appended to them.
+   */
   #mix(word: number): this {
     const low = scramble(scramble(this.low ^ word, 0x85eb_ca6b), 0xc2b2_ae35)
     const high = scramble(scramble(this.high ^ word, 0x7feb_352d), 0x846c_a68b)
@@ -40,13 +45,13 @@ export class LinkHash {
   }
 }
 
-/** Needs two rounds: after one, a difference in the highest byte changes so few bits that the next word can cancel it. */
+/** Spreads the bits of a word. It is applied twice: after one round, the next word could cancel a difference in the highest byte. */
 function scramble(word: number, multiplier: number): number {
   const product = Math.imul(word, multiplier)
   return product ^ (product >>> 15)
 }
 
-/** Puts the link of a record into the hash. Returns false if the record has none. Throws DecodeError. */
+/** Overwrites `hash` with the hash of the record's link. Returns false if the record has no link. Throws DecodeError. */
 export type LinkHasher = (partition: number, record: LogRecord, hash: LinkHash) => boolean
 
 export const hashContentLink: LinkHasher = (_, { key, value, headers }, hash) => {
@@ -70,7 +75,10 @@ export function createFieldHasher(field: string, fields: RecordFields): LinkHash
   }
 }
 
-/** Drops the quotes of strings, so that the number 7 in a value equals the text 7 in a key or header. A JSON null is no link. */
+/**
+ * Turns the values of a field, in which strings have JSON quotes, into a link. The quotes of a single string are dropped, so that the
+ * number 7 in a value equals the text 7 in a key or header. Returns null if the field is missing or a JSON null.
+ */
 export function toLinkText(values: readonly CanonicalValue[]): string | null {
   const [value] = values
   if (values.length > 1) return values.join(', ')

@@ -32,7 +32,7 @@ export function compileCondition(condition: Condition, context: ConditionSetting
   const literalFilter = anyOf(condition.literals.map(words => allOf(compileWords(words, context))))
   const keyMatcher = compileNamedKeys(condition, context)
   const filter = anyOf([compileFieldTest(condition, context, keyMatcher), literalFilter])
-  // The screen must also pass the binary encodings of those keys.
+  // `widen` makes the screen also pass the keys that the condition names, when they are in a binary encoding.
   const operandScreen = keyMatcher.widen(createOperandScreen(condition, context))
   const screen = everyScreen([operandScreen, filter.screen])
   return { filter: { ...filter, screen }, literalFilter }
@@ -63,7 +63,7 @@ function createOperandScreen({ field, test, literals }: Condition, { caseSensiti
   const word = pieces.find(piece => verbatimPattern.test(piece) && isInEverySpelling(piece))
   if (word === undefined) return undefined
   const isInRecordBytes = field.root === 'key' || field.root === 'value' || field.root === 'header'
-  // The length of an array, and the value of a header that has none, are not spelled out.
+  // An array's length, and the `null` of a header without a value, do not appear in the record's bytes.
   const isComputed = /^null$/i.test(word) || ('steps' in field && field.steps.at(-1) === 'length')
   return isInRecordBytes && !isComputed ? textScreen(word, { in: 'any', caseSensitive }) : undefined
 }
@@ -89,6 +89,7 @@ function compileFieldTest(condition: Condition, context: ConditionSettings, keyM
   const read = createConditionReader(field, context.fields)
   const passes = compileValueTest(test, field, context)
   const doValuesPass = combineValueTests(test, passes)
+  // A whole key, value or header is compared in every form in which the user may have seen it. Undefined for other fields.
   const listShownForms = createShownFormsReader(condition, context.decoding)
   const isExclusion = test.kind === 'none'
   return {
@@ -109,7 +110,7 @@ function compileFieldTest(condition: Condition, context: ConditionSettings, keyM
 
 type Passes = (value: JsonToken) => boolean
 
-/** One passing value is enough, except that an absence or an exclusion must hold for all values. */
+/** A path can select several values. One passing value is enough, except that an absence or an exclusion must hold for all values. */
 function combineValueTests(test: Condition['test'], passes: Passes): (values: readonly JsonToken[]) => boolean {
   if (test.kind === 'absent') return values => values.every(passes)
   if (test.kind === 'none') return values => values.length > 0 && values.every(passes)

@@ -184,6 +184,7 @@ function toProgress(state: ScanState, { isDone }: { readonly isDone: boolean }):
   const damaged = search.damaged.summary()
   const remaining = [...state.rounds.remaining(), ...laterRanges]
   const offsetsDone = offsetsTotal - countOffsets(remaining)
+  // A range's `done` is the offset up to which it has been searched. The reader advances it, and so does `beforePause` above.
   const nextOffsets = new Map(state.currentRanges.map(({ partition, done }) => [partition, done]))
   return {
     kind: 'progress',

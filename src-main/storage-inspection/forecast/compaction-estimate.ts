@@ -1,27 +1,29 @@
 import type { Cleanable } from '../../../broker-core/broker/storage/compaction/cleanable.ts'
 import type { CompactionEstimate } from '../../contract/views/forecast.ts'
 
-interface Part {
+/** A number of records, and the number of distinct keys among them. */
+interface KeyCounts {
   readonly records: number
   readonly keys: number
 }
 
-const nothing: Part = { records: 0, keys: 0 }
+const noCounts: KeyCounts = { records: 0, keys: 0 }
 
 /**
- * Estimates what a compaction pass removes from the part of the log that has been read so far. A pass first reads the keys of the dirty
- * part, then the whole log again to filter it. The rate of new keys so far bounds the number of keys in the rest.
+ * Estimates what a compaction pass will remove, from the part of the log that has been read so far. The log has a clean part, which is
+ * already compacted, followed by a dirty part. A pass first reads the keys of the dirty part, and then the whole log again to filter it.
  */
 export class EstimatedPass {
   readonly #cleanBytes: number
   readonly #readBytes: () => number
   #dirtyBytes: number
-  #read = nothing
-  /** Earlier values of `#read`. The current rate of new keys is measured over the newer half of the records. */
-  #marks: readonly [older: Part, newer: Part] = [nothing, nothing]
+  /** What has been read of the dirty part. */
+  #dirtyRead = noCounts
+  /** Earlier values of `#dirtyRead`, saved each time the records have doubled. The rate of new keys is measured since the older one. */
+  #checkpoints: readonly [older: KeyCounts, newer: KeyCounts] = [noCounts, noCounts]
   /** The number of bytes that had been read when the map of keys was complete. */
   #keysKnownAtBytes: number | undefined
-  #removedClean = 0
+  #removedCleanRecords = 0
 
   /** `readBytes` returns the total read so far, in which the dirty part eventually counts twice. */
   constructor({ cleanBytes, dirtyBytes }: Pick<Cleanable, 'cleanBytes' | 'dirtyBytes'>, readBytes: () => number) {
@@ -32,12 +34,12 @@ export class EstimatedPass {
 
   /** Records that `records` more records of the dirty part were read, and that `keys` distinct keys have been seen in total. */
   takeKeys(records: number, keys: number): void {
-    this.#read = { records: this.#read.records + records, keys }
-    const [, newer] = this.#marks
-    if (this.#read.records >= 2 * newer.records) this.#marks = [newer, this.#read]
+    this.#dirtyRead = { records: this.#dirtyRead.records + records, keys }
+    const [, newer] = this.#checkpoints
+    if (this.#dirtyRead.records >= 2 * newer.records) this.#checkpoints = [newer, this.#dirtyRead]
   }
 
-  /** The whole log is read from now on. The dirty part ends here if the cleaner has no memory for more keys. */
+  /** Called when all keys have been read. If the cleaner ran out of memory for keys, the dirty part is cut to what was read. */
   startFiltering(): void {
     if (this.#keysKnownAtBytes !== undefined) return
     this.#keysKnownAtBytes = this.#readBytes()
@@ -46,33 +48,40 @@ export class EstimatedPass {
 
   /** Counts a record that is removed from the already compacted part. */
   removeClean(): void {
-    this.#removedClean += 1
+    this.#removedCleanRecords += 1
   }
 
   /** Undefined if nothing is known yet. */
   estimate(): CompactionEstimate | undefined {
-    const { records, keys } = this.#read
+    const { records, keys } = this.#dirtyRead
     const readBytes = this.#readBytes()
     if (records === 0 || readBytes === 0) return undefined
-    const isKnown = this.#keysKnownAtBytes !== undefined
-    const dirtyRecords = isKnown ? records : Math.max(records, (records * this.#dirtyBytes) / readBytes)
-    const keysMost = keys + this.#newKeysShare() * (dirtyRecords - records)
-    const bytesEach = this.#dirtyBytes / dirtyRecords
-    const cleanLeft = Math.max(0, this.#cleanBytes - (readBytes - (this.#keysKnownAtBytes ?? readBytes))) / bytesEach
-    const all = dirtyRecords + this.#cleanBytes / bytesEach
-    const least = this.#removedClean + dirtyRecords - keysMost
-    const most = this.#removedClean + dirtyRecords - keys + Math.min(cleanLeft, keysMost)
-    const bytes = this.#cleanBytes + this.#dirtyBytes
+    const areAllKeysKnown = this.#keysKnownAtBytes !== undefined
+    const dirtyRecords = areAllKeysKnown ? records : Math.max(records, (records * this.#dirtyBytes) / readBytes)
+    // At most, new keys keep appearing at their recent rate. At least, there are no further ones.
+    const keysMax = keys + this.#measureNewKeyRate() * (dirtyRecords - records)
+    const bytesPerRecord = this.#dirtyBytes / dirtyRecords
+    const filteredBytes = readBytes - (this.#keysKnownAtBytes ?? readBytes)
+    const unreadCleanRecords = Math.max(0, this.#cleanBytes - filteredBytes) / bytesPerRecord
+    const totalRecords = dirtyRecords + this.#cleanBytes / bytesPerRecord
+    // The dirty part keeps one record per key. Each of its keys may also replace one clean record that has not been read yet.
+    const removedMin = this.#removedCleanRecords + dirtyRecords - keysMax
+    const removedMax = this.#removedCleanRecords + dirtyRecords - keys + Math.min(unreadCleanRecords, keysMax)
+    const totalBytes = this.#cleanBytes + this.#dirtyBytes
     return {
-      removedRecords: { least: Math.round(least), most: Math.round(most) },
-      keptRecords: { least: Math.round(all - most), most: Math.round(all - least) },
-      savedBytes: { least: Math.round((bytes * least) / all), most: Math.round((bytes * most) / all) },
+      removedRecords: { least: Math.round(removedMin), most: Math.round(removedMax) },
+      keptRecords: { least: Math.round(totalRecords - removedMax), most: Math.round(totalRecords - removedMin) },
+      savedBytes: {
+        least: Math.round((totalBytes * removedMin) / totalRecords),
+        most: Math.round((totalBytes * removedMax) / totalRecords),
+      },
     }
   }
 
-  #newKeysShare(): number {
-    const [older] = this.#marks
-    const { records, keys } = this.#read
+  /** Returns the fraction of the recently read records that had a new key. */
+  #measureNewKeyRate(): number {
+    const [older] = this.#checkpoints
+    const { records, keys } = this.#dirtyRead
     return (keys - older.keys) / Math.max(1, records - older.records)
   }
 }

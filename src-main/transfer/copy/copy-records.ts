@@ -106,6 +106,7 @@ class RunningCopy {
   async run(): Promise<void> {
     this.#report({})
     if (this.#position !== undefined) await assertSameClusters(this.#context, this.#position)
+    // The check reads the first records, and tests whether the target would accept them.
     const check = await checkCopy(this.#context, { readsAll: false })
     const writeState = await this.#prepare(check)
     this.#writeState = writeState
@@ -171,6 +172,7 @@ class RunningCopy {
       sourceClusterId: context.source.client.cluster().clusterId,
       // A broker that has no topic ids reports the zero UUID.
       targetId: target.id === zeroUuid ? null : target.id,
+      // `sending` lists the records in flight, and `written` has what the target has acknowledged.
       sending: [],
       written: writer.position(),
       targetEnds,

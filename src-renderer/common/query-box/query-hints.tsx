@@ -22,6 +22,7 @@ interface QueryHintsProps {
   readonly query: QueryDraft
   /** Called with the corrected query. */
   readonly onFix: (query: QueryDraft) => void
+  /** Called when the user accepts a hint to search a wider time range. */
   readonly onWidenRange?: () => void
 }
 
@@ -72,7 +73,10 @@ function applyFix(boxText: string, { query, corrected }: QueryFix): string | und
   return text.startsWith(query) ? corrected + text.slice(query.length) : undefined
 }
 
-/** Lists the terms of the query, each with the percentage of records that it matches. */
+/**
+ * Lists the terms of the query, each with the percentage of records that it matches. A term's `before` and `after` are the operators and
+ * parentheses around it.
+ */
 const Terms = ({ terms, scope }: { readonly terms: readonly TermShare[]; readonly scope: string | undefined }) => (
   <div className={styles.terms} role="group" aria-label={texts.understood}>
     {terms.map((term, index) => (

@@ -54,13 +54,13 @@ function concatChunks(chunks: readonly Uint8Array[], length: number): Uint8Array
 export async function readRecordBytes(record: RecordId, detail: RecordDetail): Promise<KeyValueHeaders> {
   const headers: { name: string; value: Uint8Array | null }[] = []
   for (const [index, { name, value }] of detail.headers.entries())
-    headers.push({ name, value: value === null ? null : await bytesOf(record, { header: index }, value.sizeBytes) })
+    headers.push({ name, value: value === null ? null : await readUnlessEmpty(record, { header: index }, value.sizeBytes) })
   return {
-    key: detail.key === null ? null : await bytesOf(record, 'key', detail.key.sizeBytes),
-    value: detail.value === null ? null : await bytesOf(record, 'value', detail.value.sizeBytes),
+    key: detail.key === null ? null : await readUnlessEmpty(record, 'key', detail.key.sizeBytes),
+    value: detail.value === null ? null : await readUnlessEmpty(record, 'value', detail.value.sizeBytes),
     headers,
   }
 }
 
-const bytesOf = async (record: RecordId, part: PartName, sizeBytes: number): Promise<Uint8Array> =>
+const readUnlessEmpty = async (record: RecordId, part: PartName, sizeBytes: number): Promise<Uint8Array> =>
   sizeBytes === 0 ? new Uint8Array() : await readPart(record, part)

@@ -1,3 +1,6 @@
+// Summarizes how one client of the secured local cluster is doing, in a sentence such as "Reconnected after 3 s."
+// `injected` is the security fault, such as an expired certificate, that is active (`untilMs` is null) or was active last.
+// `refusal` is the client's last rejection. Its `step` says what failed: authentication (`sign-in`) or authorization (`permission`).
 import type { ClientView, SecurityFaultView, InjectedFaultView } from '../../../src-main/contract/views/local-cluster.ts'
 import { formatAgo, formatDuration, plural } from '../../../src-main/shared/text/numbers.ts'
 import type { Tone } from '../../widgets/display/tone.ts'
@@ -10,8 +13,10 @@ export interface ClientSummary {
 
 /** A client that is silent for longer has stopped retrying: librdkafka backs off for up to 10 s between attempts. */
 const retryTimeoutMs = 15_000
+/** A failed authentication counts as recent for this long. */
+const lockedOutForMs = 4 * retryTimeoutMs
 
-/** Whether the rejections stopped when an injected fault ended. */
+/** Whether the rejections began before an injected fault ended, and stopped within a second of its end. */
 function endedWithFault(injected: InjectedFaultView | null, { firstMs, lastMs }: NonNullable<ClientView['refusal']>): boolean {
   const untilMs = injected?.untilMs ?? Number.NEGATIVE_INFINITY
   return firstMs <= untilMs && lastMs <= untilMs + 1_000
@@ -21,48 +26,59 @@ function endedWithFault(injected: InjectedFaultView | null, { firstMs, lastMs }:
 export const isLockedOut = ({ lastSignInMs, refusal }: ClientView, injected: InjectedFaultView | null, nowMs: number): boolean =>
   refusal?.step === 'sign-in' &&
   refusal.lastMs > (lastSignInMs ?? 0) &&
-  nowMs - refusal.lastMs < 4 * retryTimeoutMs &&
+  nowMs - refusal.lastMs < lockedOutForMs &&
   !endedWithFault(injected, refusal)
 
 export function summarizeClient(client: ClientView, injected: InjectedFaultView | null, nowMs: number): ClientSummary {
   const { connections, lastSignInMs, refusal } = client
   if (refusal === null) return summarizeAcceptedClient(client, injected)
-  const when = nowMs - refusal.lastMs < 2_000 ? 'just now' : formatAgo(refusal.lastMs, nowMs)
-  const refused = `Rejected ${refusal.count === 1 ? 'once,' : `${plural(refusal.count, 'time')}, most recently`} ${when}: ${refusal.reason}.`
-  const isOver = endedWithFault(injected, refusal)
-  const isBack = connections > 0 && (refusal.step === 'permission' ? isOver : (lastSignInMs ?? 0) > refusal.lastMs)
-  if (isBack) return { text: `${refusal.step === 'permission' ? 'Connected' : 'Reconnected'}. ${refused}`, tone: 'good' }
+  const sinceRejectionMs = nowMs - refusal.lastMs
+  const when = sinceRejectionMs < 2_000 ? 'just now' : formatAgo(refusal.lastMs, nowMs)
+  const howOften = refusal.count === 1 ? 'once,' : `${plural(refusal.count, 'time')}, most recently`
+  const rejectionText = `Rejected ${howOften} ${when}: ${refusal.reason}.`
+  const hasEndedWithFault = endedWithFault(injected, refusal)
+  const hasAuthenticatedSince = (lastSignInMs ?? 0) > refusal.lastMs
+  const hasRecovered = connections > 0 && (refusal.step === 'permission' ? hasEndedWithFault : hasAuthenticatedSince)
+  if (hasRecovered)
+    return { text: `${refusal.step === 'permission' ? 'Connected' : 'Reconnected'}. ${rejectionText}`, tone: 'good' }
   // An anonymous client cannot be recognized when it reconnects.
-  if (isOver && client.user === '') return { text: `Exited during the fault. ${refused}`, tone: undefined }
-  if (isOver) return { text: `Has not reconnected. ${refused}`, tone: 'warn' }
-  const isTrying = refusal.count > 1 && nowMs - refusal.lastMs < retryTimeoutMs
-  const then = isTrying ? ' Still retrying.' : nowMs - refusal.lastMs < retryTimeoutMs ? '' : ' No longer retrying.'
-  return { text: `${refused}${then}`, tone: 'bad' }
+  if (hasEndedWithFault && client.user === '') return { text: `Exited during the fault. ${rejectionText}`, tone: undefined }
+  if (hasEndedWithFault) return { text: `Has not reconnected. ${rejectionText}`, tone: 'warn' }
+  return { text: `${rejectionText}${describeRetries(refusal.count, sinceRejectionMs)}`, tone: 'bad' }
 }
 
+function describeRetries(rejectionCount: number, sinceRejectionMs: number): string {
+  if (sinceRejectionMs >= retryTimeoutMs) return ' No longer retrying.'
+  return rejectionCount > 1 ? ' Still retrying.' : ''
+}
+
+/** Summarizes a client that has not been rejected. `backAtMs` is when it first authenticated again after the fault began. */
 function summarizeAcceptedClient(
   { backAtMs, connections, lastSignInMs, user }: ClientView,
   injected: InjectedFaultView | null,
 ): ClientSummary {
-  const isNew = injected !== null && (lastSignInMs ?? 0) >= injected.sinceMs
-  const wasCutOff = injected !== null && !isNew && disconnects(injected.mishap, user)
+  const hasAuthenticatedSinceFault = injected !== null && (lastSignInMs ?? 0) >= injected.sinceMs
+  const wasCutOff = injected !== null && !hasAuthenticatedSinceFault && disconnectsUser(injected.mishap, user)
   if (wasCutOff && injected.untilMs === null)
     return { text: 'Lost its connections and has not authenticated again.', tone: 'warn' }
   if (wasCutOff) return { text: 'Has not reconnected.', tone: 'warn' }
-  const isBack = injected !== null && backAtMs !== null && backAtMs >= (injected.untilMs ?? Number.POSITIVE_INFINITY)
-  if (isBack && disconnects(injected.mishap, user))
+  const isBackAfterFault = injected !== null && backAtMs !== null && backAtMs >= (injected.untilMs ?? Number.POSITIVE_INFINITY)
+  if (isBackAfterFault && disconnectsUser(injected.mishap, user))
     return { text: `Reconnected after ${formatDuration(backAtMs - injected.sinceMs)}.`, tone: 'good' }
-  const unchecked = injected?.untilMs === null && isNew ? uncheckedBy[injected.mishap.kind] : undefined
-  if (unchecked !== undefined) return { text: `Connected anyway, because it does not verify ${unchecked}.`, tone: 'warn' }
+  const skippedCheck =
+    injected?.untilMs === null && hasAuthenticatedSinceFault ? skippedCheckByFault[injected.mishap.kind] : undefined
+  if (skippedCheck !== undefined) return { text: `Connected anyway, because it does not verify ${skippedCheck}.`, tone: 'warn' }
   return connections > 0
     ? { text: 'Connected, with no requests denied.', tone: 'good' }
     : { text: 'Disconnected.', tone: undefined }
 }
 
-const uncheckedBy: Readonly<Partial<Record<SecurityFaultView['kind'], string>>> = {
+/** What a client cannot be verifying, if it manages to connect while such a fault is active. */
+const skippedCheckByFault: Readonly<Partial<Record<SecurityFaultView['kind'], string>>> = {
   'expired-certificate': 'the certificate',
   'wrong-host-name': 'the host name',
 }
 
-const disconnects = (fault: SecurityFaultView, user: string): boolean =>
+/** Certificate faults close all connections, a changed password closes those of its user, and a removed permission closes none. */
+const disconnectsUser = (fault: SecurityFaultView, user: string): boolean =>
   fault.kind === 'changed-password' ? fault.user === user : fault.kind !== 'removed-permission'

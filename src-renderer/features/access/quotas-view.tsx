@@ -65,6 +65,7 @@ export function QuotasView({ cluster: { connection, readOnly: readOnlyReason, se
   const close = () => setDialog(null)
   const save = async ({ entity, limits }: QuotaChange, title: string) => {
     await bridge.call('access.setQuota', { connection, entity, limits })
+    // The second reload catches a change that has not reached the responding broker yet.
     await reloadTwice(state.reload)
     toast({ level: 'info', title, detail: '' })
   }

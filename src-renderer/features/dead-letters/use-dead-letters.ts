@@ -28,12 +28,14 @@ export function useDeadLetters(connection: string, topic: string) {
     round: 0,
   })
   const [{ key: keyDecoder, value: valueDecoder }] = useDecoderChoices(connection, topic)
+  // A submitted query filters the scan (`query.filter`). Text typed after it only narrows the loaded records (`query.narrowing`).
   const query = useNarrowingQuery()
   // The main process ignores `round`. It only changes the input, which reopens the stream.
   const input = { connection, topic, keyDecoder, valueDecoder, filter: query.filter, ...request }
   const onChunk = (chunk: DeadLetterChunk) => setScan(earlierChunks => appendChunk(earlierChunks, chunk))
   const { failure } = useStream('deadLetters.read', input, onChunk, () => setScan(emptyChunk), { whileHidden: true })
 
+  // A replay sends dead-letter records back for processing. `replayRun` is undefined while no replay is running.
   const replayRun = useReplayRun(connection, topic)
   const replayHistory = useCall('deadLetters.sent', { connection, topic })
   const { reload } = replayHistory

@@ -29,14 +29,14 @@ export interface HexPaneProps {
   readonly record: RecordId
   readonly part: PartName
   readonly totalBytes: number
-  /** Connects the bytes with the fields of the decoded text. Undefined if there is no decoded text. */
+  /** Choosing a field in the decoded text selects its bytes here, and vice versa. Undefined if there is no decoded text. */
   readonly link?: FieldLink | undefined
 }
 
 /** The most bytes that can be copied at once. */
 const copyBytesMax = 65_536
 
-/** Offset, hex and ASCII. Renders only the rows on screen, and loads only the bytes near them. */
+/** A hex dump of a key, value or header. Renders only the rows on screen, and loads only the bytes near them. */
 export function HexPane({ label, record, part, totalBytes, link }: HexPaneProps) {
   const viewport = useRef<HTMLDivElement>(null)
   const [scrollTop, setScrollTop] = useState(0)
@@ -47,30 +47,30 @@ export function HexPane({ label, record, part, totalBytes, link }: HexPaneProps)
   const lastByte = Math.min(totalBytes, firstByte + shown.rowCount * bytesPerRow) - 1
   const bytes = useBytes(record, part, { first: firstByte, last: lastByte })
 
-  const choose = (next: ByteSelection) => {
+  const applySelection = (next: ByteSelection) => {
     setSelection(next)
     link?.chooseBytes(Math.min(next.from, next.to), Math.max(next.from, next.to))
   }
-  const select: Select = (element, to, isExtending) => {
-    choose({ from: isExtending ? selection.from : to, to })
+  const moveCaret: MoveCaret = (element, to, isExtending) => {
+    applySelection({ from: isExtending ? selection.from : to, to })
     const target = scrollTopFor(to, totalBytes, element.scrollTop, heightPx, bytesPerRow)
     if (target !== undefined) element.scrollTop = target
   }
-  const field = link?.chosen?.field.bytes
-  useShownField(link?.chosen, selected => {
+  const fieldBytes = link?.chosen?.field.bytes
+  useSelectChosenField(link?.chosen, selected => {
     setSelection(selected)
     const target = scrollTopFor(selected.from, totalBytes, viewport.current?.scrollTop ?? 0, heightPx, bytesPerRow)
     if (target !== undefined && viewport.current !== null) viewport.current.scrollTop = target
   })
   const onKeyDown = (event: KeyboardEvent<HTMLElement>) => {
-    const mod = event.ctrlKey || event.metaKey
-    if (mod && event.key === 'c') return void copyText(selectedHex(selection, bytes.at), texts.bytes.copied)
-    if (mod && event.key === 'a') choose({ from: 0, to: totalBytes - 1 })
+    const hasModifier = event.ctrlKey || event.metaKey
+    if (hasModifier && event.key === 'c') return void copyText(formatSelection(selection, bytes.at), texts.bytes.copied)
+    if (hasModifier && event.key === 'a') applySelection({ from: 0, to: totalBytes - 1 })
     else {
       const pageRows = Math.max(1, Math.floor(heightPx / rowPx) - 1)
-      const target = byteTarget(event.key, mod, selection.to, pageRows, totalBytes, bytesPerRow)
+      const target = byteTarget(event.key, hasModifier, selection.to, pageRows, totalBytes, bytesPerRow)
       if (target === undefined) return undefined
-      select(event.currentTarget, target, event.shiftKey)
+      moveCaret(event.currentTarget, target, event.shiftKey)
     }
     event.preventDefault()
     return undefined
@@ -89,15 +89,15 @@ export function HexPane({ label, record, part, totalBytes, link }: HexPaneProps)
         data-bytes-per-row={bytesPerRow}
         onScroll={event => setScrollTop(event.currentTarget.scrollTop)}
         onKeyDown={onKeyDown}
-        {...pointerSelection(select)}
+        {...createPointerHandlers(moveCaret)}
       >
         <div role="presentation" className={styles.content} style={{ height: shown.contentPx }}>
           <div role="rowgroup" className={styles.rows} style={{ top: shown.topPx }}>
             {Array.from({ length: shown.rowCount }, (_, row) => {
               const start = firstByte + row * bytesPerRow
               const span = { from: start, to: Math.min(totalBytes, start + bytesPerRow) }
-              const marks = { ...findMarks(selection, span), field: fieldIn(field, span) }
-              return <HexRow key={start} index={shown.firstRow + row} start={start} bytes={rowBytes(span, bytes.at)} {...marks} />
+              const marks = { ...findSelectionInRow(selection, span), field: encodeFieldRange(fieldBytes, span) }
+              return <HexRow key={start} index={shown.firstRow + row} start={start} bytes={rowToHex(span, bytes.at)} {...marks} />
             })}
           </div>
         </div>
@@ -108,7 +108,7 @@ export function HexPane({ label, record, part, totalBytes, link }: HexPaneProps)
 }
 
 /** Selects the bytes of a field that was chosen in the text: its value, or the whole field if the value has no bytes. */
-function useShownField(chosen: ChosenField | undefined, show: (selection: ByteSelection) => void): void {
+function useSelectChosenField(chosen: ChosenField | undefined, show: (selection: ByteSelection) => void): void {
   const latest = useLatestValue(show)
   useEffect(() => {
     if (chosen?.origin !== 'text') return
@@ -118,20 +118,20 @@ function useShownField(chosen: ChosenField | undefined, show: (selection: ByteSe
   }, [chosen, latest])
 }
 
-/** The first and last byte of the field within a row, as a string, so that `memo` can compare it. */
-function fieldIn(field: Span | undefined, row: Span): string {
+/** Returns the indexes of the field's first and last byte in a row, such as `'2 5'`, or `''`. It is a string for the sake of `memo`. */
+function encodeFieldRange(field: Span | undefined, row: Span): string {
   if (field === undefined || field.to <= row.from || field.from >= row.to) return ''
   return `${Math.max(field.from, row.from) - row.from} ${Math.min(field.to, row.to) - row.from - 1}`
 }
 
-/** The bytes of a row as a string, so that `memo` can compare them. */
-function rowBytes(row: Span, at: (offset: number) => number | undefined): string {
+/** Returns the bytes of a row as hex digits, so that `memo` can compare them. A byte that is still loading is `--`. */
+function rowToHex(row: Span, at: (offset: number) => number | undefined): string {
   const bytes = Array.from({ length: row.to - row.from }, (_, index) => at(row.from + index))
   return bytes.map(byte => (byte === undefined ? '--' : byteHex(byte))).join('')
 }
 
-/** The selected bytes of a row, or -1 if there are none. */
-function findMarks({ from, to }: ByteSelection, row: Span) {
+/** Returns the indexes in a row of the first and last selected byte, and of the caret. Each is -1 if the row has none. */
+function findSelectionInRow({ from, to }: ByteSelection, row: Span) {
   const [low, high] = from < to ? [from, to] : [to, from]
   const first = Math.max(low, row.from) - row.from
   const last = Math.min(high, row.to - 1) - row.from
@@ -141,16 +141,21 @@ function findMarks({ from, to }: ByteSelection, row: Span) {
 
 interface HexRowProps {
   readonly index: number
+  /** The offset of the row's first byte. */
   readonly start: number
+  /** From `rowToHex`. */
   readonly bytes: string
+  /** `first`, `last` and `caret` are from `findSelectionInRow`. */
   readonly first: number
   readonly last: number
   readonly caret: number
+  /** From `encodeFieldRange`. */
   readonly field: string
 }
 
 const HexRow = memo(function HexRow({ index: rowIndex, start, bytes, first, last, caret, field }: HexRowProps) {
   const pairs = bytes.match(/../g) ?? []
+  // Without a field, the defaults form an empty range.
   const [fieldFirst = 1, fieldLast = 0] = field === '' ? [] : field.split(' ').map(Number)
   const chooseClasses = (index: number) =>
     classes(
@@ -182,9 +187,10 @@ const HexRow = memo(function HexRow({ index: rowIndex, start, bytes, first, last
   )
 })
 
-type Select = (element: HTMLElement, to: number, isExtending: boolean) => void
+/** Moves the caret to the byte `to` and scrolls there. With `isExtending`, the selection is extended instead of replaced. */
+type MoveCaret = (element: HTMLElement, to: number, isExtending: boolean) => void
 
-function pointerSelection(select: Select) {
+function createPointerHandlers(moveCaret: MoveCaret) {
   const findByte = ({ clientX, clientY }: PointerEvent) => {
     const at = document.elementFromPoint(clientX, clientY)?.closest('[data-at]')?.getAttribute('data-at')
     return at === null || at === undefined ? undefined : Number(at)
@@ -194,17 +200,17 @@ function pointerSelection(select: Select) {
       const at = findByte(event)
       if (at === undefined || event.button !== 0) return
       event.currentTarget.setPointerCapture(event.pointerId)
-      select(event.currentTarget, at, event.shiftKey)
+      moveCaret(event.currentTarget, at, event.shiftKey)
     },
     onPointerMove(event: PointerEvent<HTMLDivElement>) {
       if (!event.currentTarget.hasPointerCapture(event.pointerId)) return
       const at = findByte(event)
-      if (at !== undefined) select(event.currentTarget, at, true)
+      if (at !== undefined) moveCaret(event.currentTarget, at, /* isExtending */ true)
     },
   }
 }
 
-function selectedHex({ from, to }: ByteSelection, at: (offset: number) => number | undefined): string {
+function formatSelection({ from, to }: ByteSelection, at: (offset: number) => number | undefined): string {
   const [low, high] = from < to ? [from, to] : [to, from]
   const digits: string[] = []
   for (let offset = low; offset <= Math.min(high, low + copyBytesMax - 1); offset += 1) {
@@ -230,7 +236,7 @@ function useViewportSize(element: RefObject<HTMLElement | null>) {
 }
 
 const chunkBytes = 65_536
-/** 4 MiB. When there are more, the oldest is dropped. */
+/** At most this many chunks (4 MiB) are cached. Beyond that, the oldest is dropped. */
 const chunksMax = 64
 
 interface ByteSource {
@@ -244,13 +250,13 @@ interface ByteSource {
 function useBytes(record: RecordId, part: PartName, range: { readonly first: number; readonly last: number }): ByteSource {
   const key = JSON.stringify([record, part])
   const [chunks, setChunks] = useState<{ readonly key: string; readonly loaded: ReadonlyMap<number, Uint8Array> }>(() =>
-    none(key),
+    createEmptyCache(key),
   )
   const [failure, setFailure] = useState<Failure | undefined>(undefined)
   const inFlight = useRef(new Set<string>())
   const loaded = chunks.key === key ? chunks.loaded : noChunks
-  const from = Math.floor(range.first / chunkBytes)
-  const to = Math.floor(range.last / chunkBytes)
+  const firstChunk = Math.floor(range.first / chunkBytes)
+  const lastChunk = Math.floor(range.last / chunkBytes)
 
   const loadChunk = useCallback(
     async (index: number) => {
@@ -272,15 +278,15 @@ function useBytes(record: RecordId, part: PartName, range: { readonly first: num
   )
   useEffect(() => {
     if (range.last < 0 || failure !== undefined) return
-    for (let index = from; index <= to; index += 1) if (!loaded.has(index)) void loadChunk(index)
-  }, [loadChunk, from, to, loaded, range.last, failure])
+    for (let index = firstChunk; index <= lastChunk; index += 1) if (!loaded.has(index)) void loadChunk(index)
+  }, [loadChunk, firstChunk, lastChunk, loaded, range.last, failure])
 
   const at = useCallback((offset: number) => loaded.get(Math.floor(offset / chunkBytes))?.[offset % chunkBytes], [loaded])
   return { at, failure, retry: useCallback(() => setFailure(undefined), []) }
 }
 
 const noChunks: ReadonlyMap<number, Uint8Array> = new Map()
-const none = (key: string) => ({ key, loaded: noChunks })
+const createEmptyCache = (key: string) => ({ key, loaded: noChunks })
 
 function withChunk(loaded: ReadonlyMap<number, Uint8Array>, index: number, bytes: Uint8Array): ReadonlyMap<number, Uint8Array> {
   const others = [...loaded].filter(([known]) => known !== index)

@@ -2,13 +2,18 @@ import type { Span } from '../../../src-main/contract/views/records.ts'
 
 const matchesMax = 1_000
 
-/** Finds the first `matchesMax` matches in a text that is given in chunks. The pattern must not backtrack, as this runs on the UI thread. */
-export function textMatches(pieces: readonly string[], pattern: RegExp): Span[] {
-  const text = pieces.join('')
+/** Finds the first `matchesMax` matches in a text that comes in chunks. The pattern must not backtrack, as this runs on the UI thread. */
+export function textMatches(chunks: readonly string[], pattern: RegExp): Span[] {
+  const text = chunks.join('')
   const found = findMatches(text, pattern.source, pattern.flags)
-  // The search ran on the raw JSON, but the inspector pretty-prints it with a space after each colon.
-  return found.length > 0 ? found : findMatches(text, pattern.source.replaceAll(/":(?![?*+{-])/g, '": ?'), pattern.flags)
+  return found.length > 0 ? found : findMatches(text, allowSpaceAfterColons(pattern.source), pattern.flags)
 }
+
+/** Matches `":` in the source of a regex, unless a quantifier or the dash of a character range follows. */
+const colonAfterQuote = /":(?![?*+{-])/g
+
+/** The pattern was written for raw JSON, such as `"id":7`, but the inspector pretty-prints that as `"id": 7`. */
+const allowSpaceAfterColons = (source: string): string => source.replaceAll(colonAfterQuote, '": ?')
 
 function findMatches(text: string, source: string, flags: string): Span[] {
   const spans: Span[] = []

@@ -36,13 +36,14 @@ export function ConnectPage({ connection }: { readonly connection: string }) {
 }
 
 function Cluster({ connection }: { readonly connection: string }) {
-  const list = useCall('connect.list', { connection }, { refreshMs })
-  const kafka = useWorkersKafkaCluster(connection, list.data)
-  const actions = useConnectorActions(connection, list.reload)
+  const connectorList = useCall('connect.list', { connection }, { refreshMs })
+  // The Kafka cluster that the workers use. `isSame` says whether it is this connection's cluster.
+  const kafka = useWorkersKafkaCluster(connection, connectorList.data)
+  const actions = useConnectorActions(connection, connectorList.reload)
   const [view, setView] = useState<keyof typeof texts.views>('connectors')
   const add = () => actions.openDialog({ kind: 'edit', connector: null })
   usePageAction({ kind: 'connect', connection }, 'add-connector', add)
-  const connectors = list.data?.connectors ?? []
+  const connectors = connectorList.data?.connectors ?? []
   const workers = computeWorkerLoads(connectors)
   const columns = useMemo(() => workerColumns(connection), [connection])
   return (
@@ -50,9 +51,9 @@ function Cluster({ connection }: { readonly connection: string }) {
       <Bar>
         <SubTabs label={texts.viewsLabel} tabs={views} value={view} onChange={setView} />
         <Grow />
-        {list.data && (
-          <span className="muted cut" title={list.data.url}>
-            {texts.counts(connectors.length, workers.length)} · {texts.version(list.data.version)}
+        {connectorList.data && (
+          <span className="muted cut" title={connectorList.data.url}>
+            {texts.counts(connectors.length, workers.length)} · {texts.version(connectorList.data.version)}
           </span>
         )}
         <Button disabledReason={actions.readOnly} onClick={add}>
@@ -65,12 +66,12 @@ function Cluster({ connection }: { readonly connection: string }) {
       </Bar>
       {kafka.isSame === false && <Banner tone="info">{texts.otherCluster}</Banner>}
       {view === 'connectors' && (
-        <Loaded state={list}>
+        <Loaded state={connectorList}>
           {() => <Connectors connection={connection} connectors={connectors} kafka={kafka} actions={actions} />}
         </Loaded>
       )}
       {view === 'workers' && (
-        <Loaded state={list}>
+        <Loaded state={connectorList}>
           {() => (
             <DataTable
               {...texts.workers.table}
@@ -98,8 +99,11 @@ interface ConnectorsProps {
 
 function Connectors({ connection, connectors, kafka, actions }: ConnectorsProps) {
   const [selected, setSelected] = useState<string | null>(null)
-  const failed = findFailedConnector(connectors, selected)
-  const detail = useCall('connect.connector', failed ? { connection, connector: failed.name } : null, { refreshMs }).data
+  const failedConnector = findFailedConnector(connectors, selected)
+  // The status above the table shows the stack trace of a failed connector, preferably the selected one.
+  const detail = useCall('connect.connector', failedConnector ? { connection, connector: failedConnector.name } : null, {
+    refreshMs,
+  }).data
   const groups = useGroups(kafka.isSame === true ? connection : null)
   const rows = connectors.map(connector => ({
     connector,
@@ -118,7 +122,7 @@ function Connectors({ connection, connectors, kafka, actions }: ConnectorsProps)
         trace={trace}
         kafka={kafka}
         actions={actions}
-        sentence={describeConnectCluster(connectors, failed, trace?.trace)}
+        sentence={describeConnectCluster(connectors, failedConnector, trace?.trace)}
       />
       <div className={styles.list}>
         <DataTable
@@ -127,7 +131,7 @@ function Connectors({ connection, connectors, kafka, actions }: ConnectorsProps)
           columns={columns}
           rowKey={row => row.connector.name}
           storageKey="connectors"
-          selectedKey={selected ?? failed?.name ?? null}
+          selectedKey={selected ?? failedConnector?.name ?? null}
           onSelect={row => setSelected(row.connector.name)}
           onOpen={open}
           rowMenu={row => [{ label: texts.actions.open, hint: 'Enter', run: () => open(row) }, ...actions.menu(row.connector)]}
@@ -189,6 +193,7 @@ function UrlPrompt({ connection }: { readonly connection: string }) {
       connect: { url: address.includes('://') ? address : `http://${address}` },
     })
   })
+  // A `directory` connection shows the files of a stopped broker, so it cannot have a Connect cluster.
   if (useConnection(connection)?.kind === 'directory') return <EmptyState title={words.directory} />
   const form = (
     <form

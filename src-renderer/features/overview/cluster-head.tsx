@@ -30,6 +30,7 @@ interface ClusterHeadProps {
 export function ClusterHead({ connection, children }: ClusterHeadProps) {
   const [isExpanded, setExpanded] = useRemembered('overview.findings', false, isBoolean)
   const { verdict = null, findings = [], alarmCount = 0, adviceCount = 0, omitted } = useDiagnosis(connection) ?? {}
+  // True for a cluster that is too large to be read completely in each poll.
   const isSampledInTurns = useIsSampledInTurns(connection)
   const headlineFinding = verdict?.finding
   // The alarms come first in `findings`.

@@ -41,6 +41,7 @@ export function OpenBundleDialog({ pageConnection, onClose }: OpenBundleDialogPr
   const importBundle = () => {
     if (disabledReason !== undefined) return
     const source = { name: fileName, note: texts.run.readOnly }
+    // `bundlePath` is the file that a run saves to, and an import saves none.
     startSlice({ pageConnection, source, bundlePath: null, localNames: localTopicNames }, signal =>
       bridge.stream('slices.open', { path, names: localTopicNames }, signal),
     )

@@ -69,6 +69,7 @@ export function rebalanceWatch(logger: Logger): MachineWatch<GroupsState, GroupC
   }
 }
 
+/** One fact, as seen by the watch. A group is undefined while it does not exist. */
 interface Change {
   readonly command: GroupCommand
   /** The group before the command. */
@@ -78,7 +79,7 @@ interface Change {
   readonly afterFact: Group | undefined
 }
 
-const rebalanceKinds = [
+const rebalanceFactKinds = [
   'classic-group',
   'consumer-epoch',
   'consumer-target-epoch',
@@ -90,8 +91,8 @@ const rebalanceKinds = [
   'streams-member',
 ] as const
 
-const affectsRebalance = (fact: GroupFact): fact is Extract<GroupFact, { kind: (typeof rebalanceKinds)[number] }> =>
-  (rebalanceKinds as readonly string[]).includes(fact.kind)
+const affectsRebalance = (fact: GroupFact): fact is Extract<GroupFact, { kind: (typeof rebalanceFactKinds)[number] }> =>
+  (rebalanceFactKinds as readonly string[]).includes(fact.kind)
 
 const getGroupEpoch = (group: Group | undefined): number =>
   group?.type === 'consumer' || group?.type === 'streams' ? group.epoch : 0

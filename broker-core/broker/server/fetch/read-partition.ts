@@ -1,6 +1,5 @@
 // Builds the Fetch response for one partition, for a consumer or a follower. `readForFetch` checks the permissions, the leadership
 // and the fetch offset, and then reads the records. A fetch that waits for `min_bytes` reads its partitions more than once.
-// Ids such as FETCH-01 refer to docs/rules.
 
 import { aclOperation, aclResource, clusterName } from '../../../kafka/model/acls.ts'
 import { errorCode, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
@@ -68,16 +67,16 @@ const noneAborted: AbortedTransactions = []
 const noDivergence = { epoch: -1, endOffset: -1 }
 const noSnapshot = { endOffset: -1, epoch: -1 }
 /** KIP-392: from this version on a consumer may read from a follower. */
-const followerReadSince = 11
+const followerReadSinceVersion = 11
 /** FETCH-08: from this version on, an error response names the current leader (KIP-951). */
-const leaderSince = 16
+const leaderHintSinceVersion = 16
 /** FETCH-11: clients that use an older Fetch version cannot decompress zstd (KIP-110). */
-const zstdSince = 10
+const zstdSinceVersion = 10
 
 /** Any negative replica id means a consumer, including the -2 of Kafka's replica verification tool. */
 const isFollower = (reader: FetchReader): boolean => reader.replicaId >= 0
 
-const mayReadAtFollower = (reader: FetchReader): boolean => !isFollower(reader) && reader.version >= followerReadSince
+const mayReadAtFollower = (reader: FetchReader): boolean => !isFollower(reader) && reader.version >= followerReadSinceVersion
 
 /** Validates the fetch of one partition (FETCH-01, FETCH-02, FETCH-06, FETCH-07), and reads as much as `budget` allows. */
 export function readForFetch(
@@ -96,6 +95,7 @@ export function readForFetch(
   if (target.fetchOffset < logStartOffset || target.fetchOffset > logEndOffset) {
     if (!isConsumerBehindReset(broker, replica, reader, target))
       return buildErrorRead(broker, reader, entry, 'OFFSET_OUT_OF_RANGE')
+    // Move the fetch session's offset to the new log start, and read again from there.
     entry.target = { ...target, fetchOffset: logStartOffset }
     return readForFetch(broker, reader, entry, budget)
   }
@@ -168,7 +168,10 @@ function findPreferredReplica(
   return preferredReplica(client, { rack: findRack(replica.assignment.leader) }, followers)
 }
 
-/** Whether an incremental fetch can skip this partition, because nothing has changed since the last response. */
+/**
+ * Whether an incremental fetch can skip this partition, because nothing has changed since the last response. If a follower's fetch is
+ * skipped, this also records the time of that fetch.
+ */
 export function hasNothingNew(broker: PartitionDirectory, replica: Partition, reader: FetchReader, entry: FetchEntry): boolean {
   const { target } = entry
   if (entry.hadError || !mayFetch(broker, reader, target)) return false
@@ -182,7 +185,7 @@ export function hasNothingNew(broker: PartitionDirectory, replica: Partition, re
   // FF-01: even without new records, a consumer must be told if it should fetch from another replica.
   if (!isFollower(reader)) return findPreferredReplica(broker, replica, reader, target) === undefined
   if (!reader.isFirstRead) return true
-  // The leader must still record that the follower has fetched. This fails if more than the time has changed, such as its ISR membership.
+  // This succeeds only for an in-sync follower that is still at the log end. Any other follower's fetch needs a full read.
   return replica.tryRecordIdleFetch(reader.replicaId, target, reader)
 }
 
@@ -224,6 +227,7 @@ function readRecords(
   const { target } = entry
   const belowOffset = readableEnd(replica, reader)
   const hasData = target.fetchOffset < belowOffset && (maxBytes > 0 || atLeastOneBatch)
+  // The list of aborted transactions is null for read_uncommitted.
   if (!hasData) return withoutRecords(entry, buildResponse(replica, entry, reader.readCommitted ? noneAborted : null))
   const limitBytes = Math.min(maxBytes, target.maxBytes)
   const read = replica.read({
@@ -235,7 +239,7 @@ function readRecords(
   })
   // The replica returns undefined if its files cannot be read, here and for the aborted transactions below.
   if (read === undefined) return buildErrorRead(broker, reader, entry, 'KAFKA_STORAGE_ERROR')
-  if (reader.version < zstdSince && read.chunks.some(holdsZstd)) {
+  if (reader.version < zstdSinceVersion && read.chunks.some(holdsZstd)) {
     return buildErrorRead(broker, reader, entry, 'UNSUPPORTED_COMPRESSION_TYPE')
   }
   const abortedTransactions = reader.readCommitted ? replica.abortedTransactions(target.fetchOffset, read.nextOffset) : null
@@ -299,7 +303,7 @@ function buildErrorRead(
     lastStableOffset: -1,
     logStartOffset: -1,
     divergingEpoch: noDivergence,
-    currentLeader: namesLeader && reader.version >= leaderSince ? leaderHint(broker, entry.target) : noLeaderHint,
+    currentLeader: namesLeader && reader.version >= leaderHintSinceVersion ? leaderHint(broker, entry.target) : noLeaderHint,
     snapshotId: noSnapshot,
     abortedTransactions: null,
     preferredReadReplica: -1,

@@ -8,30 +8,31 @@ type PartitionRequest = RequestOf<typeof offsetForLeaderEpoch>['topics'][number]
 type EpochEnd = ResponseOf<typeof offsetForLeaderEpoch>['topics'][number]['partitions'][number]
 
 /**
- * OffsetForLeaderEpoch v2-4: REPL-12, REPL-17, FETCH-06. Only the leader answers, because only it knows where an epoch ends. The
- * replica id does not matter; before v3 it is absent and reads as -2.
+ * OffsetForLeaderEpoch v2-4 (REPL-12, REPL-17, FETCH-06): returns the offset at which a leader epoch ends, so that a client can detect
+ * log truncation. Only the leader responds, because only its log is authoritative. The request's replica id is ignored.
  */
 export function offsetForLeaderEpochHandler(deps: PartitionDirectory): Handler<typeof offsetForLeaderEpoch> {
   return handler(offsetForLeaderEpoch, request => ({
     throttleTimeMs: 0,
     topics: request.topics.map(({ topic, partitions }) => ({
       topic,
-      partitions: partitions.map(wanted => endOf(deps, topic, wanted)),
+      partitions: partitions.map(partitionRequest => findEpochEnd(deps, topic, partitionRequest)),
     })),
   }))
 }
 
-function endOf(deps: PartitionDirectory, topic: string, wanted: PartitionRequest): EpochEnd {
-  const { partition, currentLeaderEpoch, leaderEpoch } = wanted
+function findEpochEnd(deps: PartitionDirectory, topic: string, partitionRequest: PartitionRequest): EpochEnd {
+  const { partition, currentLeaderEpoch, leaderEpoch } = partitionRequest
   const replica = findReplica(deps, { topic, topicId: '', partition, byId: false })
-  if (typeof replica === 'string') return failed(partition, replica)
-  const refusal = replica.accessRefusal(currentLeaderEpoch, false)
-  if (refusal !== undefined) return failed(partition, refusal)
+  // A string is the name of an error.
+  if (typeof replica === 'string') return toErrorResult(partition, replica)
+  const leadershipError = replica.accessRefusal(currentLeaderEpoch, /* mayReadAtFollower */ false)
+  if (leadershipError !== undefined) return toErrorResult(partition, leadershipError)
   const end = replica.log.endOffsetOfEpoch(leaderEpoch)
   return { errorCode: 0, partition, leaderEpoch: end.epoch, endOffset: end.endOffset }
 }
 
-const failed = (partition: number, error: KafkaErrorName): EpochEnd => ({
+const toErrorResult = (partition: number, error: KafkaErrorName): EpochEnd => ({
   errorCode: errorCode(error),
   partition,
   leaderEpoch: -1,

@@ -16,7 +16,7 @@ export function consumerGroupHeartbeatHandler(deps: {
       ...request,
       ownedPartitions: topicPartitions,
       caller: groupCaller(context),
-      viewer: context.access && viewerOf(context.access),
+      viewer: context.access && createTopicViewer(context.access),
     })
     const { assignment, error, message, ...rest } = reply
     return {
@@ -29,7 +29,11 @@ export function consumerGroupHeartbeatHandler(deps: {
   })
 }
 
-const viewerOf = (access: Access): TopicViewer => ({
-  maySee: topic => access.may(aclOperation.describe, aclResource.topic, topic, true),
+/**
+ * Tells the coordinator which topics the user may describe. The check is quiet: a hidden topic is not recorded as a denied request.
+ * `version` increases whenever the permissions may have changed.
+ */
+const createTopicViewer = (access: Access): TopicViewer => ({
+  maySee: topic => access.may(aclOperation.describe, aclResource.topic, topic, /* isQuiet */ true),
   version: access.version(),
 })

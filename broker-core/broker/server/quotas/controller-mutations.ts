@@ -145,6 +145,9 @@ function forCreateTopics(deps: MutationDeps): Mutation {
   }
 }
 
+/** From this version of DeleteTopics on, the list `topics`, with names or ids, replaces `topicNames`. */
+const deleteByIdSince = 6
+
 function forDeleteTopics(deps: MutationDeps): Mutation {
   type Request = RequestOf<typeof deleteTopics>
   const byName = (name: string) => deps.image().topicsByName.get(name)
@@ -153,7 +156,7 @@ function forDeleteTopics(deps: MutationDeps): Mutation {
   return {
     rejectsSince: 5,
     listTopics: (request: Request, version) =>
-      version < topicsSince
+      version < deleteByIdSince
         ? request.topicNames.map(fromName)
         : request.topics.map(requested => {
             const topic = requested.name === null ? byId(requested.topicId) : byName(requested.name)
@@ -161,7 +164,7 @@ function forDeleteTopics(deps: MutationDeps): Mutation {
           }),
     keepTopics: (request, topics, version) => ({
       ...request,
-      [version < topicsSince ? 'topicNames' : 'topics']: topics.map(topic => topic.requested),
+      [version < deleteByIdSince ? 'topicNames' : 'topics']: topics.map(topic => topic.requested),
     }),
     emptyResponse: deleteTopics.response.zero,
     addErrors: (response: ResponseOf<typeof deleteTopics>, topics) => ({
@@ -173,9 +176,6 @@ function forDeleteTopics(deps: MutationDeps): Mutation {
     }),
   }
 }
-
-/** DeleteTopics: from this version on, names and ids are in one list. */
-const topicsSince = 6
 
 function forCreatePartitions(deps: MutationDeps): Mutation {
   type Request = RequestOf<typeof createPartitions>

@@ -1,3 +1,5 @@
+// Writes the records that a share group has stopped delivering ("given up") to its dead-letter topic (KIP-1191). A call ends with the
+// status `written`, `lost` (they can never be written) or `later` (the caller should try again).
 import type { Env } from '../../../kafka/env/env.ts'
 import { isRetriable, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import { encodeBatch } from '../../../kafka/records/batch-writer.ts'
@@ -13,7 +15,7 @@ export interface DeadLetterPorts {
   readonly metadata: Pick<CoordinatorMetadata, 'topic' | 'groupConfig' | 'featureLevel'>
   brokerValue(property: string): string | null
   topicConfig(topic: string): Readonly<Record<string, string>>
-  /** Undefined unless this broker leads the partition. */
+  /** Returns the log with the original records, or undefined if this broker does not lead the partition. */
   sourceOf(id: SharePartitionId): SourceLog | undefined
   createTopic(name: string, configs: Readonly<Record<string, string>>): Promise<KafkaErrorName>
   /** Writes to the leader, and waits for its in-sync replicas. Never rejects. */
@@ -22,10 +24,12 @@ export interface DeadLetterPorts {
 
 /** Why dead letters were not written: Kafka's error, or what is wrong with the topic. */
 type Obstacle = Exclude<KafkaErrorName, 'NONE'> | 'unnamed' | 'internal' | 'prefix' | 'missing' | 'not-enabled'
+/** `mayPass` means that the failure is temporary, so the write is worth retrying. */
 type Failure = { readonly obstacle: Obstacle; readonly mayPass: boolean }
+/** On success, `lastOffset` is the last original record that the written batch covers. */
 type Attempt = { readonly lastOffset: number } | Failure
 
-/** Beyond these bounds the answer is `later`. Each share partition has one batch under way. */
+/** Limits on the work in progress, beyond which `write` returns `later`. Each share partition writes one batch at a time. */
 const sharePartitionsMax = 64
 const callsMax = 10_000
 const batchBytesMax = 1024 * 1024
@@ -33,13 +37,13 @@ const batchBytesMax = 1024 * 1024
 const retryTimeoutMs = 30_000
 const firstPauseMs = 10
 const longestPauseMs = 1_000
-const later = { status: 'later' } as const
+const retryLater = { status: 'later' } as const
 
 /** SH-07. The dead letters of a share partition are written in the order in which it gave their records up. */
 export class DeadLetterWriter implements DeadLetters {
   readonly #ports: DeadLetterPorts
   readonly #pauses: Pauses
-  /** The last call of each share partition that has any under way. */
+  /** The latest unfinished `write` of each share partition. The next one waits for it. */
   readonly #lastCalls = new Map<string, Promise<DeadLetterResult>>()
   #callCount = 0
 
@@ -48,15 +52,17 @@ export class DeadLetterWriter implements DeadLetters {
     this.#pauses = new Pauses(ports.env.timers)
   }
 
+  /** Whether the group has a dead-letter topic, and the cluster has the feature enabled. */
   areKeptBy(groupId: string): boolean {
-    return this.#ports.metadata.featureLevel('share.version') >= 2 && topicNameOf(groupId, this.#ports) !== ''
+    return this.#ports.metadata.featureLevel('share.version') >= 2 && getDeadLetterTopicName(groupId, this.#ports) !== ''
   }
 
   async write(id: SharePartitionId, ranges: readonly GivenUp[]): Promise<DeadLetterResult> {
     const key = shareKey(id)
-    const before = this.#lastCalls.get(key)
-    if (this.#callCount >= callsMax || (before === undefined && this.#lastCalls.size >= sharePartitionsMax)) return later
-    const call = Promise.resolve(before).then(() => this.#deliver(id, ranges))
+    const previousCall = this.#lastCalls.get(key)
+    if (this.#callCount >= callsMax || (previousCall === undefined && this.#lastCalls.size >= sharePartitionsMax))
+      return retryLater
+    const call = Promise.resolve(previousCall).then(() => this.#deliver(id, ranges))
     this.#lastCalls.set(key, call)
     this.#callCount++
     try {
@@ -76,10 +82,11 @@ export class DeadLetterWriter implements DeadLetters {
     const deadlineMs = clock.monotonicMs() + retryTimeoutMs
     for (let pauseMs = firstPauseMs; ; pauseMs = Math.min(2 * pauseMs, longestPauseMs)) {
       const source = this.#ports.sourceOf(id)
-      if (source === undefined || this.#pauses.isClosed) return later
-      const attempt = await writeNext(id, ranges, source, this.#ports)
+      if (source === undefined || this.#pauses.isClosed) return retryLater
+      const attempt = await writeNextBatch(id, ranges, source, this.#ports)
       if ('lastOffset' in attempt) return { status: 'written', lastOffset: attempt.lastOffset }
-      // A compacted topic rejects a whole batch for one record without a key. Halving saves the ranges that have keys.
+      // A compacted topic rejects a whole batch for one record without a key. Retrying with the first half of the ranges narrows
+      // the failure down, so that only the range with that record is lost.
       if (attempt.obstacle === 'INVALID_RECORD' && ranges.length > 1)
         return await this.#deliver(id, ranges.slice(0, ranges.length >> 1))
       if (!attempt.mayPass || clock.monotonicMs() >= deadlineMs) return this.#reportFailure(id, ranges, source, attempt)
@@ -92,31 +99,37 @@ export class DeadLetterWriter implements DeadLetters {
     const { firstOffset } = ranges[0]!
     const { lastOffset } = ranges.at(-1)!
     const where = { group: id.groupId, topic: source.topic, partition: id.partition }
-    const fields = { ...where, firstOffset, lastOffset, to: topicNameOf(id.groupId, this.#ports), reason: failure.obstacle }
+    const fields = {
+      ...where,
+      firstOffset,
+      lastOffset,
+      to: getDeadLetterTopicName(id.groupId, this.#ports),
+      reason: failure.obstacle,
+    }
     if (failure.mayPass) logger.write('warn', 'coordinator.dead-letters-delayed', fields)
     else logger.write('warn', 'coordinator.dead-letters-lost', fields)
-    return failure.mayPass ? later : { status: 'lost', lastOffset }
+    return failure.mayPass ? retryLater : { status: 'lost', lastOffset }
   }
 }
 
 const isTrue = (value: string | null | undefined): boolean => value?.trim().toLowerCase() === 'true'
 
-const topicNameOf = (groupId: string, { metadata }: DeadLetterPorts): string =>
+const getDeadLetterTopicName = (groupId: string, { metadata }: DeadLetterPorts): string =>
   metadata.groupConfig(groupId).get('errors.deadletterqueue.topic.name')?.trim() ?? ''
 
-async function writeNext(
+async function writeNextBatch(
   id: SharePartitionId,
   ranges: readonly GivenUp[],
   source: SourceLog,
   ports: DeadLetterPorts,
 ): Promise<Attempt> {
-  const name = topicNameOf(id.groupId, ports)
+  const name = getDeadLetterTopicName(id.groupId, ports)
   const topic = ports.metadata.topic(name)
-  const obstacle = obstacleOf(name, topic !== undefined, ports)
+  const obstacle = findTopicObstacle(name, topic !== undefined, ports)
   if (obstacle !== undefined) return { obstacle, mayPass: false }
-  if (topic === undefined) return await create(name, ports)
-  const { batch, lastOffset } = nextBatch(
-    planOf(id, ranges, source, ports),
+  if (topic === undefined) return await createDeadLetterTopic(name, ports)
+  const { batch, lastOffset } = encodeNextBatch(
+    buildPlan(id, ranges, source, ports),
     Number(ports.topicConfig(name)['max.message.bytes']),
     ports,
   )
@@ -124,8 +137,8 @@ async function writeNext(
   return error === 'NONE' ? { lastOffset } : { obstacle: error, mayPass: isRetriable(error) }
 }
 
-/** A group must not be a way to write to just any topic, so the topic has to agree, and its name has to begin as the cluster says. */
-function obstacleOf(name: string, exists: boolean, ports: DeadLetterPorts): Obstacle | undefined {
+/** A group must not be a way to write to just any topic, so the topic has to opt in, and its name must have the configured prefix. */
+function findTopicObstacle(name: string, exists: boolean, ports: DeadLetterPorts): Obstacle | undefined {
   if (name === '') return 'unnamed'
   if (name.startsWith('__')) return 'internal'
   if (!name.startsWith(ports.brokerValue('errors.deadletterqueue.topic.name.prefix')?.trim() ?? '')) return 'prefix'
@@ -133,7 +146,8 @@ function obstacleOf(name: string, exists: boolean, ports: DeadLetterPorts): Obst
   return isTrue(ports.brokerValue('errors.deadletterqueue.auto.create.topics.enable')) ? undefined : 'missing'
 }
 
-async function create(name: string, ports: DeadLetterPorts): Promise<Attempt> {
+/** Creates the topic. Even success is reported as a temporary failure, so that the caller retries the write. */
+async function createDeadLetterTopic(name: string, ports: DeadLetterPorts): Promise<Attempt> {
   const error = await ports.createTopic(name, {
     'errors.deadletterqueue.group.enable': 'true',
     'message.timestamp.type': 'CreateTime',
@@ -143,19 +157,24 @@ async function create(name: string, ports: DeadLetterPorts): Promise<Attempt> {
   return { obstacle: error, mayPass: isRetriable(error) }
 }
 
-function planOf({ groupId, partition }: SharePartitionId, given: readonly GivenUp[], source: SourceLog, ports: DeadLetterPorts) {
-  const own = ports.metadata.groupConfig(groupId)
-  // The reason is not stored. Like Kafka, a new leader tells it from the delivery count.
-  const limit = Number(own.get('share.delivery.count.limit') ?? ports.brokerValue('group.share.delivery.count.limit'))
-  const ranges = given.map(range => {
-    const guess = range.deliveryCount >= limit ? 'delivery-limit' : 'rejected'
-    return { ...range, cause: range.cause === 'unknown' ? guess : range.cause } as const
+function buildPlan(
+  { groupId, partition }: SharePartitionId,
+  givenUpRanges: readonly GivenUp[],
+  source: SourceLog,
+  ports: DeadLetterPorts,
+) {
+  const groupConfig = ports.metadata.groupConfig(groupId)
+  // The cause is not stored, so it is unknown after a leader change. Like Kafka, the new leader infers it from the delivery count.
+  const limit = Number(groupConfig.get('share.delivery.count.limit') ?? ports.brokerValue('group.share.delivery.count.limit'))
+  const ranges = givenUpRanges.map(range => {
+    const inferredCause = range.deliveryCount >= limit ? 'delivery-limit' : 'rejected'
+    return { ...range, cause: range.cause === 'unknown' ? inferredCause : range.cause } as const
   })
-  const copiesRecords = isTrue(own.get('errors.deadletterqueue.copy.record.enable'))
+  const copiesRecords = isTrue(groupConfig.get('errors.deadletterqueue.copy.record.enable'))
   return { ranges, groupId, partition, source, copiesRecords, nowMs: ports.env.clock.nowMs() }
 }
 
-function nextBatch(
+function encodeNextBatch(
   plan: Omit<DeadLetterPlan, 'singleRecordBytesMax' | 'batchBytesMax'>,
   singleRecordBytesMax: number,
   { env }: DeadLetterPorts,

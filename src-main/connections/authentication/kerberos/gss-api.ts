@@ -1,4 +1,6 @@
 // The system's GSS-API (RFC 2744): MIT Kerberos or Heimdal on Linux, the GSS framework on macOS.
+// It is called through `koffi`, a foreign function interface, in which an output parameter is an array with one element that the C
+// function overwrites. A bare `[0]` is such a parameter whose value is not needed, and a bare `null` is an omitted optional one.
 import { promisify } from 'node:util'
 import koffi, { type LibraryHandle } from 'koffi'
 import type { SecurityContext } from '../../../../broker-core/kafka/wire/gssapi.ts'
@@ -28,7 +30,7 @@ function loadLibrary(): LibraryHandle {
   throw new Error('the Kerberos library was not found: install krb5-user (Debian, Ubuntu) or krb5-workstation (Red Hat, Fedora)')
 }
 
-function bind() {
+function bindFunctions() {
   const library = loadLibrary()
   const buffer = koffi.pointer(koffi.struct({ length: 'size_t', value: 'void *' }))
   const outBuffer = koffi.out(buffer)
@@ -70,33 +72,40 @@ function bind() {
 }
 
 /** Copies a value to memory that is never freed, because the library may keep pointers to object identifiers. */
-function toStatic(type: TypeSpec, value: unknown): bigint {
+function allocateForever(type: TypeSpec, value: unknown): bigint {
   const pointer = koffi.alloc(type, 1) as bigint
   koffi.encode(pointer, type, value)
   return pointer
 }
 
-/** The libraries export these under different names, so they are built from their DER bytes. Apple packs the struct on Intel. */
+/** Builds an object identifier from its DER bytes, because the libraries export them under different names. */
 function objectId(hex: string): bigint {
   const bytes = Buffer.from(hex, 'hex')
+  // On Intel Macs, the struct has no padding.
   const layout = process.platform === 'darwin' && process.arch === 'x64' ? koffi.pack : koffi.struct
-  const elements = toStatic(koffi.array('uint8_t', bytes.length), bytes)
-  return toStatic(layout({ length: 'uint32_t', elements: 'void *' }), { length: bytes.length, elements })
+  const elements = allocateForever(koffi.array('uint8_t', bytes.length), bytes)
+  return allocateForever(layout({ length: 'uint32_t', elements: 'void *' }), { length: bytes.length, elements })
 }
 
 const kerberosMechanism = objectId('2a864886f712010202')
-const onlyKerberos = toStatic(koffi.struct({ count: 'size_t', elements: 'void *' }), { count: 1, elements: kerberosMechanism })
+const onlyKerberos = allocateForever(koffi.struct({ count: 'size_t', elements: 'void *' }), {
+  count: 1,
+  elements: kerberosMechanism,
+})
 const nameTypes = { 'host-based': objectId('2a864886f71201020104'), principal: objectId('2a864886f71201020201') }
 
+/** GSS_C_INITIATE: the credential is used by a client. */
 const forInitiating = 1
+/** A lifetime of 0 asks for the default. */
+const defaultLifetime = 0
 const statusType = { major: 1, minor: 2 }
 const contextFlags = { mutual: 2, sequence: 8, integrity: 32 }
 const requestedFlags = contextFlags.mutual | contextFlags.sequence | contextFlags.integrity
 /** The lower bits of a major status are only supplementary, such as "continue needed". */
 const errorBits = 0xffff_0000
 
-let bound: ReturnType<typeof bind> | undefined
-const gss = () => (bound ??= bind())
+let boundFunctions: ReturnType<typeof bindFunctions> | undefined
+const gss = () => (boundFunctions ??= bindFunctions())
 
 const emptyBuffer = (): GssBuffer => ({ length: 0, value: null })
 const bufferOf = (bytes: Uint8Array): GssBuffer => ({ length: bytes.length, value: bytes })
@@ -122,6 +131,7 @@ function checkStatus(major: number, [minor]: Out<number>): number {
   throw new KerberosError(text, [minor, major & errorBits])
 }
 
+/** Calls a GSS function, and returns its major status. Throws a KerberosError if that is an error. */
 function call(operation: NativeFunction, ...args: readonly unknown[]): number {
   const minor: Out<number> = [0]
   return checkStatus(operation(minor, ...args) as number, minor)
@@ -141,11 +151,11 @@ export function acquireCredential(cache: string | null): Credential {
   const name: Out<Handle> = [null]
   const lifetime: Out<number> = [0]
   const release = () => void gss().releaseCredential([0], handle)
-  // The selection is per thread, and only these synchronous calls depend on it.
+  // Selecting a cache affects the whole thread, so it is undone right after the synchronous calls below.
   const previousCache: Out<Handle> = [null]
   if (cache !== null) call(gss().selectCache, cache, previousCache)
   try {
-    call(gss().acquireCredential, null, 0, onlyKerberos, forInitiating, handle, null, lifetime)
+    call(gss().acquireCredential, null, defaultLifetime, onlyKerberos, forInitiating, handle, null, lifetime)
     call(gss().inquireCredential, handle[0], name, lifetime, null, null)
     const text = emptyBuffer()
     call(gss().displayName, name[0], text, null)
@@ -155,7 +165,8 @@ export function acquireCredential(cache: string | null): Credential {
     throw error
   } finally {
     gss().releaseName([0], name)
-    // MIT, which reports the previous cache, returns to the default with null. Heimdal crashes on null, and takes an empty name.
+    // Return to the default cache. MIT needs null for that, while Heimdal crashes on null and needs an empty name.
+    // Only MIT reports a previous cache, which tells the two apart.
     if (cache !== null) gss().selectCache([0], previousCache[0] === null ? '' : null, null)
   }
 }
@@ -166,7 +177,10 @@ export interface TargetName {
   readonly text: string
 }
 
-/** Takes over the credential. Requests a service ticket from the KDC, on another thread, unless the cache has one. */
+/**
+ * Starts authenticating to a broker. Requests a service ticket from the KDC, on another thread, unless the cache has one.
+ * The credential is released when the context is closed, or if this fails.
+ */
 export async function createGssContext(credential: Credential, target: TargetName): Promise<SecurityContext> {
   const name: Out<Handle> = [null]
   const context: Out<Handle> = [null]
@@ -175,10 +189,24 @@ export async function createGssContext(credential: Credential, target: TargetNam
     gss().releaseName([0], name)
     credential.release()
   }
+  // The order is that of `initContext` in `bindFunctions`.
   const initArguments = (input: GssBuffer, output: GssBuffer, flags: Out<number>): unknown[] => {
-    return [credential.handle[0], context, name[0], kerberosMechanism, requestedFlags, 0, null, input, null, output, flags, null]
+    return [
+      credential.handle[0],
+      context,
+      name[0],
+      kerberosMechanism,
+      requestedFlags,
+      defaultLifetime,
+      null,
+      input,
+      null,
+      output,
+      flags,
+      null,
+    ]
   }
-  const transform = (operation: NativeFunction, argumentsFor: (output: GssBuffer) => unknown[]): Uint8Array => {
+  const transformMessage = (operation: NativeFunction, argumentsFor: (output: GssBuffer) => unknown[]): Uint8Array => {
     const output = emptyBuffer()
     call(operation, context[0], ...argumentsFor(output))
     return takeBytes(output)
@@ -187,7 +215,8 @@ export async function createGssContext(credential: Credential, target: TargetNam
     call(gss().importName, bufferOf(Buffer.from(target.text)), nameTypes[target.type], name)
     const minor: Out<number> = [0]
     const token = emptyBuffer()
-    checkStatus((await promisify(gss().initContext.async)(minor, ...initArguments(emptyBuffer(), token, [0]))) as number, minor)
+    const major = (await promisify(gss().initContext.async)(minor, ...initArguments(emptyBuffer(), token, [0]))) as number
+    checkStatus(major, minor)
     return {
       principal: credential.principal,
       initialToken: takeBytes(token),
@@ -195,11 +224,13 @@ export async function createGssContext(credential: Credential, target: TargetNam
         const output = emptyBuffer()
         const flags: Out<number> = [0]
         const status = call(gss().initContext, ...initArguments(bufferOf(response), output, flags))
+        // There is no further token to send, so this only releases the buffer.
         takeBytes(output)
         if (status !== 0 || (flags[0] & contextFlags.mutual) === 0) throw new Error("it does not prove the broker's identity")
       },
-      unwrap: message => transform(gss().unwrap, output => [bufferOf(message), output, null, null]),
-      wrap: message => transform(gss().wrap, output => [0, 0, bufferOf(message), null, output]),
+      unwrap: message => transformMessage(gss().unwrap, output => [bufferOf(message), output, null, null]),
+      // The two zeros ask for integrity without encryption, and for the default quality of protection.
+      wrap: message => transformMessage(gss().wrap, output => [0, 0, bufferOf(message), null, output]),
       close,
     }
   } catch (error) {

@@ -53,6 +53,7 @@ const toArraySchema = ({ items }: InferredShape): JsonSchema => ({
 })
 
 function toObjectSchema(shape: InferredShape): JsonSchema {
+  // In a map, the property names are data, such as ids, so all properties get one schema.
   if (isMap(shape)) return { type: 'object', additionalProperties: toSubschema(mergeFieldShapes(shape)) }
   const fields = [...shape.fields]
   const required = fields.filter(([, field]) => field.count === shape.objectCount).map(([name]) => name)

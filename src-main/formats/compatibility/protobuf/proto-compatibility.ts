@@ -4,7 +4,7 @@ import type { Problem } from '../problem.ts'
 import { nameInFile, type ProtoSchema } from './proto-schema.ts'
 
 /** Scalar types in the same group are wire-compatible for values that both can hold. */
-const groupOf: Readonly<Record<ScalarType, string>> = {
+const wireGroups: Readonly<Record<ScalarType, string>> = {
   int32: 'varint',
   int64: 'varint',
   uint32: 'varint',
@@ -22,88 +22,120 @@ const groupOf: Readonly<Record<ScalarType, string>> = {
   double: 'double',
 }
 
-/** Lists why `reader` cannot read messages written with `writer`, following Protobuf's rules for updating a message type. */
+/**
+ * Lists why `reader` cannot read messages written with `writer`, following Protobuf's rules for updating a message type. The texts treat
+ * the writer as the old schema. A schema's `own.file` is its .proto file without the imports, and that file's `fullName` is its package.
+ */
 export const findProtoProblems = (reader: ProtoSchema, writer: ProtoSchema): readonly Problem[] => {
   const comparison = new Comparison(reader, writer)
-  const now = reader.own.file.fullName
-  const before = writer.own.file.fullName
-  const moved =
-    now === before ? [] : [problem('PACKAGE_CHANGED', '', `the package was ${shown(before)}, now it is ${shown(now)}`)]
-  return [...moved, ...comparison.messages(reader.own.file.messages, writer.own.file.messages)]
+  const readerPackage = reader.own.file.fullName
+  const writerPackage = writer.own.file.fullName
+  const packageProblems =
+    readerPackage === writerPackage
+      ? []
+      : [
+          createProblem(
+            'PACKAGE_CHANGED',
+            '',
+            `the package was ${formatPackage(writerPackage)}, now it is ${formatPackage(readerPackage)}`,
+          ),
+        ]
+  return [...packageProblems, ...comparison.messages(reader.own.file.messages, writer.own.file.messages)]
 }
 
-const shown = (name: string): string => (name === '' ? 'not set' : name)
+const formatPackage = (name: string): string => (name === '' ? 'not set' : name)
 
 class Comparison {
   readonly #reader: ProtoSchema
   readonly #writer: ProtoSchema
-  readonly #compared = new Set<string>()
+  /** The pairs of message types that have been compared, so that recursive types don't loop. */
+  readonly #comparedPairs = new Set<string>()
 
   constructor(reader: ProtoSchema, writer: ProtoSchema) {
     this.#reader = reader
     this.#writer = writer
   }
 
+  /** Matches messages by name and compares them, including their nested messages. */
   messages(readers: readonly ProtoMessage[], writers: readonly ProtoMessage[]): readonly Problem[] {
     const byName = new Map(readers.map(message => [nameInFile(message.fullName, this.#reader), message]))
     return writers.flatMap(message => {
       const name = nameInFile(message.fullName, this.#writer)
-      const same = byName.get(name)
-      if (same === undefined) return [problem('MESSAGE_REMOVED', name, `the message ${name} was removed or renamed`)]
-      const readerType = this.#reader.types.messageOf(this.#reader.own, same)
+      const readerMessage = byName.get(name)
+      if (readerMessage === undefined)
+        return [createProblem('MESSAGE_REMOVED', name, `the message ${name} was removed or renamed`)]
+      const readerType = this.#reader.types.messageOf(this.#reader.own, readerMessage)
       const writerType = this.#writer.types.messageOf(this.#writer.own, message)
-      return [...this.#fields(readerType, writerType), ...this.messages(same.messages, message.messages)]
+      return [...this.#compareFields(readerType, writerType), ...this.messages(readerMessage.messages, message.messages)]
     })
   }
 
-  #fields(reader: MessageType, writer: MessageType): readonly Problem[] {
+  #compareFields(reader: MessageType, writer: MessageType): readonly Problem[] {
     const key = `${reader.fullName}\n${writer.fullName}`
-    if (this.#compared.has(key)) return []
-    this.#compared.add(key)
+    if (this.#comparedPairs.has(key)) return []
+    this.#comparedPairs.add(key)
     const path = nameInFile(reader.fullName, this.#reader)
     return [
-      ...writer.fields.flatMap(field => this.#field(reader, field, path)),
+      ...writer.fields.flatMap(field => this.#compareField(reader, field, path)),
       ...reader.fields
         .filter(field => field.isRequired && writer.numbered(field.number)?.isRequired !== true)
         .map(field =>
-          problem('REQUIRED_FIELD_ADDED', fieldPath(path, field), `${field.name} is required, but was not there in all data`),
+          createProblem(
+            'REQUIRED_FIELD_ADDED',
+            fieldPath(path, field),
+            `${field.name} is required, but was not there in all data`,
+          ),
         ),
       ...findOneofMoves(reader, writer, path),
     ]
   }
 
-  #field(reader: MessageType, before: FieldType, path: string): readonly Problem[] {
-    const now = reader.numbered(before.number)
-    const at = fieldPath(path, before)
-    const { oneof } = before
-    const isLost = oneof !== undefined && now?.oneof !== oneof && reader.fields.some(field => field.oneof === oneof)
-    if (isLost) return [problem('ONEOF_FIELD_REMOVED', at, `${before.name} was removed from the oneof ${oneof}`)]
-    if (now !== undefined) return this.#typeProblems(now, before, at)
-    return before.isRequired ? [problem('REQUIRED_FIELD_REMOVED', at, `the required field ${before.name} was removed`)] : []
+  #compareField(reader: MessageType, writerField: FieldType, path: string): readonly Problem[] {
+    const readerField = reader.numbered(writerField.number)
+    const problemPath = fieldPath(path, writerField)
+    const { oneof } = writerField
+    // This is a problem only if the oneof still exists without the field.
+    const hasLeftOneof = oneof !== undefined && readerField?.oneof !== oneof && reader.fields.some(field => field.oneof === oneof)
+    if (hasLeftOneof)
+      return [createProblem('ONEOF_FIELD_REMOVED', problemPath, `${writerField.name} was removed from the oneof ${oneof}`)]
+    if (readerField !== undefined) return this.#compareTypes(readerField, writerField, problemPath)
+    return writerField.isRequired
+      ? [createProblem('REQUIRED_FIELD_REMOVED', problemPath, `the required field ${writerField.name} was removed`)]
+      : []
   }
 
-  #typeProblems(now: FieldType, before: FieldType, path: string): readonly Problem[] {
-    const changed = `${now.name} was ${fieldTypeName(before)}, now it is ${fieldTypeName(now)}`
-    if ((now.keyType === undefined) !== (before.keyType === undefined)) return [problem('FIELD_KIND_CHANGED', path, changed)]
-    if (now.keyType !== undefined && before.keyType !== undefined && groupOf[now.keyType] !== groupOf[before.keyType])
-      return [problem('FIELD_SCALAR_KIND_CHANGED', path, changed)]
-    const rule = this.#changedRule(now.type, before.type)
-    if (rule !== undefined) return [problem(rule, path, changed)]
-    if (now.isRepeated !== before.isRepeated && now.keyType === undefined && isNumeric(now))
-      return [problem('FIELD_NUMERIC_LABEL_CHANGED', path, changed)]
-    if (!isMessage(now.type) || !isMessage(before.type)) return []
-    return this.#fields(now.type, before.type)
+  #compareTypes(readerField: FieldType, writerField: FieldType, path: string): readonly Problem[] {
+    const changeText = `${readerField.name} was ${fieldTypeName(writerField)}, now it is ${fieldTypeName(readerField)}`
+    // Only map fields have a `keyType`.
+    if ((readerField.keyType === undefined) !== (writerField.keyType === undefined))
+      return [createProblem('FIELD_KIND_CHANGED', path, changeText)]
+    if (
+      readerField.keyType !== undefined &&
+      writerField.keyType !== undefined &&
+      wireGroups[readerField.keyType] !== wireGroups[writerField.keyType]
+    )
+      return [createProblem('FIELD_SCALAR_KIND_CHANGED', path, changeText)]
+    const rule = this.#findViolatedRule(readerField.type, writerField.type)
+    if (rule !== undefined) return [createProblem(rule, path, changeText)]
+    // Repeated numbers are packed, so unlike strings and messages, they cannot change between single and repeated.
+    if (readerField.isRepeated !== writerField.isRepeated && readerField.keyType === undefined && isNumeric(readerField))
+      return [createProblem('FIELD_NUMERIC_LABEL_CHANGED', path, changeText)]
+    if (!isMessage(readerField.type) || !isMessage(writerField.type)) return []
+    return this.#compareFields(readerField.type, writerField.type)
   }
 
-  #changedRule(now: FieldType['type'], before: FieldType['type']): string | undefined {
-    if (typeof now === 'string' && typeof before === 'string')
-      return groupOf[now] === groupOf[before] ? undefined : 'FIELD_SCALAR_KIND_CHANGED'
+  /** Returns the name of the rule that a change of type violates, if any. A scalar type is a string, and any other type is an object. */
+  #findViolatedRule(readerType: FieldType['type'], writerType: FieldType['type']): string | undefined {
+    if (typeof readerType === 'string' && typeof writerType === 'string')
+      return wireGroups[readerType] === wireGroups[writerType] ? undefined : 'FIELD_SCALAR_KIND_CHANGED'
     // An enum is encoded as a number.
-    const [kind, kindBefore] = [now, before].map(type => (typeof type === 'string' ? groupOf[type] : wireKind(type)))
-    if (kind !== kindBefore) return 'FIELD_KIND_CHANGED'
-    if (!isMessage(now) || !isMessage(before)) return undefined
-    const isSame = nameInFile(now.fullName, this.#reader) === nameInFile(before.fullName, this.#writer)
-    return isSame ? undefined : 'FIELD_NAMED_TYPE_CHANGED'
+    const [readerGroup, writerGroup] = [readerType, writerType].map(type =>
+      typeof type === 'string' ? wireGroups[type] : toWireGroup(type),
+    )
+    if (readerGroup !== writerGroup) return 'FIELD_KIND_CHANGED'
+    if (!isMessage(readerType) || !isMessage(writerType)) return undefined
+    const hasSameName = nameInFile(readerType.fullName, this.#reader) === nameInFile(writerType.fullName, this.#writer)
+    return hasSameName ? undefined : 'FIELD_NAMED_TYPE_CHANGED'
   }
 }
 
@@ -111,20 +143,24 @@ class Comparison {
 function findOneofMoves(reader: MessageType, writer: MessageType, path: string): readonly Problem[] {
   const oneofs = new Set(reader.fields.flatMap(field => field.oneof ?? []))
   return [...oneofs].flatMap(oneof => {
-    const old = reader.fields.filter(field => field.oneof === oneof).flatMap(field => writer.numbered(field.number) ?? [])
-    const moved = old.filter(field => field.oneof === undefined)
-    const names = moved.map(field => field.name).join(', ')
-    const at = `${path}.${oneof}`
-    if (moved.length > 1) return [problem('MULTIPLE_FIELDS_MOVED_TO_ONEOF', at, `${names} were moved into the oneof ${oneof}`)]
-    return moved.length === 1 && old.length > 1
-      ? [problem('FIELD_MOVED_TO_EXISTING_ONEOF', at, `${names} was moved into the oneof ${oneof}`)]
+    const writerFields = reader.fields
+      .filter(field => field.oneof === oneof)
+      .flatMap(field => writer.numbered(field.number) ?? [])
+    const movedFields = writerFields.filter(field => field.oneof === undefined)
+    const names = movedFields.map(field => field.name).join(', ')
+    const problemPath = `${path}.${oneof}`
+    if (movedFields.length > 1)
+      return [createProblem('MULTIPLE_FIELDS_MOVED_TO_ONEOF', problemPath, `${names} were moved into the oneof ${oneof}`)]
+    return movedFields.length === 1 && writerFields.length > 1
+      ? [createProblem('FIELD_MOVED_TO_EXISTING_ONEOF', problemPath, `${names} was moved into the oneof ${oneof}`)]
       : []
   })
 }
 
-const problem = (rule: string, path: string, text: string): Problem => ({ rule, path: `#/${path}`, text })
+const createProblem = (rule: string, path: string, text: string): Problem => ({ rule, path: `#/${path}`, text })
 const fieldPath = (path: string, field: FieldType): string => `${path}/${field.number}`
 
 const isMessage = (type: FieldType['type']): type is MessageType => typeof type === 'object' && type.kind === 'message'
-const wireKind = ({ kind }: Exclude<FieldType['type'], string>): string => (kind === 'enum' ? 'varint' : 'message')
-const isNumeric = ({ type }: FieldType): boolean => (typeof type === 'string' ? groupOf[type] !== 'text' : type.kind === 'enum')
+const toWireGroup = ({ kind }: Exclude<FieldType['type'], string>): string => (kind === 'enum' ? 'varint' : 'message')
+const isNumeric = ({ type }: FieldType): boolean =>
+  typeof type === 'string' ? wireGroups[type] !== 'text' : type.kind === 'enum'

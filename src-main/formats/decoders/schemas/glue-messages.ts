@@ -1,13 +1,17 @@
 import { parseProto, type ProtoMessage } from '../protobuf/proto-source.ts'
 
-/** A Protobuf value of AWS Glue starts with a varint: the position of its message in this list. */
-export const listGlueMessages = (schema: string): string[] => parseProto(schema).messages.flatMap(namesWithin).sort()
+/** Returns the sorted names of a schema's messages. In AWS Glue, a Protobuf value starts with the index of its message in this list. */
+export const listGlueMessages = (schema: string): string[] => parseProto(schema).messages.flatMap(listMessageNames).sort()
 
-/** Amazon's serializer also counts the message that Google's compiler generates for each map: `UnitPricesEntry` for `unit_prices`. */
-function namesWithin({ fullName, fields, messages }: ProtoMessage): string[] {
+/**
+ * Lists a message and those nested in it. Like Amazon's serializer, it includes the message that `protoc` generates for each map field,
+ * such as `UnitPricesEntry` for `unit_prices`.
+ */
+function listMessageNames({ fullName, fields, messages }: ProtoMessage): string[] {
   const mapFields = fields.filter(({ keyType }) => keyType !== undefined)
   const entryNames = mapFields.map(({ name }) => `${fullName}.${toPascalCase(name)}Entry`)
-  return [fullName, ...entryNames, ...messages.flatMap(namesWithin)]
+  return [fullName, ...entryNames, ...messages.flatMap(listMessageNames)]
 }
 
+/** Removes the underscores, and capitalizes the first letter and each one after an underscore. */
 const toPascalCase = (name: string): string => name.replace(/(?:^_*|_+)(.?)/g, (_, letter: string) => letter.toUpperCase())

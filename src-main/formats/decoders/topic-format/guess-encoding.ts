@@ -1,11 +1,17 @@
+// Guesses the legacy encoding of a topic whose text is not UTF-8, from a sample of its values. Several checks read the bytes as Latin-1,
+// where each byte is one character, so that a regex can test them. "Markup" means a value that starts like JSON or XML.
 import { ChunkDecoder, type OtherEncoding } from '../../../shared/text/decode-text.ts'
 import { encodedText } from '../encoded-text.ts'
 import { hasControlBytes, readText } from '../text.ts'
 import { type Guess, isMarkup, isOtherBinary, type SampledValue, measureShare } from './guess.ts'
 
+/** Returns the number of matches per character of the text. */
 const matchShare = (text: string, pattern: RegExp): number => (text.match(pattern)?.length ?? 0) / Math.max(1, text.length)
 
-/** Tests of the non-ASCII characters of correctly decoded text. Chinese is last, because most pairs of bytes are Chinese characters. */
+/**
+ * Each encoding, with a test of whether the decoded non-ASCII characters look like its script: Japanese kana, Korean, Cyrillic or
+ * Chinese. Chinese is last, because most pairs of bytes are Chinese characters.
+ */
 const scripts: readonly (readonly [OtherEncoding, (text: string) => boolean])[] = [
   ['shift_jis', text => matchShare(text, /[ぁ-ヶ]/g) >= 0.2],
   ['euc-kr', text => text.length >= 12 && matchShare(text, /[가-힣]/g) >= 0.95],
@@ -14,16 +20,19 @@ const scripts: readonly (readonly [OtherEncoding, (text: string) => boolean])[] 
   ['big5', text => matchShare(text, /[一-龥、-】！-～]/g) >= 0.9],
 ]
 
-/** The common characters of GBK, read as Latin-1. */
+/** Matches bytes that consist only of ASCII and the common two-byte characters of GBK (Simplified Chinese). */
 const commonChinese = /^(?:[^\x80-\xff]|[\xa1-\xd7][\xa1-\xfe])*$/
 /** Polish and Czech letters of Windows-1250, read as Latin-1. */
 const centralEuropean = /[a-z][³¹¿¥£¾¼\x9c\x9f]|[³¹¥£ì\x8c][a-z]|ø[íá]/i
 /** Turkish letters of Windows-1254, read as Latin-1. Among Western languages, only Icelandic and Faroese use these bytes. */
 const turkish = /[ðýþ]/i
 
-/** Decides on the encoding of the distinct values that are not UTF-8 but could be text. `others` are the rest of the sample. */
+/**
+ * Guesses the encoding of `candidates`, the distinct values that are not UTF-8 but could be text. `others` are the rest of the sample.
+ * Returns `{}` if they are not text. If several encodings fit, `ambiguity` lists the alternatives for the user.
+ */
 export function guessEncoding(candidates: readonly SampledValue[], others: readonly SampledValue[]): Guess {
-  // Some values of a binary format have no control characters by chance.
+  // Some values of a binary format look like text by chance, so the candidates must far outnumber the binary values.
   const isTextTopic = candidates.length > 4 * others.filter(isOtherBinary).length
   const values = candidates.map(({ bytes }) => bytes).filter(bytes => isTextTopic || isMarkup(bytes))
   if (values.length === 0) return {}
@@ -42,30 +51,54 @@ export function guessEncoding(candidates: readonly SampledValue[], others: reado
 
 /** Returns the encodings that fit, the likeliest first; none if the values are not text. */
 function rankEncodings(values: readonly Buffer[]): OtherEncoding[] {
-  const raw = values.map(bytes => bytes.toString('latin1')).join('\n')
-  const valid = scripts.flatMap(([name, isScript]) => {
-    const text = values
+  const latin1 = values.map(bytes => bytes.toString('latin1')).join('\n')
+  const valid = findValidEncodings(values)
+  const likely = valid.filter(({ isScript }) => isScript).map(({ name }) => name)
+  const likelyFirst = [...new Set([...likely, ...valid.map(({ name }) => name)])]
+  const mayBeChinese = commonChinese.test(latin1) && likely.includes('gb18030')
+  const hasMarkup = values.some(isMarkup)
+  const isMostlyAsciiWords = matchShare(latin1, /[\w ]/g) >= 0.5
+  if (looksWestern(latin1) && (hasMarkup || isMostlyAsciiWords)) return rankWesternEncodings(latin1, mayBeChinese)
+  if (isClearlyChinese(latin1) && likely[0] === 'gb18030') return ['gb18030']
+  const hasEnoughOfAScript = likely.length > 0 && latin1.length >= 8
+  return hasMarkup || mayBeChinese || hasEnoughOfAScript ? [...likelyFirst, 'windows-1252'] : []
+}
+
+/** Replacement, private-use and control characters, which appear when text is decoded with the wrong encoding. */
+const invalidCharacter = /[\ufffd\p{Co}\p{Cc}]/u
+
+/** Returns the encodings of `scripts` that decode the values without invalid characters, each with the result of its test. */
+function findValidEncodings(values: readonly Buffer[]) {
+  return scripts.flatMap(([name, isScript]) => {
+    const nonAsciiText = values
       .map(bytes => new ChunkDecoder(name).take(bytes))
       .join('')
       .replace(/\p{ASCII}/gu, '')
-    return /[\ufffd\p{Co}\p{Cc}]/u.test(text) ? [] : [{ name, isScript: isScript(text) }]
+    return invalidCharacter.test(nonAsciiText) ? [] : [{ name, isScript: isScript(nonAsciiText) }]
   })
-  const likely = valid.filter(({ isScript }) => isScript).map(({ name }) => name)
-  const all = [...new Set([...likely, ...valid.map(({ name }) => name)])]
-  // Western words have one or two accented letters in a row. In other scripts, whole words consist of such bytes.
-  const isWestern =
-    !/[\x81\x8f\x90]/.test(raw) && matchShare(raw, /[\x80-\xff](?=[\x80-\xff]{2})/g) <= matchShare(raw, /[\x80-\xff]/g) / 8
-  const isChinese = commonChinese.test(raw) && likely.includes('gb18030')
-  const hasMarkup = values.some(isMarkup)
-  if (isWestern && (hasMarkup || matchShare(raw, /[\w ]/g) >= 0.5)) {
-    if (isChinese) return /[a-z][\x80-\xff]/i.test(raw) ? ['windows-1252', 'gb18030'] : ['gb18030', 'windows-1252']
-    return centralEuropean.test(raw) ? ['windows-1252', 'windows-1250'] : ['windows-1252']
-  }
-  const pairs = [...new Set(raw.match(/[\x80-\xff]./g))]
-  const common = pairs.filter(pair => commonChinese.test(pair))
-  // Korean has the same byte pairs as common Chinese characters, but none from C9 on.
-  const isClear = common.length >= Math.max(6, 0.8 * pairs.length) && measureShare(common, pair => pair >= '\xc9') >= 0.1
-  if (isClear && likely[0] === 'gb18030') return ['gb18030']
-  if (hasMarkup || isChinese || (likely.length > 0 && raw.length >= 8)) return [...all, 'windows-1252']
-  return []
+}
+
+/** Western words have one or two accented letters in a row. In other scripts, whole words consist of non-ASCII bytes. */
+function looksWestern(latin1: string): boolean {
+  const unassignedInWindows1252 = /[\x81\x8f\x90]/
+  if (unassignedInWindows1252.test(latin1)) return false
+  const nonAsciiShare = matchShare(latin1, /[\x80-\xff]/g)
+  const threeInARowShare = matchShare(latin1, /[\x80-\xff](?=[\x80-\xff]{2})/g)
+  return threeInARowShare <= nonAsciiShare / 8
+}
+
+function rankWesternEncodings(latin1: string, mayBeChinese: boolean): OtherEncoding[] {
+  if (!mayBeChinese) return centralEuropean.test(latin1) ? ['windows-1252', 'windows-1250'] : ['windows-1252']
+  // A non-ASCII byte right after a letter is more likely an accented letter than the start of a Chinese character.
+  const hasAccentInWord = /[a-z][\x80-\xff]/i.test(latin1)
+  return hasAccentInWord ? ['windows-1252', 'gb18030'] : ['gb18030', 'windows-1252']
+}
+
+/** Whether most of the distinct two-byte characters are common in Chinese, and the text cannot be Korean. */
+function isClearlyChinese(latin1: string): boolean {
+  const bytePairs = [...new Set(latin1.match(/[\x80-\xff]./g))]
+  const chinesePairs = bytePairs.filter(pair => commonChinese.test(pair))
+  if (chinesePairs.length < Math.max(6, 0.8 * bytePairs.length)) return false
+  // Korean has the same byte pairs as common Chinese characters, but none that starts with 0xC9 or higher.
+  return measureShare(chinesePairs, pair => pair >= '\xc9') >= 0.1
 }

@@ -1,3 +1,5 @@
+// Helpers with which lab experiments inspect and disturb their brokers. A `Stage` is the environment of one run: its cluster, its clients
+// and `report`, which shows a step to the user. A *tile* is one record in the picture that goes with such a step.
 import { createClient } from '../../../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { KafkaClientError, type TopicDescription } from '../../../../broker-core/client/node/index.ts'
@@ -30,14 +32,16 @@ const bytesMax = 1_048_576
 /** Reads a topic up to the high watermark, by partition and offset. For what a consumer would get, see `storedRecords`. */
 export async function logEntries(stage: Stage, topic: string): Promise<readonly LogEntry[]> {
   const client = kafkaClient(stage)
-  const [described] = await stage.admin.describeTopics([topic])
+  const [description] = await stage.admin.describeTopics([topic])
   const entries: LogEntry[] = []
-  for (const { partition } of described?.partitions ?? []) {
+  for (const { partition } of description?.partitions ?? []) {
     let offset = 0
-    for (let end = 1; offset < end; ) {
+    // The end offset is known only after the first fetch. It starts at 1, so that this fetch is made.
+    let end = 1
+    while (offset < end) {
       const at = { topic, partition, offset }
       const fetched = await readPartition(client, { ...at, isolation: 'read_uncommitted', bytesMax, signal: stage.signal })
-      for (const batch of fetched.batches) if (!isDamaged(batch)) entries.push(...entriesOf(batch, at, client.env.compression))
+      for (const batch of fetched.batches) if (!isDamaged(batch)) entries.push(...toLogEntries(batch, at, client.env.compression))
       end = fetched.batches.length === 0 ? 0 : fetched.endOffset
       offset = fetched.nextOffset
     }
@@ -45,7 +49,7 @@ export async function logEntries(stage: Stage, topic: string): Promise<readonly 
   return entries
 }
 
-function entriesOf(
+function toLogEntries(
   { header, bytes, outcome }: Pick<FetchedBatch, 'header' | 'bytes' | 'outcome'>,
   { topic, partition, offset }: { readonly topic: string; readonly partition: number; readonly offset: number },
   compression: Compression,
@@ -55,8 +59,8 @@ function entriesOf(
   return [...recordsOf(bytes, compression)]
     .filter(record => record.offset >= offset)
     .map(record => ({
-      key: isMarker ? '' : textOf(record.key),
-      value: isMarker ? '' : textOf(record.value),
+      key: isMarker ? '' : decodeText(record.key),
+      value: isMarker ? '' : decodeText(record.value),
       record: {
         topic,
         partition,
@@ -81,10 +85,11 @@ export function replicaTiles(stage: Stage, topic: string, brokerId: number): rea
   const entries: LogEntry[] = []
   for (const bytes of partitionFiles(directory, () => undefined).batches(0)) {
     const batch = { header: readBatchHeader(bytes, 0), bytes, outcome: 'none' } as const
-    entries.push(...entriesOf(batch, { topic, partition: 0, offset: 0 }, compression))
+    entries.push(...toLogEntries(batch, { topic, partition: 0, offset: 0 }, compression))
   }
   return entries.map(({ key, value, record }) => {
     const text = key || value
+    // The first number in the text picks the colour, so that `order-2` has the same colour on every broker.
     return { text, colour: Number(/\d+/.exec(text)?.[0] ?? 1) - 1, record }
   })
 }
@@ -99,8 +104,8 @@ export const markerTile = ({ record }: LogEntry): PictureTile => ({
 type PartitionState = TopicDescription['partitions'][number]
 
 export async function partitionState({ admin }: Stage, topic: string, partition = 0): Promise<PartitionState> {
-  const [described] = await admin.describeTopics([topic])
-  const state = described?.partitions[partition]
+  const [description] = await admin.describeTopics([topic])
+  const state = description?.partitions[partition]
   if (state === undefined) throw new Error(`The topic ${topic} has no partition ${partition}.`)
   return state
 }
@@ -118,23 +123,23 @@ export async function storedRecords(
   topic: string,
   isolation: 'read_uncommitted' | 'read_committed' = 'read_uncommitted',
 ): Promise<readonly RecordInLog[]> {
-  const [described] = await stage.admin.describeTopics([topic])
-  const partitions = (described?.partitions ?? []).map(({ partition }) => ({ topic, partition }))
+  const [description] = await stage.admin.describeTopics([topic])
+  const partitions = (description?.partitions ?? []).map(({ partition }) => ({ topic, partition }))
   const consumer = stage.consumer({ 'auto.offset.reset': 'earliest', 'isolation.level': isolation })
   const ends = await consumer.endOffsets(partitions)
   consumer.assign(partitions)
   const records: RecordInLog[] = []
-  const isRead = () => ends.every(end => end.offset === 0 || (consumer.position(end) ?? 0) >= end.offset)
-  while (!isRead()) {
+  const hasReadAll = () => ends.every(end => end.offset === 0 || (consumer.position(end) ?? 0) >= end.offset)
+  while (!hasReadAll()) {
     stage.signal.throwIfAborted()
     for (const { partition, offset, key, value } of await consumer.poll(100))
-      records.push({ partition, offset, key: textOf(key), value: textOf(value) })
+      records.push({ partition, offset, key: decodeText(key), value: decodeText(value) })
   }
   await consumer.close()
   return records.toSorted((a, b) => a.partition - b.partition || a.offset - b.offset)
 }
 
-const textOf = (bytes: Uint8Array | null): string => (bytes === null ? '' : new TextDecoder().decode(bytes))
+const decodeText = (bytes: Uint8Array | null): string => (bytes === null ? '' : new TextDecoder().decode(bytes))
 
 /** The error code with which the brokers reject an action; null if they accept it. */
 export async function errorCodeOf(action: Promise<unknown>): Promise<string | null> {
@@ -162,27 +167,27 @@ export async function restartBroker(stage: Stage, brokerId: number, text: string
   stage.report({ actor: brokerName(brokerId), text, tone: 'good', isDown: false })
 }
 
-const clients = new WeakMap<AbortSignal, KafkaClient>()
+const clientsByRun = new WeakMap<AbortSignal, KafkaClient>()
 
 /** The run's client for requests that the admin client does not offer. It is closed when the run ends. */
 export function kafkaClient({ bootstrap, signal, atEnd }: Stage): KafkaClient {
-  const known = clients.get(signal)
-  if (known !== undefined) return known
+  const existingClient = clientsByRun.get(signal)
+  if (existingClient !== undefined) return existingClient
   const env = nodeEnv({ logger: { write: () => undefined } })
   const client = createClient({ bootstrap, clientId: 'lab', requestTimeoutMs: 2_000 }, env)
-  clients.set(signal, client)
+  clientsByRun.set(signal, client)
   atEnd(() => client.close())
   return client
 }
 
 /** With this replica id, followers respond too, not only the leader. Kafka's own debugging tools use it. */
 const debuggingReplica = -2
-const latest = -1
+const latestTimestamp = -1
 
 /** Returns a function that fetches a broker's log end offset for partition 0. */
 export function replicaEnds(stage: Stage, topic: string): (brokerId: number) => Promise<number> {
   const client = kafkaClient(stage)
-  const partitions = [{ partitionIndex: 0, currentLeaderEpoch: -1, timestamp: latest }]
+  const partitions = [{ partitionIndex: 0, currentLeaderEpoch: -1, timestamp: latestTimestamp }]
   const request = {
     ...listOffsets.request.zero,
     replicaId: debuggingReplica,
@@ -197,9 +202,9 @@ export function replicaEnds(stage: Stage, topic: string): (brokerId: number) => 
     })
 }
 
-/** Followers replicate a record of this size immediately, and smaller ones after 10 seconds. */
+/** After `slowDownFollowers`, followers replicate a record of this size immediately, and smaller ones only after 10 seconds. */
 export const largeValue = 'x'.repeat(10_000)
-const lateProperties = { 'replica.fetch.min.bytes': String(largeValue.length), 'replica.fetch.wait.max.ms': '10000' }
+const slowFollowerProperties = { 'replica.fetch.min.bytes': String(largeValue.length), 'replica.fetch.wait.max.ms': '10000' }
 
 /**
  * Keeps small records on the leader alone for a while, so that the experiment does not depend on luck. Call it before anything is
@@ -207,6 +212,6 @@ const lateProperties = { 'replica.fetch.min.bytes': String(largeValue.length), '
  */
 export async function slowDownFollowers(stage: Stage): Promise<void> {
   stage.report({ actor: 'Broker 1', text: 'The brokers restart, with slow followers', tone: 'warn' })
-  stage.brokers.setProperties(lateProperties)
+  stage.brokers.setProperties(slowFollowerProperties)
   await recreateBrokers(stage.brokers)
 }

@@ -1,5 +1,6 @@
 // Checks how producers map keys to partitions, from the keys that the brokers have sampled. It reports producers of one topic with
 // different partitioners, a producer that spreads one key over several partitions, and a key that most records have.
+// Each check returns drafts of findings for the user. A row of `activity.produced` describes what one client has sent to one topic.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
 import { isSameKey, type SampledKey } from '../../../../broker-core/traffic/record-sampler.ts'
@@ -91,7 +92,9 @@ const isSpreadOverPartitions = (samplesOfOneKey: readonly SampledKey[]): boolean
 export const keySpread: Check = ({ activity, clientOf }) =>
   activity.produced.flatMap(row => {
     const client = clientOf(row)
+    // Adding partitions to a topic moves keys with any partitioner, so such topics are skipped.
     if (row.sample.keys.length < 2 || activity.grownTopics.includes(row.topic) || isFrameworkProducer(client)) return []
+    // Samples are of the same key if both of their hashes are equal.
     const samplesByKey = groupedBy(row.sample.keys, ({ hashes }) => `${hashes.murmur2} ${hashes.CRC32}`)
     const spreadKeySamples = [...samplesByKey.values()].find(isSpreadOverPartitions)
     if (spreadKeySamples === undefined) return []

@@ -24,6 +24,7 @@ export function withEarlierProgress(
   { asOfMs, summary }: GroupDetail,
   activity: ClientActivity,
 ): PartitionProgress {
+  // `lagMs` is the age of the oldest waiting record. `produced` has the times of the first and the last produce to the partition.
   if (partition.lagMs === null || progress.waitingSinceMs === null) return progress
   const produced = countProduced(partition, activity)
   const oldestRecordMs = clampToObserved(asOfMs - partition.lagMs, produced, activity)
@@ -35,6 +36,7 @@ export function withEarlierProgress(
     ...progress,
     waitingSinceMs: Math.min(progress.waitingSinceMs, couldCommitSinceMs),
     lastCommitMs,
+    // When the end offset last grew.
     producedMs: progress.producedMs ?? (wasProducedToSinceCommit ? produced.lastMs : null),
     backlogSinceMs: hasCommitLeftBacklog ? oldestRecordMs : null,
     lastBacklogCommitMs: hasCommitLeftBacklog ? lastCommitMs : null,
@@ -87,9 +89,9 @@ export function computeAverageRates(
   const produced = sumCounts(producedRows, it => it.counts.records)
   const commitSpanMs = consumed.lastMs - consumed.firstMs
   if (commitSpanMs < rateWindowMs) return undefined
-  const toRate = ({ total, firstMs }: Count) => (total * 1_000) / Math.max(1_000, activity.asOfMs - firstMs)
+  const toRatePerSecond = ({ total, firstMs }: Count) => (total * 1_000) / Math.max(1_000, activity.asOfMs - firstMs)
   const isStillProduced = activity.asOfMs - produced.lastMs < rateWindowMs
-  return { consumed: toRate(consumed), produced: isStillProduced ? toRate(produced) : 0 }
+  return { consumed: toRatePerSecond(consumed), produced: isStillProduced ? toRatePerSecond(produced) : 0 }
 }
 
 /** The joins and departures of a group's members before a given time, oldest first. */
@@ -100,6 +102,7 @@ export function listEarlierRebalances(
   findClientId: (key: string) => string,
 ): Rebalance[] {
   const events = rowsOfGroup(activity.members, group)
+    // A `lastMs` of 0 means that the member was never seen joining.
     .filter(it => it.counts.joins.lastMs > 0)
     .flatMap(({ client, memberId, firstMs, end, disconnectedMs }) => {
       const member = { memberId, clientId: findClientId(client), host: '' }

@@ -41,17 +41,18 @@ const waitForTimeout = () => new Promise<undefined>(resolve => setTimeout(() => 
 
 /** Tests a new connection on the first submit, and stops if the test suggests a fix. After any other result, the connection is saved. */
 function useSubmit(test: ConnectionTest, isNew: boolean, save: (draft: ConnectionDraft) => Promise<unknown>) {
-  const isOpen = useRef(false)
+  const isMounted = useRef(false)
   useEffect(() => {
-    isOpen.current = true
+    isMounted.current = true
     return () => {
-      isOpen.current = false
+      isMounted.current = false
     }
   }, [])
   return useAction(async (draft: ConnectionDraft) => {
     const isUntested = isNew && test.steps === undefined
     const steps = isUntested ? await Promise.race([test.run(buildTestInput(draft, null)), waitForTimeout()]) : undefined
-    if (isOpen.current && !steps?.some(step => step.offer !== undefined)) await save(draft)
+    const suggestsFix = steps?.some(step => step.offer !== undefined)
+    if (isMounted.current && !suggestsFix) await save(draft)
   })
 }
 
@@ -60,15 +61,21 @@ const words = dialogTexts.dialog
 interface ConnectionDialogProps {
   /** The connection to edit, or undefined to add one. */
   readonly view: ConnectionView | undefined
+  /** Focuses the box into which client settings can be pasted. */
   readonly startsWithPaste: boolean
   readonly onSaved: (connection: string) => void
   readonly onClose: () => void
 }
 
-/** Adds or edits a connection. Validation errors appear only after the first attempt to save or test. */
+/**
+ * Adds or edits a connection. Validation errors appear only after the first attempt to save or test.
+ * `isReachable` means a remote (`foreign`) cluster, which has an address and security settings. A `directory`, which shows the files of
+ * a stopped broker, has no services, such as a schema registry. `secretsKept` says which secrets are already stored.
+ * A test can suggest a fix (an `offer`). Address mappings are saved at once, while any other fix is tested again.
+ */
 export function ConnectionDialog({ view, startsWithPaste, onSaved, onClose }: ConnectionDialogProps) {
   const [draft, setDraft] = useState<ConnectionDraft>(() => (view === undefined ? blankDraft : createConnectionDraft(view)))
-  const [isChecked, setChecked] = useState(false)
+  const [showsProblems, setShowsProblems] = useState(false)
   const [isPasting, setPasting] = useState(view === undefined)
   const [isExpanded, setExpanded] = useState(view !== undefined)
   const [storePasswords, setStorePasswords] = useState<readonly string[]>([])
@@ -81,19 +88,19 @@ export function ConnectionDialog({ view, startsWithPaste, onSaved, onClose }: Co
   const change = (patch: Partial<ConnectionDraft>) => setDraft(before => ({ ...before, ...patch }))
   const isReachable = view === undefined || view.kind === 'foreign'
   const hasServices = view?.kind !== 'directory'
-  const found = isReachable ? validateDraft(draft, view?.secretsKept) : validateServices(draft, view?.secretsKept)
-  const problems = isChecked ? found : {}
-  const ifValid = (run: () => void) => {
-    setChecked(true)
-    if (Object.keys(found).some(field => field !== 'bootstrap')) setExpanded(true)
-    if (Object.keys(found).length === 0) run()
+  const allProblems = isReachable ? validateDraft(draft, view?.secretsKept) : validateServices(draft, view?.secretsKept)
+  const problems = showsProblems ? allProblems : {}
+  const runIfValid = (run: () => void) => {
+    setShowsProblems(true)
+    if (Object.keys(allProblems).some(field => field !== 'bootstrap')) setExpanded(true)
+    if (Object.keys(allProblems).length === 0) run()
   }
   const runTest = (tested: ConnectionDraft) => void test.run(buildTestInput(tested, view?.id ?? null))
   const applySuggestedFix = (offer: TunnelSuggestion) => {
     const next = applyTunnelSuggestion(draft, offer)
     setDraft(next)
     setExpanded(true)
-    ifValid(() => (offer.kind === 'mappings' ? void saving.run(next, 'topics') : runTest(next)))
+    runIfValid(() => (offer.kind === 'mappings' ? void saving.run(next, 'topics') : runTest(next)))
   }
   const applyPasted: PasteBoxProps['onPaste'] = pasted => {
     change(draftFromPastedSettings(pasted))
@@ -107,12 +114,12 @@ export function ConnectionDialog({ view, startsWithPaste, onSaved, onClose }: Co
       isOpen
       onClose={onClose}
       widthPx={720}
-      onSubmit={() => ifValid(() => void submitting.run(draft))}
+      onSubmit={() => runIfValid(() => void submitting.run(draft))}
       note={<Note failure={saving.failure} problems={problems} />}
       actions={
         <>
           {hasServices && (
-            <Button disabled={test.isRunning} onClick={() => ifValid(() => runTest(draft))}>
+            <Button disabled={test.isRunning} onClick={() => runIfValid(() => runTest(draft))}>
               {words.test}
             </Button>
           )}
@@ -188,6 +195,7 @@ function Note({ failure, problems }: { readonly failure: Failure | undefined; re
   return count === 0 ? null : <span className="bad">{words.fixFirst}</span>
 }
 
+/** Saves the draft, and then opens `page`. Without a `page`, only a new connection opens one: its overview. */
 const useSaving = (view: ConnectionView | undefined, onSaved: (connection: string) => void) =>
   useAction(async (draft: ConnectionDraft, page?: 'topics') => {
     const { id } = await (view === undefined
@@ -234,18 +242,18 @@ function CloudFields({ draft, change, storedSecrets }: Pick<FieldsProps, 'draft'
   )
 }
 
-const names = words.colours
+const colourNames = words.colours
 
 /** The color tokens that can be assigned to a connection. */
 const colours: readonly (readonly [string | null, string])[] = [
-  [null, names.automatic],
-  ['accent', names.teal],
-  ['info', names.blue],
-  ['good', names.green],
-  ['warn', names.amber],
-  ['p4', names.orange],
-  ['bad', names.red],
-  ['number', names.violet],
+  [null, colourNames.automatic],
+  ['accent', colourNames.teal],
+  ['info', colourNames.blue],
+  ['good', colourNames.green],
+  ['warn', colourNames.amber],
+  ['p4', colourNames.orange],
+  ['bad', colourNames.red],
+  ['number', colourNames.violet],
 ]
 
 function ColourChoice(props: { readonly value: string | null; readonly onChange: (value: string | null) => void }) {

@@ -18,40 +18,44 @@ interface LagExplanationPanelProps {
   readonly connection: string
   readonly group: string
   readonly range: TimeRange
+  /** The group's lag over time, in records. */
   readonly records: readonly ChartPoint[]
 }
 
 /** Explains the selected period: which members left, how long partitions stalled, and which record the group was stuck at. */
-export function LagExplanationPanel({ connection, group, range: chosen, records }: LagExplanationPanelProps) {
-  const range = useMemo(() => extendToRise(records, chosen), [records, chosen])
+export function LagExplanationPanel({ connection, group, range: selectedRange, records }: LagExplanationPanelProps) {
+  // The cause of a peak lies where the lag started to rise, so the range is extended back to that time.
+  const range = useMemo(() => extendToRise(records, selectedRange), [records, selectedRange])
   const timeZone = useTimeZone()
   // Round the range, so that small shifts in the live samples don't trigger new calls.
   const period = { connection, group, fromMs: Math.floor(range.fromMs / 5_000) * 5_000, toMs: Math.ceil(range.toMs) }
+  // A stall is a period in which a partition had lag, but the committed offset did not advance.
   const stalls = useCall('groups.stands', period).data
+  // `steps` is the number of intervals in which the timeline counts events. Those counts are not used here.
   const events = useCall('timeline.window', { ...period, max: 100, steps: 1 }).data?.events
   const explanation = useMemo(
     () => explainLagPeriod({ group, range, records, stalls: stalls ?? [], events: events ?? [] }),
     [group, range, records, stalls, events],
   )
-  const time = (atMs: number) => formatTime(atMs, timeZone, 'time').slice(0, 8)
-  const { longest } = explanation
-  const open = (
+  const formatClockTime = (atMs: number) => formatTime(atMs, timeZone, 'time').slice(0, 8)
+  const { longest: longestStall } = explanation
+  const openMessages = (
     at:
       | { readonly kind: 'record'; readonly partition: number; readonly offset: number }
       | { readonly kind: 'time'; readonly timestampMs: number },
-  ) => longest !== undefined && openPage({ kind: 'topic', connection, topic: longest.topic, view: 'messages', at })
+  ) => longestStall !== undefined && openPage({ kind: 'topic', connection, topic: longestStall.topic, view: 'messages', at })
   return (
     <section className={styles.story} aria-label={words.label}>
       <div className="grow">
         <h2 className={styles.storyTitle}>{explanation.title}</h2>
         <p className="muted">
-          {time(range.fromMs)} – {time(range.toMs)}. {stalls === undefined ? '' : explanation.about}
+          {formatClockTime(range.fromMs)} – {formatClockTime(range.toMs)}. {stalls === undefined ? '' : explanation.about}
         </p>
         <ol className={styles.steps}>
           {explanation.steps.map(step => (
             <li key={`${step.atMs} ${step.title}`}>
               <Status tone={step.tone}>
-                <span className="mono muted">{time(step.atMs)}</span>
+                <span className="mono muted">{formatClockTime(step.atMs)}</span>
               </Status>
               <b>{step.title}</b>
               <span className="muted">{step.note}</span>
@@ -59,18 +63,21 @@ export function LagExplanationPanel({ connection, group, range: chosen, records 
           ))}
         </ol>
       </div>
-      {longest !== undefined && (
+      {longestStall !== undefined && (
         <div className={styles.record}>
           <h3>{words.record}</h3>
           <p className="mono">
-            {partitionName(longest)} @ {formatCount(longest.offset)}
+            {partitionName(longestStall)} @ {formatCount(longestStall.offset)}
           </p>
           <div className={styles.buttons}>
-            <Button tone="primary" onClick={() => open({ kind: 'record', partition: longest.partition, offset: longest.offset })}>
+            <Button
+              tone="primary"
+              onClick={() => openMessages({ kind: 'record', partition: longestStall.partition, offset: longestStall.offset })}
+            >
               {words.openRecord}
             </Button>
-            <Button onClick={() => open({ kind: 'time', timestampMs: longest.fromMs })}>
-              {words.messagesAt(time(longest.fromMs))}
+            <Button onClick={() => openMessages({ kind: 'time', timestampMs: longestStall.fromMs })}>
+              {words.messagesAt(formatClockTime(longestStall.fromMs))}
             </Button>
           </div>
         </div>

@@ -16,7 +16,7 @@ import { texts } from './texts.ts'
 import styles from './share.module.css'
 
 const refreshMs = 1_000
-const ratesOverMs = 6_500
+const rateWindowMs = 6_500
 
 interface FlightViewProps {
   readonly connection: string
@@ -24,7 +24,10 @@ interface FlightViewProps {
   readonly diagnosis: GroupDiagnosis | undefined
 }
 
-/** Shows a share group's in-flight records, as reported by the local brokers. */
+/**
+ * Shows a share group's in-flight records, as reported by the local brokers: the counts by state, a *strip* for each partition (a row of
+ * cells, coloured by the state of its offsets), a table of records, and the members. `flight` is the brokers' latest response.
+ */
 export function FlightView({ connection, detail, diagnosis }: FlightViewProps) {
   const state = useCall('groups.inFlight', { connection, group: detail.summary.group }, { refreshMs })
   return (
@@ -39,6 +42,7 @@ export function FlightView({ connection, detail, diagnosis }: FlightViewProps) {
   )
 }
 
+/** Returns a strip for every partition of the group. Its `flight` is undefined if the leader has not reported that partition. */
 function buildStrips(detail: GroupDetail, { partitions }: InFlight): readonly PartitionStrip[] {
   const strips = new Map<string, PartitionStrip>(detail.partitions.map(it => [partitionName(it), { ...it, flight: undefined }]))
   for (const flight of partitions) strips.set(partitionName(flight), { topic: flight.topic, partition: flight.partition, flight })
@@ -48,7 +52,7 @@ function buildStrips(detail: GroupDetail, { partitions }: InFlight): readonly Pa
 function Flight({ connection, detail, flight }: Omit<FlightViewProps, 'diagnosis'> & { readonly flight: InFlight }) {
   const strips = buildStrips(detail, flight)
   if (strips.length === 0) return <EmptyState title={texts.noPartitions}>{texts.noPartitionsHint}</EmptyState>
-  const unknown = strips.length - flight.partitions.length
+  const unreportedCount = strips.length - flight.partitions.length
   const counts = flight.partitions.length === 0 ? undefined : countByStatus(flight.partitions)
   const open = (record: PartitionPosition) => openRecord(connection, record)
   return (
@@ -65,7 +69,7 @@ function Flight({ connection, detail, flight }: Omit<FlightViewProps, 'diagnosis
             <b>{formatCount(counts?.[status])}</b> {texts.unit(counts?.[status] ?? null)}
           </div>
         ))}
-        {unknown > 0 && counts !== undefined && <p>{texts.partly(unknown)}</p>}
+        {unreportedCount > 0 && counts !== undefined && <p>{texts.partly(unreportedCount)}</p>}
       </div>
       <Strips strips={strips} onOpen={open} />
       <div className={styles.below}>
@@ -74,7 +78,7 @@ function Flight({ connection, detail, flight }: Omit<FlightViewProps, 'diagnosis
             connection={connection}
             partitions={flight.partitions}
             members={detail.members}
-            isComplete={unknown === 0}
+            isComplete={unreportedCount === 0}
             onOpen={open}
           />
         </div>
@@ -84,14 +88,15 @@ function Flight({ connection, detail, flight }: Omit<FlightViewProps, 'diagnosis
   )
 }
 
-/** Returns the oldest response from the last few seconds, without its runs, as the baseline for rates. */
+/** Returns the oldest response from the last few seconds, as the baseline for rates. Its `runs` (the records' states) are dropped. */
 function useRateBaseline(flight: InFlight): InFlight | undefined {
-  const [kept, setKept] = useState<readonly InFlight[]>([])
-  if (kept.at(-1)?.asOfMs !== flight.asOfMs) {
-    const counts = { ...flight, partitions: flight.partitions.map(it => ({ ...it, runs: [] })) }
-    setKept([...kept.filter(it => Math.abs(flight.asOfMs - it.asOfMs) < ratesOverMs), counts])
+  const [recentResponses, setRecentResponses] = useState<readonly InFlight[]>([])
+  if (recentResponses.at(-1)?.asOfMs !== flight.asOfMs) {
+    const withoutRuns = { ...flight, partitions: flight.partitions.map(it => ({ ...it, runs: [] })) }
+    setRecentResponses([...recentResponses.filter(it => Math.abs(flight.asOfMs - it.asOfMs) < rateWindowMs), withoutRuns])
   }
-  return kept.find(it => flight.asOfMs - it.asOfMs >= refreshMs / 2)
+  // The baseline must be from an earlier refresh than the current response.
+  return recentResponses.find(it => flight.asOfMs - it.asOfMs >= refreshMs / 2)
 }
 
 function ShareMembers({ detail, flight }: { readonly detail: GroupDetail; readonly flight: InFlight }) {
@@ -102,13 +107,13 @@ function ShareMembers({ detail, flight }: { readonly detail: GroupDetail; readon
       <h2>{words.name}</h2>
       {activity.length === 0 && <p className="muted">{words.none}</p>}
       <ul>
-        {activity.map(({ memberId, name, held, acceptedPerSecond }) => (
+        {activity.map(({ memberId, name, held: acquiredCount, acceptedPerSecond }) => (
           <li key={memberId}>
             <b className="cut" title={name}>
               {name}
             </b>
             <span title={words.rateHint}>{words.rate(acceptedPerSecond)}</span>
-            <span className="muted">{words.held(held)}</span>
+            <span className="muted">{words.held(acquiredCount)}</span>
           </li>
         ))}
       </ul>

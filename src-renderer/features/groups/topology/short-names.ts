@@ -13,7 +13,10 @@ export function shortenStoreName(name: string): string {
   return `${words.replace(/^fk join (subscription )?/, 'FK ')} ${number}`
 }
 
-/** Leaves out what all repartition topics of an application have in common: `shop-by-city-repartition` becomes `by-city`. */
+/**
+ * Leaves out what all repartition topics of an application have in common: `shop-by-city-repartition` becomes `by-city`. The topics of
+ * a foreign-key join keep their role: `shop-orders-subscription-response-topic` becomes `orders-response`.
+ */
 export function shortenRepartitionTopic(group: string, topic: string): string {
   const prefix = `${group}-`
   const withoutPrefix = topic.startsWith(prefix) ? topic.slice(prefix.length) : topic

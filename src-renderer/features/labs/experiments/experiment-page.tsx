@@ -1,3 +1,5 @@
+// The page of a lab experiment. The user predicts the answer to a question about Kafka, and then watches a run that shows it.
+// An experiment has variants (sets of settings, identified by index). The prediction is about variant 0, and the others can be run later.
 import { Play } from 'lucide-react'
 import { useEffect, useState } from 'react'
 import type { ExperimentOutcome, ExperimentView } from '../../../../src-main/contract/views/labs.ts'
@@ -20,6 +22,7 @@ import { useRuns, type ExperimentRun } from './use-runs.ts'
 
 interface PageProps {
   readonly experiment: ExperimentView
+  /** All experiments, in the order of the lab list. */
   readonly all: readonly ExperimentView[]
   /** The user's prediction, if it was already made in the lab list. The run then starts immediately. */
   readonly expected: string | undefined
@@ -28,23 +31,26 @@ interface PageProps {
 
 /** Shows the question or its answer, a step-by-step timeline, and the result of each variant. */
 export function ExperimentPage({ experiment, all, expected, onOpen }: PageProps) {
+  // `series` lists the variants that are being run one after another. It is empty while nothing is running.
   const { runs, series, start, stop } = useRuns(experiment.name)
-  const latest = runs.at(-1)
-  const playback = usePlayback(latest)
-  const isBusy = latest !== undefined && !playback.isOver
+  const latestRun = runs.at(-1)
+  const playback = usePlayback(latestRun)
+  const isBusy = latestRun !== undefined && !playback.isOver
   const { predicted, predict, answer } = usePrediction(experiment.name, expected, {
     start,
-    outcome: isBusy ? undefined : latest?.outcome,
+    outcome: isBusy ? undefined : latestRun?.outcome,
   })
-  const [chosen, setChosen] = useState<{ readonly run: number; readonly step: number } | undefined>(undefined)
-  const step = chosen !== undefined && chosen.run === latest?.id && playback.isOver ? chosen.step : playback.shown - 1
+  const [clickedStep, setClickedStep] = useState<{ readonly run: number; readonly step: number } | undefined>(undefined)
+  // The newest visible step is selected, unless playback is over and the user has clicked a step of this run.
+  const usesClickedStep = clickedStep !== undefined && clickedStep.run === latestRun?.id && playback.isOver
+  const selectedStep = usesClickedStep ? clickedStep.step : playback.shown - 1
   const next = all[all.indexOf(experiment) + 1]
   const chapter = all.filter(({ area }) => area === experiment.area)
   return (
     <>
       <LabBar breadcrumb={labTexts.breadcrumb(labTexts.areas[experiment.area], chapter.indexOf(experiment) + 1, chapter.length)}>
         <span className="muted" role="status">
-          {series.length > 1 && texts.progress(series.indexOf(latest?.variant ?? 0) + 1, series.length)}
+          {series.length > 1 && texts.progress(series.indexOf(latestRun?.variant ?? 0) + 1, series.length)}
         </span>
         {series.length > 0 && <Button onClick={stop}>{texts.stop}</Button>}
         {series.length === 0 && isBusy && <Button onClick={() => playback.skip()}>{texts.skip}</Button>}
@@ -61,31 +67,31 @@ export function ExperimentPage({ experiment, all, expected, onOpen }: PageProps)
         )}
       </LabBar>
       <Stack>
-        <Head experiment={experiment} latest={latest} isBusy={isBusy} predicted={predicted} answer={answer} />
+        <Head experiment={experiment} latest={latestRun} isBusy={isBusy} predicted={predicted} answer={answer} />
         <div className={styles.stage}>
-          {latest?.failure !== undefined && <FailureText failure={latest.failure} />}
+          {latestRun?.failure !== undefined && <FailureText failure={latestRun.failure} />}
           {answer === undefined && !isBusy && <Prediction choices={experiment.choices} onPredict={predict} />}
           <StepTimeline
-            label={texts.steps(experiment.variants[latest?.variant ?? 0]?.title ?? '')}
+            label={texts.steps(experiment.variants[latestRun?.variant ?? 0]?.title ?? '')}
             actors={experiment.actors}
-            steps={latest?.steps.slice(0, playback.shown) ?? []}
+            steps={latestRun?.steps.slice(0, playback.shown) ?? []}
             waiting={isBusy ? texts.starting : texts.empty}
-            selected={step}
-            onSelect={index => setChosen({ run: latest?.id ?? 0, step: index })}
+            selected={selectedStep}
+            onSelect={index => setClickedStep({ run: latestRun?.id ?? 0, step: index })}
           />
         </div>
-        {latest !== undefined && (
+        {latestRun !== undefined && (
           <Shelf>
             <div className={styles.below}>
               <Outcomes
                 experiment={experiment}
                 runs={runs}
                 series={series}
-                step={step}
+                step={selectedStep}
                 isBusy={isBusy}
                 onRun={answer === undefined ? undefined : variant => void start(variant)}
               />
-              {answer !== undefined && !isBusy && <Explanation experiment={experiment} variant={latest.variant} />}
+              {answer !== undefined && !isBusy && <Explanation experiment={experiment} variant={latestRun.variant} />}
             </div>
           </Shelf>
         )}
@@ -94,7 +100,7 @@ export function ExperimentPage({ experiment, all, expected, onOpen }: PageProps)
   )
 }
 
-/** Tracks the user's prediction, and the outcome of the first run once it has been played back. */
+/** Tracks the user's prediction, and starts the first run. `answer` is the outcome of that run, once it has been played back. */
 function usePrediction(
   name: string,
   expected: string | undefined,
@@ -126,13 +132,14 @@ interface HeadProps {
   readonly answer: ExperimentOutcome | undefined
 }
 
-function Head({ experiment, latest, isBusy, predicted, answer }: HeadProps) {
-  const setting = experiment.variants[latest?.variant ?? 0]?.setting ?? ''
+/** The headline is the question until a run has been played back, and then its outcome, with a verdict on the prediction. */
+function Head({ experiment, latest: latestRun, isBusy, predicted, answer }: HeadProps) {
+  const setting = experiment.variants[latestRun?.variant ?? 0]?.setting ?? ''
   const question = <WithTerms>{experiment.question}</WithTerms>
   // The prediction is about the first variant.
-  const isFirst = latest?.variant === 0
-  const expected = experiment.choices.find(({ id }) => id === predicted)?.text ?? ''
-  if (isBusy || latest?.outcome === undefined)
+  const isFirstVariant = latestRun?.variant === 0
+  const predictedText = experiment.choices.find(({ id }) => id === predicted)?.text ?? ''
+  if (isBusy || latestRun?.outcome === undefined)
     return (
       <PageHead
         tone="muted"
@@ -142,21 +149,21 @@ function Head({ experiment, latest, isBusy, predicted, answer }: HeadProps) {
         rest=""
         note={
           <>
-            {setting} {isFirst && isBusy && <b>{texts.expects(expected)}</b>}
+            {setting} {isFirstVariant && isBusy && <b>{texts.expects(predictedText)}</b>}
           </>
         }
       />
     )
-  const verdict = answer?.choice === predicted ? texts.right : texts.wrong(expected)
+  const verdict = answer?.choice === predicted ? texts.right : texts.wrong(predictedText)
   return (
     <PageHead
       tone="muted"
       isTitle
       wraps
-      {...firstAndRest(latest.outcome.text)}
+      {...firstAndRest(latestRun.outcome.text)}
       note={
         <>
-          {question} {setting} {isFirst && <b>{verdict}</b>}
+          {question} {setting} {isFirstVariant && <b>{verdict}</b>}
         </>
       }
     />
@@ -187,16 +194,17 @@ interface Playback {
 
 function usePlayback(run: ExperimentRun | undefined): Playback {
   const [{ id, shown }, setShown] = useState({ id: 0, shown: 0 })
-  const count = run?.steps.length ?? 0
+  const stepCount = run?.steps.length ?? 0
   const runId = run?.id ?? 0
-  const current = id === runId ? shown : 0
+  // The stored count may be that of an earlier run. A new run starts with no steps shown.
+  const shownCount = id === runId ? shown : 0
   useEffect(() => {
-    if (current >= count) return undefined
+    if (shownCount >= stepCount) return undefined
     const isMotionReduced = prefersReducedMotion()
-    const next = { id: runId, shown: isMotionReduced ? count : current + 1 }
-    const timer = setTimeout(() => setShown(next), current === 0 || isMotionReduced ? 0 : stepMs)
+    const next = { id: runId, shown: isMotionReduced ? stepCount : shownCount + 1 }
+    const timer = setTimeout(() => setShown(next), shownCount === 0 || isMotionReduced ? 0 : stepMs)
     return () => clearTimeout(timer)
-  }, [current, count, runId])
-  const skip = () => setShown({ id: runId, shown: count })
-  return { shown: current, skip, isOver: run !== undefined && run.state !== 'running' && current >= count }
+  }, [shownCount, stepCount, runId])
+  const skip = () => setShown({ id: runId, shown: stepCount })
+  return { shown: shownCount, skip, isOver: run !== undefined && run.state !== 'running' && shownCount >= stepCount }
 }

@@ -14,6 +14,7 @@ export const texts = {
   starting: 'Starting…',
   steps: (variant: string) => `What happened: ${variant}`,
   picture: (variant: string) => `Result: ${variant}`,
+  /** Two decimals below about 10 s, and one from there on. */
   time: (ms: number) => `${(ms / 1000).toFixed(ms < 9_950 ? 2 : 1)} s`,
   noRow: 'empty',
   down: 'stopped',

@@ -60,6 +60,7 @@ export function buildHighlight(filter: ScanFilter): RegExp | null {
 type Term = ReturnType<typeof listTerms>[number]['term']
 
 function listTermPatterns(term: Term): string[] {
+  // `is:poison` finds records that break their topic's format, which is no text to highlight.
   if (term.kind === 'poison') return []
   if (term.kind === 'words') return term.words.map(escapeRegExp)
   if (term.kind === 'regex') return listPatterns(term)

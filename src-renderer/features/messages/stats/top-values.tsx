@@ -10,35 +10,39 @@ import { texts } from './texts.ts'
 import styles from './stats.module.css'
 
 interface Bar {
-  /** Null for the records without the field. */
+  /** The value that a click on the bar filters by. Null for the records without the field. */
   readonly equals: FieldValueFilter['equals']
   readonly text: string
+  /** Determines the length of the bar, relative to the largest one. */
   readonly size: number
+  /** The number beside the bar, such as a count. */
   readonly figure: string
+  /** A secondary number, such as a percentage. */
   readonly detail: string
 }
 
-/** One bar for each frequent value. */
+/** Shows the most frequent values of a field as bars, then the records without the field, and one row for all other values. */
 export function TopValues({ stats, searching }: { readonly stats: FieldStats; readonly searching: Searching }) {
-  const { field, top, missing, values, distinct } = stats
+  const { field, top, missing, values: valueCount, distinct: distinctCount } = stats
   const bars: Bar[] = top.map(({ count, maxError, ...equals }) => ({
     equals,
     text: formatFieldValue(equals, stats.types),
     size: count,
+    // A count with a margin of error is shown as an estimate.
     figure: texts.count(count, maxError > 0),
-    detail: formatShare(count, values),
+    detail: formatShare(count, valueCount),
   }))
   if (missing > 0)
     bars.push({ equals: null, text: texts.missing, size: missing, figure: texts.count(missing, false), detail: '' })
-  const others = values - top.reduce((sum, { count }) => sum + count, 0)
+  const otherValueCount = valueCount - top.reduce((sum, { count }) => sum + count, 0)
   const isEstimate = stats.estimates.includes('top')
   return (
     <Bars label={statsViews.top} field={field} bars={bars} searching={searching}>
-      {others > 0 && (
+      {otherValueCount > 0 && (
         <div className={classes(styles.value, 'muted')}>
-          <span className="cut">{texts.others(distinct - top.length, isEstimate)}</span>
-          <span>{isEstimate ? '' : texts.count(others, false)}</span>
-          <span>{formatShare(others, values)}</span>
+          <span className="cut">{texts.others(distinctCount - top.length, isEstimate)}</span>
+          <span>{isEstimate ? '' : texts.count(otherValueCount, false)}</span>
+          <span>{formatShare(otherValueCount, valueCount)}</span>
         </div>
       )}
     </Bars>
@@ -55,13 +59,13 @@ interface BarsProps {
 
 /** Clicking a bar filters the list to the records in which the field has its value. */
 export function Bars({ label, field, bars, searching: { fieldFilters, setFieldFilters }, children }: BarsProps) {
-  const highest = Math.max(...bars.map(({ size }) => size)) || 1
-  const applied = JSON.stringify(fieldFilters.find(filter => filter.field === field)?.equals)
+  const largestSize = Math.max(...bars.map(({ size }) => size)) || 1
+  const appliedFilterId = JSON.stringify(fieldFilters.find(filter => filter.field === field)?.equals)
   return (
     <div className={styles.values} role="group" aria-label={label} onKeyDown={event => moveFocus(event, 'vertical')}>
       {bars.map(({ equals, text, size, figure, detail }, index) => {
         const id = JSON.stringify(equals)
-        const isApplied = id === applied
+        const isApplied = id === appliedFilterId
         const toggle = () =>
           setFieldFilters(
             isApplied ? withoutField(fieldFilters, field) : withFieldFilter(fieldFilters, { kind: 'field', field, equals }),
@@ -71,7 +75,7 @@ export function Bars({ label, field, bars, searching: { fieldFilters, setFieldFi
             key={id}
             type="button"
             className={styles.value}
-            style={{ '--share': `${(size / highest) * 100}%` } as CSSProperties}
+            style={{ '--share': `${(size / largestSize) * 100}%` } as CSSProperties}
             tabIndex={index === 0 ? 0 : -1}
             aria-pressed={isApplied}
             data-missing={equals === null}

@@ -8,8 +8,8 @@ import { texts } from './texts.ts'
 export interface SpaceSummary {
   readonly largest: { readonly topic: string; readonly sizeBytes: number; readonly share: number } | undefined
   /**
-   * Space that can be freed. Brokers automatically remove leftover files, which have been replaced, and deleted replicas. Stray
-   * replicas remain until they are deleted manually.
+   * Space that can be freed. Brokers automatically remove leftover files (those that have been replaced) and deleted replicas.
+   * Stray replicas remain until they are deleted manually.
    */
   readonly removable: { readonly leftoverBytes: number; readonly deletedBytes: number; readonly strayBytes: number }
   /** The disk with the smallest share of free space. `directory` is the index of the first directory on it. */
@@ -95,7 +95,7 @@ function findMostUneven(topics: readonly TopicDiskUsage[], totalBytes: number): 
 /**
  * Returns how much larger a topic's largest partition is than the average: partitions of 10, 10 and 40 MB have the factor 2. A
  * partition counts with its largest replica, because partitions can have different numbers of replicas in these directories.
- * Returns undefined for a single partition.
+ * Returns undefined for a single partition, an empty topic or an internal topic.
  */
 export function computeSkew({ topic, partitions }: TopicDiskUsage): Skew | undefined {
   // Internal topics are skewed by design, because each group or transactional id maps to one partition.

@@ -1,5 +1,5 @@
 // The state of a consumer group (KIP-848), and `evolveConsumerGroup`, which applies one change to it. Changes are called facts, as in
-// event sourcing, and most of them correspond to one record in `__consumer_offsets`. Ids such as CG-11 refer to docs/rules.
+// event sourcing, and most of them correspond to one record in `__consumer_offsets`.
 
 import { initialProgress, type MemberProgress, type TargetAssignment } from '../common/members.ts'
 import { withEntry } from '../common/with-entry.ts'
@@ -13,7 +13,7 @@ export interface MemberMetadata {
   readonly clientHost: string
   readonly rebalanceTimeoutMs: number
   readonly subscribedTopics: readonly string[]
-  /** Null or empty: none. */
+  /** Null or empty if the member subscribes to no regular expression. */
   readonly subscribedRegex: string | null
   readonly serverAssignor: string | null
   /** For a member that uses the classic protocol (CG-11). */
@@ -24,8 +24,10 @@ export interface ConsumerMember extends MemberMetadata, MemberProgress {
   readonly memberId: string
 }
 
+/** The topics that a subscribed regular expression matched at `timestampMs`. */
 interface ResolvedRegex {
   readonly topics: readonly string[]
+  /** Increases each time a new result is stored. */
   readonly version: number
   readonly timestampMs: number
 }
@@ -39,6 +41,7 @@ export interface ConsumerGroup {
   readonly metadataHash: bigint
   /** Not persisted: the metadata version against which `metadataHash` was last checked; -1 if it never was. */
   readonly checkedMetadataVersion: number
+  /** The group epoch for which the target assignment was computed. */
   readonly targetEpoch: number
   /** When the target assignment was computed. For an empty group, when its last member left, which starts offset retention (OFF-05). */
   readonly targetSinceMs: number
@@ -50,6 +53,7 @@ export interface ConsumerGroup {
   readonly members: ReadonlyMap<string, ConsumerMember>
   /** Member ids by instance id. */
   readonly staticMembers: ReadonlyMap<string, string>
+  /** The target assignment, by member id. */
   readonly targets: ReadonlyMap<string, TargetAssignment>
   readonly regexes: ReadonlyMap<string, ResolvedRegex>
 }
@@ -68,6 +72,7 @@ export type ConsumerFact =
   | (MemberKey & { readonly kind: 'consumer-member'; readonly member: MemberMetadata | undefined })
   | (GroupKey & { readonly kind: 'consumer-target-epoch'; readonly epoch: number | undefined; readonly timestampMs: number })
   | (MemberKey & { readonly kind: 'consumer-target'; readonly target: TargetAssignment | undefined })
+  /** `progress` is the member's current assignment and epoch, on its way to the target assignment. */
   | (MemberKey & { readonly kind: 'consumer-current'; readonly progress: MemberProgress | undefined })
   | (GroupKey & { readonly kind: 'consumer-regex'; readonly regex: string; readonly resolved: ResolvedRegex | undefined })
   /** Not persisted: a classic member was asked to join again, and has limited time. */

@@ -1,5 +1,5 @@
 // Decides about requests to delete offsets or groups. A decision has the records to write (`facts`), and the reply to the request
-// that the command's `ticket` identifies. Ids such as GRP-15 refer to docs/rules.
+// that the command's `ticket` identifies.
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
 import { consumerProtocolType } from '../../../../kafka/protocol/embedded/consumer-protocol.ts'
 import { answer, replyTo } from '../../runtime/machine.ts'

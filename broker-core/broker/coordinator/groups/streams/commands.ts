@@ -1,3 +1,5 @@
+// The requests of streams groups (KIP-1071), as commands for the group coordinator's state machine. A command's `ticket` identifies the
+// request that is waiting for the reply, and its type parameter is the type of that reply.
 import type { RequestOf, ResponseOf } from '../../../../kafka/protocol/api.ts'
 import type { streamsGroupHeartbeat } from '../../../../kafka/protocol/messages/88-streams-group-heartbeat.ts'
 import type { Ticket } from '../../runtime/machine.ts'
@@ -9,9 +11,9 @@ export type StreamsHeartbeat = RequestOf<typeof streamsGroupHeartbeat> & { reado
 
 export interface StreamsHeartbeatReply {
   readonly response: ResponseOf<typeof streamsGroupHeartbeat>
-  /** STR-04: the handler creates them, because it knows the user's permissions. */
+  /** STR-04: internal topics that don't exist yet. The request handler creates them, because it knows the user's permissions. */
   readonly missingTopics: readonly InternalTopic[]
-  /** Set only if the member is in the group. */
+  /** The group's topology. Set only if the member is in the group. */
   readonly topology?: Topology
 }
 
@@ -20,12 +22,13 @@ export interface StreamsHeartbeatCommand extends StreamsHeartbeat {
   readonly ticket: Ticket<StreamsHeartbeatReply>
 }
 
+/** StreamsGroupTopologyDescriptionUpdate: a member sends the description of its topology. The reply is undefined on success. */
 export interface DescriptionCommand {
   readonly kind: 'streams-description'
   readonly ticket: Ticket<Rejection | undefined>
   readonly groupId: string
   readonly memberId: string
   readonly topologyEpoch: number
-  /** Encoded, as it is stored. */
+  /** The topology description, already encoded in the format in which the coordinator stores it. */
   readonly description: Uint8Array
 }
