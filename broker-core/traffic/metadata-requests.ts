@@ -1,3 +1,5 @@
+// Counts the Metadata requests of each client, for diagnosis. For example, a client that keeps repeating them probably cannot
+// reach the advertised addresses.
 import { errorCode } from '../kafka/model/kafka-errors.ts'
 import type { ResponseOf } from '../kafka/protocol/api.ts'
 import { metadata } from '../kafka/protocol/messages/03-metadata.ts'
@@ -28,18 +30,21 @@ interface MetadataRow {
   readonly client: Client
   brokers: ResponseOf<typeof metadata>['brokers']
   lastMs: number
+  /** The running counters, from which `counts` is read. */
   readonly tallies: Tallies<(typeof countNames)[number]>
 }
 
 const rowsMax = 1_000
 const addressesMax = 3
-const soonMs = 3_000
-const unknownCode = errorCode('UNKNOWN_TOPIC_OR_PARTITION')
+const soonAgainWithinMs = 3_000
+const unknownTopicCode = errorCode('UNKNOWN_TOPIC_OR_PARTITION')
 
 export class MetadataTracker {
   readonly table = new ActivityTable<MetadataRow>(rowsMax)
-  readonly observers: readonly ApiObserver[] = [observe(metadata, { answered: (...seen) => this.#answered(...seen) })]
+  /** Callbacks for each *exchange*, which is a request together with its response. */
+  readonly observers: readonly ApiObserver[] = [observe(metadata, { answered: (...args) => this.#recordResponse(...args) })]
 
+  /** `scope` chooses between recent activity and all activity. */
   activity(scope: Scope, nowMs: number): MetadataActivity[] {
     return this.table.rows(scope, nowMs).map(({ client, brokers, tallies, ...row }) => ({
       ...row,
@@ -49,19 +54,19 @@ export class MetadataTracker {
     }))
   }
 
-  #answered(exchange: Exchange<typeof metadata>, response: ResponseOf<typeof metadata> | undefined, nowMs: number): void {
+  #recordResponse(exchange: Exchange<typeof metadata>, response: ResponseOf<typeof metadata> | undefined, nowMs: number): void {
     const { client, request, version } = exchange
     const isForAllTopics = request.topics === null || (version === 0 && request.topics.length === 0)
     if (response === undefined) return
     const key = String(client.id)
     const row =
       this.table.get(key) ?? this.table.add(key, { client, brokers: [], lastMs: nowMs, tallies: newTallies(countNames) })
-    if (nowMs > row.lastMs && nowMs - row.lastMs < soonMs) row.tallies.soonAgain.add(nowMs)
+    if (nowMs > row.lastMs && nowMs - row.lastMs < soonAgainWithinMs) row.tallies.soonAgain.add(nowMs)
     row.lastMs = nowMs
     row.brokers = response.brokers.slice(0, addressesMax)
     if (isForAllTopics) return row.tallies.ofAll.add(nowMs)
     if (request.topics?.length === 0) return
-    const hasUnknown = response.topics.some(it => it.errorCode === unknownCode)
+    const hasUnknown = response.topics.some(it => it.errorCode === unknownTopicCode)
     row.tallies[hasUnknown ? 'ofUnknown' : 'ofKnown'].add(nowMs)
   }
 }

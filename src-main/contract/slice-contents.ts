@@ -1,8 +1,11 @@
+// The table of contents of a *slice*: selected records of some topics, with their configs, schemas and group offsets. A slice can be
+// saved as a single file, a *bundle*. It can also be *masked*: private values are replaced by pseudonyms, and other fields are *kept*.
 import { z } from 'zod'
 import { timeChoices, unmaskableChoices } from './views/masking.ts'
 
 const count = z.number().int().min(0).max(Number.MAX_SAFE_INTEGER)
 const name = z.string().min(1).max(32_767)
+/** Kafka's rule for topic names, which excludes `.` and `..`. */
 const topicName = z.string().regex(/^(?!\.{1,2}$)[A-Za-z0-9._-]{1,249}$/)
 const partitionsMax = 100_000
 const partition = z.number().int().min(0).max(partitionsMax)
@@ -37,7 +40,9 @@ const slicedGroup = z.object({
   positions: z.array(z.object({ topic: topicName, partition, offset: count, metadata: z.string().max(32_767) })),
 })
 
+/** Records that are not in the slice, counted by reason. */
 const leftOut = z.array(z.object({ reason: name, records: count }))
+/** Field paths, such as `value.customer.email`. */
 const fields = z.array(z.string().max(50_000))
 
 /** What masking did to the records of one topic, counted while they were written. It has no masked values. */
@@ -50,21 +55,24 @@ const maskReport = z.object({
   partlyMasked: fields,
   /** Fields with at least one original value. */
   kept: fields,
-  /** How many distinct names in masked objects of plain JSON stayed without a review. Unknown for bundles of earlier releases. */
+  /**
+   * In JSON without a schema, property names can be private data too, as in an object keyed by email address. This counts the distinct
+   * names in masked objects that were kept although the user has not reviewed them. Unknown for bundles of earlier releases.
+   */
   unreviewedNames: count.optional(),
-  /** The objects of plain JSON in which names were replaced. */
+  /** The JSON objects in which property names were replaced. */
   namesReplacedIn: fields.optional(),
-  /** The names in these paths that contain a dot. */
+  /** The field names that contain a dot themselves, such as `trace.id`. They are needed to split this report's paths correctly. */
   dottedNames: fields.optional(),
   /** The unreviewed names that look like data, but stay because most records share them. Bundles omit them. */
   sharedNames: fields.optional(),
-  /** The values that `keepSafe` guessed to be safe. Bundles omit them. */
+  /** The values that the option `keepSafe` left unmasked, because they look harmless, such as a status of `PAID`. Bundles omit them. */
   safeValues: z.array(z.object({ field: fields.element, values: fields.readonly(), hasMore: z.boolean() })).optional(),
-  /** The options that applied. Unknown for bundles of earlier releases. */
+  /** The options for records that cannot be masked, and for timestamps. Unknown for bundles of earlier releases. */
   unmaskable: z.enum(unmaskableChoices).optional(),
   times: z.enum(timeChoices).optional(),
   dropped: leftOut,
-  /** Kept fields. The reason completes "looks private because …". */
+  /** Kept fields that look private. The reason completes "looks private because …". */
   looksPrivate: z.array(z.object({ field: fields.element, reason: name })),
   warnings: z.array(name),
 })
@@ -82,7 +90,7 @@ export const sliceContents = z.object({
   groups: z.array(slicedGroup),
   /** The paths of the fields that hold pseudonyms, such as `value.customer.email`. */
   masked: z.array(name),
-  /** Records of the chosen span that are not in the slice. The reason completes "left out because …". */
+  /** Records in the chosen range that are not in the slice. The reason completes "left out because …". */
   leftOut,
   /** One report for each topic. Missing if the slice is not masked, or is from an earlier release. */
   masking: z.array(maskReport).optional(),

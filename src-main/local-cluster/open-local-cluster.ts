@@ -90,6 +90,7 @@ export interface LocalCluster {
 }
 
 const host = '127.0.0.1'
+const ignoreWarning = () => undefined
 
 /** Locks the data directory, chooses the ports and returns a cluster that can be started. Throws ClusterRefusal. */
 export async function openLocalCluster(request: LocalClusterOptions, env: LocalClusterEnv): Promise<LocalCluster> {
@@ -106,6 +107,7 @@ export async function openLocalCluster(request: LocalClusterOptions, env: LocalC
     // Deletes what interrupted snapshot operations have left behind.
     await removeLeftovers(directory.path)
     if (directory.file.isResetting) await finishReset(directory, env)
+    // `isFree` functions in this file also reserve the port, so that no other Brokerbench on this machine chooses it.
     const securityEnv: SecuringParts = {
       directory,
       isFree: reservations.reserve,
@@ -115,10 +117,12 @@ export async function openLocalCluster(request: LocalClusterOptions, env: LocalC
     const unsecuredShape = await decideShape(request, directory, reservations, env)
     const shape = withCheckedProperties(await withSecurity(unsecuredShape, request, securityEnv), env)
     reservations.keepOnly(listPorts(shape))
+    // `remember` updates `cluster.json` in the data directory, and `directory.file` is its content.
     directory.remember({ ports: [...shape.ports], controllerPorts: [...shape.controllerPorts], added: [...shape.added] })
     if (!directory.file.isFormatted) formatVoters(shape, directory)
     const cluster: ClusterHost = clusterHost({
       shape,
+      // Starts one broker.
       run(properties, onEvent, onRecovery) {
         const repairWarning = repairBrokerDirectory(cluster.shape, Number(properties.get('node.id')))
         if (repairWarning !== undefined)
@@ -180,7 +184,10 @@ function createFormatGuard(directory: DataDirectory): ((levels: ReadonlyMap<stri
   }
 }
 
-/** Chooses and reserves the ports of all nodes, and combines them with the saved settings. */
+/**
+ * Chooses and reserves the ports of all nodes, and combines them with the saved settings. The cluster's initial brokers are also its
+ * KRaft voters. The *added* brokers came later, and are not controllers.
+ */
 async function decideShape(
   request: LocalClusterOptions,
   directory: DataDirectory,
@@ -246,6 +253,7 @@ async function decideAddedBrokers(
   const files = brokerFiles(request.dataDirectory)
   const voterCount = file.brokers
   const plannedBrokers: { brokerId: number; port: number | undefined }[] = [...file.added]
+  // `freeBrokerId` takes the number of voters from `ports`, and returns the lowest id above theirs that is not taken.
   while (voterCount + plannedBrokers.length < (request.brokers ?? 0)) {
     const isTaken = (id: number) => plannedBrokers.some(({ brokerId }) => brokerId === id) || files.has(id)
     plannedBrokers.push({ brokerId: freeBrokerId({ ports: clientPorts, added: [] }, isTaken), port: undefined })
@@ -270,7 +278,7 @@ async function decideControllerPorts(lastPorts: readonly number[], clientPorts: 
   return await chooseControllerPorts(host, count, isAvailable, clientPorts[0] as number)
 }
 
-/** Once secured, a cluster stays secured. */
+/** Adds the TLS and SASL settings if the user has asked for them now or in an earlier run: once secured, a cluster stays secured. */
 async function withSecurity(shape: ClusterShape, request: LocalClusterOptions, parts: SecuringParts): Promise<ClusterShape> {
   if (request.security === undefined && !hasSecuredFormat(parts.directory.file)) return shape
   return { ...shape, security: await secureDirectory(shape, request.security ?? {}, parts) }
@@ -296,13 +304,14 @@ async function resetShape(shape: ClusterShape, directory: DataDirectory): Promis
   return newShape
 }
 
-/** Saves the user's broker properties. Rejects them if no broker could start with them, which is checked for the first voter. */
+/** Saves the user's broker properties (`chosen`). Throws if no broker could start with them, which is checked for the first voter. */
 function saveProperties(shape: ClusterShape, directory: DataDirectory): void {
   const badInput = (message: string) => new FailureError({ code: 'BAD_INPUT', message })
   const problem = serverPropertiesProblem(shape.chosen ?? {})
   if (problem !== undefined) throw badInput(problem)
   try {
-    brokerConfig(nodeProperties(shape, 1), () => undefined)
+    const firstVoterId = 1
+    brokerConfig(nodeProperties(shape, firstVoterId), ignoreWarning)
   } catch (error) {
     throw badInput((error as Error).message)
   }
@@ -317,7 +326,7 @@ function formatVoters(shape: ClusterShape, directory: DataDirectory): void {
   for (const { id } of initialControllers) {
     // Skips a voter that was formatted before an interruption. If it belongs to another cluster, its broker will report that.
     if (existsSync(`${brokerDirectory(dataDirectory, id)}/meta.properties`)) continue
-    const config = brokerConfig(nodeProperties(shape, id), () => undefined)
+    const config = brokerConfig(nodeProperties(shape, id), ignoreWarning)
     formatDirectories(config, { clusterId, initialControllers }, nodeEnv({ logger: { write: () => undefined } }))
   }
   directory.remember({ isFormatted: true })

@@ -18,6 +18,7 @@ export type YamlEntry = Readonly<Record<string, unknown>>
 const listFieldsOf = (part: string): string[] => [`${part}Encoding`, `${part}Schema`, `${part}Version`, `${part}Message`, part]
 const deliveryFields = ['partition', 'acks', 'compression', 'placeholders']
 
+/** `entry` reads typed fields, and throws for invalid ones: `word` takes the allowed values and a default, and `whole` an integer range. */
 export function readRecord(entry: YamlFields, name: string): SavedRecord {
   entry.only(['name', 'topic', ...listFieldsOf('key'), 'headers', ...listFieldsOf('value'), 'tombstone', ...deliveryFields])
   const topic = entry.text('topic')

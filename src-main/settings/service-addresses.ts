@@ -5,37 +5,40 @@ import { readJsonFile, writeJsonFile } from './json-file.ts'
 import { sharedValue } from './shared-value.ts'
 
 /** The addresses are not validated here, so that one that only a later release can read is kept as it is. */
-const file = z.looseObject({ version: z.literal(1), connections: z.record(z.string(), z.unknown()) })
+const fileSchema = z.looseObject({ version: z.literal(1), connections: z.record(z.string(), z.unknown()) })
 
-/** How each connection reaches one service, such as Kafka Connect, by the id of the connection. */
+/** The address of one service, such as Kafka Connect, for each saved connection. `connection` is the connection's id. */
 export interface ServiceAddresses<Address> {
   read(connection: string): Address | null
   write(connection: string, address: Address | null): void
-  /** Reloads what other instances have saved. */
+  /** Reloads what other instances of the app have saved. */
   refresh?(): void
 }
 
-/** The addresses are in a separate file, so that older releases still show the connections and cannot drop the addresses. */
+/**
+ * Opens the file with the addresses of one service. They are stored apart from the connections, so that older releases, which do not
+ * know the service, can still read the connections and do not drop the addresses when they save.
+ */
 export function openServiceAddresses<Address>(
   path: string,
   service: { readonly name: string; readonly address: z.ZodType<Address> },
   onProblem: (problem: string) => void,
 ): ServiceAddresses<Address> {
-  const shared = sharedValue({
+  const sharedFile = sharedValue({
     folder: dirname(path),
-    read: () => readJsonFile(path, file, { version: 1, connections: {} }, onProblem),
+    read: () => readJsonFile(path, fileSchema, { version: 1, connections: {} }, onProblem),
     write: value => writeJsonFile(path, value),
     onUnsaved: error => onProblem(`the address of ${service.name} could not be saved: ${error.message}`),
   })
   return {
-    refresh: shared.refresh,
-    read: connection => service.address.safeParse(shared.value.connections[connection]).data ?? null,
+    refresh: sharedFile.refresh,
+    read: connection => service.address.safeParse(sharedFile.value.connections[connection]).data ?? null,
     write(connection, address) {
-      if (isDeepStrictEqual(shared.value.connections[connection] ?? null, address)) return
-      shared.change(({ connections: { [connection]: _before, ...others }, ...rest }) => ({
-        ...rest,
-        connections: address === null ? others : { ...others, [connection]: address },
-      }))
+      if (isDeepStrictEqual(sharedFile.value.connections[connection] ?? null, address)) return
+      sharedFile.change(({ connections, ...otherFields }) => {
+        const { [connection]: _previousAddress, ...others } = connections
+        return { ...otherFields, connections: address === null ? others : { ...others, [connection]: address } }
+      })
     },
   }
 }

@@ -11,7 +11,7 @@ const instancesMax = 50
 
 const tabsFile = z.object({
   version: z.literal(1),
-  /** By instance key, then by the key of a window's tabs. */
+  /** The serialized tabs, by instance key and then by the key of the window's tabs (see `isTabsKey`). */
   programs: z.record(z.string().max(5_000), z.record(z.string().max(200), z.string().max(65_536))),
 })
 
@@ -25,6 +25,7 @@ interface StoredTabs {
 export const isTabsKey = (key: string): boolean => /^tabs(:\d{1,3})?$/.test(key)
 
 export function openStoredTabs(path: string, instanceKey: string, onProblem: (problem: string) => void): StoredTabs {
+  // Several instances may write the file, so `change` applies each update to its current content.
   const file = sharedValue({
     folder: dirname(path),
     read: () => readJsonFile(path, tabsFile, { version: 1, programs: {} }, onProblem),

@@ -6,6 +6,7 @@ export const texts = {
   recordHistory: 'What happened to this record?',
   linkCopied: 'Link copied',
   linkCopiedInDesktop: 'Link copied. To open it, paste it into the command palette.',
+  /** Shown if the cluster behind a connection has another cluster id than before. */
   replaced: {
     title: (name: string) => `${name} now points to a different cluster.`,
     ids: (expected: string | null, found: string | null) => `Expected ID: ${expected ?? 'none'}. Found: ${found ?? 'none'}.`,
@@ -14,6 +15,7 @@ export const texts = {
     accept: 'Accept new cluster…',
     question: (name: string) => `Use the new cluster for ${name}?`,
     action: 'Accept new cluster',
+    /** The body of the confirmation dialog. */
     what: (addresses: string, id: string | null) =>
       `This connection’s pages, commands and proxy will use the cluster ${id ?? 'without an ID'} at ${addresses}. Copies and imports that were started on the previous cluster cannot be resumed.`,
     writable: 'Changes are allowed on this connection.',
@@ -23,12 +25,14 @@ export const texts = {
     drop: 'or drop one here',
     download: 'Download',
     notDownloaded: 'The file could not be downloaded',
-    taking: (share: number) => `Reading… ${Math.floor(share * 100)}%`,
+    /** The progress of an upload. */
+    taking: (fraction: number) => `Reading… ${Math.floor(fraction * 100)}%`,
   },
   favouriteNotSaved: 'The favourite could not be saved',
   produce: (topic: string) => `Produce · ${topic}`,
   tooLarge: (bytes: number, limit: number) => `${formatBytes(bytes)} is too large: the limit is ${formatBytes(limit)}.`,
   tooLargeHint: 'Export to a file instead.',
+  /** The actions that reset a group's committed offset to a record, or to just after it. */
   recordReset: {
     skip: 'Skip for this group…',
     skipForAny: 'Skip for a group…',
@@ -45,6 +49,7 @@ export const texts = {
     stoppedAfterFailure: 'stopped after a failure',
   },
 
+  /** The record count and the size of a topic. */
   amounts: {
     unknown: 'record count unknown',
     about: (records: string) => `about ${records}`,
@@ -75,6 +80,7 @@ export const texts = {
     decompress: 'Decompress',
   },
 
+  /** Errors for an amount that the user has typed and that cannot be parsed. */
   typed: {
     duration: 'Enter a duration such as 7 days or 12 h.',
     size: 'Enter a size such as 500 MB or 1 GiB.',
@@ -86,6 +92,7 @@ export const texts = {
     missing: 'Enter a name.',
   },
 
+  /** Validation errors for config values. The last three describe a property's type and range, as in "int · 1 to 9". */
   rules: {
     whole: 'Enter a whole number.',
     duration: 'Enter milliseconds or a duration, such as 7 days.',

@@ -34,7 +34,7 @@ interface MarkedPart {
 
 /** A read-only code view with syntax highlighting, folding and find. Shows plain text until Monaco is loaded. */
 export function CodeView(props: CodeViewProps) {
-  const { label, text, more = none, language = 'plaintext', wordWrap = false, lineNumbers = true, marked, onEditor } = props
+  const { label, text, more = noPieces, language = 'plaintext', wordWrap = false, lineNumbers = true, marked, onEditor } = props
   const monaco = useMonaco()
   const { host, editor } = useEditor(monaco, {
     readOnly: true,
@@ -47,21 +47,22 @@ export function CodeView(props: CodeViewProps) {
     guides: { indentation: false },
     cursorStyle: 'line-thin',
   })
-  const shown = useRef<ShownPieces>(nothing)
+  const shownContent = useRef<ShownPieces>(emptyContent)
 
   useEffect(() => {
     if (monaco === undefined || editor === undefined) return undefined
-    const model = monaco.editor.createModel('', viewLanguage(language))
+    const model = monaco.editor.createModel('', toViewLanguage(language))
     editor.setModel(model)
-    shown.current = nothing
+    shownContent.current = emptyContent
     return () => model.dispose()
   }, [monaco, editor, language])
   useEffect(() => {
     if (monaco === undefined || editor === undefined) return
-    const now = { text, more }
-    limitFeatures(monaco, editor, pieceChars(now))
-    show(monaco, editor, textChange(shown.current, now))
-    shown.current = now
+    const content = { text, more }
+    limitFeaturesForLongText(monaco, editor, pieceChars(content))
+    // If only pieces were added, they are appended, which keeps the scroll position. Any other change replaces the text.
+    applyTextChange(monaco, editor, textChange(shownContent.current, content))
+    shownContent.current = content
   }, [monaco, editor, text, more, language])
   useEffect(() => {
     // Monaco decides by itself to wrap lines that it considers too long. This override stops it.
@@ -88,6 +89,7 @@ export function CodeView(props: CodeViewProps) {
 /** Monaco stops rendering an unwrapped line after this many characters. */
 const lineCharsMax = 10_000
 
+/** Highlights the matches of a search, and scrolls to the first. */
 function useMatches(monaco: Monaco | undefined, editor: CodeEditor | undefined, props: CodeViewProps): void {
   const { matches, text, language, wordWrap } = props
   useEffect(() => {
@@ -95,7 +97,7 @@ function useMatches(monaco: Monaco | undefined, editor: CodeEditor | undefined, 
     if (!monaco || !editor || !model || matches === undefined) return undefined
     const options = { className: styles.match ?? '' }
     const collection = editor.createDecorationsCollection(
-      matches.map(match => ({ range: rangeOf(monaco, model, match), options })),
+      matches.map(match => ({ range: toMonacoRange(monaco, model, match), options })),
     )
     return () => collection.clear()
   }, [monaco, editor, matches, language])
@@ -104,25 +106,26 @@ function useMatches(monaco: Monaco | undefined, editor: CodeEditor | undefined, 
   useEffect(() => {
     const model = editor?.getModel()
     if (!monaco || !editor || !model || from === undefined || to === undefined) return undefined
-    const range = rangeOf(monaco, model, { from, to })
+    const range = toMonacoRange(monaco, model, { from, to })
+    // A match beyond the rendered part of a long line is visible only with wrapping. Override 2 takes precedence over override 1.
     if (range.endColumn > lineCharsMax) editor.updateOptions({ wordWrapOverride2: 'on' })
     const reveal = () => {
       editor.revealRangeInCenterIfOutsideViewport(range, monaco.editor.ScrollType.Immediate)
       return editor.getScrollTop()
     }
-    let revealedAtPx = reveal()
+    let revealedScrollTopPx = reveal()
     // Keep the match in view when the editor is resized, unless the user has scrolled away from it.
-    const resizing = editor.onDidLayoutChange(() => {
-      if (editor.getScrollTop() === revealedAtPx) revealedAtPx = reveal()
+    const resizeListener = editor.onDidLayoutChange(() => {
+      if (editor.getScrollTop() === revealedScrollTopPx) revealedScrollTopPx = reveal()
     })
     return () => {
-      resizing.dispose()
+      resizeListener.dispose()
       editor.updateOptions({ wordWrapOverride2: 'inherit' })
     }
   }, [monaco, editor, from, to, text, language, wordWrap])
 }
 
-const rangeOf = (
+const toMonacoRange = (
   monaco: Monaco,
   model: NonNullable<ReturnType<CodeEditor['getModel']>>,
   { from, to }: Pick<MarkedPart, 'from' | 'to'>,
@@ -133,7 +136,7 @@ function useMarked(monaco: Monaco | undefined, editor: CodeEditor | undefined, m
     const model = editor?.getModel()
     if (monaco === undefined || editor === undefined || model === null || model === undefined || marked === undefined)
       return undefined
-    const range = rangeOf(monaco, model, marked)
+    const range = toMonacoRange(monaco, model, marked)
     const collection = editor.createDecorationsCollection([{ range, options: { className: styles.marked ?? '' } }])
     if (marked.isRevealed) editor.revealRangeInCenterIfOutsideViewport(range)
     return () => collection.clear()
@@ -159,19 +162,19 @@ function useCaret(
 /** Monaco computes colours, folding and brackets for the whole text, so longer texts are shown without them. */
 const richCharsMax = 1_048_576
 
-function limitFeatures(monaco: Monaco, editor: CodeEditor, chars: number): void {
+function limitFeaturesForLongText(monaco: Monaco, editor: CodeEditor, chars: number): void {
   const isRich = chars <= richCharsMax
   const model = editor.getModel()
   editor.updateOptions({ folding: isRich, matchBrackets: isRich ? 'near' : 'never' })
   if (!isRich && model !== null && model.getLanguageId() !== 'plaintext') monaco.editor.setModelLanguage(model, 'plaintext')
 }
 
-const viewLanguage = (language: string): string => (language === 'json' ? jsonTextLanguage : monacoLanguage(language))
+const toViewLanguage = (language: string): string => (language === 'json' ? jsonTextLanguage : monacoLanguage(language))
 
-const none: readonly string[] = []
-const nothing: ShownPieces = { text: '', more: none }
+const noPieces: readonly string[] = []
+const emptyContent: ShownPieces = { text: '', more: noPieces }
 
-function show(monaco: Monaco, editor: CodeEditor, change: TextChange): void {
+function applyTextChange(monaco: Monaco, editor: CodeEditor, change: TextChange): void {
   const model = editor.getModel()
   if (model === null || change.kind === 'none') return
   if (change.kind === 'append') {

@@ -7,14 +7,17 @@ export const securityProtocols: readonly SecurityProtocol[] = ['PLAINTEXT', 'SSL
 
 const property = 'listener.security.protocol.map'
 
-/** By listener, in upper case: the map as given, or Kafka's default, in which each protocol has a listener of its name. */
+/**
+ * Parses `listener.security.protocol.map` into the protocol of each listener, by its name in upper case. If the property is not set,
+ * returns Kafka's default, in which each protocol has a listener of the same name.
+ */
 export function protocolMap(text: string | undefined): ReadonlyMap<string, SecurityProtocol> {
   if (text === undefined) return new Map(securityProtocols.map(name => [name, name]))
   const entries = text.split(',').filter(part => part.trim() !== '')
   return new Map(
     entries.map(entry => {
-      const [name = '', wanted = ''] = entry.split(':').map(part => part.trim().toUpperCase())
-      const protocol = securityProtocols.find(known => known === wanted)
+      const [name = '', protocolName = ''] = entry.split(':').map(part => part.trim().toUpperCase())
+      const protocol = securityProtocols.find(known => known === protocolName)
       if (protocol === undefined)
         throw wrongValue(
           property,
@@ -26,5 +29,5 @@ export function protocolMap(text: string | undefined): ReadonlyMap<string, Secur
 }
 
 /** The protocol of one listener; a listener that is not in the map speaks PLAINTEXT. */
-export const protocolOf = (given: ReadonlyMap<string, string>, listener: string): SecurityProtocol =>
-  protocolMap(given.get(property)).get(listener.toUpperCase()) ?? 'PLAINTEXT'
+export const protocolOf = (properties: ReadonlyMap<string, string>, listener: string): SecurityProtocol =>
+  protocolMap(properties.get(property)).get(listener.toUpperCase()) ?? 'PLAINTEXT'

@@ -1,16 +1,19 @@
 import type { QuorumReplicaProgress } from './raft-node.ts'
 import { isSameReplica, isVoterOf, majorityOf, type ReplicaKey, type Voter, type VoterSet } from './voter-set.ts'
 
-/** The positions of all replicas as the leader of one epoch knows them, and the high watermark that follows from them. */
+/**
+ * What the leader of one epoch knows about the replicas of the KRaft metadata log: how far each has fetched and when, and the high
+ * watermark that follows from that. An unknown offset or wall-clock time is -1, as in DescribeQuorum.
+ */
 export interface LeaderProgress {
   /** A fetch at `fetchOffset` means that the replica has stored everything below it durably. */
   recordFetch(replica: ReplicaKey, fetchOffset: number, at: FetchTime): void
   /**
-   * A voter that loads a snapshot is alive although it has no position yet. Loading may take longer than a leader waits for its
-   * majority.
+   * Counts a snapshot fetch as contact with a voter. Otherwise the leader could resign for lack of a majority while a voter is
+   * loading a large snapshot.
    */
   recordSnapshotFetch(replica: ReplicaKey, monotonicMs: number): void
-  /** The end of what the leader has flushed. */
+  /** Sets the leader's own position: the end of what it has flushed to disk. */
   recordOwn(flushedOffset: number): void
   /**
    * The largest offset that a majority of the voters has. Undefined until it is beyond the first record of this epoch: earlier
@@ -26,7 +29,7 @@ export interface LeaderProgress {
   endOffsetOf(voter: ReplicaKey): number
   /** Whether the replica fetched everything there was at or after `sinceMs` (monotonic). */
   isCaughtUpSince(replica: ReplicaKey, sinceMs: number): boolean
-  describe(own: OwnNow): { voters: QuorumReplicaProgress[]; observers: QuorumReplicaProgress[] }
+  describe(own: LeaderState): { voters: QuorumReplicaProgress[]; observers: QuorumReplicaProgress[] }
 }
 
 interface FetchTime {
@@ -35,12 +38,13 @@ interface FetchTime {
   readonly leaderEndOffset: number
 }
 
-interface OwnNow {
+interface LeaderState {
   readonly endOffset: number
   readonly wallMs: number
   readonly monotonicMs: number
 }
 
+/** The state of one replica. Times are monotonic, except for the `…WallMs` fields, which DescribeQuorum reports. */
 interface Entry {
   readonly key: ReplicaKey
   endOffset: number
@@ -53,7 +57,7 @@ interface Entry {
   leaderEndAtLastFetch: number
 }
 
-/** Further observers are served but not remembered. */
+/** Observers beyond this number can still fetch, but their progress is not tracked. */
 const observersMax = 64
 /** An observer is forgotten after so long without a fetch. */
 const observerSilenceMs = 300_000
@@ -67,21 +71,21 @@ export function leaderProgress(options: {
   const { self, epochStartOffset } = options
   const own = emptyEntry(self)
   let entries: Entry[] = [own]
-  const entryOf = (key: ReplicaKey) => entries.find(entry => isSameReplica(entry.key, key))
-  /** The directory of a voter is unknown with kraft.version 0: then the last fetch with its id counts. */
+  const findEntry = (key: ReplicaKey) => entries.find(entry => isSameReplica(entry.key, key))
+  /** With kraft.version 0, a voter has no directory id. Of the replicas with its node id, the one that fetched last is then used. */
   const entryOfVoter = (voter: ReplicaKey): Entry | undefined => {
-    if (voter.directoryId !== undefined) return entryOf(voter)
+    if (voter.directoryId !== undefined) return findEntry(voter)
     if (voter.id === self.id) return own
-    const ofId = entries.filter(entry => entry.key.id === voter.id)
-    return ofId.reduce<Entry | undefined>((last, entry) => (fetchedLater(entry, last) ? entry : last), undefined)
+    const entriesWithId = entries.filter(entry => entry.key.id === voter.id)
+    return entriesWithId.reduce<Entry | undefined>((last, entry) => (hasFetchedLater(entry, last) ? entry : last), undefined)
   }
   const all = (): Voter[] => [...options.voters().values()]
   const isObserver = (entry: Entry) => entry !== own && !isVoterOf(options.voters(), entry.key)
-  function forgetSilent(nowMs: number): void {
+  function forgetSilentObservers(nowMs: number): void {
     entries = entries.filter(each => !isObserver(each) || (each.lastFetchMs ?? 0) > nowMs - observerSilenceMs)
   }
-  function newEntry(key: ReplicaKey, nowMs: number): Entry | undefined {
-    forgetSilent(nowMs)
+  function addEntry(key: ReplicaKey, nowMs: number): Entry | undefined {
+    forgetSilentObservers(nowMs)
     const entry = emptyEntry(key)
     if (isObserver(entry) && entries.filter(isObserver).length >= observersMax) return undefined
     entries.push(entry)
@@ -89,44 +93,45 @@ export function leaderProgress(options: {
   }
   return {
     recordFetch(replica, fetchOffset, at) {
-      const entry = entryOf(replica) ?? newEntry(replica, at.monotonicMs)
-      if (entry !== undefined) noteFetch(entry, fetchOffset, at)
+      const entry = findEntry(replica) ?? addEntry(replica, at.monotonicMs)
+      if (entry !== undefined) applyFetch(entry, fetchOffset, at)
     },
     recordSnapshotFetch(replica, monotonicMs) {
       if (!isVoterOf(options.voters(), replica)) return
-      const entry = entryOf(replica) ?? newEntry(replica, monotonicMs)
+      const entry = findEntry(replica) ?? addEntry(replica, monotonicMs)
       if (entry !== undefined) entry.lastContactMs = monotonicMs
     },
     recordOwn(flushedOffset) {
       own.endOffset = flushedOffset
     },
     committedOffset() {
+      // Sorted in descending order, the end offset at the majority's position is the highest one that a majority has reached.
       const ends = all().map(voter => entryOfVoter(voter)?.endOffset ?? -1)
       const candidate = ends.sort((a, b) => b - a)[majorityOf(options.voters()) - 1] ?? -1
       return candidate > epochStartOffset ? candidate : undefined
     },
     hasMajoritySince(sinceMs) {
-      const recent = all().filter(voter => {
+      const votersInContact = all().filter(voter => {
         const entry = entryOfVoter(voter)
         return entry === own || (entry?.lastContactMs ?? -Infinity) >= sinceMs
       })
-      return recent.length >= majorityOf(options.voters())
+      return votersInContact.length >= majorityOf(options.voters())
     },
     lastFetchMs: voter => entryOfVoter(voter)?.lastFetchMs,
     endOffsetOf: voter => entryOfVoter(voter)?.endOffset ?? -1,
-    isCaughtUpSince: (replica, sinceMs) => (entryOf(replica)?.lastCaughtUpMs ?? -Infinity) >= sinceMs,
-    describe(ownNow) {
-      forgetSilent(ownNow.monotonicMs)
-      const progress = (entry: Entry) => (entry === own ? ownProgress(self, ownNow) : progressOf(entry))
+    isCaughtUpSince: (replica, sinceMs) => (findEntry(replica)?.lastCaughtUpMs ?? -Infinity) >= sinceMs,
+    describe(leaderState) {
+      forgetSilentObservers(leaderState.monotonicMs)
+      const describeEntry = (entry: Entry) => (entry === own ? describeLeader(self, leaderState) : describeFollower(entry))
       return {
-        voters: all().map(voter => progress(entryOfVoter(voter) ?? emptyEntry(voter))),
-        observers: entries.filter(entry => !all().some(voter => entryOfVoter(voter) === entry)).map(progress),
+        voters: all().map(voter => describeEntry(entryOfVoter(voter) ?? emptyEntry(voter))),
+        observers: entries.filter(entry => !all().some(voter => entryOfVoter(voter) === entry)).map(describeEntry),
       }
     },
   }
 }
 
-const fetchedLater = (entry: Entry, other: Entry | undefined): boolean =>
+const hasFetchedLater = (entry: Entry, other: Entry | undefined): boolean =>
   other === undefined || (entry.lastFetchMs ?? -1) > (other.lastFetchMs ?? -1)
 
 function emptyEntry({ id, directoryId }: ReplicaKey): Entry {
@@ -142,8 +147,11 @@ function emptyEntry({ id, directoryId }: ReplicaKey): Entry {
   }
 }
 
-/** REPL-02 for the caught-up time. */
-function noteFetch(entry: Entry, fetchOffset: number, at: FetchTime): void {
+/**
+ * Updates the entry after a fetch. A replica is caught up now if it fetches from the leader's current end. If it has only reached what
+ * was the end at its previous fetch, it counts as caught up at the time of that fetch (REPL-02).
+ */
+function applyFetch(entry: Entry, fetchOffset: number, at: FetchTime): void {
   if (fetchOffset >= at.leaderEndOffset) {
     entry.lastCaughtUpWallMs = at.wallMs
     entry.lastCaughtUpMs = at.monotonicMs
@@ -158,7 +166,7 @@ function noteFetch(entry: Entry, fetchOffset: number, at: FetchTime): void {
   entry.leaderEndAtLastFetch = at.leaderEndOffset
 }
 
-function ownProgress(self: ReplicaKey, own: OwnNow): QuorumReplicaProgress {
+function describeLeader(self: ReplicaKey, own: LeaderState): QuorumReplicaProgress {
   return {
     replicaId: self.id,
     directoryId: self.directoryId,
@@ -168,7 +176,7 @@ function ownProgress(self: ReplicaKey, own: OwnNow): QuorumReplicaProgress {
   }
 }
 
-function progressOf(entry: Entry): QuorumReplicaProgress {
+function describeFollower(entry: Entry): QuorumReplicaProgress {
   return {
     replicaId: entry.key.id,
     directoryId: entry.key.directoryId,

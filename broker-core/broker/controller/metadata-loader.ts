@@ -77,6 +77,7 @@ class Loader implements MetadataLoader {
     return () => void this.#subscribers.delete(subscriber)
   }
 
+  /** Resolves with true once the image has reached this offset, and with false after the timeout. */
   whenAtLeast(offset: number, timeoutMs: number): Promise<boolean> {
     if (this.#image.offset >= offset) return Promise.resolve(true)
     if (this.#waiters.length >= waitersMax) return Promise.resolve(false)
@@ -117,6 +118,7 @@ class Loader implements MetadataLoader {
   }
 
   #applyBatch(batch: RaftBatch): void {
+    // A draft collects the changes to an image. `finish` returns them as a delta, whose `next` is the new image.
     const draft = draftImage(this.#image)
     applyValues(draft, batch.values, this.#options)
     for (const value of batch.values) this.#appliedSinceSnapshot.bytes += value.length

@@ -8,7 +8,7 @@ import { kraftVersionRecord, votersRecord } from '../../kafka/protocol/persisted
 import { controlRecordKey, controlTypeOf, controlTypes } from '../../kafka/records/control-records.ts'
 import type { RecordView } from '../../kafka/records/record-reader.ts'
 
-/** The quorum's control records as bytes, in Kafka's formats. */
+/** A control record of the KRaft metadata log (a leader change, the `kraft.version` or the voter set), in Kafka's binary format. */
 interface EncodedControl {
   readonly timestampMs: number
   readonly key: Uint8Array
@@ -18,17 +18,17 @@ interface EncodedControl {
 export function encodeControl(record: ControlRecord, timestampMs: number): EncodedControl {
   switch (record.kind) {
     case 'leader-change':
-      return { timestampMs, key: controlRecordKey(controlTypes.leaderChange), value: leaderChangeValue(record) }
+      return { timestampMs, key: controlRecordKey(controlTypes.leaderChange), value: encodeLeaderChange(record) }
     case 'kraft-version': {
       const value = encodeControlValue(kraftVersionRecord, { version: 0, kRaftVersion: record.level })
       return { timestampMs, key: controlRecordKey(controlTypes.kraftVersion), value }
     }
     case 'voters':
-      return { timestampMs, key: controlRecordKey(controlTypes.kraftVoters), value: votersValue(record.voters) }
+      return { timestampMs, key: controlRecordKey(controlTypes.kraftVoters), value: encodeVoters(record.voters) }
   }
 }
 
-/** The change of the quorum that a control record describes; undefined for other records. */
+/** Decodes a control record that sets the `kraft.version` or the voter set. Returns undefined for any other record. */
 export function decodeMembership(record: Pick<RecordView, 'key' | 'value'>): MembershipChange | undefined {
   const type = controlTypeOf(record.key)
   if (record.value === null) return undefined
@@ -54,7 +54,7 @@ export function decodeMembership(record: Pick<RecordView, 'key' | 'value'>): Mem
   }
 }
 
-function votersValue(voters: VoterSet): Uint8Array {
+function encodeVoters(voters: VoterSet): Uint8Array {
   return encodeControlValue(votersRecord, {
     version: 0,
     voters: [...voters.values()].map(voter => ({
@@ -66,13 +66,13 @@ function votersValue(voters: VoterSet): Uint8Array {
   })
 }
 
-/** Version 1 has the directories too, but Kafka always reads this record as version 0. */
-function leaderChangeValue({ leaderId, voters, granting }: LeaderChange): Uint8Array {
-  const replica = ({ id }: ReplicaKey) => ({ voterId: id, voterDirectoryId: zeroUuid })
+/** Writes version 0, which has no directory ids, because Kafka always reads this record as version 0. */
+function encodeLeaderChange({ leaderId, voters, granting }: LeaderChange): Uint8Array {
+  const toVoterEntry = ({ id }: ReplicaKey) => ({ voterId: id, voterDirectoryId: zeroUuid })
   return encodeControlValue(leaderChange, {
     version: 0,
     leaderId,
-    voters: voters.map(replica),
-    grantingVoters: granting.map(replica),
+    voters: voters.map(toVoterEntry),
+    grantingVoters: granting.map(toVoterEntry),
   })
 }

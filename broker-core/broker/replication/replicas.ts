@@ -3,11 +3,16 @@ import type { Partition } from './partition.ts'
 
 /** All partitions with a replica on this broker, by topic id, and by name for old protocol versions. */
 export class Replicas {
+  /** After a test cluster has been reset: the offset at which each partition continues. Empty in all other clusters. */
   readonly continued = new ContinuedOffsets()
+  // Each array holds the replicas of one topic, indexed by partition number. The two maps share these arrays.
   readonly #byId = new Map<string, (Partition | undefined)[]>()
   readonly #byName = new Map<string, (Partition | undefined)[]>()
 
-  /** Partitions whose replica on this broker cannot be opened, because its directory has been offline since the start, or is another's. */
+  /**
+   * The partition numbers, by topic id, whose replica on this broker cannot be opened: its log directory has been offline since the
+   * broker started, or something else already has the name of its directory.
+   */
   readonly #unopenable = new Map<string, Set<number>>()
 
   get(topic: string, partition: number): Partition | undefined {
@@ -18,31 +23,31 @@ export class Replicas {
     return this.#byId.get(topicId)?.[partition]
   }
 
-  /** A newer topic of the same name takes over the name at once. */
+  /** If the topic was recreated under the same name, that name refers to the new topic from now on. */
   add(replica: Partition): void {
-    const ofId = this.#byId.get(replica.topicId) ?? []
-    ofId[replica.partition] = replica
-    this.#byId.set(replica.topicId, ofId)
-    this.#byName.set(replica.topic, ofId)
+    const topicPartitions = this.#byId.get(replica.topicId) ?? []
+    topicPartitions[replica.partition] = replica
+    this.#byId.set(replica.topicId, topicPartitions)
+    this.#byName.set(replica.topic, topicPartitions)
   }
 
   remove(replica: Partition): void {
-    const ofId = this.#byId.get(replica.topicId)
-    if (ofId === undefined) return
-    ofId[replica.partition] = undefined
-    if (ofId.some(other => other !== undefined)) return
+    const topicPartitions = this.#byId.get(replica.topicId)
+    if (topicPartitions === undefined) return
+    topicPartitions[replica.partition] = undefined
+    if (topicPartitions.some(other => other !== undefined)) return
     this.#byId.delete(replica.topicId)
-    if (this.#byName.get(replica.topic) === ofId) this.#byName.delete(replica.topic)
+    if (this.#byName.get(replica.topic) === topicPartitions) this.#byName.delete(replica.topic)
   }
 
   markUnopenable(topicId: string, partition: number): void {
-    const ofId = this.#unopenable.get(topicId) ?? new Set()
-    this.#unopenable.set(topicId, ofId.add(partition))
+    const topicPartitions = this.#unopenable.get(topicId) ?? new Set()
+    this.#unopenable.set(topicId, topicPartitions.add(partition))
   }
 
   clearUnopenable(topicId: string, partition: number): void {
-    const ofId = this.#unopenable.get(topicId)
-    if (ofId?.delete(partition) === true && ofId.size === 0) this.#unopenable.delete(topicId)
+    const topicPartitions = this.#unopenable.get(topicId)
+    if (topicPartitions?.delete(partition) === true && topicPartitions.size === 0) this.#unopenable.delete(topicId)
   }
 
   isUnopenable(topicId: string, partition: number): boolean {
@@ -50,8 +55,8 @@ export class Replicas {
   }
 
   *all(): Iterable<Partition> {
-    for (const ofId of this.#byId.values()) {
-      for (const replica of ofId) if (replica !== undefined) yield replica
+    for (const topicPartitions of this.#byId.values()) {
+      for (const replica of topicPartitions) if (replica !== undefined) yield replica
     }
   }
 }

@@ -1,12 +1,15 @@
-/** What one user may do from one address (SEC-11). */
+/** The authorization of one principal from one host (SEC-11). Operations and resource types are Kafka's numeric ACL codes. */
 export interface Access {
-  /** A refusal is recorded, unless `isQuiet`: lists leave out what the user may not see, which is no refusal. */
+  /**
+   * Whether the user may do this operation on this resource. A denial is recorded, unless `isQuiet` is set. That is for filtering a list,
+   * where leaving out what the user may not see is not a denied request.
+   */
   may(operation: number, resourceType: number, name: string, isQuiet?: boolean): boolean
-  /** Whether there is any resource of this type with which the user may do this (KIP-679). */
+  /** Whether the user may do this operation on at least one resource of this type (KIP-679). */
   mayWithAny(operation: number, resourceType: number): boolean
   /** KIP-430: the operations that the user may do with this resource, as a bit field. */
   operations(resourceType: number, name: string): number
-  /** Above 0. It increases whenever an answer may have changed. */
+  /** A positive counter that increases whenever the permissions may have changed, so that callers can cache results. */
   version(): number
 }
 

@@ -1,6 +1,6 @@
 import type { OffsetRange } from './runs.ts'
 
-/** SH-04, by their numbers on the wire. */
+/** The ways in which a share group member can acknowledge a record (SH-04). The index is the type's code in the protocol. */
 const acknowledgeTypes = ['gap', 'accept', 'release', 'reject', 'renew'] as const
 type AcknowledgeType = (typeof acknowledgeTypes)[number]
 
@@ -9,37 +9,42 @@ export interface Acknowledgement extends OffsetRange {
   readonly type: AcknowledgeType
 }
 
-/** As on the wire: one type for all its offsets, or one for each. */
+/** A batch as a request carries it. It has either one type code for all its offsets, or one for each. */
 export interface AcknowledgementBatch extends OffsetRange {
   readonly acknowledgeTypes: readonly number[]
 }
 
-/** The acknowledgements of one partition in the order of their offsets, or what is wrong with the batches. */
+/**
+ * Converts the batches of one partition to ranges in offset order, and merges adjacent ranges of the same type. For example, offsets
+ * 5 to 7 with the codes [1, 1, 2] become "accept 5 to 6" and "release 7". Returns an error message if the batches are invalid.
+ */
 export function acknowledgementsOf(batches: readonly AcknowledgementBatch[], mayRenew: boolean): Acknowledgement[] | string {
-  const all: { firstOffset: number; lastOffset: number; type: AcknowledgeType }[] = []
+  const merged: { firstOffset: number; lastOffset: number; type: AcknowledgeType }[] = []
   for (const batch of batches) {
-    const problem = problemOf(batch, all.at(-1)?.lastOffset ?? Number.NEGATIVE_INFINITY)
+    const problem = findBatchProblem(batch, merged.at(-1)?.lastOffset ?? Number.NEGATIVE_INFINITY)
     if (problem !== undefined) return problem
     const { firstOffset, lastOffset, acknowledgeTypes: codes } = batch
     for (let index = 0; index < codes.length; index++) {
       const type = acknowledgeTypes[codes[index]!]
       if (type === undefined) return `There is no acknowledge type ${codes[index]}.`
       if (type === 'renew' && !mayRenew) return 'A request that renews locks has to set IsRenewAck, which needs version 2.'
-      const end = codes.length === 1 ? lastOffset : firstOffset + index
-      const previous = all.at(-1)
-      if (previous?.type === type && previous.lastOffset + 1 === firstOffset + index) previous.lastOffset = end
-      else all.push({ firstOffset: firstOffset + index, lastOffset: end, type })
+      const start = firstOffset + index
+      const end = codes.length === 1 ? lastOffset : start
+      const previous = merged.at(-1)
+      if (previous?.type === type && previous.lastOffset + 1 === start) previous.lastOffset = end
+      else merged.push({ firstOffset: start, lastOffset: end, type })
     }
   }
-  return all
+  return merged
 }
 
-function problemOf(
+function findBatchProblem(
   { firstOffset, lastOffset, acknowledgeTypes: codes }: AcknowledgementBatch,
-  before: number,
+  previousLastOffset: number,
 ): string | undefined {
   if (firstOffset > lastOffset) return `The acknowledged offsets begin at ${firstOffset}, after their end at ${lastOffset}.`
-  if (firstOffset <= before) return `Acknowledgements have to be in order and may not overlap: ${firstOffset} follows ${before}.`
+  if (firstOffset <= previousLastOffset)
+    return `Acknowledgements have to be in order and may not overlap: ${firstOffset} follows ${previousLastOffset}.`
   if (codes.length === 1 || codes.length === lastOffset - firstOffset + 1) return undefined
   return `The offsets ${firstOffset} to ${lastOffset} need one acknowledge type, or one each, but have ${codes.length}.`
 }

@@ -43,10 +43,8 @@ export class KafkaAdmin {
 
   /** @internal */
   constructor(properties: ClientProperties, env: ClientEnv, security: Security = {}) {
-    this.#client = createClient(
-      clientOptionsOf(readProperties(clientRules, properties, propertiesWithoutEffect), security, 'admin'),
-      env,
-    )
+    const validatedProperties = readProperties(clientRules, properties, propertiesWithoutEffect)
+    this.#client = createClient(clientOptionsOf(validatedProperties, security, 'admin'), env)
   }
 
   async describeCluster(): Promise<ClusterDescription> {

@@ -61,6 +61,8 @@ export class BrokerPool {
     this.#env = env
     const { tls, sasl, clientId, connectTimeoutMs } = settings
     const options = { clientId, requestTimeoutMs: connectTimeoutMs, tls, sasl }
+    // The guard opens all connections, and checks that each leads to the same cluster id. `onReplaced` is called if the client switches to
+    // another cluster, and the connections to the old one are then closed.
     this.#clusterGuard = new ClusterGuard(settings, {
       clock: env.clock,
       open: brokerOpener(options, env),
@@ -154,7 +156,7 @@ export class BrokerPool {
     this.#settings.onThrottle(throttleTimeMs)
   }
 
-  /** The client waits before sending, because the broker would not read the request earlier, while its timeout would already be running. */
+  /** Waits until the throttle time is over. The broker would not read a request before then, and the request could time out meanwhile. */
   async #waitForThrottle(entry: PoolEntry): Promise<void> {
     const waitMs = entry.sendAfterMs - this.#env.clock.monotonicMs()
     if (waitMs > 0) await pause(this.#env.timers, waitMs)

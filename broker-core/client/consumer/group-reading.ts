@@ -17,16 +17,19 @@ export interface GroupReadingCallbacks {
   readonly processed: () => readonly OffsetToCommit[]
   /** Called when there are partitions without a position. */
   readonly assigned: () => void
+  /** Wakes up a poll that is waiting. */
   readonly wake: () => void
   /** An error for the next poll to throw. */
   readonly onError: (error: KafkaClientError) => void
 }
 
-/** The group-related part of a consumer: takes and gives up partitions, and commits offsets. */
+/** The group-related part of a consumer: handles rebalances, commits offsets, and enforces `max.poll.interval.ms`. */
 export class GroupReading<K, V> {
   readonly #client: KafkaClient
-  readonly #values: ConsumerValues<K, V>
+  readonly #config: ConsumerValues<K, V>
+  /** The assigned partitions, each with its fetch position. */
   readonly #positions: Positions
+  /** Its `trouble` method reports an error as a warning, without failing a poll. */
   readonly #events: ConsumerEvents
   readonly #callbacks: GroupReadingCallbacks
   readonly #commits: OffsetCommits
@@ -34,21 +37,21 @@ export class GroupReading<K, V> {
   #member: ConsumerGroupMember | undefined
   #subscription: Subscription | undefined
   #listener: RebalanceListener = {}
-  #cancelAbsence: CancelTimer | undefined
-  /** Partitions that the consumer lost when it left the group for not polling. The next poll tells the program. */
-  #lostByAbsence: readonly TopicPartition[] = []
-  #commitAtMs = 0
+  #cancelPollTimeout: CancelTimer | undefined
+  /** Partitions that the consumer lost when it left the group for not polling. The next poll reports them to the rebalance listener. */
+  #lostByPollTimeout: readonly TopicPartition[] = []
+  #nextAutoCommitAtMs = 0
 
   constructor(
     client: KafkaClient,
-    values: ConsumerValues<K, V>,
+    config: ConsumerValues<K, V>,
     positions: Positions,
     events: ConsumerEvents,
     callbacks: GroupReadingCallbacks,
     connectionName: string,
   ) {
     this.#client = client
-    this.#values = values
+    this.#config = config
     this.#positions = positions
     this.#events = events
     this.#callbacks = callbacks
@@ -62,8 +65,8 @@ export class GroupReading<K, V> {
 
   metadata(): ConsumerGroupMetadata {
     const { memberId, generation: generationId } = this.#member?.identity() ?? { memberId: '', generation: -1 }
-    const groupInstanceId = memberId === '' ? null : this.#values['group.instance.id']
-    return { groupId: this.#values['group.id'] ?? '', memberId, generationId, groupInstanceId }
+    const groupInstanceId = memberId === '' ? null : this.#config['group.instance.id']
+    return { groupId: this.#config['group.id'] ?? '', memberId, generationId, groupInstanceId }
   }
 
   subscribe(topics: readonly string[] | TopicPattern, listener: RebalanceListener): void {
@@ -71,27 +74,28 @@ export class GroupReading<K, V> {
     this.#listener = listener
     this.#subscription = new Subscription(topics, {
       client: this.#client,
-      leavesOutInternal: this.#values['exclude.internal.topics'],
+      leavesOutInternal: this.#config['exclude.internal.topics'],
       onChange: () => this.#member?.rejoin(),
       onMissing: error => (error.retriable ? this.#events.trouble(error) : this.#callbacks.onError(error)),
     })
+    // Keeps the subscription's topics up to date in the background. An existing member rejoins with them; otherwise one is created.
     void this.#subscription.follow()
     this.#member?.rejoin()
     this.#member ??= new ConsumerGroupMember(
       this.#client,
-      memberSettings(this.#values, () => this.topics() ?? []),
+      memberSettings(this.#config, () => this.topics() ?? []),
       this.#connectionName,
       {
-        assigned: partitions => this.#assigned(partitions),
-        revoked: partitions => this.#revoked(partitions),
-        lost: partitions => this.#lost(partitions),
+        assigned: partitions => this.#onAssigned(partitions),
+        revoked: partitions => this.#onRevoked(partitions),
+        lost: partitions => this.#onLost(partitions),
       },
       this.#events,
       this.#callbacks.wake,
     )
   }
 
-  async #assigned(partitions: readonly TopicPartition[]): Promise<void> {
+  async #onAssigned(partitions: readonly TopicPartition[]): Promise<void> {
     const added = this.#positions.assign(partitions)
     const { generationId, memberId } = this.metadata()
     this.#events.emit?.({ type: 'partitionsAssigned', partitions, memberId, generationId })
@@ -99,65 +103,66 @@ export class GroupReading<K, V> {
     this.#callbacks.assigned()
   }
 
-  async #revoked(partitions: readonly TopicPartition[]): Promise<void> {
-    if (this.#values['enable.auto.commit']) await this.#commitProcessed()
+  async #onRevoked(partitions: readonly TopicPartition[]): Promise<void> {
+    if (this.#config['enable.auto.commit']) await this.#commitProcessed()
     await this.#listener.onPartitionsRevoked?.(partitions)
-    this.#giveUp(partitions)
+    this.#removePartitions(partitions)
     this.#events.emit?.({ type: 'partitionsRevoked', partitions })
   }
 
-  async #lost(partitions: readonly TopicPartition[]): Promise<void> {
-    this.#giveUp(partitions)
+  async #onLost(partitions: readonly TopicPartition[]): Promise<void> {
+    this.#removePartitions(partitions)
     this.#events.emit?.({ type: 'partitionsLost', partitions })
     await this.#listener.onPartitionsLost?.(partitions)
   }
 
-  #giveUp(partitions: readonly TopicPartition[]): void {
+  #removePartitions(partitions: readonly TopicPartition[]): void {
     this.#positions.remove(partitions)
     this.#commits.forget(partitions)
   }
 
-  /** Called at the start of a poll: the program has processed the records of the last one. */
+  /** Called at the start of a poll. The application has processed the records of the last one, so this auto-commits them if it is due. */
   pollBegins(): void {
-    this.#cancelAbsence?.()
+    this.#cancelPollTimeout?.()
     const nowMs = this.#client.env.clock.monotonicMs()
-    if (this.#lostByAbsence.length > 0 || !this.#values['enable.auto.commit'] || nowMs < this.#commitAtMs) return
-    this.#commitAtMs = nowMs + this.#values['auto.commit.interval.ms']
+    if (this.#lostByPollTimeout.length > 0 || !this.#config['enable.auto.commit'] || nowMs < this.#nextAutoCommitAtMs) return
+    this.#nextAutoCommitAtMs = nowMs + this.#config['auto.commit.interval.ms']
     void this.#commitProcessed()
   }
 
   /** Called during a poll: joins the group if necessary and runs the steps that a rebalance waits for. */
   async advance(): Promise<void> {
-    await this.#noteLoss()
+    await this.#reportLostPartitions()
     await this.#member?.advance()
   }
 
+  /** Starts the timer for `max.poll.interval.ms`, which the next poll cancels. */
   pollEnds(): void {
     if (this.#member === undefined) return
-    const limitMs = this.#values['max.poll.interval.ms']
-    this.#cancelAbsence = this.#client.env.timers.after(limitMs, () => void this.#leaveForAbsence(limitMs))
+    const limitMs = this.#config['max.poll.interval.ms']
+    this.#cancelPollTimeout = this.#client.env.timers.after(limitMs, () => void this.#leaveAfterPollTimeout(limitMs))
   }
 
-  /** Leaves the group because the program does not poll. The next poll joins it again. */
-  async #leaveForAbsence(limitMs: number): Promise<void> {
-    this.#lostByAbsence = this.#positions.partitions()
+  /** Leaves the group because the application has not polled in time. The next poll joins it again. */
+  async #leaveAfterPollTimeout(limitMs: number): Promise<void> {
+    this.#lostByPollTimeout = this.#positions.partitions()
     const detail = `no poll for ${limitMs} ms (max.poll.interval.ms): the consumer left its group until the next one`
     this.#events.trouble(new KafkaClientError('UNKNOWN_MEMBER_ID', {}, detail))
     await this.#member?.leave('no poll within max.poll.interval.ms').catch(() => undefined)
   }
 
-  async #noteLoss(): Promise<void> {
-    const lost = this.#lostByAbsence
-    this.#lostByAbsence = []
-    if (lost.length > 0) await this.#lost(lost)
+  async #reportLostPartitions(): Promise<void> {
+    const lost = this.#lostByPollTimeout
+    this.#lostByPollTimeout = []
+    if (lost.length > 0) await this.#onLost(lost)
   }
 
   async commit(offsets: readonly OffsetToCommit[]): Promise<void> {
-    if (this.#lostByAbsence.length > 0) throw commitAfterLoss(this.metadata().groupId)
+    if (this.#lostByPollTimeout.length > 0) throw createCommitAfterLossError(this.metadata().groupId)
     await this.#commits.commit(offsets)
   }
 
-  /** If this fails, the offsets are committed with the next ones. */
+  /** Auto-commits. A failure is only reported, because the next auto-commit includes these offsets. */
   async #commitProcessed(): Promise<void> {
     await this.#commits.commitChanged(this.#callbacks.processed()).catch((error: unknown) => {
       if (!(error instanceof KafkaClientError)) throw error
@@ -168,17 +173,17 @@ export class GroupReading<K, V> {
   /** Commits, gives up all partitions and leaves the group. */
   async leave(): Promise<void> {
     this.#stop()
-    await this.#noteLoss()
+    await this.#reportLostPartitions()
     const partitions = this.#positions.partitions()
-    if (this.#member !== undefined && partitions.length > 0) await this.#revoked(partitions)
-    else if (this.#values['enable.auto.commit']) await this.#commitProcessed()
+    if (this.#member !== undefined && partitions.length > 0) await this.#onRevoked(partitions)
+    else if (this.#config['enable.auto.commit']) await this.#commitProcessed()
     const member = this.#member
     this.#member = undefined
     await member?.leave().catch(() => undefined)
   }
 
   #stop(): void {
-    this.#cancelAbsence?.()
+    this.#cancelPollTimeout?.()
     this.#subscription?.stop()
     this.#subscription = undefined
   }
@@ -197,7 +202,7 @@ class OffsetCommits {
   readonly #identity: () => ConsumerGroupMetadata
   readonly #events: ConsumerEvents
   readonly #committed = new Map<string, number>()
-  #last: Promise<unknown> = Promise.resolve()
+  #lastCommit: Promise<unknown> = Promise.resolve()
 
   constructor(client: KafkaClient, identity: () => ConsumerGroupMetadata, events: ConsumerEvents) {
     this.#client = client
@@ -212,25 +217,30 @@ class OffsetCommits {
   }
 
   commit(offsets: readonly OffsetToCommit[]): Promise<void> {
-    const next = this.#last.then(() => this.#send(offsets))
-    this.#last = next.catch(() => undefined)
+    const next = this.#lastCommit.then(() => this.#send(offsets))
+    this.#lastCommit = next.catch(() => undefined)
     return next
   }
 
-  async #send(offsets: readonly OffsetToCommit[], isRepeated = false): Promise<void> {
+  async #send(offsets: readonly OffsetToCommit[], isRetry = false): Promise<void> {
     const { groupId, memberId, generationId, groupInstanceId } = this.#identity()
     const member = { memberId, generationOrEpoch: generationId, instanceId: groupInstanceId }
-    const plain = offsets.map(({ topic, partition, offset, metadata = '' }) => ({ topic, partition, offset, metadata }))
-    const outcomes = await alterGroupOffsets(this.#client, groupId, plain, { member })
-    // The group has raised the member epoch in the meantime, and the next heartbeat reports it (KIP-848).
-    if (!isRepeated && outcomes.some(it => it.error === 'STALE_MEMBER_EPOCH')) return this.#send(offsets, true)
-    const refused = outcomes.find(it => it.error !== 'NONE')
-    if (refused !== undefined) {
-      const { error, topic, partition } = refused
-      throw new KafkaClientError(error, { group: groupId, topic, partition }, refusals[error] ?? null)
+    const requestedOffsets = offsets.map(({ topic, partition, offset, metadata = '' }) => ({
+      topic,
+      partition,
+      offset,
+      metadata,
+    }))
+    const outcomes = await alterGroupOffsets(this.#client, groupId, requestedOffsets, { member })
+    // If the coordinator has raised the member epoch in the meantime (KIP-848), retry once with the member's current epoch.
+    if (!isRetry && outcomes.some(it => it.error === 'STALE_MEMBER_EPOCH')) return this.#send(offsets, true)
+    const failedOutcome = outcomes.find(it => it.error !== 'NONE')
+    if (failedOutcome !== undefined) {
+      const { error, topic, partition } = failedOutcome
+      throw new KafkaClientError(error, { group: groupId, topic, partition }, commitErrorMessages[error] ?? null)
     }
-    for (const { topic, partition, offset } of plain) this.#committed.set(partitionName(topic, partition), offset)
-    this.#events.emit?.({ type: 'committed', offsets: plain })
+    for (const { topic, partition, offset } of requestedOffsets) this.#committed.set(partitionName(topic, partition), offset)
+    this.#events.emit?.({ type: 'committed', offsets: requestedOffsets })
   }
 
   /** Drops partitions that now belong to other members. */
@@ -239,17 +249,19 @@ class OffsetCommits {
   }
 }
 
-const moved =
+const partitionsLostMessage =
   'The group gave the partitions to others, so the offsets were not committed. Poll more often, or raise max.poll.interval.ms.'
-/** For a consumer that has left its group. The brokers would take the commit if no other member were left. */
-const commitAfterLoss = (group: string): KafkaClientError => new KafkaClientError('UNKNOWN_MEMBER_ID', { group }, moved)
+/** A consumer that has left its group rejects commits itself, because the coordinator would accept them if the group were empty. */
+const createCommitAfterLossError = (group: string): KafkaClientError =>
+  new KafkaClientError('UNKNOWN_MEMBER_ID', { group }, partitionsLostMessage)
 
-const refusals: Readonly<Record<string, string>> = {
-  ILLEGAL_GENERATION: moved,
-  UNKNOWN_MEMBER_ID: moved,
+const commitErrorMessages: Readonly<Record<string, string>> = {
+  ILLEGAL_GENERATION: partitionsLostMessage,
+  UNKNOWN_MEMBER_ID: partitionsLostMessage,
   REBALANCE_IN_PROGRESS: 'The group is rebalancing: poll, and commit again.',
 }
 
+/** Calls the callback of an asynchronous commit, with its error or with undefined. */
 export async function reportOutcome(
   commit: Promise<void>,
   callback: (error: KafkaClientError | undefined) => void,

@@ -1,29 +1,32 @@
+// Kafka sends the responses of a connection in request order. Each request therefore reserves a *slot* in a queue, and its response is
+// sent once all earlier slots are done. If the second of two Produce requests finishes first, its response waits for the first one.
 /** The chunks of a whole frame, including its size; undefined where the protocol has no response (WIRE-13). */
 export type ReplyChunks = readonly Uint8Array[] | undefined
 
-/** Sends the responses of one connection in request order (WIRE-07), whenever each is ready. */
+/** The queue of one connection (WIRE-07). */
 interface ReplySlots {
-  /** One request at a time, except that several Produce requests may run together up to the limit. */
+  /** Requests run one at a time, except that up to `inFlightMax` Produce requests may run together. */
   mayStart(isProduce: boolean): boolean
-  /** Reserves the next turn and runs the request. */
+  /** Reserves the next slot and runs the request. */
   start(frame: Uint8Array, isProduce: boolean): void
   /** Reports a failure after the responses to all earlier requests. */
   endAfterReplies(error: unknown): void
-  /** Collects responses until `release`, so that several leave in one write. At most about ten thousand bytes wait for it. */
+  /** Collects responses until `release`, so that several are sent in one write. They are sent earlier if they reach `heldBytesMax`. */
   hold(): void
   release(): void
-  /** Nothing more will be answered. */
+  /** True after a failure. No further request may start. */
   isEnding(): boolean
   isIdle(): boolean
 }
 
 interface ReplySlotsOptions {
   readonly inFlightMax: number
+  /** Handles a request, and returns its response. */
   run(frame: Uint8Array): ReplyChunks | Promise<ReplyChunks>
   /** Called when a request has its response, which may still wait for its turn. */
   answered(frame: Uint8Array): void
   send(chunks: readonly Uint8Array[]): void
-  /** Called when a waiting request was answered, so that another one may start. */
+  /** Called when an asynchronous request has completed, so that another one may start. */
   progressed(): void
   /** Called once, with the first failure, after the responses before it were sent. */
   failed(error: unknown): void
@@ -40,7 +43,7 @@ const heldBytesMax = 64 * 1024
 export function createReplySlots(options: ReplySlotsOptions): ReplySlots {
   const slots: Slot[] = []
   const outbox = createOutbox(options.send)
-  let areProduces = false
+  let areProducesInFlight = false
   let isEnding = false
 
   function reserve(): Slot {
@@ -48,54 +51,55 @@ export function createReplySlots(options: ReplySlotsOptions): ReplySlots {
     slots.push(slot)
     return slot
   }
-  function answer(slot: Slot, frame: Uint8Array, reply: ReplyChunks): void {
+  function complete(slot: Slot, frame: Uint8Array, reply: ReplyChunks): void {
     slot.state = 'answered'
     slot.reply = reply
     options.answered(frame)
-    if (slots[0] === slot) flush()
+    if (slots[0] === slot) sendReadyReplies()
   }
   function fail(slot: Slot, error: unknown): void {
     slot.state = 'failed'
     slot.error = error
     isEnding = true
-    if (slots[0] === slot) flush()
+    if (slots[0] === slot) sendReadyReplies()
   }
-  function flush(): void {
+  function sendReadyReplies(): void {
     for (let slot = slots[0]; slot !== undefined && slot.state !== 'running'; slot = slots[0]) {
-      if (slot.state === 'failed') return end(slot.error)
+      if (slot.state === 'failed') return reportFailure(slot.error)
       slots.shift()
       if (slot.reply !== undefined) outbox.add(slot.reply)
     }
     outbox.sendUnlessHeld()
   }
-  function end(error: unknown): void {
+  function reportFailure(error: unknown): void {
     slots.length = 0
     outbox.send()
     options.failed(error)
   }
-  function answerLater(slot: Slot, frame: Uint8Array, reply: Promise<ReplyChunks>): void {
-    const answered = (chunks: ReplyChunks): void => {
-      answer(slot, frame, chunks)
+  function completeLater(slot: Slot, frame: Uint8Array, reply: Promise<ReplyChunks>): void {
+    const onReply = (chunks: ReplyChunks): void => {
+      complete(slot, frame, chunks)
       options.progressed()
     }
-    void reply.then(answered, (error: unknown) => fail(slot, error))
+    void reply.then(onReply, (error: unknown) => fail(slot, error))
   }
 
   return {
     isEnding: () => isEnding,
     isIdle: () => slots.length === 0,
-    mayStart: isProduce => !isEnding && (slots.length === 0 || (isProduce && areProduces && slots.length < options.inFlightMax)),
+    mayStart: isProduce =>
+      !isEnding && (slots.length === 0 || (isProduce && areProducesInFlight && slots.length < options.inFlightMax)),
     start(frame, isProduce) {
       const slot = reserve()
-      areProduces = isProduce
+      areProducesInFlight = isProduce
       let reply: ReplyChunks | Promise<ReplyChunks>
       try {
         reply = options.run(frame)
       } catch (error) {
         return fail(slot, error)
       }
-      if (reply instanceof Promise) answerLater(slot, frame, reply)
-      else answer(slot, frame, reply)
+      if (reply instanceof Promise) completeLater(slot, frame, reply)
+      else complete(slot, frame, reply)
     },
     endAfterReplies(error) {
       if (!isEnding) fail(reserve(), error)
@@ -105,6 +109,7 @@ export function createReplySlots(options: ReplySlotsOptions): ReplySlots {
   }
 }
 
+/** Buffers the responses whose turn has come, so that several can be sent in one write. */
 interface Outbox {
   add(chunks: readonly Uint8Array[]): void
   send(): void
@@ -114,27 +119,27 @@ interface Outbox {
 }
 
 function createOutbox(sendChunks: (chunks: readonly Uint8Array[]) => void): Outbox {
-  let gathered: Uint8Array[] = []
-  let gatheredBytes = 0
+  let pendingChunks: Uint8Array[] = []
+  let pendingBytes = 0
   let isHeld = false
 
   function send(): void {
-    if (gathered.length === 0) return
-    const chunks = gathered
-    gathered = []
-    gatheredBytes = 0
+    if (pendingChunks.length === 0) return
+    const chunks = pendingChunks
+    pendingChunks = []
+    pendingBytes = 0
     sendChunks(chunks)
   }
   return {
     add(chunks) {
       for (const chunk of chunks) {
-        gathered.push(chunk)
-        gatheredBytes += chunk.length
+        pendingChunks.push(chunk)
+        pendingBytes += chunk.length
       }
     },
     send,
     sendUnlessHeld() {
-      if (!isHeld || gatheredBytes >= heldBytesMax) send()
+      if (!isHeld || pendingBytes >= heldBytesMax) send()
     },
     hold() {
       isHeld = true

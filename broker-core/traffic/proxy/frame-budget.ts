@@ -1,6 +1,6 @@
 import type { CancelTimer, Timers } from '../../kafka/env/clock.ts'
 
-/** Memory reserved for one large frame, from when its size is read until it has been forwarded. */
+/** Memory reserved for one large frame (a request or response) in the proxy, from when its size is read until it has been forwarded. */
 export interface Reservation {
   readonly isGranted: boolean
   /** Also cancels a reservation that is still waiting. Safe to call again. */
@@ -14,7 +14,7 @@ export interface ReservationOwner {
   evicted(): void
 }
 
-interface Claim extends Reservation {
+interface TrackedReservation extends Reservation {
   isGranted: boolean
   readonly sizeBytes: number
   readonly owner: ReservationOwner
@@ -30,52 +30,57 @@ export const evictAfterMs = 20_000
 export class FrameBudget {
   readonly #timers: Timers
   // Both sets are ordered oldest first.
-  readonly #holding = new Set<Claim>()
-  readonly #waiting = new Set<Claim>()
+  readonly #granted = new Set<TrackedReservation>()
+  readonly #waiting = new Set<TrackedReservation>()
   #freeBytes: number
-  #watched: { readonly claim: Claim; readonly cancel: CancelTimer } | undefined
+  /** Runs for the reservation that has waited longest. */
+  #evictionTimer: { readonly claim: TrackedReservation; readonly cancel: CancelTimer } | undefined
 
   constructor(sizeBytes: number, timers: Timers) {
     this.#freeBytes = sizeBytes
     this.#timers = timers
   }
 
-  /** `sizeBytes` must fit into the whole budget. Nothing is allocated here. */
+  /** Returns a reservation, which is granted at once or waits. `sizeBytes` must fit into the whole budget. This allocates no buffer. */
   claim(sizeBytes: number, owner: ReservationOwner): Reservation {
-    const claim: Claim = { sizeBytes, owner, isGranted: false, release: () => this.#release(claim) }
-    if (!this.#grant(claim)) this.#waiting.add(claim)
-    this.#watchOldest()
+    const claim: TrackedReservation = { sizeBytes, owner, isGranted: false, release: () => this.#release(claim) }
+    if (!this.#tryGrant(claim)) this.#waiting.add(claim)
+    this.#updateEvictionTimer()
     return claim
   }
 
-  #grant(claim: Claim): boolean {
+  #tryGrant(claim: TrackedReservation): boolean {
     if (claim.sizeBytes > this.#freeBytes) return false
     this.#freeBytes -= claim.sizeBytes
     this.#waiting.delete(claim)
-    this.#holding.add(claim)
+    this.#granted.add(claim)
     claim.isGranted = true
     return true
   }
 
-  #release(claim: Claim): void {
+  #release(claim: TrackedReservation): void {
     this.#waiting.delete(claim)
-    if (this.#holding.delete(claim)) {
+    if (this.#granted.delete(claim)) {
       this.#freeBytes += claim.sizeBytes
-      for (const next of this.#waiting) if (this.#grant(next)) next.owner.granted()
+      for (const next of this.#waiting) if (this.#tryGrant(next)) next.owner.granted()
     }
-    this.#watchOldest()
+    this.#updateEvictionTimer()
   }
 
-  #watchOldest(): void {
-    const [claim] = this.#waiting
-    if (claim === this.#watched?.claim) return
-    this.#watched?.cancel()
-    this.#watched = claim && { claim, cancel: this.#timers.after(evictAfterMs, () => this.#evict()) }
+  /** Restarts the timer if another reservation is now first in line, and stops it if none is waiting. */
+  #updateEvictionTimer(): void {
+    const [oldestWaiting] = this.#waiting
+    if (oldestWaiting === this.#evictionTimer?.claim) return
+    this.#evictionTimer?.cancel()
+    this.#evictionTimer = oldestWaiting && {
+      claim: oldestWaiting,
+      cancel: this.#timers.after(evictAfterMs, () => this.#evictOldestGranted()),
+    }
   }
 
-  #evict(): void {
-    const [oldest] = this.#holding
-    this.#watched = undefined
+  #evictOldestGranted(): void {
+    const [oldest] = this.#granted
+    this.#evictionTimer = undefined
     oldest?.owner.evicted()
     oldest?.release()
   }

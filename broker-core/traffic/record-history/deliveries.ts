@@ -23,7 +23,9 @@ import { type SentRange, visitSentRanges } from './sent-ranges.ts'
 
 /** One connection that fetches one partition. */
 export interface PartitionFetcher {
+  /** The identity of the client. */
   readonly client: Author
+  /** Its `count` is the number of Fetch and ShareFetch requests on the connection so far. */
   readonly connection: ConnectionFetches
   readonly isReadCommitted: boolean
   /** Only a ShareFetch request names its group and member. */
@@ -72,6 +74,7 @@ type FetchExchange = Exchange<typeof fetch> | Exchange<typeof shareFetch>
 /** Tracks which offsets were sent on which connection, from the batch headers of Fetch responses. */
 export class DeliveryTracker {
   readonly runs = new OffsetRuns<Delivery>(runsMax)
+  /** Callbacks for each *exchange*, which is a request together with its response. */
   readonly observers: readonly ApiObserver[] = [
     observe(fetch, {
       requested: exchange => this.#onRequest(exchange),
@@ -92,6 +95,7 @@ export class DeliveryTracker {
 
   /** Removes the records of a connection's last Fetch response, because they never reached the client. `topic` limits this to one topic. */
   retract(connection: ConnectionFetches, topic: string | undefined): void {
+    // Runs identify their topic by a key, because a request may give either its name or its id.
     const topicKey = topic === undefined ? undefined : findTopicKeyByName(this.#topics, topic)
     for (const run of this.runs.all) {
       const { fetcher, request, responseOffset } = run.source
@@ -109,6 +113,7 @@ export class DeliveryTracker {
       for (const { partition, fetchOffset } of partitions) {
         const run = this.#findOrStartRun(topicKey, partition, exchange, fetchOffset)
         const { outOfRange } = run.source.fetcher
+        // The first request after OFFSET_OUT_OF_RANGE shows the offset that the consumer has reset to.
         if (outOfRange?.to === unknownOffset) outOfRange.to = fetchOffset
         run.source.fetcher.fetchOffset = fetchOffset
         run.source.fetcher.lastMs = startedMs
@@ -141,6 +146,7 @@ export class DeliveryTracker {
     let run = newestRun
     // Without the fetch offset, it is unknown how many records of the first batch the client skips.
     const isDoubtful = fetchOffset < 0
+    // Each range is a stretch of offsets in the response's batches. It extends the newest run or starts another.
     visitSentRanges(records, fetchOffset, range => {
       run = this.#addRange(run, range, isDoubtful, nowMs)
     })

@@ -1,3 +1,5 @@
+// Two operations on a broker of the local cluster. `emptyBroker` wipes its disk and restarts it. `retireBroker` removes it for good,
+// after *draining* it: reassigning all its replicas to other brokers.
 import { describeCluster, unregisterBroker } from '../../../broker-core/client/admin/cluster.ts'
 import { alterReassignments, listReassignments } from '../../../broker-core/client/admin/reassignments.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -18,7 +20,7 @@ import { formatList } from '../../shared/text/lists.ts'
 type PartitionOfTopic = PartitionMetadata & { readonly topic: string }
 
 /** All partitions of the cluster, including those of internal topics. */
-async function allPartitions(client: KafkaClient, signal: AbortSignal): Promise<readonly PartitionOfTopic[]> {
+async function fetchAllPartitions(client: KafkaClient, signal: AbortSignal): Promise<readonly PartitionOfTopic[]> {
   const { topics } = await client.refresh(null, { signal })
   return [...topics.values()].flatMap(topic => topic.partitions.map(it => ({ ...it, topic: topic.name })))
 }
@@ -26,7 +28,7 @@ async function allPartitions(client: KafkaClient, signal: AbortSignal): Promise<
 const partitionLabel = ({ topic, partition }: { readonly topic: string; readonly partition: number }): string =>
   `${topic}-${partition}`
 
-/** The names of the first partitions and the number of the others. */
+/** Lists the names of the first few partitions, followed by the number of the others. */
 export function partitionLabels(partitions: readonly { readonly topic: string; readonly partition: number }[]): string {
   return formatList(partitions.map(partitionLabel))
 }
@@ -70,10 +72,10 @@ export async function emptyBroker(host: ClusterHost, client: KafkaClient, broker
 }
 
 async function assertNoDataLoss(client: KafkaClient, brokerId: number, signal: AbortSignal): Promise<void> {
-  const only = onlyInSyncAt(await allPartitions(client, signal), brokerId)
-  if (only.length > 0)
+  const endangeredPartitions = onlyInSyncAt(await fetchAllPartitions(client, signal), brokerId)
+  if (endangeredPartitions.length > 0)
     throw refused(
-      `the data of ${partitionLabels(only)} would be lost: no other broker has an in-sync replica`,
+      `the data of ${partitionLabels(endangeredPartitions)} would be lost: no other broker has an in-sync replica`,
       'Add replicas to the topic, or wait until the other replicas have caught up.',
     )
 }
@@ -106,33 +108,36 @@ export async function retireBroker(sources: RetireSources, request: RetireReques
       `broker ${brokerId} is a controller of the cluster and cannot be retired`,
       'Only brokers that were added later can be retired. You can stop this one or wipe its disk.',
     )
-  let last: RetireProgress = { brokerId, phase: 'planning', doneBytes: null, totalBytes: null, partitionsLeft: 0 }
-  const report = (progress: RetireProgress) => sources.report((last = progress))
-  const at = (phase: RetireProgress['phase']) => report({ ...last, phase })
+  let lastProgress: RetireProgress = { brokerId, phase: 'planning', doneBytes: null, totalBytes: null, partitionsLeft: 0 }
+  const report = (progress: RetireProgress) => {
+    lastProgress = progress
+    sources.report(progress)
+  }
+  const reportPhase = (phase: RetireProgress['phase']) => report({ ...lastProgress, phase })
   const wasRunning = broker.view.state === 'running'
   const { signal: notCancellable } = new AbortController()
   for (let round = 1; ; round += 1) {
-    at('planning')
+    reportPhase('planning')
     await drain({ ...sources, report }, request, signal)
-    if (signal.aborted) throw cancelled(brokerId)
-    at('stopping')
+    if (signal.aborted) throw createCancelledError(brokerId)
+    reportPhase('stopping')
     await broker.stop(stopTimeoutMs)
     await waitUntilFenced(client, brokerId, notCancellable)
-    const left = (await allPartitions(client, notCancellable)).filter(it => it.replicas.includes(brokerId))
-    if (left.length === 0) break
+    const remainingPartitions = (await fetchAllPartitions(client, notCancellable)).filter(it => it.replicas.includes(brokerId))
+    if (remainingPartitions.length === 0) break
     if (wasRunning) await broker.start()
     if (round === roundsMax)
-      throw refused(`${partitionLabels(left)} was assigned to broker ${brokerId} in the meantime`, 'Try again.')
+      throw refused(`${partitionLabels(remainingPartitions)} was assigned to broker ${brokerId} in the meantime`, 'Try again.')
   }
-  at('unregistering')
+  reportPhase('unregistering')
   const outcome = await unregisterBroker(client, brokerId)
   if (outcome.error !== 'NONE' && outcome.error !== 'BROKER_ID_NOT_REGISTERED')
     throw toClientError(outcome.error, outcome.message)
   await host.members.remove(brokerId)
-  at('done')
+  reportPhase('done')
 }
 
-const cancelled = (brokerId: number) =>
+const createCancelledError = (brokerId: number) =>
   new FailureError({ code: 'CANCELLED', message: `retiring broker ${brokerId} was cancelled` })
 
 /** Returns when the broker has no replicas left. */
@@ -142,24 +147,25 @@ async function drain(sources: RetireSources, request: RetireRequest, signal: Abo
   if (plan.length === 0) return
   let isDone = false
   try {
-    const sizes = await fetchReplicaSizes(client, topicsOf(plan), signal)
+    const sizes = await fetchReplicaSizes(client, listTopics(plan), signal)
     const { throttleBytesPerSecond } = request
     if (throttleBytesPerSecond !== null) await throttles.set(localConnection, plan, throttleBytesPerSecond, signal)
-    await start(client, plan, signal)
-    await watch(sources, request.brokerId, plan, sizes, signal)
+    await startMoves(client, plan, signal)
+    await watchMoves(sources, request.brokerId, plan, sizes, signal)
     isDone = true
   } finally {
     if (!isDone) await cancelMoves(client, plan)
+    // Removes the throttles, unless a reassignment is still running.
     await throttles.settle(localConnection).catch(() => undefined)
   }
 }
 
-const topicsOf = (plan: readonly MovingPartition[]): string[] => [...new Set(plan.map(move => move.topic))]
+const listTopics = (plan: readonly MovingPartition[]): string[] => [...new Set(plan.map(move => move.topic))]
 
-/** Throws if the broker cannot be drained. */
+/** Returns the moves that take all replicas off the broker. Throws if it cannot be drained. */
 async function prepareDrain(client: KafkaClient, brokerId: number, signal: AbortSignal): Promise<readonly MovingPartition[]> {
   const [partitions, cluster, ongoing] = await Promise.all([
-    allPartitions(client, signal),
+    fetchAllPartitions(client, signal),
     describeCluster(client, { signal }),
     listReassignments(client, { signal }),
   ])
@@ -171,11 +177,11 @@ async function prepareDrain(client: KafkaClient, brokerId: number, signal: Abort
       `${partitionLabels(leaderless)} has no leader, so it cannot be copied`,
       'Start a broker that has an in-sync replica first.',
     )
-  const others = cluster.brokers.filter(it => it.nodeId !== brokerId && !it.isFenced)
+  const otherBrokers = cluster.brokers.filter(it => it.nodeId !== brokerId && !it.isFenced)
   try {
     return planDrain(
       partitions,
-      others.map(({ nodeId, rack }) => ({ brokerId: nodeId, rack })),
+      otherBrokers.map(({ nodeId, rack }) => ({ brokerId: nodeId, rack })),
       brokerId,
     )
   } catch (error) {
@@ -185,48 +191,55 @@ async function prepareDrain(client: KafkaClient, brokerId: number, signal: Abort
   }
 }
 
-async function start(client: KafkaClient, plan: readonly MovingPartition[], signal: AbortSignal): Promise<void> {
+async function startMoves(client: KafkaClient, plan: readonly MovingPartition[], signal: AbortSignal): Promise<void> {
   const changes = plan.map(({ topic, partition, to }) => ({ topic, partition, replicas: to }))
   const outcomes = await alterReassignments(client, changes, { signal })
   const failed = outcomes.find(it => it.error !== 'NONE')
   if (failed !== undefined) throw toClientError(failed.error, failed.message, { topic: failed.topic })
 }
 
-async function watch(
+/** Reports the progress until no move of the plan is running. `sizes` looks up the replica sizes from before the moves. */
+async function watchMoves(
   { client, report }: RetireSources,
   brokerId: number,
   plan: readonly MovingPartition[],
   sizes: ReplicaSizes,
   signal: AbortSignal,
 ): Promise<void> {
-  const before = plan.map(move => ({ move, bytes: largest(move, sizes) }))
-  const totalBytes = sum(before.map(it => it.bytes))
+  const sizedMoves = plan.map(move => ({ move, bytes: findLargestReplicaBytes(move, sizes) }))
+  const totalBytes = sum(sizedMoves.map(it => it.bytes))
   for (;;) {
-    if (signal.aborted) throw cancelled(brokerId)
+    if (signal.aborted) throw createCancelledError(brokerId)
     const ongoing = new Set((await listReassignments(client, { signal })).map(partitionLabel))
-    const left = before.filter(({ move }) => ongoing.has(partitionLabel(move)))
-    const now = left.length === 0 ? sizes : await fetchReplicaSizes(client, topicsOf(left.map(it => it.move)), signal)
-    const missing = sum(left.map(({ move, bytes }) => missingBytes(move, bytes, now)))
-    const doneBytes = totalBytes === null || missing === null ? null : totalBytes - missing
-    report({ brokerId, phase: 'moving', doneBytes, totalBytes, partitionsLeft: left.length })
-    if (left.length === 0) return
+    const runningMoves = sizedMoves.filter(({ move }) => ongoing.has(partitionLabel(move)))
+    const currentSizes =
+      runningMoves.length === 0 ? sizes : await fetchReplicaSizes(client, listTopics(runningMoves.map(it => it.move)), signal)
+    const remainingBytes = sum(runningMoves.map(({ move, bytes }) => countRemainingBytes(move, bytes, currentSizes)))
+    const doneBytes = totalBytes === null || remainingBytes === null ? null : totalBytes - remainingBytes
+    report({ brokerId, phase: 'moving', doneBytes, totalBytes, partitionsLeft: runningMoves.length })
+    if (runningMoves.length === 0) return
     await pauseUnlessAborted(client.env.timers, pollIntervalMs, signal)
   }
 }
 
 /** The number of bytes that a new replica has to copy: the size of the largest replica, because followers may be behind. */
-function largest({ topic, partition, from }: MovingPartition, sizes: ReplicaSizes): number | null {
-  const known = from.map(id => sizes(topic, partition, id)).filter(bytes => bytes !== null)
-  return known.length === 0 ? null : Math.max(...known)
+function findLargestReplicaBytes({ topic, partition, from }: MovingPartition, sizes: ReplicaSizes): number | null {
+  const knownSizes = from.map(id => sizes(topic, partition, id)).filter(bytes => bytes !== null)
+  return knownSizes.length === 0 ? null : Math.max(...knownSizes)
 }
 
-/** The number of bytes still to copy. A replica that does not exist yet has none. */
-function missingBytes({ topic, partition, from, to }: MovingPartition, bytes: number | null, now: ReplicaSizes): number | null {
+/** The number of bytes still to copy. A new replica that does not exist yet has copied nothing. */
+function countRemainingBytes(
+  { topic, partition, from, to }: MovingPartition,
+  bytes: number | null,
+  currentSizes: ReplicaSizes,
+): number | null {
   if (bytes === null) return null
-  const adding = to.find(id => !from.includes(id))
-  return Math.max(0, bytes - (now(topic, partition, adding) ?? 0))
+  const newReplicaId = to.find(id => !from.includes(id))
+  return Math.max(0, bytes - (currentSizes(topic, partition, newReplicaId) ?? 0))
 }
 
+/** Returns null if any of the numbers is unknown. */
 const sum = (numbers: readonly (number | null)[]): number | null =>
   numbers.includes(null) ? null : numbers.reduce<number>((total, number) => total + (number ?? 0), 0)
 
@@ -235,6 +248,6 @@ async function cancelMoves(client: KafkaClient, plan: readonly MovingPartition[]
   const changes = plan.map(({ topic, partition }) => ({ topic, partition, replicas: null }))
   const options = { signal: AbortSignal.timeout(cancelTimeoutMs) }
   const outcomes = await alterReassignments(client, changes, options).catch(() => [])
-  const left = outcomes.filter(it => it.error !== 'NONE' && it.error !== 'NO_REASSIGNMENT_IN_PROGRESS')
-  if (left.length > 0) throw refused(`could not cancel the moves of ${partitionLabels(left)}: ${left[0]?.message}`)
+  const failures = outcomes.filter(it => it.error !== 'NONE' && it.error !== 'NO_REASSIGNMENT_IN_PROGRESS')
+  if (failures.length > 0) throw refused(`could not cancel the moves of ${partitionLabels(failures)}: ${failures[0]?.message}`)
 }

@@ -1,3 +1,6 @@
+// The faults that a chaos scenario applies to the user's application: killing, stopping, freezing, scaling out and replacing it.
+// To hit an exact moment, such as the arrival of a commit, the brokers may be holding the application's requests when the fault begins.
+// Each fault resolves with undefined if it went as planned, and otherwise with a sentence that says what did not happen.
 import { coordinatorOf, describeGroup } from '../../../broker-core/client/admin/describe-group.ts'
 import { listGroups, removeMembers } from '../../../broker-core/client/admin/groups.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -8,6 +11,7 @@ import type { ProtocolEvent } from '../../../broker-core/traffic/journal/request
 import type { ApplicationFault } from './scenario.ts'
 import { type RequestHistory, isFromApplication } from './verdicts/run-evidence.ts'
 
+/** A frozen instance. When it is woken, it does not know yet that another instance has taken over its partitions. */
 export interface Zombie {
   readonly isRunning: boolean
   wake(): void
@@ -19,21 +23,21 @@ export interface ApplicationControl {
   readonly isRunning: boolean
   /** Whether the instance that was started last is still running. */
   readonly isNewestRunning: boolean
-  /** When it last exited on its own and was restarted. */
+  /** When the application last exited on its own and was restarted. */
   readonly exitedAtMs: number | undefined
   /** Resolves when the instances are gone. */
   kill(): Promise<void>
-  /** The same, but asks them to shut down first. */
+  /** Asks the instances to shut down gracefully, and resolves when they are gone. */
   stop(): Promise<void>
   freeze(): Zombie
-  /** Starts an instance beside the running ones, and returns a function that stops those. */
+  /** Starts an instance beside the running ones, and returns a function that stops the older ones. */
   startSuccessor(): () => Promise<void>
-  /** A restarted instance and the replacement of a zombie have the number 1. */
+  /** The instance gets its number in BROKERBENCH_INSTANCE: 1 for a restart or a zombie's replacement, and 2 for an additional instance. */
   start(instance: number): void
 }
 
-/** What an application fault needs from the timeline. */
-interface FaultStage {
+/** What an application fault needs from the running scenario. */
+interface FaultContext {
   readonly application: ApplicationControl
   readonly client: KafkaClient
   /** False if the application had stopped working before this fault. */
@@ -45,14 +49,15 @@ interface FaultStage {
   /** Waits until the application has done its work since this time. Returns false if it does not. */
   waitForWork(sinceMs: number): Promise<boolean>
   waitFor(condition: (history: RequestHistory) => boolean): Promise<boolean>
+  /** Returns the produce requests, fetches, commits and assignments that the brokers have recorded so far. */
   history(): RequestHistory
 }
 
-/** Ends a run, and makes a suite skip its scenario. */
+/** The message of an error that ends the run. A suite of scenarios then skips this scenario. */
 export const secondInstanceFailure =
   'a second instance of the application did not start. This scenario runs two on one computer, which a fixed port or a lock prevents'
 
-const actions: Readonly<Record<ApplicationFault, string>> = {
+const faultDescriptions: Readonly<Record<ApplicationFault, string>> = {
   kill: 'The application is killed and restarted',
   stop: 'The application is stopped gracefully and restarted',
   freeze: 'The application is frozen until a replacement has taken over',
@@ -60,7 +65,7 @@ const actions: Readonly<Record<ApplicationFault, string>> = {
   replace: 'A new instance of the application starts, and then the old one is stopped gracefully',
 }
 
-const moments: Readonly<Record<ProtocolEvent, string>> = {
+const eventDescriptions: Readonly<Record<ProtocolEvent, string>> = {
   'before-commit': 'when a commit arrives',
   'after-commit': 'when a commit is stored but not yet acknowledged',
   'before-produce': 'when a produce request arrives',
@@ -70,85 +75,93 @@ const moments: Readonly<Record<ProtocolEvent, string>> = {
   'after-transaction-end': 'when a transaction is committed but not yet acknowledged',
 }
 
-export const describeApplicationFault = (fault: ApplicationFault): string => `${actions[fault]}.`
+export const describeApplicationFault = (fault: ApplicationFault): string => `${faultDescriptions[fault]}.`
+/** Adds the moment to a sentence: "The application is killed and restarted, when a commit arrives." */
 export const withMoment = (sentence: string, event: ProtocolEvent | undefined): string =>
-  event === undefined ? sentence : `${sentence.replace(/\.$/, '')}, ${moments[event]}.`
+  event === undefined ? sentence : `${sentence.replace(/\.$/, '')}, ${eventDescriptions[event]}.`
 
-/** Plays a fault to its end. Returns why it missed the application, if it did. */
-export async function playApplicationFault(fault: ApplicationFault, stage: FaultStage): Promise<string | undefined> {
-  const { application } = stage
-  if (fault === 'freeze') return await freeze(stage)
-  if (fault === 'start') return await addInstance(stage, () => application.start(2))
-  if (fault === 'replace') return await replace(stage)
+/** Applies a fault, and waits until it is over. */
+export async function playApplicationFault(fault: ApplicationFault, context: FaultContext): Promise<string | undefined> {
+  const { application } = context
+  if (fault === 'freeze') return await freeze(context)
+  if (fault === 'start') return await addInstance(context, () => application.start(2))
+  if (fault === 'replace') return await replace(context)
   if (fault === 'kill') {
     await application.kill()
-    stage.release('discard')
+    context.release('discard')
   } else {
     const stopped = application.stop()
-    stage.release('proceed')
+    context.release('proceed')
     await stopped
   }
-  await expireSessions(stage.client)
-  await stage.waitForDuration()
+  await expireSessions(context.client)
+  await context.waitForDuration()
   const restartedMs = Date.now()
   application.start(1)
   // The fault lasts until the application is back, so that deadlines do not include its startup time.
-  const isBack = await stage.waitFor(({ assignments, fetched, produced }) =>
+  const isBack = await context.waitFor(({ assignments, fetched, produced }) =>
     [...assignments, ...fetched, ...produced].some(it => isFromApplication(it) && it.atMs > restartedMs),
   )
   return isBack ? undefined : 'The application did not resume its work after the restart. --wait gives it more time to start.'
 }
 
-async function freeze(stage: FaultStage): Promise<string | undefined> {
-  const hasJoined = watchForNewMember(stage)
-  const zombie = stage.application.freeze()
+async function freeze(context: FaultContext): Promise<string | undefined> {
+  const hasJoined = watchForNewMember(context)
+  const zombie = context.application.freeze()
   try {
-    await expireSessions(stage.client)
-    stage.release('proceed')
+    await expireSessions(context.client)
+    context.release('proceed')
     const replacedMs = Date.now()
-    stage.application.start(1)
-    const hasTakenOver = await stage.waitForWork(replacedMs)
-    if (!hasTakenOver && !hasJoined(stage.history()) && stage.wasWorking) throw new Error(secondInstanceFailure)
-    await stage.waitForDuration()
+    context.application.start(1)
+    const hasTakenOver = await context.waitForWork(replacedMs)
+    if (!hasTakenOver && !hasJoined(context.history()) && context.wasWorking) throw new Error(secondInstanceFailure)
+    await context.waitForDuration()
     if (!hasTakenOver) return 'No replacement took over from the frozen application.'
   } finally {
     zombie.wake()
   }
-  // Whatever a zombie does with its stale records, it does before it rejoins its group or exits.
-  const { length } = stage.history().assignments
-  const hasSettled = length === 0 || (await stage.waitFor(it => !zombie.isRunning || it.assignments.length > length))
+  // The woken zombie may process stale records until it rejoins its group or exits, so wait for one of the two. If there has never
+  // been an assignment, the application uses no group, and there is no rejoin to wait for.
+  const { length: assignmentCount } = context.history().assignments
+  const hasSettled =
+    assignmentCount === 0 || (await context.waitFor(it => !zombie.isRunning || it.assignments.length > assignmentCount))
   return hasSettled ? undefined : 'The zombie neither rejoined its group nor exited, so it may still do harm.'
 }
 
-const listMembers = (stage: FaultStage): Set<number> => new Set(stage.history().assignments.map(it => it.member))
+/** Returns all members that have had an assignment. The history identifies a member by the `nameHash` of its id. */
+const listMembers = (context: FaultContext): Set<number> => new Set(context.history().assignments.map(it => it.member))
 
-function watchForNewMember(stage: FaultStage): (history: RequestHistory) => boolean {
-  const members = listMembers(stage)
+/** Returns a condition that becomes true once a member that is not known yet has received an assignment. */
+function watchForNewMember(context: FaultContext): (history: RequestHistory) => boolean {
+  const members = listMembers(context)
   return ({ assignments }) => assignments.some(it => !members.has(it.member))
 }
 
-async function replace(stage: FaultStage): Promise<string | undefined> {
-  const oldMembers = listMembers(stage)
+async function replace(context: FaultContext): Promise<string | undefined> {
+  const oldMembers = listMembers(context)
   let stopOld: (() => Promise<void>) | undefined
-  const miss = await addInstance(stage, () => (stopOld = stage.application.startSuccessor()))
-  if (miss !== undefined) return miss
-  await stage.waitForWork(Date.now())
+  const problem = await addInstance(context, () => (stopOld = context.application.startSuccessor()))
+  if (problem !== undefined) return problem
+  await context.waitForWork(Date.now())
   await stopOld?.()
-  await expireSessions(stage.client, memberId => oldMembers.has(nameHash(memberId)))
+  await expireSessions(context.client, memberId => oldMembers.has(nameHash(memberId)))
   return undefined
 }
 
-async function addInstance(stage: FaultStage, start: () => void): Promise<string | undefined> {
-  const hasJoined = watchForNewMember(stage)
+async function addInstance(context: FaultContext, start: () => void): Promise<string | undefined> {
+  const hasJoined = watchForNewMember(context)
   start()
-  stage.release('proceed')
-  await stage.waitFor(it => hasJoined(it) || !stage.application.isNewestRunning)
-  if (hasJoined(stage.history())) return undefined
-  if (stage.wasWorking) throw new Error(secondInstanceFailure)
+  context.release('proceed')
+  await context.waitFor(it => hasJoined(it) || !context.application.isNewestRunning)
+  if (hasJoined(context.history())) return undefined
+  if (context.wasWorking) throw new Error(secondInstanceFailure)
   return 'The second instance did not join a group.'
 }
 
-/** Does now what the session timeout would do after 45 s by default. All groups of a temporary cluster belong to the application. */
+/**
+ * Removes members from their groups now, instead of waiting for their session timeout (45 s by default). It covers all groups,
+ * because the scenario's temporary cluster is used only by the application.
+ */
 export async function expireSessions(client: KafkaClient, isGone = (_memberId: string) => true): Promise<void> {
   for (const { groupId, type } of (await listGroups(client)).groups) {
     if (type === 'unknown') continue
@@ -157,6 +170,7 @@ export async function expireSessions(client: KafkaClient, isGone = (_memberId: s
       if (members.length > 0) await removeMembers(client, groupId, members)
       continue
     }
+    // In the newer group protocols, a member leaves with a heartbeat whose epoch is -1. It is sent here on the member's behalf.
     const api: Api<object> = heartbeatApis[type]
     for (const { memberId } of members) {
       const leave = { ...api.request.zero, groupId, memberId, memberEpoch: -1 }

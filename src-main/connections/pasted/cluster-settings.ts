@@ -15,7 +15,10 @@ export interface PastedClusterSettings {
   readonly settings: readonly Setting[]
 }
 
-/** A setting's section, followed by the words before its known name, such as `[prod]`, `spring`, `kafka`. */
+/**
+ * A setting's section, followed by the words before its known name, such as `[prod]`, `spring`, `kafka`. A section is the part of
+ * the text that contains the setting: an ini section or Spring profile (`[prod]`), or a variable, container or command (`command 2`).
+ */
 type Path = readonly string[]
 
 interface LocatedSetting {
@@ -71,6 +74,7 @@ function locateSetting(setting: Setting): LocatedSetting {
     return { setting, path, knownName: undefined, isAddress: false, belongsToKafka: false, isProfileLogin: false }
 
   const { knownName, kind } = knownSetting
+  // A name such as `kafka.host` counts as an address too.
   const isKafkaHost = knownName === 'host' && prefix.at(-1) === 'kafka'
   const belongsToKafka = isKafkaSetting(knownSetting)
   const isProfileLogin = belongsToKafka && /^(?:sasl|security)\./.test(knownName) && isInProfile(setting)
@@ -103,20 +107,20 @@ function findNamespace(path: Path, clusterPaths: readonly Path[]): Path {
 
 /** Returns the longest namespace that contains the setting, or undefined if the setting is outside of every namespace. */
 function findInnermostNamespace(namespaces: readonly Path[], { path, setting }: LocatedSetting): Path | undefined {
-  // Outside of sections, a namespace may match any start of the full name, and not only its prefix.
+  // Outside of sections, all words of the name are compared with the namespace, not only those before the known name.
   const settingPath = setting.section === undefined ? splitSettingName(setting) : path
   const enclosing = namespaces.filter(namespace => startsWith(settingPath, namespace))
   return enclosing.toSorted((a, b) => b.length - a.length)[0]
 }
 
-/** A cluster is named after its `name` setting, or else its section or object, or else its addresses. */
+/** A cluster is named after its `name` setting, or else its namespace, or else its addresses. */
 function createCluster(namespace: Path, ownSettings: readonly LocatedSetting[]): Cluster {
   const address = ownSettings.find(it => it.isAddress)
   const name = findExplicitName(ownSettings, address?.path ?? []) ?? deriveName(namespace) ?? address?.setting.value ?? ''
   return { name: mayContainSecret(name) ? 'cluster' : name, ownSettings }
 }
 
-/** Finds a setting such as `clusters.0.name`. It must be beside or above the address, or it may be the name of a topic or a user. */
+/** Finds a setting such as `clusters.0.name`. It must be beside or above the address, because elsewhere it may name a topic or a user. */
 function findExplicitName(settings: readonly LocatedSetting[], addressPath: Path): string | undefined {
   const nameSettings = settings.filter(({ setting }) => splitName(setting.name).at(-1) === 'name')
   return nameSettings.find(({ path }) => startsWith(addressPath, path))?.setting.value
@@ -128,6 +132,7 @@ function findExplicitName(settings: readonly LocatedSetting[], addressPath: Path
  */
 function deriveName(namespace: Path): string | undefined {
   const withoutBrackets = (namespace.at(-1) ?? '').replace(/^\[(?<title>.*)\]$/, '$<title>')
+  // Removes the word `command` at the start, and any space-separated numbers at the end.
   const withoutNumbers = withoutBrackets.replace(/^command|(?:^| )\d+(?: \d+)*$/g, '').trim()
   return withoutNumbers === '' ? undefined : withoutNumbers
 }
@@ -136,7 +141,9 @@ function deriveName(namespace: Path): string | undefined {
 function mergeClusters(clusters: readonly Cluster[]): readonly Cluster[] {
   const merged: Cluster[] = []
   for (const cluster of clusters) {
-    const index = merged.findIndex(other => findAddresses(other) === findAddresses(cluster) && haveSameValues(other, cluster))
+    const index = merged.findIndex(
+      other => findBootstrapAddresses(other) === findBootstrapAddresses(cluster) && haveSameValues(other, cluster),
+    )
     const earlierCluster = merged[index]
     if (earlierCluster === undefined) merged.push(cluster)
     else merged[index] = { name: earlierCluster.name, ownSettings: [...earlierCluster.ownSettings, ...cluster.ownSettings] }
@@ -144,7 +151,8 @@ function mergeClusters(clusters: readonly Cluster[]): readonly Cluster[] {
   return merged
 }
 
-const findAddresses = ({ ownSettings }: Cluster): string | undefined => ownSettings.find(it => it.isAddress)?.setting.value
+const findBootstrapAddresses = ({ ownSettings }: Cluster): string | undefined =>
+  ownSettings.find(it => it.isAddress)?.setting.value
 
 /** Compares only the known settings that both clusters have. */
 function haveSameValues(one: Cluster, other: Cluster): boolean {

@@ -201,6 +201,7 @@ export interface TopicConsumer {
   readonly totalLag: number | null
   /** The highest lag of a single partition. */
   readonly worstLag: number | null
+  /** The age of the group's oldest unread record. */
   readonly lagMs: number | null
   /** When the group's offsets were last polled. Only set in a large cluster. */
   readonly asOfMs?: number

@@ -1,3 +1,5 @@
+// Decodes MessagePack to JSON. The first byte of each value, its *format byte*, gives the type. For small values, that byte also holds
+// the number or the length: `92 01 a1 78` is an array of two elements (92), the integer 1 (01), and a string of one byte (a1), "x".
 import { decodeBudget, DecodeError } from './decoder.ts'
 import { shortestFloat32, bytesJson, memberNameJson, numberText, formatInstant } from './value-text.ts'
 import { ByteReader } from './byte-reader.ts'
@@ -6,9 +8,11 @@ import { structuredDecoder } from './structured.ts'
 
 /** Deeper than real data, and far from a stack overflow. */
 const depthMax = 500
-const timestampType = -1
+const timestampExtensionType = -1
+/** The formats bin, ext and str each have three consecutive format bytes, which are followed by a length of this many bytes. */
+const lengthFieldBytes = [1, 2, 4] as const
 
-interface ReadMessagePack {
+interface DecodedValue {
   /** Compact JSON. */
   readonly text: string
   /** The keys of the outermost map; undefined when the value is not a map. */
@@ -17,9 +21,9 @@ interface ReadMessagePack {
 
 /**
  * Converts MessagePack directly to JSON, without allocating memory on the basis of untrusted lengths. Distinguishes 32-bit from 64-bit
- * floats, and accepts any value as a key. Throws DecodeError.
+ * floats, and accepts any value as a key. Throws DecodeError. `spans` records the byte range of each field, for highlighting in the UI.
  */
-function readMessagePack(bytes: Uint8Array, spans?: SpanRecorder): ReadMessagePack {
+function readMessagePack(bytes: Uint8Array, spans?: SpanRecorder): DecodedValue {
   const reader = new MessagePackReader(bytes, spans)
   const text = reader.value(0)
   if (!reader.isAtEnd()) throw new DecodeError(`${bytes.length - reader.at} bytes follow the value`)
@@ -27,8 +31,10 @@ function readMessagePack(bytes: Uint8Array, spans?: SpanRecorder): ReadMessagePa
 }
 
 class MessagePackReader extends ByteReader {
+  /** The keys of the outermost map, collected while it is read. */
   names: string[] | undefined
-  readonly #budget = decodeBudget(this.bytes.length)
+  /** Limits the total number of elements to what the bytes can hold. */
+  readonly #elementBudget = decodeBudget(this.bytes.length)
   readonly #spans: SpanRecorder | undefined
 
   constructor(bytes: Uint8Array, spans: SpanRecorder | undefined) {
@@ -36,34 +42,39 @@ class MessagePackReader extends ByteReader {
     this.#spans = spans
   }
 
+  /** Reads the next value, and returns its JSON. `this.at` is the read position. */
   value(depth: number): string {
     this.#spans?.begin(this.at)
-    const text = this.#json(depth)
+    const text = this.#readJson(depth)
     this.#spans?.end(this.at)
     return text
   }
 
-  #json(depth: number): string {
-    const first = this.uint(1)
-    if (first < 0x80) return String(first)
-    if (first < 0x90) return this.#map(first & 0x0f, depth)
-    if (first < 0xa0) return this.#array(first & 0x0f, depth)
-    if (first < 0xc0) return JSON.stringify(this.text(first & 0x1f))
-    if (first >= 0xe0) return String(first - 0x100)
-    return first < 0xca ? this.#plain(first) : first < 0xd4 ? this.#number(first) : this.#sized(first, depth)
+  #readJson(depth: number): string {
+    const format = this.uint(1)
+    if (format < 0x80) return String(format) // positive fixint
+    if (format < 0x90) return this.#readMap(format & 0x0f, depth) // fixmap
+    if (format < 0xa0) return this.#readArray(format & 0x0f, depth) // fixarray
+    if (format < 0xc0) return JSON.stringify(this.text(format & 0x1f)) // fixstr
+    if (format >= 0xe0) return String(format - 0x100) // negative fixint
+    if (format < 0xca) return this.#readConstantOrBytes(format)
+    if (format < 0xd4) return this.#readNumber(format)
+    return this.#readSizedValue(format, depth)
   }
 
-  #plain(first: number): string {
-    if (first === 0xc0) return 'null'
-    if (first === 0xc2) return 'false'
-    if (first === 0xc3) return 'true'
-    if (first >= 0xc7) return this.#extension(this.uint(sizes[first - 0xc7] as 1 | 2 | 4))
-    if (first >= 0xc4) return bytesJson(this.part(this.uint(sizes[first - 0xc4] as 1 | 2 | 4)))
+  /** Reads nil, a boolean, binary data (c4 to c6) or an extension (c7 to c9). */
+  #readConstantOrBytes(format: number): string {
+    if (format === 0xc0) return 'null'
+    if (format === 0xc2) return 'false'
+    if (format === 0xc3) return 'true'
+    if (format >= 0xc7) return this.#readExtension(this.uint(lengthFieldBytes[format - 0xc7] as 1 | 2 | 4))
+    if (format >= 0xc4) return bytesJson(this.part(this.uint(lengthFieldBytes[format - 0xc4] as 1 | 2 | 4)))
     throw new DecodeError('it contains the invalid byte c1')
   }
 
-  #number(first: number): string {
-    switch (first) {
+  /** `take` advances by a number of bytes, and returns the position at which they begin. */
+  #readNumber(format: number): string {
+    switch (format) {
       case 0xca:
         return numberText(shortestFloat32(this.view.getFloat32(this.take(4))))
       case 0xcb:
@@ -79,19 +90,23 @@ class MessagePackReader extends ByteReader {
       case 0xd3:
         return String(this.view.getBigInt64(this.take(8)))
       default:
-        return String(this.uint((1 << (first - 0xcc)) as 1 | 2 | 4))
+        // cc, cd and ce are unsigned integers of 1, 2 and 4 bytes.
+        return String(this.uint((1 << (format - 0xcc)) as 1 | 2 | 4))
     }
   }
 
-  #sized(first: number, depth: number): string {
-    if (first < 0xd9) return this.#extension(1 << (first - 0xd4))
-    if (first < 0xdc) return JSON.stringify(this.text(this.uint(sizes[first - 0xd9] as 1 | 2 | 4)))
-    const count = this.uint(first % 2 === 0 ? 2 : 4)
-    return first < 0xde ? this.#array(count, depth) : this.#map(count, depth)
+  #readSizedValue(format: number, depth: number): string {
+    // d4 to d8 are extensions of 1, 2, 4, 8 and 16 bytes.
+    if (format < 0xd9) return this.#readExtension(1 << (format - 0xd4))
+    // d9 to db are strings.
+    if (format < 0xdc) return JSON.stringify(this.text(this.uint(lengthFieldBytes[format - 0xd9] as 1 | 2 | 4)))
+    // dc and dd are arrays, de and df are maps. The even format of each pair has a 2-byte count, and the odd one a 4-byte count.
+    const count = this.uint(format % 2 === 0 ? 2 : 4)
+    return format < 0xde ? this.#readArray(count, depth) : this.#readMap(count, depth)
   }
 
-  #array(count: number, depth: number): string {
-    this.#enter(count, depth)
+  #readArray(count: number, depth: number): string {
+    this.#checkContainerLimits(count, depth)
     let text = '['
     for (let index = 0; index < count; index += 1) {
       text += index === 0 ? this.value(depth + 1) : `,${this.value(depth + 1)}`
@@ -100,8 +115,8 @@ class MessagePackReader extends ByteReader {
     return `${text}]`
   }
 
-  #map(count: number, depth: number): string {
-    this.#enter(count * 2, depth)
+  #readMap(count: number, depth: number): string {
+    this.#checkContainerLimits(count * 2, depth)
     const names: string[] | undefined = depth === 0 ? [] : undefined
     this.names ??= names
     let text = '{'
@@ -115,24 +130,25 @@ class MessagePackReader extends ByteReader {
     return `${text}}`
   }
 
-  #enter(elements: number, depth: number): void {
+  #checkContainerLimits(elements: number, depth: number): void {
     if (depth >= depthMax) throw new DecodeError('nested too deeply')
-    this.#budget.claim(elements)
+    this.#elementBudget.claim(elements)
   }
 
-  /** Shows an unknown extension by its type and bytes. */
-  #extension(size: number): string {
+  /** Shows a timestamp as text, and any other extension by its type and bytes. */
+  #readExtension(size: number): string {
     const type = this.view.getInt8(this.take(1))
     const data = this.part(size)
-    const time = type === timestampType ? timestampText(data) : undefined
+    const time = type === timestampExtensionType ? formatTimestamp(data) : undefined
     return time === undefined ? `{"$extension":${type},"data":${bytesJson(data)}}` : JSON.stringify(time)
   }
 }
 
-const sizes = [1, 2, 4] as const
-
-/** Seconds in 32 bits, or seconds and nanoseconds in 64 or 96 bits. Undefined for an invalid time. */
-function timestampText(data: Uint8Array): string | undefined {
+/**
+ * The size tells the layout. 4 bytes: seconds. 8 bytes: 30 bits of nanoseconds, then 34 bits of seconds. 12 bytes: 32 bits of
+ * nanoseconds, then 64 bits of seconds. Returns undefined for an invalid time.
+ */
+function formatTimestamp(data: Uint8Array): string | undefined {
   const view = new DataView(data.buffer, data.byteOffset, data.length)
   if (data.length === 4) return formatInstant(view.getUint32(0), 0)
   if (data.length === 8) return formatInstant((view.getUint32(0) & 3) * 2 ** 32 + view.getUint32(4), view.getUint32(0) >>> 2)
@@ -140,19 +156,22 @@ function timestampText(data: Uint8Array): string | undefined {
 }
 
 /** Matches an ordinary field name, including the quotes that JSON puts around it. */
-const plainName = /^"[\p{L}\p{N}_.$@: /-]{1,100}"$/u
+const ordinaryFieldName = /^"[\p{L}\p{N}_.$@: /-]{1,100}"$/u
 
 export const messagePack = structuredDecoder({
   name: 'msgpack',
+  // Automatic detection accepts only an array, or a map with ordinary field names, because almost any byte is a valid scalar.
   recognise(bytes) {
-    const first = bytes[0] as number
-    const isMap = (first >= 0x81 && first <= 0x8f) || first === 0xde || first === 0xdf
-    const isArray = (first >= 0x91 && first <= 0x9f) || first === 0xdc || first === 0xdd
+    const format = bytes[0] as number
+    const isMap = (format >= 0x81 && format <= 0x8f) || format === 0xde || format === 0xdf
+    const isArray = (format >= 0x91 && format <= 0x9f) || format === 0xdc || format === 0xdd
     if ((!isMap && !isArray) || bytes.length < 3) return undefined
     // Throws if any bytes are left over.
     const { text, names } = readMessagePack(bytes)
     if (names === undefined) return { reason: 'MessagePack array', text }
-    return names.every(name => plainName.test(name)) ? { reason: `MessagePack map with ${names.length} fields`, text } : undefined
+    return names.every(name => ordinaryFieldName.test(name))
+      ? { reason: `MessagePack map with ${names.length} fields`, text }
+      : undefined
   },
   read: bytes => readMessagePack(bytes).text,
   spans: bytes => recordSpans(bytes, readMessagePack),

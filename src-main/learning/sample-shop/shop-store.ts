@@ -1,3 +1,5 @@
+// The sample shop is a demo application that creates topics and produces orders. It keeps two files: `sample-shop.json` has the id of
+// the latest topic of each name, and `sample-shop-history.json` has the earlier topics and the first unreserved order number.
 import { join } from 'node:path'
 import { z } from 'zod'
 import { readJsonFile, writeJsonFile } from '../../settings/json-file.ts'
@@ -7,7 +9,7 @@ interface CreatedTopic {
   readonly topicId: string
 }
 
-/** What the shop remembers outside the cluster, so that it survives a restore. */
+/** What the shop remembers outside the cluster, so that restoring a snapshot does not reset it. */
 export interface ShopStore {
   /** All topics that the shop has created. Only these are used and deleted, not others with the same names. */
   topics(): readonly CreatedTopic[]
@@ -35,30 +37,31 @@ export function openShopStore(folder: string | undefined, reportProblem: (proble
   const write = (name: string, content: object) => {
     if (folder !== undefined) writeJsonFile(join(folder, name), content)
   }
-  let latest = read('sample-shop.json', topicsFile, {})
-  // Earlier releases numbered their orders by the clock, and stored no number.
+  let latestTopicIds = read('sample-shop.json', topicsFile, {})
+  // Without the file, numbering starts from the clock, because earlier releases numbered their orders that way and stored no number.
   let history = read('sample-shop-history.json', historyFile, { topics: [], unusedOrder: Math.floor(nowMs / 1_000) % 1_000_000 })
-  let next = history.unusedOrder
-  const latestTopics = () => Object.entries(latest).map(([name, topicId]) => ({ name, topicId }))
+  let nextOrderNumber = history.unusedOrder
+  const listLatestTopics = () => Object.entries(latestTopicIds).map(([name, topicId]) => ({ name, topicId }))
   return {
-    topics: () => [...history.topics, ...latestTopics()],
+    topics: () => [...history.topics, ...listLatestTopics()],
     addTopics(created) {
-      const superseded = latestTopics().filter(({ name }) => created.some(it => it.name === name))
+      const superseded = listLatestTopics().filter(({ name }) => created.some(it => it.name === name))
       history = { ...history, topics: [...history.topics, ...superseded].slice(-earlierTopicsMax) }
-      latest = { ...latest, ...Object.fromEntries(created.map(it => [it.name, it.topicId])) }
+      latestTopicIds = { ...latestTopicIds, ...Object.fromEntries(created.map(it => [it.name, it.topicId])) }
       write('sample-shop-history.json', history)
-      write('sample-shop.json', latest)
+      write('sample-shop.json', latestTopicIds)
     },
     nextOrder() {
-      if (next === history.unusedOrder) {
-        history = { ...history, unusedOrder: next + ordersPerBlock }
+      // When the reserved block is used up, reserve the next one.
+      if (nextOrderNumber === history.unusedOrder) {
+        history = { ...history, unusedOrder: nextOrderNumber + ordersPerBlock }
         try {
           write('sample-shop-history.json', history)
         } catch (error) {
           reportProblem(`the sample shop may repeat order ids after a restart: ${(error as Error).message}`)
         }
       }
-      return next++
+      return nextOrderNumber++
     },
   }
 }

@@ -1,3 +1,6 @@
+// Implements `saveBundle` of the test API, which is called after a test has failed. It saves the cluster's topics as a *bundle*, a
+// single file that Brokerbench can open later. It also returns a text for the test report: the *findings* (problems that Brokerbench has
+// detected in the cluster and its clients), and the command that opens the bundle.
 import { randomBytes } from 'node:crypto'
 import { mkdir } from 'node:fs/promises'
 import { isAbsolute, join } from 'node:path'
@@ -31,19 +34,24 @@ const timeoutMs = 20_000
 export async function saveBundle(source: BundleSource, request: Request): Promise<SavedBundle> {
   if (!isAbsolute(request.directory))
     throw badInput(`directory: must be an absolute path, not ${JSON.stringify(request.directory)}`)
+  // `findings` is undefined if reading them fails or times out.
   const [findings, { path, lines }] = await Promise.all([
     resultWithin(source.client.env.timers, timeoutMs, source.findings()),
-    writeBundle(source, request).catch((error: unknown) => ({ path: null, lines: [`No bundle was saved: ${messageOf(error)}`] })),
+    writeBundle(source, request).catch((error: unknown) => ({
+      path: null,
+      lines: [`No bundle was saved: ${messageOf(error)}`],
+    })),
   ])
-  const summary = findings === undefined ? 'The findings could not be read.\n' : 'No findings.\n'
-  const report = findings?.length ? findings.map(formatFinding) : [summary]
-  return { path, text: [...report, `${lines.map(withoutControls).join('\n')}\n`].join('\n') }
+  const noFindingsText = findings === undefined ? 'The findings could not be read.\n' : 'No findings.\n'
+  const findingTexts = findings?.length ? findings.map(formatFinding) : [noFindingsText]
+  return { path, text: [...findingTexts, `${lines.map(withoutControls).join('\n')}\n`].join('\n') }
 }
 
 async function writeBundle({ client, registry, signal }: BundleSource, { directory, name, command }: Request) {
   if ((await listApplicationTopics(client, { signal, timeoutMs })).length === 0) throw new Error('there are no topics.')
   await mkdir(directory, { recursive: true })
   const path = join(directory, toFileName(name))
+  // A slice is a selection of a cluster's records. Null means no restriction, so this one contains everything.
   const { report } = await writeSlice(
     { topics: null, partitions: null, start: { kind: 'oldest' }, untilMs: null, groups: null, bytesPerSecond: null },
     { name: 'test cluster', client, registry, directory: null },
@@ -52,16 +60,17 @@ async function writeBundle({ client, registry, signal }: BundleSource, { directo
   )
   const { topics = [], notes = [] } = report ?? {}
   const records = topics.reduce((sum, it) => sum + it.records, 0)
-  const quoted = process.platform === 'win32' ? `"${path}"` : shellText(path)
-  const saved = `Saved ${plural(records, 'record')} of ${plural(topics.length, 'topic')}. To look at them, run:`
-  return { path, lines: [...notes, saved, `  ${command} open ${quoted}`] }
+  const quotedPath = process.platform === 'win32' ? `"${path}"` : shellText(path)
+  const savedText = `Saved ${plural(records, 'record')} of ${plural(topics.length, 'topic')}. To look at them, run:`
+  return { path, lines: [...notes, savedText, `  ${command} open ${quotedPath}`] }
 }
 
-/** Keeps the end of the name, which tells tests apart. The suffix separates parallel workers and repeated runs. */
+/** Keeps the end of the test's name, which tells tests apart. A random suffix separates parallel workers and repeated runs. */
 function toFileName(name: string): string {
-  const safe = name
+  const safeName = name
     .replace(/[^\p{L}\p{N}_]+/gu, '-')
     .slice(-60)
+    // Removes dashes at both ends, and half of a surrogate pair that the cut may have left at the start.
     .replace(/^[-\p{Cs}]+|-$/gu, '')
-  return `${safe || 'test'}-${randomBytes(4).toString('hex')}.bundle`
+  return `${safeName || 'test'}-${randomBytes(4).toString('hex')}.bundle`
 }

@@ -1,3 +1,6 @@
+// Saves and restores snapshots of the running local cluster. A snapshot is a copy of all brokers' files. To save one, every broker is
+// *held*: its thread blocks on a latch until the files are copied. To restore one, its files are *staged* (prepared beside the current
+// ones) while the brokers are still running. Then the brokers are stopped, the files are swapped, and the brokers are started again.
 import type { StopFiles } from '../../../broker-core/broker/cluster/broker.ts'
 import { isBusy } from '../../../broker-core/kafka/env/disk.ts'
 import { refused } from '../../base/failures.ts'
@@ -12,7 +15,7 @@ import type { SnapshotStore, StagedRestore, WhileBrokersBlocked } from './snapsh
 import { diskFullFailure } from '../../base/files/file-errors.ts'
 import { FileLockedError } from '../../base/files/file-operations.ts'
 
-/** Held brokers wait for the slowest one. After about this time, they would start to take over its partitions. */
+/** How long a broker may take to be held. The brokers that are already held wait meanwhile, and a longer wait could cause a failover. */
 const holdTimeoutMs = 3_000
 
 /** The snapshots of the local cluster. Only one change can run at a time. All methods throw FailureError. */
@@ -36,103 +39,113 @@ interface SnapshotParts {
   readonly store: () => Promise<SnapshotStore>
   /** Throws while the brokers are being replaced. */
   readonly brokers: () => readonly LocalBroker[]
-  /** Runs `work` while brokers cannot be started or changed, then starts the brokers of the shape that it returns. */
+  /** Runs a callback while no broker can be started or changed. It returns a cluster configuration (*shape*), which is then started. */
   readonly replaceBrokers: ReplaceBrokers
 }
 
 export function hostSnapshots(parts: SnapshotParts): HostSnapshots {
   const changes = watched(0)
-  let running: Promise<unknown> | undefined
-  let loaded: Promise<SnapshotStore> | undefined
-  const store = () => (loaded ??= parts.store())
-  async function change<T>(verb: string, work: (store: SnapshotStore) => T | Promise<T>): Promise<T> {
-    if (running !== undefined) throw refused('another snapshot is being saved or restored: wait until this has finished')
+  let runningChange: Promise<unknown> | undefined
+  let loadedStore: Promise<SnapshotStore> | undefined
+  const store = () => (loadedStore ??= parts.store())
+  /** Runs one change at a time. `pastParticiple` completes the error message "the snapshot could not be …". */
+  async function runChange<T>(pastParticiple: string, work: (store: SnapshotStore) => T | Promise<T>): Promise<T> {
+    if (runningChange !== undefined) throw refused('another snapshot is being saved or restored: wait until this has finished')
     const done = store().then(work)
-    running = done.catch(() => undefined)
+    runningChange = done.catch(() => undefined)
     try {
       return await done
     } catch (error) {
+      // A FailureError already has a message for the user. A locked file and all other errors need the context added.
       if (error instanceof FailureError && !(error instanceof FileLockedError)) throw error
-      const context = `the snapshot could not be ${verb}`
+      const context = `the snapshot could not be ${pastParticiple}`
       const reason = messageOf(isBusy(error) ? new FileLockedError(error) : error)
       throw diskFullFailure(error, context) ?? refused(`${context}: ${reason}`)
     } finally {
-      running = undefined
+      runningChange = undefined
       changes.set(changes.value + 1)
     }
   }
   return {
     changes,
     list: async () => (await store()).list(),
-    save: (name, { replaces }) => change('saved', it => it.save(name, replaces, holdBrokers(parts.brokers))),
-    restore: name => change('restored', it => restore(name, it, parts)),
-    rename: (name, to) => change('renamed', it => it.rename(name, to)),
-    remove: name => change('deleted', it => it.remove(name)),
+    save: (name, { replaces }) => runChange('saved', it => it.save(name, replaces, holdBrokers(parts.brokers))),
+    restore: name => runChange('restored', it => restore(name, it, parts)),
+    rename: (name, to) => runChange('renamed', it => it.rename(name, to)),
+    remove: name => runChange('deleted', it => it.remove(name)),
     async settled() {
-      await running
-      await (await loaded)?.settled()
+      await runningChange
+      await (await loadedStore)?.settled()
     },
   }
 }
 
 async function restore(name: string, store: SnapshotStore, { replaceBrokers }: SnapshotParts): Promise<RestoredSnapshot> {
-  let replaced = ''
+  // A restore first saves the current state as an automatic snapshot, which is returned as `replaced`.
+  let automaticSnapshotName = ''
   await replaceBrokers({ cause: 'restore', summary: `the snapshot “${name.trim()}” was restored` }, async host => {
     const done = await stageAndApply(name, store, host)
-    replaced = done.replaced
+    automaticSnapshotName = done.replaced
     return done.shape
   })
-  return { replaced: store.view(replaced) }
+  return { replaced: store.view(automaticSnapshotName) }
 }
 
 async function stageAndApply(name: string, store: SnapshotStore, host: ReplacementHost): ReturnType<StagedRestore> {
-  let isReplaced = false
+  let areFilesReplaced = false
   try {
     const apply = await store.stage(name, host.shape)
     await host.stop()
+    // The callback marks the point of no return.
     return await apply(() => {
-      isReplaced = true
+      areFilesReplaced = true
       host.commit()
     })
   } catch (error) {
-    // An unfinished restore cannot be completed without its staged files.
-    if (!isReplaced) await store.unstage()
+    // After that point, the staged files must stay, because the next start of the app needs them to complete the restore.
+    if (!areFilesReplaced) await store.unstage()
     throw error
   }
 }
 
+/** Returns a function that holds all running brokers, calls `copy`, and then releases them. */
 const holdBrokers =
   (brokers: SnapshotParts['brokers']): WhileBrokersBlocked =>
   async copy => {
     const latch = newLatch()
     try {
-      const before = settledBrokers(brokers())
-      const given = await Promise.all(before.running.map(broker => holdBroker(broker, latch)))
-      if (settledBrokers(brokers()).states !== before.states) throw refused('a broker has just started or stopped: try again')
-      copy(new Map(given))
+      const before = checkBrokerStates(brokers())
+      const stopFilesByFolder = await Promise.all(before.running.map(broker => holdBroker(broker, latch)))
+      if (checkBrokerStates(brokers()).states !== before.states) throw refused('a broker has just started or stopped: try again')
+      copy(new Map(stopFilesByFolder))
     } finally {
       openLatch(latch)
     }
   }
 
-/** Throws if a broker is starting or stopping, because it is then changing its files and cannot be held. */
-function settledBrokers(brokers: readonly LocalBroker[]) {
-  const busy = brokers.find(({ view }) => view.state === 'starting' || view.state === 'stopping')?.view
-  if (busy !== undefined) throw refused(`broker ${busy.brokerId} is ${busy.state}: try again when it has finished`)
+/**
+ * Returns the running brokers, and a text (`states`) that changes whenever a broker starts or stops. Throws if a broker is starting or
+ * stopping right now, because it is then changing its files and cannot be held.
+ */
+function checkBrokerStates(brokers: readonly LocalBroker[]) {
+  const busyBroker = brokers.find(({ view }) => view.state === 'starting' || view.state === 'stopping')?.view
+  if (busyBroker !== undefined)
+    throw refused(`broker ${busyBroker.brokerId} is ${busyBroker.state}: try again when it has finished`)
   return {
     running: brokers.filter(({ view }) => view.state === 'running'),
     states: brokers.map(({ view }) => `${view.brokerId} ${view.startedAtMs}`).join(),
   }
 }
 
+/** Returns the broker's folder name, and the files that a clean shutdown would write, which the snapshot must include. */
 async function holdBroker(broker: LocalBroker, latch: Latch): Promise<[folder: string, files: StopFiles]> {
   const { brokerId } = broker.view
   let timer: NodeJS.Timeout | undefined
-  const late = new Promise<never>((_, reject) => {
+  const timeout = new Promise<never>((_, reject) => {
     timer = setTimeout(reject, holdTimeoutMs, refused(`broker ${brokerId} is too busy, or its disk is too slow: try again later`))
   })
   try {
-    return [`broker-${brokerId}`, await Promise.race([broker.hold(latch), late])]
+    return [`broker-${brokerId}`, await Promise.race([broker.hold(latch), timeout])]
   } finally {
     clearTimeout(timer)
   }

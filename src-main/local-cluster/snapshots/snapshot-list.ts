@@ -1,3 +1,5 @@
+// Lists the snapshots of the local cluster, each with what has changed since it was saved. To find that out, the *state* (topics, offset
+// ranges, settings and committed offsets) is read from the snapshot's files and from the cluster's current files, and the two are compared.
 import { isInternalTopic } from '../../../broker-core/kafka/model/internal-topics.ts'
 import type { ListedSnapshot } from '../../contract/views/snapshots.ts'
 import type { ClusterHost } from '../cluster-host.ts'
@@ -19,7 +21,7 @@ import { schemasTopic } from '../../base/internal-topics.ts'
 export class SnapshotList {
   readonly #host: ClusterHost
   /** A cache of the states of the most recently listed snapshots, by folder. */
-  #saved = new Map<string, Promise<ComparedContent | undefined>>()
+  #snapshotStates = new Map<string, Promise<ComparedContent | undefined>>()
 
   constructor(host: ClusterHost) {
     this.#host = host
@@ -27,27 +29,30 @@ export class SnapshotList {
 
   /** Returns a function that lists the snapshots. Repeated calls read only what the brokers have appended since. */
   reader(): () => Promise<ListedSnapshot[]> {
-    let present: { readonly of: string; readonly read: StateReader } | undefined
-    let checked = new Map<string, string | undefined>()
+    let current: { readonly generation: string; readonly read: StateReader } | undefined
+    // The result of each snapshot's check, by folder: a description of its damage, or undefined if it is intact.
+    let damageByFolder = new Map<string, string | undefined>()
     return async () => {
       const { shape, snapshots, view } = this.#host
       const saved = savedSnapshots(shape.dataDirectory)
-      // After a reset or a restore, the same paths refer to different files.
-      const of = `${view.value.replacements} ${snapshots.changes.value}`
-      if (present?.of !== of) {
-        present = { of, read: stateReader(shape.dataDirectory) }
-        checked = new Map()
+      // After a reset or a restore, the same paths refer to different files. These counters then change, and the caches start anew.
+      const generation = `${view.value.replacements} ${snapshots.changes.value}`
+      if (current?.generation !== generation) {
+        current = { generation, read: createStateReader(shape.dataDirectory) }
+        damageByFolder = new Map()
       }
-      const { read } = present
+      const { read } = current
+      // A snapshot without a `description` cannot be used, and is neither checked nor read.
       for (const { folder, description } of saved)
-        if (description !== undefined && !checked.has(folder)) checked.set(folder, findDamage(folder))
-      const all = saved.map(it => withDamage(it, checked.get(it.folder)))
-      const usable = all.filter(it => it.description !== undefined)
-      this.#saved = new Map(usable.map(it => [it.folder, this.#saved.get(it.folder) ?? stateOf(it)]))
-      const states = Promise.all(all.map(async it => await this.#saved.get(it.folder)))
-      const now = all.length === 0 ? undefined : await read(shape.chosen ?? {})
-      const then = await states
-      return all.map((it, at) => ({ ...it.view, since: changesSince(then[at], now) }))
+        if (description !== undefined && !damageByFolder.has(folder)) damageByFolder.set(folder, findDamage(folder))
+      const checkedSnapshots = saved.map(it => withDamage(it, damageByFolder.get(it.folder)))
+      const usable = checkedSnapshots.filter(it => it.description !== undefined)
+      this.#snapshotStates = new Map(usable.map(it => [it.folder, this.#snapshotStates.get(it.folder) ?? readSnapshotState(it)]))
+      const pendingStates = Promise.all(checkedSnapshots.map(async it => await this.#snapshotStates.get(it.folder)))
+      // `shape.chosen` holds the server properties that the user has chosen in the settings.
+      const currentState = checkedSnapshots.length === 0 ? undefined : await read(shape.chosen ?? {})
+      const savedStates = await pendingStates
+      return checkedSnapshots.map((it, index) => ({ ...it.view, since: changesSince(savedStates[index], currentState) }))
     }
   }
 }
@@ -57,17 +62,17 @@ const withDamage = (saved: SavedSnapshot, damage: string | undefined): SavedSnap
     ? saved
     : { ...saved, view: { ...saved.view, problem: `This snapshot is damaged: ${damage}.` }, description: undefined }
 
-const stateOf = async ({ folder, description }: SavedSnapshot): Promise<ComparedContent | undefined> =>
-  description && (await stateReader(brokersFolderOf(folder))(description.cluster.properties))
+const readSnapshotState = async ({ folder, description }: SavedSnapshot): Promise<ComparedContent | undefined> =>
+  description && (await createStateReader(brokersFolderOf(folder))(description.cluster.properties))
 
-/** `properties` are the server properties of the settings. Resolves with undefined if the files cannot be read. */
+/** `properties` are the user's server properties, which are stored elsewhere. Resolves with undefined if the files cannot be read. */
 type StateReader = (properties: Readonly<Record<string, string>>) => Promise<ComparedContent | undefined>
 
 /**
  * Reads the cluster state from the brokers' files in a folder, so it works for snapshots and for running or stopped brokers. Repeated
  * calls read only what was appended to the metadata log and the offsets topic.
  */
-function stateReader(folder: string): StateReader {
+function createStateReader(folder: string): StateReader {
   let history: { readonly path: string; readonly log: ReturnType<typeof openMetadataHistory> } | undefined
   let opened: { readonly directory: OpenedDirectory; readonly groups: Groups } | undefined
   async function read(properties: Readonly<Record<string, string>>): Promise<ComparedContent | undefined> {
@@ -76,15 +81,19 @@ function stateReader(folder: string): StateReader {
     if (history?.path !== path) history = { path, log: openMetadataHistory(path) }
     const log = history.log.read()
     const image = log.imageBefore(log.endOffset)
-    opened ??= openedIfAny(folder)
-    const ranges = await rangesOf(image, opened?.directory)
-    const own = [...image.topicsById.values()].filter(({ name }) => !isInternalTopic(name) && name !== schemasTopic)
+    opened ??= tryOpenLogFiles(folder)
+    const ranges = await readOffsetRanges(image, opened?.directory)
+    const userTopics = [...image.topicsById.values()].filter(({ name }) => !isInternalTopic(name) && name !== schemasTopic)
     return {
       topics: new Map(
-        own.map(it => [it.topicId, { name: it.name, ranges: ranges.get(it.name) ?? [], settings: topicSettings(image, it) }]),
+        userTopics.map(it => [
+          it.topicId,
+          { name: it.name, ranges: ranges.get(it.name) ?? [], settings: collectTopicSettings(image, it) },
+        ]),
       ),
-      settings: new Map([...otherSettings(image), ...Object.entries(properties)]),
+      settings: new Map([...listOtherSettings(image), ...Object.entries(properties)]),
       groups: opened === undefined ? new Map() : await readCommittedOffsets(opened.groups),
+      // Each change of a schema appends to the only partition of the registry's topic.
       schemaChanges: ranges.get(schemasTopic)?.[0]?.end ?? 0,
     }
   }
@@ -94,7 +103,7 @@ function stateReader(folder: string): StateReader {
 
 type Groups = ReturnType<typeof storedGroups>
 
-function openedIfAny(folder: string) {
+function tryOpenLogFiles(folder: string) {
   try {
     const directory = openDirectoryFiles(folder)
     return { directory, groups: storedGroups({ directory, compression: nodeCompression, nowMs: Date.now }) }
@@ -104,8 +113,9 @@ function openedIfAny(folder: string) {
   }
 }
 
-async function rangesOf(image: MetadataImage, directory: OpenedDirectory | undefined) {
-  const turn = createYielder()
+/** Returns the start and end offset of each partition, by topic name. */
+async function readOffsetRanges(image: MetadataImage, directory: OpenedDirectory | undefined) {
+  const yieldIfDue = createYielder()
   const ranges = new Map<string, { start: number; end: number }[]>()
   for (const { name, partitions } of image.topicsById.values()) {
     const files = partitions.map(({ partition }) => directory?.partition(name, partition))
@@ -113,15 +123,16 @@ async function rangesOf(image: MetadataImage, directory: OpenedDirectory | undef
       name,
       files.map(it => ({ start: it?.startOffset() ?? 0, end: it?.endOffset() ?? 0 })),
     )
-    await turn()
+    await yieldIfDue()
   }
   return ranges
 }
 
-const topicSettings = (image: MetadataImage, { name, partitions }: TopicImage): ReadonlyMap<string, string> =>
+const collectTopicSettings = (image: MetadataImage, { name, partitions }: TopicImage): ReadonlyMap<string, string> =>
   new Map([...(image.configs.get(configKey(resourceTypes.topic, name)) ?? []), ['partitions', String(partitions.length)]])
 
-function* otherSettings(image: MetadataImage): Generator<[string, string]> {
+/** Lists all that is not a topic config as name and value. For users, ACLs and brokers, only their existence is compared. */
+function* listOtherSettings(image: MetadataImage): Generator<[string, string]> {
   for (const [resource, values] of image.configs)
     if (!resource.startsWith(configKey(resourceTypes.topic, '')))
       for (const [name, value] of values) yield [`${resource} ${name}`, value]
@@ -131,12 +142,13 @@ function* otherSettings(image: MetadataImage): Generator<[string, string]> {
   for (const id of image.brokers.keys()) yield [`broker ${id}`, '']
 }
 
+/** Returns all committed offsets of each group as one string, for comparison. Empty filters and `topics: null` select everything. */
 async function readCommittedOffsets(groups: Groups): Promise<Map<string, string>> {
-  const positions = new Map<string, string>()
+  const offsetsByGroup = new Map<string, string>()
   for (const { groupId } of (await groups.listGroups({ states: new Set(), types: new Set() })).groups) {
     const { topics } = await groups.fetchOffsets({ groupId, memberId: null, memberEpoch: -1, topics: null, requireStable: false })
     const offsets = topics.flatMap(({ topic, partitions }) => partitions.map(it => `${topic} ${it.partition} ${it.offset}`))
-    positions.set(groupId, offsets.sort().join())
+    offsetsByGroup.set(groupId, offsets.sort().join())
   }
-  return positions
+  return offsetsByGroup
 }

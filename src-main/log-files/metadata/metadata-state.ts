@@ -1,3 +1,6 @@
+// Builds the views of the KRaft metadata log: the list of its records, and the cluster's state at any offset, through which the user
+// can step. A *subject* names an object that records change, such as `topic orders` or `broker 2`. The state is shown in sections
+// (brokers, topics, configs, …) with one item per subject, and an item's *facts* are its properties, as pairs of name and value.
 import type { MetadataImage, TopicImage } from '../../../broker-core/broker/controller/image.ts'
 import type {
   MetadataItem,
@@ -18,21 +21,24 @@ import {
 } from './record-descriptions.ts'
 
 interface RecordsRequest {
+  /** Only records before this offset. Null starts at the end of the log. */
   readonly before: number | null
   readonly subject: string | null
+  /** A text that one of a record's subjects must contain. */
   readonly find?: string
   readonly count: number
 }
 
-/** Records of the metadata log, newest first: either all of them, or those that built one part of the state. */
+/** Records of the metadata log, newest first: either all of them, or those that changed the requested subject. */
 export function listMetadataRecords(
   history: MetadataHistory,
   { before, subject, find = '', count }: RecordsRequest,
 ): MetadataRecords {
-  const names = topicNames(history)
+  const names = collectTopicNames(history)
   const searchText = find.toLowerCase()
   const found: MetadataLogRecord[] = []
   let at = findRecordIndex(history.records, before ?? history.endOffset)
+  // One record more than requested is collected, to find out whether there are earlier ones.
   while (at > 0 && found.length <= count) {
     at -= 1
     const { record, ...position } = history.records[at] as (typeof history.records)[number]
@@ -45,7 +51,7 @@ export function listMetadataRecords(
 }
 
 /** Names of all topics that exist or have existed. */
-function topicNames({ start, records }: MetadataHistory): TopicNamesById {
+function collectTopicNames({ start, records }: MetadataHistory): TopicNamesById {
   const names = new Map([...start.topicsById].map(([id, { name }]) => [id, name]))
   for (const { record } of records) if (record.type === 'TopicRecord') names.set(record.topicId, record.name)
   return names
@@ -62,30 +68,34 @@ export function describeMetadataState(
   const offset = Math.min(Math.max(before ?? history.endOffset, history.start.offset), history.endOffset)
   const image = history.imageBefore(offset)
   const { records, start } = history
-  const next = findRecordIndex(records, offset)
-  const last = records[next - 1]
-  const after = (index: number) => (records[index]?.offset ?? start.offset - 1) + 1
+  // `records` has only the records that change something. Those before this index have been applied to the image.
+  const nextIndex = findRecordIndex(records, offset)
+  const lastApplied = records[nextIndex - 1]
+  /** Returns the offset of the state after the record at this index. For the index -1, that is the start of the history. */
+  const offsetAfter = (index: number) => (records[index]?.offset ?? start.offset - 1) + 1
   return {
     offset,
     startOffset: history.start.offset,
     endOffset: history.endOffset,
-    atMs: last?.atMs ?? null,
-    earlierOffset: last === undefined ? null : after(next - 2),
-    laterOffset: next < records.length ? after(next) : null,
-    changedUntil: after(records.length - 1),
-    changed: before === null || last === undefined ? [] : subjectsOf(last.record, topicNames(history)),
-    sections: sectionsOf(image).map(section => filterSection(section, find.toLowerCase())),
+    atMs: lastApplied?.atMs ?? null,
+    // The offsets for stepping back and forward by one record.
+    earlierOffset: lastApplied === undefined ? null : offsetAfter(nextIndex - 2),
+    laterOffset: nextIndex < records.length ? offsetAfter(nextIndex) : null,
+    changedUntil: offsetAfter(records.length - 1),
+    changed: before === null || lastApplied === undefined ? [] : subjectsOf(lastApplied.record, collectTopicNames(history)),
+    sections: buildSections(image).map(section => filterSection(section, find.toLowerCase())),
   }
 }
 
-interface WholeSection {
+interface UnfilteredSection {
   readonly kind: MetadataSection['kind']
   readonly names: readonly string[]
+  /** Creates the item for `names[index]`. */
   readonly item: (index: number) => MetadataItem
 }
 
 /** Creates items only for the names that are shown, since a cluster can have tens of thousands of topics. */
-function filterSection({ kind, names, item }: WholeSection, find: string): MetadataSection {
+function filterSection({ kind, names, item }: UnfilteredSection, find: string): MetadataSection {
   const items: MetadataItem[] = []
   let found = 0
   for (const [index, name] of names.entries()) {
@@ -96,9 +106,10 @@ function filterSection({ kind, names, item }: WholeSection, find: string): Metad
   return { kind, count: names.length, found, items }
 }
 
-function sectionsOf(image: MetadataImage): WholeSection[] {
+/** Each section is given by its kind, its entries, a function that names an entry, and a function that describes it. */
+function buildSections(image: MetadataImage): UnfilteredSection[] {
   return [
-    section(
+    createSection(
       'brokers',
       [...image.brokers.values()].sort((a, b) => a.brokerId - b.brokerId),
       it => `Broker ${it.brokerId}`,
@@ -112,34 +123,35 @@ function sectionsOf(image: MetadataImage): WholeSection[] {
         ],
       }),
     ),
-    section(
+    createSection(
       'topics',
-      sorted(image.topicsByName),
+      sortByKey(image.topicsByName),
       ([name]) => name,
       ([name, topic]) => ({
         subject: `topic ${name}`,
-        facts: topicFacts(topic),
+        facts: listTopicFacts(topic),
       }),
     ),
-    section(
+    createSection(
       'configs',
-      sorted(image.configs),
-      ([key]) => configName(key),
+      sortByKey(image.configs),
+      ([key]) => formatConfigResource(key),
       ([key, values]) => ({
         subject: `config ${key}`,
+        // `configText` returns `name=value`, with a secret value hidden. Only the value is used here.
         facts: [...values].map(([name, value]) => [name, configText({ name, value }).slice(name.length + 1)] as const),
       }),
     ),
-    section(
+    createSection(
       'features',
-      sorted(image.features),
+      sortByKey(image.features),
       ([name]) => name,
       ([name, level]) => ({
         subject: `feature ${name}`,
         facts: [['level', String(level)]],
       }),
     ),
-    section(
+    createSection(
       'controllers',
       [...image.controllers.values()].sort((a, b) => a.controllerId - b.controllerId),
       it => `Controller ${it.controllerId}`,
@@ -148,17 +160,18 @@ function sectionsOf(image: MetadataImage): WholeSection[] {
         facts: it.endpoints.map(({ listener, host, port }) => [listener, `${host}:${port}`] as const),
       }),
     ),
-    ...accessSections(image),
+    ...buildAccessSections(image),
   ]
 }
 
 const mechanismName = ({ mechanism }: { readonly mechanism: number }): string =>
   mechanism === 1 ? 'SCRAM-SHA-256' : 'SCRAM-SHA-512'
 
-function accessSections(image: MetadataImage): WholeSection[] {
+function buildAccessSections(image: MetadataImage): UnfilteredSection[] {
   const credentials = [...image.scramCredentials.values()]
+  const listMechanisms = (user: string) => credentials.filter(it => it.name === user).map(mechanismName)
   return [
-    section(
+    createSection(
       'quotas',
       [...image.quotas],
       ([, { entity }]) => quotaName(entity),
@@ -167,24 +180,16 @@ function accessSections(image: MetadataImage): WholeSection[] {
         facts: [...values].map(([name, value]) => [name, String(value)] as const),
       }),
     ),
-    section(
+    createSection(
       'users',
       [...new Set(credentials.map(({ name }) => name))],
       name => name,
       name => ({
         subject: `user ${name}`,
-        facts: [
-          [
-            'mechanism',
-            credentials
-              .filter(it => it.name === name)
-              .map(mechanismName)
-              .join(', '),
-          ],
-        ],
+        facts: [['mechanism', listMechanisms(name).join(', ')]],
       }),
     ),
-    section(
+    createSection(
       'acls',
       [...image.accessControlEntries.values()],
       it => `${it.principal} on ${it.resourceName}`,
@@ -193,7 +198,7 @@ function accessSections(image: MetadataImage): WholeSection[] {
         facts: [['host', it.host]],
       }),
     ),
-    section(
+    createSection(
       'tokens',
       [...image.delegationTokens.values()],
       it => it.tokenId,
@@ -202,7 +207,7 @@ function accessSections(image: MetadataImage): WholeSection[] {
         facts: [['owner', it.owner]],
       }),
     ),
-    section(
+    createSection(
       'producers',
       [image.nextProducerId],
       () => 'Next producer ID',
@@ -214,23 +219,23 @@ function accessSections(image: MetadataImage): WholeSection[] {
   ]
 }
 
-function section<T>(
+function createSection<T>(
   kind: MetadataSection['kind'],
-  all: readonly T[],
-  nameOf: (one: T) => string,
-  itemOf: (one: T) => Omit<MetadataItem, 'name'>,
-): WholeSection {
+  entries: readonly T[],
+  getName: (entry: T) => string,
+  describeEntry: (entry: T) => Omit<MetadataItem, 'name'>,
+): UnfilteredSection {
   const item = (index: number): MetadataItem => {
-    const one = all[index] as T
-    const { subject, facts } = itemOf(one)
-    return { subject, name: nameOf(one), facts: facts.slice(0, factsMax) }
+    const entry = entries[index] as T
+    const { subject, facts } = describeEntry(entry)
+    return { subject, name: getName(entry), facts: facts.slice(0, factsMax) }
   }
-  return { kind, names: all.map(nameOf), item }
+  return { kind, names: entries.map(getName), item }
 }
 
-const sorted = <V>(map: ReadonlyMap<string, V>): (readonly [string, V])[] => [...map].sort(([a], [b]) => (a < b ? -1 : 1))
+const sortByKey = <V>(map: ReadonlyMap<string, V>): (readonly [string, V])[] => [...map].sort(([a], [b]) => (a < b ? -1 : 1))
 
-const topicFacts = ({ topicId, partitions }: TopicImage): MetadataItem['facts'] => [
+const listTopicFacts = ({ topicId, partitions }: TopicImage): MetadataItem['facts'] => [
   ['ID', topicId],
   ...partitions.map(
     it =>
@@ -241,7 +246,8 @@ const topicFacts = ({ topicId, partitions }: TopicImage): MetadataItem['facts'] 
   ),
 ]
 
-function configName(key: string): string {
+/** The key of a config resource is its numeric type and its name, as in `2:orders`. */
+function formatConfigResource(key: string): string {
   const at = key.indexOf(':')
   return resourceText(Number(key.slice(0, at)), key.slice(at + 1))
 }

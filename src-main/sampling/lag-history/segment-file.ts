@@ -29,7 +29,10 @@ const toSignedInt32 = (value: number): number => value | 0
 const readKeyHash = (index: Uint8Array, entryStart: number): number => getUint32(index, entryStart)
 const readFrameLength = (index: Uint8Array, entryStart: number): number => getUint32(index, entryStart + 4)
 
-/** Writes atomically and durably, because the files from which the segment was made are deleted next. */
+/**
+ * Writes atomically and durably, because the files from which the segment was made are deleted next. `pause` is awaited between steps,
+ * so that other work can run.
+ */
 export async function writeSegmentFile(path: string, segment: LagSegment, pause: YieldPoint): Promise<void> {
   const temporaryPath = temporaryPathFor(path)
   const file = await open(temporaryPath, 'wx', 0o600)
@@ -155,7 +158,7 @@ export function openSegmentFile(path: string, onDamage: () => void): LagSegment 
     async find(kind, keys) {
       const seriesByKey = new Map<string, Uint8Array>()
       const hashes = new Set(keys.map(hashKey))
-      // Another key may have the same hash.
+      // The keys are compared too, because another key may have the same hash.
       for await (const { key, bytes } of readSection(kind, section => readFramesByHash(section, hashes)))
         if (keys.includes(key)) seriesByKey.set(key, bytes)
       return seriesByKey

@@ -1,3 +1,5 @@
+// In the Schema Registry, an *association* links a subject to a resource, which is a topic. For example, it says that the subject
+// `order` holds the value schemas of the topic `orders`, whatever the subject's name is.
 import { registryCodes, RegistryError } from '../registry-error.ts'
 
 /** `STRONG`: the subject belongs to this topic alone, and can be deleted with it. `WEAK`: topics may share the subject. */
@@ -16,6 +18,7 @@ export interface AssociatedResource {
 export interface Association extends AssociatedResource {
   readonly subject: string
   readonly guid: string
+  /** `key` or `value`. */
   readonly associationType: string
   readonly lifecycle: Lifecycle
   /** Neither its lifecycle nor its schema can be changed through the association. */
@@ -24,14 +27,14 @@ export interface Association extends AssociatedResource {
   readonly updateTs?: number
 }
 
-const keyNames = ['resourceName', 'resourceNamespace', 'resourceType', 'associationType', 'subject'] as const
+const keyFields = ['resourceName', 'resourceNamespace', 'resourceType', 'associationType', 'subject'] as const
 
 /** What identifies an association in `_schemas`. */
-export type AssociationKey = Pick<Association, (typeof keyNames)[number]>
+export type AssociationKey = Pick<Association, (typeof keyFields)[number]>
 
-/** Builds the key with its members in the stored order. */
+/** Builds the key with its fields in the order in which `_schemas` stores them. */
 export const associationKey = (members: Readonly<Partial<Record<keyof AssociationKey, unknown>>>): AssociationKey =>
-  Object.fromEntries(keyNames.map(name => [name, String(members[name])])) as AssociationKey
+  Object.fromEntries(keyFields.map(name => [name, String(members[name])])) as AssociationKey
 
 export interface AssociationFilter {
   readonly subject?: string | undefined
@@ -45,8 +48,8 @@ export interface AssociationFilter {
   readonly lifecycles?: readonly unknown[]
 }
 
-const matches = (own: string, expected: string | undefined): boolean => expected === undefined || expected === own
-const isAmong = (own: string, expected: readonly unknown[] = []): boolean => expected.length === 0 || expected.includes(own)
+const matches = (actual: string, expected: string | undefined): boolean => expected === undefined || expected === actual
+const isAmong = (actual: string, expected: readonly unknown[] = []): boolean => expected.length === 0 || expected.includes(actual)
 
 /** Returns the matches, sorted by key. */
 export function filterAssociations(all: readonly Association[], filter: AssociationFilter): readonly Association[] {
@@ -55,8 +58,8 @@ export function filterAssociations(all: readonly Association[], filter: Associat
     (['resourceName', 'resourceNamespace'] as const).every(name => filter[name] === '-' || matches(it[name], filter[name])) &&
     isAmong(it.associationType, filter.types) &&
     isAmong(it.lifecycle, filter.lifecycles)
-  const order = (it: Association): string => keyNames.map(name => it[name]).join('\0')
-  return all.filter(isMatch).toSorted((a, b) => (order(a) < order(b) ? -1 : 1))
+  const toSortKey = (it: Association): string => keyFields.map(name => it[name]).join('\0')
+  return all.filter(isMatch).toSorted((a, b) => (toSortKey(a) < toSortKey(b) ? -1 : 1))
 }
 
 export const invalidAssociation = (property: string, detail: string): RegistryError =>

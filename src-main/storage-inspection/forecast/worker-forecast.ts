@@ -35,6 +35,7 @@ export async function buildCompactionRequest(
 ): Promise<CompactionRequest> {
   const { client, signal } = sources
   const { topic, partition, rollFirst, readBytesMax } = request
+  // `hasBroker` is false if there is no broker to ask. The offsets then come from the checkpoint files.
   const [replica, { settings, hasBroker }] = await Promise.all([
     findForecastReplica(request, sources),
     loadTopicSettings(topic, sources),
@@ -55,11 +56,15 @@ export async function buildCompactionRequest(
   return {
     directory: replica.directory,
     settings: toConfigValues(proposedSettings),
+    // Whether to assume that the active segment is rolled first, so that its records are compacted too.
     rollFirst,
+    // The memory of the cleaner's offset map.
     mapBytesMax,
+    // Beyond this, the forecast stops reading and estimates the rest.
     readBytesMax,
     offsets: liveOffsets ?? checkpointedOffsets,
     firstDirtyOffset,
+    // The committed offsets of the consumer groups.
     readers: groupOffsets.get(partition) ?? [],
   }
 }

@@ -1,5 +1,5 @@
 // Searches the target topic of a replay for records that were already replayed, so that they are not sent twice. Such records have a
-// header that identifies their dead-letter record. Unlike the local journal, this also finds the replays of other users.
+// header that identifies their dead-letter record. Unlike this app's own list of replays, this also finds those of other users.
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import { reasonOf } from '../../base/failures.ts'
 import { readRange } from '../../records/search/record-selection.ts'
@@ -27,11 +27,12 @@ export async function findEarlierReplays(
   const replayTimesById = new Map<string, number>()
   try {
     const start = { kind: 'time', timestampMs: Math.max(0, sinceMs - clockSkewMarginMs) } as const
+    // `olderOffsets` counts the offsets that the limit has cut off. `unreadable` says what could not be read, or is null.
     const { ranges, read, olderOffsets, unreadable } = await selectCommitted(target, { start, newest: searchedRecordsMax })
     const onChunk = createChunkHandler(target.client, (_partition, records) => {
       for (const { headers, timestampMs } of records) {
-        const replayMark = parseReplayHeader(headers)
-        if (replayMark?.topic === deadLetterTopic) replayTimesById.set(replayMark.id, timestampMs)
+        const replayHeader = parseReplayHeader(headers)
+        if (replayHeader?.topic === deadLetterTopic) replayTimesById.set(replayHeader.id, timestampMs)
       }
     })
     await read(ranges.map(readRange), onChunk)

@@ -55,7 +55,7 @@ export async function probeDeadLetters(source: DeadLetterReader): Promise<Output
   for (const { partition, fromOffset, toOffset } of nonEmptyRanges.slice(0, probeLimits.partitions)) {
     const offset = Math.max(fromOffset, toOffset - probeLimits.offsets)
     const { batches } = await reader.readBatches(partition, offset, limits).catch((error: unknown) => {
-      // If the budget for background reads runs out after the first partition, that one is enough to judge by.
+      // Reads that the user has not asked for have a limited budget. If it runs out after the first partition, judge by that one.
       const isFirstPartition = partition === nonEmptyRanges[0]?.partition
       if (error instanceof BudgetExhausted && !isFirstPartition) return { batches: [] }
       throw error
@@ -79,15 +79,18 @@ export interface DeadLetterRead extends DeadLetterReader {
 const causesMax = 200
 const causeIdChars = 12
 const previewChars = 100
-/** Progress is reported at the first of these two limits. */
+/** A chunk is emitted as soon as either limit is reached. */
 const progressLimits = { everyMs: 400, recordsMax: 5_000 }
 
 /** Reads the newest `replayRecordsMax` offsets, and emits their rows in chunks. Only the ids of the causes stay in memory. */
 export async function readDeadLetters(source: DeadLetterRead): Promise<void> {
+  // The empty list tells the filter that matches need not be decoded, so a missing key or value schema does not count as a gap.
   const filter = new CountingFilter(source.filter ?? null, source.decoding, [])
   const untilOffset = source.before && new Map(source.before.map(({ partition, offset }) => [partition, offset]))
   const selection = await selectCommitted(source, { untilOffset, newest: replayRecordsMax })
+  // `unreadable` says what cannot be read, or is null. `olderOffsets` counts the offsets that the limit has cut off.
   const { unreadable, olderOffsets } = selection
+  // `selection.read` advances the `done` offset of each range, from which the progress is computed.
   const ranges = selection.ranges.map(readRange)
   const collector = new DeadLetterCollector(source)
   const damageCount = createDamageCount()
@@ -106,6 +109,7 @@ export async function readDeadLetters(source: DeadLetterRead): Promise<void> {
   await selection.read(ranges, onChunk)
   // A further call can pass these positions as `before`, to read the next older records.
   const older = ranges.map(({ partition, from }) => ({ partition, offset: from }))
+  // The coverage tells the user what the list may lack, such as damaged records or those on which the filter failed.
   const coverage = selection.coverage(damageCount.gaps(), filter.gaps())
   const end = {
     others: collector.recordsWithoutErrorHeaders,
@@ -241,6 +245,7 @@ export async function describeDeadLetter(source: DeadLetterReader, id: string): 
     return {
       message: findRootFailure(deadLetter).message.slice(0, messageCharsMax),
       trace: deadLetter.trace && truncateTrace(deadLetter.trace),
+      // Further details from the error headers.
       facts: deadLetter.facts(),
       original,
       sends: chooseReplayedRecord(deadLetter, original),

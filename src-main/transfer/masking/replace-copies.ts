@@ -9,7 +9,10 @@ import { findPrivacySignInName } from './survey/private-fields.ts'
 import { findPrivacySignInValue } from './survey/private-values.ts'
 import { Unmaskable } from './unmaskable.ts'
 
-/** Replaces the `copies` inside of a value of the field `node`. Returns undefined if the value stays. Throws Unmaskable. */
+/**
+ * Returns the value `text` of the field `node` with its copies replaced, or undefined if it stays as it is. `copies` are the values to
+ * look for: those masked elsewhere in the record, each with its pseudonym. Throws Unmaskable.
+ */
 export function replaceCopiesInKeptValue(
   node: FieldNode,
   text: string,
@@ -30,7 +33,7 @@ function replaceAllCopies(text: string, type: LeafType, copies: readonly MaskedV
   return pseudonym !== undefined && /^-?[\d.]+$/.test(pseudonym) ? pseudonym : undefined
 }
 
-/** The user has asked to keep this field. So only copies that look private are replaced, and an exact copy gets a warning. */
+/** The user has asked to keep this field. So only copies that look private are replaced, and an exact copy sets a warning on `node`. */
 function replacePrivateCopies(node: FieldNode, text: string, type: LeafType, copies: readonly MaskedValue[]): string | undefined {
   const privateCopies = copies.filter(copy => isPrivateCopy(copy, text))
   if (type === 'hex') checkBinaryHasNoCopy(Buffer.from(text, 'hex').toString(), privateCopies)
@@ -51,7 +54,7 @@ function isPrivateCopy({ node, original }: MaskedValue, keptText: string): boole
   return doesValueLookPrivate || findPrivacySignInName(node.path) !== undefined
 }
 
-/** A number in another field with fewer digits may equal a masked one by chance. */
+/** A number with fewer digits than this may equal a masked value by chance, so it does not count as a copy. */
 const copiedDigitsMin = 6
 
 function findExactCopy(text: string, type: LeafType, copies: readonly MaskedValue[]): MaskedValue | undefined {
@@ -68,6 +71,7 @@ export function checkBinaryHasNoCopy(decoded: string, copies: readonly MaskedVal
 function replaceCopies(text: string, copies: readonly MaskedValue[]): string | undefined {
   const longestFirst = copies.toSorted((a, b) => b.original.length - a.original.length)
   let result = text
+  // The *spellings* of a value are the value itself, and its escaped forms in a URL, a form and a JSON string.
   for (const { original, pseudonym } of longestFirst)
     for (const spelling of listSpellings(original)) {
       const replacement = spelling === original ? pseudonym : escapeQuery(pseudonym)
@@ -79,10 +83,11 @@ function replaceCopies(text: string, copies: readonly MaskedValue[]): string | u
 
 /** Longer values are searched without a regular expression, whose size is limited. */
 const patternCharsMax = 1_000
+const regexSpecialCharacter = /[$()*+.?[\\\]^{|}/]/g
 
 function createSearchPattern(spelling: string): RegExp | string {
   if (spelling.length > patternCharsMax) return spelling
-  const escaped = spelling.replace(/[$()*+.?[\\\]^{|}/]/g, String.raw`\$&`)
+  const escaped = spelling.replace(regexSpecialCharacter, String.raw`\$&`)
   const neighbors = findForbiddenNeighbors(spelling)
   return new RegExp(neighbors === undefined ? escaped : `(?<!${neighbors})${escaped}(?!${neighbors})`, 'giu')
 }
@@ -92,7 +97,7 @@ const substringCharsMin = 8
 
 /** Returns the class of characters that must not adjoin a copy. Undefined if the copy counts wherever it occurs. */
 function findForbiddenNeighbors(spelling: string): string | undefined {
-  // Other scripts may have no spaces between words.
+  // Scripts other than Latin may have no spaces between words, so word boundaries cannot be required.
   if (/[^\p{Script=Latin}\p{ASCII}]/u.test(spelling)) return undefined
   if (spelling.length < substringCharsMin) return String.raw`[\p{L}\d]`
   // A long number must not be part of an even longer one.

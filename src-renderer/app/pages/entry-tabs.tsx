@@ -7,11 +7,14 @@ import { Title } from '../../widgets/layout/layout.tsx'
 import { SubTabs } from '../../widgets/controls/tabs.tsx'
 import styles from '../app.module.css'
 
-/** The title and tabs of the active page's sidebar entry. They are outside the page, so that they keep the focus when it changes. */
+/**
+ * A sidebar entry can group several pages: "Cluster", for example, has the pages for access and for transactions. This shows the active
+ * entry's title, with a tab for each page. The tabs are rendered outside the page, so that they keep the focus when the page changes.
+ */
 export function EntryTabs() {
   const route = useActiveRoute()
   const connection = useConnection(route !== undefined && 'connection' in route ? route.connection : '')
-  // In earlier releases, the Snapshots page of every other cluster was where slices were taken.
+  // Only the local cluster has a Snapshots page. For other clusters, earlier releases showed the Slices page at that URL, so redirect.
   const isOldSlicesLink = route?.kind === 'snapshots' && connection !== undefined && connection.kind !== 'local'
   useEffect(() => {
     if (isOldSlicesLink) switchPage({ kind: 'slices', connection: connection.id })
@@ -31,6 +34,6 @@ export function EntryTabs() {
   )
 }
 
-/** Findings and Requests share the selection of clients. */
+/** The pages Findings and Requests (`wire`) can both be filtered by clients. Switching between them keeps that filter. */
 const keepClients = (from: Route, to: Route): Route =>
   'clients' in from && (to.kind === 'findings' || to.kind === 'wire') ? { ...to, clients: from.clients } : to

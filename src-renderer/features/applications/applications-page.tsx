@@ -88,8 +88,10 @@ function Applications({ connection, map, filter }: MapProps & Pick<UsageTablePro
   const [frame, widthPx] = useWidth()
   const [view, setView] = useState<'map' | 'table'>('map')
   const [search, setSearch] = filter
+  // Findings are the problems that Brokerbench has detected in the clients. They appear as badges on the applications.
   const findings = useAllFindings(connection) ?? noFindings
   const findingsByApp = useMemo(() => groupFindingsByApplication(map.applications, findings), [map, findings])
+  // Adds to each use its application, as `by`.
   const uses = useMemo(() => namedUses(map), [map])
   const collapsedMap = useMemo(
     () => buildCollapsedMap({ ...map, uses: uses.filter(use => matchesSearch(use, search)) }),
@@ -151,7 +153,7 @@ function Summary({
   children,
 }: MapProps & { readonly findingsByApp: FindingsByApp; readonly children: ReactNode }) {
   const timeZone = useTimeZone()
-  const mayBeLimited = useMayBeLimited(connection)
+  const mayLackPermissions = useMayBeLimited(connection)
   const firstWithFindings = map.applications.find(({ id }) => findingsByApp.has(id))
   return (
     <PageHead
@@ -161,7 +163,7 @@ function Summary({
       tone="muted"
       main={describeCounts(map)}
       rest={firstWithFindings === undefined ? '' : texts.withFindings(applicationName(firstWithFindings), findingsByApp.size)}
-      note={listNotes(map, timeZone, mayBeLimited).join(' ')}
+      note={listNotes(map, timeZone, mayLackPermissions).join(' ')}
     >
       {children}
     </PageHead>
@@ -180,6 +182,7 @@ function describeCounts(map: ApplicationMap): string {
 }
 
 function listNotes(map: ApplicationMap, timeZone: string, mayLackPermissions: boolean): string[] {
+  // `unreadGroups` counts the groups of a large cluster that have not been polled yet. `lacksGroups` means that reading some has failed.
   const { unreadGroups, watchedSinceMs, topicCount } = map
   const usedTopicCount = countUsedTopics(map)
   const omittedUses = map.whole?.omittedUses ?? 0
@@ -251,6 +254,7 @@ const buildColumns = ({ connection, findingsByApp, nowMs }: UsageTableProps): re
     id: 'kind',
     title: texts.columns.kind,
     widthPx: 90,
+    // A narrow table drops this column first.
     spare: 1,
     value: ({ by }) => (by.isGroup ? texts.group : texts.clientId),
   },

@@ -8,11 +8,12 @@ const ordinal = (number: number): string => {
   return `${formatCount(number)}${ending}`
 }
 
-/** The texts of the inspector, in the order in which users see them. */
+/** The texts of the inspector, the panel with the details of the selected record, in the order in which users see them. */
 export const texts = {
   name: 'Inspector',
   close: 'Close the inspector',
 
+  /** The toolbar. */
   bar: {
     name: 'Parts of the record',
     value: 'Value',
@@ -60,6 +61,7 @@ export const texts = {
     failed: 'Could not copy',
   },
 
+  /** The view of one *part* of the record: its key, its value or a header. */
   part: {
     header: (name: string) => `Header ${name}`,
     empty: (part: string) => `${part} is empty`,
@@ -71,7 +73,9 @@ export const texts = {
     unreadable: (decoder: string, reason: string) => `${decoder} cannot decode this: ${reason}`,
     damaged: (offsets: string, reason: string, position: string | undefined) =>
       `${offsets} cannot be read: ${reason}. The bytes found there${position === undefined ? '' : ` (${position})`} are shown below.`,
+    /** A poison record does not fit the format that the topic's records usually have, so consumers may fail on it. */
     poison: 'Poison record.',
+    /** Used in the next two texts if the schema's subject is unknown. */
     itsSchema: 'its schema',
     misfit: (schema: string, problem: string) => `This does not match ${schema}: ${problem}`,
     unchecked: (schema: string, reason: string) => `Not validated against ${schema}: ${reason}`,
@@ -88,6 +92,7 @@ export const texts = {
 
   tree: {
     name: (part: string) => `Fields of the ${part}`,
+    /** Describes a collapsed node. A `range` only groups the children of a large node. `isCut` means that the value is truncated. */
     summary(kind: 'object' | 'array' | 'range', count: number, { isCut, isEmbedded }: { isCut: boolean; isEmbedded: boolean }) {
       const amount = `${isCut ? 'at least ' : ''}${plural(count, kind === 'object' ? 'field' : 'item')}`
       return kind === 'range' ? '' : `${isEmbedded ? 'JSON in a string, ' : ''}${amount}`
@@ -125,6 +130,7 @@ export const texts = {
     copyValue: 'Copy value',
   },
 
+  /** Who produced the record, and which groups have committed past it. */
   parties: {
     by: 'Producer',
     author: (name: string, batchSize: number) => (batchSize === 1 ? name : `${name}, in a batch of ${formatCount(batchSize)}`),
@@ -136,6 +142,7 @@ export const texts = {
     groups: (named: readonly string[], more: number) =>
       `${named.join(', ')}${more === 0 ? '' : ` and ${formatCount(more)} more`}`,
   },
+  /** The labels of the record's and the batch's metadata. */
   facts: {
     name: 'Record details',
     record: 'Record',
@@ -145,6 +152,7 @@ export const texts = {
     schema: (subject: string, version: number) => `${subject} version ${version}`,
     written: 'Timestamp',
     sinceEpoch: (ms: number) => `${ms} ms since 1970`,
+    /** For a timestamp that seems to be in another unit than milliseconds: labels the time that it would then mean. */
     likely: (unit: string) => `If ${unit}`,
     timestampType: 'Timestamp type',
     timestampTypes: { create: 'create time', append: 'log append time', none: 'no timestamp' },
@@ -180,6 +188,7 @@ export const texts = {
     latestTimestamp: 'Latest timestamp',
   },
 
+  /** Where the record is on each broker's disk, and the steps by which a broker finds it. */
   location: {
     copies: 'Replicas of the record',
     copyNoun: 'replica',
@@ -233,6 +242,7 @@ export const texts = {
     close: 'Close the comparison',
   },
 
+  /** All records with the same key. Each is a *version* of that key. */
   history: {
     title: (key: string) => `History of ${key}`,
     versions: 'Versions',

@@ -5,6 +5,8 @@ import { bridge } from '../../bridge/bridge.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { useDebounced } from '../../widgets/use-debounced.ts'
 
+// Checks the record in the produce form before it is sent, for example against the topic's schema. The result is called a *verdict*.
+
 type CheckInput = InputOf<'records.checkWrite'>
 
 const debounceMs = 400
@@ -34,8 +36,9 @@ export function useWriteCheck(input: CheckInput | null): WriteCheck {
   const { data } = useCall('records.checkWrite', useDebounced(isShort ? input : null, debounceMs))
   // The last verdict stays while the next one loads, to avoid flicker.
   const [state, setState] = useState<VerdictState>({})
+  // Each new result of the check while typing replaces whatever is displayed.
   if (data !== undefined && data !== state.lastLoaded) setState({ lastLoaded: data, displayed: data })
-  // A long record is not checked while it is being typed, so a verdict about any other content would stay forever.
+  // A long record is not checked while typing, so its verdict is shown only while it still has the content that `confirm` checked.
   const isVerdictCurrent = input !== null && (isShort || state.confirmedContent === serializeContent(input))
   const verdict = isVerdictCurrent ? state.displayed : undefined
   const confirm = async (recordToSend: CheckInput): Promise<boolean> => {

@@ -17,9 +17,9 @@ export interface SearchResults {
   readonly topicsRead: number
   readonly recordsRead: number
   readonly found: readonly TracedRecord[]
-  /** The message of each gap begins with its topic. */
+  /** What could not be searched, and why. The message of each gap begins with its topic. */
   readonly gaps: readonly Gap[]
-  /** Contains only the hints that apply to every topic searched so far. */
+  /** Hints about the query, such as why it matches nothing. Contains only those that apply to every topic searched so far. */
   readonly explanation: QueryExplanation
   /** True if the search stopped at the maximum number of matches. */
   readonly isFull: boolean
@@ -48,6 +48,7 @@ function addExplanation(state: SearchResults, { records, explanation }: Extract<
   return mergeExplanations(earlierTopics, { scanned: records, explanation: { ...explanation, hints } }).explanation
 }
 
+/** Returns the results after one more item of the search's response stream. */
 export function applySearchItem(state: SearchResults, item: TraceItem): SearchResults {
   switch (item.kind) {
     case 'started':
@@ -90,7 +91,7 @@ export interface AllTopicsSearch {
   readonly nowMs: number
 }
 
-/** Keys must match as a whole, so that `A-1` does not find `A-10`. */
+/** Converts a search for a text in one part of the record to a query. Keys must match as a whole, so that `A-1` does not find `A-10`. */
 export function searchToQuery({ text, in: searchedPart }: TraceSearch): QueryDraft {
   if (searchedPart === 'headers') return { text: `header.*:*${formatOperand(text)}*`, caseSensitive: true }
   return (
@@ -98,7 +99,10 @@ export function searchToQuery({ text, in: searchedPart }: TraceSearch): QueryDra
   )
 }
 
-/** Null if the query is empty or invalid. Only a search around a record has an end time; others find new records too. */
+/**
+ * Builds the request for a search. Returns null if the query is empty or invalid. Only a search around a record has an end time; others
+ * find new records too.
+ */
 export function toSearchInput(
   connection: string,
   { query, range, topic, aroundMs, nowMs }: AllTopicsSearch,

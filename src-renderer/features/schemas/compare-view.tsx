@@ -23,19 +23,24 @@ interface CompareViewProps {
 /** Compares the selected version with another one, by default the previous version. */
 export function CompareView({ connection, schema, versions }: CompareViewProps) {
   const { subject, version } = schema
-  const before = versions.findLast(it => it.version < version) ?? versions.find(it => it.version !== version)
-  const [chosen, setChosen] = useState<number | undefined>()
-  const [isText, setText] = useState(false)
-  const other = chosen === undefined || chosen === version ? before?.version : chosen
-  const state = useCall('registry.outlines', other === undefined ? null : { connection, subject, versions: [other] })
-  if (other === undefined) return <EmptyState title={words.onlyOne}>{words.onlyOneDetail}</EmptyState>
+  // The first version has no previous one, so it is compared with a later one.
+  const defaultOther = versions.findLast(it => it.version < version) ?? versions.find(it => it.version !== version)
+  const [chosenVersion, setChosenVersion] = useState<number | undefined>()
+  const [isText, setIsText] = useState(false)
+  const otherVersion = chosenVersion === undefined || chosenVersion === version ? defaultOther?.version : chosenVersion
+  // An *outline* is a version's text together with the list of its fields.
+  const state = useCall(
+    'registry.outlines',
+    otherVersion === undefined ? null : { connection, subject, versions: [otherVersion] },
+  )
+  if (otherVersion === undefined) return <EmptyState title={words.onlyOne}>{words.onlyOneDetail}</EmptyState>
   return (
     <>
       <Bar label={words.versions}>
-        <VersionSelect label={words.from} versions={versions} value={other} onChange={setChosen} />
+        <VersionSelect label={words.from} versions={versions} value={otherVersion} onChange={setChosenVersion} />
         <span className="muted">{words.to(version)}</span>
         <Grow />
-        <Button tone="quiet" onClick={() => setText(!isText)}>
+        <Button tone="quiet" onClick={() => setIsText(!isText)}>
           {isText ? texts.draft.asTable : words.asText}
         </Button>
       </Bar>
@@ -47,6 +52,7 @@ export function CompareView({ connection, schema, versions }: CompareViewProps) 
 interface ComparisonProps {
   readonly left: OutlinedVersion
   readonly right: OutlinedVersion
+  /** Shows a diff of the two texts, instead of a table of the changed fields. */
   readonly isText: boolean
 }
 

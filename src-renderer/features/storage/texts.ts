@@ -1,13 +1,16 @@
 import { formatBytes, formatCount, formatCountShort, formatDuration, plural } from '../../../src-main/shared/text/numbers.ts'
 
-const entries = (count: number): string => plural(count, 'entry', 'entries')
+const formatEntryCount = (count: number): string => plural(count, 'entry', 'entries')
 
-/** UI text for a partition's files. A `Basis` comment cites the sources for the text below it: see `test/tidy/basis.test.ts`. */
+/**
+ * The texts of the Storage view, which shows a topic's log files. A `Basis` comment cites the documented broker rules on which the
+ * explanations below it are based.
+ */
 export const texts = {
   view: {
     title: 'Storage',
     partitionShown: (partition: number) => `Partition ${partition}`,
-    choice: (shown: string) => `Partition: ${shown}`,
+    choice: (selection: string) => `Partition: ${selection}`,
     noPartition: 'No such partition.',
     shown: 'View',
     tabs: { map: 'Map', seek: 'Seek', files: 'Files', retention: 'Retention' },
@@ -22,12 +25,14 @@ export const texts = {
     noFilesHint: 'To inspect a copy of a broker’s log directory, run: brokerbench open DIRECTORY',
   },
 
+  /** The zoom buttons. */
   strip: {
     zoomIn: 'Zoom in',
     zoomOut: 'Zoom out',
     all: 'Show all',
   },
 
+  /** The overview of all partitions, each drawn as a horizontal strip. */
   topic: {
     title: 'Partitions',
     map: 'Partitions of the topic, to scale',
@@ -56,6 +61,7 @@ export const texts = {
     path: 'Position in the topic',
   },
 
+  /** The zoomable drawing of one partition, with a row for each level of detail from segments down to bytes. */
   map: {
     name: 'Map of the partition',
     rows: {
@@ -99,7 +105,8 @@ export const texts = {
     recordIndex: (index: number) => `Record ${formatCount(index + 1)} of the batch`,
     recordBytes: (bytes: number, key: number | null, value: number | null) =>
       `${formatCount(bytes)} bytes: key ${key === null ? 'null' : formatCount(key)}, value ${value === null ? 'null' : formatCount(value)}`,
-    together: (count: string, name: string) => `${count} ${name}`,
+    /** The title of several items that are too small to be drawn separately. */
+    together: (count: string, layerName: string) => `${count} ${layerName}`,
     clickToSeparate: 'Click to zoom in',
     clickForBatch: 'Click to open the batch that it points to',
     moreBatches: (count: number) => `About ${formatCountShort(count)} more batches: zoom in to see them`,
@@ -121,6 +128,7 @@ export const texts = {
     },
   },
 
+  /** The batches of one segment. */
   segment: {
     title: (offset: number) => `Segment ${formatCount(offset)}`,
     found: 'the index entry points directly to the batch',
@@ -148,6 +156,7 @@ export const texts = {
     },
   },
 
+  /** Explains step by step how a broker finds an offset or a time. The texts in lower case follow the name of their step. */
   // Basis: DISK-10, DISK-11, DISK-13, DISK-15, FETCH-03, LO-05
   seek: {
     title: 'How does a broker find a record?',
@@ -181,6 +190,7 @@ export const texts = {
       `${formatCount(offset)}: the last of ${plural(count, 'segment')} that starts at or before the offset`,
     segmentByTime: (offset: number, count: number) =>
       `${formatCount(offset)}: the first of ${plural(count, 'segment')} with a record at or after that time`,
+    /** Appended to the Segment step if the search had to go on to later segments. */
     further: (count: number) => `; ${plural(count, 'segment')} before it had no such record left`,
     found: (entry: number, count: number, comparisons: number) =>
       `entry ${formatCount(entry)} of ${formatCount(count)}, found in ${plural(comparisons, 'comparison')}`,
@@ -189,7 +199,7 @@ export const texts = {
     damagedIndex: 'its entries are invalid: scanning from the start of the segment',
     damagedEntries: 'the entries after it are invalid',
     noEntries: 'no entries yet, because the segment is small: scanning from its start',
-    noneBefore: (count: number) => `none of ${entries(count)} precedes it: scanning from the start of the segment`,
+    noneBefore: (count: number) => `none of ${formatEntryCount(count)} precedes it: scanning from the start of the segment`,
     scanned: (bytes: number, count: number) =>
       bytes === 0
         ? 'nothing to skip: the scan starts at the right batch'
@@ -198,11 +208,12 @@ export const texts = {
       `${from === to ? `offset ${formatCount(from)}` : `offsets ${formatCount(from)} to ${formatCount(to)}`}, at byte ${formatCount(position)}`,
     recordAt: (offset: number, time: string, skipped: number) =>
       `offset ${formatCount(offset)}, ${time}${skipped === 0 ? '' : `, after ${plural(skipped, 'record')} in the batch`}`,
-    gap: (wanted: number) => ` (${formatCount(wanted)} does not exist: compaction or retention removed it, or it was never used)`,
+    gap: (offset: number) => ` (${formatCount(offset)} does not exist: compaction or retention removed it, or it was never used)`,
     nothing: 'no such record: it is beyond the end of this partition',
     damaged: (reason: string) => `cannot be read: ${reason}`,
   },
 
+  /** The tables of the files beside a segment's log file: indexes, the producer snapshot, leader epochs and checkpoints. */
   beside: {
     title: (segment: number) => `Files of segment ${formatCount(segment)}`,
     views: 'File types',

@@ -1,3 +1,5 @@
+// An open transaction *holds* each partition that it has written to: read_committed consumers cannot read past the last stable offset,
+// and the records after it are *waiting*. The backend reports the held partitions, and this file groups them by transaction.
 import type { Histogram } from '../../../src-main/contract/views/search.ts'
 import type { HeldPartition, TransactionList, TransactionRow } from '../../../src-main/contract/views/transactions.ts'
 import type { ChartPoint } from '../../charts/series.ts'
@@ -38,9 +40,9 @@ export function listOpenTransactions({
   held,
   transactions,
 }: Pick<TransactionList, 'held' | 'transactions'>): readonly BlockingTransaction[] {
-  const byOwner = groupedBy(held, it => `${it.producerId} ${it.transactionalId ?? ''}`)
-  return [...byOwner]
-    .map(([key, own]) => toBlockingTransaction(key, own, transactions))
+  const heldByProducer = groupedBy(held, it => `${it.producerId} ${it.transactionalId ?? ''}`)
+  return [...heldByProducer]
+    .map(([key, partitions]) => toBlockingTransaction(key, partitions, transactions))
     .sort((a, b) => Number(b.kind === 'hanging') - Number(a.kind === 'hanging') || b.waitingRecords - a.waitingRecords)
 }
 
@@ -51,51 +53,52 @@ function toBlockingTransaction(
 ): BlockingTransaction {
   const { producerId, transactionalId, idOfProducer } = held[0] as HeldPartition
   const row = transactionalId === null ? undefined : transactions.find(it => it.transactionalId === transactionalId)
-  const ofTopics = held.filter(it => it.topic !== offsetsTopic)
+  const heldTopicPartitions = held.filter(it => it.topic !== offsetsTopic)
   return {
     key,
-    kind: kindOf(held, row),
+    kind: classifyTransaction(held, row),
     isBlocking: held.some(it => it.isBlocking),
     producerId,
     transactionalId,
     row,
     idOfProducer: idOfProducer ?? transactionalId,
     lastWrittenAtMs: Math.max(...held.map(it => it.lastWrittenAtMs)),
-    held: ofTopics.toSorted((a, b) => recordsBehind(b) - recordsBehind(a)),
+    held: heldTopicPartitions.toSorted((a, b) => countWaitingRecords(b) - countWaitingRecords(a)),
     hanging: held.filter(it => it.isHanging),
-    holdsOffsets: ofTopics.length < held.length,
-    waitingRecords: ofTopics.reduce((sum, it) => sum + recordsBehind(it), 0),
+    holdsOffsets: heldTopicPartitions.length < held.length,
+    waitingRecords: heldTopicPartitions.reduce((sum, it) => sum + countWaitingRecords(it), 0),
     waitingGroups: [...new Set(held.flatMap(it => it.waitingGroups))].sort(),
   }
 }
 
-function kindOf(held: readonly HeldPartition[], row: TransactionRow | undefined): BlockingTransaction['kind'] {
+function classifyTransaction(held: readonly HeldPartition[], row: TransactionRow | undefined): BlockingTransaction['kind'] {
   if (held.some(it => it.isHanging)) return 'hanging'
   // A transaction that began while the list was being read has no row yet.
   if (row === undefined) return 'unclear'
   return row.state.startsWith('Prepare') ? 'ending' : 'open'
 }
 
-const recordsBehind = ({ endOffset, lastStableOffset }: HeldPartition): number => endOffset - lastStableOffset
+const countWaitingRecords = ({ endOffset, lastStableOffset }: HeldPartition): number => endOffset - lastStableOffset
 
 /**
- * Estimates how many records were waiting at earlier times: those waiting now, minus those produced since. None were waiting when the
- * transaction began, so there is a line even while `written` is unknown.
+ * Estimates how many records were waiting at earlier times: those waiting now, minus those produced since, which `histogram`
+ * counts per time bucket. None were waiting when the transaction began, so there is a line even without a histogram.
  */
 export function estimateHeldOverTime(
-  written: Histogram | undefined,
+  histogram: Histogram | undefined,
   now: { readonly records: number; readonly atMs: number },
-  sinceMs: number,
+  transactionStartMs: number,
 ): ChartPoint[] {
   const points = [{ atMs: now.atMs, value: now.records }]
-  const { counts = [], fromMs = 0, toMs = 0, bucketMs = 0, total = 0 } = written ?? {}
-  // A histogram that reaches back to the start also gives the count at its end, a few seconds ago.
-  const isWhole = counts.length > 0 && fromMs <= sinceMs && total < now.records && toMs < now.atMs
-  if (isWhole) points.unshift({ atMs: toMs, value: total })
-  let waiting = isWhole ? total : now.records
+  const { counts = [], fromMs = 0, toMs = 0, bucketMs = 0, total = 0 } = histogram ?? {}
+  // If the histogram reaches back to the start of the transaction, its total is the number of records that were waiting at its end, a
+  // few seconds ago. The estimate then counts back from that point.
+  const hasCountAtHistogramEnd = counts.length > 0 && fromMs <= transactionStartMs && total < now.records && toMs < now.atMs
+  if (hasCountAtHistogramEnd) points.unshift({ atMs: toMs, value: total })
+  let waiting = hasCountAtHistogramEnd ? total : now.records
   for (const [bucket, count] of [...counts.entries()].reverse()) {
     waiting = Math.max(0, waiting - count)
     points.unshift({ atMs: fromMs + bucket * bucketMs, value: waiting })
   }
-  return [{ atMs: sinceMs, value: 0 }, ...points.filter(({ atMs }) => atMs > sinceMs)]
+  return [{ atMs: transactionStartMs, value: 0 }, ...points.filter(({ atMs }) => atMs > transactionStartMs)]
 }

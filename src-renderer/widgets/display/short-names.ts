@@ -16,6 +16,7 @@ export interface NameParts {
   readonly keyParts: readonly { readonly index: number; readonly abbreviation: string }[]
 }
 
+// These three patterns match the positions at which a name is split.
 const afterSeparators = /(?<=[._:/ -])(?![._:/ -])/u
 const betweenCamelCaseWords = /(?<=\p{Ll})(?=\p{Lu})/u
 /** Splits the `0000000003` of a Kafka Streams topic into its zeros and the `3`. */
@@ -46,6 +47,7 @@ interface ComparedPart {
 export function compareNames(names: readonly string[]): ReadonlyMap<string, NameParts> {
   const partsByPrefix = new Map<string, Set<string>>()
   const allNames = new Set(names)
+  /** Splits a name, and adds each part to the shared set of its siblings. */
   const compareParts = (name: string): ComparedPart[] => {
     const comparedParts: ComparedPart[] = []
     let prefix = ''

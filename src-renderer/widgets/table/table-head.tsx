@@ -15,6 +15,7 @@ const keyStepPx = 16
 export interface TableHeadProps<Row> {
   readonly columns: readonly Column<Row>[]
   readonly layout: ColumnLayout
+  /** The value of the CSS property `grid-template-columns`. */
   readonly template: string
   readonly sorting: Sorting | null
   /** Absent if the list cannot be sorted. */
@@ -79,11 +80,12 @@ function Head<Row>({ columns, template, sorting, onSort, menuOf, onResize, lead 
 /** Memoized, so that scrolling does not re-render the header. */
 export const TableHead = memo(Head) as typeof Head
 
+/** The handle at the right edge of a header cell. */
 function Resizer({ title, onResize }: { readonly title: string; readonly onResize: (widthPx: number) => void }) {
-  const widthOf = (handle: Element) => handle.parentElement?.getBoundingClientRect().width ?? widthMinPx
+  const measureColumnWidth = (handle: Element) => handle.parentElement?.getBoundingClientRect().width ?? widthMinPx
   const onPointerDown = (event: PointerEvent<HTMLDivElement>) => {
-    const startPx = widthOf(event.currentTarget)
-    followDrag(event, ({ x }) => onResize(Math.max(widthMinPx, Math.round(startPx + x))))
+    const startWidthPx = measureColumnWidth(event.currentTarget)
+    followDrag(event, ({ x: movedPx }) => onResize(Math.max(widthMinPx, Math.round(startWidthPx + movedPx))))
   }
   return (
     <div
@@ -94,7 +96,7 @@ function Resizer({ title, onResize }: { readonly title: string; readonly onResiz
       onPointerDown={onPointerDown}
       onKeyDown={event => {
         const step = event.key === 'ArrowRight' ? keyStepPx : event.key === 'ArrowLeft' ? -keyStepPx : 0
-        if (step !== 0) onResize(Math.max(widthMinPx, Math.round(widthOf(event.currentTarget) + step)))
+        if (step !== 0) onResize(Math.max(widthMinPx, Math.round(measureColumnWidth(event.currentTarget) + step)))
       }}
     />
   )

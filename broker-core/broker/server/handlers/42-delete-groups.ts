@@ -3,7 +3,7 @@ import { errorCode, errorMessage } from '../../../kafka/model/kafka-errors.ts'
 import { deleteGroups } from '../../../kafka/protocol/messages/42-delete-groups.ts'
 import { handler, type Handler } from '../handler.ts'
 
-/** DeleteGroups v0-3: GRP-15. */
+/** DeleteGroups v0-3: deletes each of the named groups, and returns one result per group (GRP-15). */
 export function deleteGroupsHandler(deps: {
   readonly groups: Pick<GroupCoordinator, 'deleteGroup'>
 }): Handler<typeof deleteGroups> {

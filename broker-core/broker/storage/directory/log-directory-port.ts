@@ -8,7 +8,7 @@ import type { Logger } from '../../../kafka/env/logger.ts'
 import type { MissingRecords } from '../recovery/missing-records.ts'
 import type { LogConfigInput, PartitionLog, StorageFailure } from '../partition-log.ts'
 
-/** The part of Env that storage needs. */
+/** The platform services that storage needs. */
 export interface StorageEnv {
   readonly clock: Clock
   readonly timers: Timers
@@ -77,7 +77,7 @@ export interface LogDirectoryOptions {
  */
 export interface LogDirectory {
   readonly path: string
-  /** KIP-858. */
+  /** The UUID by which the controller knows this directory (KIP-858). */
   readonly directoryId: string
   /**
    * The broker epoch from the clean-shutdown marker (KIP-966), or -1 if the marker has none. Undefined after an unclean shutdown, and
@@ -113,11 +113,11 @@ export interface LogDirectory {
   openFuture(current: PartitionLog, config: LogConfigInput): PartitionLog
   /** Copies about `maxBytes`, and at least one batch. Returns the bytes copied; 0 when the future log has caught up. */
   copyToFuture(current: PartitionLog, maxBytes: number): number
-  /** Starts to sync copied records, so that `promoteFuture` has little to wait for. */
+  /** Starts to sync copied records to disk, so that `promoteFuture` has little to wait for. */
   flushFutureAhead(topic: string, partition: number): void
   /**
-   * Durably renames the future log, so that it becomes the partition's log. The caller then deletes `current`. It is omitted if the
-   * future log is all that is left after a crash or the loss of a disk. Throws DirectoryTaken.
+   * Durably renames the future log, so that it becomes the partition's log. The caller then deletes `current`. `current` is omitted if
+   * the future log is all that is left after a crash or the loss of a disk. Throws DirectoryTaken.
    */
   promoteFuture(spec: { topic: string; partition: number; config: LogConfigInput; current?: PartitionLog }): PartitionLog
   /** Renames the future log to `…-delete`, if there is one. Its files are removed soon after. */
@@ -142,15 +142,15 @@ export interface LogDirectory {
   /** Compacts everything that is due at once, however long it takes. Does nothing while another pass is running. */
   runCompaction(): void
   /**
-   * Prepares the files for a snapshot, which copies or hard-links them while this thread stays blocked. Throws StorageFailure, or
-   * DiskError `busy`.
+   * Prepares the files for a snapshot, which copies or hard-links them while this thread stays blocked. Returns the files to add
+   * to the copy. Throws StorageFailure, or DiskError `busy`.
    */
   readyForCopy(brokerEpoch: number): StopFiles
   /** Syncs all logs, writes all checkpoints and the clean-shutdown marker, and releases the lock. Calls `onProgress` after each log. */
   close(brokerEpoch: number, onProgress?: () => void): void
   /** Like `close`, but also waits briefly for the changes that `disk` has postponed, so that the files have their final names. */
   closeAfterPendingFileChanges(brokerEpoch: number, onProgress?: () => void): Promise<void>
-  /** Releases files and lock without the marker, like a crash. */
+  /** Releases the files and the lock without writing the clean-shutdown marker, like a crash. */
   abandon(): void
 }
 

@@ -3,14 +3,14 @@
 
 /** A number as programs print it. Ids such as `007` and `12e3` don't match. */
 const numberPattern = /^-?(?:(?:0|[1-9]\d*)(?:\.\d+)?|[1-9](?:\.\d+)?e[+-]?\d{1,3})$/i
-/** A float as programs print it, without padding. The versions `1.10` and `1.2.3` don't match. */
+/** A float inside a text, as programs print it: no zero at the end except in `.0`. The versions `1.10` and `1.2.3` don't match. */
 const floatInText = /(?<![\w.-])-?(?:0|[1-9]\d*)\.(?:0|\d*[1-9])(?![\w.-])/g
 
 /** A double holds this many digits exactly. */
 const exactDigits = 15
-/** Nobody writes this many decimals on purpose. */
+/** A number with at least this many decimals is assumed to have a rounding error. */
 const noisyDecimals = 9
-/** A number with rounding errors is compared by this many digits, but at least down to its cents. */
+/** A number with rounding errors is rounded to this many significant digits, or to more if that is needed to keep its cents. */
 const comparedDigits = 12
 /** The relative error that a sum of very many terms can have. */
 const tolerance = 1e-13
@@ -21,7 +21,10 @@ const precisionMax = 21
 /** Only a value closer to zero than this can be what remains when terms cancel out. */
 const residueMax = 1e-6
 
-/** Gives equal numbers the same spelling. `isString` says that the field is a string in JSON, and thus may be an id or a version. */
+/**
+ * Gives equal numbers the same spelling. `isString` says that the field is a string in JSON, and thus may be an id or a version. In such
+ * a field, and in any text that is not a single number, only what matches `floatInText` is rewritten.
+ */
 export const normalizeNumbers = (text: string, isString: boolean): string =>
   !isString && numberPattern.test(text) ? normalizeNumber(text) : text.replace(floatInText, normalizeNumber)
 
@@ -31,8 +34,8 @@ function normalizeNumber(text: string): string {
   if (!Number.isFinite(value)) return text
   const mantissa = removeTrailingZeros(text.replace(/e.*/i, ''))
   const digits = countDigits(value, mantissa)
-  // A double would lose the last digits of a long id.
   const hasExponent = /e/i.test(text)
+  // A long number, such as an id, is kept as text, because a double would lose its last digits.
   if (!hasExponent && digits.beforePoint >= exactDigits) return mantissa
   if (value === 0 || digits.afterPoint <= centDecimals) return String(value)
   return isRoundingResidue(value, digits) ? '0' : String(removeRoundingError(value, digits))

@@ -1,3 +1,4 @@
+// The equivalent of `kafka-delegation-tokens.sh`, with the same options and output. `given` holds the parsed command-line options.
 import { throwOnError } from '../../../../broker-core/client/client-error.ts'
 import { createDelegationToken } from '../../../../broker-core/kafka/protocol/messages/38-create-delegation-token.ts'
 import { renewDelegationToken } from '../../../../broker-core/kafka/protocol/messages/39-renew-delegation-token.ts'
@@ -48,18 +49,20 @@ export const delegationTokens = command({
   },
 })
 
-const principals = (input: readonly string[]) =>
+/** Splits each `User:alice` at its first colon, into the type and the name. */
+const parsePrincipals = (input: readonly string[]) =>
   input.map(parsePrincipal).map(it => ({ principalType: it.replace(/:.*/s, ''), principalName: it.replace(/^[^:]*:/, '') }))
 
 async function create(context: Context): Promise<void> {
   const { given, io } = context
-  const renewers = principals(given['renewer-principal'])
-  const [owner] = principals(given['owner-principal'])
+  const renewers = parsePrincipals(given['renewer-principal'])
+  const [owner] = parsePrincipals(given['owner-principal'])
   const maxLifetimeMs = given['max-life-time-period'] ?? -1
   await io.write(
     `Calling create token operation with renewers :[${given['renewer-principal'].join(', ')}] , max-life-time-period :${maxLifetimeMs}\n`,
   )
   const client = await context.connect()
+  // The body depends on the request's version, because only version 3 and later can name an owner.
   const body = (version: number) => ({ ...ownerFields(owner, version), renewers, maxLifetimeMs })
   const { errorCode, ...token } = await client.send(createDelegationToken, body, { to: 'any' })
   throwOnError(errorCode, { api: createDelegationToken.name })
@@ -68,7 +71,9 @@ async function create(context: Context): Promise<void> {
     expiryTimestamp: token.expiryTimestampMs,
     maxTimestamp: token.maxTimestampMs,
   }
-  await io.write(`Created delegation token with tokenId : ${token.tokenId}\n${tableOf([{ ...token, ...times, renewers }])}`)
+  await io.write(
+    `Created delegation token with tokenId : ${token.tokenId}\n${formatTokenTable([{ ...token, ...times, renewers }])}`,
+  )
 }
 
 async function renew(context: Context): Promise<void> {
@@ -77,7 +82,7 @@ async function renew(context: Context): Promise<void> {
   const client = await context.connect()
   const reply = await client.send(renewDelegationToken, { hmac: Buffer.from(hmac, 'base64'), renewPeriodMs }, { to: 'any' })
   throwOnError(reply.errorCode, { api: renewDelegationToken.name })
-  await context.io.write(`Completed renew operation. New expiry date : ${minuteOf(reply.expiryTimestampMs)}\n`)
+  await context.io.write(`Completed renew operation. New expiry date : ${formatMinute(reply.expiryTimestampMs)}\n`)
 }
 
 async function expire(context: Context): Promise<void> {
@@ -87,26 +92,22 @@ async function expire(context: Context): Promise<void> {
   const body = { hmac: Buffer.from(hmac, 'base64'), expiryTimePeriodMs }
   const reply = await client.send(expireDelegationToken, body, { to: 'any' })
   throwOnError(reply.errorCode, { api: expireDelegationToken.name })
-  await context.io.write(`Completed expire operation. New expiry date : ${minuteOf(reply.expiryTimestampMs)}\n`)
+  await context.io.write(`Completed expire operation. New expiry date : ${formatMinute(reply.expiryTimestampMs)}\n`)
 }
 
 async function describe(context: Context): Promise<void> {
   const { given, io } = context
-  const owners = principals(given['owner-principal'])
-  const whose = owners.length === 0 ? 'for current user.' : `for owners: [${given['owner-principal'].join(', ')}]`
-  if (!given.json) await io.write(`Calling describe token operation ${whose}\n`)
+  const owners = parsePrincipals(given['owner-principal'])
+  const ownersText = owners.length === 0 ? 'for current user.' : `for owners: [${given['owner-principal'].join(', ')}]`
+  if (!given.json) await io.write(`Calling describe token operation ${ownersText}\n`)
   const client = await context.connect()
   const reply = await client.send(describeDelegationToken, { owners: owners.length === 0 ? null : owners }, { to: 'any' })
   throwOnError(reply.errorCode, { api: describeDelegationToken.name })
-  if (given.json)
-    return io.write(
-      `${JSON.stringify(
-        reply.tokens.map(({ hmac: _secret, ...rest }) => rest),
-        null,
-        2,
-      )}\n`,
-    )
-  await io.write(`Total number of tokens : ${reply.tokens.length}${tableOf(reply.tokens)}`)
+  if (given.json) {
+    const tokensWithoutSecrets = reply.tokens.map(({ hmac: _secret, ...rest }) => rest)
+    return io.write(`${JSON.stringify(tokensWithoutSecrets, null, 2)}\n`)
+  }
+  await io.write(`Total number of tokens : ${reply.tokens.length}${formatTokenTable(reply.tokens)}`)
 }
 
 interface Principal {
@@ -125,24 +126,25 @@ interface Token extends Principal {
   readonly maxTimestamp: number
 }
 
-const widths = [15, 30, 15, 15, 25, 15, 15, 15]
-const heads = ['TOKENID', 'HMAC', 'OWNER', 'REQUESTER', 'RENEWERS', 'ISSUEDATE', 'EXPIRYDATE', 'MAXDATE']
-const nameOf = ({ principalName, principalType }: Principal): string => `${principalType}:${principalName}`
+const columnWidths = [15, 30, 15, 15, 25, 15, 15, 15]
+const columnTitles = ['TOKENID', 'HMAC', 'OWNER', 'REQUESTER', 'RENEWERS', 'ISSUEDATE', 'EXPIRYDATE', 'MAXDATE']
+const formatPrincipal = ({ principalName, principalType }: Principal): string => `${principalType}:${principalName}`
 
-function tableOf(tokens: readonly Token[]): string {
+function formatTokenTable(tokens: readonly Token[]): string {
   const rows = tokens.map(it => [
     it.tokenId,
     Buffer.from(it.hmac).toString('base64'),
-    nameOf(it),
-    nameOf({ principalType: it.tokenRequesterPrincipalType, principalName: it.tokenRequesterPrincipalName }),
-    `[${it.renewers.map(nameOf).join(', ')}]`,
-    ...[it.issueTimestamp, it.expiryTimestamp, it.maxTimestamp].map(minuteOf),
+    formatPrincipal(it),
+    formatPrincipal({ principalType: it.tokenRequesterPrincipalType, principalName: it.tokenRequesterPrincipalName }),
+    `[${it.renewers.map(formatPrincipal).join(', ')}]`,
+    ...[it.issueTimestamp, it.expiryTimestamp, it.maxTimestamp].map(formatMinute),
   ])
-  return [heads, ...rows].map(cells => `\n${cells.map((cell, at) => cell.padEnd(widths[at] ?? 0)).join(' ')}\n`).join('')
+  const formatRow = (cells: readonly string[]) => cells.map((cell, column) => cell.padEnd(columnWidths[column] ?? 0)).join(' ')
+  return [columnTitles, ...rows].map(cells => `\n${formatRow(cells)}\n`).join('')
 }
 
 /** Formats a time to the minute in the local time zone, like Kafka's tool. */
-function minuteOf(timestampMs: number): string {
+function formatMinute(timestampMs: number): string {
   const local = new Date(timestampMs - new Date(timestampMs).getTimezoneOffset() * 60_000)
   return local.toISOString().slice(0, 16)
 }

@@ -1,3 +1,4 @@
+// The equivalent of `kafka-share-groups.sh`, with the same options and output. `given` holds the parsed command-line options.
 import { describeGroup, type GroupDescription } from '../../../../broker-core/client/admin/describe-group.ts'
 import { groupByTopic } from '../../../../broker-core/client/admin/group-by-topic.ts'
 import { alterShareOffsets, deleteShareOffsets, shareOffsets } from '../../../../broker-core/client/admin/share-offsets.ts'
@@ -20,6 +21,7 @@ import { flag, texts } from '../../shell/options.ts'
 import { resetOptions, resetTarget, type ResetTarget } from './reset-target.ts'
 import { sortPartitions } from '../../shell/topic-pattern.ts'
 
+// Share groups have the same reset targets as consumer groups, except for these two.
 const { 'shift-by': _shift, 'by-duration': _duration, ...targetOptions } = resetOptions
 
 const options = {
@@ -39,7 +41,7 @@ type Context = CommandContext<typeof options>
 const actions = {
   list: (context: Context) => printGroups('share', context),
   describe,
-  delete: remove,
+  delete: deleteGroups,
   'reset-offsets': resetOffsets,
   'delete-offsets': deleteOffsets,
 }
@@ -51,15 +53,16 @@ export const shareGroups = command({
   async run(context) {
     const { given } = context
     const action = chosenAction(actions, given, '--list, --describe, --delete, --reset-offsets, --delete-offsets.')
-    if (action !== 'list' && given.group.length === 0 && (!given['all-groups'] || action.endsWith('offsets')))
-      throw new UsageFailure(
-        `Option [${action}] takes one of these options: ${action.endsWith('offsets') ? '' : '[all-groups], '}[group]`,
-      )
+    const allowsAllGroups = !action.endsWith('offsets')
+    const hasSelectedGroups = given.group.length > 0 || (allowsAllGroups && given['all-groups'])
+    if (action !== 'list' && !hasSelectedGroups)
+      throw new UsageFailure(`Option [${action}] takes one of these options: ${allowsAllGroups ? '[all-groups], ' : ''}[group]`)
     await actions[action](context)
   },
 })
 
-async function connected({ connect }: Context): Promise<KafkaClient> {
+/** Connects with the metadata of all topics. Throws if the cluster does not support share groups. */
+async function connectForShareGroups({ connect }: Context): Promise<KafkaClient> {
   const client = await connect({ topics: null })
   await expectShareGroups(client)
   return client
@@ -67,21 +70,21 @@ async function connected({ connect }: Context): Promise<KafkaClient> {
 
 async function describe(context: Context): Promise<void> {
   const { given, io } = context
-  const part = selectView(given)
-  const client = await connected(context)
+  const view = selectView(given)
+  const client = await connectForShareGroups(context)
   for (const groupId of await selectGroupsOfType(client, 'share', given)) {
     const group = await describeGroup(client, groupId)
     if (group.type !== 'share') throw new CommandFailure(`Group ${groupId} is not a share group.`)
     if (given.json) await io.write(`${JSON.stringify({ ...group, offsets: await shareOffsets(client, groupId) }, null, 2)}\n`)
-    else if (part === 'offsets') await io.write(await offsetsText(client, groupId, given.verbose))
+    else if (view === 'offsets') await io.write(await formatOffsets(client, groupId, given.verbose))
     else {
       if (group.state === 'Empty') io.printError(`Share group '${groupId}' has no active members.`)
-      await io.write(given.members ? membersText(group, given.verbose) : stateText(client, group, given.verbose))
+      await io.write(given.members ? formatMembers(group, given.verbose) : formatState(client, group, given.verbose))
     }
   }
 }
 
-async function offsetsText(client: KafkaClient, groupId: string, isVerbose: boolean): Promise<string> {
+async function formatOffsets(client: KafkaClient, groupId: string, isVerbose: boolean): Promise<string> {
   const offsets = sortPartitions(await shareOffsets(client, groupId))
   if (offsets.length === 0) return `\nShare group '${groupId}' has no offset information.\n`
   const columns: readonly TextColumn[] = [
@@ -96,12 +99,13 @@ async function offsetsText(client: KafkaClient, groupId: string, isVerbose: bool
     groupId,
     topic,
     partition,
+    // A negative number is unknown. Without a start offset, none of the three is shown.
     ...[leaderEpoch, startOffset, lag].map(number => (number < 0 || startOffset < 0 ? missing : number)),
   ])
   return `\n${table(columns, rows, isVerbose)}`
 }
 
-function stateText(client: KafkaClient, group: GroupDescription, isVerbose: boolean): string {
+function formatState(client: KafkaClient, group: GroupDescription, isVerbose: boolean): string {
   const node = client.cluster().brokers.get(group.coordinatorId)
   const coordinator = `${node?.host}:${node?.port}  (${group.coordinatorId})`
   const columns: readonly TextColumn[] = [
@@ -116,7 +120,7 @@ function stateText(client: KafkaClient, group: GroupDescription, isVerbose: bool
   return `\n${table(columns, [[groupId, coordinator, state, groupEpoch, assignmentEpoch, members.length]], isVerbose)}`
 }
 
-function membersText({ groupId, members }: GroupDescription, isVerbose: boolean): string {
+function formatMembers({ groupId, members }: GroupDescription, isVerbose: boolean): string {
   const columns: readonly TextColumn[] = [
     { title: 'GROUP', width: widthOf([groupId]) },
     { title: 'CONSUMER-ID', width: widthOf(members.map(it => it.memberId)) },
@@ -130,57 +134,57 @@ function membersText({ groupId, members }: GroupDescription, isVerbose: boolean)
     .toSorted((a, b) => (a.memberId < b.memberId ? -1 : 1))
     .map(({ memberId, host, clientId, assignment, memberEpoch }) => {
       const topics = groupByTopic(sortPartitions(assignment)).map(
-        ([topic, some]) => `${topic}:${some.map(it => it.partition).join()}`,
+        ([topic, partitions]) => `${topic}:${partitions.map(it => it.partition).join()}`,
       )
       return [groupId, memberId, host, clientId, assignment.length, memberEpoch, topics.join(';')]
     })
   return rows.length === 0 ? '' : `\n${table(columns, rows, isVerbose)}`
 }
 
-async function remove(context: Context): Promise<void> {
-  const client = await connected(context)
+async function deleteGroups(context: Context): Promise<void> {
+  const client = await connectForShareGroups(context)
   await deleteGroupsOfType(client, 'share', await selectGroupsOfType(client, 'share', context.given), context.io)
 }
 
 async function resetOffsets(context: Context): Promise<void> {
   const { given, io } = context
   const [group = ''] = given.group
+  // Exactly one of the two flags is required.
   if (given.execute === given['dry-run'])
     throw new UsageFailure('Option [reset-offsets] takes the option: [execute] or [dry-run]')
   if (given.topic.length === 0 && !given['all-topics'] && given['from-file'] === undefined)
     throw new UsageFailure('Option [reset-offsets] takes one of these options: [all-topics], [topic]')
   const target = resetTarget(given, Date.now())
-  const client = await connected(context)
+  const client = await connectForShareGroups(context)
   if (!['Empty', 'Dead'].includes(await fetchGroupState(client, group)))
     throw new CommandFailure(`Share group '${group}' is not empty.`)
-  const planned = await plan(client, group, target, context)
+  const planned = await planNewOffsets(client, group, target, context)
   if (given.execute) await alterShareOffsets(client, group, planned)
   await io.write(formatNewOffsets(planned, { groups: [group] }, given))
 }
 
-async function plan(client: KafkaClient, group: string, target: ResetTarget, { given, io }: Context) {
+async function planNewOffsets(client: KafkaClient, group: string, target: ResetTarget, { given, io }: Context) {
   if (target.kind === 'file') return readOffsetsFromFile(client, { group, groups: [group], path: target.path }, io)
-  const starts = given.topic.length === 0 || target.kind === 'current' ? await shareOffsets(client, group) : []
-  const committed = starts.flatMap(it => (it.startOffset < 0 ? [] : [{ ...it, offset: it.startOffset }]))
-  const topicPartitions = given.topic.length > 0 ? parsePartitions(client, given.topic) : starts
+  // The current start offsets tell which partitions `--all-topics` covers, and they are the targets of `--to-current`.
+  const needsStartOffsets = given.topic.length === 0 || target.kind === 'current'
+  const startOffsets = needsStartOffsets ? await shareOffsets(client, group) : []
+  // `planOffsets` also serves consumer groups, so it takes the start offsets as committed offsets.
+  const committed = startOffsets.flatMap(it => (it.startOffset < 0 ? [] : [{ ...it, offset: it.startOffset }]))
+  const topicPartitions = given.topic.length > 0 ? parsePartitions(client, given.topic) : startOffsets
   return planOffsets(client, { group, topicPartitions: sortPartitions(topicPartitions), target, committed })
 }
 
 async function deleteOffsets(context: Context): Promise<void> {
   const { given, io } = context
   if (given.topic.length === 0) throw new UsageFailure('Option [delete-offsets] takes the following options: [group], [topic]')
-  const outcomes = await deleteShareOffsets(await connected(context), given.group[0] ?? '', given.topic)
+  const outcomes = await deleteShareOffsets(await connectForShareGroups(context), given.group[0] ?? '', given.topic)
   const rows = outcomes
     .toSorted((a, b) => (a.topic < b.topic ? -1 : 1))
     .map(it => [it.topic, it.error === 'NONE' ? 'Successful' : `Error: ${it.message}`])
-  await io.write(
-    `\n${table(
-      [
-        { title: 'TOPIC', width: widthOf(given.topic) },
-        { title: 'STATUS', width: 0 },
-      ],
-      rows,
-      false,
-    )}`,
-  )
+  const columns: readonly TextColumn[] = [
+    { title: 'TOPIC', width: widthOf(given.topic) },
+    { title: 'STATUS', width: 0 },
+  ]
+  const isVerbose = false
+  await io.write(`\n${table(columns, rows, isVerbose)}`)
 }

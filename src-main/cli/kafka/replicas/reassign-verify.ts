@@ -1,3 +1,5 @@
+// The actions `--verify`, `--cancel` and `--list` of `reassign-partitions`, with the output of Kafka's tool. `given` holds the parsed
+// command-line options, and the *targets* are the replica lists in the user's reassignment JSON file.
 import { alterConfigs } from '../../../../broker-core/client/admin/configs.ts'
 import { alterReassignments, listReassignments, type Reassignment } from '../../../../broker-core/client/admin/reassignments.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
@@ -7,28 +9,33 @@ import { expectDone } from '../../shell/failure.ts'
 import { type ReassignContext, type TargetReplicas, readTargets } from './reassign-partitions.ts'
 import { sortPartitions } from '../../shell/topic-pattern.ts'
 
-const isSame = (a: TopicPartition, b: TopicPartition): boolean => a.topic === b.topic && a.partition === b.partition
+const isSamePartition = (a: TopicPartition, b: TopicPartition): boolean => a.topic === b.topic && a.partition === b.partition
 
 /** `reassign-partitions --verify`: prints the progress and removes throttles when it is complete. */
 export async function verify(context: ReassignContext): Promise<void> {
   const { given, io } = context
   const targets = readTargets(context)
   const client = await context.connect({ topics: null })
-  const moving = await listReassignments(client)
-  const states = targets.map(it => ({ ...it, state: stateOf(client, it, moving) }))
+  const ongoing = await listReassignments(client)
+  const states = targets.map(it => ({ ...it, state: describeStatus(client, it, ongoing) }))
   if (given.json) await io.write(`${JSON.stringify(states, null, 2)}\n`)
   else await io.write(`Status of partition reassignment:\n${states.map(it => `${it.state}\n`).join('')}\n`)
-  if (moving.length > 0 || given['preserve-throttles']) return
+  if (ongoing.length > 0 || given['preserve-throttles']) return
   await clearThrottles(client, context, targets)
 }
 
-function stateOf(client: KafkaClient, { topic, partition, replicas }: TargetReplicas, moving: readonly Reassignment[]): string {
+function describeStatus(
+  client: KafkaClient,
+  { topic, partition, replicas }: TargetReplicas,
+  ongoing: readonly Reassignment[],
+): string {
   const name = `${topic}-${partition}`
-  if (moving.some(it => isSame(it, { topic, partition }))) return `Reassignment of partition ${name} is still in progress.`
-  const present = client.cluster().topics.get(topic)?.partitions[partition]?.replicas ?? []
-  return present.join() === replicas.join()
+  if (ongoing.some(it => isSamePartition(it, { topic, partition })))
+    return `Reassignment of partition ${name} is still in progress.`
+  const actual = client.cluster().topics.get(topic)?.partitions[partition]?.replicas ?? []
+  return actual.join() === replicas.join()
     ? `Reassignment of partition ${name} is completed.`
-    : `There is no active reassignment of partition ${name}, but replica set is ${present.join(',')} rather than ${replicas.join(',')}.`
+    : `There is no active reassignment of partition ${name}, but replica set is ${actual.join(',')} rather than ${replicas.join(',')}.`
 }
 
 async function clearThrottles(
@@ -36,6 +43,7 @@ async function clearThrottles(
   { given, io }: ReassignContext,
   targets: readonly TargetReplicas[],
 ): Promise<void> {
+  // These are lists of config changes that delete the throttle settings.
   const { removeRates, removeDirectoryRate, removeReplicas } = throttleChanges
   const brokers = [...client.cluster().brokers.keys()].sort((a, b) => a - b)
   const topics = [...new Set(targets.map(it => it.topic))].filter(topic => client.cluster().topics.has(topic))
@@ -53,30 +61,27 @@ export async function cancel(context: ReassignContext): Promise<void> {
   const { given, io } = context
   const targets = readTargets(context)
   const client = await context.connect({ topics: null })
-  const moving = (await listReassignments(client)).filter(it => targets.some(target => isSame(target, it)))
-  for (const outcome of moving.length === 0
-    ? []
-    : await alterReassignments(
-        client,
-        moving.map(({ topic, partition }) => ({ topic, partition, replicas: null })),
-      ))
-    expectDone(outcome)
-  const names = moving.map(it => `${it.topic}-${it.partition}`)
-  const plural = names.length === 1 ? '' : 's'
+  const ongoing = (await listReassignments(client)).filter(it => targets.some(target => isSamePartition(target, it)))
+  // Null replicas cancel a partition's reassignment.
+  const cancellations = ongoing.map(({ topic, partition }) => ({ topic, partition, replicas: null }))
+  const outcomes = cancellations.length === 0 ? [] : await alterReassignments(client, cancellations)
+  for (const outcome of outcomes) expectDone(outcome)
+  const names = ongoing.map(it => `${it.topic}-${it.partition}`)
+  const pluralSuffix = names.length === 1 ? '' : 's'
   await io.write(
     names.length === 0
       ? 'None of the specified partition reassignments are active.\n'
-      : `Successfully cancelled partition reassignment${plural} for: ${names.join(',')}\n`,
+      : `Successfully cancelled partition reassignment${pluralSuffix} for: ${names.join(',')}\n`,
   )
   if (!given['preserve-throttles']) await clearThrottles(client, context, targets)
 }
 
 export async function list(context: ReassignContext): Promise<void> {
   const { given, io } = context
-  const found = await listReassignments(await context.connect())
-  if (given.json) return io.write(`${JSON.stringify(found, null, 2)}\n`)
-  if (found.length === 0) return io.write('No partition reassignments found.\n')
-  const lines = sortPartitions(found).map(it => {
+  const reassignments = await listReassignments(await context.connect())
+  if (given.json) return io.write(`${JSON.stringify(reassignments, null, 2)}\n`)
+  if (reassignments.length === 0) return io.write('No partition reassignments found.\n')
+  const lines = sortPartitions(reassignments).map(it => {
     const changes = [
       it.addingReplicas.length > 0 ? ` adding: ${it.addingReplicas.join(',')}.` : '',
       it.removingReplicas.length > 0 ? ` removing: ${it.removingReplicas.join(',')}.` : '',

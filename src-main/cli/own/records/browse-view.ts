@@ -33,7 +33,7 @@ export interface BrowsedView {
   readonly flags: SelectionFlags
   /** The start and the end time of the view, unless a flag overrides them. */
   readonly range: Partial<ResolvedRange>
-  /** The fields that its columns and its order name. */
+  /** The record fields that the view's columns and sort order refer to, without the built-in columns. */
   readonly fields: readonly RecordField[]
   /** The app's schema folder, with which the view was decoded when it was saved. */
   readonly schemas: ReadSchemas | undefined
@@ -50,7 +50,7 @@ export async function openView(name: string, given: SelectionFlags, io: CommandI
   const view = findView(name, file)
   const warningsOfView = file.warnings.filter(it => it.list === 'views' && it.name === view.name)
   for (const { message } of warningsOfView) io.printError(`Note: ${withoutControls(`${file.path}: ${message}`)}`)
-  // Instead of the app's own file of views, the user can choose one that a team shares.
+  // `isChosen` is true if the user has replaced the app's own file of views with another, which a team may share.
   const mayBeShared = file.isChosen
   const runsSavedQuery = given.query === undefined
   if (mayBeShared && runsSavedQuery) assertNoCodeOrRegex(view)
@@ -174,7 +174,7 @@ export function createSortedOutput(
     await sorter.spillIfFull()
   }
   return {
-    /** Several brokers respond at the same time, but calls of the sorter must not overlap. */
+    /** Additions are chained, because several brokers may respond at the same time, and calls of the sorter must not overlap. */
     add(records) {
       lastAddition = lastAddition.then(() => addToSorter(records))
       return lastAddition

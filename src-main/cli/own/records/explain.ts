@@ -34,6 +34,7 @@ export const explain = command({
   options,
   examples: ['orders --key C-1041', 'orders --partition 0 --offset 5 --downstream'],
   async run(context) {
+    // `given` holds the parsed command-line options.
     const { given, io } = context
     const topic = parseTopic(context)
     const record = parseRecordChoice({ ...given, leaderEpoch: given['leader-epoch'] })
@@ -49,7 +50,7 @@ export const explain = command({
   },
 })
 
-/** Returns the running app if it can do the work, or else a client and a decoding for doing it in this process. */
+/** Returns the running app if it can build the history. Otherwise returns a client and decoders, to build it in this process. */
 async function openSource(context: CommandContext<typeof options>, topic: string) {
   const { given, io } = context
   if (usesRunningApp(given)) return { app: await runningCluster(context) }
@@ -63,6 +64,7 @@ async function openSource(context: CommandContext<typeof options>, topic: string
   return { client, decoding: selectDecoding(given, decoders, { topic, client: () => client }) }
 }
 
+/** Returns the lines of the report: a headline, the record's own events, the events of each consumer, and notes. */
 function formatHistory(history: RecordHistory): string[] {
   const { topic, position, row: record, headline, events, matches } = history
   const consumersWithoutGroup = history.consumers ?? []
@@ -113,6 +115,7 @@ function formatDownstream({ summary, hops }: Downstream): string[] {
   return ['', `Downstream: ${summary}`, ...lines]
 }
 
+/** An event may only be known to lie within a period. Its start is then followed by its length, as in `… +5 s`. */
 function formatTime({ time }: HistoryEvent): string {
   if (time === null) return 'time unknown'
   const fromText = new Date(time.fromMs).toISOString()

@@ -1,3 +1,5 @@
+// Gets the data for the `explain` command: the history of one record, and its way through downstream topics. The *source* is either the
+// running app, or a Kafka client in this process.
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { emitted } from '../../../base/calls/emitted.ts'
 import { parseInput } from '../../../base/calls/parse-input.ts'
@@ -24,11 +26,12 @@ interface RecordChoice {
   readonly query?: string | undefined
 }
 
-/** Throws UsageFailure. */
+/** The options must name a record either by partition and offset, or by a key, a query or both. Throws UsageFailure. */
 export function parseRecordChoice({ partition, offset, leaderEpoch, key, query }: RecordChoice): ExplainInput['record'] {
   if (partition !== undefined && offset !== undefined && query === undefined)
     return { kind: 'offset', partition, offset, leaderEpoch, key }
-  if ((partition ?? offset ?? leaderEpoch) === undefined) {
+  const hasPositionOption = (partition ?? offset ?? leaderEpoch) !== undefined
+  if (!hasPositionOption) {
     if (key !== undefined && query === undefined) return { kind: 'key', key }
     const { filter } = parseSelection({ key, query })
     if (filter !== null) return { kind: 'filter', filter }
@@ -49,27 +52,34 @@ export async function readHistory(request: HistoryRequest, source: HistorySource
     return await source.app.call('records.explain', { ...request, connection: 'local' } as ExplainInput, { signal })
   const { client } = source
   const input = { connection: 'local', topic: request.topic, record: request.record }
-  const data = parseInput(searchCalls['records.explain'].input, input)
-  const evidence = await collectEvidence(data, {
+  const parsedInput = parseInput(searchCalls['records.explain'].input, input)
+  // The evidence is all that the cluster can tell about the record. To collect it, the topic may have to be scanned, and all topics
+  // (`refresh(null)`) are considered in the search for its dead-letter records. `emitted` turns a callback into an async iterable.
+  const evidence = await collectEvidence(parsedInput, {
     client,
     signal,
     nowMs: Date.now,
-    scan: (input, stop) => emitted(stop, (emit, runSignal) => scan({ ...source, request: input, signal: runSignal, emit })),
-    findDeadLetters: async (record, stop) => findDeadLetters(client, await client.refresh(null, { signal: stop }), record, stop),
+    scan: (scanRequest, callSignal) =>
+      emitted(callSignal, (emit, runSignal) => scan({ ...source, request: scanRequest, signal: runSignal, emit })),
+    findDeadLetters: async (record, callSignal) =>
+      findDeadLetters(client, await client.refresh(null, { signal: callSignal }), record, callSignal),
   })
   return buildRecordHistory(evidence)
 }
 
-/** Only the running app knows which topics a group produces to. */
+/**
+ * Follows the record into the topics that its consumers produce to, which only the running app knows. `link` is the field by which
+ * the downstream records are matched.
+ */
 export async function readDownstream(
   { topic, position, row }: RecordHistory,
   link: string | undefined,
   source: HistorySource,
   signal: AbortSignal,
 ): Promise<Downstream> {
-  const toUnknown = (summary: string): Downstream => ({ link: null, tone: 'muted', summary, hops: [] })
-  if (position === null || row === null) return toUnknown('The record cannot be read, so it cannot be followed.')
-  if (!('app' in source)) return toUnknown('On this cluster, it is not known which topics its consumers produce to.')
+  const createEmptyResult = (summary: string): Downstream => ({ link: null, tone: 'muted', summary, hops: [] })
+  if (position === null || row === null) return createEmptyResult('The record cannot be read, so it cannot be followed.')
+  if (!('app' in source)) return createEmptyResult('On this cluster, it is not known which topics its consumers produce to.')
   const { partition, offset } = position
   return await source.app.call('trace.downstream', { connection: 'local', topic, partition, offset, link }, { signal })
 }

@@ -1,5 +1,6 @@
-// The `stats` command. It scans the selected records, and prints the figures of one field and its most frequent values. With `--by`, it
-// prints the figures for each value of a second field instead. Those values are the groups here, like those of SQL's GROUP BY.
+// The `stats` command. It scans the selected records, and prints the figures of one field (count, sum, mean, …) and its most frequent
+// values. With `--by`, it prints the figures for each value of a second field instead. Those values are the groups here, like those of
+// SQL's GROUP BY.
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import {
   describeRecordsRead,
@@ -39,6 +40,7 @@ export const stats = command({
   options,
   examples: ['orders --field city --from -1h', 'orders --field total --by city'],
   async run(context) {
+    // `given` holds the parsed command-line options.
     const { given, io } = context
     const { field, by, latest, top } = given
     const topic = parseTopic(context)
@@ -52,6 +54,7 @@ export const stats = command({
     )
     const lines = given.json ? [JSON.stringify(result)] : formatStats(result)
     await io.write(lines.map(line => `${withoutControls(line)}\n`).join(''))
+    // A format hint suggests another decoder, by its flag. The other hints are about the query.
     if (formatHint !== undefined) io.printError(`Note: ${describeHint(formatHint, 'flag')}`)
     for (const { message } of result.explanation.hints) io.printError(`Note: ${withoutControls(message)}`)
     if (result.state === 'incomplete') throw new CommandFailure(`the statistics are incomplete: ${result.problem}`)
@@ -75,6 +78,7 @@ function formatStats(result: FieldStats): string[] {
   const nameWidth = widthOf(figures.map(({ name }) => name))
   const table = result.grouping === undefined ? formatTopValues(result) : formatGroups(result.grouping)
   const hasOnlyHeading = table.length === 1
+  // Gaps say which of the selected records could not be read.
   const gaps = listGaps(result.coverage).map(toSentence)
   const notes = [...gaps, ...listNotes(result)]
   return [

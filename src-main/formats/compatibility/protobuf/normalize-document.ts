@@ -118,7 +118,7 @@ const normalizeReserved = (statements: readonly (readonly Reserved[])[]): Reserv
     .sort((a, b) => getRangeStart(a) - getRangeStart(b) || (String(a) < String(b) ? -1 : 1))
     .map(range => [range])
 
-/** Turns `5 to 5` into `5`. */
+/** A `Reserved` is a number, a name, or a range `[from, to]`. This turns the range `5 to 5` into the number `5`. */
 function collapseRange(range: Reserved): Reserved {
   if (typeof range !== 'object') return range
   const [from, to] = range
@@ -145,6 +145,7 @@ const normalizeOptions = (options: readonly ProtoOption[]): readonly ProtoOption
   options.map(({ name, value }) => ({ name, value: normalizeValue(value) })).sort(compareOptions)
 
 function normalizeValue(value: OptionValue): OptionValue {
+  // `plain` is an unquoted value, such as a number or an enum constant. `text` is a string, and `members` is a message value.
   if (value.kind === 'plain') return { kind: 'plain', text: normalizeNumber(value.text) }
   if (value.kind === 'list') return { kind: 'list', items: value.items.map(normalizeValue) }
   if (value.kind === 'text') return value

@@ -27,7 +27,7 @@ export interface LocalSchemas {
   ofTopic(topic: string, part: 'key' | 'value'): Decoder | undefined
   /** Encodes JSON; undefined when there is no such schema. */
   encoder(name: string): ((text: string) => Uint8Array) | undefined
-  /** Finds the schema by the fingerprint at the start of the bytes. */
+  /** Finds an Avro schema by the fingerprint at the start of a value in Avro's single-object encoding. */
   ofFingerprint(bytes: Uint8Array): Decoder | undefined
   /** Finds a Protobuf message by its full name, because an `Any` may contain a message that its schema does not import. */
   message(fullName: string): MessageType | undefined
@@ -97,6 +97,7 @@ function createAvroSchema(schema: AvroFileSchema): FolderSchema {
   const { base: fileStem, topic, part } = inferTopic(file)
   const fingerprint = avroFingerprint(canonicalForm(type))
   // If the file defines several types, `detectType` picks the one to use for each value.
+  // `spans` finds the byte range of each field, and `layout` gives the payload's type and start, for rewriting it in place.
   const decoder = localDecoder(file.path, {
     name: 'avro',
     fingerprint,
@@ -117,7 +118,7 @@ function createAvroSchema(schema: AvroFileSchema): FolderSchema {
   }
 }
 
-/** JSON needs no schema to be decoded, so the decoder only mentions the file in its reason. */
+/** JSON needs no schema to be decoded, so this is the plain JSON decoder. It only adds the file to the reason for choosing it. */
 function createJsonSchema(file: SchemaFile): FolderSchema {
   const { path } = file
   const { base: fileStem, topic, part } = inferTopic(file)
@@ -182,6 +183,7 @@ function createCodec(path: string, type: MessageType): Pick<LocalMessage, 'decod
     read: bytes => readProtobuf(type, bytes),
     spans: (bytes, from) => locateProtobufFields(bytes, type, from),
     layout: (_bytes, start) => ({ format: 'protobuf', type, start }),
+    // In the Confluent wire format, message indexes come between the schema id and the payload.
     measureIndexes: bytes => readMessageIndexes(bytes).size,
     isLikelyMatch: bytes => hasKnownField(type, bytes),
   })

@@ -1,3 +1,4 @@
+// The load of the producer lab, in which users try out producer settings: how many records to send, and what they contain.
 import type { ParsedOf } from '../../../contract/contract.ts'
 
 export type ProducerLabSettings = ParsedOf<'labs.produce'>
@@ -15,23 +16,24 @@ const catchUpMaxMs = 200
 /** Computes how many records are due, spread evenly at the given rate. */
 export class LoadPace {
   #lastMs: number
-  /** Starts at one, so that there is something to see at once. */
-  #owed = 1
+  /** The records that are due but not yet returned, including a fraction. Starts at 1, so that the first record is sent at once. */
+  #recordsOwed = 1
 
   constructor(nowMs: number) {
     this.#lastMs = nowMs
   }
 
+  /** Returns how many records have become due since the previous call. */
   due(nowMs: number, recordsPerSecond: number): number {
-    this.#owed += (Math.min(nowMs - this.#lastMs, catchUpMaxMs) * recordsPerSecond) / 1_000
+    this.#recordsOwed += (Math.min(nowMs - this.#lastMs, catchUpMaxMs) * recordsPerSecond) / 1_000
     this.#lastMs = nowMs
-    const count = Math.floor(this.#owed)
-    this.#owed -= count
+    const count = Math.floor(this.#recordsOwed)
+    this.#recordsOwed -= count
     return count
   }
 }
 
-const customers = 1_000
+const customerCount = 1_000
 const words = [
   'the',
   'parcel',
@@ -63,22 +65,23 @@ const words = [
   'wrap',
 ]
 const noteBytesMax = 100_000
-const longestWord = 10
+const wordBytesMax = 10
 /** Length of the JSON of an order with empty fields. */
-const emptyBytes = '{"order":,"customer":"","note":""}'.length
+const emptyOrderBytes = '{"order":,"customer":"","note":""}'.length
 
-/** Generates orders of a given size. Their notes consist of words, so they compress like text. */
+/** Generates orders of a given size. Their notes consist of words, so they compress like text. `random` is like `Math.random`. */
 export function createOrderGenerator(
-  fraction: () => number,
+  random: () => number,
 ): (settings: ProducerLabSettings) => { key: string | null; value: Order } {
-  let text = ''
-  while (text.length < noteBytesMax * 2) text += `${words[Math.floor(fraction() * words.length)]} `
+  // Each note is an excerpt of this text that begins at a random word in its first half.
+  let wordPool = ''
+  while (wordPool.length < noteBytesMax * 2) wordPool += `${words[Math.floor(random() * words.length)]} `
   let order = 0
   return ({ keys, recordBytes }) => {
     order += 1
-    const customer = `customer-${keys === 'one' ? 1 : 1 + Math.floor(fraction() * customers)}`
-    const noteBytes = Math.max(0, recordBytes - emptyBytes - String(order).length - customer.length)
-    const from = text.indexOf(' ', Math.floor(fraction() * (noteBytesMax - longestWord))) + 1
-    return { key: keys === 'none' ? null : customer, value: { order, customer, note: text.slice(from, from + noteBytes) } }
+    const customer = `customer-${keys === 'one' ? 1 : 1 + Math.floor(random() * customerCount)}`
+    const noteBytes = Math.max(0, recordBytes - emptyOrderBytes - String(order).length - customer.length)
+    const from = wordPool.indexOf(' ', Math.floor(random() * (noteBytesMax - wordBytesMax))) + 1
+    return { key: keys === 'none' ? null : customer, value: { order, customer, note: wordPool.slice(from, from + noteBytes) } }
   }
 }

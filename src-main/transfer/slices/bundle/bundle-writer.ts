@@ -1,3 +1,6 @@
+// Writes a *slice* (selected records of some topics) as a *bundle*: a ZIP file with a table of contents and many *pieces*. A piece is up
+// to about 4 MiB of record batches from one partition, compressed with zstd, such as `orders-0/00000000000000000042.log.zst`.
+// Batches flow from `write` to the collector, which calls `#enqueuePiece` for each full piece.
 import { once } from 'node:events'
 import { createWriteStream, type WriteStream } from 'node:fs'
 import { mkdir } from 'node:fs/promises'
@@ -31,7 +34,7 @@ export function createBundleWriter(path: string): Promise<SliceWriter> {
 /** Backpressure: `write` waits while more pieces than this are pending. */
 const pendingPiecesMax = 2
 
-/** The real time of an entry would reveal how far anonymizing has moved the timestamps. */
+/** All ZIP entries get this fixed time. The real time would reveal how far anonymizing has shifted the record timestamps. */
 const mtime = new Date(Date.UTC(2000, 0, 2))
 
 class BundleWriter implements SliceWriter {
@@ -39,37 +42,39 @@ class BundleWriter implements SliceWriter {
   readonly #file: WriteStream
   readonly #codecs = { compression: nodeCompression, crc32c }
   readonly #zip = new ZipFile()
-  readonly #collector = new PieceCollector((...piece) => this.#store(...piece))
+  readonly #collector = new PieceCollector((...piece) => this.#enqueuePiece(...piece))
   readonly #pieces: BundlePiece[] = []
-  /** The topics so far, by their name in lower case. */
-  readonly #spellings = new Map<string, string[]>()
+  /** The topics written so far, grouped by their name in lower case. */
+  readonly #topicsByLowerCaseName = new Map<string, string[]>()
+  /** The total bytes of all pieces so far: as stored in the file, and when decompressed. */
   readonly #sizes = { stored: 0, unpacked: 0 }
   /** The pieces that are being compressed or written, in order. Each one rejects if an earlier one failed. */
-  readonly #storing: Promise<void>[] = []
-  readonly #written: Promise<void>
-  /** Rejects the piece that is currently waiting for the file. */
-  #onFailure: (error: unknown) => void = () => undefined
+  readonly #pendingPieces: Promise<void>[] = []
+  readonly #fileWritten: Promise<void>
+  /** Called if writing the file fails, so that `#addZipEntry` does not wait forever. */
+  #rejectCurrentEntry: (error: unknown) => void = () => undefined
 
   constructor(path: string, file: WriteStream) {
     this.#path = path
     this.#file = file
-    this.#written = pipeline(this.#zip.outputStream, file)
-    this.#written.catch((error: unknown) => this.#onFailure(error))
+    this.#fileWritten = pipeline(this.#zip.outputStream, file)
+    this.#fileWritten.catch((error: unknown) => this.#rejectCurrentEntry(error))
   }
 
   write(topic: string, partition: number, batches: readonly Uint8Array[]): Promise<void> {
+    // `plainBatches` decompresses the batches, and `writingTo` turns file errors into messages for the user.
     return writingTo(this.#path, () => this.#collector.add(topic, partition, plainBatches(batches, this.#codecs)))
   }
 
   finish(contents: SliceContents): Promise<void> {
     return writingTo(this.#path, async () => {
       await this.#collector.storeAll()
-      await this.#storing.at(-1)
+      await this.#pendingPieces.at(-1)
       const text = Buffer.from(formatContents(contents, this.#pieces))
-      if (text.length > contentsBytesMax) throw tooManyPieces()
+      if (text.length > contentsBytesMax) throw createTooManyPiecesError()
       this.#zip.addBuffer(text, contentsPath, { mtime })
       this.#zip.end()
-      await this.#written
+      await this.#fileWritten
       await renamePath(`${this.#path}.part`, this.#path)
     })
   }
@@ -80,55 +85,59 @@ class BundleWriter implements SliceWriter {
     await discardPath(`${this.#path}.part`)
   }
 
-  async #store(topic: string, partition: number, bytes: Uint8Array, release: () => void): Promise<void> {
-    const before = this.#storing.at(-1)
-    const stored = Promise.all([zstdInBackground(bytes), before])
-      .then(([packed]) => this.#put(topic, partition, bytes, packed))
+  /** Compresses a piece at once, and writes it after the previous one. `release` then lets the collector reuse the memory of `bytes`. */
+  async #enqueuePiece(topic: string, partition: number, bytes: Uint8Array, release: () => void): Promise<void> {
+    const previousPiece = this.#pendingPieces.at(-1)
+    const stored = Promise.all([zstdInBackground(bytes), previousPiece])
+      .then(([compressed]) => this.#writePiece(topic, partition, bytes, compressed))
       .then(release)
     // The rejection is handled when the promise is awaited later.
     stored.catch(() => undefined)
-    if (this.#storing.push(stored) > pendingPiecesMax) await this.#storing.shift()
+    this.#pendingPieces.push(stored)
+    if (this.#pendingPieces.length > pendingPiecesMax) await this.#pendingPieces.shift()
   }
 
-  async #put(topic: string, partition: number, bytes: Uint8Array, packed: Uint8Array): Promise<void> {
-    if (this.#pieces.length === piecesMax) throw tooManyPieces()
+  async #writePiece(topic: string, partition: number, bytes: Uint8Array, compressed: Uint8Array): Promise<void> {
+    if (this.#pieces.length === piecesMax) throw createTooManyPiecesError()
     this.#sizes.unpacked += bytes.length
     // Highly repetitive records are stored uncompressed, or the bundle would be rejected as a zip bomb.
-    const isPacked = mayUnpackTo(this.#sizes.stored + packed.length, this.#sizes.unpacked)
-    // The file may still be reading a piece after it was added.
-    const stored = isPacked ? packed : bytes.slice()
+    const isCompressed = mayUnpackTo(this.#sizes.stored + compressed.length, this.#sizes.unpacked)
+    // `bytes` must be copied, because the collector may reuse its memory while the file stream is still writing it.
+    const stored = isCompressed ? compressed : bytes.slice()
     this.#sizes.stored += stored.length
-    const name = `${String(batchBaseOffset(bytes, 0)).padStart(20, '0')}.log${isPacked ? '.zst' : ''}`
-    const path = `${this.#folderPrefixOf(topic)}-${partition}/${name}`
+    const name = `${String(batchBaseOffset(bytes, 0)).padStart(20, '0')}.log${isCompressed ? '.zst' : ''}`
+    const path = `${this.#chooseFolderPrefix(topic)}-${partition}/${name}`
     this.#pieces.push({ path, topic, partition, bytes: bytes.length })
-    await this.#add(path, streamOf(stored))
+    await this.#addZipEntry(path, createChunkStream(stored))
   }
 
   /** Numbers topics that differ only in case, as in `Orders~2`. Otherwise, extracting the bundle on Windows or macOS would merge them. */
-  #folderPrefixOf(topic: string): string {
-    const spellings = this.#spellings.get(topic.toLowerCase()) ?? []
+  #chooseFolderPrefix(topic: string): string {
+    const spellings = this.#topicsByLowerCaseName.get(topic.toLowerCase()) ?? []
     if (!spellings.includes(topic)) spellings.push(topic)
-    this.#spellings.set(topic.toLowerCase(), spellings)
+    this.#topicsByLowerCaseName.set(topic.toLowerCase(), spellings)
     return spellings[0] === topic ? topic : `${topic}~${spellings.indexOf(topic) + 1}`
   }
 
   /** Adds the content as a stream, because the zip library retains every buffer until the archive is finished. */
-  async #add(path: string, content: Readable): Promise<void> {
-    if (this.#file.destroyed) await this.#written
+  async #addZipEntry(path: string, content: Readable): Promise<void> {
+    // If the file has already failed, this throws its error.
+    if (this.#file.destroyed) await this.#fileWritten
     await new Promise((resolve, reject) => {
-      this.#onFailure = reject
+      this.#rejectCurrentEntry = reject
       this.#zip.addReadStream(content.once('end', resolve), path, { compress: false, mtime })
     })
   }
 }
 
 /** Pushes small chunks, so that the stream ends only once most of it has been written to the file. */
-function streamOf(bytes: Uint8Array): Readable {
-  const stepBytes = 262_144
-  const stream = new Readable({ read: () => undefined, highWaterMark: stepBytes })
-  for (let at = 0; at < bytes.length; at += stepBytes) stream.push(bytes.subarray(at, at + stepBytes))
+function createChunkStream(bytes: Uint8Array): Readable {
+  const chunkBytes = 262_144
+  const stream = new Readable({ read: () => undefined, highWaterMark: chunkBytes })
+  for (let at = 0; at < bytes.length; at += chunkBytes) stream.push(bytes.subarray(at, at + chunkBytes))
   stream.push(null)
   return stream
 }
 
-const tooManyPieces = () => refused('this slice has too many parts for one bundle', 'Take fewer topics or a shorter span.')
+const createTooManyPiecesError = () =>
+  refused('this slice has too many parts for one bundle', 'Take fewer topics or a shorter span.')

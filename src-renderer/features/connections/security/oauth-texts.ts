@@ -1,4 +1,6 @@
+/** The texts of the OAUTHBEARER fields in the connection form. */
 export const oauthTexts = {
+  /** The ways to get a token. */
   sources: {
     endpoint: { label: 'Token from an endpoint', hint: 'client credentials' },
     'client-assertion': { label: 'Client assertion', hint: 'a signed JWT instead of a client secret' },
@@ -11,10 +13,12 @@ export const oauthTexts = {
     gcloud: { label: 'Google Cloud CLI', hint: 'Managed Service for Apache Kafka' },
     command: { label: 'Token from a command', hint: 'runs on this computer' },
   },
+  /** The labels of the checkbox with which the user allows a cloud CLI to run. */
   allow: {
     az: 'Run “az account get-access-token” on this computer to get tokens',
     gcloud: 'Run “gcloud config config-helper” on this computer to get tokens',
   },
+  /** The placeholder of the token URL for a managed identity: Azure's Instance Metadata Service. */
   imdsExample: 'http://169.254.169.254/metadata/identity/oauth2/token?api-version=2018-02-01&resource=…',
   confirmFirst: 'Allow the command, or choose another token source.',
   allowFiles: (files: readonly string[]) => `Read ${files.join(' and ')} on this computer, and send the result as a token`,

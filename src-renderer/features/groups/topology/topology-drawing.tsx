@@ -43,6 +43,7 @@ export function TopologyDrawing(props: DrawingProps) {
   const [frame, framePx] = useWidth()
   const [activeId, setActiveId] = useState<string | undefined>()
   const layout = useMemo(() => layoutTopology(buildGraph(drawn, topology.otherStores)), [drawn, topology.otherStores])
+  // A route is the way of one arrow: its `edge` in the graph, and the `slots` that it passes through.
   const { centers: yBySlot, routes, heightPx } = layout
   const columns = sizeColumns(layout, framePx)
   const findBounds = (column: number) => columns[column] ?? { leftPx: 0, widthPx: 0 }
@@ -136,7 +137,7 @@ function formatNodeName(node: GraphNode): string {
   return node.kind === 'topic' ? `Topic ${node.topic}` : `Store ${node.store.name}`
 }
 
-/** Returns the props of a node's `FlowBox`. */
+/** Returns the props of a node's `FlowBox`. `isTopic` selects the style of a topic, which stores and dynamic sinks share. */
 function describeBox(node: GraphNode, props: DrawingProps) {
   const fullName = formatNodeName(node)
   switch (node.kind) {

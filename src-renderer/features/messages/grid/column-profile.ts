@@ -41,6 +41,7 @@ export function extendProfile(profile: ColumnProfile, rows: readonly RecordRow[]
   const findMax = (size: (row: RecordRow) => number) => addedRows.reduce((max, row) => Math.max(max, size(row)), 0)
   const keyChars = findMax(row => row.key?.text.length ?? 0)
   const isWindowed = addedRows.some(row => row.key?.streamsKey !== undefined)
+  // A field that seemed redundant, because it was empty or repeated another column, becomes useful once a new row shows otherwise.
   const revisedFields = profile.fields.map(field => reviseField(field, addedRows))
   return {
     rows,
@@ -48,6 +49,7 @@ export function extendProfile(profile: ColumnProfile, rows: readonly RecordRow[]
     hasHeaders: profile.hasHeaders || addedRows.some(row => row.headerCount > 0),
     keyPx: Math.max(profile.keyPx, widthFor(keyChars, isWindowed ? windowedKeyMaxPx : undefined)),
     offsetPx: Math.max(profile.offsetPx, widthFor(formatCount(findMax(row => row.offset)).length)),
+    // Picks the first fields that most rows have, and keeps those that were picked before.
     fields: firstFields(rows, revisedFields),
   }
 }

@@ -18,11 +18,12 @@ interface RowReader {
   text(row: RecordRow, part: PartName): Promise<string>
 }
 
-/** `fields` are the paths of the columns whose values the rows carry in their own `fields`. */
+/** `fields` are the paths of the table's field columns. Their full values are loaded only for rows that have values for them. */
 export function rowReader({ connection, topic, keyDecoder, valueDecoder }: ReadContext, fields: readonly string[]): RowReader {
   const toRecordId = ({ partition, offset }: RecordRow) => ({ connection, topic, partition, offset })
   const findDecoder = (part: PartName) => {
     if (part === 'key') return keyDecoder
+    // Any other part is a header, whose format is detected automatically.
     return part === 'value' ? valueDecoder : 'auto'
   }
   return {

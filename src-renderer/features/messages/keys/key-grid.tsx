@@ -15,50 +15,55 @@ import { texts } from './texts.ts'
 import styles from '../grid/grid.module.css'
 
 interface KeyGridProps {
+  /** The total number of keys, and the loaded rows by index. */
   readonly list: KeyList | null
+  /** The visible columns and their widths. */
   readonly choice: ColumnChoice<KeyRow>
   readonly sorting: Sorting
   readonly onSort: (column: string) => void
   readonly isBusy: boolean
   readonly onSelect: (row: KeyRow) => void
   readonly rowMenu: (row: KeyRow) => readonly MenuEntry[]
-  /** Receives the rows on screen. */
+  /** Reports which rows are on screen, so that the parent can load them. */
   readonly onScroll: (firstRow: number, rowsVisible: number) => void
   /** Shown if there are no rows. */
   readonly empty: ReactNode
 }
 
-/** A list of up to a million keys. Only the rows around those on screen are loaded; the others are empty lines until then. */
+/** A virtualized table of a topic's keys, up to a million. Only the rows near the screen are loaded; the others stay blank. */
 export function KeyGrid(props: KeyGridProps) {
   const { list, choice } = props
-  const [selectedAt, setSelectedAt] = useState<number | null>(null)
+  const [selectedIndex, setSelectedIndex] = useState<number | null>(null)
   const total = list?.total ?? 0
   const rowHeightPx = useRowHeight()
-  const [frame, view] = useView(total, rowHeightPx, props.onScroll)
+  const [gridRef, viewport] = useViewport(total, rowHeightPx, props.onScroll)
   const latest = useLatestValue(props)
   const actions = useMemo((): LineActions<KeyRow> => {
     const activate = (index: number) => {
       const row = latest.current.list?.rows.get(index)
       if (row === undefined) return
-      setSelectedAt(index)
+      setSelectedIndex(index)
       latest.current.onSelect(row)
     }
+    // Rows of this table cannot be opened, and have no checkbox to mark them.
     return { activate, click: activate, open: () => undefined, mark: () => undefined }
   }, [latest])
   const onKeyDown = (event: KeyboardEvent) => {
-    const target = keyTarget(event.key, selectedAt ?? -1, Math.max(1, view.rowsVisible - 2), total)
-    if (target === undefined) return
+    const rowsPerPage = Math.max(1, viewport.rowsVisible - 2)
+    // `keyTarget` returns the row that a navigation key moves to. Without a selection, it starts above the first row.
+    const targetIndex = keyTarget(event.key, selectedIndex ?? -1, rowsPerPage, total)
+    if (targetIndex === undefined) return
     event.preventDefault()
-    const index = Math.max(0, Math.min(total - 1, target))
-    view.reveal(index)
+    const index = Math.max(0, Math.min(total - 1, targetIndex))
+    viewport.reveal(index)
     actions.activate(index)
   }
-  const selected = selectedAt === null ? undefined : list?.rows.get(selectedAt)
+  const selected = selectedIndex === null ? undefined : list?.rows.get(selectedIndex)
   return (
     <div className={styles.gridFrame}>
       <ContextMenu entries={() => (selected === undefined ? [] : props.rowMenu(selected))}>
         <div
-          ref={frame}
+          ref={gridRef}
           role="grid"
           aria-label={texts.name}
           aria-busy={props.isBusy}
@@ -66,11 +71,11 @@ export function KeyGrid(props: KeyGridProps) {
           tabIndex={0}
           className={styles.grid}
           onKeyDown={onKeyDown}
-          onScroll={view.measure}
+          onScroll={viewport.measure}
         >
           <TableHead {...choice} columns={choice.shown} sorting={props.sorting} onSort={props.onSort} onResize={choice.resize} />
           <div role="rowgroup" className={table.body} style={{ height: total * rowHeightPx }}>
-            {listIndexes(view).map(index => {
+            {listRowIndexes(viewport).map(index => {
               const row = list?.rows.get(index)
               return row === undefined ? null : (
                 <RowLine
@@ -81,7 +86,7 @@ export function KeyGrid(props: KeyGridProps) {
                   top={index * rowHeightPx}
                   template={choice.template}
                   columns={choice.shown}
-                  isSelected={index === selectedAt}
+                  isSelected={index === selectedIndex}
                   isMarked={undefined}
                   isGrid
                   actions={actions}
@@ -96,33 +101,33 @@ export function KeyGrid(props: KeyGridProps) {
   )
 }
 
-const listIndexes = ({ from, to }: { readonly from: number; readonly to: number }): readonly number[] =>
+const listRowIndexes = ({ from, to }: { readonly from: number; readonly to: number }): readonly number[] =>
   Array.from({ length: Math.max(0, to - from) }, (_, index) => from + index)
 
-/** The rows on screen. */
-function useView(rows: number, rowHeightPx: number, onScroll: KeyGridProps['onScroll']) {
-  const frame = useRef<HTMLDivElement>(null)
+/** Tracks the grid's scroll position and height. Returns the rows to draw (`from`, `to`), and `reveal`, which scrolls a row into view. */
+function useViewport(rows: number, rowHeightPx: number, onScroll: KeyGridProps['onScroll']) {
+  const gridRef = useRef<HTMLDivElement>(null)
   const [size, setSize] = useState({ topPx: 0, heightPx: 600 })
   const latest = useLatestValue({ onScroll, rowHeightPx })
   const measure = useCallback(() => {
-    const element = frame.current
+    const element = gridRef.current
     // A hidden tab has no height, so its last measured size is kept.
     if (element === null || element.clientHeight === 0) return
     const next = { topPx: element.scrollTop, heightPx: element.clientHeight }
-    setSize(known => (known.topPx === next.topPx && known.heightPx === next.heightPx ? known : next))
+    setSize(previous => (previous.topPx === next.topPx && previous.heightPx === next.heightPx ? previous : next))
     const rowPx = latest.current.rowHeightPx
     latest.current.onScroll(Math.floor(next.topPx / rowPx), Math.ceil(next.heightPx / rowPx))
   }, [latest])
   useLayoutEffect(() => {
-    const element = frame.current
+    const element = gridRef.current
     if (element === null) return undefined
     const observer = new ResizeObserver(measure)
     observer.observe(element)
     return () => observer.disconnect()
   }, [measure])
   const reveal = (index: number) => {
-    const element = frame.current
+    const element = gridRef.current
     if (element !== null) element.scrollTop = revealingTop(index, rowHeightPx, element.scrollTop, element.clientHeight)
   }
-  return [frame, { ...rowsInView({ ...size, rowHeightPx, rowCount: rows }), measure, reveal }] as const
+  return [gridRef, { ...rowsInView({ ...size, rowHeightPx, rowCount: rows }), measure, reveal }] as const
 }

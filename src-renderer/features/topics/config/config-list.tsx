@@ -13,6 +13,7 @@ const words = texts.config
 
 export interface ConfigListProps {
   readonly definitions: readonly ConfigDefinition[]
+  /** The properties that the user has changed, by name. All others keep their default. */
   readonly values: Readonly<Record<string, string>>
   readonly errors: Readonly<Record<string, string>>
   readonly onChange: (values: Readonly<Record<string, string>>) => void
@@ -20,14 +21,14 @@ export interface ConfigListProps {
 
 /** A searchable list of all topic properties, with the changed ones highlighted. */
 export function ConfigList({ definitions, values, errors, onChange }: ConfigListProps) {
-  const [text, setText] = useState('')
+  const [searchText, setSearchText] = useState('')
   const [onlyChanged, setOnlyChanged] = useState(false)
-  const typed = text.toLowerCase().split(/\s+/).filter(Boolean)
-  const shown = definitions.filter(({ name, documentation }) => {
-    const all = `${name} ${documentation}`.toLowerCase()
-    return (!onlyChanged || values[name] !== undefined) && typed.every(word => all.includes(word))
+  const searchWords = searchText.toLowerCase().split(/\s+/).filter(Boolean)
+  const shownDefinitions = definitions.filter(({ name, documentation }) => {
+    const searchedText = `${name} ${documentation}`.toLowerCase()
+    return (!onlyChanged || values[name] !== undefined) && searchWords.every(word => searchedText.includes(word))
   })
-  const set = (name: string, value: string | undefined) => {
+  const setValue = (name: string, value: string | undefined) => {
     const { [name]: _before, ...others } = values
     onChange(value === undefined ? others : { ...others, [name]: value })
   }
@@ -46,21 +47,21 @@ export function ConfigList({ definitions, values, errors, onChange }: ConfigList
           hideLabel
           type="search"
           placeholder={words.searchPlaceholder}
-          value={text}
-          onChange={setText}
+          value={searchText}
+          onChange={setSearchText}
         />
       </div>
       <div className={styles.configs} tabIndex={-1}>
-        {shown.map(definition => (
+        {shownDefinitions.map(definition => (
           <ConfigLine
             key={definition.name}
             definition={definition}
             value={values[definition.name]}
             error={errors[definition.name]}
-            onChange={value => set(definition.name, value)}
+            onChange={value => setValue(definition.name, value)}
           />
         ))}
-        {shown.length === 0 && <p className={`${styles.config} muted`}>{words.noMatch}</p>}
+        {shownDefinitions.length === 0 && <p className={`${styles.config} muted`}>{words.noMatch}</p>}
       </div>
     </section>
   )

@@ -45,7 +45,7 @@ interface CreationPreview {
 
 const noPreview: CreationPreview = { key: '', errors: noErrors, replicas: null }
 
-/** Validates the form with the cluster after a debounce delay, if `isSendable`. */
+/** Validates the form with the cluster after a debounce delay, if it has passed the local validation (`isSendable`). */
 function usePreview(connection: string, form: CreateForm, isSendable: boolean): CreationPreview {
   const key = isSendable ? JSON.stringify(form) : ''
   const [preview, setPreview] = useState(noPreview)
@@ -71,6 +71,7 @@ async function requestPreview(connection: string, form: CreateForm, signal: Abor
   try {
     const request = { connection, topic: form.name, ...input, validateOnly: true }
     const { replicationFactor, partitionCount } = await bridge.call('topics.create', request, signal)
+    // Older brokers do not report the replication factor that they would use, so no layout can be planned.
     if (replicationFactor < 1) return { errors: noErrors, replicas: null }
     const { replicas } = await bridge.call(
       'topics.planLayout',
@@ -107,12 +108,12 @@ export function CreateTopicDialog(props: CreateTopicProps) {
         {failure === undefined ? <Skeleton lines={8} /> : <FailureText failure={failure} />}
       </Dialog>
     )
-  const set = config.data.filter(entry => entry.source === 'topic' && entry.value !== null)
+  const overrides = config.data.filter(entry => entry.source === 'topic' && entry.value !== null)
   const initial = {
     name: '',
     partitions: String(detail.data.partitionCount),
     replicationFactor: String(detail.data.replicationFactor),
-    configs: Object.fromEntries(set.map(entry => [entry.name, entry.value ?? ''])),
+    configs: Object.fromEntries(overrides.map(entry => [entry.name, entry.value ?? ''])),
   }
   return <CreateTopicForm {...props} initial={initial} />
 }
@@ -121,24 +122,26 @@ function CreateTopicForm(props: CreateTopicProps & { readonly initial: CreateFor
   const { connection, known, like, onClose, initial } = props
   const definitions = useCall('topics.configDefinitions', { connection })
   const [form, setForm] = useState(initial)
-  const [rejected, setRejected] = useState<{ readonly form: CreateForm; readonly errors: FormErrors } | null>(null)
-  const [isTouched, setTouched] = useState(false)
+  // The errors of the last failed attempt to create the topic. They are shown until the form changes.
+  const [rejection, setRejection] = useState<{ readonly form: CreateForm; readonly errors: FormErrors } | null>(null)
+  const [hasSubmitted, setSubmitted] = useState(false)
   const [isRunning, setRunning] = useState(false)
   // When cloning, expand all settings, so that the differences from the defaults are visible.
   const [isAllOpen, setAllOpen] = useState(like !== null)
-  const typed = useMemo(() => validateCreateForm(form, known, definitions.data ?? []), [form, known, definitions.data])
-  const preview = usePreview(connection, form, !hasErrors(typed))
-  const clusterErrors = rejected?.form === form ? rejected.errors : preview.errors
-  const errors = mergeErrors(isTouched || form.name !== '' ? typed : withoutNameError(typed), clusterErrors)
+  const localErrors = useMemo(() => validateCreateForm(form, known, definitions.data ?? []), [form, known, definitions.data])
+  const preview = usePreview(connection, form, !hasErrors(localErrors))
+  const clusterErrors = rejection?.form === form ? rejection.errors : preview.errors
+  const showsNameError = hasSubmitted || form.name !== ''
+  const errors = mergeErrors(showsNameError ? localErrors : withoutNameError(localErrors), clusterErrors)
   const create = async () => {
-    setTouched(true)
-    if (hasErrors(typed) || isRunning) return
+    setSubmitted(true)
+    if (hasErrors(localErrors) || isRunning) return
     setRunning(true)
     try {
       await createTopic(connection, form, preview.replicas)
       onClose()
     } catch (error) {
-      setRejected({ form, errors: errorsFromFailure(failureOf(error), form) })
+      setRejection({ form, errors: errorsFromFailure(failureOf(error), form) })
     } finally {
       setRunning(false)
     }
@@ -155,9 +158,9 @@ function CreateTopicForm(props: CreateTopicProps & { readonly initial: CreateFor
       disabled={isRunning}
     >
       {like !== null && <p className="muted">{words.cloneHint(like)}</p>}
-      <ShapeFields form={form} errors={errors} known={known} onChange={setForm}>
+      <MainFields form={form} errors={errors} known={known} onChange={setForm}>
         <CommonSettings form={form} errors={errors} definitions={definitions.data ?? []} onChange={setForm} />
-      </ShapeFields>
+      </MainFields>
       <ReplicaLayout replicas={preview.replicas} />
       {definitions.data === undefined ? (
         definitions.failure === undefined ? (
@@ -194,7 +197,7 @@ async function createTopic(connection: string, form: CreateForm, replicas: Creat
   })
 }
 
-interface ShapeFieldsProps {
+interface MainFieldsProps {
   readonly form: CreateForm
   readonly errors: FormErrors
   readonly known: readonly string[]
@@ -202,7 +205,8 @@ interface ShapeFieldsProps {
   readonly children: ReactNode
 }
 
-function ShapeFields({ form, errors, known, onChange, children }: ShapeFieldsProps) {
+/** The name, the presets, the partition count and the replication factor. `children` are further fields for the same grid. */
+function MainFields({ form, errors, known, onChange, children }: MainFieldsProps) {
   const { warning } = checkTopicName(form.name, known)
   return (
     <>
@@ -251,28 +255,29 @@ interface CommonSettingsProps {
 }
 
 function CommonSettings({ form, errors, definitions, onChange }: CommonSettingsProps) {
-  const set = (name: string, text: string) => {
+  const setConfig = (name: string, text: string) => {
     const { [name]: _before, ...others } = form.configs
     onChange({ ...form, configs: text === '' ? others : { ...others, [name]: text } })
   }
-  const defaultOf = (name: string) => definitions.find(definition => definition.name === name)?.defaultValue ?? null
-  const segmentTime = form.configs['segment.ms']
+  const findDefault = (name: string) => definitions.find(definition => definition.name === name)?.defaultValue ?? null
+  const segmentMs = form.configs['segment.ms']
   const fields = commonSettings.map(name => (
     <TextField
       key={name}
       label={words.mainSettings[name]}
       value={form.configs[name] ?? ''}
-      placeholder={readableValue(name, defaultOf(name))}
+      placeholder={readableValue(name, findDefault(name))}
       error={errors.configs[name]}
       hint={
-        name === 'retention.ms' && segmentTime !== undefined
-          ? words.segmentHint(readableValue('segment.ms', segmentTime))
+        name === 'retention.ms' && segmentMs !== undefined
+          ? words.segmentHint(readableValue('segment.ms', segmentMs))
           : words.mainSettingHints[name]
       }
-      onChange={text => set(name, text)}
+      onChange={text => setConfig(name, text)}
     />
   ))
-  const policy = listItems(form.configs['cleanup.policy'] ?? defaultOf('cleanup.policy') ?? 'delete')
+  // Sorted, so that `delete,compact` selects the option `compact,delete`.
+  const policy = listItems(form.configs['cleanup.policy'] ?? findDefault('cleanup.policy') ?? 'delete')
     .toSorted()
     .join(',')
   return (
@@ -286,7 +291,7 @@ function CommonSettings({ form, errors, definitions, onChange }: CommonSettingsP
           className={styles.wide ?? ''}
           value={policy}
           options={policies}
-          onChange={next => set('cleanup.policy', next)}
+          onChange={next => setConfig('cleanup.policy', next)}
         />
       </div>
       {fields}
@@ -296,7 +301,7 @@ function CommonSettings({ form, errors, definitions, onChange }: CommonSettingsP
 
 const policies = Object.entries(words.policies).map(([value, label]) => ({ value, label, hint: value }))
 
-const Presets = ({ form, onChange }: Pick<ShapeFieldsProps, 'form' | 'onChange'>) => (
+const Presets = ({ form, onChange }: Pick<MainFieldsProps, 'form' | 'onChange'>) => (
   <div role="group" aria-label={words.presets.name} className={styles.presets}>
     {(Object.keys(topicPresets) as TopicPreset[]).map(preset => (
       <button

@@ -37,6 +37,7 @@ const startOptions: readonly { readonly value: StartFrom; readonly label: string
 /** Reassigns replicas, from a generated plan or by hand. Shows how much data will be copied, and offers a throttle. */
 export function ReassignDialog({ connection, detail, initialPlan, onClose, onStarted }: ReassignDialogProps) {
   const form = useReassignForm(connection, detail, initialPlan)
+  // `lines` has one table row per partition, and `moves` has the reassignments to request for the changed ones.
   const { lines, moves, throttleBytesPerSecond } = form
   const {
     run: start,
@@ -103,7 +104,7 @@ function useReassignForm(connection: string, detail: TopicDetail, initialPlan: S
   const [throttleText, setThrottleText] = useState('')
   const [typedReplicas, setTypedReplicas] = useState<ReadonlyMap<number, string>>(new Map())
   const chosenBrokerIds = runningBrokerIds.filter(id => !excluded.has(id))
-  const factorError = startFrom === 'even' ? factorProblem(factorText, chosenBrokerIds.length) : undefined
+  const factorError = startFrom === 'even' ? validateReplicationFactor(factorText, chosenBrokerIds.length) : undefined
   const canPlan = startFrom === 'even' && chosenBrokerIds.length > 0 && factorError === undefined
   const planInput = {
     connection,
@@ -117,7 +118,7 @@ function useReassignForm(connection: string, detail: TopicDetail, initialPlan: S
     () => buildMoveLines(detail.partitions, startFrom === 'even' ? plan.data : undefined, typedReplicas, runningBrokerIds),
     [detail.partitions, startFrom, plan.data, typedReplicas, runningBrokerIds],
   )
-  // Null for no throttle, and undefined if the text is invalid.
+  // The value is null for no throttle, and undefined if the text is invalid. `ambiguity` is an error for a number with two readings.
   const { value: throttleBytesPerSecond, ambiguity } = parseThrottle(throttleText)
   const throttleError = throttleBytesPerSecond === undefined ? (ambiguity ?? words.throttleError) : undefined
   const changeStart = (next: StartFrom) => {
@@ -149,7 +150,8 @@ function useReassignForm(connection: string, detail: TopicDetail, initialPlan: S
 
 const noBrokers: readonly BrokerView[] = []
 
-function factorProblem(text: string, brokerCount: number): string | undefined {
+/** Returns an error message, or undefined if the text is valid. An empty text keeps the topic's replication factor. */
+function validateReplicationFactor(text: string, brokerCount: number): string | undefined {
   if (text.trim() === '') return brokerCount === 0 ? words.chooseBroker : undefined
   const { value: factor, ambiguity } = parseWholeNumber(text)
   if (factor === undefined || factor < 1) return ambiguity ?? words.wholeFromOne

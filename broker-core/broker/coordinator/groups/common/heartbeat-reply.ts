@@ -8,7 +8,7 @@ export interface GroupHeartbeatReply {
   readonly memberId: string
   readonly memberEpoch: number
   readonly heartbeatIntervalMs: number
-  /** Null: the member already knows it (CG-08). */
+  /** Null if the member already knows its assignment (CG-08). */
   readonly assignment: readonly TopicIdPartitions[] | null
 }
 

@@ -1,5 +1,5 @@
-// Maintains the group epoch and the target assignment of a consumer group (KIP-848). Both functions record their changes in a
-// *draft*, a working copy of the group. Example: a subscribed topic grows from 3 to 6 partitions. On the next heartbeat,
+// Maintains the group epoch and the target assignment of a consumer group (KIP-848). Changes are recorded in a *draft*, a working copy
+// of the group: `draft.emit` updates `draft.group`. Example: a subscribed topic grows from 3 to 6 partitions. On the next heartbeat,
 // `refreshEpoch` finds a different metadata hash and increases the group epoch. `updateTarget` then sees that the target
 // assignment is from an older epoch, and runs the assignor. Ids such as CG-03 refer to docs/rules.
 
@@ -33,6 +33,7 @@ export function refreshEpoch(
   const mayTopicsHaveChanged = draft.group.checkedMetadataVersion !== computeTopicsVersion(draft, context, viewer)
   if (!mayTopicsHaveChanged && !hasChangedMembers) return
   const usedRegexes = pruneRegexes(draft)
+  // `group.regexes` holds the matching topics of each regex. If no topic has changed, only new regexes need to be resolved.
   const regexesToResolve = usedRegexes.filter(regex => mayTopicsHaveChanged || !draft.group.regexes.has(regex))
   if (viewer !== undefined) resolveRegexes(draft, regexesToResolve, { ...context, viewer }, nowMs)
   const hash = hashTopicMetadata(subscribedTopicsIn(draft.group), context)

@@ -1,7 +1,7 @@
 import { NetworkError, type NetworkErrorKind } from '../../network.ts'
 import { systemCodeOf } from '../disk/disk-error.ts'
 
-const kinds: Readonly<Record<string, NetworkErrorKind>> = {
+const kindsByCode: Readonly<Record<string, NetworkErrorKind>> = {
   EADDRINUSE: 'address-in-use',
   EACCES: 'not-permitted',
   EPERM: 'not-permitted',
@@ -20,35 +20,35 @@ const kinds: Readonly<Record<string, NetworkErrorKind>> = {
 const isTlsCode = (code: string): boolean =>
   /^(ERR_TLS|ERR_SSL|CERT_|SELF_SIGNED|DEPTH_ZERO|UNABLE_TO_|HOSTNAME_MISMATCH|EPROTO)/.test(code)
 
-const about = (pattern: RegExp, sentence: string) => ({ pattern, sentence })
+const explain = (pattern: RegExp, sentence: string) => ({ pattern, sentence })
 
-/** Sentences for the error codes of the TLS library (OpenSSL or BoringSSL). */
-const tlsSentences = [
-  about(
+/** Messages for the user, by the error codes of the TLS library (OpenSSL or BoringSSL). */
+const tlsExplanations = [
+  explain(
     /CERTIFICATE_REQUIRED|ALERT_HANDSHAKE_FAILURE/,
     'the broker asks for a client certificate, and this connection has none that it takes',
   ),
-  about(
+  explain(
     /ALERT_(BAD_CERTIFICATE|UNSUPPORTED_CERTIFICATE|CERTIFICATE_|UNKNOWN_CA|ACCESS_DENIED)/,
     'the broker does not accept the client certificate of this connection, or misses one',
   ),
-  about(
+  explain(
     /WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG|HTTP_REQUEST|INVALID_RECORD|UNEXPECTED_MESSAGE/,
     'the answer is not TLS: this port speaks plain text, so choose a security protocol without TLS',
   ),
-  about(
+  explain(
     /PROTOCOL_VERSION|UNSUPPORTED_PROTOCOL|VERSION_TOO_LOW/,
     'the broker speaks only TLS versions before 1.2, which are no longer safe',
   ),
-  about(/UNRECOGNIZED_NAME/, 'no broker is known by this name there'),
+  explain(/UNRECOGNIZED_NAME/, 'no broker is known by this name there'),
 ]
 
-/** Converts Node's error to the port's. When several addresses failed, the error of the first one counts. */
+/** Converts a Node.js error to a platform-independent NetworkError. If several addresses were tried, the first one's error is used. */
 export function networkError(error: unknown): NetworkError {
   if (error instanceof AggregateError && error.errors.length > 0) return networkError(error.errors[0])
   const code = systemCodeOf(error) ?? ''
-  const kind = kinds[code] ?? (isTlsCode(code) ? 'tls' : 'reset')
-  const sentence = kind === 'tls' ? tlsSentences.find(it => it.pattern.test(code))?.sentence : undefined
+  const kind = kindsByCode[code] ?? (isTlsCode(code) ? 'tls' : 'reset')
+  const sentence = kind === 'tls' ? tlsExplanations.find(it => it.pattern.test(code))?.sentence : undefined
   const isAboutCertificate = /CERT|UNKNOWN_CA|UNABLE_TO_|ALERT_(HANDSHAKE_FAILURE|ACCESS_DENIED)/.test(code)
   return new NetworkError(kind, sentence ?? (error instanceof Error ? error.message.trim() : String(error)), {
     isAboutCertificate,
